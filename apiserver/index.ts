@@ -1,18 +1,18 @@
 // The entry point of the `frontdesk` package: runs a cluster inside the calling process, mainly for
 // testing operators and controllers.
 import { setImmediate } from 'node:timers';
-import { groupsOf, withImpliedGroups } from './auth/authentication/implied-groups.js';
+import { groupsOrDefault, withImpliedGroups } from './auth/authentication/implied-groups.js';
 import { asClusterError, ClusterError } from './server/cluster-error.js';
-import { clusterWords } from './server/raft-event-messages.js';
+import { formatClusterEvent } from './server/raft-event-messages.js';
 import { createInitialObjects } from './server/initial-objects/initial-objects.js';
 import { KubeconfigFile } from './server/certs/kubeconfig-file.js';
-import { openLog, type LogLine } from './server/logger.js';
+import { createLogger, type LogLine } from './server/logger.js';
 import type { ManifestSource } from './server/initial-objects/manifests.js';
-import type { StartingPoint } from './server/initial-objects/reset.js';
-import { stayFor } from './server/keep-process-alive.js';
+import type { ResetPoint } from './server/initial-objects/reset.js';
+import { keepProcessAlive } from './server/keep-process-alive.js';
 import { startServer, type RunningServer } from './server/server.js';
-import { configOfOptions, type FlagOptions } from './flags/library-options.js';
-import { bound } from './apimachinery/bind-methods.js';
+import { configFromOptions, type FlagOptions } from './flags/library-options.js';
+import { bindMethods } from './apimachinery/bind-methods.js';
 import type { LocalClient } from './apimachinery/local-client-types.js';
 import { authenticatedGroup, mastersGroup, type UserInfo } from './apimachinery/user-info.js';
 import { adminName } from './pki/pki.js';
@@ -22,9 +22,9 @@ import {
   aFunction,
   aSignal,
   aString,
-  shown,
+  formatOptionValue,
   strings,
-  wrongOption,
+  findInvalidOption,
 } from '../store/index.js';
 
 export { ClusterError };
@@ -132,29 +132,29 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   checkOptions(options);
   const { crds = [], objects = [], log, clock = systemClock, random, signal, ...flags } = options;
   const write = log ?? (() => undefined);
-  const lines = openLog(write, clock);
+  const logger = createLogger(write, clock);
   let server: RunningServer | undefined;
   try {
-    const starting = startServer(configOfOptions(flags), signal, {
+    const starting = startServer(configFromOptions(flags), signal, {
       clock,
       ...(random && { random }),
-      log: lines,
-      tellWarning: once((warning) => {
-        lines('API warning returned to client', { warning });
+      log: logger,
+      onWarning: deduplicate((warning) => {
+        logger('API warning returned to client', { warning });
       }),
-      tellCluster: (event) => {
+      onClusterEvent: (event) => {
         const time = new Date(clock.now()).toISOString();
-        write({ time, level: 'info', message: clusterWords(event) });
+        write({ time, level: 'info', message: formatClusterEvent(event) });
       },
     });
-    server = await stayFor(starting);
+    server = await keepProcessAlive(starting);
     server.failed.catch((error: unknown) => {
-      lines('the store failed', {}, error);
+      logger('the store failed', {}, error);
     });
-    const given = { crds: [crds].flat(), objects: [objects].flat() };
-    await createInitialObjects(server.client(admin), given, signal);
+    const input = { crds: [crds].flat(), objects: [objects].flat() };
+    await createInitialObjects(server.client(admin), input, signal);
     signal?.throwIfAborted();
-    return bound(new LocalCluster(server, await server.startingPoint()));
+    return bindMethods(new LocalCluster(server, await server.captureResetPoint()));
   } catch (error) {
     await server?.stop();
     signal?.throwIfAborted();
@@ -171,46 +171,50 @@ const admin: UserInfo = {
 
 function checkOptions(options: unknown): void {
   if (typeof options !== 'object' || options === null)
-    throw new ClusterError(`startCluster expects an options object, not ${shown(options)}`);
-  const wrong = wrongOption(options, {
+    throw new ClusterError(
+      `startCluster expects an options object, not ${formatOptionValue(options)}`,
+    );
+  const problem = findInvalidOption(options, {
     log: aFunction,
     clock: aClock,
     random: aFunction,
     signal: aSignal,
   });
-  if (wrong !== undefined) throw new ClusterError(wrong.message, { option: wrong.option });
+  if (problem !== undefined) throw new ClusterError(problem.message, { option: problem.option });
 }
 
 /** The maximum number of distinct API warnings that one cluster logs. */
-const warningsMax = 1000;
+const maxDistinctWarnings = 1000;
 
 /** Wraps a callback so that it is called only once for each distinct string. */
-function once(tell: (text: string) => void): (text: string) => void {
-  const told = new Set<string>();
+function deduplicate(callback: (text: string) => void): (text: string) => void {
+  const seen = new Set<string>();
   return (text) => {
-    if (told.has(text) || told.size >= warningsMax) return;
-    told.add(text);
-    tell(text);
+    if (seen.has(text) || seen.size >= maxDistinctWarnings) return;
+    seen.add(text);
+    callback(text);
   };
 }
 
 function checkUser(user: User): void {
-  const given: unknown = user;
-  if (typeof given !== 'object' || given === null)
-    throw new ClusterError(`expected a user, such as { name: 'alice' }, not ${shown(given)}`);
-  const wrong = wrongOption(user, { name: aString, groups: strings });
-  if (wrong !== undefined) throw new ClusterError(wrong.message);
+  const input: unknown = user;
+  if (typeof input !== 'object' || input === null)
+    throw new ClusterError(
+      `expected a user, such as { name: 'alice' }, not ${formatOptionValue(input)}`,
+    );
+  const problem = findInvalidOption(user, { name: aString, groups: strings });
+  if (problem !== undefined) throw new ClusterError(problem.message);
   // The server treats a certificate without a common name as no certificate.
   if (!user.name) throw new ClusterError('a user needs a name');
 }
 
 class LocalCluster implements Cluster {
   readonly #server: RunningServer;
-  readonly #start: StartingPoint | undefined;
+  readonly #start: ResetPoint | undefined;
   readonly #file: KubeconfigFile;
   #stopping: Promise<void> | undefined;
 
-  constructor(server: RunningServer, start: StartingPoint | undefined) {
+  constructor(server: RunningServer, start: ResetPoint | undefined) {
     this.#server = server;
     this.#start = start;
     this.#file = new KubeconfigFile(() => this.kubeconfig);
@@ -221,7 +225,7 @@ class LocalCluster implements Cluster {
   }
 
   get kubeconfig(): string {
-    return this.#server.kubeconfigs.ofAdmin();
+    return this.#server.kubeconfigs.forAdmin();
   }
 
   get kubeconfigPath(): string {
@@ -232,14 +236,16 @@ class LocalCluster implements Cluster {
   }
 
   client(name?: string, groups: readonly string[] = []): LocalClient {
-    if (name === undefined) return bound(this.#server.client(admin));
+    if (name === undefined) return bindMethods(this.#server.client(admin));
     checkUser({ name, groups });
-    return bound(this.#server.client(withImpliedGroups({ name, groups, uid: '', extra: {} })));
+    return bindMethods(
+      this.#server.client(withImpliedGroups({ name, groups, uid: '', extra: {} })),
+    );
   }
 
   async addUser(user: User): Promise<string> {
     checkUser(user);
-    return this.#server.kubeconfigs.of(user.name, groupsOf(user));
+    return this.#server.kubeconfigs.forUser(user.name, groupsOrDefault(user));
   }
 
   async reset(): Promise<void> {
@@ -251,11 +257,11 @@ class LocalCluster implements Cluster {
     // During shutdown the store still accepts writes, but the watch caches no longer follow it.
     this.#checkRunning();
     try {
-      await this.#start.goBack();
+      await this.#start.restore();
     } catch (error) {
       this.#checkRunning(error);
-      const why = error instanceof Error ? error.message : String(error);
-      throw new ClusterError(`the cluster was not reset: ${why}`, { cause: error });
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new ClusterError(`the cluster was not reset: ${reason}`, { cause: error });
     }
   }
 

@@ -2,13 +2,13 @@
 // imported only when it is needed.
 import type { FlagTable } from '../apiserver/flags/parser/parse.js';
 
-export type Run = (argv: readonly string[]) => Promise<number>;
+export type RunCommand = (argv: readonly string[]) => Promise<number>;
 
 export interface Command {
   /** The synopsis of the arguments after the command name. */
   readonly usage: string;
-  readonly does: string;
-  readonly load: () => Promise<Run>;
+  readonly summary: string;
+  readonly load: () => Promise<RunCommand>;
   /** For a command with subcommands, the union of their flags. */
   readonly flags: () => Promise<FlagTable>;
   /** The prefix of the environment variables that also set the flags, as in PREFIX_FLAG_NAME. */
@@ -23,120 +23,120 @@ const serverFlags = async (): Promise<FlagTable> =>
 const clientFlags =
   (command: ClientCommand): Command['flags'] =>
   async () =>
-    (await import('./client/flags.js')).flagsOf(command);
+    (await import('./client/flags.js')).flagsForCommand(command);
 
 type ClientCommand = 'apply' | 'get' | 'delete' | 'watch' | 'inspect' | 'at' | 'log' | 'blame';
 
 export const commands: Readonly<Record<string, Command>> = {
   serve: {
     usage: '[FLAGS]',
-    does: 'Run the Kubernetes API server with its built-in store (default).',
+    summary: 'Run the Kubernetes API server with its built-in store (default).',
     load: async () => (await import('./commands/serve.js')).serve,
     flags: serverFlags,
     variables: 'FRONTDESK',
   },
   learn: {
     usage: '[FLAGS] | kill|pause|cut-off|slow-disk|heal MEMBER | compact | restore FILE',
-    does: 'Run a local cluster with a web console that shows how it works.',
+    summary: 'Run a local cluster with a web console that shows how it works.',
     load: async () => (await import('./learn/learn.js')).learn,
     flags: async () => (await import('./learn/flags.js')).learnFlags,
   },
   apply: {
     usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',
-    does: 'Create or update objects from manifests.',
+    summary: 'Create or update objects from manifests.',
     load: async () => (await import('./commands/apply.js')).apply,
     flags: clientFlags('apply'),
   },
   get: {
     usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-w] [-o FORMAT]',
-    does: 'Display objects, and watch them with -w.',
+    summary: 'Display objects, and watch them with -w.',
     load: async () => (await import('./commands/get.js')).get,
     flags: clientFlags('get'),
   },
   delete: {
     usage: 'RESOURCE NAME... | -f FILE|DIR|- [-n NAMESPACE]',
-    does: 'Delete objects by name or from manifests.',
+    summary: 'Delete objects by name or from manifests.',
     load: async () => (await import('./commands/delete.js')).deleteObjects,
     flags: clientFlags('delete'),
   },
   watch: {
     usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-o FORMAT]',
-    does: 'Watch objects and print the type of each event.',
+    summary: 'Watch objects and print the type of each event.',
     load: async () => (await import('./commands/get.js')).watch,
     flags: clientFlags('watch'),
   },
   inspect: {
     usage: '[PREFIX] [--watch] [--history KEY]',
-    does: "Show the store's keys and revisions, or stream changes with --watch.",
+    summary: "Show the store's keys and revisions, or stream changes with --watch.",
     load: async () => (await import('./commands/inspect.js')).inspect,
     flags: clientFlags('inspect'),
   },
   at: {
     usage: 'REVISION|10m|14:30|now',
-    does: 'Point kubectl at a past revision: eval "$(frontdesk at 1234)".',
+    summary: 'Point kubectl at a past revision: eval "$(frontdesk at 1234)".',
     load: async () => (await import('./history/at.js')).at,
     flags: clientFlags('at'),
   },
   log: {
     usage: 'KIND/NAME [-n NAMESPACE] [--limit N] [--reverse]',
-    does: 'Show the history of an object: what changed, when, and by whom.',
+    summary: 'Show the history of an object: what changed, when, and by whom.',
     load: async () => (await import('./history/log.js')).log,
     flags: clientFlags('log'),
   },
   blame: {
     usage: 'KIND/NAME [-n NAMESPACE]',
-    does: 'Show the revision, time and field manager that set each line of an object.',
+    summary: 'Show the revision, time and field manager that set each line of an object.',
     load: async () => (await import('./history/blame.js')).blame,
     flags: clientFlags('blame'),
   },
   open: {
     usage: 'PATH [FLAGS]',
-    does: 'Serve an etcd snapshot or data directory as a read-only Kubernetes API.',
+    summary: 'Serve an etcd snapshot or data directory as a read-only Kubernetes API.',
     load: async () => (await import('./commands/open.js')).open,
     flags: async () => (await import('./commands/open-flags.js')).openFlags,
   },
   snapshot: {
     usage: 'save|status|restore FILE [FLAGS]',
-    does: 'Save, inspect or restore a snapshot of the store.',
+    summary: 'Save, inspect or restore a snapshot of the store.',
     load: async () => (await import('./commands/snapshot.js')).snapshot,
     flags: async () => (await import('./commands/snapshot-flags.js')).snapshotFlags,
-    verbs: async () => (await import('./commands/snapshot-flags.js')).flagsOfVerbs,
+    verbs: async () => (await import('./commands/snapshot-flags.js')).flagsBySubcommand,
   },
   etcd: {
     usage: '[FLAGS]',
-    does: "Run only the store, with etcd's API and flags.",
+    summary: "Run only the store, with etcd's API and flags.",
     load: async () => (await import('./etcd/etcd.js')).etcd,
     flags: async () => (await import('./etcd/settings.js')).allFlags,
     variables: 'ETCD',
   },
   apiserver: {
     usage: '--etcd-servers URL,... [FLAGS]',
-    does: 'Run only the API server, backed by an external etcd.',
+    summary: 'Run only the API server, backed by an external etcd.',
     load: async () => (await import('./commands/apiserver.js')).apiserver,
     flags: serverFlags,
     variables: 'FRONTDESK',
   },
   'kube-apiserver': {
     usage: '--etcd-servers URL,... [FLAGS]',
-    does: 'Run as a stand-in for kube-apiserver, with its flags and no data directory.',
+    summary: 'Run as a stand-in for kube-apiserver, with its flags and no data directory.',
     load: async () => (await import('./kube-apiserver/kube-apiserver.js')).kubeApiserver,
     flags: async () => (await import('./kube-apiserver/flags.js')).kubeApiserverFlags,
   },
   'envtest-assets': {
     usage: '[DIR]',
-    does: "Set up Go's envtest: KUBEBUILDER_ASSETS=$(frontdesk envtest-assets).",
+    summary: "Set up Go's envtest: KUBEBUILDER_ASSETS=$(frontdesk envtest-assets).",
     load: async () => (await import('./envtest/assets.js')).envtestAssets,
     flags: () => Promise.resolve({}),
   },
   kubeconfig: {
     usage: '[--data-dir DIR] [--token TOKEN]',
-    does: 'Print the admin kubeconfig, or build one from a token or certificate.',
+    summary: 'Print the admin kubeconfig, or build one from a token or certificate.',
     load: async () => (await import('./commands/kubeconfig.js')).kubeconfig,
     flags: async () => (await import('./commands/kubeconfig.js')).kubeconfigFlags,
   },
   completion: {
     usage: 'bash|zsh|fish',
-    does: 'Print a shell completion script.',
+    summary: 'Print a shell completion script.',
     load: async () => {
       const { completion } = await import('./commands/completion.js');
       return (argv) => completion(commands, argv);
@@ -146,7 +146,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   version: {
     usage: '',
-    does: 'Print the frontdesk and Kubernetes API versions.',
+    summary: 'Print the frontdesk and Kubernetes API versions.',
     load: async () => (await import('./commands/version.js')).version,
     flags: () => Promise.resolve({}),
   },

@@ -3,14 +3,14 @@
 import type { Flag } from '../apiserver/flags/parser/parse.js';
 
 /** Defines an ignored flag. `value` is its placeholder in --help, or '' for a boolean flag. */
-export const unused = (value: string, help = 'Accepted and not used.'): Flag<string> => ({
+export const ignoredFlag = (value: string, help = 'Accepted and not used.'): Flag<string> => ({
   value,
   fallback: undefined,
   help,
   parse: (text) => text,
 });
 
-export const refused = (value: string): Flag<string> => ({
+export const rejectedFlag = (value: string): Flag<string> => ({
   value,
   fallback: undefined,
   help: 'Not implemented. Any value other than empty or false is an error.',
@@ -24,7 +24,7 @@ export const refused = (value: string): Flag<string> => ({
 });
 
 /** Defines a flag that accepts only the values that match frontdesk's fixed behavior. */
-export const onlyOf = (...accepted: readonly string[]): Flag<string> => ({
+export const restrictedFlag = (...accepted: readonly string[]): Flag<string> => ({
   value: 'VALUE',
   fallback: undefined,
   help: `Accepted values: ${accepted.join(', ')}. Others are not implemented.`,

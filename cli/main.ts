@@ -2,20 +2,21 @@
 // The CLI entry point. Server commands load a single bundle with a V8 code cache
 // (process/load-bundle.ts). Other commands import only the modules that they need.
 import module from 'node:module';
-import { commandOf, isServer } from './command-name.js';
+import { splitCommand, isServerCommand } from './command-name.js';
 
 const argv = process.argv.slice(2);
-const { program } = (isServer(argv) ? await compiled() : undefined) ?? (await modules());
+const { program } =
+  (isServerCommand(argv) ? await loadFromBundle() : undefined) ?? (await loadFromModules());
 
 // Setting exitCode instead of calling exit() lets pending writes to a pipe finish.
 process.exitCode = await program(argv);
 
-async function compiled() {
-  const { compiledProgram } = await import('./process/load-bundle.js');
-  return compiledProgram(commandOf(argv)[0]);
+async function loadFromBundle() {
+  const { loadBundle: compiledProgram } = await import('./process/load-bundle.js');
+  return compiledProgram(splitCommand(argv)[0]);
 }
 
-async function modules() {
+async function loadFromModules() {
   // The compile cache of Node.js 22 and later saves a quarter of the startup time.
   const { enableCompileCache } = module as { enableCompileCache?: () => unknown };
   enableCompileCache?.();

@@ -1,6 +1,6 @@
 // Dispatches the command line and imports only the selected command. An error prints one line on
 // stderr and exits with code 1, or with code 2 for a usage error.
-import { commandOf, isServer } from './command-name.js';
+import { splitCommand, isServerCommand } from './command-name.js';
 import { commands } from './command-table.js';
 
 export { startOver } from './process/startup-complete.js';
@@ -9,17 +9,17 @@ export async function program(argv: readonly string[]): Promise<number> {
   const [first = '', ...rest] = argv;
   if (['help', '--help', '-h'].includes(first)) return help(rest[0]);
   if (first === '--version') return program(['version']);
-  const [name, words] = commandOf(argv);
-  if (!isServer(argv)) {
-    endWithReader();
+  const [name, args] = splitCommand(argv);
+  if (!isServerCommand(argv)) {
+    exitOnBrokenPipe();
     // CLI users cannot act on the deprecation warnings of dependencies.
     process.noDeprecation = true;
   }
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (command === undefined || words.includes('--help') || words.includes('-h')) return help(name);
+  if (command === undefined || args.includes('--help') || args.includes('-h')) return help(name);
   try {
     const run = await command.load();
-    return await run(words);
+    return await run(args);
   } catch (error) {
     const { describeFailure } = await import('./output/error-message.js');
     const { line, code } = describeFailure(error);
@@ -32,7 +32,7 @@ export async function program(argv: readonly string[]): Promise<number> {
  * Exits as if by SIGPIPE when stdout closes, as in `frontdesk watch pods | head`. Servers do not
  * use this.
  */
-function endWithReader(): void {
+function exitOnBrokenPipe(): void {
   process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
     if (code !== 'EPIPE') process.stderr.write(`frontdesk: ${message}\n`);
     process.exit(code === 'EPIPE' ? 128 + 13 : 1);
@@ -40,6 +40,6 @@ function endWithReader(): void {
 }
 
 async function help(command: string | undefined): Promise<number> {
-  endWithReader();
+  exitOnBrokenPipe();
   return (await import('./commands/help.js')).help(command);
 }

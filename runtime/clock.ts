@@ -16,7 +16,7 @@ export interface Clock {
 }
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
-export const pause = (clock: Clock, ms: number, signal?: AbortSignal): Promise<void> =>
+export const sleep = (clock: Clock, ms: number, signal?: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     const done = (): void => {
       cancel();
@@ -29,13 +29,13 @@ export const pause = (clock: Clock, ms: number, signal?: AbortSignal): Promise<v
   });
 
 /** Node.js fires a timer with a longer delay immediately. */
-const timerMsMax = 2 ** 31 - 1;
+const maxTimerMs = 2 ** 31 - 1;
 
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),
   after(delayMs, task) {
-    if (delayMs > timerMsMax) return afterLong(delayMs, task);
+    if (delayMs > maxTimerMs) return afterLong(delayMs, task);
     const timer = setTimeout(task, delayMs);
     timer.unref();
     return () => {
@@ -52,8 +52,8 @@ export const systemTimeMs = (): number => performance.timeOrigin + performance.n
 
 /** Splits a delay above `maxTimerMs` into several timers. */
 function afterLong(delayMs: number, task: () => void): () => void {
-  let cancel = systemClock.after(timerMsMax, () => {
-    cancel = systemClock.after(delayMs - timerMsMax, task);
+  let cancel = systemClock.after(maxTimerMs, () => {
+    cancel = systemClock.after(delayMs - maxTimerMs, task);
   });
   return () => {
     cancel();

@@ -3,7 +3,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type { Clock } from './clock.js';
 import { metric, type MetricFamily } from './metrics.js';
 
-export interface HeldUp {
+export interface EventLoopStall {
   readonly heldMs: number;
   /**
    * CPU time used in that period. If it is far below `heldMs`, the process was starved of CPU or
@@ -12,27 +12,30 @@ export interface HeldUp {
   readonly cpuMs: number;
 }
 
-const checkMs = 250;
-const heldMsMin = 500;
+const checkIntervalMs = 250;
+const minStallMs = 500;
 /** The minimum interval between reports, so that logging does not add to an overload. */
-const silenceMs = 10_000;
+const reportIntervalMs = 10_000;
 
 /**
  * Calls `report` when a timer fires at least 500 ms late, at most once per `reportIntervalMs`.
  * Returns a function that stops the monitor.
  */
-export function watchTurns(clock: Clock, report: (held: HeldUp) => void): () => void {
+export function monitorEventLoopStalls(
+  clock: Clock,
+  report: (stall: EventLoopStall) => void,
+): () => void {
   let cancel = (): void => undefined;
   let silentUntilMs = -Infinity;
   const check = (): void => {
     const sinceMs = clock.monotonic();
     const usedBefore = process.cpuUsage();
-    cancel = clock.after(checkMs, () => {
+    cancel = clock.after(checkIntervalMs, () => {
       const nowMs = clock.monotonic();
-      const heldMs = nowMs - sinceMs - checkMs;
+      const heldMs = nowMs - sinceMs - checkIntervalMs;
       check();
-      if (heldMs < heldMsMin || nowMs < silentUntilMs) return;
-      silentUntilMs = nowMs + silenceMs;
+      if (heldMs < minStallMs || nowMs < silentUntilMs) return;
+      silentUntilMs = nowMs + reportIntervalMs;
       const { user, system } = process.cpuUsage(usedBefore);
       report({ heldMs, cpuMs: (user + system) / 1000 });
     });
@@ -46,18 +49,18 @@ export function watchTurns(clock: Clock, report: (held: HeldUp) => void): () => 
 const resolutionMs = 20;
 const nanosecondsPerSecond = 1e9;
 
-export interface LoopDelay {
+export interface LoopDelayMonitor {
   /** Returns the statistics since the previous call, under prom-client's metric names. */
   families(): readonly MetricFamily[];
   stop(): void;
 }
 
-export function measureLoopDelay(): LoopDelay {
+export function measureLoopDelay(): LoopDelayMonitor {
   const delays = monitorEventLoopDelay({ resolution: resolutionMs });
   delays.enable();
   return {
     families() {
-      const figures: Readonly<Record<string, number>> = {
+      const statistics: Readonly<Record<string, number>> = {
         min: delays.min,
         max: delays.max,
         mean: delays.mean,
@@ -68,7 +71,7 @@ export function measureLoopDelay(): LoopDelay {
       };
       const isEmpty = delays.count === 0;
       delays.reset();
-      return Object.entries(figures).map(([name, value]) =>
+      return Object.entries(statistics).map(([name, value]) =>
         metric(
           'gauge',
           `nodejs_eventloop_lag_${name}_seconds`,

@@ -32,7 +32,7 @@ export interface Sample extends Omit<MetricFamily, 'lines' | 'type'> {
   readonly value: number;
 }
 
-export function familyOf({ type, name, help, value, labels }: Sample): MetricFamily {
+export function sampleToFamily({ type, name, help, value, labels }: Sample): MetricFamily {
   return metric(type, name, help, value, labels);
 }
 
@@ -89,26 +89,27 @@ export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8';
 /**
  * Formats the exposition text. Families with the same name are merged at the first one's position.
  */
-export function metricsText(families: readonly MetricFamily[]): string {
+export function formatMetrics(families: readonly MetricFamily[]): string {
   const byName = new Map<string, MetricFamily>();
   for (const family of families) {
-    const known = byName.get(family.name);
+    const existing = byName.get(family.name);
     byName.set(
       family.name,
-      known ? { ...known, lines: [...known.lines, ...family.lines] } : family,
+      existing ? { ...existing, lines: [...existing.lines, ...family.lines] } : family,
     );
   }
-  return [...byName.values()].map(familyText).join('');
+  return [...byName.values()].map(formatFamily).join('');
 }
 
-function familyText({ name, type, help, lines }: MetricFamily): string {
+function formatFamily({ name, type, help, lines }: MetricFamily): string {
   const values = lines.map(
-    ({ suffix, labels, value }) => `${name}${suffix}${labelsText(labels)} ${valueText(value)}\n`,
+    ({ suffix, labels, value }) =>
+      `${name}${suffix}${formatLabels(labels)} ${formatValue(value)}\n`,
   );
   return `# HELP ${name} ${escapeText(help)}\n# TYPE ${name} ${type}\n${values.join('')}`;
 }
 
-function labelsText(labels: Readonly<Record<string, string>>): string {
+function formatLabels(labels: Readonly<Record<string, string>>): string {
   const pairs = Object.entries(labels).map(
     ([name, value]) => `${name}="${escapeText(value).replaceAll('"', '\\"')}"`,
   );
@@ -119,7 +120,7 @@ function escapeText(text: string): string {
   return text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
 }
 
-function valueText(value: number): string {
+function formatValue(value: number): string {
   if (value === Infinity) return '+Inf';
   return value === -Infinity ? '-Inf' : String(value);
 }

@@ -2,51 +2,51 @@
 // responses. The oldest entries are evicted first.
 import type { Clock } from './clock.js';
 
-const bytesMax = 8 * 1024 * 1024;
+const maxBytes = 8 * 1024 * 1024;
 /** Larger entries are not cached, because a client could use them to evict all others. */
-const bytesOfOneMax = 256 * 1024;
-const bytesBeside = 512;
+const maxEntryBytes = 256 * 1024;
+const entryOverheadBytes = 512;
 
-interface Known<Answer> {
-  readonly answer: Answer;
+interface Entry<Value> {
+  readonly value: Value;
   readonly bytes: number;
-  readonly untilMs: number;
+  readonly expiresAtMs: number;
 }
 
-export class Remembered<Answer> {
+export class TtlCache<Value> {
   readonly #clock: Pick<Clock, 'monotonic'>;
-  readonly #known = new Map<string, Known<Answer>>();
+  readonly #entries = new Map<string, Entry<Value>>();
   #bytes = 0;
 
   constructor(clock: Pick<Clock, 'monotonic'>) {
     this.#clock = clock;
   }
 
-  get(question: string): Answer | undefined {
-    const known = this.#known.get(question);
-    return known !== undefined && known.untilMs > this.#clock.monotonic()
-      ? known.answer
+  get(key: string): Value | undefined {
+    const entry = this.#entries.get(key);
+    return entry !== undefined && entry.expiresAtMs > this.#clock.monotonic()
+      ? entry.value
       : undefined;
   }
 
   /**
    * `valueBytes` defaults to an estimate for a value derived from its key, like a token's claims.
    */
-  add(question: string, answer: Answer, forMs: number, answerBytes = 2 * question.length): void {
-    const bytes = bytesBeside + question.length + answerBytes;
-    if (forMs <= 0 || bytes > bytesOfOneMax) return;
+  add(key: string, value: Value, ttlMs: number, valueBytes = 2 * key.length): void {
+    const bytes = entryOverheadBytes + key.length + valueBytes;
+    if (ttlMs <= 0 || bytes > maxEntryBytes) return;
     const nowMs = this.#clock.monotonic();
-    this.#drop(question);
-    this.#known.set(question, { answer, bytes, untilMs: nowMs + forMs });
+    this.#drop(key);
+    this.#entries.set(key, { value, bytes, expiresAtMs: nowMs + ttlMs });
     this.#bytes += bytes;
-    for (const [oldest, { untilMs }] of this.#known) {
-      if (untilMs > nowMs && this.#bytes <= bytesMax) return;
+    for (const [oldest, { expiresAtMs }] of this.#entries) {
+      if (expiresAtMs > nowMs && this.#bytes <= maxBytes) return;
       this.#drop(oldest);
     }
   }
 
-  #drop(question: string): void {
-    this.#bytes -= this.#known.get(question)?.bytes ?? 0;
-    this.#known.delete(question);
+  #drop(key: string): void {
+    this.#bytes -= this.#entries.get(key)?.bytes ?? 0;
+    this.#entries.delete(key);
   }
 }

@@ -16,19 +16,19 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-export interface FolderLock {
+export interface DirectoryLock {
   readonly release: () => void;
 }
 
 /** The result when another process holds the lock. `owner` describes that process. */
-export interface TakenFolder {
+export interface LockConflict {
   readonly owner: string;
 }
 
 /** Locks a directory or reports its current owner. Rejects with the system error on I/O failure. */
-export async function lockFolder(folder: string): Promise<FolderLock | TakenFolder> {
+export async function lockDirectory(dir: string): Promise<DirectoryLock | LockConflict> {
   const flag = lockingFlags[process.platform];
-  const lock = flag === undefined ? await lockBySocket(folder) : lockByFile(folder, flag);
+  const lock = flag === undefined ? await lockBySocket(dir) : lockByFile(dir, flag);
   return 'owner' in lock ? lock : { release: once(lock.release) };
 }
 
@@ -54,22 +54,22 @@ const lockingFlags: Partial<Record<NodeJS.Platform, number>> = {
   netbsd: bsdFlags,
   win32: 0x10000000,
 };
-const takenCodes: readonly unknown[] = ['EAGAIN', 'EWOULDBLOCK', 'EBUSY'];
+const lockHeldCodes: readonly unknown[] = ['EAGAIN', 'EWOULDBLOCK', 'EBUSY'];
 
-function lockByFile(folder: string, flag: number): FolderLock | TakenFolder {
-  const path = join(folder, 'lock.file');
+function lockByFile(dir: string, flag: number): DirectoryLock | LockConflict {
+  const path = join(dir, 'lock.file');
   const open = (): number | undefined => {
     try {
       return fs.openSync(path, fs.constants.O_RDWR | fs.constants.O_CREAT | flag, 0o600);
     } catch (error) {
-      if (takenCodes.includes(codeOf(error))) return undefined;
+      if (lockHeldCodes.includes(codeOf(error))) return undefined;
       throw error;
     }
   };
   const file = open();
   if (file === undefined) return { owner: 'another process' };
   const second = open();
-  if (second !== undefined) throw new Error(`the file system of ${folder} has no locks`);
+  if (second !== undefined) throw new Error(`the file system of ${dir} has no locks`);
   return {
     release() {
       fs.closeSync(file);
@@ -82,12 +82,12 @@ const newPattern = /^lock-[0-9a-f]{16}\.new$/;
 /**
  * Bounds the wait for a suspended (SIGSTOP) process, which accepts connections but never replies.
  */
-const answerMaxMs = 10_000;
-const looksMax = 10;
-const goneCodes: readonly unknown[] = ['ECONNREFUSED', 'ENOENT'];
-const cutCodes: readonly unknown[] = ['ECONNRESET', 'EPIPE'];
-const triesMax = 100;
-const someone = 'another process';
+const replyTimeoutMs = 10_000;
+const maxProbes = 10;
+const staleSocketCodes: readonly unknown[] = ['ECONNREFUSED', 'ENOENT'];
+const resetCodes: readonly unknown[] = ['ECONNRESET', 'EPIPE'];
+const maxAttempts = 100;
+const unknownOwner = 'another process';
 
 /**
  * Errors from file systems without Unix sockets, such as VM shared folders and FAT. libuv reports
@@ -95,30 +95,30 @@ const someone = 'another process';
  */
 const noSocketCodes: readonly unknown[] = ['EPERM', 'EOPNOTSUPP', 'ENOTSUP', 'EINVAL', 'EACCES'];
 
-async function lockBySocket(folder: string): Promise<FolderLock | TakenFolder> {
+async function lockBySocket(dir: string): Promise<DirectoryLock | LockConflict> {
   try {
-    return await lockInside(folder);
+    return await lockInside(dir);
   } catch (error) {
     if (!noSocketCodes.includes(codeOf(error))) throw error;
   }
   // Fall back to a lock that only excludes processes with the same temporary directory.
-  const { dev, ino } = fs.statSync(folder);
-  const elsewhere = join(tmpdir(), `frontdesk-lock-${dev}-${ino}`);
-  fs.mkdirSync(elsewhere, { recursive: true, mode: 0o700 });
-  return lockInside(elsewhere);
+  const { dev, ino } = fs.statSync(dir);
+  const fallbackDir = join(tmpdir(), `frontdesk-lock-${dev}-${ino}`);
+  fs.mkdirSync(fallbackDir, { recursive: true, mode: 0o700 });
+  return lockInside(fallbackDir);
 }
 
-async function lockInside(folder: string): Promise<FolderLock | TakenFolder> {
-  const fd = fs.openSync(folder, 'r');
+async function lockInside(dir: string): Promise<DirectoryLock | LockConflict> {
+  const fd = fs.openSync(dir, 'r');
   // Socket paths are truncated after 107 bytes. The /proc path is always short enough.
-  const place = fs.existsSync(`/proc/self/fd/${fd}/.`) ? `/proc/self/fd/${fd}` : folder;
-  let result: FolderLock | TakenFolder | undefined;
+  const socketDir = fs.existsSync(`/proc/self/fd/${fd}/.`) ? `/proc/self/fd/${fd}` : dir;
+  let result: DirectoryLock | LockConflict | undefined;
   try {
-    for (let tries = 0; result === undefined && tries < triesMax; tries++) {
-      const claim = await Claim.make(place);
+    for (let tries = 0; result === undefined && tries < maxAttempts; tries++) {
+      const claim = await LockAttempt.make(socketDir);
       if (claim) result = await claim.decide();
     }
-    result ??= { owner: someone };
+    result ??= { owner: unknownOwner };
   } finally {
     if (!result || 'owner' in result) fs.closeSync(fd);
   }
@@ -133,81 +133,81 @@ async function lockInside(folder: string): Promise<FolderLock | TakenFolder> {
 }
 
 /** This process's attempt to acquire the lock, or the lock once acquired. */
-class Claim {
-  readonly #place: string;
+class LockAttempt {
+  readonly #socketDir: string;
   readonly #name: string;
   readonly #server: Server;
   /** Connections from contenders that are waiting for the outcome. */
   readonly #waiting = new Set<Socket>();
   #isOwner = false;
 
-  private constructor(place: string, name: string) {
-    this.#place = place;
+  private constructor(socketDir: string, name: string) {
+    this.#socketDir = socketDir;
     this.#name = name;
     this.#server = createServer((socket) => {
       socket.on('error', () => undefined);
       socket.once('close', () => this.#waiting.delete(socket));
       socket.unref();
-      if (this.#isOwner) socket.end(selfInWords());
+      if (this.#isOwner) socket.end(describeSelf());
       else this.#waiting.add(socket);
     });
   }
 
   /** Returns undefined if another contender deleted the socket as stale before it was listening. */
-  static async make(place: string): Promise<Claim | undefined> {
+  static async make(socketDir: string): Promise<LockAttempt | undefined> {
     const name = `lock-${randomBytes(8).toString('hex')}`;
-    const claim = new Claim(place, name);
+    const claim = new LockAttempt(socketDir, name);
     await new Promise<void>((resolve, reject) => {
       claim.#server.once('error', reject);
-      claim.#server.listen(join(place, `${name}.new`), resolve);
+      claim.#server.listen(join(socketDir, `${name}.new`), resolve);
     });
     claim.#server.unref();
     try {
-      fs.renameSync(join(place, `${name}.new`), join(place, name));
+      fs.renameSync(join(socketDir, `${name}.new`), join(socketDir, name));
       return claim;
     } catch (error) {
-      claim.#giveUp();
+      claim.#withdraw();
       if (codeOf(error) === 'ENOENT') return undefined;
       throw error;
     }
   }
 
   /** Returns undefined if no process holds the lock and the caller should retry. */
-  async decide(): Promise<FolderLock | TakenFolder | undefined> {
-    for (const name of fs.readdirSync(this.#place).sort()) {
+  async decide(): Promise<DirectoryLock | LockConflict | undefined> {
+    for (const name of fs.readdirSync(this.#socketDir).sort()) {
       const isOther = namePattern.test(name) && name !== this.#name;
       if (!isOther && !newPattern.test(name)) continue;
-      const rival = new Rival(join(this.#place, name));
-      if (!(await rival.isAlive)) {
-        fs.rmSync(join(this.#place, name), { force: true });
+      const contender = new ContenderProbe(join(this.#socketDir, name));
+      if (!(await contender.isAlive)) {
+        fs.rmSync(join(this.#socketDir, name), { force: true });
         continue;
       }
       // That contender has not published its socket yet, so it will see this one when it probes.
       if (!isOther) {
-        rival.leave();
+        contender.close();
         continue;
       }
-      const givesWay = name < this.#name;
-      if (givesWay) this.#giveUp();
-      const owner = await ownerOf(rival, join(this.#place, name));
+      const mustWithdraw = name < this.#name;
+      if (mustWithdraw) this.#withdraw();
+      const owner = await waitForOwner(contender, join(this.#socketDir, name));
       if (owner !== undefined) {
-        this.#giveUp();
+        this.#withdraw();
         return { owner };
       }
-      if (givesWay) return undefined;
+      if (mustWithdraw) return undefined;
     }
     this.#isOwner = true;
-    for (const socket of this.#waiting) socket.end(selfInWords());
+    for (const socket of this.#waiting) socket.end(describeSelf());
     return {
       release: () => {
-        this.#giveUp();
+        this.#withdraw();
       },
     };
   }
 
-  #giveUp(): void {
+  #withdraw(): void {
     if (!this.#server.listening) return;
-    fs.rmSync(join(this.#place, this.#name), { force: true });
+    fs.rmSync(join(this.#socketDir, this.#name), { force: true });
     this.#server.close();
     for (const socket of this.#waiting) socket.destroy();
   }
@@ -217,24 +217,24 @@ class Claim {
  * Returns undefined if the contender withdrew. A process that cannot accept more connections also
  * closes them, so a close is confirmed by reconnecting.
  */
-async function ownerOf(first: Rival, path: string): Promise<string | undefined> {
-  let rival = first;
-  for (let looks = 1; looks <= looksMax; looks++) {
-    const owner = await rival.owner();
+async function waitForOwner(first: ContenderProbe, path: string): Promise<string | undefined> {
+  let contender = first;
+  for (let probes = 1; probes <= maxProbes; probes++) {
+    const owner = await contender.owner();
     if (owner !== undefined) return owner;
-    rival = new Rival(path);
-    if (!(await rival.isAlive)) return undefined;
+    contender = new ContenderProbe(path);
+    if (!(await contender.isAlive)) return undefined;
   }
-  rival.leave();
-  return someone;
+  contender.close();
+  return unknownOwner;
 }
 
 /** A probe connection to another contender. */
-class Rival {
+class ContenderProbe {
   readonly isAlive: Promise<boolean>;
   readonly #socket: Socket;
-  #told = '';
-  #isOver = false;
+  #reply = '';
+  #isClosed = false;
 
   constructor(path: string) {
     let isConnected = false;
@@ -245,19 +245,19 @@ class Rival {
         resolve(true);
       });
       this.#socket.on('error', (error) => {
-        const isDead = goneCodes.includes(codeOf(error));
+        const isDead = staleSocketCodes.includes(codeOf(error));
         // Any other error (no permission, full backlog) means a live process that cannot be
         // queried.
-        const isCut = isConnected || cutCodes.includes(codeOf(error));
-        if (!isDead && !isCut) this.#told = someone;
+        const wasReset = isConnected || resetCodes.includes(codeOf(error));
+        if (!isDead && !wasReset) this.#reply = unknownOwner;
         resolve(!isDead);
       });
     });
     this.#socket.once('close', () => {
-      this.#isOver = true;
+      this.#isClosed = true;
     });
     this.#socket.on('data', (bytes) => {
-      this.#told += bytes.toString();
+      this.#reply += bytes.toString();
     });
   }
 
@@ -268,27 +268,27 @@ class Rival {
     const socket = this.#socket;
     return new Promise((resolve) => {
       const end = (): void => {
-        resolve(this.#told === '' ? undefined : this.#told);
+        resolve(this.#reply === '' ? undefined : this.#reply);
       };
-      if (this.#isOver) {
+      if (this.#isClosed) {
         end();
         return;
       }
       socket.once('close', end);
-      socket.setTimeout(answerMaxMs, () => {
-        this.#told = someone;
+      socket.setTimeout(replyTimeoutMs, () => {
+        this.#reply = unknownOwner;
         socket.destroy();
       });
     });
   }
 
-  leave(): void {
+  close(): void {
     this.#socket.destroy();
   }
 }
 
 /** Includes the hostname, because a PID alone is ambiguous across PID namespaces. */
-const selfInWords = (): string => `process ${process.pid} on ${hostname()}`;
+const describeSelf = (): string => `process ${process.pid} on ${hostname()}`;
 
 const codeOf = (error: unknown): unknown =>
   typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;

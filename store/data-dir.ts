@@ -1,9 +1,9 @@
 // Creates and locks a member's data directory, so that only one process uses it at a time.
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import { lockFolder } from './data-dir-lock.js';
+import { lockDirectory } from './data-dir-lock.js';
 
-export class DataFolderError extends Error {
+export class DataDirError extends Error {
   constructor(message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });
     this.name = 'DataDirError';
@@ -14,20 +14,20 @@ export class DataFolderError extends Error {
  * Creates the directory if needed, locks it and returns a function that releases the lock.
  * @throws DataDirError if the directory is not writable or is in use.
  */
-export async function lockDataFolder(folder: string): Promise<() => void> {
+export async function lockDataDir(dir: string): Promise<() => void> {
   try {
-    makeFolder(folder);
-    fs.accessSync(folder, fs.constants.W_OK | fs.constants.R_OK);
+    ensureDirectory(dir);
+    fs.accessSync(dir, fs.constants.W_OK | fs.constants.R_OK);
   } catch (error) {
-    throw new DataFolderError(`data folder ${folder} is not writable: ${reasonOf(error)}`, error);
+    throw new DataDirError(`data folder ${dir} is not writable: ${describeError(error)}`, error);
   }
-  const lock = await lockFolder(folder).catch((error: unknown) => {
-    throw new DataFolderError(`cannot lock ${folder}: ${reasonOf(error)}`, error);
+  const lock = await lockDirectory(dir).catch((error: unknown) => {
+    throw new DataDirError(`cannot lock ${dir}: ${describeError(error)}`, error);
   });
-  const owner = 'owner' in lock ? lock.owner : olderOwner(folder);
+  const owner = 'owner' in lock ? lock.owner : findLegacyOwner(dir);
   if (owner === undefined && 'release' in lock) return lock.release;
   if ('release' in lock) lock.release();
-  throw new DataFolderError(`data folder ${folder} is in use by ${owner ?? 'another process'}`);
+  throw new DataDirError(`data folder ${dir} is in use by ${owner ?? 'another process'}`);
 }
 
 /**
@@ -35,56 +35,56 @@ export async function lockDataFolder(folder: string): Promise<() => void> {
  * when a parent exists but returns ENOENT for new entries (/proc). This version throws on the
  * second ENOENT.
  */
-export function makeFolder(path: string, mode = 0o700): void {
+export function ensureDirectory(path: string, mode = 0o700): void {
   try {
-    makeLastFolder(path, mode);
+    makeLeafDirectory(path, mode);
   } catch (error) {
     if (!isCode(error, 'ENOENT') || dirname(path) === path) throw error;
-    makeFolder(dirname(path), mode);
-    makeLastFolder(path, mode);
+    ensureDirectory(dirname(path), mode);
+    makeLeafDirectory(path, mode);
   }
 }
 
-function makeLastFolder(path: string, mode: number): void {
+function makeLeafDirectory(path: string, mode: number): void {
   try {
     fs.mkdirSync(path, { mode });
   } catch (error) {
     if (!isCode(error, 'EEXIST')) throw error;
-    requireFolder(path);
+    requireDirectory(path);
   }
 }
 
 /** Throws ENOTDIR if the path is a regular file. */
-function requireFolder(path: string): void {
+function requireDirectory(path: string): void {
   fs.opendirSync(path).closeSync();
 }
 
 /** The contents of the `lock` file that earlier versions wrote. */
-interface OlderLock {
+interface LegacyLock {
   readonly pid: number;
   /** The process start time in clock ticks since boot (Linux only). Detects PID reuse. */
   readonly started: string;
 }
 
 /** Detects a running earlier version that uses the PID lock file, and removes a stale file. */
-function olderOwner(folder: string): string | undefined {
-  const path = join(folder, 'lock');
-  const lock = readOlderLock(path);
+function findLegacyOwner(dir: string): string | undefined {
+  const path = join(dir, 'lock');
+  const lock = readLegacyLock(path);
   if (lock && isAlive(lock)) return `process ${lock.pid}`;
   fs.rmSync(path, { force: true });
   return undefined;
 }
 
-function readOlderLock(path: string): OlderLock | undefined {
+function readLegacyLock(path: string): LegacyLock | undefined {
   try {
     // Safe because frontdesk writes this file, and other contents fail the liveness check.
-    return JSON.parse(fs.readFileSync(path, 'utf8')) as OlderLock;
+    return JSON.parse(fs.readFileSync(path, 'utf8')) as LegacyLock;
   } catch {
     return undefined;
   }
 }
 
-function isAlive(owner: OlderLock): boolean {
+function isAlive(owner: LegacyLock): boolean {
   try {
     process.kill(owner.pid, 0);
   } catch (error) {
@@ -115,7 +115,7 @@ function codeOf(error: unknown): string | undefined {
 const isCode = (error: unknown, code: string): boolean => codeOf(error) === code;
 
 /** Formats an error as `EACCES: permission denied`. The caller adds the operation and the path. */
-const reasonOf = (error: unknown): string =>
+const describeError = (error: unknown): string =>
   codeOf(error) === undefined
     ? String(error)
     : String(error)

@@ -109,7 +109,7 @@ export class StoreError extends Error {
 export const storeErrorCodes = Object.keys(table) as StoreErrorCode[];
 
 /** No etcd server could be reached. A StoreError, by contrast, represents a server's response. */
-export class UnreachedError extends Error {
+export class EtcdUnreachableError extends Error {
   constructor(url: string, cause: unknown) {
     super(`no etcd answers at ${url}`, { cause });
     this.name = 'EtcdUnreachableError';

@@ -3,12 +3,12 @@
 // loaded lazily, when URLs are served.
 import { Gateway } from './etcd-server/http/gateway.js';
 import { httpHandler } from './etcd-server/http/handler.js';
-import { startPagesServer } from './etcd-server/http/metrics-server.js';
+import { startHttpOnlyServer } from './etcd-server/http/metrics-server.js';
 import { processMetrics } from '../runtime/process-metrics.js';
 import { EtcdMetrics } from './etcd-server/metrics.js';
 import {
   etcdServices,
-  requestBytesMaxOf,
+  getMaxRequestBytes,
   startEtcdServer,
   type EtcdServer,
   type EtcdServerOptions,
@@ -16,11 +16,11 @@ import {
 import { electionService } from './etcd-server/services/election-service.js';
 import { lockService } from './etcd-server/services/lock-service.js';
 import type { HttpHandler } from './etcd-server/grpc-http-mux.js';
-import { unreadMsDefault } from './etcd-server/slow-reader-timeout.js';
+import { defaultSlowReaderTimeoutMs } from './etcd-server/slow-reader-timeout.js';
 import { clusterVersion, etcdVersion } from './etcd-server/version.js';
 import { measureLoopDelay } from '../runtime/event-loop-monitor.js';
-import { familyOf, metric, type MetricFamily } from '../runtime/metrics.js';
-import type { StoreNode } from './member-api.js';
+import { sampleToFamily, metric, type MetricFamily } from '../runtime/metrics.js';
+import type { MemberApi } from './member-api.js';
 
 export type { EtcdServer } from './etcd-server/server.js';
 
@@ -45,13 +45,13 @@ export interface EtcdApi extends EtcdServer {
 }
 
 /** Bounds unauthenticated connections to the metrics URLs. A scraper needs only one or two. */
-const monitorsMax = 1000;
+const maxMetricsConnections = 1000;
 
 /**
  * Starts all listeners. If one fails, the others are closed.
  * @throws TypeError for an invalid URL, or a system error such as EADDRINUSE.
  */
-export async function startEtcdApi(node: StoreNode, options: EtcdApiOptions): Promise<EtcdApi> {
+export async function startEtcdApi(node: MemberApi, options: EtcdApiOptions): Promise<EtcdApi> {
   const counts = new EtcdMetrics();
   const serverOptions = {
     ...options,
@@ -60,13 +60,13 @@ export async function startEtcdApi(node: StoreNode, options: EtcdApiOptions): Pr
   };
   const { listenHttpUrls = [], listenMetricsUrls = [], report = () => undefined } = options;
   const delay = measureLoopDelay();
-  const metrics = (): MetricFamily[] => [...metricsOf(node, counts), ...delay.families()];
-  const parts = { node, metrics, report };
-  const pages = httpHandler(parts);
-  const gateway = options.hasGateway !== false && gatewayOf(node, serverOptions);
-  const all = onlyHosts(
+  const metrics = (): MetricFamily[] => [...collectMetrics(node, counts), ...delay.families()];
+  const deps = { node, metrics, report };
+  const pages = httpHandler(deps);
+  const gateway = options.hasGateway !== false && createGateway(node, serverOptions);
+  const all = restrictHosts(
     options.hostWhitelist,
-    gateway ? httpHandler({ ...parts, gateway }) : pages,
+    gateway ? httpHandler({ ...deps, gateway }) : pages,
   );
   const open: { close(graceMs?: number): Promise<void> }[] = [];
   const close = async (graceMs?: number): Promise<void> => {
@@ -77,10 +77,10 @@ export async function startEtcdApi(node: StoreNode, options: EtcdApiOptions): Pr
     const http = listenHttpUrls.length === 0 ? { http: all } : {};
     const server = await startEtcdServer(node, { ...serverOptions, ...http });
     open.push(server);
-    const forMonitors = { ...serverOptions, connectionsMax: monitorsMax };
-    const metricsServer = await startPagesServer(listenMetricsUrls, pages, forMonitors);
+    const metricsOptions = { ...serverOptions, maxConnections: maxMetricsConnections };
+    const metricsServer = await startHttpOnlyServer(listenMetricsUrls, pages, metricsOptions);
     open.push(metricsServer);
-    const httpServer = await startPagesServer(listenHttpUrls, all, serverOptions);
+    const httpServer = await startHttpOnlyServer(listenHttpUrls, all, serverOptions);
     open.push(httpServer);
     return { ...server, metricsUrls: metricsServer.urls, httpUrls: httpServer.urls, close };
   } catch (error) {
@@ -89,35 +89,35 @@ export async function startEtcdApi(node: StoreNode, options: EtcdApiOptions): Pr
   }
 }
 
-function gatewayOf(
-  node: StoreNode,
+function createGateway(
+  node: MemberApi,
   options: EtcdServerOptions & { readonly metrics: EtcdMetrics },
 ): Gateway {
   const {
     report = () => undefined,
-    concurrentStreamsMax = Infinity,
-    unreadMs = unreadMsDefault,
+    maxConcurrentStreams = Infinity,
+    unreadMs = defaultSlowReaderTimeoutMs,
   } = options;
   return new Gateway(node, etcdServices(node, options, options.metrics), {
-    maxRequestBytes: requestBytesMaxOf(options),
-    callsMax: concurrentStreamsMax,
+    maxRequestBytes: getMaxRequestBytes(options),
+    maxCalls: maxConcurrentStreams,
     unreadMs,
     report,
   });
 }
 
-function metricsOf(node: StoreNode, counts: EtcdMetrics): readonly MetricFamily[] {
-  const version = (whose: string, label: Readonly<Record<string, string>>): MetricFamily =>
+function collectMetrics(node: MemberApi, counts: EtcdMetrics): readonly MetricFamily[] {
+  const version = (component: string, label: Readonly<Record<string, string>>): MetricFamily =>
     metric(
       'gauge',
-      `etcd_${whose}_version`,
+      `etcd_${component}_version`,
       'Which version is running. 1 for the label with it.',
       1,
       label,
     );
   return [
     ...node.metrics(),
-    ...counts.samples().map(familyOf),
+    ...counts.samples().map(sampleToFamily),
     ...processMetrics(),
     version('server', { server_version: etcdVersion }),
     version('cluster', { cluster_version: clusterVersion.replace(/\.0$/, '') }),
@@ -125,12 +125,12 @@ function metricsOf(node: StoreNode, counts: EtcdMetrics): readonly MetricFamily[
 }
 
 /** Rejects unlisted Host headers, to protect against DNS rebinding. */
-function onlyHosts(hosts: readonly string[] | undefined, handler: HttpHandler): HttpHandler {
+function restrictHosts(hosts: readonly string[] | undefined, handler: HttpHandler): HttpHandler {
   if (hosts === undefined || hosts.length === 0 || hosts.includes('*')) return handler;
   return (request, response) => {
     // HTTP/2 uses `:authority` instead of Host.
-    const { host: named = request.headers[':authority'] ?? '' } = request.headers;
-    const host = String(named).replace(/:\d+$/, '');
+    const { host: hostHeader = request.headers[':authority'] ?? '' } = request.headers;
+    const host = String(hostHeader).replace(/:\d+$/, '');
     if ('encrypted' in request.socket || hosts.includes(host)) handler(request, response);
     else response.writeHead(421, { 'Content-Type': 'text/plain' }).end('unknown Host\n');
   };

@@ -17,7 +17,7 @@ export interface HeldWrite {
   readonly gate: Gate;
 }
 
-export interface ObstacleListener {
+export interface FaultListener {
   held?(write: HeldWrite): void;
   /** Called when a write is released explicitly, by a client disconnect or by the hold timeout. */
   released?(write: HeldWrite): void;
@@ -25,7 +25,7 @@ export interface ObstacleListener {
   changed?(): void;
 }
 
-interface Chosen {
+interface TrackedWrite {
   /** The breakpoints that the write has not reached yet. */
   readonly gates: Set<Gate>;
   waits?: {
@@ -36,23 +36,23 @@ interface Chosen {
 }
 
 /** Holds expire after this time, in case the user has left. */
-export const holdMsMax = 5 * 60_000;
+export const maxHoldMs = 5 * 60_000;
 
-export class Obstacles {
+export class FaultInjector {
   /**
    * A clock for request deadlines. Its monotonic time excludes periods in which a write was held.
    */
-  readonly patience: Clock;
+  readonly requestClock: Clock;
   readonly #clock: Clock;
-  readonly #listeners = new Set<ObstacleListener>();
+  readonly #listeners = new Set<FaultListener>();
   /** Armed breakpoints, each with a User-Agent predicate that selects the next write to hold. */
   readonly #armed = new Map<Gate, (agent: string) => boolean>();
-  readonly #chosen = new Map<string, Chosen>();
+  readonly #writes = new Map<string, TrackedWrite>();
   #isCutOff = false;
   #parksReplies = false;
   #cancelParking = (): void => undefined;
   #isPatient = false;
-  #cancelPatience = (): void => undefined;
+  #cancelDeadlinePause = (): void => undefined;
   /** The total duration of past holds. `#heldSinceMs` is the start of the current hold. */
   #heldMs = 0;
   #heldSinceMs: number | undefined;
@@ -61,7 +61,7 @@ export class Obstacles {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.patience = {
+    this.requestClock = {
       now: () => clock.now(),
       monotonic: () => (this.#heldSinceMs ?? clock.monotonic()) - this.#heldMs,
       // No deadline can expire during a hold, so timers that poll for deadlines are slowed down.
@@ -70,7 +70,7 @@ export class Obstacles {
     };
   }
 
-  listen(listener: ObstacleListener): () => void {
+  listen(listener: FaultListener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
@@ -93,7 +93,7 @@ export class Obstacles {
   set parksReplies(parksReplies: boolean) {
     this.#parksReplies = parksReplies;
     this.#cancelParking();
-    this.#cancelParking = this.#endsLater(parksReplies, () => {
+    this.#cancelParking = this.#scheduleExpiry(parksReplies, () => {
       this.parksReplies = false;
     });
     this.#changed();
@@ -109,21 +109,21 @@ export class Obstacles {
 
   set isPatient(isPatient: boolean) {
     this.#isPatient = isPatient;
-    this.#cancelPatience();
-    this.#cancelPatience = this.#endsLater(isPatient, () => {
+    this.#cancelDeadlinePause();
+    this.#cancelDeadlinePause = this.#scheduleExpiry(isPatient, () => {
       this.isPatient = false;
     });
     this.#changed();
   }
 
   /** Schedules the fault's expiry, in case it is never cleared. Returns a cancel function. */
-  #endsLater(isOn: boolean, end: () => void): () => void {
-    return isOn ? this.#clock.after(holdMsMax, end) : (): void => undefined;
+  #scheduleExpiry(isOn: boolean, end: () => void): () => void {
+    return isOn ? this.#clock.after(maxHoldMs, end) : (): void => undefined;
   }
 
   /** Sets a breakpoint for the next write whose User-Agent satisfies `matches`. */
-  arm(gate: Gate, picks: (agent: string) => boolean): void {
-    this.#armed.set(gate, picks);
+  arm(gate: Gate, matches: (agent: string) => boolean): void {
+    this.#armed.set(gate, matches);
   }
 
   disarm(gate: Gate): void {
@@ -135,12 +135,12 @@ export class Obstacles {
   }
 
   /** Registers an incoming write. Returns true if it matches an armed breakpoint. */
-  meet(id: string, agent: string): boolean {
+  track(id: string, agent: string): boolean {
     if (this.#armed.size === 0) return false;
-    const shut = [...this.#armed].filter(([, picks]) => picks(agent)).map(([gate]) => gate);
-    if (shut.length === 0) return false;
-    for (const gate of shut) this.#armed.delete(gate);
-    this.#chosen.set(id, { gates: new Set(shut) });
+    const matched = [...this.#armed].filter(([, matches]) => matches(agent)).map(([gate]) => gate);
+    if (matched.length === 0) return false;
+    for (const gate of matched) this.#armed.delete(gate);
+    this.#writes.set(id, { gates: new Set(matched) });
     return true;
   }
 
@@ -149,11 +149,11 @@ export class Obstacles {
    * rejects if the client disconnects, in which case nothing has been written.
    */
   at(gate: 'admission' | 'transaction', id: string | undefined): Promise<void> | undefined {
-    if (this.#chosen.size === 0 || id === undefined) return undefined;
-    const chosen = this.#chosen.get(id);
-    if (chosen?.gates.has(gate) !== true) return undefined;
+    if (this.#writes.size === 0 || id === undefined) return undefined;
+    const write = this.#writes.get(id);
+    if (write?.gates.has(gate) !== true) return undefined;
     return new Promise((resolve, reject) => {
-      this.#hold(id, chosen, gate, (error) => {
+      this.#hold(id, write, gate, (error) => {
         if (error === undefined) resolve();
         else reject(error);
       });
@@ -165,41 +165,41 @@ export class Obstacles {
    * notified when it is released.
    */
   staysQueued(id: string | undefined): boolean {
-    if (this.#chosen.size === 0 || id === undefined) return false;
-    const chosen = this.#chosen.get(id);
-    if (chosen === undefined) return false;
-    if (chosen.waits !== undefined) return true;
-    const gate = (['disk', 'followers'] as const).find((each) => chosen.gates.has(each));
+    if (this.#writes.size === 0 || id === undefined) return false;
+    const write = this.#writes.get(id);
+    if (write === undefined) return false;
+    if (write.waits !== undefined) return true;
+    const gate = (['disk', 'followers'] as const).find((each) => write.gates.has(each));
     if (gate === undefined) return false;
-    this.#hold(id, chosen, gate, () => undefined);
+    this.#hold(id, write, gate, () => undefined);
     return true;
   }
 
   /** Lets a held write continue to its next breakpoint. */
   release(id: string): void {
-    this.#chosen.get(id)?.waits?.go();
+    this.#writes.get(id)?.waits?.go();
   }
 
   /** Drops a write's breakpoints once its client has disconnected or received the response. */
   forget(id: string): void {
-    const chosen = this.#chosen.get(id);
-    if (chosen === undefined) return;
-    this.#chosen.delete(id);
-    chosen.gates.clear();
-    chosen.waits?.go(new StoreError('stopped'));
+    const write = this.#writes.get(id);
+    if (write === undefined) return;
+    this.#writes.delete(id);
+    write.gates.clear();
+    write.waits?.go(new StoreError('stopped'));
   }
 
-  #hold(id: string, chosen: Chosen, gate: Gate, goOn: (error?: Error) => void): void {
-    chosen.gates.delete(gate);
+  #hold(id: string, write: TrackedWrite, gate: Gate, resume: (error?: Error) => void): void {
+    write.gates.delete(gate);
     const go = (error?: Error): void => {
-      chosen.waits?.cancel();
-      delete chosen.waits;
-      goOn(error);
-      this.#tell((listener) => listener.released?.({ id, gate }));
+      write.waits?.cancel();
+      delete write.waits;
+      resume(error);
+      this.#notify((listener) => listener.released?.({ id, gate }));
       this.#changed();
     };
-    chosen.waits = { gate, go, cancel: this.#clock.after(holdMsMax, go) };
-    this.#tell((listener) => listener.held?.({ id, gate }));
+    write.waits = { gate, go, cancel: this.#clock.after(maxHoldMs, go) };
+    this.#notify((listener) => listener.held?.({ id, gate }));
     this.#changed();
   }
 
@@ -207,17 +207,17 @@ export class Obstacles {
     const isHolding =
       this.#isPatient ||
       this.#parksReplies ||
-      [...this.#chosen.values()].some(({ waits }) => waits !== undefined);
+      [...this.#writes.values()].some(({ waits }) => waits !== undefined);
     const nowMs = this.#clock.monotonic();
     if (isHolding) this.#heldSinceMs ??= nowMs;
     else if (this.#heldSinceMs !== undefined) {
       this.#heldMs += nowMs - this.#heldSinceMs;
       this.#heldSinceMs = undefined;
     }
-    this.#tell((listener) => listener.changed?.());
+    this.#notify((listener) => listener.changed?.());
   }
 
-  #tell(say: (listener: ObstacleListener) => void): void {
-    for (const listener of [...this.#listeners]) say(listener);
+  #notify(callback: (listener: FaultListener) => void): void {
+    for (const listener of [...this.#listeners]) callback(listener);
   }
 }

@@ -1,19 +1,19 @@
 // Wraps the store that `startStore` returns. JavaScript callers can pass anything, and an argument
 // of the wrong type must be rejected before it is written to the log and replayed at every start.
 import { isUint8Array } from 'node:util/types';
-import { shown, type Wanted } from '../runtime/option-validation.js';
+import { formatOptionValue, type OptionType } from '../runtime/option-validation.js';
 import { isLeaseId, type KeyValueStore } from './kv.js';
 
-const bytes: Wanted = {
+const bytes: OptionType = {
   what: "a Uint8Array, such as new TextEncoder().encode('a')",
   fits: isUint8Array,
 };
-const integer: Wanted = { what: 'an integer', fits: Number.isInteger };
-const seconds: Wanted = {
+const integer: OptionType = { what: 'an integer', fits: Number.isInteger };
+const seconds: OptionType = {
   what: 'a number',
   fits: (value) => typeof value === 'number' && !Number.isNaN(value),
 };
-const leaseId: Wanted = { what: 'a signed 64-bit bigint, such as 1n', fits: isLeaseId };
+const leaseId: OptionType = { what: 'a signed 64-bit bigint, such as 1n', fits: isLeaseId };
 
 const fieldTypes = new Map([
   ['key', bytes],
@@ -62,7 +62,7 @@ function checkFields(request: unknown): TypeError | undefined {
   return undefined;
 }
 
-function check(name: string, value: unknown, { what, fits }: Wanted): TypeError | undefined {
+function check(name: string, value: unknown, { what, fits }: OptionType): TypeError | undefined {
   if (fits(value)) return undefined;
-  return new TypeError(`invalid value ${shown(value)} for ${name}: expected ${what}`);
+  return new TypeError(`invalid value ${formatOptionValue(value)} for ${name}: expected ${what}`);
 }

@@ -133,14 +133,14 @@ export interface Txn {
    * The ID of the API request that issued this transaction. It is used for tracing and is not
    * stored.
    */
-  readonly [doneFor]?: string | undefined;
+  readonly [requestIdKey]?: string | undefined;
 }
 
 /**
  * Attaches the request ID to a Txn for tracing. It is a symbol so that it is not serialized into
  * the Raft log.
  */
-export const doneFor: unique symbol = Symbol('request ID');
+export const requestIdKey: unique symbol = Symbol('request ID');
 
 export type OpResult =
   | ({ readonly type: 'range' } & RangeResult)

@@ -1,12 +1,12 @@
 // Wrappers that import parts of the store on first use. A standalone server starts in half the time
 // without gRPC, a server on an external etcd needs no member, and backups are optional.
-import type { Restored, RestoreOptions } from './backup/restore.js';
+import type { RestoreResult, RestoreOptions } from './backup/restore.js';
 import type { BackupStatus } from './backup/status.js';
 import type { EtcdClientOptions } from './etcd-client/connect.js';
 import type { EtcdApi, EtcdApiOptions } from './etcd-api.js';
 import type { OpenBackupOptions } from './import-etcd/open-backup.js';
 import type { KeyValueStore } from './kv.js';
-import type { StoreNode } from './member-api.js';
+import type { MemberApi } from './member-api.js';
 import type { PeersOptions } from './consensus/peers/peers.js';
 import type { Transport } from './consensus/transport.js';
 import type { Member } from './member/member.js';
@@ -16,7 +16,7 @@ import type { MemberOptions } from './member/options.js';
  * Serves the etcd API for a member.
  * @throws TypeError for an invalid URL, or a system error such as EADDRINUSE.
  */
-export async function startEtcdApi(node: StoreNode, options: EtcdApiOptions): Promise<EtcdApi> {
+export async function startEtcdApi(node: MemberApi, options: EtcdApiOptions): Promise<EtcdApi> {
   return (await import('./etcd-api.js')).startEtcdApi(node, options);
 }
 
@@ -42,13 +42,13 @@ export async function* fetchSnapshot(options: EtcdClientOptions): AsyncGenerator
 }
 
 /** Creates a member's data directory from a backup. */
-export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
+export async function restoreBackup(options: RestoreOptions): Promise<RestoreResult> {
   return (await import('./backup/restore.js')).restoreBackup(options);
 }
 
 /** Reads the status of a backup file. See backup/status.ts for the errors. */
 export async function statusOfBackup(path: string): Promise<BackupStatus> {
-  return (await import('./backup/status.js')).statusOfBackup(path);
+  return (await import('./backup/status.js')).readBackupStatus(path);
 }
 
 /** Opens a snapshot or the data directory of a stopped etcd for reading. */

@@ -36,7 +36,7 @@ export interface Caller {
  * A watch that can also be polled, which avoids a promise per event. Its single consumer must
  * either iterate or poll.
  */
-export interface NodeWatch extends AsyncIterable<WatchBatch> {
+export interface PollableWatch extends AsyncIterable<WatchBatch> {
   /** Returns the next complete revision, if one is ready. Throws the watch's final error once. */
   take(): WatchBatch | undefined;
   /** Calls `listener` when batches may have become available. The listener must defer `take`. */
@@ -52,7 +52,7 @@ export interface NodeWatch extends AsyncIterable<WatchBatch> {
  * A KeyValueStore with one caller's permissions, plus the rest of etcd's lease API. Methods can
  * fail with `permission-denied`, `user-empty` and other auth errors.
  */
-export interface NodeStore extends KeyValueStore {
+export interface MemberKeyValueStore extends KeyValueStore {
   /**
    * A streaming `range` for results of any size. `take` receives the key-values in ordered slices,
    * and `check` runs before anything is read. Either may throw to abort the read.
@@ -65,9 +65,9 @@ export interface NodeStore extends KeyValueStore {
   /**
    * For a read-only txn, `onRead` receives key-values as they are read and may throw to abort it.
    */
-  txn(txn: Txn, tell?: (kvs: readonly KeyValue[]) => void): Promise<TxnResult>;
+  txn(txn: Txn, onRead?: (kvs: readonly KeyValue[]) => void): Promise<TxnResult>;
   /** Throws synchronously if the caller lacks permission. */
-  watch(query: WatchQuery, signal: AbortSignal): NodeWatch;
+  watch(query: WatchQuery, signal: AbortSignal): PollableWatch;
   /** With `physical`, resolves only after the old revisions are removed from the database. */
   compact(revision: Revision, physical?: boolean): Promise<Revision>;
   /** Queries the leader. Resolves to undefined for an unknown lease. `keys` requires `withKeys`. */
@@ -147,7 +147,7 @@ export interface NodeStatus {
   readonly errors: readonly string[];
 }
 
-export interface KeyHashAnswer {
+export interface HashKvResult {
   readonly hash: number;
   /** -1 if the store has never been compacted. */
   readonly compactRevision: number;
@@ -177,7 +177,7 @@ export interface NodeMaintenance {
    * etcd's HashKV. Revision 0 means the latest.
    * @throws StoreError `compacted` or `future-revision`.
    */
-  hashKv(revision: Revision, caller?: Caller): Promise<KeyHashAnswer>;
+  hashKv(revision: Revision, caller?: Caller): Promise<HashKvResult>;
   snapshot(caller?: Caller): Promise<NodeSnapshot>;
 }
 
@@ -240,7 +240,7 @@ export interface AuthAdmin {
 }
 
 /** A member's current Raft state, for live monitoring. */
-export interface NodePulse {
+export interface MemberRaftStatus {
   readonly role: 'leader' | 'follower' | 'candidate';
   /** 0n if no leader is known. */
   readonly leader: bigint;
@@ -259,14 +259,14 @@ export interface NodePulse {
   readonly compactRevision: number;
 }
 
-export interface StoreNode {
+export interface MemberApi {
   readonly name: string;
-  pulse(): NodePulse;
+  pulse(): MemberRaftStatus;
   /** Returns a member's --name, or its hexadecimal ID if the name is not known yet. */
   nameOf(member: bigint): string;
   header(): NodeHeader;
   /** Returns the store with `caller`'s permissions. It is cheap enough to call per request. */
-  storeFor(caller?: Caller): NodeStore;
+  storeFor(caller?: Caller): MemberKeyValueStore;
   readonly cluster: ClusterAdmin;
   readonly maintenance: NodeMaintenance;
   readonly auth: AuthAdmin;

@@ -3,7 +3,13 @@ import { setImmediate } from 'node:timers';
 import { checkedKv } from './kv-argument-checks.js';
 import type { Clock } from '../runtime/clock.js';
 import type { EtcdApi } from './etcd-api.js';
-import { aClock, aFunction, aString, strings, wrongOption } from '../runtime/option-validation.js';
+import {
+  aClock,
+  aFunction,
+  aString,
+  strings,
+  findInvalidOption,
+} from '../runtime/option-validation.js';
 import type { KeyValueStore } from './kv.js';
 import { openMember } from './member/open-member.js';
 import { startEtcdApi } from './lazy-imports.js';
@@ -65,8 +71,8 @@ export async function startStore(options: StoreOptions = {}): Promise<Store> {
   const { listenClientUrls = ['http://127.0.0.1:0'], random = Math.random, ...unknown } = others;
   // A typo such as `datadir` would otherwise silently create an in-memory store.
   for (const name of Object.keys(unknown)) throw new TypeError(`unknown option: ${name}`);
-  const wrong = wrongOption(options, wanted);
-  if (wrong !== undefined) throw new TypeError(wrong.message);
+  const invalid = findInvalidOption(options, optionTypes);
+  if (invalid !== undefined) throw new TypeError(invalid.message);
   const member = await openMember({
     ...(dataDir !== undefined && { dataDir }),
     ...(clock && { clock }),
@@ -84,7 +90,7 @@ export async function startStore(options: StoreOptions = {}): Promise<Store> {
   try {
     if (listenClientUrls.length > 0) {
       api = await startEtcdApi(member, { listenClientUrls, random, ...(clock && { clock }) });
-      await member.tellClientUrls(api.urls);
+      await member.publishClientUrls(api.urls);
     }
   } catch (error) {
     await close();
@@ -105,7 +111,7 @@ export async function startStore(options: StoreOptions = {}): Promise<Store> {
 
 const graceMs = 100;
 
-const wanted = {
+const optionTypes = {
   dataDir: aString,
   listenClientUrls: strings,
   clock: aClock,

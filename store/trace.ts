@@ -85,7 +85,7 @@ export interface Marks {
 }
 
 /** A recorded mark. `atMs` is on the cluster's monotonic clock. */
-export type Marked = {
+export type TraceMark = {
   [Name in keyof Marks]: { readonly mark: Name; readonly atMs: number } & Marks[Name];
 }[keyof Marks];
 
@@ -103,7 +103,7 @@ export interface Tracer {
  * A listener must be fast and must not throw. It can return false for `received` to opt out of that
  * request.
  */
-export type Listener = (marked: Marked) => unknown;
+export type Listener = (event: TraceMark) => unknown;
 
 export class Trace implements Tracer {
   readonly #clock: Clock;
@@ -123,9 +123,13 @@ export class Trace implements Tracer {
     this.#listeners.add(listener);
     this.#mark ??= (name, detail) => {
       // Safe because `detail` is typed by `name`, which the compiler cannot correlate.
-      const marked = { mark: name, atMs: this.#clock.monotonic(), ...detail } as unknown as Marked;
+      const event = {
+        mark: name,
+        atMs: this.#clock.monotonic(),
+        ...detail,
+      } as unknown as TraceMark;
       let isWanted = false;
-      for (const each of this.#listeners) if (each(marked) !== false) isWanted = true;
+      for (const each of this.#listeners) if (each(event) !== false) isWanted = true;
       return isWanted;
     };
     return () => {
@@ -136,7 +140,7 @@ export class Trace implements Tracer {
 }
 
 /** Selects the marks of one request, including those of its log entries and revisions. */
-export function journeyOf(id: string, marks: readonly Marked[]): readonly Marked[] {
+export function selectRequestMarks(id: string, marks: readonly TraceMark[]): readonly TraceMark[] {
   const indexes = marks.flatMap((each) =>
     each.mark === 'logged' && each.ids.includes(id) ? [each.index] : [],
   );
@@ -145,9 +149,9 @@ export function journeyOf(id: string, marks: readonly Marked[]): readonly Marked
   );
   const reached = new Map<string, number>();
   /** A mark covers all entries up to its index that no earlier mark covered. */
-  const isFirstOf = (what: string, index: number): boolean => {
-    const before = reached.get(what) ?? 0;
-    reached.set(what, Math.max(before, index));
+  const isFirstOf = (stage: string, index: number): boolean => {
+    const before = reached.get(stage) ?? 0;
+    reached.set(stage, Math.max(before, index));
     return indexes.some((own) => own > before && own <= index);
   };
   return marks.filter((each) => {

@@ -6,15 +6,15 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const folders = ['apiserver', 'cli', 'runtime', 'store'];
+const sourceDirs = ['apiserver', 'cli', 'runtime', 'store'];
 
 type Imports = ReadonlyMap<string, readonly string[]>;
 
 function readImports(): Imports {
-  const files = folders.flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+  const files = sourceDirs.flatMap((dir) =>
+    readdirSync(join(root, dir), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))
-      .map((name) => join(folder, name)),
+      .map((name) => join(dir, name)),
   );
   return new Map(
     files.map((file) => {
@@ -26,7 +26,7 @@ function readImports(): Imports {
 }
 
 /** Returns the transitive imports of `file`. */
-function reachedFrom(file: string, imports: Imports): ReadonlySet<string> {
+function transitiveImports(file: string, imports: Imports): ReadonlySet<string> {
   const reached = new Set<string>();
   const next = [file];
   for (let at = next.pop(); at !== undefined; at = next.pop())
@@ -40,11 +40,15 @@ function reachedFrom(file: string, imports: Imports): ReadonlySet<string> {
 
 it('the source files have no import cycles', () => {
   const imports = readImports();
-  const reached = new Map([...imports.keys()].map((file) => [file, reachedFrom(file, imports)]));
-  const inCircles = [...reached].filter(([file, others]) => others.has(file)).map(([file]) => file);
-  const circleOf = (file: string): readonly string[] =>
-    inCircles.filter(
+  const reached = new Map(
+    [...imports.keys()].map((file) => [file, transitiveImports(file, imports)]),
+  );
+  const filesInCycles = [...reached]
+    .filter(([file, others]) => others.has(file))
+    .map(([file]) => file);
+  const findCycle = (file: string): readonly string[] =>
+    filesInCycles.filter(
       (other) => reached.get(file)?.has(other) === true && reached.get(other)?.has(file) === true,
     );
-  expect(inCircles.map(circleOf)).toEqual([]);
+  expect(filesInCycles.map(findCycle)).toEqual([]);
 });

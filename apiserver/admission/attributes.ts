@@ -4,7 +4,7 @@ import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import type { AdmissionRequest } from './chain.js';
 
-const kindOf = ({
+const groupVersionKind = ({
   group,
   version,
   kind,
@@ -13,26 +13,28 @@ const kindOf = ({
   version,
   kind,
 });
-const resourceOf = ({ group, version, plural }: Resource): JsonObject => ({
+const groupVersionResource = ({ group, version, plural }: Resource): JsonObject => ({
   group,
   version,
   resource: plural,
 });
 
 /** `matched` is the resource in the API version that the rule matched. */
-export function attributesOf(request: AdmissionRequest, asked: Resource): JsonObject {
+export function buildRequestAttributes(request: AdmissionRequest, matched: Resource): JsonObject {
   const { resource, subresource, name, operation, user, isDryRun } = request;
   // A request for a Namespace reports the Namespace's own name as its namespace.
   const isNamespace = resource.group === '' && resource.plural === 'namespaces';
   const namespace = isNamespace ? name : (request.namespace ?? '');
-  const kind = (row: Resource): JsonObject =>
-    kindOf(subresource === undefined ? row : (row.subresources[subresource]?.kind ?? row));
+  const kind = (target: Resource): JsonObject =>
+    groupVersionKind(
+      subresource === undefined ? target : (target.subresources[subresource]?.kind ?? target),
+    );
   return {
-    kind: kind(asked),
-    resource: resourceOf(asked),
+    kind: kind(matched),
+    resource: groupVersionResource(matched),
     ...(subresource !== undefined && { subResource: subresource }),
     requestKind: kind(resource),
-    requestResource: resourceOf(resource),
+    requestResource: groupVersionResource(resource),
     ...(subresource !== undefined && { requestSubResource: subresource }),
     ...(name !== '' && { name }),
     ...(namespace !== '' && { namespace }),

@@ -2,47 +2,49 @@
 // so an expression that needs an asynchronous authorization decision is run again once the decision
 // is cached.
 import type { Authorizer } from '../auth/authorization/authorizer.js';
-import { selectionOf } from '../auth/authorization/request-selectors.js';
-import type { Compiled, Evaluation } from '../cel/environment.js';
+import { createLazySelectors } from '../auth/authorization/request-selectors.js';
+import type { CompiledExpression, Evaluation } from '../cel/environment.js';
 import {
-  authorizerOf,
-  resourceCheckOf,
-  type AccessAnswer,
-  type AccessQuestion,
-  type AskAccess,
+  createAuthorizerValue,
+  createResourceCheckValue,
+  type CelAuthorizationDecision,
+  type CelAuthorizationRequest,
+  type CelAuthorize,
 } from '../cel/library/authorizer.js';
-import type { Result } from '../cel/checker/declarations.js';
+import type { CelResult } from '../cel/checker/declarations.js';
 import { requestType } from '../cel/admission-variables.js';
-import { costOfTurn, Paused } from '../cel/interpreter/frame.js';
-import { valueOf } from '../cel/schema/json-to-cel.js';
+import { costPerTimeSlice, Paused } from '../cel/interpreter/frame.js';
+import { jsonToCel } from '../cel/schema/json-to-cel.js';
 import type { Json } from '../apimachinery/kube-object.js';
-import { askerOf } from '../apimachinery/user-info.js';
+import { fairnessKey } from '../apimachinery/user-info.js';
 import type { Resource } from '../kinds/resource.js';
-import { fillTurn, laterTurn } from '../../runtime/scheduler/yield.js';
-import { attributesOf } from './attributes.js';
+import { chargeIteration, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { buildRequestAttributes } from './attributes.js';
 import type { AdmissionRequest } from './chain.js';
 
 /** Caches the results of the CEL `authorizer` variable across all expressions of one request. */
-export class AccessAnswers {
+export class CachingAuthorizer {
   readonly #authorizer: Authorizer;
   readonly #request: AdmissionRequest;
-  readonly #known = new Map<string, AccessAnswer>();
+  readonly #cache = new Map<string, CelAuthorizationDecision>();
 
   constructor(authorizer: Authorizer, request: AdmissionRequest) {
     this.#authorizer = authorizer;
     this.#request = request;
   }
 
-  readonly ask: AskAccess = (question) => {
-    const id = JSON.stringify(question);
-    const known = this.#known.get(id);
-    if (known !== undefined) return known;
-    const found = this.#find(question);
-    if (!(found instanceof Promise)) return found;
-    throw new Unanswered(found.then((answer) => void this.#known.set(id, answer)));
+  readonly ask: CelAuthorize = (query) => {
+    const id = JSON.stringify(query);
+    const cached = this.#cache.get(id);
+    if (cached !== undefined) return cached;
+    const result = this.#authorize(query);
+    if (!(result instanceof Promise)) return result;
+    throw new PendingResultError(result.then((decision) => void this.#cache.set(id, decision)));
   };
 
-  #find(question: AccessQuestion): AccessAnswer | Promise<AccessAnswer> {
+  #authorize(
+    query: CelAuthorizationRequest,
+  ): CelAuthorizationDecision | Promise<CelAuthorizationDecision> {
     const {
       verb,
       path,
@@ -53,27 +55,33 @@ export class AccessAnswers {
       name = '',
       fieldSelector = '',
       labelSelector = '',
-    } = question;
-    const selection = selectionOf(verb, fieldSelector, labelSelector);
+    } = query;
+    const selection = createLazySelectors(verb, fieldSelector, labelSelector);
     const attributes = {
-      user: this.#userOf(question),
+      user: this.#userOf(query),
       verb,
-      asker: askerOf(this.#request.user),
+      asker: fairnessKey(this.#request.user),
       path: path ?? '',
       resource:
         path === undefined
           ? { group, version: '*', plural: resource, subresource, namespace, name, selection }
           : undefined,
     };
-    const answered = ({ allowed, reason }: { allowed: boolean; reason: string }): AccessAnswer => ({
+    const toResult = ({
+      allowed,
+      reason,
+    }: {
+      allowed: boolean;
+      reason: string;
+    }): CelAuthorizationDecision => ({
       isAllowed: allowed,
       reason,
     });
     const decision = this.#authorizer.authorize(attributes);
-    return decision instanceof Promise ? decision.then(answered) : answered(decision);
+    return decision instanceof Promise ? decision.then(toResult) : toResult(decision);
   }
 
-  #userOf({ serviceAccount }: AccessQuestion) {
+  #userOf({ serviceAccount }: CelAuthorizationRequest) {
     if (serviceAccount === undefined) return this.#request.user;
     const [namespace = '', name = ''] = serviceAccount.split('/');
     const groups = [
@@ -86,11 +94,11 @@ export class AccessAnswers {
 }
 
 /** Thrown to interrupt an evaluation that must be run again once `pending` settles. */
-export class Unanswered extends Error {
-  readonly answer: Promise<unknown>;
-  constructor(answer: Promise<unknown>) {
+export class PendingResultError extends Error {
+  readonly pending: Promise<unknown>;
+  constructor(pending: Promise<unknown>) {
     super('result is still pending');
-    this.answer = answer;
+    this.pending = pending;
   }
 }
 
@@ -98,65 +106,71 @@ export class Unanswered extends Error {
  * Calls `run` until it completes, waiting in between for pending results or for the next event-loop
  * iteration.
  */
-export async function answered<T>(run: () => T): Promise<T> {
+export async function runUntilComplete<T>(run: () => T): Promise<T> {
   for (;;) {
     try {
       return run();
     } catch (error) {
-      if (error instanceof Unanswered) await error.answer;
+      if (error instanceof PendingResultError) await error.pending;
       else if (error instanceof Paused) {
-        fillTurn(1);
-        await laterTurn();
+        chargeIteration(1);
+        await yieldToEventLoop();
       } else throw error;
     }
   }
 }
 
-export type Values = Readonly<Record<string, Result>>;
+export type CelVariables = Readonly<Record<string, CelResult>>;
 
-const readable = (object: Json | undefined): Result =>
-  object === undefined ? null : valueOf(object);
+const toCelValue = (object: Json | undefined): CelResult =>
+  object === undefined ? null : jsonToCel(object);
 
 /** Builds the CEL variables for a request, in the API version that the rule matched. */
-export function valuesOf(
+export function buildCelVariables(
   request: AdmissionRequest,
-  asked: Resource,
-  answers: AccessAnswers,
+  matched: Resource,
+  cachingAuthorizer: CachingAuthorizer,
   objects: { readonly object: Json | undefined; readonly oldObject: Json | undefined },
-): Values {
+): CelVariables {
   const { resource, subresource = '', namespace = '', name } = request;
-  const attributes = { ...attributesOf(request, asked), options: request.options() };
-  const own = { group: resource.group, resource: resource.plural, subresource, namespace, name };
+  const attributes = { ...buildRequestAttributes(request, matched), options: request.options() };
+  const requestResource = {
+    group: resource.group,
+    resource: resource.plural,
+    subresource,
+    namespace,
+    name,
+  };
   return {
-    object: readable(objects.object),
-    oldObject: readable(objects.oldObject),
-    request: valueOf(attributes, requestType),
+    object: toCelValue(objects.object),
+    oldObject: toCelValue(objects.oldObject),
+    request: jsonToCel(attributes, requestType),
     namespaceObject: null,
-    authorizer: authorizerOf(answers.ask),
-    'authorizer.requestResource': resourceCheckOf(answers.ask, own),
+    authorizer: createAuthorizerValue(cachingAuthorizer.ask),
+    'authorizer.requestResource': createResourceCheckValue(cachingAuthorizer.ask, requestResource),
   };
 }
 
 /**
  * The cost charged for starting an evaluation, which includes building the program on first use.
  */
-const costOfBeginning = 2000;
+const startupCost = 2000;
 
 /**
  * Evaluates an expression, first yielding to the event loop if other requests have used up the work
  * budget of this iteration. Rejects with the signal's reason if the request is aborted.
  */
 export async function evaluate(
-  program: Compiled,
-  values: Values,
+  program: CompiledExpression,
+  values: CelVariables,
   signal?: AbortSignal,
 ): Promise<ReturnType<Evaluation['run']>> {
-  if (fillTurn(costOfBeginning / costOfTurn)) await laterTurn();
-  const evaluation = program.begin(values);
-  return answered(() => {
+  if (chargeIteration(startupCost / costPerTimeSlice)) await yieldToEventLoop();
+  const evaluation = program.startEvaluation(values);
+  return runUntilComplete(() => {
     signal?.throwIfAborted();
     const outcome = evaluation.run();
-    fillTurn(outcome === 'over budget' ? 1 : outcome.cost / costOfTurn);
+    chargeIteration(outcome === 'over budget' ? 1 : outcome.cost / costPerTimeSlice);
     return outcome;
   });
 }

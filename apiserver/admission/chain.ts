@@ -3,13 +3,13 @@
 // run for dry-run requests.
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { readManagers, writeManagers } from '../patch/managed-fields/managers.js';
+import { decodeClientManagers, encodeManagers } from '../patch/managed-fields/managers.js';
 import { setManagedFields } from '../patch/managed-fields/update.js';
 import type { Resource } from '../kinds/resource.js';
-import type { Guard } from '../storage/preconditions.js';
+import type { WritePrecondition } from '../storage/preconditions.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Tracer } from '../../store/index.js';
-import { Editions } from './reinvocation.js';
+import { ReinvocationContext } from './reinvocation.js';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 
@@ -33,14 +33,14 @@ export interface AdmissionRequest {
   /** The client's CreateOptions, UpdateOptions or DeleteOptions. Null for CONNECT. */
   readonly options: () => JsonObject | null;
   /** Adds a Warning header to the response. */
-  readonly warn: (text: string) => void;
+  readonly warn: (message: string) => void;
   /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
   /**
    * Reports that the object may grow by this many bytes, so that later stages of the write yield to
    * the event loop between steps.
    */
-  readonly expect?: ((bytes: number) => void) | undefined;
+  readonly expectGrowth?: ((bytes: number) => void) | undefined;
   /** Aborts when the client disconnects or the request deadline passes. */
   readonly signal: AbortSignal;
   /** The request ID, for tracing. */
@@ -50,7 +50,7 @@ export interface AdmissionRequest {
    * admits a write based on another object adds `requireUnchanged(entry)`. If that object changes
    * before the commit, admission runs again.
    */
-  readonly guards: Guard[];
+  readonly guards: WritePrecondition[];
 }
 
 /** An admission plugin. `mutate` and `validate` throw an ApiError to reject the request. */
@@ -58,10 +58,13 @@ export interface AdmissionPlugin {
   /** The name used in --enable-admission-plugins, such as `NamespaceLifecycle`. */
   readonly name: string;
   /** Must be idempotent: it is reinvoked if a webhook or policy has changed the object. */
-  readonly mutate?: (request: AdmissionRequest, editions: Editions) => Promise<void> | void;
+  readonly mutate?: (
+    request: AdmissionRequest,
+    reinvocation: ReinvocationContext,
+  ) => Promise<void> | void;
   readonly validate?: (request: AdmissionRequest) => Promise<void> | void;
   /** True if the plugin calls external webhooks, which may be slow. */
-  readonly isElsewhere?: boolean;
+  readonly callsExternalService?: boolean;
 }
 
 export class AdmissionChain {
@@ -71,9 +74,9 @@ export class AdmissionChain {
    * The number of writes that are waiting for a webhook. An unresponsive webhook must not block
    * other writes.
    */
-  away = 0;
+  pendingExternalCalls = 0;
   /** Called each time `pendingExternalCalls` increases. */
-  leaves: (() => void) | undefined;
+  onExternalCall: (() => void) | undefined;
 
   constructor(plugins: readonly AdmissionPlugin[], trace: Tracer = {}) {
     this.plugins = plugins;
@@ -82,23 +85,26 @@ export class AdmissionChain {
 
   async mutate(request: AdmissionRequest): Promise<void> {
     const { guards, object } = request;
-    const owners = object?.metadata.managedFields;
+    const managedFields = object?.metadata.managedFields;
     const guardsBefore = guards.length;
-    const editions = new Editions();
-    await this.runAll(request, editions);
-    if (editions.isChanged) {
+    const reinvocation = new ReinvocationContext();
+    await this.runAll(request, reinvocation);
+    if (reinvocation.isChanged) {
       // Drop the preconditions of the first pass. The second pass adds those that still apply.
       guards.length = guardsBefore;
-      await editions.startSecondRun(object);
-      await this.runAll(request, editions);
+      await reinvocation.startSecondPass(object);
+      await this.runAll(request, reinvocation);
     }
-    keepOwners(request, owners);
-    this.tell('filled', request);
+    restoreInvalidManagedFields(request, managedFields);
+    this.markTrace('filled', request);
   }
 
-  private async runAll(request: AdmissionRequest, editions: Editions): Promise<void> {
+  private async runAll(
+    request: AdmissionRequest,
+    reinvocation: ReinvocationContext,
+  ): Promise<void> {
     for (const plugin of this.plugins) {
-      const running = plugin.mutate?.(request, editions);
+      const running = plugin.mutate?.(request, reinvocation);
       if (running !== undefined) await this.waitFor(plugin, running);
     }
   }
@@ -108,21 +114,21 @@ export class AdmissionChain {
       const running = plugin.validate?.(request);
       if (running !== undefined) await this.waitFor(plugin, running);
     }
-    this.tell('checked', request);
+    this.markTrace('checked', request);
   }
 
-  private async waitFor({ isElsewhere = false }: AdmissionPlugin, work: Promise<void>) {
-    if (!isElsewhere) return work;
-    this.away++;
-    this.leaves?.();
+  private async waitFor({ callsExternalService = false }: AdmissionPlugin, work: Promise<void>) {
+    if (!callsExternalService) return work;
+    this.pendingExternalCalls++;
+    this.onExternalCall?.();
     try {
       await work;
     } finally {
-      this.away--;
+      this.pendingExternalCalls--;
     }
   }
 
-  private tell(mark: 'filled' | 'checked', { id }: AdmissionRequest): void {
+  private markTrace(mark: 'filled' | 'checked', { id }: AdmissionRequest): void {
     if (id !== undefined) this.trace.mark?.(mark, { id });
   }
 }
@@ -131,7 +137,7 @@ export class AdmissionChain {
  * Restores managedFields if a mutation left them invalid. Webhooks that predate managedFields can
  * corrupt them when they return a whole object, and that must not fail the client's write.
  */
-function keepOwners(
+function restoreInvalidManagedFields(
   { object, warn }: AdmissionRequest,
   before: KubeObject['metadata']['managedFields'],
 ): void {
@@ -139,19 +145,19 @@ function keepOwners(
   const { metadata } = object;
   if (equalJson(metadata.managedFields ?? null, before ?? null)) return;
   try {
-    const managers = readManagers(metadata.managedFields);
+    const managers = decodeClientManagers(metadata.managedFields);
     if ([...managers.values()].some(({ entry }) => entry === undefined))
-      setManagedFields(object, writeManagers(managers));
+      setManagedFields(object, encodeManagers(managers));
   } catch (error) {
     if (before === undefined) delete metadata.managedFields;
     else metadata.managedFields = before;
-    const why = error instanceof Error ? error.message : String(error);
+    const message = error instanceof Error ? error.message : String(error);
     warn(
-      `.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests: ${why}`,
+      `.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests: ${message}`,
     );
   }
 }
 
 /** Returns the object's name for use in error messages, falling back to its generateName prefix. */
-export const shownName = ({ name, object }: AdmissionRequest): string =>
+export const displayName = ({ name, object }: AdmissionRequest): string =>
   name || (object?.metadata.name ?? '') || (object?.metadata.generateName ?? '') || 'Unknown';

@@ -3,25 +3,25 @@
 // effect as soon as this server observes it.
 import assert from 'node:assert/strict';
 import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { Steps } from '../apimachinery/incremental.js';
-import type { Catalog } from '../kinds/resource-registry.js';
+import type { Incremental } from '../apimachinery/incremental.js';
+import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WatchCaches } from '../storage/cache/watch-cache-manager.js';
-import { inLaterTurns } from '../../runtime/scheduler/yield.js';
+import { runIncrementally } from '../../runtime/scheduler/yield.js';
 
-export class Registrations<T> {
-  readonly #catalog: Catalog;
+export class ConfigurationCache<T> {
+  readonly #catalog: ResourceRegistry;
   readonly #caches: WatchCaches;
   readonly #plural: string;
-  readonly #read: (object: KubeObject) => Steps<T>;
-  readonly #known = new WeakMap<StoredEntry, { readonly value: T } | Promise<T>>();
+  readonly #read: (object: KubeObject) => Incremental<T>;
+  readonly #cache = new WeakMap<StoredEntry, { readonly value: T } | Promise<T>>();
 
   /** @param plural a resource in admissionregistration.k8s.io/v1 */
   constructor(
-    catalog: Catalog,
+    catalog: ResourceRegistry,
     caches: WatchCaches,
     plural: string,
-    read: (object: KubeObject) => Steps<T>,
+    read: (object: KubeObject) => Incremental<T>,
   ) {
     this.#catalog = catalog;
     this.#caches = caches;
@@ -43,21 +43,21 @@ export class Registrations<T> {
   #compiled(entries: readonly StoredEntry[]): readonly T[] | Promise<readonly T[]> {
     const values: T[] = [];
     for (const entry of entries) {
-      const known = this.#known.get(entry);
-      if (known === undefined || known instanceof Promise)
+      const cached = this.#cache.get(entry);
+      if (cached === undefined || cached instanceof Promise)
         return Promise.all(entries.map((each) => this.#compile(each)));
-      values.push(known.value);
+      values.push(cached.value);
     }
     return values;
   }
 
   async #compile(entry: StoredEntry): Promise<T> {
-    const known = this.#known.get(entry);
-    if (known !== undefined) return known instanceof Promise ? known : known.value;
-    const making = inLaterTurns(this.#read(entry.read()));
-    this.#known.set(entry, making);
-    const value = await making;
-    this.#known.set(entry, { value });
+    const cached = this.#cache.get(entry);
+    if (cached !== undefined) return cached instanceof Promise ? cached : cached.value;
+    const pending = runIncrementally(this.#read(entry.read()));
+    this.#cache.set(entry, pending);
+    const value = await pending;
+    this.#cache.set(entry, { value });
     return value;
   }
 }

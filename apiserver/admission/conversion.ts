@@ -3,31 +3,31 @@
 // version may define those fields.
 import { cloneJson } from '../apimachinery/json/json.js';
 import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
-import { askerOf } from '../apimachinery/user-info.js';
+import { fairnessKey } from '../apimachinery/user-info.js';
 import type { AdmissionRequest } from './chain.js';
-import type { Catalog } from '../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { Resource } from '../kinds/resource.js';
 
 /**
  * Returns a function that lists the equivalent resources: other versions with the same storage
  * path. It includes versions that are no longer served, because a webhook rule may still name one.
  */
-export const equivalentsIn =
-  (catalog: Catalog) =>
+export const equivalentResourceMapper =
+  (catalog: ResourceRegistry) =>
   (resource: Resource): readonly Resource[] => [
     ...catalog
       .all()
       .filter(
-        (row) =>
-          row !== resource &&
-          !row.virtual &&
-          row.storage.path === resource.storage.path &&
-          row.plural === resource.plural,
+        (other) =>
+          other !== resource &&
+          !other.virtual &&
+          other.storage.path === resource.storage.path &&
+          other.plural === resource.plural,
       ),
     ...(resource.unserved?.() ?? []),
   ];
 
-export async function inVersion(
+export async function convertForAdmission(
   object: KubeObject,
   from: Resource,
   to: Resource,
@@ -39,7 +39,7 @@ export async function inVersion(
   const converter = from.converter ?? to.converter;
   if (converter !== undefined) {
     const [converted = object] = await converter.convert([object], apiVersion, {
-      whom: askerOf(user),
+      whom: fairnessKey(user),
       keepsUnknown: true,
     });
     return converted;

@@ -1,31 +1,31 @@
 // Compiles and evaluates matchConditions. A webhook or policy is skipped if any of them is false.
-import { compileCondition } from '../cel/admission-variables.js';
-import type { Compiled } from '../cel/environment.js';
-import { Pace } from '../cel/compile-budget.js';
-import { Failure } from '../cel/interpreter/error-value.js';
+import { compileMatchCondition } from '../cel/admission-variables.js';
+import type { CompiledExpression } from '../cel/environment.js';
+import { CompileBudget } from '../cel/compile-budget.js';
+import { CelError } from '../cel/interpreter/error-value.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
-import type { Steps } from '../apimachinery/incremental.js';
-import { children, text } from '../kinds/validation/field-accessors.js';
-import { evaluate, type Values } from './cel-evaluation.js';
+import type { Incremental } from '../apimachinery/incremental.js';
+import { getObjects, getString } from '../kinds/validation/field-accessors.js';
+import { evaluate, type CelVariables } from './cel-evaluation.js';
 
-export interface Condition {
+export interface MatchCondition {
   readonly name: string;
   readonly expression: string;
-  readonly program: Compiled | string;
+  readonly program: CompiledExpression | string;
 }
 
 /** `from` is a webhook or the spec of a policy. */
-export function* readConditions(from: JsonObject): Steps<readonly Condition[]> {
-  const conditions: Condition[] = [];
-  const pace = new Pace();
-  for (const condition of children(from, 'matchConditions')) {
-    const expression = text(condition, 'expression');
+export function* compileMatchConditions(from: JsonObject): Incremental<readonly MatchCondition[]> {
+  const conditions: MatchCondition[] = [];
+  const pace = new CompileBudget();
+  for (const condition of getObjects(from, 'matchConditions')) {
+    const expression = getString(condition, 'expression');
     conditions.push({
-      name: text(condition, 'name'),
+      name: getString(condition, 'name'),
       expression,
-      program: compileCondition(expression, from['paramKind'] !== undefined),
+      program: compileMatchCondition(expression, from['paramKind'] !== undefined),
     });
-    if (pace.isOver(expression)) yield;
+    if (pace.shouldYield(expression)) yield;
   }
   return conditions;
 }
@@ -34,19 +34,19 @@ export function* readConditions(from: JsonObject): Steps<readonly Condition[]> {
  * Returns whether all conditions are true, or an error message if one failed to evaluate and none
  * was false.
  */
-export async function holdConditions(
-  conditions: readonly Condition[],
-  values: Values,
+export async function evaluateMatchConditions(
+  conditions: readonly MatchCondition[],
+  values: CelVariables,
   signal: AbortSignal,
 ): Promise<boolean | string> {
-  const problems: string[] = [];
+  const errors: string[] = [];
   for (const { expression, program } of conditions) {
     const outcome = typeof program === 'string' ? program : await evaluate(program, values, signal);
     if (typeof outcome === 'string')
-      problems.push(`expression '${expression}' resulted in error: ${outcome}`);
-    else if (outcome.result instanceof Failure)
-      problems.push(`expression '${expression}' resulted in error: ${outcome.result.message}`);
+      errors.push(`expression '${expression}' resulted in error: ${outcome}`);
+    else if (outcome.result instanceof CelError)
+      errors.push(`expression '${expression}' resulted in error: ${outcome.result.message}`);
     else if (outcome.result !== true) return false;
   }
-  return problems.length === 0 ? true : problems.join(', ');
+  return errors.length === 0 ? true : errors.join(', ');
 }

@@ -9,7 +9,7 @@ import {
   type KubeObject,
 } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
-import { children, text, texts } from '../kinds/validation/field-accessors.js';
+import { getObjects, getString, getStrings } from '../kinds/validation/field-accessors.js';
 import type { AdmissionRequest } from './chain.js';
 
 interface MatchRule {
@@ -21,7 +21,7 @@ interface MatchRule {
   readonly scope: string;
 }
 
-export interface Matching {
+export interface MatchCriteria {
   readonly rules: readonly MatchRule[];
   readonly excluded: readonly MatchRule[];
   readonly isExact: boolean;
@@ -29,57 +29,58 @@ export interface Matching {
   readonly objects: LabelSelector;
 }
 
-const ruleOf = (rule: JsonObject): MatchRule => ({
-  operations: new Set(texts(rule, 'operations')),
-  groups: new Set(texts(rule, 'apiGroups')),
-  versions: new Set(texts(rule, 'apiVersions')),
-  resources: new Set(texts(rule, 'resources')),
-  names: new Set(texts(rule, 'resourceNames')),
-  scope: text(rule, 'scope') || '*',
+const parseRule = (rule: JsonObject): MatchRule => ({
+  operations: new Set(getStrings(rule, 'operations')),
+  groups: new Set(getStrings(rule, 'apiGroups')),
+  versions: new Set(getStrings(rule, 'apiVersions')),
+  resources: new Set(getStrings(rule, 'resources')),
+  names: new Set(getStrings(rule, 'resourceNames')),
+  scope: getString(rule, 'scope') || '*',
 });
 
-const selectorOf = (value: Json | undefined): LabelSelector => labelSelectorFrom(value ?? {});
+const parseSelector = (value: Json | undefined): LabelSelector => labelSelectorFrom(value ?? {});
 
 /** `rules` is the name of the field that holds the rules. */
-export const readMatching = (from: JsonObject, rules: string): Matching => ({
-  rules: children(from, rules).map(ruleOf),
-  excluded: children(from, 'excludeResourceRules').map(ruleOf),
-  isExact: text(from, 'matchPolicy') === 'Exact',
-  namespaces: selectorOf(from['namespaceSelector']),
-  objects: selectorOf(from['objectSelector']),
+export const parseMatchCriteria = (from: JsonObject, rules: string): MatchCriteria => ({
+  rules: getObjects(from, rules).map(parseRule),
+  excluded: getObjects(from, 'excludeResourceRules').map(parseRule),
+  isExact: getString(from, 'matchPolicy') === 'Exact',
+  namespaces: parseSelector(from['namespaceSelector']),
+  objects: parseSelector(from['objectSelector']),
 });
 
-const has = (names: ReadonlySet<string>, name: string): boolean =>
+const matchesName = (names: ReadonlySet<string>, name: string): boolean =>
   names.has('*') || names.has(name);
 
 /**
  * Webhook configurations and policies are exempt from webhooks and policies. Otherwise one that
  * rejected its own removal could never be fixed.
  */
-export const isAboutAdmission = ({ group }: Resource): boolean =>
+export const isAdmissionConfigResource = ({ group }: Resource): boolean =>
   group === 'admissionregistration.k8s.io';
 
 const isNamespaces = ({ group, plural }: Resource): boolean =>
   group === '' && plural === 'namespaces';
 
-function fits(
+function matchesRule(
   rule: MatchRule,
   resource: Resource,
   { operation, subresource, name }: AdmissionRequest,
 ): boolean {
-  if (!has(rule.operations, operation)) return false;
-  if (!has(rule.groups, resource.group) || !has(rule.versions, resource.version)) return false;
+  if (!matchesName(rule.operations, operation)) return false;
+  if (!matchesName(rule.groups, resource.group) || !matchesName(rule.versions, resource.version))
+    return false;
   if (rule.names.size > 0 && !rule.names.has(name)) return false;
   if (rule.scope !== '*' && (rule.scope === 'Namespaced') !== (resource.scope === 'Namespaced'))
     return false;
-  return hasResource(rule.resources, resource.plural, subresource);
+  return matchesResource(rule.resources, resource.plural, subresource);
 }
 
 /**
  * Matches `resource` and `resource/subresource` patterns, in which either part may be `*`. A lone
  * `*` does not match subresources.
  */
-function hasResource(
+function matchesResource(
   names: ReadonlySet<string>,
   plural: string,
   subresource: string | undefined,
@@ -95,26 +96,27 @@ function hasResource(
 
 /** Returns the resource in the version that a rule matches, or undefined if no rule matches. */
 export function matchedResource(
-  { rules, excluded, isExact }: Matching,
+  { rules, excluded, isExact }: MatchCriteria,
   request: AdmissionRequest,
   equivalents: (resource: Resource) => readonly Resource[],
 ): Resource | undefined {
   const { resource } = request;
-  if (excluded.some((rule) => fits(rule, resource, request))) return undefined;
-  if (rules.some((rule) => fits(rule, resource, request))) return resource;
+  if (excluded.some((rule) => matchesRule(rule, resource, request))) return undefined;
+  if (rules.some((rule) => matchesRule(rule, resource, request))) return resource;
   if (isExact) return undefined;
   const { subresource } = request;
   const others = equivalents(resource).filter(
     ({ subresources }) => subresource === undefined || subresources[subresource] !== undefined,
   );
-  if (others.some((other) => excluded.some((rule) => fits(rule, other, request)))) return undefined;
-  return others.find((other) => rules.some((rule) => fits(rule, other, request)));
+  if (others.some((other) => excluded.some((rule) => matchesRule(rule, other, request))))
+    return undefined;
+  return others.find((other) => rules.some((rule) => matchesRule(rule, other, request)));
 }
 
 const labelsOf = (object: KubeObject | undefined) => object?.metadata.labels;
 
-export function hasLabels(
-  { objects }: Matching,
+export function matchesObjectSelector(
+  { objects }: MatchCriteria,
   { operation, object, oldObject }: AdmissionRequest,
 ): boolean {
   if (objects.empty) return true;
@@ -128,16 +130,16 @@ export function hasLabels(
  * cluster-scoped objects always match. Writes to a Namespace's subresources use the stored labels,
  * because the client may not be authorized to change labels.
  */
-export async function isInNamespaces(
-  { namespaces }: Matching,
+export async function matchesNamespaceSelector(
+  { namespaces }: MatchCriteria,
   request: AdmissionRequest,
   labelsOfNamespace: (name: string) => Promise<Readonly<Record<string, string>> | undefined>,
 ): Promise<boolean> {
   if (namespaces.empty) return true;
   const { resource, subresource, object, oldObject, namespace } = request;
   if (isNamespaces(resource)) {
-    const judged = subresource === undefined ? (object ?? oldObject) : (oldObject ?? object);
-    return namespaces.matches(labelsOf(judged));
+    const labelSource = subresource === undefined ? (object ?? oldObject) : (oldObject ?? object);
+    return namespaces.matches(labelsOf(labelSource));
   }
   if (namespace === undefined || namespace === '') return true;
   return namespaces.matches(await labelsOfNamespace(namespace));

@@ -3,15 +3,15 @@ import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { AdmissionRequest, Operation } from './chain.js';
 
 /** Returns the request's object if the resource and operation match and there is no subresource. */
-export function objectOf(
+export function matchObject(
   request: AdmissionRequest,
   group: string,
   plural: string,
   operations: readonly Operation[] = ['CREATE'],
 ): KubeObject | undefined {
   const { resource, subresource, operation, object } = request;
-  const isMeant = resource.plural === plural && resource.group === group;
-  return isMeant && subresource === undefined && operations.includes(operation)
+  const isMatch = resource.plural === plural && resource.group === group;
+  return isMatch && subresource === undefined && operations.includes(operation)
     ? object
     : undefined;
 }

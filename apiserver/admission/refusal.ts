@@ -1,6 +1,6 @@
 // Builds the 403 Forbidden error with which an admission plugin rejects a request.
 import { forbidden, type ApiError } from '../apimachinery/api-error.js';
-import { shownName, type AdmissionRequest } from './chain.js';
+import { displayName, type AdmissionRequest } from './chain.js';
 
-export const refusal = (request: AdmissionRequest, why: string): ApiError =>
-  forbidden(request.resource, shownName(request), why);
+export const admissionForbidden = (request: AdmissionRequest, message: string): ApiError =>
+  forbidden(request.resource, displayName(request), message);

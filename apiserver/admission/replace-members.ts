@@ -2,7 +2,7 @@
 // object.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 
-export function replaceMembers(object: KubeObject, changed: KubeObject): void {
+export function replaceFields(object: KubeObject, changed: KubeObject): void {
   for (const name of Object.keys(object))
     if (changed[name] === undefined) Reflect.deleteProperty(object, name);
   Object.assign(object, changed);

@@ -46,14 +46,14 @@ export class ApiError extends Error {
     code: number,
     reason: string,
     message: string,
-    more: { details?: StatusDetails; metadata?: JsonObject; cause?: unknown } = {},
+    options: { details?: StatusDetails; metadata?: JsonObject; cause?: unknown } = {},
   ) {
-    super(message, more.cause === undefined ? undefined : { cause: more.cause });
+    super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'ApiError';
     this.code = code;
     this.reason = reason;
-    this.details = more.details;
-    this.metadata = more.metadata ?? {};
+    this.details = options.details;
+    this.metadata = options.metadata ?? {};
   }
 
   /** Returns the response body. The message and causes are truncated to `maxErrorCharacters`. */
@@ -63,7 +63,7 @@ export class ApiError extends Error {
       apiVersion: 'v1',
       metadata: this.metadata,
       status: 'Failure',
-      message: shortened(this.message),
+      message: truncate(this.message),
       ...(this.reason === '' ? {} : { reason: this.reason }),
       ...(this.details === undefined ? {} : { details: boundedDetails(this.details) }),
       code: this.code,
@@ -72,23 +72,23 @@ export class ApiError extends Error {
 }
 
 /** The limit for an error's message and, separately, for all of its causes together. */
-export const errorCharactersMax = 128 * 1024;
+export const maxErrorCharacters = 128 * 1024;
 
-const shortened = (text: string): string =>
-  text.length <= errorCharactersMax ? text : `${text.slice(0, errorCharactersMax)}...`;
+const truncate = (text: string): string =>
+  text.length <= maxErrorCharacters ? text : `${text.slice(0, maxErrorCharacters)}...`;
 
 function boundedDetails(details: StatusDetails): StatusDetails {
   const { causes, name } = details;
-  const named = name === undefined ? details : { ...details, name: shortened(name) };
+  const named = name === undefined ? details : { ...details, name: truncate(name) };
   if (causes === undefined) return named;
-  let left = errorCharactersMax;
+  let left = maxErrorCharacters;
   const kept: StatusCause[] = [];
   for (const cause of causes) {
     if (left < 0) break;
     const { message, field } = cause;
     left -= message.length + (field?.length ?? 0);
-    const told = { ...cause, message: shortened(message) };
-    kept.push(field === undefined ? told : { ...told, field: shortened(field) });
+    const truncated = { ...cause, message: truncate(message) };
+    kept.push(field === undefined ? truncated : { ...truncated, field: truncate(field) });
   }
   return { ...named, causes: kept };
 }

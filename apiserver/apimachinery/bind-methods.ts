@@ -1,6 +1,6 @@
 // Binds an instance's methods so that they can be destructured: `const { client, stop } = cluster`.
 
-export function bound<T extends object>(object: T): T {
+export function bindMethods<T extends object>(object: T): T {
   // Safe because the object is a class instance.
   const prototype = Object.getPrototypeOf(object) as object;
   for (const [name, member] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {

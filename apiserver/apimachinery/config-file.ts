@@ -26,11 +26,11 @@ export const struct = (name: string, fields: Readonly<Record<string, Shape>>): S
 });
 
 /** Declares string fields. */
-export const texts = (...names: readonly string[]): Readonly<Record<string, Shape>> =>
+export const stringFields = (...names: readonly string[]): Readonly<Record<string, Shape>> =>
   Object.fromEntries(names.map((name) => [name, 'string']));
 
 /** Returns the apiVersions for versions of the group apiserver.config.k8s.io. */
-export const versionsOfConfig = (...versions: readonly string[]): readonly string[] =>
+export const configApiVersions = (...versions: readonly string[]): readonly string[] =>
   versions.map((version) => `apiserver.config.k8s.io/${version}`);
 
 export interface ConfigKind {
@@ -66,7 +66,7 @@ export function checkFields(
 /** Returns a message for each unknown field. Throws an Error for a value of the wrong type. */
 export function unknownFields(document: JsonObject, shape: Struct): readonly string[] {
   const unknown: string[] = [];
-  const fields = { ...texts('apiVersion', 'kind'), ...shape.fields };
+  const fields = { ...stringFields('apiVersion', 'kind'), ...shape.fields };
   checkShape(document, { ...shape, fields }, '', unknown);
   return unknown.map((path) => `unknown field ${JSON.stringify(path)}`);
 }

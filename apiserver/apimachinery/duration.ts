@@ -11,11 +11,11 @@ const unitMs: Readonly<Record<string, number>> = {
 };
 
 /** CEL expressions parse user-supplied durations, and 1 MB of `1h1h1h` takes half a second. */
-const durationLengthMax = 1_000;
+const maxDurationLength = 1_000;
 
 /** Returns the duration in milliseconds, or undefined if the string is invalid. */
-export function goDuration(value: string): number | undefined {
-  if (value.length > durationLengthMax) return undefined;
+export function parseGoDuration(value: string): number | undefined {
+  if (value.length > maxDurationLength) return undefined;
   if (/^[-+]?0$/.test(value)) return 0;
   if (!/^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|ms|s|m|h))+$/.test(value))
     return undefined;

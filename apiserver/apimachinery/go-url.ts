@@ -10,28 +10,28 @@ export interface UrlParts {
   readonly query: string;
 }
 
-type Problem = string;
+type ErrorMessage = string;
 
 /** Returns the parsed URL, or an error message. */
-export function readUrl(text: string): UrlParts | Problem {
+export function readUrl(text: string): UrlParts | ErrorMessage {
   const [plain = ''] = text.split('#', 1);
-  const asRequest = partsOf(text, true);
-  const parts = typeof asRequest === 'string' ? asRequest : partsOf(plain, false);
+  const asRequest = splitUrl(text, true);
+  const parts = typeof asRequest === 'string' ? asRequest : splitUrl(plain, false);
   return typeof parts === 'string' ? `parse ${JSON.stringify(text)}: ${parts}` : parts;
 }
 
 /** Applies only the first pass, like Go's url.ParseRequestURI. */
-export const isRequestUri = (text: string): boolean => typeof partsOf(text, true) !== 'string';
+export const isRequestUri = (text: string): boolean => typeof splitUrl(text, true) !== 'string';
 
 const control = /[\0-\x1f\x7f]/;
 const shape = /^(?:([a-z][a-z0-9+.-]*):)?([^?]*)\??([^]*)$/i;
 
-function partsOf(text: string, isRequest: boolean): UrlParts | Problem {
+function splitUrl(text: string, isRequest: boolean): UrlParts | ErrorMessage {
   if (control.test(text)) return 'net/url: invalid control character in URL';
   if (text === '') return 'empty url';
   if (text.startsWith(':')) return 'missing protocol scheme';
-  const [, given = '', rest = '', query = ''] = shape.exec(text) ?? [];
-  const scheme = given.toLowerCase();
+  const [, rawScheme = '', rest = '', query = ''] = shape.exec(text) ?? [];
+  const scheme = rawScheme.toLowerCase();
   if (text === '*') return { scheme, host: '', path: text, query };
   if (!rest.startsWith('/'))
     return scheme === '' ? 'invalid URI for request' : { scheme, host: '', path: '', query };
@@ -43,21 +43,21 @@ function partsOf(text: string, isRequest: boolean): UrlParts | Problem {
   const at = authority.lastIndexOf('@');
   const host = authority.slice(at + 1);
   const problem =
-    hostProblem(scheme, host) ??
-    userProblem(authority.slice(0, Math.max(0, at))) ??
-    escapeProblem(path);
+    hostError(scheme, host) ??
+    userinfoError(authority.slice(0, Math.max(0, at))) ??
+    escapeError(path);
   return problem ?? { scheme, host, path, query };
 }
 
-const escapeProblem = (text: string): Problem | undefined => {
+const escapeError = (text: string): ErrorMessage | undefined => {
   const wrong = /%(?![0-9a-f]{2}).{0,2}/i.exec(text)?.[0];
   return wrong === undefined ? undefined : `invalid URL escape ${JSON.stringify(wrong)}`;
 };
 
-const userProblem = (user: string): Problem | undefined =>
-  /^[\w.:~!$&'()*+,;=%@-]*$/.test(user) ? escapeProblem(user) : 'net/url: invalid userinfo';
+const userinfoError = (user: string): ErrorMessage | undefined =>
+  /^[\w.:~!$&'()*+,;=%@-]*$/.test(user) ? escapeError(user) : 'net/url: invalid userinfo';
 
-function hostProblem(scheme: string, host: string): Problem | undefined {
+function hostError(scheme: string, host: string): ErrorMessage | undefined {
   const bracket = host.lastIndexOf('[');
   if (bracket > 0) return 'invalid IP-literal';
   const close = host.lastIndexOf(']');
@@ -67,7 +67,7 @@ function hostProblem(scheme: string, host: string): Problem | undefined {
   const colon = isStrict ? host.indexOf(':') : host.lastIndexOf(':');
   const port = bracket === 0 ? host.slice(close + 1) : colon < 0 ? '' : host.slice(colon);
   if (!/^(:\d*)?$/.test(port)) return `invalid port ${JSON.stringify(port)} after host`;
-  if (bracket === 0) return addressProblem(host.slice(1, close));
+  if (bracket === 0) return addressError(host.slice(1, close));
   const escape = /%(?!25|[89a-f][0-9a-f]).{0,2}/i.exec(host)?.[0];
   if (escape !== undefined) return `invalid URL escape ${JSON.stringify(escape)}`;
   const character = /[ #/?@\\^`{|}]/.exec(host)?.[0];
@@ -77,8 +77,8 @@ function hostProblem(scheme: string, host: string): Problem | undefined {
 }
 
 /** Validates an IPv6 literal, ignoring the zone after `%25`. */
-function addressProblem(given: string): Problem | undefined {
-  const [address = ''] = given.split('%25', 1);
+function addressError(literal: string): ErrorMessage | undefined {
+  const [address = ''] = literal.split('%25', 1);
   if (address.includes(':') && parseIp(address) !== undefined) return undefined;
   return /^[\d.]+$/.test(address)
     ? 'invalid IP-literal'

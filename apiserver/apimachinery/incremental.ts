@@ -1,59 +1,63 @@
 // A long computation written as a generator that yields after each step. The caller decides whether
 // to yield to the event loop between steps (see rest/write-yielder.ts).
 
-export type Steps<T> = Generator<undefined, T, undefined>;
+export type Incremental<T> = Generator<undefined, T, undefined>;
 
 /** The number of map entries or list items processed in one step. */
-export const membersPerStep = 1_000;
+export const entriesPerStep = 1_000;
 
 /** Processes the items now, or defers the work to `deferred` if it is set and there are many. */
-export function nowOrLater<T>(
+export function runOrDefer<T>(
   items: readonly T[],
   work: (item: T) => void,
-  later: Steps<void>[] | undefined,
+  deferred: Incremental<void>[] | undefined,
 ): void {
-  if (later === undefined || items.length <= membersPerStep) for (const item of items) work(item);
-  else later.push(eachInSteps(items, work));
+  if (deferred === undefined || items.length <= entriesPerStep)
+    for (const item of items) work(item);
+  else deferred.push(forEachIncrementally(items, work));
 }
 
 /** Like `runOrDefer`, for work that is already incremental. */
-export function stepsNowOrLater(
-  steps: Steps<void>,
+export function runOrDeferSteps(
+  steps: Incremental<void>,
   itemsCount: number,
-  later: Steps<void>[] | undefined,
+  deferred: Incremental<void>[] | undefined,
 ): void {
-  if (later === undefined || itemsCount <= membersPerStep) atOnce(steps);
-  else later.push(steps);
+  if (deferred === undefined || itemsCount <= entriesPerStep) runToCompletion(steps);
+  else deferred.push(steps);
 }
 
 /** Runs all steps synchronously. */
-export function atOnce<T>(steps: Steps<T>): T {
+export function runToCompletion<T>(steps: Incremental<T>): T {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
   }
 }
 
-export function* eachInSteps<T>(items: Iterable<T>, work: (item: T) => void): Steps<void> {
+export function* forEachIncrementally<T>(
+  items: Iterable<T>,
+  work: (item: T) => void,
+): Incremental<void> {
   let count = 0;
   for (const item of items) {
     work(item);
-    if (++count % membersPerStep === 0) yield;
+    if (++count % entriesPerStep === 0) yield;
   }
 }
 
 /** Runs deferred work, including any that is appended to the list while it runs. */
-export function* takeSteps(later: readonly Steps<void>[]): Steps<void> {
-  for (const steps of later) yield* steps;
+export function* runDeferred(deferred: readonly Incremental<void>[]): Incremental<void> {
+  for (const steps of deferred) yield* steps;
 }
 
 const itemsPerStep = 2_000;
 
 /** Returns a sorted copy, using a merge sort of runs that each take one step. It is not stable. */
-export function* sortInSteps<T extends object>(
+export function* sortIncrementally<T extends object>(
   items: readonly T[],
   compare: (a: T, b: T) => number,
-): Steps<readonly T[]> {
+): Incremental<readonly T[]> {
   const runs: (readonly T[])[] = [];
   for (let from = 0; from < items.length; from += itemsPerStep) {
     runs.push(items.slice(from, from + itemsPerStep).sort(compare));
@@ -69,7 +73,7 @@ function* merge<T extends object>(
   left: readonly T[],
   right: readonly T[],
   compare: (a: T, b: T) => number,
-): Steps<readonly T[]> {
+): Incremental<readonly T[]> {
   const merged: T[] = [];
   let [l, r] = [0, 0];
   for (;;) {

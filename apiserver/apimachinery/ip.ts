@@ -30,14 +30,14 @@ function parseIpv4(text: string): IpAddress | undefined {
 }
 
 /** The longest valid address. Checking it first avoids splitting a megabyte of groups. */
-const ipv6LengthMax = '0000:0000:0000:0000:0000:ffff:255.255.255.255'.length;
+const maxIpv6Length = '0000:0000:0000:0000:0000:ffff:255.255.255.255'.length;
 
 function parseIpv6(text: string): IpAddress | undefined {
-  if (text.length > ipv6LengthMax) return undefined;
+  if (text.length > maxIpv6Length) return undefined;
   const halves = text.split('::');
   if (halves.length > 2) return undefined;
-  const head = groups(halves[0] ?? '', halves.length === 1);
-  const tail = halves.length === 2 ? groups(halves[1] ?? '', true) : [];
+  const head = parseGroups(halves[0] ?? '', halves.length === 1);
+  const tail = halves.length === 2 ? parseGroups(halves[1] ?? '', true) : [];
   if (head === undefined || tail === undefined) return undefined;
   const missing = 8 - head.length - tail.length;
   if (halves.length === 1 ? missing !== 0 : missing < 1) return undefined;
@@ -46,7 +46,7 @@ function parseIpv6(text: string): IpAddress | undefined {
 }
 
 /** The 16-bit groups of a part of an IPv6 address; its last may be dotted IPv4 when `mayEndDotted`. */
-function groups(text: string, mayEndDotted: boolean): bigint[] | undefined {
+function parseGroups(text: string, mayEndDotted: boolean): bigint[] | undefined {
   if (text === '') return [];
   const result: bigint[] = [];
   const parts = text.split(':');

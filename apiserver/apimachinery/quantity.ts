@@ -37,25 +37,25 @@ const binarySuffixes: Readonly<Record<string, number>> = {
 
 const nanoDigits = 9;
 /** Go caps at 2^63-1 units; larger values are cut to it. */
-const nanoMax = (2n ** 63n - 1n) * 10n ** 9n;
-const digitsMax = 1000;
-const exponentMax = 400;
+const maxNano = (2n ** 63n - 1n) * 10n ** 9n;
+const maxDigits = 1000;
+const maxExponent = 400;
 
 /** Matches most quantities (`100m`, `64Mi`, `2`). A match is both valid and canonical. */
-const everyday = /^[1-9]\d{0,2}(?:[mkMGT]|[KMGT]i)?$/;
+const commonQuantity = /^[1-9]\d{0,2}(?:[mkMGT]|[KMGT]i)?$/;
 
 export const isQuantity = (text: string): boolean =>
-  everyday.test(text) || typeof readText(text) !== 'string';
+  commonQuantity.test(text) || typeof readText(text) !== 'string';
 
 /** Trims the spaces around a quantity, which objects allow and CEL expressions do not. */
-export const quantityText = (value: Json): Json =>
-  typeof value === 'string' && !everyday.test(value)
+export const trimQuantity = (value: Json): Json =>
+  typeof value === 'string' && !commonQuantity.test(value)
     ? value.replace(/^[ \u00a0]+/, '').replace(/(?<![ \u00a0])[ \u00a0]+$/, '')
     : value;
 
 /** Returns an error message, or undefined for a valid quantity. Numbers are parsed as strings. */
 export function quantityError(value: Json): string | undefined {
-  if (typeof value === 'string' && everyday.test(value)) return undefined;
+  if (typeof value === 'string' && commonQuantity.test(value)) return undefined;
   const result = read(value);
   return typeof result === 'string' ? result : undefined;
 }
@@ -77,13 +77,13 @@ function readText(text: string): Quantity | string {
   if (text === '' || match === null) return wrongFormat;
   const [, sign = '', whole = '', fraction = '', suffix = ''] = match;
   if (whole === '' && fraction === '') return wrongFormat;
-  if (whole.length + fraction.length > digitsMax) return wrongFormat;
+  if (whole.length + fraction.length > maxDigits) return wrongFormat;
   if (!/^[eEinumkKMGTP]*[-+]?\d*$/.test(suffix)) return wrongFormat;
   const scale = scaleOf(suffix);
   if (scale === undefined) return wrongSuffix;
   const digits = BigInt(whole + fraction);
   const nano = scaled(digits, scale, fraction.length);
-  const capped = nano > nanoMax ? nanoMax : nano;
+  const capped = nano > maxNano ? maxNano : nano;
   return { nano: sign === '-' ? -capped : capped, format: scale.format };
 }
 
@@ -101,7 +101,7 @@ function scaleOf(suffix: string): Scale | undefined {
   const exponent = /^[eE]([+-]?\d+)$/.exec(suffix);
   if (exponent === null) return undefined;
   const power = Number(exponent[1]);
-  if (Math.abs(power) > exponentMax) return undefined;
+  if (Math.abs(power) > maxExponent) return undefined;
   return { format: 'DecimalExponent', base2: 0, base10: power };
 }
 
@@ -141,7 +141,7 @@ export const quantityMilliValue = (quantity: Quantity): bigint =>
 export const isIntegerQuantity = (quantity: Quantity): boolean => quantity.nano % perUnit === 0n;
 
 /** Rounds to thousandths, away from zero. */
-export function inThousandths(quantity: Quantity): Quantity {
+export function roundToMilli(quantity: Quantity): Quantity {
   const { nano, format } = quantity;
   const rest = nano % perThousandth;
   if (rest === 0n) return quantity;
@@ -149,21 +149,21 @@ export function inThousandths(quantity: Quantity): Quantity {
 }
 
 const wholeBinary = /^\d{1,19}(?:[KMGTPE]i)?$/;
-const amountText = /^\d{1,30}[numkMGTPE]?$/;
+const decimalQuantity = /^\d{1,30}[numkMGTPE]?$/;
 
 /**
  * Returns true if two strings differ only by a change in rounding between versions. An earlier
  * version kept fractions below a thousandth (`333300u`) and rounded `0.6Gi` to whole bytes.
  */
-export function isRoundedAnew(one: string, other: string): boolean {
+export function differsOnlyByRounding(one: string, other: string): boolean {
   return wasRounded(one, other) || wasRounded(other, one);
 }
 
 function wasRounded(before: string, now: string): boolean {
-  if (!amountText.test(now)) return false;
+  if (!decimalQuantity.test(now)) return false;
   if (/^\d{1,30}[nu]$/.test(before)) {
-    const [kept, rounded] = [parseQuantity(before), parseQuantity(now)];
-    return kept !== undefined && inThousandths(kept).nano === rounded?.nano;
+    const [original, rounded] = [parseQuantity(before), parseQuantity(now)];
+    return original !== undefined && roundToMilli(original).nano === rounded?.nano;
   }
   if (!now.endsWith('m') || !wholeBinary.test(before)) return false;
   const [whole, exact] = [parseQuantity(before), parseQuantity(now)];
@@ -207,7 +207,7 @@ function decimalText(nano: bigint, asExponent: boolean): string {
 
 /** The canonical text of a valid quantity; anything else is returned as it is. */
 export function canonicalQuantity(value: Json): Json {
-  if (typeof value === 'string' && everyday.test(value)) return value;
+  if (typeof value === 'string' && commonQuantity.test(value)) return value;
   const quantity = parseQuantity(value);
   return quantity === undefined ? value : formatQuantity(quantity);
 }

@@ -6,5 +6,5 @@ export const redacted = '<secret contents redacted>';
 /**
  * Returns `value()`, or a placeholder if `target`, the stored object being changed, is a Secret.
  */
-export const shownOf = (about: JsonObject, value: () => string): string =>
-  about['kind'] === 'Secret' && about['apiVersion'] === 'v1' ? redacted : value();
+export const redactIfSecret = (target: JsonObject, value: () => string): string =>
+  target['kind'] === 'Secret' && target['apiVersion'] === 'v1' ? redacted : value();

@@ -1,3 +1,3 @@
 /** Quotes a string as one shell word, if it needs quoting. */
-export const shellWord = (text: string): string =>
+export const shellQuote = (text: string): string =>
   /^[\w./:-]*$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

@@ -31,8 +31,8 @@ export function parseTime(text: string): number | undefined {
   const fractionMs = fraction === '' ? 0 : Number(`0.${fraction.slice(1, 10)}`) * 1000;
   const sign = zone.startsWith('-') ? 1 : -1;
   // The sum must not round up to the next second, and distant times have less precision.
-  const fractionMaxMs = Math.abs(ms) < 2 ** 42 ? 999.9995 : 999.9;
-  return ms + sign * offsetMinutes * 60_000 + Math.min(fractionMs, fractionMaxMs);
+  const maxFractionMs = Math.abs(ms) < 2 ** 42 ? 999.9995 : 999.9;
+  return ms + sign * offsetMinutes * 60_000 + Math.min(fractionMs, maxFractionMs);
 }
 
 /**
@@ -57,14 +57,14 @@ const layouts = {
 /** Returns the error message of Go's time.Parse, or undefined if the time is valid. */
 export function timeError(text: string, layout: keyof typeof layouts = 'time'): string | undefined {
   if (isTime(text, layout))
-    return hasFourDigits(text)
+    return hasFourDigitYear(text)
       ? undefined
       : `parsing time ${JSON.stringify(text)}: year out of range`;
   const head = `parsing time ${JSON.stringify(text)} as ${JSON.stringify(layouts[layout])}: `;
-  const range = rangeProblem(text);
+  const range = findOutOfRange(text);
   if (range !== undefined) return `parsing time ${JSON.stringify(text)}: ${range} out of range`;
   let rest = text;
-  for (const [pattern, element] of steps(layout)) {
+  for (const [pattern, element] of layoutElements(layout)) {
     const match = pattern.exec(rest);
     if (match === null)
       return `${head}cannot parse ${JSON.stringify(rest)} as ${JSON.stringify(element)}`;
@@ -74,7 +74,7 @@ export function timeError(text: string, layout: keyof typeof layouts = 'time'): 
 }
 
 /** A zone offset can move the last day of 9999 into a year that cannot be parsed again. */
-function hasFourDigits(text: string): boolean {
+function hasFourDigitYear(text: string): boolean {
   if (text.endsWith('Z')) return true;
   const year = new Date(parseTime(text) ?? 0).getUTCFullYear();
   return year >= 0 && year <= 9999;
@@ -86,7 +86,7 @@ function isTime(text: string, layout: keyof typeof layouts): boolean {
 }
 
 /** The layout's elements in reading order, each with what it accepts. */
-function steps(layout: keyof typeof layouts): readonly (readonly [RegExp, string])[] {
+function layoutElements(layout: keyof typeof layouts): readonly (readonly [RegExp, string])[] {
   return [
     [/^\d{4}/, '2006'],
     [/^-/, '-'],
@@ -104,7 +104,7 @@ function steps(layout: keyof typeof layouts): readonly (readonly [RegExp, string
   ];
 }
 
-function rangeProblem(text: string): string | undefined {
+function findOutOfRange(text: string): string | undefined {
   const match = /^(\d{4})-(\d\d)(?:-(\d\d)(?:T(\d\d)(?::(\d\d)(?::(\d\d))?)?)?)?/.exec(text);
   if (match === null) return undefined;
   const [month, hour, minute, second] = [match[2], match[4], match[5], match[6]].map((part) =>

@@ -31,11 +31,11 @@ export const isMaster = ({ groups, impersonation }: UserInfo): boolean =>
  * counts against the impersonating user. All ServiceAccounts in a namespace share one key, because
  * a user who can create one can create thousands. Those in kube-system keep individual keys.
  */
-export const askerOf = ({ name, impersonation }: UserInfo): string => {
-  const asker = impersonation?.sender.name ?? name;
-  const [, namespace] = /^system:serviceaccount:([^:]+):/.exec(asker) ?? [];
+export const fairnessKey = ({ name, impersonation }: UserInfo): string => {
+  const requester = impersonation?.sender.name ?? name;
+  const [, namespace] = /^system:serviceaccount:([^:]+):/.exec(requester) ?? [];
   return namespace === undefined || namespace === 'kube-system'
-    ? asker
+    ? requester
     : `system:serviceaccounts:${namespace}`;
 };
 

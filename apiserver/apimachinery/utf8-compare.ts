@@ -1,7 +1,7 @@
 // Compares strings by their UTF-8 bytes, as Go does.
 
 /** Differs from UTF-16's order, JavaScript's own, only for surrogate pairs. */
-export function compareText(a: string, b: string): number {
+export function compareUtf8(a: string, b: string): number {
   if (a === b) return 0;
   const length = Math.min(a.length, b.length);
   for (let at = 0; at < length; at++) {
@@ -14,7 +14,7 @@ export function compareText(a: string, b: string): number {
 
 export function isInByteOrder(texts: readonly string[]): boolean {
   for (let at = 1; at < texts.length; at++)
-    if (compareText(texts[at - 1] ?? '', texts[at] ?? '') > 0) return false;
+    if (compareUtf8(texts[at - 1] ?? '', texts[at] ?? '') > 0) return false;
   return true;
 }
 

@@ -1,24 +1,24 @@
 // Evaluates the CEL expressions in authentication and authorization configuration files.
-import { evaluate, type Compiled } from '../cel/environment.js';
-import { Failure } from '../cel/interpreter/error-value.js';
-import type { Value } from '../cel/interpreter/values.js';
-import { inLaterTurns } from '../../runtime/scheduler/yield.js';
+import { evaluate, type CompiledExpression } from '../cel/environment.js';
+import { CelError } from '../cel/interpreter/error-value.js';
+import type { CelValue } from '../cel/interpreter/values.js';
+import { runIncrementally } from '../../runtime/scheduler/yield.js';
 
-export interface Expressed {
+export interface AuthExpression {
   readonly expression: string;
-  readonly program: Compiled;
+  readonly program: CompiledExpression;
 }
 
 /** @throws Error if the evaluation fails or exceeds the cost limit. */
-export async function resultOf(
-  { expression, program }: Expressed,
-  variables: Parameters<Compiled['begin']>[0],
-): Promise<Value> {
-  const outcome = await inLaterTurns(evaluate(program.begin(variables)));
+export async function evaluateAuthExpression(
+  { expression, program }: AuthExpression,
+  variables: Parameters<CompiledExpression['startEvaluation']>[0],
+): Promise<CelValue> {
+  const outcome = await runIncrementally(evaluate(program.startEvaluation(variables)));
   const result =
     outcome === 'over budget'
-      ? new Failure('operation cancelled: actual cost limit exceeded')
+      ? new CelError('operation cancelled: actual cost limit exceeded')
       : outcome.result;
-  if (!(result instanceof Failure)) return result;
+  if (!(result instanceof CelError)) return result;
   throw new Error(`expression '${expression}' resulted in error: ${result.message}`);
 }

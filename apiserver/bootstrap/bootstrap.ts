@@ -5,23 +5,31 @@ import type { KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import { localApiServices } from '../kinds/apiregistration/local-api-services.js';
 import type { RestDeps } from '../rest/rest-deps.js';
-import { defaultFlowControl } from '../kinds/flowcontrol/bootstrap-config.js';
+import { bootstrapFlowControlObjects } from '../kinds/flowcontrol/bootstrap-config.js';
 import { defaultRbac } from './default-rbac.js';
-import { alike, nowMark, seed } from './seed.js';
+import { asSeedTemplate, nowPlaceholder, seed } from './seed.js';
 
 /** The objects common to all clusters. Built once per process. */
-let ofAll: readonly KubeObject[] | undefined;
+let commonObjects: readonly KubeObject[] | undefined;
 
 /** Seeds the cluster. `extraObjects` are those that controllers would otherwise create at once. */
-export async function bootstrap(rest: RestDeps, more: readonly KubeObject[] = []): Promise<void> {
-  ofAll ??= objectsOfAll().map(alike);
+export async function bootstrap(
+  rest: RestDeps,
+  extraObjects: readonly KubeObject[] = [],
+): Promise<void> {
+  commonObjects ??= buildCommonObjects().map(asSeedTemplate);
   const now = formatTime(rest.clock.now());
   const services = localApiServices(rest.catalog, now);
-  await seed(rest, [...ofAll, ...services, tokenTracking(now), ...more]);
+  await seed(rest, [
+    ...commonObjects,
+    ...services,
+    legacyTokenTrackingConfigMap(now),
+    ...extraObjects,
+  ]);
 }
 
 /** Records when tracking of legacy token use began. The legacy token cleaner reads it. */
-const tokenTracking = (now: string): KubeObject => ({
+const legacyTokenTrackingConfigMap = (now: string): KubeObject => ({
   kind: 'ConfigMap',
   apiVersion: 'v1',
   metadata: {
@@ -31,12 +39,12 @@ const tokenTracking = (now: string): KubeObject => ({
   data: { since: now.slice(0, 'yyyy-mm-dd'.length) },
 });
 
-const objectsOfAll = (): KubeObject[] => [
+const buildCommonObjects = (): KubeObject[] => [
   ...systemNamespaces,
   priorityClass('system-cluster-critical', 2_000_000_000, clusterCritical),
   priorityClass('system-node-critical', 2_000_001_000, nodeCritical),
   ...defaultRbac(),
-  ...defaultFlowControl(nowMark),
+  ...bootstrapFlowControlObjects(nowPlaceholder),
 ];
 
 const clusterCritical =

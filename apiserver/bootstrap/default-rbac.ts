@@ -25,7 +25,7 @@ interface RbacTable {
 const apiGroup = 'rbac.authorization.k8s.io';
 const apiVersion = `${apiGroup}/v1`;
 /** If this annotation is `false`, the object is not reconciled with the defaults. */
-export const autoUpdate = 'rbac.authorization.kubernetes.io/autoupdate';
+export const rbacAutoUpdateAnnotation = 'rbac.authorization.kubernetes.io/autoupdate';
 const aggregateLabel = (to: string): string => `rbac.authorization.k8s.io/aggregate-to-${to}`;
 
 export function defaultRbac(): KubeObject[] {
@@ -44,7 +44,7 @@ export function defaultRbac(): KubeObject[] {
       kind: 'Role',
       apiVersion,
       metadata: metadataOf(path),
-      rules: rules.map(ruleOf),
+      rules: rules.map(expandRule),
     });
   }
   for (const [path, [role = '', ...subjects]] of Object.entries(table.roleBindings)) {
@@ -63,7 +63,7 @@ function clusterRole(table: RbacTable, name: string, role: CompactRole): KubeObj
     const matchLabels = { [aggregateLabel(role.aggregates)]: 'true' };
     object['aggregationRule'] = { clusterRoleSelectors: [{ matchLabels }] };
   }
-  object['rules'] = rulesOf(table, role).map(ruleOf);
+  object['rules'] = rulesOf(table, role).map(expandRule);
   return object;
 }
 
@@ -77,26 +77,27 @@ function rulesOf(table: RbacTable, role: CompactRole): readonly CompactRule[] {
   const rules = Object.entries(table.clusterRoles)
     .filter(([, { into }]) => into === aggregates)
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .flatMap(([, part]) => rulesOf(table, part));
+    .flatMap(([, source]) => rulesOf(table, source));
   return [...new Map(rules.map((rule) => [rule.join('|'), rule])).values()];
 }
 
-const words: Readonly<Record<string, readonly string[]>> = {
+const shorthands: Readonly<Record<string, readonly string[]>> = {
   read: ['get', 'list', 'watch'],
   write: ['create', 'delete', 'deletecollection', 'patch', 'update'],
   core: [''],
 };
 
-const listOf = (text: string): string[] => text.split(',').flatMap((word) => words[word] ?? [word]);
+const expandList = (text: string): string[] =>
+  text.split(',').flatMap((word) => shorthands[word] ?? [word]);
 
-function ruleOf(rule: CompactRule): JsonObject {
+function expandRule(rule: CompactRule): JsonObject {
   const [first = '', second = '', third, names] = rule;
-  if (third === undefined) return { verbs: listOf(second), nonResourceURLs: listOf(first) };
+  if (third === undefined) return { verbs: expandList(second), nonResourceURLs: expandList(first) };
   return {
-    verbs: [...new Set(listOf(third))].sort(),
-    apiGroups: listOf(first),
-    resources: listOf(second),
-    ...(names === undefined ? {} : { resourceNames: listOf(names) }),
+    verbs: [...new Set(expandList(third))].sort(),
+    apiGroups: expandList(first),
+    resources: expandList(second),
+    ...(names === undefined ? {} : { resourceNames: expandList(names) }),
   };
 }
 
@@ -107,7 +108,7 @@ function metadataOf(path: string): KubeObject['metadata'] {
     name: path.slice(slash + 1),
     ...(slash < 0 ? {} : { namespace: path.slice(0, slash) }),
     labels: { 'kubernetes.io/bootstrapping': 'rbac-defaults' },
-    annotations: { [autoUpdate]: 'true' },
+    annotations: { [rbacAutoUpdateAnnotation]: 'true' },
   };
 }
 
@@ -122,13 +123,13 @@ function binding(
     kind,
     apiVersion,
     metadata,
-    ...(subjects.length === 0 ? {} : { subjects: subjects.map(subjectOf) }),
+    ...(subjects.length === 0 ? {} : { subjects: subjects.map(parseSubject) }),
     roleRef: { apiGroup, kind: roleKind, name },
   };
 }
 
 /** Parses `Group x`, `User x` or `ServiceAccount namespace/x`. */
-function subjectOf(text: string): JsonObject {
+function parseSubject(text: string): JsonObject {
   const [kind = '', path = ''] = text.split(' ');
   if (kind !== 'ServiceAccount') return { kind, apiGroup, name: path };
   const [namespace = '', name = ''] = path.split('/');

@@ -4,7 +4,7 @@ import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
-import { placeOf, type RestDeps } from '../rest/rest-deps.js';
+import { storageTarget, type RestDeps } from '../rest/rest-deps.js';
 import { seedMissing } from './seed.js';
 
 export interface ServerAddress {
@@ -24,31 +24,31 @@ const service = 'kubernetes';
  * address.
  */
 export async function publishAddress(rest: RestDeps, address: ServerAddress): Promise<void> {
-  const endpoints = [endpointsOf(address), sliceOf(address)];
+  const endpoints = [buildEndpoints(address), buildEndpointSlice(address)];
   const ranges = address.serviceRanges;
   const now = formatTime(rest.clock.now());
   await seedMissing(rest, [
     ...(ranges === undefined ? [] : [serviceCidr(ranges, now)]),
-    serviceOf(address),
+    buildService(address),
     ...endpoints,
   ]);
-  for (const wanted of endpoints) await refresh(rest, wanted);
+  for (const desired of endpoints) await refresh(rest, desired);
 }
 
 /**
  * Updates an endpoints object, because the address can change between starts. Writes to storage
  * directly, because API validation rejects loopback endpoints.
  */
-async function refresh(rest: RestDeps, wanted: KubeObject): Promise<void> {
-  const group = wanted.kind === 'Endpoints' ? '' : 'discovery.k8s.io';
-  const resource = rest.catalog.findKind(group, 'v1', wanted.kind);
+async function refresh(rest: RestDeps, desired: KubeObject): Promise<void> {
+  const group = desired.kind === 'Endpoints' ? '' : 'discovery.k8s.io';
+  const resource = rest.catalog.findKind(group, 'v1', desired.kind);
   if (resource === undefined) return;
-  const { metadata, ...content } = wanted;
-  const place = placeOf(rest, resource, metadata.namespace, metadata.name ?? '');
+  const { metadata, ...content } = desired;
+  const target = storageTarget(rest, resource, metadata.namespace, metadata.name ?? '');
   await rest.objects.update(
-    place,
+    target,
     (current) => {
-      if (current === undefined) return { type: 'unchanged', object: wanted };
+      if (current === undefined) return { type: 'unchanged', object: desired };
       const object = { ...current.object, ...content };
       return equalJson(object, current.object) ? { type: 'unchanged' } : { type: 'put', object };
     },
@@ -58,7 +58,7 @@ async function refresh(rest: RestDeps, wanted: KubeObject): Promise<void> {
 
 const labels = { component: 'apiserver', provider: 'kubernetes' };
 
-const serviceOf = ({ serviceIp, port }: ServerAddress): KubeObject => ({
+const buildService = ({ serviceIp, port }: ServerAddress): KubeObject => ({
   kind: 'Service',
   apiVersion: 'v1',
   metadata: { name: service, namespace: 'default', labels },
@@ -97,7 +97,7 @@ const familyOf = (ip: string): string => (ip.includes(':') ? 'IPv6' : 'IPv4');
 
 const portOf = ({ port }: ServerAddress): JsonObject => ({ name: 'https', port, protocol: 'TCP' });
 
-const endpointsOf = (address: ServerAddress): KubeObject => ({
+const buildEndpoints = (address: ServerAddress): KubeObject => ({
   kind: 'Endpoints',
   apiVersion: 'v1',
   metadata: {
@@ -108,7 +108,7 @@ const endpointsOf = (address: ServerAddress): KubeObject => ({
   subsets: [{ addresses: [{ ip: address.ip }], ports: [portOf(address)] }],
 });
 
-const sliceOf = (address: ServerAddress): KubeObject => ({
+const buildEndpointSlice = (address: ServerAddress): KubeObject => ({
   kind: 'EndpointSlice',
   apiVersion: 'discovery.k8s.io/v1',
   metadata: {

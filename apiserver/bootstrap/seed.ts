@@ -4,48 +4,48 @@ import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.js
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { formatTime } from '../apimachinery/time.js';
 import type { Resource } from '../kinds/resource.js';
-import { placeOf, type RestDeps } from '../rest/rest-deps.js';
-import { guarded } from '../storage/store-errors.js';
+import { storageTarget, type RestDeps } from '../rest/rest-deps.js';
+import { mapStoreErrors } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/store-keys.js';
 import type { Compare, Op } from '../../store/index.js';
 
 /** A placeholder for the startup time in an object passed to `asSeedTemplate`. */
-export const nowMark = '%now%';
-const uidMark = '%uid%';
+export const nowPlaceholder = '%now%';
+const uidPlaceholder = '%uid%';
 
 /** The serialized form of each template, or '' until it is first serialized. */
-const texts = new WeakMap<KubeObject, string>();
+const serializedTemplates = new WeakMap<KubeObject, string>();
 
 /**
  * Marks an object as shared by all clusters in the process. It is serialized once, and each cluster
  * fills in its own UID and timestamps. It must have no IP or node port allocations.
  */
-export function alike(object: KubeObject): KubeObject {
-  texts.set(object, '');
+export function asSeedTemplate(object: KubeObject): KubeObject {
+  serializedTemplates.set(object, '');
   return object;
 }
 
 /** The number of objects per transaction. etcd's default limit is 128 operations. */
-const chunkMax = 120;
+const maxObjectsPerTxn = 120;
 
 export async function seed(rest: RestDeps, objects: readonly KubeObject[]): Promise<void> {
   const now = formatTime(rest.clock.now());
   const ops = objects.flatMap((object) => createOp(rest, object, now) ?? []);
-  for (let from = 0; from < ops.length; from += chunkMax) {
-    const success = ops.slice(from, from + chunkMax);
-    await guarded(rest.store.txn({ compare: [], success, failure: [] }));
+  for (let from = 0; from < ops.length; from += maxObjectsPerTxn) {
+    const success = ops.slice(from, from + maxObjectsPerTxn);
+    await mapStoreErrors(rest.store.txn({ compare: [], success, failure: [] }));
   }
 }
 
 /** Like `seed`, but reads first, so that nothing is written to the log if the objects exist. */
 export async function seedMissing(rest: RestDeps, objects: readonly KubeObject[]): Promise<void> {
-  const looks = objects.map(async (object) => {
+  const lookups = objects.map(async (object) => {
     const key = keyOf(rest, object);
     if (key === undefined) return [];
-    const { kvs } = await guarded(rest.store.range({ key, keysOnly: true }));
+    const { kvs } = await mapStoreErrors(rest.store.range({ key, keysOnly: true }));
     return kvs.length === 0 ? [object] : [];
   });
-  const missing = (await Promise.all(looks)).flat();
+  const missing = (await Promise.all(lookups)).flat();
   if (missing.length > 0) await seed(rest, missing);
 }
 
@@ -65,29 +65,38 @@ function createOp(rest: RestDeps, object: KubeObject, now: string): Op | undefin
   const resource = rest.catalog.findKind(group, version, object.kind);
   if (resource === undefined) return undefined;
   const { name = '', namespace } = object.metadata;
-  const place = placeOf(rest, resource, namespace, name);
+  const target = storageTarget(rest, resource, namespace, name);
   const uid = rest.newUid();
-  const key = encodeKey(place.key);
+  const key = encodeKey(target.key);
   const compare: Compare[] = [{ key, target: 'create', result: 'equal', number: 0 }];
-  const known = texts.get(object);
-  if (known !== undefined) {
-    const text = known || decodeKey(place.codec.encode(whole(object, resource, uidMark, nowMark)));
-    texts.set(object, text);
-    const value = encodeKey(text.replace(uidMark, uid).replaceAll(nowMark, now));
+  const template = serializedTemplates.get(object);
+  if (template !== undefined) {
+    const text =
+      template ||
+      decodeKey(
+        target.codec.encode(withServerMetadata(object, resource, uidPlaceholder, nowPlaceholder)),
+      );
+    serializedTemplates.set(object, text);
+    const value = encodeKey(text.replace(uidPlaceholder, uid).replaceAll(nowPlaceholder, now));
     return { type: 'txn', txn: { compare, success: [{ type: 'put', key, value }], failure: [] } };
   }
-  const created = whole(object, resource, uid, now);
-  const success: Op[] = [{ type: 'put', key, value: place.codec.encode(created) }];
-  for (const claim of place.claims?.(created) ?? []) {
-    const claimKey = encodeKey(claim.key);
-    compare.push({ key: claimKey, target: 'create', result: 'equal', number: 0 });
-    const claimed = new TextEncoder().encode(stringifyJson(claim.value));
-    success.push({ type: 'put', key: claimKey, value: claimed });
+  const created = withServerMetadata(object, resource, uid, now);
+  const success: Op[] = [{ type: 'put', key, value: target.codec.encode(created) }];
+  for (const allocation of target.claims?.(created) ?? []) {
+    const allocationKey = encodeKey(allocation.key);
+    compare.push({ key: allocationKey, target: 'create', result: 'equal', number: 0 });
+    const allocationValue = new TextEncoder().encode(stringifyJson(allocation.value));
+    success.push({ type: 'put', key: allocationKey, value: allocationValue });
   }
   return { type: 'txn', txn: { compare, success, failure: [] } };
 }
 
-function whole(object: KubeObject, resource: Resource, uid: string, now: string): KubeObject {
+function withServerMetadata(
+  object: KubeObject,
+  resource: Resource,
+  uid: string,
+  now: string,
+): KubeObject {
   const { name = '', namespace, ...metadata } = object.metadata;
   return {
     ...object,

@@ -1,16 +1,21 @@
 // Declares the CEL variables available to admission webhooks and policies: `object`, `oldObject`,
 // `namespaceObject`, `request`, `authorizer` and `params`.
 import type { SchemaNode } from '../apimachinery/schema-node.js';
-import { compile, CompileError, type Compiled, type Declared } from './environment.js';
-import { abstract, shownType, types, type Type } from './checker/types.js';
-import { isSame } from './checker/type-params.js';
-import { schemaType } from './schema/schema-type.js';
+import {
+  compile,
+  CompileError,
+  type CompiledExpression,
+  type CelDeclarations,
+} from './environment.js';
+import { abstractType, formatCelType, types, type Type } from './checker/types.js';
+import { isSameType } from './checker/type-params.js';
+import { schemaToCelType } from './schema/schema-type.js';
 
-const text: SchemaNode = { type: 'string' };
-const texts: SchemaNode = { type: 'array', items: text };
-const record = (...names: readonly string[]): SchemaNode => ({
+const stringSchema: SchemaNode = { type: 'string' };
+const stringListSchema: SchemaNode = { type: 'array', items: stringSchema };
+const stringFields = (...names: readonly string[]): SchemaNode => ({
   type: 'object',
-  properties: Object.fromEntries(names.map((name) => [name, text])),
+  properties: Object.fromEntries(names.map((name) => [name, stringSchema])),
 });
 /** Names an object type. Objects with the same type name can be compared. */
 const named = (name: string, node: SchemaNode): SchemaNode => ({
@@ -18,9 +23,9 @@ const named = (name: string, node: SchemaNode): SchemaNode => ({
   'x-type-name': `kubernetes.${name}`,
 });
 /** The only schema that maps to the CEL type `dyn`. */
-const anything: SchemaNode = { 'x-kubernetes-int-or-string': true };
-const kind = named('GroupVersionKind', record('group', 'version', 'kind'));
-const resource = named('GroupVersionResource', record('group', 'version', 'resource'));
+const dynSchema: SchemaNode = { 'x-kubernetes-int-or-string': true };
+const kind = named('GroupVersionKind', stringFields('group', 'version', 'kind'));
+const resource = named('GroupVersionResource', stringFields('group', 'version', 'resource'));
 
 /** The AdmissionRequest of admission.k8s.io, without `object` and `oldObject`. */
 const request: SchemaNode = {
@@ -28,37 +33,37 @@ const request: SchemaNode = {
   properties: {
     kind,
     resource,
-    subResource: text,
+    subResource: stringSchema,
     requestKind: kind,
     requestResource: resource,
-    requestSubResource: text,
-    name: text,
-    namespace: text,
-    operation: text,
+    requestSubResource: stringSchema,
+    name: stringSchema,
+    namespace: stringSchema,
+    operation: stringSchema,
     userInfo: named('UserInfo', {
       type: 'object',
       properties: {
-        username: text,
-        uid: text,
-        groups: texts,
-        extra: { type: 'object', additionalProperties: texts },
+        username: stringSchema,
+        uid: stringSchema,
+        groups: stringListSchema,
+        extra: { type: 'object', additionalProperties: stringListSchema },
       },
     }),
     dryRun: { type: 'boolean' },
-    options: anything,
+    options: dynSchema,
   },
 };
 
-const labels: SchemaNode = { type: 'object', additionalProperties: text };
+const labels: SchemaNode = { type: 'object', additionalProperties: stringSchema };
 const time: SchemaNode = { type: 'string', format: 'date-time' };
-const whole: SchemaNode = { type: 'integer' };
+const integerSchema: SchemaNode = { type: 'integer' };
 
 const conditions: SchemaNode = {
   type: 'array',
   items: named('NamespaceCondition', {
     type: 'object',
     properties: {
-      ...record('type', 'status', 'reason', 'message').properties,
+      ...stringFields('type', 'status', 'reason', 'message').properties,
       lastTransitionTime: time,
     },
   }),
@@ -70,60 +75,70 @@ const namespaceObject: SchemaNode = {
     metadata: named('NamespaceMetadata', {
       type: 'object',
       properties: {
-        ...record('name', 'generateName', 'namespace', 'uid', 'resourceVersion').properties,
+        ...stringFields('name', 'generateName', 'namespace', 'uid', 'resourceVersion').properties,
         labels,
         annotations: labels,
         creationTimestamp: time,
         deletionTimestamp: time,
-        deletionGracePeriodSeconds: whole,
-        generation: whole,
-        finalizers: texts,
+        deletionGracePeriodSeconds: integerSchema,
+        generation: integerSchema,
+        finalizers: stringListSchema,
       },
     }),
-    spec: named('NamespaceSpec', { type: 'object', properties: { finalizers: texts } }),
-    status: named('NamespaceStatus', { type: 'object', properties: { phase: text, conditions } }),
+    spec: named('NamespaceSpec', { type: 'object', properties: { finalizers: stringListSchema } }),
+    status: named('NamespaceStatus', {
+      type: 'object',
+      properties: { phase: stringSchema, conditions },
+    }),
   },
 };
 
 const typeOfSchema = (node: SchemaNode, name: string): Type =>
-  schemaType(node, false, name)?.type ?? types.dyn;
+  schemaToCelType(node, false, name)?.type ?? types.dyn;
 
 export const requestType = typeOfSchema(request, 'kubernetes.AdmissionRequest');
 export const namespaceType = typeOfSchema(namespaceObject, 'kubernetes.Namespace');
 
-const access = {
-  authorizer: abstract('kubernetes.authorization.Authorizer'),
-  'authorizer.requestResource': abstract('kubernetes.authorization.ResourceCheck'),
+const authorizerVariables = {
+  authorizer: abstractType('kubernetes.authorization.Authorizer'),
+  'authorizer.requestResource': abstractType('kubernetes.authorization.ResourceCheck'),
 };
 
-const admissionVariables: Declared['variables'] = {
+const admissionVariables: CelDeclarations['variables'] = {
   object: types.dyn,
   oldObject: types.dyn,
   namespaceObject: namespaceType,
   request: requestType,
-  ...access,
+  ...authorizerVariables,
 };
 
 /** Returns the variables of a policy. `params` is declared only if the policy has a `paramKind`. */
-export const policyVariables = (hasParams: boolean): Declared['variables'] =>
+export const policyVariables = (hasParams: boolean): CelDeclarations['variables'] =>
   hasParams ? { ...admissionVariables, params: types.dyn } : admissionVariables;
 
 /**
  * Compiles an expression and checks its result type.
  * @returns the compiled expression, or kube-apiserver's error message.
  */
-export function compileAs(text: string, declared: Declared, wanted: Type): Compiled | string {
+export function compileAs(
+  expression: string,
+  declared: CelDeclarations,
+  expectedType: Type,
+): CompiledExpression | string {
   try {
-    const compiled = compile(text, declared);
-    return isSame(compiled.type, wanted)
+    const compiled = compile(expression, declared);
+    return isSameType(compiled.type, expectedType)
       ? compiled
-      : `must evaluate to ${shownType(wanted)} but got ${shownType(compiled.type)}`;
+      : `must evaluate to ${formatCelType(expectedType)} but got ${formatCelType(compiled.type)}`;
   } catch (error) {
-    if (error instanceof CompileError) return error.told;
+    if (error instanceof CompileError) return error.validationMessage;
     throw error;
   }
 }
 
 /** Compiles a `matchConditions` expression of a webhook or policy. */
-export const compileCondition = (text: string, hasParams: boolean): Compiled | string =>
-  compileAs(text, { variables: policyVariables(hasParams) }, types.bool);
+export const compileMatchCondition = (
+  expression: string,
+  hasParams: boolean,
+): CompiledExpression | string =>
+  compileAs(expression, { variables: policyVariables(hasParams) }, types.bool);

@@ -1,30 +1,30 @@
 // The CEL environment of Kubernetes 1.36, and the entry point of this package. `compile` parses,
 // type-checks and compiles an expression against the variables and type names that the caller
 // declares.
-import type { Checked } from './checker/checked-ast.js';
-import { check } from './checker/checker.js';
-import { functionsOf, type Environment, type Result } from './checker/declarations.js';
+import type { CheckedAst } from './checker/checked-ast.js';
+import { typeCheck } from './checker/checker.js';
+import { mergeLibraries, type Environment, type CelResult } from './checker/declarations.js';
 import { estimateCost } from './cost/estimate.js';
-import { homogeneousMistakes } from './checker/homogeneous-literals.js';
-import { literalMistakes } from './checker/literals.js';
-import { abstract, types, typeOf, type Type } from './checker/types.js';
-import type { Steps } from '../apimachinery/incremental.js';
+import { validateHomogeneousLiterals } from './checker/homogeneous-literals.js';
+import { validateLiterals } from './checker/literals.js';
+import { abstractType, types, typeOf, type Type } from './checker/types.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 import * as libraries from './library/index.js';
-import { programProblem } from './interpreter/constants.js';
-import { OverBudget, Paused } from './interpreter/frame.js';
-import { Program, type Outcome } from './interpreter/program.js';
-import { Resumable } from './interpreter/resumable.js';
+import { findInstantiationError } from './interpreter/constants.js';
+import { CostLimitExceeded, Paused } from './interpreter/frame.js';
+import { Program, type EvaluationResult } from './interpreter/program.js';
+import { ResumableEvaluation } from './interpreter/resumable.js';
 import type { Expression } from './parser/ast.js';
 import { parse } from './parser/parser.js';
 import { Source } from './parser/source.js';
 
 /** The runtime cost limits for one expression and for all expressions on one object. */
-export const callCostMax = 1_000_000;
-export const objectCostMax = 10_000_000;
+export const perCallCostLimit = 1_000_000;
+export const perObjectCostLimit = 10_000_000;
 
-const functions = functionsOf(Object.values(libraries));
+const functions = mergeLibraries(Object.values(libraries));
 
-const plainTypes: Readonly<Record<string, Type>> = {
+const builtinTypes: Readonly<Record<string, Type>> = {
   bool: types.bool,
   int: types.int,
   uint: types.uint,
@@ -35,44 +35,47 @@ const plainTypes: Readonly<Record<string, Type>> = {
   list: { kind: 'list', item: types.dyn },
   map: { kind: 'map', key: types.dyn, value: types.dyn },
   type: typeOf(undefined),
-  optional_type: abstract('optional_type', types.dyn),
+  optional_type: abstractType('optional_type', types.dyn),
   'google.protobuf.Timestamp': types.timestamp,
   'google.protobuf.Duration': types.duration,
   ...Object.fromEntries(
     ['net.IP', 'net.CIDR', 'kubernetes.URL', 'kubernetes.Quantity', 'kubernetes.Semver'].map(
-      (name) => [name, abstract(name)],
+      (name) => [name, abstractType(name)],
     ),
   ),
 };
 
-export interface Declared {
+export interface CelDeclarations {
   readonly variables: Readonly<Record<string, Type>>;
-  readonly typeNamed?: (name: string) => Type | undefined;
+  readonly resolveTypeName?: (name: string) => Type | undefined;
 }
 
 export class CompileError extends Error {
   /** The message as it appears in validation errors of CRD rules and admission policies. */
-  get told(): string {
+  get validationMessage(): string {
     return `compilation failed: ${this.message}`;
   }
 }
 
-export const instantiationFailed = 'program instantiation failed: ';
+export const instantiationFailedPrefix = 'program instantiation failed: ';
 
 /** The expression parses and type-checks, but cannot be compiled to a program. */
 class ProgramError extends CompileError {
-  override get told(): string {
-    return instantiationFailed + this.message;
+  override get validationMessage(): string {
+    return instantiationFailedPrefix + this.message;
   }
 }
 
-export interface Compiled {
+export interface CompiledExpression {
   readonly type: Type;
   /** The variables that the expression references. */
-  readonly uses: ReadonlySet<string>;
-  readonly costMax: number;
+  readonly referencedVariables: ReadonlySet<string>;
+  readonly maxCost: number;
   /** Starts an evaluation. `values` is keyed by variable name. */
-  readonly begin: (values: Readonly<Record<string, Result>>, costMax?: number) => Evaluation;
+  readonly startEvaluation: (
+    values: Readonly<Record<string, CelResult>>,
+    maxCost?: number,
+  ) => Evaluation;
 }
 
 export interface Evaluation {
@@ -80,11 +83,11 @@ export interface Evaluation {
    * Runs or resumes the evaluation. Returns 'over budget' if it exceeds the cost limit.
    * @throws Paused if the caller should yield to the event loop and then call `run` again.
    */
-  readonly run: () => Outcome | 'over budget';
+  readonly run: () => EvaluationResult | 'over budget';
 }
 
 /** Runs an evaluation to completion, yielding each time it pauses. */
-export function* evaluate(evaluation: Evaluation): Steps<Outcome | 'over budget'> {
+export function* evaluate(evaluation: Evaluation): Incremental<EvaluationResult | 'over budget'> {
   for (;;) {
     try {
       return evaluation.run();
@@ -99,53 +102,60 @@ export function* evaluate(evaluation: Evaluation): Steps<Outcome | 'over budget'
  * Compiles a CEL expression.
  * @throws CompileError with the message that cel-go would produce.
  */
-export function compile(text: string, declared: Declared): Compiled {
+export function compile(text: string, declarations: CelDeclarations): CompiledExpression {
   const source = new Source(text);
   const parsed = parse(source);
-  if ('mistakes' in parsed) throw new CompileError(source.show(parsed.mistakes));
+  if ('mistakes' in parsed) throw new CompileError(source.formatIssues(parsed.mistakes));
   const environment: Environment = {
-    variables: new Map(Object.entries(declared.variables)),
+    variables: new Map(Object.entries(declarations.variables)),
     functions,
-    typeNamed: (name) =>
-      Object.hasOwn(plainTypes, name) ? plainTypes[name] : declared.typeNamed?.(name),
+    resolveTypeName: (name) =>
+      Object.hasOwn(builtinTypes, name) ? builtinTypes[name] : declarations.resolveTypeName?.(name),
   };
   const { expression } = parsed;
-  const checked = check(expression, environment);
-  const mistakes =
+  const checked = typeCheck(expression, environment);
+  const issues =
     checked.mistakes.length > 0
       ? checked.mistakes
-      : [...literalMistakes(expression, checked), ...homogeneousMistakes(expression, checked)];
-  if (mistakes.length > 0) throw new CompileError(source.show(mistakes));
-  const problem = programProblem(expression, environment);
+      : [
+          ...validateLiterals(expression, checked),
+          ...validateHomogeneousLiterals(expression, checked),
+        ];
+  if (issues.length > 0) throw new CompileError(source.formatIssues(issues));
+  const problem = findInstantiationError(expression, environment);
   if (problem !== undefined) throw new ProgramError(problem);
-  return programOf(expression, checked, environment);
+  return createCompiledExpression(expression, checked, environment);
 }
 
-function programOf(expression: Expression, checked: Checked, environment: Environment): Compiled {
+function createCompiledExpression(
+  expression: Expression,
+  checked: CheckedAst,
+  environment: Environment,
+): CompiledExpression {
   const names = [...environment.variables.keys()];
   // The program is built lazily. Most expressions are only validated, and a CRD can have hundreds.
   let program: Program | undefined;
-  const asked = new Set(checked.names.values());
+  const referenced = new Set(checked.names.values());
   return {
     type: checked.type,
-    uses: new Set(names.filter((name) => asked.has(name))),
-    get costMax() {
-      return estimateCost(expression, checked, environment.variables.get('self')).most;
+    referencedVariables: new Set(names.filter((name) => referenced.has(name))),
+    get maxCost() {
+      return estimateCost(expression, checked, environment.variables.get('self')).max;
     },
-    begin: (values, costMax = callCostMax) => {
+    startEvaluation: (values, maxCost = perCallCostLimit) => {
       program ??= new Program(expression, checked, environment, names);
-      const given = names.map((name) => values[name] ?? null);
-      const evaluation = new Resumable(program, given, costMax);
-      return { run: () => withinBudget(evaluation) };
+      const slotValues = names.map((name) => values[name] ?? null);
+      const evaluation = new ResumableEvaluation(program, slotValues, maxCost);
+      return { run: () => runWithinBudget(evaluation) };
     },
   };
 }
 
-function withinBudget(evaluation: Resumable): Outcome | 'over budget' {
+function runWithinBudget(evaluation: ResumableEvaluation): EvaluationResult | 'over budget' {
   try {
     return evaluation.run();
   } catch (error) {
-    if (error instanceof OverBudget) return 'over budget';
+    if (error instanceof CostLimitExceeded) return 'over budget';
     throw error;
   }
 }

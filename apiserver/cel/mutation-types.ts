@@ -18,7 +18,7 @@ const patchOperation: Type = {
   fieldType: (name) => (Object.hasOwn(patchFields, name) ? patchFields[name] : undefined),
 };
 
-export const mutationTypes = (name: string): Type | undefined => {
+export const resolveMutationType = (name: string): Type | undefined => {
   if (name === 'JSONPatch') return patchOperation;
   return /^Object(?:\.[\w]+)*$/.test(name) ? openObject(name) : undefined;
 };
@@ -27,7 +27,7 @@ export const mutationTypes = (name: string): Type | undefined => {
  * Escapes a key for use in a JSON Pointer. Uses split and join, because replaceAll() is seven times
  * slower when there are many matches.
  */
-export const jsonPatch: Library = {
+export const jsonPatchLibrary: Library = {
   'jsonpatch.escapeKey': [
     overload('jsonpatch_escapeKey_string', '(string) -> string', (key: string) =>
       key.split('~').join('~0').split('/').join('~1'),

@@ -1,47 +1,52 @@
 // Compiles the expressions of an admission policy. Each entry of `variables` may reference those
 // declared before it.
 import type { JsonObject } from '../apimachinery/kube-object.js';
-import type { Steps } from '../apimachinery/incremental.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 import { compileAs, policyVariables } from './admission-variables.js';
-import { shownType, types, type ObjectType, type Type } from './checker/types.js';
-import { isSame, withParts } from './checker/type-params.js';
-import { compile, CompileError, type Compiled, type Declared } from './environment.js';
-import { Pace } from './compile-budget.js';
+import { formatCelType, types, type ObjectType, type Type } from './checker/types.js';
+import { isSameType, mapTypeParams } from './checker/type-params.js';
+import {
+  compile,
+  CompileError,
+  type CompiledExpression,
+  type CelDeclarations,
+} from './environment.js';
+import { CompileBudget } from './compile-budget.js';
 
 /** A compiled expression, or its compilation error message. */
-export type Program = Compiled | string;
+export type CompileResult = CompiledExpression | string;
 
 export interface PolicyVariable {
   readonly name: string;
   readonly expression: string;
-  readonly program: Program;
+  readonly program: CompileResult;
 }
 
 export interface PolicyExpressions {
   readonly variables: readonly PolicyVariable[];
-  readonly compile: (text: string, wanted: Type) => Program;
+  readonly compile: (text: string, expectedType: Type) => CompileResult;
   /**
    * The declarations, for compiling expressions that need a different check of their result type.
    */
-  readonly declared: Declared;
+  readonly declarations: CelDeclarations;
 }
 
-const textOf = (object: JsonObject, name: string): string => {
+const stringField = (object: JsonObject, name: string): string => {
   const value = object[name];
   return typeof value === 'string' ? value : '';
 };
 
-function compiledOr(text: string, declared: Declared): Program {
+function tryCompile(text: string, declarations: CelDeclarations): CompileResult {
   try {
-    return compile(text, declared);
+    return compile(text, declarations);
   } catch (error) {
-    if (error instanceof CompileError) return error.told;
+    if (error instanceof CompileError) return error.validationMessage;
     throw error;
   }
 }
 
 /** Removes the `authorizer` variables, which message expressions may not use. */
-const withoutAuthorizer = (variables: Declared['variables']): Declared['variables'] =>
+const withoutAuthorizer = (variables: CelDeclarations['variables']): CelDeclarations['variables'] =>
   Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith('authorizer')));
 
 /**
@@ -50,70 +55,87 @@ const withoutAuthorizer = (variables: Declared['variables']): Declared['variable
  */
 function typeOfVariable(type: Type): Type {
   if (type.kind === 'simple') return type;
-  return type.kind === 'list' || type.kind === 'map' ? withParts(type, typeOfVariable) : types.dyn;
+  return type.kind === 'list' || type.kind === 'map'
+    ? mapTypeParams(type, typeOfVariable)
+    : types.dyn;
 }
 
 /**
  * Compiles a policy's `spec.variables` and returns the environment for its other expressions.
  * `hasParams` is true if the policy has a `paramKind`.
  */
-export function* policyExpressions(
+export function* compilePolicyVariables(
   variables: readonly JsonObject[],
   hasParams: boolean,
-  more: Partial<Declared> = {},
-): Steps<PolicyExpressions> {
-  const known = new Map<string, Type>();
-  const own: ObjectType = {
+  extra: Partial<CelDeclarations> = {},
+): Incremental<PolicyExpressions> {
+  const variableTypes = new Map<string, Type>();
+  const variablesType: ObjectType = {
     kind: 'object',
     name: 'kubernetes.variables',
-    fieldType: (name) => known.get(name),
+    fieldType: (name) => variableTypes.get(name),
   };
-  const declared: Declared = {
-    ...more,
-    variables: { ...policyVariables(hasParams), ...more.variables, variables: own },
+  const declarations: CelDeclarations = {
+    ...extra,
+    variables: { ...policyVariables(hasParams), ...extra.variables, variables: variablesType },
   };
   // Variables cannot use the mutation types, such as `Object{}`.
-  const ofVariables: Declared = { variables: declared.variables };
-  const ofMessages = { ...declared, variables: withoutAuthorizer(declared.variables) };
-  const made: PolicyVariable[] = [];
-  const pace = new Pace();
+  const variableDeclarations: CelDeclarations = { variables: declarations.variables };
+  const messageDeclarations = {
+    ...declarations,
+    variables: withoutAuthorizer(declarations.variables),
+  };
+  const compiledVariables: PolicyVariable[] = [];
+  const budget = new CompileBudget();
   for (const variable of variables) {
-    const [name, expression] = [textOf(variable, 'name'), textOf(variable, 'expression')];
-    const program = compiledOr(expression, ofVariables);
+    const [name, expression] = [stringField(variable, 'name'), stringField(variable, 'expression')];
+    const program = tryCompile(expression, variableDeclarations);
     // An empty expression declares no variable.
     if (expression.trim() !== '')
-      known.set(name, typeof program === 'string' ? types.dyn : typeOfVariable(program.type));
-    made.push({ name, expression, program });
-    if (pace.isOver(expression)) yield;
+      variableTypes.set(
+        name,
+        typeof program === 'string' ? types.dyn : typeOfVariable(program.type),
+      );
+    compiledVariables.push({ name, expression, program });
+    if (budget.shouldYield(expression)) yield;
   }
   return {
-    declared,
-    variables: made,
-    compile: (text, wanted) =>
-      compileAs(text, wanted === types.string ? ofMessages : declared, wanted),
+    declarations,
+    variables: compiledVariables,
+    compile: (text, expectedType) =>
+      compileAs(
+        text,
+        expectedType === types.string ? messageDeclarations : declarations,
+        expectedType,
+      ),
   };
 }
 
 /**
  * Compiles an audit annotation's expression. It returns a string, or null to omit the annotation.
  */
-export function annotationProgram(text: string, { declared }: PolicyExpressions): Program {
-  const program = compiledOr(text, declared);
+export function compileAuditAnnotation(
+  text: string,
+  { declarations }: PolicyExpressions,
+): CompileResult {
+  const program = tryCompile(text, declarations);
   if (typeof program === 'string') return program;
-  return isSame(program.type, types.string) || isSame(program.type, types.null)
+  return isSameType(program.type, types.string) || isSameType(program.type, types.null)
     ? program
-    : `must evaluate to one of [string null_type] but got ${shownType(program.type)}`;
+    : `must evaluate to one of [string null_type] but got ${formatCelType(program.type)}`;
 }
 
 /** Compiles a mutation. An apply configuration returns `Object`; a JSON patch `list(JSONPatch)`. */
-export function mutationProgram(
+export function compileMutation(
   text: string,
   isPatch: boolean,
-  { declared }: PolicyExpressions,
-): Program {
-  const program = compiledOr(text, declared);
+  { declarations }: PolicyExpressions,
+): CompileResult {
+  const program = tryCompile(text, declarations);
   if (typeof program === 'string') return program;
-  const shown = shownType(program.type);
-  const wanted = isPatch ? 'list(JSONPatch)' : 'Object';
-  return shown === wanted ? program : `must evaluate to ${wanted} but got ${shown}`;
+  const actualType = formatCelType(program.type);
+  const expectedType = isPatch ? 'list(JSONPatch)' : 'Object';
+  return actualType === expectedType
+    ? program
+    : `must evaluate to ${expectedType} but got ${actualType}`;
 }

@@ -1,8 +1,8 @@
 // Limits the number of expensive console requests that run at once, so that one browser cannot
 // overload the server.
-export class TooMuchAsked extends Error {}
+export class ConcurrencyLimitError extends Error {}
 
-export class AtOnce {
+export class ConcurrencyLimit {
   readonly #max: number;
   #running = 0;
 
@@ -13,7 +13,7 @@ export class AtOnce {
   /** @throws ConcurrencyLimitError if the limit has been reached. */
   async run<T>(task: () => Promise<T>): Promise<T> {
     if (this.#running >= this.#max)
-      throw new TooMuchAsked('too many concurrent requests: try again shortly');
+      throw new ConcurrencyLimitError('too many concurrent requests: try again shortly');
     this.#running++;
     try {
       return await task();

@@ -6,18 +6,18 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { withPipelining, type Clock, type KeyValueStore } from '../../store/index.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
-import { consoleApp } from './app.js';
-import { Chronicle } from './event-buffer.js';
-import { Door } from './session-auth.js';
-import { Gathered } from './event-batcher.js';
+import { createConsoleApp } from './app.js';
+import { EventBuffer } from './event-buffer.js';
+import { SessionAuth } from './session-auth.js';
+import { EventBatcher } from './event-batcher.js';
 import type { MemberLink } from './member-link.js';
-import { Orders } from './control-commands.js';
-import type { Processes } from './processes.js';
-import { Registry } from './key-browser.js';
-import { Sight, type SightParts } from './viewer-permissions.js';
-import type { Fact, Order } from './events.js';
+import { ControlCommands } from './control-commands.js';
+import type { MemberProcesses } from './processes.js';
+import { KeyBrowser } from './key-browser.js';
+import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
+import type { ConsoleEvent, ControlCommand } from './events.js';
 
-export interface Users extends SightParts {
+export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
 }
 
@@ -33,12 +33,12 @@ export interface ConsoleOptions {
    * Authenticates and authorizes viewers who log in with a bearer token. If undefined, only the
    * printed link grants access.
    */
-  readonly users?: Users | undefined;
+  readonly users?: ConsoleUserAuth | undefined;
   /** Allows pausing writes and injecting faults. */
   readonly mayControl: boolean;
-  readonly processes?: Processes | undefined;
+  readonly processes?: MemberProcesses | undefined;
   /** Records from startup, even while no viewer is connected. */
-  readonly remembers: boolean;
+  readonly alwaysRecord: boolean;
   /** The path of the administrator's kubeconfig, which the UI displays. */
   readonly kubeconfigPath?: string | undefined;
 }
@@ -48,82 +48,82 @@ export interface ConsoleOptions {
  * the timeline.
  */
 const pastRevisions = 50;
-const againAfterMs = 500;
-const connectionsMax = 512;
+const retryDelayMs = 500;
+const maxConnections = 512;
 
 export class ConsoleServer {
   readonly #options: ConsoleOptions;
-  readonly #chronicle = new Chronicle();
-  readonly #registry: Registry;
-  readonly #orders: Orders;
-  readonly #door: Door;
+  readonly #eventBuffer = new EventBuffer();
+  readonly #keyBrowser: KeyBrowser;
+  readonly #commands: ControlCommands;
+  readonly #auth: SessionAuth;
   readonly #server: Server;
-  #follow: AbortController | undefined;
+  #recording: AbortController | undefined;
 
   private constructor(options: ConsoleOptions) {
     const { store, keyRoot, users, clock } = options;
     this.#options = options;
-    this.#registry = new Registry(store, keyRoot);
-    this.#orders = new Orders(
+    this.#keyBrowser = new KeyBrowser(store, keyRoot);
+    this.#commands = new ControlCommands(
       options.links,
       options.processes,
-      (fact) => {
-        this.#chronicle.tell([fact]);
+      (event) => {
+        this.#eventBuffer.publish([event]);
       },
       () => clock.now(),
     );
-    this.#door = new Door(
+    this.#auth = new SessionAuth(
       () => randomBytes(24).toString('hex'),
       async (token) => users?.userOfToken(token),
     );
-    const app = consoleApp({
-      door: this.#door,
-      chronicle: this.#chronicle,
-      registry: this.#registry,
-      sight: new Sight(users, () => clock.monotonic()),
+    const app = createConsoleApp({
+      auth: this.#auth,
+      eventBuffer: this.#eventBuffer,
+      registry: this.#keyBrowser,
+      permissions: new ViewerPermissions(users, () => clock.monotonic()),
       hello: (user) => this.#hello(user),
-      give: options.mayControl ? (order) => this.#give(order) : undefined,
+      execute: options.mayControl ? (command) => this.#execute(command) : undefined,
       now: () => clock.now(),
     });
     // Safe because an Express app is a request listener.
     this.#server = withPipelining(createServer(app as Parameters<typeof createServer>[1] & object));
-    this.#server.maxConnections = connectionsMax;
+    this.#server.maxConnections = maxConnections;
   }
 
   /** @throws The system's error if the port cannot be bound. */
   static async listen(options: ConsoleOptions): Promise<ConsoleServer> {
-    const served = new ConsoleServer(options);
+    const server = new ConsoleServer(options);
     await new Promise<void>((resolve, reject) => {
-      served.#server.once('error', reject);
-      served.#server.listen(options.port, '127.0.0.1', resolve);
+      server.#server.once('error', reject);
+      server.#server.listen(options.port, '127.0.0.1', resolve);
     });
     // Safe because a server that listens on TCP has an AddressInfo.
-    served.#door.opensAt((served.#server.address() as AddressInfo).port);
-    if (options.remembers) served.#begin();
-    return served;
+    server.#auth.setPort((server.#server.address() as AddressInfo).port);
+    if (options.alwaysRecord) server.#startRecording();
+    return server;
   }
 
   /** Returns a single-use login link. */
   newLink(): string {
-    return this.#door.newLink();
+    return this.#auth.newLink();
   }
 
   /** Returns a session cookie for a client that is not a browser. */
   newCookie(): string {
-    return this.#door.newCookie();
+    return this.#auth.newCookie();
   }
 
   /**
    * Publishes an event from outside the members, such as a process state change from their
    * supervisor.
    */
-  tell(fact: Fact): void {
-    this.#orders.hear(fact);
-    this.#chronicle.tell([fact]);
+  publish(event: ConsoleEvent): void {
+    this.#commands.handleEvent(event);
+    this.#eventBuffer.publish([event]);
   }
 
   async close(): Promise<void> {
-    this.#follow?.abort();
+    this.#recording?.abort();
     await new Promise<void>((resolve) => {
       this.#server.close(() => {
         resolve();
@@ -133,26 +133,26 @@ export class ConsoleServer {
   }
 
   async #hello(user: UserInfo | undefined): Promise<object> {
-    this.#begin();
+    this.#startRecording();
     const { links, mayControl, processes, keyRoot, kubeconfigPath } = this.#options;
-    const reach = await this.#registry.reach().catch(() => ({ oldest: 1, revision: 0 }));
+    const range = await this.#keyBrowser.revisionRange().catch(() => ({ oldest: 1, revision: 0 }));
     return {
       members: links.map(({ name }) => name),
       mayControl: mayControl && user === undefined,
       canKill: processes !== undefined,
-      armed: this.#orders.armed,
+      armed: this.#commands.armed,
       root: keyRoot,
-      oldestRevision: reach.oldest,
-      revision: reach.revision,
+      oldestRevision: range.oldest,
+      revision: range.revision,
       now: this.#options.clock.now(),
       ...(user === undefined && kubeconfigPath !== undefined && { kubeconfig: kubeconfigPath }),
     };
   }
 
-  async #give(order: Order): Promise<void> {
-    if (order.type === 'compact') await this.#compact(order.revision);
-    else if (order.type === 'restore') await this.#restore(order.file);
-    else this.#orders.give(order);
+  async #execute(command: ControlCommand): Promise<void> {
+    if (command.type === 'compact') await this.#compact(command.revision);
+    else if (command.type === 'restore') await this.#restore(command.file);
+    else this.#commands.execute(command);
   }
 
   async #compact(revision: number): Promise<void> {
@@ -165,73 +165,73 @@ export class ConsoleServer {
    * continue across a restore.
    */
   async #restore(file: string): Promise<void> {
-    const { at, revision } = await this.#orders.processes.restore(file);
-    this.#chronicle.beginAt(at);
-    this.tell({ type: 'restored', at: this.#options.clock.now(), member: '', revision });
+    const { at, revision } = await this.#commands.processes.restore(file);
+    this.#eventBuffer.discardBefore(at);
+    this.publish({ type: 'restored', at: this.#options.clock.now(), member: '', revision });
   }
 
   /** Starts recording, unless it is already running. */
-  #begin(): void {
-    if (this.#follow !== undefined) return;
-    const follow = new AbortController();
-    this.#follow = follow;
-    this.#chronicle.tell(this.#orders.troubles);
+  #startRecording(): void {
+    if (this.#recording !== undefined) return;
+    const recording = new AbortController();
+    this.#recording = recording;
+    this.#eventBuffer.publish(this.#commands.unhealthyStates);
     const stops = this.#options.links.map((link) =>
-      link.follow((facts) => {
-        for (const fact of facts) this.#orders.hear(fact);
-        this.#chronicle.tell(facts);
+      link.follow((events) => {
+        for (const event of events) this.#commands.handleEvent(event);
+        this.#eventBuffer.publish(events);
       }),
     );
-    follow.signal.addEventListener('abort', () => {
+    recording.signal.addEventListener('abort', () => {
       for (const stop of stops) stop();
     });
-    void this.#followKeys(follow.signal);
-    if (!this.#options.remembers) this.#endWhenAlone(follow);
+    void this.#watchKeys(recording.signal);
+    if (!this.#options.alwaysRecord) this.#stopWhenIdle(recording);
   }
 
-  #endWhenAlone(follow: AbortController): void {
+  #stopWhenIdle(recording: AbortController): void {
     const { clock } = this.#options;
-    const lookMs = 10_000;
-    const look = (): void => {
-      if (follow.signal.aborted) return;
-      if (this.#chronicle.readers > 0) {
-        clock.after(lookMs, look);
+    const checkIntervalMs = 10_000;
+    const check = (): void => {
+      if (recording.signal.aborted) return;
+      if (this.#eventBuffer.subscriberCount > 0) {
+        clock.after(checkIntervalMs, check);
         return;
       }
-      this.#orders.disarmAll();
+      this.#commands.disarmAll();
       // Keep recording while a write is paused. Otherwise its release would be missed, and
       // deadlines would stay suspended on all members.
-      if (this.#orders.isHolding) {
-        clock.after(lookMs, look);
+      if (this.#commands.hasPausedWrite) {
+        clock.after(checkIntervalMs, check);
         return;
       }
-      this.#follow = undefined;
-      follow.abort();
-      this.#chronicle.clear();
+      this.#recording = undefined;
+      recording.abort();
+      this.#eventBuffer.clear();
     };
-    clock.after(lookMs, look);
+    clock.after(checkIntervalMs, check);
   }
 
   /**
    * Watches the keys and retries after every interruption, because members are expected to fail
    * here.
    */
-  async #followKeys(signal: AbortSignal): Promise<void> {
+  async #watchKeys(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
-    const gathered = new Gathered(clock, (facts) => {
-      this.#chronicle.tell(facts);
+    const batcher = new EventBatcher(clock, (events) => {
+      this.#eventBuffer.publish(events);
     });
     let next: number | undefined;
     while (!signal.aborted) {
       try {
-        const { oldest, revision } = await this.#registry.reach();
-        const first = this.#options.remembers ? oldest : revision - pastRevisions;
+        const { oldest, revision } = await this.#keyBrowser.revisionRange();
+        const first = this.#options.alwaysRecord ? oldest : revision - pastRevisions;
         next = Math.max(next ?? first, oldest, 1);
-        await this.#registry.follow(
+        await this.#keyBrowser.watch(
           next,
-          (fact) => {
-            if (fact.type === 'changed') next = fact.revision + 1;
-            gathered.add(fact);
+          (event) => {
+            if (event.type === 'changed') next = event.revision + 1;
+            batcher.add(event);
           },
           signal,
           () => clock.now(),
@@ -240,7 +240,7 @@ export class ConsoleServer {
         // There is no leader, or the revision was compacted. The next attempt handles both.
       }
       await new Promise<void>((resolve) => {
-        clock.after(againAfterMs, resolve);
+        clock.after(retryDelayMs, resolve);
       });
     }
   }

@@ -3,61 +3,61 @@
 // acknowledged, the leader first parks its followers' replies. Breakpoints are shared: the latest
 // command wins, and all viewers see the same state.
 import type { MemberLink } from './member-link.js';
-import type { Processes } from './processes.js';
-import type { Fact, Fault, Gate, Order } from './events.js';
+import type { MemberProcesses } from './processes.js';
+import type { ConsoleEvent, Fault, Breakpoint, ControlCommand } from './events.js';
 
-type MemberState = Extract<Fact, { type: 'state' }>['state'];
+type MemberState = Extract<ConsoleEvent, { type: 'state' }>['state'];
 
-export class OrderRefused extends Error {}
+export class ConsoleRequestError extends Error {}
 
 const slowDiskMs = 400;
 
-export class Orders {
+export class ControlCommands {
   readonly #links: ReadonlyMap<string, MemberLink>;
-  readonly #processes: Processes | undefined;
-  readonly #tell: (fact: Fact) => void;
+  readonly #processes: MemberProcesses | undefined;
+  readonly #onEvent: (event: ConsoleEvent) => void;
   readonly #now: () => number;
   /** Maps each armed breakpoint to the client whose next write it pauses. */
-  readonly #armed = new Map<Gate, string>();
+  readonly #armed = new Map<Breakpoint, string>();
   #leader: string | undefined;
   /** The paused requests by ID, with their member and breakpoint. */
-  readonly #held = new Map<string, { readonly member: string; readonly gate: Gate }>();
+  readonly #held = new Map<string, { readonly member: string; readonly gate: Breakpoint }>();
   /**
    * Set while a leader (`by`) parks its followers' replies. It also names the paused request and
    * the member that received it.
    */
   #parked: { readonly by: string; readonly id: string; readonly member: string } | undefined;
   /** Members that are partitioned or have a slow disk. */
-  readonly #obstructed = new Set<string>();
+  readonly #faulted = new Set<string>();
   /**
    * Maps the target of a fault command, such as "leader", to the member that it last resolved to.
    */
-  readonly #struck = new Map<string, string>();
+  readonly #lastFaultTargets = new Map<string, string>();
   readonly #states = new Map<string, MemberState>();
 
   constructor(
     links: readonly MemberLink[],
-    processes: Processes | undefined,
-    tell: (fact: Fact) => void,
+    processes: MemberProcesses | undefined,
+    onEvent: (event: ConsoleEvent) => void,
     now: () => number,
   ) {
     this.#links = new Map(links.map((link) => [link.name, link]));
     this.#processes = processes;
-    this.#tell = tell;
+    this.#onEvent = onEvent;
     this.#now = now;
   }
 
-  get armed(): readonly Gate[] {
+  get armed(): readonly Breakpoint[] {
     return [...this.#armed.keys()];
   }
 
   /** True while a write is paused. */
-  get isHolding(): boolean {
+  get hasPausedWrite(): boolean {
     return this.#held.size > 0 || this.#parked !== undefined;
   }
 
   /** State events for the unhealthy members, for viewers that connect later. */
-  get troubles(): readonly Fact[] {
+  get unhealthyStates(): readonly ConsoleEvent[] {
     const at = this.#now();
     return [...this.#states]
       .filter(([, state]) => state !== 'runs')
@@ -70,105 +70,105 @@ export class Orders {
   }
 
   /** Updates the command state. Every member event passes through here before it is published. */
-  hear(fact: Fact): void {
-    switch (fact.type) {
+  handleEvent(event: ConsoleEvent): void {
+    switch (event.type) {
       case 'pulse':
-        if (fact.role === 'leads') this.#leader = fact.member;
+        if (event.role === 'leads') this.#leader = event.member;
         return;
       case 'held':
-        this.#disarm(fact.gate);
-        this.#heldAt(fact.id, fact.member, fact.gate);
+        this.#disarm(event.gate);
+        this.#onWritePaused(event.id, event.member, event.gate);
         return;
       case 'state':
-        this.#isNow(fact.member, fact.state);
+        this.#onMemberState(event.member, event.state);
         return;
       case 'released':
-        this.#held.delete(fact.id);
-        this.#letWait();
+        this.#held.delete(event.id);
+        this.#updateDeadlineSuspension();
         return;
       case 'answered':
       case 'ended':
         // The client may have disconnected.
-        if (this.#parked?.id === fact.id) this.#unpark();
+        if (this.#parked?.id === event.id) this.#unpark();
         return;
       default:
     }
   }
 
-  give(order: Order): void {
-    switch (order.type) {
+  execute(command: ControlCommand): void {
+    switch (command.type) {
       case 'hold':
-        this.#armed.set(order.gate, order.client);
-        this.#all({ type: 'arm', gate: order.gate, client: order.client });
-        this.#tellArmed();
+        this.#armed.set(command.gate, command.client);
+        this.#broadcast({ type: 'arm', gate: command.gate, client: command.client });
+        this.#publishBreakpoints();
         return;
       case 'unhold':
-        this.#disarm(order.gate);
+        this.#disarm(command.gate);
         return;
       case 'release':
-        this.#release(order.id);
+        this.#release(command.id);
         return;
       case 'fault':
-        this.#struck.set(order.member, this.#called(order.member));
-        this.#fault(this.#called(order.member), order.fault);
+        this.#lastFaultTargets.set(command.member, this.#resolveMember(command.member));
+        this.#injectFault(this.#resolveMember(command.member), command.fault);
         return;
       case 'mend':
-        for (const member of order.member === 'all'
+        for (const member of command.member === 'all'
           ? this.#links.keys()
-          : [this.#toMend(order.member)])
-          this.#mend(member);
+          : [this.#resolveHealTarget(command.member)])
+          this.#heal(member);
         return;
       case 'compact':
       case 'restore':
-        throw new OrderRefused('this command must be sent to the store');
+        throw new ConsoleRequestError('this command must be sent to the store');
     }
   }
 
-  #all(order: Parameters<MemberLink['order']>[0]): void {
-    for (const link of this.#links.values()) link.order(order);
+  #broadcast(command: Parameters<MemberLink['order']>[0]): void {
+    for (const link of this.#links.values()) link.order(command);
   }
 
-  #disarm(gate: Gate): void {
+  #disarm(gate: Breakpoint): void {
     this.#armed.delete(gate);
-    this.#all({ type: 'disarm', gate });
-    this.#tellArmed();
+    this.#broadcast({ type: 'disarm', gate });
+    this.#publishBreakpoints();
   }
 
-  #tellArmed(): void {
+  #publishBreakpoints(): void {
     const [client = ''] = [...this.#armed.values()].slice(-1);
-    this.#tell({ type: 'armed', at: this.#now(), member: '', gates: this.armed, client });
+    this.#onEvent({ type: 'armed', at: this.#now(), member: '', gates: this.armed, client });
   }
 
   /**
    * Handles a member's state change. Breakpoints are sent again to a restarted process, and the
    * paused writes of a dead member are dropped.
    */
-  #isNow(member: string, state: MemberState): void {
-    const isNew = state === 'runs' && this.#isStill(member);
+  #onMemberState(member: string, state: MemberState): void {
+    const isRestarted = state === 'runs' && this.#isStopped(member);
     this.#states.set(member, state);
 
     if (state === 'gone') {
       for (const [id, held] of this.#held) if (held.member === member) this.#held.delete(id);
       if (this.#parked?.by === member || this.#parked?.member === member) this.#unpark();
     }
-    if (isNew)
+    if (isRestarted)
       for (const [gate, client] of this.#armed)
         this.#links.get(member)?.order({ type: 'arm', gate, client });
-    this.#letWait();
+    this.#updateDeadlineSuspension();
   }
 
   /**
    * Returns true if the member's process is not running. Its paused writes do not suspend
    * deadlines.
    */
-  #isStill(member: string): boolean {
+  #isStopped(member: string): boolean {
     return ['gone', 'paused', 'starts'].includes(this.#states.get(member) ?? 'runs');
   }
 
-  #heldAt(id: string, member: string, gate: Gate): void {
+  #onWritePaused(id: string, member: string, gate: Breakpoint): void {
     if (gate !== 'followers') {
       this.#held.set(id, { member, gate });
-      this.#letWait();
+      this.#updateDeadlineSuspension();
       return;
     }
     // The write is paused in the proposal queue. Park the followers' replies first, and then
@@ -176,7 +176,7 @@ export class Orders {
     const by = this.#leader ?? member;
     this.#parked = { by, id, member };
     this.#links.get(by)?.order({ type: 'park', isParked: true });
-    this.#letWait();
+    this.#updateDeadlineSuspension();
     this.#links.get(member)?.order({ type: 'release', id });
   }
 
@@ -184,57 +184,57 @@ export class Orders {
     const held = this.#held.get(id);
     if (held) this.#links.get(held.member)?.order({ type: 'release', id });
     else if (this.#parked !== undefined) this.#unpark();
-    else throw new OrderRefused('this request is not paused');
+    else throw new ConsoleRequestError('this request is not paused');
   }
 
   #unpark(): void {
     const parked = this.#parked;
     this.#parked = undefined;
     if (parked) this.#links.get(parked.by)?.order({ type: 'park', isParked: false });
-    this.#letWait();
+    this.#updateDeadlineSuspension();
   }
 
-  #letWait(): void {
+  #updateDeadlineSuspension(): void {
     const holders = [this.#parked?.by, ...[...this.#held.values()].map(({ member }) => member)];
-    const isPatient = holders.some((member) => member !== undefined && !this.#isStill(member));
-    this.#all({ type: 'wait', isPatient });
+    const isPatient = holders.some((member) => member !== undefined && !this.#isStopped(member));
+    this.#broadcast({ type: 'wait', isPatient });
   }
 
-  #linkOf(member: string): MemberLink {
+  #getLink(member: string): MemberLink {
     const link = this.#links.get(member);
-    if (link === undefined) throw new OrderRefused(`member ${member} not found`);
+    if (link === undefined) throw new ConsoleRequestError(`member ${member} not found`);
     return link;
   }
 
   /** Resolves "leader" or "follower" to a member name. Other names are returned unchanged. */
-  #called(member: string): string {
+  #resolveMember(member: string): string {
     if (member === 'leader' && this.#leader !== undefined) return this.#leader;
     if (member !== 'follower') return member;
-    const isThere = (name: string): boolean =>
+    const isRunningFollower = (name: string): boolean =>
       name !== this.#leader && (this.#states.get(name) ?? 'runs') === 'runs';
-    return [...this.#links.keys()].reverse().find(isThere) ?? member;
+    return [...this.#links.keys()].reverse().find(isRunningFollower) ?? member;
   }
 
   /**
    * Resolves the target of a heal command. After a fault, "leader" still means the member that was
    * hit.
    */
-  #toMend(member: string): string {
-    return this.#struck.get(member) ?? this.#called(member);
+  #resolveHealTarget(member: string): string {
+    return this.#lastFaultTargets.get(member) ?? this.#resolveMember(member);
   }
 
-  #fault(member: string, fault: Fault): void {
-    const link = this.#linkOf(member);
+  #injectFault(member: string, fault: Fault): void {
+    const link = this.#getLink(member);
     switch (fault) {
       case 'cut off':
         link.order({ type: 'cut', isCutOff: true });
-        this.#obstructed.add(member);
-        this.#state(member, fault);
+        this.#faulted.add(member);
+        this.#publishState(member, fault);
         return;
       case 'slow disk':
         link.order({ type: 'slow', syncDelayMs: slowDiskMs });
-        this.#obstructed.add(member);
-        this.#state(member, fault);
+        this.#faulted.add(member);
+        this.#publishState(member, fault);
         return;
       case 'kill':
         this.processes.kill(member);
@@ -244,27 +244,27 @@ export class Orders {
     }
   }
 
-  #mend(member: string): void {
-    const link = this.#linkOf(member);
+  #heal(member: string): void {
+    const link = this.#getLink(member);
     link.order({ type: 'cut', isCutOff: false });
     link.order({ type: 'slow', syncDelayMs: 0 });
     // Process state changes are reported by the supervisor, so only injected faults are reported
     // here.
-    if (this.#obstructed.delete(member)) this.#state(member, 'runs');
+    if (this.#faulted.delete(member)) this.#publishState(member, 'runs');
     this.#processes?.start(member);
   }
 
-  get processes(): Processes {
+  get processes(): MemberProcesses {
     if (this.#processes === undefined)
-      throw new OrderRefused(
+      throw new ConsoleRequestError(
         'the console runs inside the server process, which cannot stop itself',
       );
     return this.#processes;
   }
 
-  #state(member: string, state: MemberState): void {
-    const fact = { type: 'state', at: this.#now(), member, state } as const;
-    this.hear(fact);
-    this.#tell(fact);
+  #publishState(member: string, state: MemberState): void {
+    const event = { type: 'state', at: this.#now(), member, state } as const;
+    this.handleEvent(event);
+    this.#onEvent(event);
   }
 }

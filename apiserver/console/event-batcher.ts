@@ -1,31 +1,31 @@
 // Batches events at about the UI's frame rate, so that a thousand writes per second become thirty
 // messages.
 import type { Clock } from '../../store/index.js';
-import type { Fact } from './events.js';
+import type { ConsoleEvent } from './events.js';
 
-const everyMs = 33;
+const flushIntervalMs = 33;
 
-export class Gathered {
+export class EventBatcher {
   readonly #clock: Clock;
-  readonly #tell: (facts: readonly Fact[]) => void;
-  #facts: Fact[] = [];
+  readonly #onBatch: (events: readonly ConsoleEvent[]) => void;
+  #events: ConsoleEvent[] = [];
 
-  constructor(clock: Clock, tell: (facts: readonly Fact[]) => void) {
+  constructor(clock: Clock, onBatch: (events: readonly ConsoleEvent[]) => void) {
     this.#clock = clock;
-    this.#tell = tell;
+    this.#onBatch = onBatch;
   }
 
-  add(fact: Fact): void {
-    if (this.#facts.push(fact) > 1) return;
-    this.#clock.after(everyMs, () => {
-      this.tellAll();
+  add(event: ConsoleEvent): void {
+    if (this.#events.push(event) > 1) return;
+    this.#clock.after(flushIntervalMs, () => {
+      this.flush();
     });
   }
 
   /** Emits the pending events immediately. */
-  tellAll(): void {
-    const facts = this.#facts;
-    this.#facts = [];
-    if (facts.length > 0) this.#tell(facts);
+  flush(): void {
+    const events = this.#events;
+    this.#events = [];
+    if (events.length > 0) this.#onBatch(events);
   }
 }

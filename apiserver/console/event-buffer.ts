@@ -1,81 +1,81 @@
 // A size-limited buffer of the events of all members, in arrival order, for current and later
 // viewers. The oldest events are evicted first. Each batch is serialized once for all viewers.
-import { Standing } from './retained-state.js';
-import type { Fact } from './events.js';
+import { RetainedState } from './retained-state.js';
+import type { ConsoleEvent } from './events.js';
 
-export interface Batch {
-  readonly facts: readonly Fact[];
+export interface EventBatch {
+  readonly events: readonly ConsoleEvent[];
   /** The events, serialized as JSON. */
   readonly text: string;
 }
 
-export interface Reader {
-  readonly hear: (batch: Batch) => void;
+export interface EventSubscriber {
+  readonly onBatch: (batch: EventBatch) => void;
   /**
    * Called when the events delivered so far are no longer valid and the subscriber must start over.
    */
-  readonly beginAnew: () => void;
+  readonly onReset: () => void;
 }
 
-const rememberedBytesMax = 4 * 1024 * 1024;
+const maxBufferedBytes = 4 * 1024 * 1024;
 
-export class Chronicle {
-  readonly #readers = new Set<Reader>();
-  #batches: Batch[] = [];
-  readonly #standing = new Standing();
+export class EventBuffer {
+  readonly #subscribers = new Set<EventSubscriber>();
+  #batches: EventBatch[] = [];
+  readonly #retained = new RetainedState();
   #bytes = 0;
 
   /** The number of current subscribers. */
-  get readers(): number {
-    return this.#readers.size;
+  get subscriberCount(): number {
+    return this.#subscribers.size;
   }
 
-  get remembered(): readonly Batch[] {
-    const { facts } = this.#standing;
-    if (facts.length === 0) return this.#batches;
-    return [{ facts, text: JSON.stringify(facts) }, ...this.#batches];
+  get buffered(): readonly EventBatch[] {
+    const { events } = this.#retained;
+    if (events.length === 0) return this.#batches;
+    return [{ events, text: JSON.stringify(events) }, ...this.#batches];
   }
 
-  tell(facts: readonly Fact[]): void {
-    if (facts.length === 0) return;
-    const batch = { facts, text: JSON.stringify(facts) };
+  publish(events: readonly ConsoleEvent[]): void {
+    if (events.length === 0) return;
+    const batch = { events, text: JSON.stringify(events) };
     this.#batches.push(batch);
     this.#bytes += batch.text.length;
-    if (this.#bytes > rememberedBytesMax) this.#forget();
-    for (const { hear } of this.#readers) hear(batch);
+    if (this.#bytes > maxBufferedBytes) this.#evict();
+    for (const { onBatch } of this.#subscribers) onBatch(batch);
   }
 
   /**
    * Subscribes to future batches and returns a function that unsubscribes. Earlier batches are in
    * `buffered`.
    */
-  read(reader: Reader): () => void {
-    this.#readers.add(reader);
-    return () => this.#readers.delete(reader);
+  subscribe(subscriber: EventSubscriber): () => void {
+    this.#subscribers.add(subscriber);
+    return () => this.#subscribers.delete(subscriber);
   }
 
   clear(): void {
     this.#batches = [];
-    this.#standing.clear();
+    this.#retained.clear();
     this.#bytes = 0;
-    for (const { beginAnew } of [...this.#readers]) beginAnew();
+    for (const { onReset } of [...this.#subscribers]) onReset();
   }
 
   /** Discards the events before `at` and resets all subscribers. */
-  beginAt(at: number): void {
-    const kept = this.#batches.filter(({ facts }) => facts.every((fact) => fact.at >= at));
+  discardBefore(at: number): void {
+    const remaining = this.#batches.filter(({ events }) => events.every((event) => event.at >= at));
     this.clear();
-    this.#batches = kept;
-    this.#bytes = kept.reduce((sum, { text }) => sum + text.length, 0);
+    this.#batches = remaining;
+    this.#bytes = remaining.reduce((sum, { text }) => sum + text.length, 0);
   }
 
   /** Evicts a quarter of the buffer at a time, so that the array is not copied for every batch. */
-  #forget(): void {
+  #evict(): void {
     let from = 0;
-    while (this.#bytes > (rememberedBytesMax * 3) / 4 && from < this.#batches.length - 1) {
+    while (this.#bytes > (maxBufferedBytes * 3) / 4 && from < this.#batches.length - 1) {
       const batch = this.#batches[from];
       this.#bytes -= batch?.text.length ?? 0;
-      this.#standing.keep(batch?.facts ?? []);
+      this.#retained.retain(batch?.events ?? []);
       from++;
     }
     this.#batches = this.#batches.slice(from);

@@ -2,39 +2,39 @@
 // behind, its queue is dropped, and the stream restarts from the event buffer once the socket has
 // drained. A slow browser never blocks others, and queued batches are shared between streams.
 import type { ServerResponse } from 'node:http';
-import { drained } from '../http/response/wait-for-drain.js';
-import { laterTurn } from '../../runtime/scheduler/yield.js';
-import type { Batch, Chronicle } from './event-buffer.js';
-import { Sight } from './viewer-permissions.js';
+import { waitForDrain } from '../http/response/wait-for-drain.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import type { EventBatch, EventBuffer } from './event-buffer.js';
+import { ViewerPermissions } from './viewer-permissions.js';
 
 /** Must exceed the size of the event buffer, or a new stream would overflow immediately. */
-const waitingCharactersMax = 8 * 1024 * 1024;
-const stepCharacters = 256 * 1024;
+const maxQueuedCharacters = 8 * 1024 * 1024;
+const charactersPerYield = 256 * 1024;
 
 export class EventStream {
   readonly #response: ServerResponse;
-  readonly #chronicle: Chronicle;
+  readonly #eventBuffer: EventBuffer;
   readonly #hello: () => Promise<object>;
   readonly #mayRead: ((key: string) => boolean) | undefined;
-  readonly #isWelcome: () => Promise<boolean>;
-  #waiting: Batch[] = [];
-  #waitingCharacters = 0;
+  readonly #isSessionValid: () => Promise<boolean>;
+  #queue: EventBatch[] = [];
+  #queuedCharacters = 0;
   /** True if the stream must start over from the event buffer, as it must initially. */
-  #isBehind = true;
+  #needsRestart = true;
   #isWriting = false;
 
   constructor(
     response: ServerResponse,
-    chronicle: Chronicle,
+    eventBuffer: EventBuffer,
     hello: () => Promise<object>,
     mayRead: ((key: string) => boolean) | undefined,
-    isWelcome: () => Promise<boolean>,
+    isSessionValid: () => Promise<boolean>,
   ) {
     this.#response = response;
-    this.#chronicle = chronicle;
+    this.#eventBuffer = eventBuffer;
     this.#hello = hello;
     this.#mayRead = mayRead;
-    this.#isWelcome = isWelcome;
+    this.#isSessionValid = isSessionValid;
   }
 
   /** Streams events until the browser disconnects. */
@@ -46,13 +46,13 @@ export class EventStream {
       'X-Accel-Buffering': 'no',
     });
     response.on('error', () => undefined);
-    const stop = this.#chronicle.read({
-      hear: (batch) => {
+    const stop = this.#eventBuffer.subscribe({
+      onBatch: (batch) => {
         this.#add(batch);
         this.#write();
       },
-      beginAnew: () => {
-        this.#fallBehind();
+      onReset: () => {
+        this.#dropQueue();
         this.#write();
       },
     });
@@ -60,16 +60,16 @@ export class EventStream {
     this.#write();
   }
 
-  #add(batch: Batch): void {
-    if (this.#isBehind) return;
-    this.#waiting.push(batch);
-    this.#waitingCharacters += batch.text.length;
-    if (this.#waitingCharacters > waitingCharactersMax) this.#fallBehind();
+  #add(batch: EventBatch): void {
+    if (this.#needsRestart) return;
+    this.#queue.push(batch);
+    this.#queuedCharacters += batch.text.length;
+    if (this.#queuedCharacters > maxQueuedCharacters) this.#dropQueue();
   }
 
-  #fallBehind(): void {
-    this.#isBehind = true;
-    this.#waiting = [];
+  #dropQueue(): void {
+    this.#needsRestart = true;
+    this.#queue = [];
   }
 
   #write(): void {
@@ -79,48 +79,51 @@ export class EventStream {
   }
 
   async #writeAll(): Promise<void> {
-    let sinceTurn = 0;
-    while (!this.#response.destroyed && (this.#isBehind || this.#waiting.length > 0)) {
-      if (!(await this.#isWelcome())) {
+    let sinceYield = 0;
+    while (!this.#response.destroyed && (this.#needsRestart || this.#queue.length > 0)) {
+      if (!(await this.#isSessionValid())) {
         this.#response.end();
         return;
       }
-      const isBeginning = this.#isBehind;
-      if (isBeginning) await this.#begin();
-      const batches = this.#waiting;
-      this.#waiting = [];
-      this.#waitingCharacters = 0;
+      const isRestart = this.#needsRestart;
+      if (isRestart) await this.#restart();
+      const batches = this.#queue;
+      this.#queue = [];
+      this.#queuedCharacters = 0;
       for (const batch of batches) {
-        if (!this.#say('facts', this.#seen(batch))) await drained(this.#response);
-        sinceTurn += batch.text.length;
-        if (sinceTurn > stepCharacters) {
-          sinceTurn = 0;
-          await laterTurn();
+        if (!this.#send('facts', this.#serializeForViewer(batch)))
+          await waitForDrain(this.#response);
+        sinceYield += batch.text.length;
+        if (sinceYield > charactersPerYield) {
+          sinceYield = 0;
+          await yieldToEventLoop();
         }
         // The remaining batches are stale.
-        if (this.#isBehind) break;
+        if (this.#needsRestart) break;
       }
       // The replay is complete, so the UI can start rendering.
-      if (isBeginning && !this.#isBehind) this.#say('now', '{}');
+      if (isRestart && !this.#needsRestart) this.#send('now', '{}');
     }
     // Cleared synchronously after the last check of the queue, so that the next batch starts a new
     // loop.
     this.#isWriting = false;
   }
 
-  async #begin(): Promise<void> {
-    this.#say('hello', JSON.stringify(await this.#hello()));
-    this.#isBehind = false;
-    this.#waiting = [...this.#chronicle.remembered];
+  async #restart(): Promise<void> {
+    this.#send('hello', JSON.stringify(await this.#hello()));
+    this.#needsRestart = false;
+    this.#queue = [...this.#eventBuffer.buffered];
   }
 
-  #say(event: string, text: string): boolean {
+  #send(event: string, text: string): boolean {
     return this.#response.write(`event: ${event}\ndata: ${text}\n\n`);
   }
 
-  #seen({ text, facts }: Batch): string {
+  #serializeForViewer({ text, events }: EventBatch): string {
     const mayRead = this.#mayRead;
     if (mayRead === undefined) return text;
-    return JSON.stringify(facts.flatMap((fact) => Sight.shown(fact, mayRead) ?? []));
+    return JSON.stringify(
+      events.flatMap((event) => ViewerPermissions.filterEvent(event, mayRead) ?? []),
+    );
   }
 }

@@ -8,20 +8,20 @@ export type Time = number;
  * The stages of a request before it reaches the Raft log, in order. Later stages are derived from
  * log and watch events.
  */
-export const stations = ['client', 'permission', 'admission', 'rules', 'transaction'] as const;
-export type Station = (typeof stations)[number];
+export const requestStages = ['client', 'permission', 'admission', 'rules', 'transaction'] as const;
+export type RequestStage = (typeof requestStages)[number];
 
 /**
  * The breakpoints at which a write can be paused. Each is named after the step that it precedes.
  */
 export const gates = ['admission', 'transaction', 'disk', 'followers'] as const;
-export type Gate = (typeof gates)[number];
+export type Breakpoint = (typeof gates)[number];
 
 export const faults = ['kill', 'pause', 'cut off', 'slow disk'] as const;
 export type Fault = (typeof faults)[number];
 
 /** The fields common to all events. `member` is a member name such as 'member-1'. */
-interface At {
+interface EventBase {
   readonly at: Time;
   readonly member: string;
 }
@@ -44,7 +44,7 @@ export interface FieldChange {
   readonly new?: string;
 }
 
-export type Fact = At &
+export type ConsoleEvent = EventBase &
   (
     | {
         readonly type: 'request';
@@ -78,7 +78,7 @@ export type Fact = At &
         };
       }
     /** The request has passed this stage. */
-    | { readonly type: 'passed'; readonly id: string; readonly station: Station }
+    | { readonly type: 'passed'; readonly id: string; readonly station: RequestStage }
     /** The fields that defaulting and admission changed, up to 200. */
     | { readonly type: 'filled'; readonly id: string; readonly changes: readonly FieldChange[] }
     /**
@@ -95,10 +95,10 @@ export type Fact = At &
         readonly others: number;
       }
     /** The request is paused at a breakpoint until a `released` event follows. */
-    | { readonly type: 'held'; readonly id: string; readonly gate: Gate }
-    | { readonly type: 'released'; readonly id: string; readonly gate: Gate }
+    | { readonly type: 'held'; readonly id: string; readonly gate: Breakpoint }
+    | { readonly type: 'released'; readonly id: string; readonly gate: Breakpoint }
     /** The breakpoints that will pause this client's next write. All viewers share them. */
-    | { readonly type: 'armed'; readonly gates: readonly Gate[]; readonly client: string }
+    | { readonly type: 'armed'; readonly gates: readonly Breakpoint[]; readonly client: string }
     /**
      * An entry was appended to this member's log but is not persisted yet. `ids` lists this
      * member's requests in it.
@@ -186,9 +186,9 @@ export type Fact = At &
   );
 
 /** A command that a viewer can send if the console runs in control mode. */
-export type Order =
-  | { readonly type: 'hold'; readonly gate: Gate; readonly client: string }
-  | { readonly type: 'unhold'; readonly gate: Gate }
+export type ControlCommand =
+  | { readonly type: 'hold'; readonly gate: Breakpoint; readonly client: string }
+  | { readonly type: 'unhold'; readonly gate: Breakpoint }
   | { readonly type: 'release'; readonly id: string }
   /** `member` is a member name, `leader`, or `follower` for any running follower. */
   | { readonly type: 'fault'; readonly member: string; readonly fault: Fault }
@@ -203,26 +203,27 @@ const isOneOf = <T extends string>(values: readonly T[], value: unknown): value 
   values.some((each) => each === value);
 
 /** Returns undefined if the value is not a valid command. */
-export function readOrder(value: unknown): Order | undefined {
+export function parseControlCommand(value: unknown): ControlCommand | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const given = value as Record<string, unknown>; // Safe because it is a non-null object.
-  const { type, gate, client, id, member, fault, revision, file } = given;
-  const isText = (text: unknown): text is string => typeof text === 'string' && text.length <= 1024;
+  const fields = value as Record<string, unknown>; // Safe because it is a non-null object.
+  const { type, gate, client, id, member, fault, revision, file } = fields;
+  const isShortString = (text: unknown): text is string =>
+    typeof text === 'string' && text.length <= 1024;
   switch (type) {
     case 'hold':
-      return isOneOf(gates, gate) && isText(client) ? { type, gate, client } : undefined;
+      return isOneOf(gates, gate) && isShortString(client) ? { type, gate, client } : undefined;
     case 'unhold':
       return isOneOf(gates, gate) ? { type, gate } : undefined;
     case 'release':
-      return isText(id) ? { type, id } : undefined;
+      return isShortString(id) ? { type, id } : undefined;
     case 'fault':
-      return isText(member) && isOneOf(faults, fault) ? { type, member, fault } : undefined;
+      return isShortString(member) && isOneOf(faults, fault) ? { type, member, fault } : undefined;
     case 'mend':
-      return isText(member) ? { type, member } : undefined;
+      return isShortString(member) ? { type, member } : undefined;
     case 'compact':
       return Number.isSafeInteger(revision) ? { type, revision: Number(revision) } : undefined;
     case 'restore':
-      return isText(file) ? { type, file } : undefined;
+      return isShortString(file) ? { type, file } : undefined;
     default:
       return undefined;
   }

@@ -1,18 +1,18 @@
 // Computes the recent history of one key as field-level diffs. Memory use is bounded, regardless of
 // the length of the history and the size of the values.
 import type { KeyValue, KeyValueStore, WatchEvent } from '../../store/index.js';
-import { laterTurn } from '../../runtime/scheduler/yield.js';
-import { changesOf, withoutOwners } from './request-details.js';
-import { isTakenApart, kindOf, objectOf } from './stored-value.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { diffObjects, withoutManagedFields } from './request-details.js';
+import { isSmallEnoughToParse, getKind, parseStoredObject } from './stored-value.js';
 import type { FieldChange } from './events.js';
 
-export interface PastChange {
+export interface HistoryEntry {
   readonly revision: number;
   readonly type: 'put' | 'delete';
   readonly changes: readonly FieldChange[];
 }
 
-interface PastEvent {
+interface HistoryEvent {
   readonly revision: number;
   readonly type: 'put' | 'delete';
   /** The previous value: undefined if the key did not exist, and empty if the value is unknown. */
@@ -20,11 +20,11 @@ interface PastEvent {
   readonly after: Uint8Array;
 }
 
-const changesMax = 200;
-const bytesMax = 8 << 20;
+const maxChanges = 200;
+const maxBytes = 8 << 20;
 /** The number of bytes to parse before yielding to the event loop. */
-const stepBytes = 256 * 1024;
-const nothing = new Uint8Array(0);
+const bytesPerYield = 256 * 1024;
+const unknownValue = new Uint8Array(0);
 
 /**
  * Returns up to 200 of the latest changes between revisions `oldest` and `last`, oldest first.
@@ -35,29 +35,29 @@ export async function keyHistory(
   key: Uint8Array,
   oldest: number,
   last: number,
-): Promise<readonly PastChange[]> {
+): Promise<readonly HistoryEntry[]> {
   const stop = new AbortController();
-  const newest = new Newest();
+  const recent = new RecentEvents();
   const query = { key, startRevision: oldest, progress: true };
   for await (const { revision, events } of store.watch(query, stop.signal)) {
-    if (revision <= last) for (const event of events) newest.add(revision, event);
+    if (revision <= last) for (const event of events) recent.add(revision, event);
     if (revision >= last) break;
   }
   stop.abort();
-  const past: PastChange[] = [];
-  let unseenBytes = 0;
-  for (const event of newest.events) {
-    past.push(pastOf(event));
-    unseenBytes += bytesOf(event);
-    if (unseenBytes < stepBytes) continue;
-    unseenBytes = 0;
-    await laterTurn();
+  const history: HistoryEntry[] = [];
+  let bytesSinceYield = 0;
+  for (const event of recent.events) {
+    history.push(toHistoryEntry(event));
+    bytesSinceYield += bytesOf(event);
+    if (bytesSinceYield < bytesPerYield) continue;
+    bytesSinceYield = 0;
+    await yieldToEventLoop();
   }
-  return past;
+  return history;
 }
 
-class Newest {
-  readonly events: PastEvent[] = [];
+class RecentEvents {
+  readonly events: HistoryEvent[] = [];
   #bytes = 0;
   #last: Uint8Array | undefined;
 
@@ -66,27 +66,28 @@ class Newest {
    * up.
    */
   add(revision: number, { type, kv }: WatchEvent): void {
-    const before = type === 'put' && kv.version === 1 ? undefined : (this.#last ?? nothing);
-    const after = keptOf(kv);
+    const before = type === 'put' && kv.version === 1 ? undefined : (this.#last ?? unknownValue);
+    const after = retainedValue(kv);
     this.#last = after;
     const event = { revision, type, before, after };
     this.events.push(event);
     this.#bytes += bytesOf(event);
-    while (this.events.length > changesMax || this.#bytes > bytesMax) {
+    while (this.events.length > maxChanges || this.#bytes > maxBytes) {
       const oldest = this.events.shift();
       this.#bytes -= oldest ? bytesOf(oldest) : 0;
     }
   }
 }
 
-const bytesOf = ({ before, after }: PastEvent): number => (before?.length ?? 0) + after.length;
+const bytesOf = ({ before, after }: HistoryEvent): number => (before?.length ?? 0) + after.length;
 
 /** Drops a value that is too large to parse. Only the fact that it existed is needed. */
-const keptOf = ({ value }: KeyValue): Uint8Array => (isTakenApart(value) ? value : nothing);
+const retainedValue = ({ value }: KeyValue): Uint8Array =>
+  isSmallEnoughToParse(value) ? value : unknownValue;
 
-function pastOf({ revision, type, before: old, after: now }: PastEvent): PastChange {
-  const before = old === undefined ? {} : withoutOwners(objectOf(old));
-  const after = type === 'delete' ? {} : withoutOwners(objectOf(now));
-  const kind = kindOf(after) ?? kindOf(before);
-  return { revision, type, changes: before && after ? changesOf(kind, before, after) : [] };
+function toHistoryEntry({ revision, type, before: old, after: now }: HistoryEvent): HistoryEntry {
+  const before = old === undefined ? {} : withoutManagedFields(parseStoredObject(old));
+  const after = type === 'delete' ? {} : withoutManagedFields(parseStoredObject(now));
+  const kind = getKind(after) ?? getKind(before);
+  return { revision, type, changes: before && after ? diffObjects(kind, before, after) : [] };
 }

@@ -1,9 +1,9 @@
 // Lists the keys at one revision, page by page. The first 10,000 keys include a summary of their
 // value; the rest are listed without values. Pages are limited to a few megabytes.
 import { prefixEnd, type KeyValue, type KeyValueStore } from '../../store/index.js';
-import { laterTurn } from '../../runtime/scheduler/yield.js';
-import { objectOf } from './stored-value.js';
-import { summaryOf } from './value-summary.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { parseStoredObject } from './stored-value.js';
+import { summarizeObject } from './value-summary.js';
 
 export interface KeyRow {
   readonly key: string;
@@ -25,15 +25,15 @@ export interface KeyPage {
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
-const keysMax = 300_000;
-const valuesMax = 10_000;
-const valuesInPage = 200;
-const namesInPage = 2_000;
+const maxKeys = 300_000;
+const maxValues = 10_000;
+const valuesPerPage = 200;
+const keysPerPage = 2_000;
 /** The target size of a page. Pages shrink when values are large, down to a single value. */
-const pageBytesMax = 4 << 20;
-const stepBytes = 256 * 1024;
+const maxPageBytes = 4 << 20;
+const bytesPerYield = 256 * 1024;
 
-export function rowOf(kv: KeyValue): KeyRow {
+export function toKeyRow(kv: KeyValue): KeyRow {
   return {
     key: decoder.decode(kv.key),
     bytes: kv.value.length,
@@ -41,7 +41,7 @@ export function rowOf(kv: KeyValue): KeyRow {
     mod: kv.modRevision,
     version: kv.version,
     ...(kv.lease !== 0n && { lease: kv.lease.toString(16) }),
-    summary: summaryOf(objectOf(kv.value)),
+    summary: summarizeObject(parseStoredObject(kv.value)),
   };
 }
 
@@ -56,23 +56,23 @@ export async function* listKeys(
 ): AsyncGenerator<KeyPage> {
   const end = prefixEnd(encoder.encode(`${root}/`));
   let key: Uint8Array = encoder.encode(`${root}/`);
-  let asked = revision;
-  let values = valuesInPage;
-  for (let told = 0; ;) {
-    const keysOnly = told >= valuesMax;
-    const limit = keysOnly ? namesInPage : values;
-    const page = await store.range({ key, end, limit, keysOnly, revision: asked });
-    if (asked === 0) asked = page.revision;
+  let readRevision = revision;
+  let values = valuesPerPage;
+  for (let listedCount = 0; ;) {
+    const keysOnly = listedCount >= maxValues;
+    const limit = keysOnly ? keysPerPage : values;
+    const page = await store.range({ key, end, limit, keysOnly, revision: readRevision });
+    if (readRevision === 0) readRevision = page.revision;
     const keys: KeyRow[] = [];
-    const bytes = await inSteps(page.kvs, (kv) => {
-      if (mayRead(decoder.decode(kv.key))) keys.push(rowOf(kv));
+    const bytes = await forEachYielding(page.kvs, (kv) => {
+      if (mayRead(decoder.decode(kv.key))) keys.push(toKeyRow(kv));
     });
-    yield { revision: asked, count: told + page.count, keys };
-    told += page.kvs.length;
+    yield { revision: readRevision, count: listedCount + page.count, keys };
+    listedCount += page.kvs.length;
     const last = page.kvs.at(-1);
-    if (!page.more || last === undefined || told >= keysMax) return;
-    const fitting = Math.floor((pageBytesMax * page.kvs.length) / bytes);
-    values = Math.min(valuesInPage, Math.max(1, fitting));
+    if (!page.more || last === undefined || listedCount >= maxKeys) return;
+    const fitting = Math.floor((maxPageBytes * page.kvs.length) / bytes);
+    values = Math.min(valuesPerPage, Math.max(1, fitting));
     key = Uint8Array.from([...last.key, 0]);
   }
 }
@@ -81,17 +81,20 @@ export async function* listKeys(
  * Calls `task` for each pair, yielding to the event loop periodically. Returns the total size in
  * bytes.
  */
-async function inSteps(kvs: readonly KeyValue[], task: (kv: KeyValue) => void): Promise<number> {
+async function forEachYielding(
+  kvs: readonly KeyValue[],
+  task: (kv: KeyValue) => void,
+): Promise<number> {
   let bytes = 1;
-  let sinceTurn = 0;
+  let bytesSinceYield = 0;
   for (const kv of kvs) {
     task(kv);
     const size = kv.key.length + kv.value.length;
     bytes += size;
-    sinceTurn += size;
-    if (sinceTurn < stepBytes) continue;
-    sinceTurn = 0;
-    await laterTurn();
+    bytesSinceYield += size;
+    if (bytesSinceYield < bytesPerYield) continue;
+    bytesSinceYield = 0;
+    await yieldToEventLoop();
   }
   return bytes;
 }

@@ -1,11 +1,11 @@
 // The console server's connection to one member. This file implements it for a member in the same
 // process, and cli/learn for other processes.
-import type { gates, Obstacles } from '../../store/index.js';
-import { Recorder, type Recorded } from './recorder.js';
-import type { Fact } from './events.js';
+import type { gates, FaultInjector } from '../../store/index.js';
+import { Recorder, type RecorderSource } from './recorder.js';
+import type { ConsoleEvent } from './events.js';
 
 /** A fault injection command for one member. It may be sent to another process. */
-export type MemberOrder =
+export type MemberControlCommand =
   | { readonly type: 'arm'; readonly gate: (typeof gates)[number]; readonly client: string }
   | { readonly type: 'disarm'; readonly gate: (typeof gates)[number] }
   | { readonly type: 'release'; readonly id: string }
@@ -22,54 +22,54 @@ export interface MemberLink {
    * Subscribes to the member's events, which arrive in order and in batches. Only one subscriber is
    * supported at a time.
    */
-  follow(tell: (facts: readonly Fact[]) => void): () => void;
-  order(order: MemberOrder): void;
+  follow(onEvents: (events: readonly ConsoleEvent[]) => void): () => void;
+  order(order: MemberControlCommand): void;
 }
 
 /** A link to a member in this process. */
-export class LocalLink implements MemberLink {
+export class LocalMemberLink implements MemberLink {
   readonly name: string;
-  readonly #recorded: Recorded;
+  readonly #source: RecorderSource;
 
-  constructor(recorded: Recorded) {
-    this.name = recorded.name;
-    this.#recorded = recorded;
+  constructor(source: RecorderSource) {
+    this.name = source.name;
+    this.#source = source;
   }
 
-  follow(tell: (facts: readonly Fact[]) => void): () => void {
-    const recorder = new Recorder(this.#recorded, tell);
+  follow(onEvents: (events: readonly ConsoleEvent[]) => void): () => void {
+    const recorder = new Recorder(this.#source, onEvents);
     return () => {
       recorder.stop();
     };
   }
 
-  order(order: MemberOrder): void {
-    const { obstacles } = this.#recorded;
-    if (obstacles) obey(obstacles, order);
+  order(order: MemberControlCommand): void {
+    const { obstacles } = this.#source;
+    if (obstacles) applyMemberCommand(obstacles, order);
   }
 }
 
-export function obey(obstacles: Obstacles, order: MemberOrder): void {
-  switch (order.type) {
+export function applyMemberCommand(obstacles: FaultInjector, command: MemberControlCommand): void {
+  switch (command.type) {
     case 'arm':
-      obstacles.arm(order.gate, (agent) => agent.startsWith(order.client));
+      obstacles.arm(command.gate, (agent) => agent.startsWith(command.client));
       return;
     case 'disarm':
-      obstacles.disarm(order.gate);
+      obstacles.disarm(command.gate);
       return;
     case 'release':
-      obstacles.release(order.id);
+      obstacles.release(command.id);
       return;
     case 'park':
-      obstacles.parksReplies = order.isParked;
+      obstacles.parksReplies = command.isParked;
       return;
     case 'wait':
-      obstacles.isPatient = order.isPatient;
+      obstacles.isPatient = command.isPatient;
       return;
     case 'cut':
-      obstacles.isCutOff = order.isCutOff;
+      obstacles.isCutOff = command.isCutOff;
       return;
     case 'slow':
-      obstacles.syncDelayMs = order.syncDelayMs;
+      obstacles.syncDelayMs = command.syncDelayMs;
   }
 }

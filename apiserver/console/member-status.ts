@@ -1,10 +1,10 @@
 // Polls a member's Raft status ten times per second and emits a `pulse` event whenever it changes.
-import type { Clock, NodePulse, StoreNode } from '../../store/index.js';
-import type { Fact } from './events.js';
+import type { Clock, MemberRaftStatus, MemberApi } from '../../store/index.js';
+import type { ConsoleEvent } from './events.js';
 
-export type ToldPulse = Omit<Extract<Fact, { type: 'pulse' }>, 'at' | 'member'>;
+export type MemberStatusEvent = Omit<Extract<ConsoleEvent, { type: 'pulse' }>, 'at' | 'member'>;
 
-const everyMs = 100;
+const pollIntervalMs = 100;
 /**
  * After this many intervals without contact from a leader, events include the time since the last
  * contact.
@@ -14,28 +14,28 @@ const lateHeartbeats = 3;
 const roles = { leader: 'leads', follower: 'follows', candidate: 'asks' } as const;
 
 /** Starts polling and returns a function that stops it. */
-export function followPulse(
-  node: StoreNode,
+export function pollMemberStatus(
+  node: MemberApi,
   clock: Clock,
-  tell: (pulse: ToldPulse) => void,
+  onStatus: (pulse: MemberStatusEvent) => void,
 ): () => void {
   let last = '';
-  const beat = (): void => {
-    const pulse = toldOf(node, node.pulse());
+  const poll = (): void => {
+    const pulse = toStatusEvent(node, node.pulse());
     const text = JSON.stringify(pulse);
-    if (text !== last) tell(pulse);
+    if (text !== last) onStatus(pulse);
     last = text;
-    cancel = clock.after(everyMs, beat);
+    cancel = clock.after(pollIntervalMs, poll);
   };
-  let cancel = clock.after(0, beat);
+  let cancel = clock.after(0, poll);
   return () => {
     cancel();
   };
 }
 
-function toldOf(node: StoreNode, pulse: NodePulse): ToldPulse {
+function toStatusEvent(node: MemberApi, pulse: MemberRaftStatus): MemberStatusEvent {
   const { role, term, leader, lastIndex, commitIndex, appliedIndex, patienceMs } = pulse;
-  const isLate = role !== 'leader' && pulse.heardMs >= lateHeartbeats * everyMs;
+  const isLate = role !== 'leader' && pulse.heardMs >= lateHeartbeats * pollIntervalMs;
   return {
     type: 'pulse',
     role: roles[role],

@@ -2,7 +2,7 @@
 // requested.
 import { customResourceDefinition } from '../crd/crd-strategy.js';
 import { builtInResources } from '../kinds/built-in-resources.js';
-import { plainColumns } from '../kinds/columns/cells.js';
+import { defaultColumns } from '../kinds/columns/cells.js';
 import { builtInKinds } from '../kinds/built-in-kinds.js';
 import type { Column } from '../kinds/resource.js';
 
@@ -20,8 +20,8 @@ const kinds = builtInKinds({
  */
 export function columnsFor(path: string): readonly Column[] {
   const resource = builtInResources(kinds).find(({ storage }) =>
-    [storage.path, storage.kubernetesPath].some((folder) => path.startsWith(`${folder}/`)),
+    [storage.path, storage.kubernetesPath].some((prefix) => path.startsWith(`${prefix}/`)),
   );
-  const columns = resource?.columns ?? plainColumns;
+  const columns = resource?.columns ?? defaultColumns;
   return columns.filter(({ priority }) => priority === 0);
 }

@@ -1,10 +1,10 @@
 // Renders the objects under a key prefix as a `kubectl get` table, at any revision that has not
 // been compacted.
 import { prefixEnd, type KeyValueStore } from '../../store/index.js';
-import { parseOwnJson } from '../apimachinery/json/json.js';
+import { parseTrustedJson } from '../apimachinery/json/json.js';
 import { isJsonObject } from '../apimachinery/kube-object.js';
 import type { Column } from '../kinds/resource.js';
-import { laterTurn } from '../../runtime/scheduler/yield.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { protobufToJson } from '../storage/stored-protobuf.js';
 
 export interface ObjectTable {
@@ -26,9 +26,9 @@ export interface TableQuery {
   readonly nowMs: number;
 }
 
-const rowsMax = 200;
+const maxRows = 200;
 /** The number of bytes to parse before yielding to the event loop. */
-const stepBytes = 256 * 1024;
+const bytesPerYield = 256 * 1024;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
@@ -41,33 +41,35 @@ export async function objectTable(
   const { columnsFor } = await import('./object-columns.js');
   const columns = columnsFor(folder.slice(root.length + 1));
   const key = encoder.encode(folder);
-  const { kvs, count } = await store.range({ key, end: prefixEnd(key), revision, limit: rowsMax });
+  const { kvs, count } = await store.range({ key, end: prefixEnd(key), revision, limit: maxRows });
   const rows: string[][] = [];
-  let sinceTurn = 0;
+  let bytesSinceYield = 0;
   for (const kv of kvs) {
     const name = decoder.decode(kv.key);
     if (!mayRead(name)) continue;
-    rows.push(cellsOf(columns, kv.value, nowMs) ?? unreadable(columns, name.slice(folder.length)));
-    sinceTurn += kv.value.length;
-    if (sinceTurn < stepBytes) continue;
-    sinceTurn = 0;
-    await laterTurn();
+    rows.push(
+      renderCells(columns, kv.value, nowMs) ?? placeholderRow(columns, name.slice(folder.length)),
+    );
+    bytesSinceYield += kv.value.length;
+    if (bytesSinceYield < bytesPerYield) continue;
+    bytesSinceYield = 0;
+    await yieldToEventLoop();
   }
-  const seen = rows.length === kvs.length ? count : rows.length;
-  return { columns: columns.map(({ name }) => name.toUpperCase()), rows, count: seen };
+  const visibleCount = rows.length === kvs.length ? count : rows.length;
+  return { columns: columns.map(({ name }) => name.toUpperCase()), rows, count: visibleCount };
 }
 
 /**
  * Returns undefined if the value is not an object of the expected kind, which is possible because
  * other clients can write to the store.
  */
-function cellsOf(
+function renderCells(
   columns: readonly Column[],
   value: Uint8Array,
   nowMs: number,
 ): string[] | undefined {
   try {
-    const object = parseOwnJson(decoder.decode(protobufToJson(value)));
+    const object = parseTrustedJson(decoder.decode(protobufToJson(value)));
     if (!isJsonObject(object)) return undefined;
     return columns.map(({ cell }) => String(cell(object, nowMs) ?? '<none>'));
   } catch {
@@ -76,5 +78,5 @@ function cellsOf(
 }
 
 /** Returns a placeholder row. The name is the first column of every table. */
-const unreadable = (columns: readonly Column[], name: string): string[] =>
+const placeholderRow = (columns: readonly Column[], name: string): string[] =>
   columns.map((_column, at) => (at === 0 ? name : '<unknown>'));

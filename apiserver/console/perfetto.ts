@@ -4,8 +4,8 @@
 //
 // Slices on one track must nest or be disjoint, so spans that can overlap are written as async
 // event pairs ('b' and 'e').
-import { Journeys, type Journey } from './request-spans.js';
-import type { Fact, Time } from './events.js';
+import { RequestSpanCollector, type RequestTrace } from './request-spans.js';
+import type { ConsoleEvent, Time } from './events.js';
 
 interface TraceEvent {
   readonly name: string;
@@ -37,48 +37,49 @@ interface Member {
 }
 
 /** The first track for requests. Track 0 holds the member's own events. */
-const firstRow = 1;
+const firstRequestTrack = 1;
 /** Limits the pending entries, which would otherwise grow while a member is down. */
-const entriesMax = 2_000;
+const maxPendingEntries = 2_000;
 
 export class PerfettoFile {
   readonly #members = new Map<string, Member>();
-  readonly #journeys = new Journeys((journey) => {
-    this.#show(journey);
+  readonly #collector = new RequestSpanCollector((requestTrace) => {
+    this.#addRequest(requestTrace);
   });
   #events: TraceEvent[] = [];
   #isFirst = true;
   #originMs: Time | undefined;
 
   /** Processes events and returns the next chunk of the file. */
-  add(facts: readonly Fact[]): string {
-    for (const fact of facts) {
-      this.#originMs ??= fact.at;
-      this.#journeys.hear(fact);
-      if (fact.type === 'entry') this.#logged(fact);
-      else if (fact.type === 'saved') this.#saved(fact);
-      else if (fact.type === 'pulse') this.#stands(fact);
+  add(events: readonly ConsoleEvent[]): string {
+    for (const event of events) {
+      this.#originMs ??= event.at;
+      this.#collector.handleEvent(event);
+      if (event.type === 'entry') this.#onLogEntry(event);
+      else if (event.type === 'saved') this.#onPersisted(event);
+      else if (event.type === 'pulse') this.#onMemberStatus(event);
     }
-    return this.#take();
+    return this.#flush();
   }
 
   /** Returns the last chunk of the file, which includes the requests in flight. */
   end(atMs: Time): string {
-    for (const journey of this.#journeys.cutAt(atMs)) this.#show(journey);
-    return `${this.#take()}${this.#isFirst ? head : ''}\n]}\n`;
+    for (const requestTrace of this.#collector.snapshotInFlight(atMs))
+      this.#addRequest(requestTrace);
+    return `${this.#flush()}${this.#isFirst ? filePrefix : ''}\n]}\n`;
   }
 
-  #take(): string {
+  #flush(): string {
     const events = this.#events;
     this.#events = [];
     if (events.length === 0) return '';
     const text = events.map((event) => JSON.stringify(event)).join(',\n');
-    const before = this.#isFirst ? head : ',\n';
+    const before = this.#isFirst ? filePrefix : ',\n';
     this.#isFirst = false;
     return before + text;
   }
 
-  #us(atMs: Time): number {
+  #toMicroseconds(atMs: Time): number {
     return Math.max(0, Math.round((atMs - (this.#originMs ?? atMs)) * 1000));
   }
 
@@ -92,21 +93,21 @@ export class PerfettoFile {
     return member;
   }
 
-  #show({ request, steps, endMs, ...about }: Journey): void {
+  #addRequest({ request, steps, endMs, ...details }: RequestTrace): void {
     const member = this.#member(request.member);
     const { pid } = member;
-    const ts = this.#us(request.at);
-    const end = this.#us(endMs);
-    const tid = this.#rowFor(member, ts, end);
+    const ts = this.#toMicroseconds(request.at);
+    const end = this.#toMicroseconds(endMs);
+    const tid = this.#allocateTrack(member, ts, end);
     const { id, agent } = request;
     const name = `${request.method} ${request.path}`;
-    const args = { 'audit-id': id, agent, ...about };
+    const args = { 'audit-id': id, agent, ...details };
     this.#events.push({ name, ph: 'X', pid, tid, ts, dur: end - ts, args });
     for (const step of steps) {
-      const from = this.#us(step.fromMs);
+      const from = this.#toMicroseconds(step.fromMs);
       this.#events.push({
         ...{ name: step.name, ph: 'X', pid, tid },
-        ...{ ts: from, dur: this.#us(step.toMs) - from },
+        ...{ ts: from, dur: this.#toMicroseconds(step.toMs) - from },
       });
     }
   }
@@ -114,23 +115,29 @@ export class PerfettoFile {
   /**
    * Allocates the first free track, so that the number of tracks follows the request concurrency.
    */
-  #rowFor({ pid, rows }: Member, from: number, to: number): number {
+  #allocateTrack({ pid, rows }: Member, from: number, to: number): number {
     const free = rows.findIndex((takenUntil) => takenUntil <= from);
     const row = free < 0 ? rows.length : free;
     rows[row] = to;
-    const tid = firstRow + row;
+    const tid = firstRequestTrack + row;
     if (free < 0)
       this.#events.push({ name: 'thread_name', ph: 'M', pid, tid, args: { name: 'requests' } });
     return tid;
   }
 
-  #logged({ member: name, index, at: atMs, bytes }: Extract<Fact, { type: 'entry' }>): void {
+  #onLogEntry({
+    member: name,
+    index,
+    at: atMs,
+    bytes,
+  }: Extract<ConsoleEvent, { type: 'entry' }>): void {
     const member = this.#member(name);
     member.entries.push({ index, atMs, bytes });
-    if (member.entries.length > entriesMax) member.entries = member.entries.slice(entriesMax / 2);
+    if (member.entries.length > maxPendingEntries)
+      member.entries = member.entries.slice(maxPendingEntries / 2);
   }
 
-  #saved({ member: name, index, by, at }: Extract<Fact, { type: 'saved' }>): void {
+  #onPersisted({ member: name, index, by, at }: Extract<ConsoleEvent, { type: 'saved' }>): void {
     const member = this.#member(name);
     const { pid, entries, saved } = member;
     const before = saved.get(by) ?? 0;
@@ -139,23 +146,35 @@ export class PerfettoFile {
       if (entry.index <= before || entry.index > index) continue;
       const slice = { name: `disk of ${by}`, cat: 'log', pid, tid: 0, id: `${by}/${entry.index}` };
       const args = { index: entry.index, bytes: entry.bytes };
-      this.#events.push({ ...slice, ph: 'b', ts: this.#us(entry.atMs), args });
-      this.#events.push({ ...slice, ph: 'e', ts: this.#us(at) });
+      this.#events.push({ ...slice, ph: 'b', ts: this.#toMicroseconds(entry.atMs), args });
+      this.#events.push({ ...slice, ph: 'e', ts: this.#toMicroseconds(at) });
     }
-    const everywhere = Math.min(...saved.values());
-    if ((entries[0]?.index ?? Infinity) <= everywhere)
-      member.entries = entries.filter((entry) => entry.index > everywhere);
+    const persistedEverywhere = Math.min(...saved.values());
+    if ((entries[0]?.index ?? Infinity) <= persistedEverywhere)
+      member.entries = entries.filter((entry) => entry.index > persistedEverywhere);
   }
 
   /** Adds an instant event when a member's role or term changes. */
-  #stands({ member: name, role, term, at }: Extract<Fact, { type: 'pulse' }>): void {
+  #onMemberStatus({
+    member: name,
+    role,
+    term,
+    at,
+  }: Extract<ConsoleEvent, { type: 'pulse' }>): void {
     const member = this.#member(name);
     const { pid } = member;
     const now = `${role} in term ${term}`;
     if (now !== member.role)
-      this.#events.push({ name: `${name} ${now}`, ph: 'i', s: 'p', pid, tid: 0, ts: this.#us(at) });
+      this.#events.push({
+        name: `${name} ${now}`,
+        ph: 'i',
+        s: 'p',
+        pid,
+        tid: 0,
+        ts: this.#toMicroseconds(at),
+      });
     member.role = now;
   }
 }
 
-const head = '{"displayTimeUnit":"ms","traceEvents":[\n';
+const filePrefix = '{"displayTimeUnit":"ms","traceEvents":[\n';

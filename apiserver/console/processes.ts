@@ -5,16 +5,16 @@ import type { Time } from './events.js';
 /**
  * Operations that only the supervisor can perform. Their effects are reported as `state` events.
  */
-export interface Processes {
+export interface MemberProcesses {
   kill(member: string): void;
   pause(member: string): void;
   /** Restarts a killed member or resumes a paused one. */
   start(member: string): void;
   /** Stops all members and restarts them from the snapshot file. Resolves when they are serving. */
-  restore(file: string): Promise<Restored>;
+  restore(file: string): Promise<RestoreResult>;
 }
 
-export interface Restored {
+export interface RestoreResult {
   /** The revision at which the members resume. */
   readonly revision: number;
   /** The time at which the members were started. */

@@ -1,47 +1,47 @@
 // Converts one server's trace marks into console events. For the UI, requests are sampled at a rate
 // that a viewer can follow. Trace exporters supply their own filter instead.
 import { parseRequestInfo, type RequestInfo } from '../http/filters/request-info.js';
-import type { Clock, Marked, Obstacles, StoreNode, Trace } from '../../store/index.js';
+import type { Clock, TraceMark, FaultInjector, MemberApi, Trace } from '../../store/index.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
-import { Gathered } from './event-batcher.js';
-import { Pace } from './request-sampler.js';
-import { followPulse } from './member-status.js';
-import { askOf, filledFields } from './request-details.js';
-import type { Fact, Station } from './events.js';
+import { EventBatcher } from './event-batcher.js';
+import { RequestSampler } from './request-sampler.js';
+import { pollMemberStatus } from './member-status.js';
+import { describeWrite, defaultedFields } from './request-details.js';
+import type { ConsoleEvent, RequestStage } from './events.js';
 
 /** The components of a running server that the recorder observes. */
-export interface Recorded {
+export interface RecorderSource {
   /** The member name that the console displays. */
   readonly name: string;
   readonly clock: Clock;
   readonly trace: Trace;
   /** Undefined if the store is an external etcd. */
-  readonly node: StoreNode | undefined;
-  readonly obstacles: Obstacles | undefined;
+  readonly node: MemberApi | undefined;
+  readonly obstacles: FaultInjector | undefined;
   /** Returns the name of the member with this ID. */
   readonly nameOf: (member: bigint) => string;
 }
 
 /** An event without the fields that are common to all events. */
-type Said = Fact extends infer Each
-  ? Each extends Fact
+type EventPayload = ConsoleEvent extends infer Each
+  ? Each extends ConsoleEvent
     ? Omit<Each, 'at' | 'member'>
     : never
   : never;
 
-type Received = Extract<Marked, { mark: 'received' }>;
+type Received = Extract<TraceMark, { mark: 'received' }>;
 
-interface Followed extends Pick<Received, 'method' | 'parent'> {
+interface RecordedRequest extends Pick<Received, 'method' | 'parent'> {
   /**
    * Whether to compute the fields set by defaulting and admission, which costs more than all other
    * recording.
    */
-  readonly isRead: boolean;
+  readonly recordsDetails: boolean;
   sent?: { readonly body: Uint8Array; readonly contentType: string };
 }
 
 /** Maps a completed filter of the request pipeline to the stage that it ends. */
-const stationOfStage: Readonly<Record<string, Station>> = { authorization: 'permission' };
+const stageByFilter: Readonly<Record<string, RequestStage>> = { authorization: 'permission' };
 
 /**
  * As in kube-apiserver, only these groups continue the client's trace. Otherwise any client could
@@ -50,16 +50,16 @@ const stationOfStage: Readonly<Record<string, Station>> = { authorization: 'perm
 const tracingGroups: readonly string[] = [mastersGroup, 'system:monitoring'];
 
 export class Recorder {
-  readonly #recorded: Recorded;
-  readonly #gathered: Gathered;
+  readonly #source: RecorderSource;
+  readonly #batcher: EventBatcher;
   readonly #stops: (() => void)[] = [];
   /** The offset from the cluster's monotonic clock to Unix time. */
   readonly #epochMs: number;
-  readonly #followed = new Map<string, Followed>();
+  readonly #requests = new Map<string, RecordedRequest>();
   /** Undefined when recording for the UI. */
-  readonly #choose: ((received: Received) => boolean) | undefined;
-  readonly #pace = new Pace((rate, atMs) => {
-    this.#say({ type: 'rate', ...rate }, atMs);
+  readonly #filter: ((received: Received) => boolean) | undefined;
+  readonly #sampler = new RequestSampler((rate, atMs) => {
+    this.#emit({ type: 'rate', ...rate }, atMs);
   });
 
   /**
@@ -68,31 +68,31 @@ export class Recorder {
    * are not reported.
    */
   constructor(
-    recorded: Recorded,
-    tell: (facts: readonly Fact[]) => void,
-    choose?: (received: Received) => boolean,
+    source: RecorderSource,
+    onEvents: (events: readonly ConsoleEvent[]) => void,
+    filter?: (received: Received) => boolean,
   ) {
-    this.#recorded = recorded;
-    this.#gathered = new Gathered(recorded.clock, tell);
-    this.#choose = choose;
-    const { clock, trace, obstacles, node } = recorded;
+    this.#source = source;
+    this.#batcher = new EventBatcher(source.clock, onEvents);
+    this.#filter = filter;
+    const { clock, trace, obstacles, node } = source;
     this.#epochMs = clock.now() - clock.monotonic();
-    this.#stops.push(trace.listen((marked) => this.#hear(marked)));
+    this.#stops.push(trace.listen((marked) => this.#onMark(marked)));
     if (obstacles)
       this.#stops.push(
         obstacles.listen({
           held: ({ id, gate }) => {
-            this.#say({ type: 'held', id, gate });
+            this.#emit({ type: 'held', id, gate });
           },
           released: ({ id, gate }) => {
-            this.#say({ type: 'released', id, gate });
+            this.#emit({ type: 'released', id, gate });
           },
         }),
       );
-    if (node && choose === undefined)
+    if (node && filter === undefined)
       this.#stops.push(
-        followPulse(node, clock, (pulse) => {
-          this.#say(pulse);
+        pollMemberStatus(node, clock, (pulse) => {
+          this.#emit(pulse);
         }),
       );
   }
@@ -101,132 +101,140 @@ export class Recorder {
   stop(): void {
     const isRunning = this.#stops.length > 0;
     for (const stop of this.#stops.splice(0)) stop();
-    this.#followed.clear();
-    if (isRunning) this.#gathered.tellAll();
+    this.#requests.clear();
+    if (isRunning) this.#batcher.flush();
   }
 
-  #say(said: Said, atMs = this.#recorded.clock.monotonic()): void {
+  #emit(payload: EventPayload, atMs = this.#source.clock.monotonic()): void {
     // Safe because this only restores the fields that Omit removed, which TypeScript cannot verify
     // for a union.
-    const fact = { ...said, member: this.#recorded.name, at: this.#epochMs + atMs } as Fact;
-    this.#gathered.add(fact);
+    const event = {
+      ...payload,
+      member: this.#source.name,
+      at: this.#epochMs + atMs,
+    } as ConsoleEvent;
+    this.#batcher.add(event);
   }
 
   /** Returns false for a new request that is not recorded. */
-  #hear(marked: Marked): boolean {
-    if (marked.mark === 'received') return this.#received(marked);
+  #onMark(marked: TraceMark): boolean {
+    if (marked.mark === 'received') return this.#onReceived(marked);
     if ('id' in marked) {
-      const followed = this.#followed.get(marked.id);
-      if (followed) this.#heardOf(followed, marked);
-    } else if (this.#choose === undefined || this.#followed.size > 0) this.#heardOfAll(marked);
+      const request = this.#requests.get(marked.id);
+      if (request) this.#onRequestMark(request, marked);
+    } else if (this.#filter === undefined || this.#requests.size > 0) this.#onSharedMark(marked);
     return true;
   }
 
   /** Handles marks that do not belong to a single request. */
-  #heardOfAll(marked: Exclude<Marked, { id: string }>): void {
+  #onSharedMark(marked: Exclude<TraceMark, { id: string }>): void {
     const { atMs } = marked;
     switch (marked.mark) {
       case 'logged': {
         const { index, term, bytes } = marked;
-        const ids = marked.ids.filter((id) => this.#followed.has(id));
-        this.#say({ type: 'entry', index, term, bytes, ids }, atMs);
+        const ids = marked.ids.filter((id) => this.#requests.has(id));
+        this.#emit({ type: 'entry', index, term, bytes, ids }, atMs);
         return;
       }
       case 'saved': {
-        const by = this.#recorded.nameOf(marked.member);
-        this.#say({ type: 'saved', index: marked.index, by }, atMs);
+        const by = this.#source.nameOf(marked.member);
+        this.#emit({ type: 'saved', index: marked.index, by }, atMs);
         return;
       }
       case 'committed':
-        this.#say({ type: 'committed', index: marked.index }, atMs);
+        this.#emit({ type: 'committed', index: marked.index }, atMs);
         return;
       case 'entered':
-        this.#say({ type: 'applied', index: marked.index, revision: marked.revision }, atMs);
+        this.#emit({ type: 'applied', index: marked.index, revision: marked.revision }, atMs);
         return;
       case 'copied':
-        this.#say({ type: 'copied', revision: marked.revision }, atMs);
+        this.#emit({ type: 'copied', revision: marked.revision }, atMs);
         return;
       case 'watched': {
         const { revision, ids, watchers } = marked;
         if (watchers > 0)
-          this.#say({ type: 'told', revision, ids, more: watchers - ids.length }, atMs);
+          this.#emit({ type: 'told', revision, ids, more: watchers - ids.length }, atMs);
       }
     }
   }
 
-  #received(marked: Received): boolean {
+  #onReceived(marked: Received): boolean {
     const { id, method, path, search, userAgent, parent, atMs } = marked;
-    if (!(this.#choose?.(marked) ?? this.#pace.follows(marked))) return false;
-    const info = infoOf(method, path, search);
+    if (!(this.#filter?.(marked) ?? this.#sampler.sample(marked))) return false;
+    const info = parseRequestInfoOrPath(method, path, search);
     const { verb } = info;
-    const isRead = this.#choose === undefined && this.#pace.canBeRead(userAgent);
-    this.#followed.set(id, { method, isRead, ...(parent && { parent }) });
-    const about =
+    const recordsDetails =
+      this.#filter === undefined && this.#sampler.shouldRecordDetails(userAgent);
+    this.#requests.set(id, { method, recordsDetails, ...(parent && { parent }) });
+    const target =
       info.type === 'resource'
         ? { plural: info.plural, namespace: info.namespace, name: info.name }
         : { plural: '', namespace: '', name: '' };
     const query = search === '' ? '' : `?${search}`;
-    this.#say(
-      { type: 'request', id, method, path: path + query, agent: userAgent, verb, ...about },
+    this.#emit(
+      { type: 'request', id, method, path: path + query, agent: userAgent, verb, ...target },
       atMs,
     );
     return true;
   }
 
-  #heardOf(followed: Followed, marked: Exclude<Extract<Marked, { id: string }>, Received>): void {
+  #onRequestMark(
+    request: RecordedRequest,
+    marked: Exclude<Extract<TraceMark, { id: string }>, Received>,
+  ): void {
     const { id, atMs } = marked;
     switch (marked.mark) {
       case 'passed': {
-        if (marked.name === 'authentication') this.#knowsUser(id, followed, marked);
-        const station = stationOfStage[marked.name];
-        if (station) this.#say({ type: 'passed', id, station }, atMs);
+        if (marked.name === 'authentication') this.#onAuthenticated(id, request, marked);
+        const station = stageByFilter[marked.name];
+        if (station) this.#emit({ type: 'passed', id, station }, atMs);
         return;
       }
       case 'sent':
-        followed.sent = marked;
+        request.sent = marked;
         return;
       case 'filled':
-        this.#say({ type: 'passed', id, station: 'admission' }, atMs);
+        this.#emit({ type: 'passed', id, station: 'admission' }, atMs);
         return;
       case 'checked':
-        this.#say({ type: 'passed', id, station: 'rules' }, atMs);
+        this.#emit({ type: 'passed', id, station: 'rules' }, atMs);
         return;
       case 'asked': {
-        const ask = askOf(marked.txn);
-        if (ask === undefined) return;
-        if (followed.isRead) {
-          const changes = filledFields(followed.method, followed.sent, ask.value);
-          if (changes.length > 0) this.#say({ type: 'filled', id, changes }, atMs);
+        const write = describeWrite(marked.txn);
+        if (write === undefined) return;
+        if (request.recordsDetails) {
+          const changes = defaultedFields(request.method, request.sent, write.value);
+          if (changes.length > 0) this.#emit({ type: 'filled', id, changes }, atMs);
         }
-        this.#say({ type: 'asks', id, ...ask.told }, atMs);
+        this.#emit({ type: 'asks', id, ...write.payload }, atMs);
         return;
       }
       case 'answered': {
         const { code, message } = marked;
-        this.#say({ type: 'answered', id, code, ...(message !== undefined && { message }) }, atMs);
+        this.#emit({ type: 'answered', id, code, ...(message !== undefined && { message }) }, atMs);
         return;
       }
       case 'ended':
-        this.#followed.delete(id);
-        this.#say({ type: 'ended', id }, atMs);
+        this.#requests.delete(id);
+        this.#emit({ type: 'ended', id }, atMs);
         return;
       default:
     }
   }
 
-  #knowsUser(
+  #onAuthenticated(
     id: string,
-    { parent }: Followed,
-    { user, atMs }: Extract<Marked, { mark: 'passed' }>,
+    { parent }: RecordedRequest,
+    { user, atMs }: Extract<TraceMark, { mark: 'passed' }>,
   ): void {
     const isParent = user.groups.some((group) => tracingGroups.includes(group));
     const trace = parent && { ...parent, isParent };
-    this.#say({ type: 'user', id, user: user.name, ...(trace && { trace }) }, atMs);
+    this.#emit({ type: 'user', id, user: user.name, ...(trace && { trace }) }, atMs);
   }
 }
 
 /** Treats a malformed path as a non-resource path. The request pipeline rejects it later. */
-function infoOf(method: string, path: string, search: string): RequestInfo {
+function parseRequestInfoOrPath(method: string, path: string, search: string): RequestInfo {
   try {
     return parseRequestInfo(method, path, search);
   } catch {

@@ -1,22 +1,22 @@
 // Assembles console events into one trace per request: its start, the duration of each step, and
 // its result. The Perfetto and OTLP exporters use these traces.
-import type { Fact, Station, Time } from './events.js';
+import type { ConsoleEvent, RequestStage, Time } from './events.js';
 
-type Of<Type extends Fact['type']> = Extract<Fact, { type: Type }>;
+type EventOfType<Type extends ConsoleEvent['type']> = Extract<ConsoleEvent, { type: Type }>;
 
-export interface Step {
+export interface RequestStep {
   readonly name: string;
   readonly fromMs: Time;
   readonly toMs: Time;
 }
 
-export interface Journey {
-  readonly request: Of<'request'>;
+export interface RequestTrace {
+  readonly request: EventOfType<'request'>;
   /** Consecutive steps, without gaps. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly RequestStep[];
   readonly endMs: Time;
   readonly user?: string;
-  readonly trace?: Of<'user'>['trace'];
+  readonly trace?: EventOfType<'user'>['trace'];
   /** The key that the request wrote or deleted. */
   readonly key?: string;
   /** The index of the request's Raft log entry. */
@@ -27,9 +27,11 @@ export interface Journey {
   readonly message?: string;
 }
 
-type Growing = { -readonly [Member in keyof Journey]: Journey[Member] } & { steps: Step[] };
+type OpenTrace = { -readonly [Member in keyof RequestTrace]: RequestTrace[Member] } & {
+  steps: RequestStep[];
+};
 
-const stepOfStation: Readonly<Record<Station, string>> = {
+const stepNameByStage: Readonly<Record<RequestStage, string>> = {
   client: 'client',
   permission: 'authentication and authorization',
   admission: 'defaults and admission',
@@ -38,43 +40,44 @@ const stepOfStation: Readonly<Record<Station, string>> = {
 };
 
 /** Limits the steps of a request that is retried many times. */
-const stepsMax = 64;
+const maxSteps = 64;
 
-export class Journeys {
-  readonly #done: (journey: Journey) => void;
-  readonly #open = new Map<string, Growing>();
+export class RequestSpanCollector {
+  readonly #onComplete: (requestTrace: RequestTrace) => void;
+  readonly #open = new Map<string, OpenTrace>();
   /**
    * Requests whose log entry has not been applied yet. A commit or apply event covers all of a
    * member's entries up to its index.
    */
-  readonly #written = new Set<Growing>();
+  readonly #awaitingApply = new Set<OpenTrace>();
 
   /** @param onComplete Called when the response is complete or the client has disconnected. */
-  constructor(done: (journey: Journey) => void) {
-    this.#done = done;
+  constructor(onComplete: (requestTrace: RequestTrace) => void) {
+    this.#onComplete = onComplete;
   }
 
   /** Returns the requests in flight as if they ended at `atMs`. */
-  cutAt(atMs: Time): readonly Journey[] {
-    return [...this.#open.values()].map((journey) => ({ ...journey, endMs: atMs }));
+  snapshotInFlight(atMs: Time): readonly RequestTrace[] {
+    return [...this.#open.values()].map((requestTrace) => ({ ...requestTrace, endMs: atMs }));
   }
 
-  hear(fact: Fact): void {
-    switch (fact.type) {
+  handleEvent(event: ConsoleEvent): void {
+    switch (event.type) {
       case 'request':
-        this.#open.set(fact.id, { request: fact, steps: [], endMs: fact.at });
+        this.#open.set(event.id, { request: event, steps: [], endMs: event.at });
         return;
       case 'entry':
-        for (const id of fact.ids) this.#enters(fact, this.#open.get(id));
+        for (const id of event.ids) this.#onLogEntry(event, this.#open.get(id));
         return;
       case 'committed':
-        for (const journey of this.#upTo(fact)) step(journey, 'log, disks and majority', fact.at);
+        for (const requestTrace of this.#tracesUpTo(event))
+          addStep(requestTrace, 'log, disks and majority', event.at);
         return;
       case 'applied':
-        for (const journey of this.#upTo(fact)) {
-          step(journey, 'state', fact.at);
-          if (fact.revision !== undefined) journey.revision = fact.revision;
-          this.#written.delete(journey);
+        for (const requestTrace of this.#tracesUpTo(event)) {
+          addStep(requestTrace, 'state', event.at);
+          if (event.revision !== undefined) requestTrace.revision = event.revision;
+          this.#awaitingApply.delete(requestTrace);
         }
         return;
       case 'user':
@@ -84,65 +87,71 @@ export class Journeys {
       case 'released':
       case 'answered':
       case 'ended': {
-        const journey = this.#open.get(fact.id);
-        if (journey) this.#goesOn(journey, fact);
+        const requestTrace = this.#open.get(event.id);
+        if (requestTrace) this.#onRequestEvent(requestTrace, event);
         return;
       }
       default:
     }
   }
 
-  #enters(fact: Of<'entry'>, journey: Growing | undefined): void {
-    if (journey === undefined) return;
-    step(journey, 'transaction', fact.at);
-    journey.index = fact.index;
-    this.#written.add(journey);
+  #onLogEntry(event: EventOfType<'entry'>, requestTrace: OpenTrace | undefined): void {
+    if (requestTrace === undefined) return;
+    addStep(requestTrace, 'transaction', event.at);
+    requestTrace.index = event.index;
+    this.#awaitingApply.add(requestTrace);
   }
 
-  #upTo({ member, index }: { member: string; index: number }): readonly Growing[] {
-    return [...this.#written].filter(
-      (journey) => journey.request.member === member && (journey.index ?? 0) <= index,
+  #tracesUpTo({ member, index }: { member: string; index: number }): readonly OpenTrace[] {
+    return [...this.#awaitingApply].filter(
+      (requestTrace) =>
+        requestTrace.request.member === member && (requestTrace.index ?? 0) <= index,
     );
   }
 
-  #goesOn(
-    journey: Growing,
-    fact: Of<'user' | 'passed' | 'asks' | 'held' | 'released' | 'answered' | 'ended'>,
+  #onRequestEvent(
+    requestTrace: OpenTrace,
+    event: EventOfType<'user' | 'passed' | 'asks' | 'held' | 'released' | 'answered' | 'ended'>,
   ): void {
-    switch (fact.type) {
+    switch (event.type) {
       case 'user':
-        journey.user = fact.user;
-        if (fact.trace) journey.trace = fact.trace;
+        requestTrace.user = event.user;
+        if (event.trace) requestTrace.trace = event.trace;
         return;
       case 'passed':
-        step(journey, stepOfStation[fact.station], fact.at);
+        addStep(requestTrace, stepNameByStage[event.station], event.at);
         return;
       case 'asks':
-        journey.key = fact.key;
+        requestTrace.key = event.key;
         return;
       case 'held':
-        step(journey, `up to ${fact.gate}`, fact.at);
+        addStep(requestTrace, `up to ${event.gate}`, event.at);
         return;
       case 'released':
-        step(journey, `held before ${fact.gate}`, fact.at);
+        addStep(requestTrace, `held before ${event.gate}`, event.at);
         return;
       case 'answered':
-        step(journey, 'answer', fact.at);
-        journey.code = fact.code;
-        if (fact.message !== undefined) journey.message = fact.message;
+        addStep(requestTrace, 'answer', event.at);
+        requestTrace.code = event.code;
+        if (event.message !== undefined) requestTrace.message = event.message;
         return;
       case 'ended':
-        step(journey, journey.request.verb === 'watch' ? 'watching' : 'sending', fact.at);
-        this.#open.delete(fact.id);
-        this.#written.delete(journey);
-        this.#done(journey);
+        addStep(
+          requestTrace,
+          requestTrace.request.verb === 'watch' ? 'watching' : 'sending',
+          event.at,
+        );
+        this.#open.delete(event.id);
+        this.#awaitingApply.delete(requestTrace);
+        this.#onComplete(requestTrace);
     }
   }
 }
 
-function step(journey: Growing, name: string, toMs: Time): void {
-  const fromMs = journey.endMs;
+function addStep(requestTrace: OpenTrace, name: string, toMs: Time): void {
+  const fromMs = requestTrace.endMs;
   // Events from different members can arrive slightly out of order.
-  if (journey.steps.length < stepsMax && toMs >= fromMs) journey.steps.push({ name, fromMs, toMs });
-  journey.endMs = Math.max(fromMs, toMs);
+  if (requestTrace.steps.length < maxSteps && toMs >= fromMs)
+    requestTrace.steps.push({ name, fromMs, toMs });
+  requestTrace.endMs = Math.max(fromMs, toMs);
 }

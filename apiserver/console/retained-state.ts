@@ -1,31 +1,31 @@
 // Retains the events that still matter after they are evicted from the event buffer: each member's
 // status, and open requests such as watches and paused writes. A viewer that connects later needs
 // them to interpret newer events.
-import type { Fact } from './events.js';
+import type { ConsoleEvent } from './events.js';
 
 /** The maximum number of open requests to retain. Long-running requests are rare. */
-const requestsMax = 1_000;
+const maxRequests = 1_000;
 /** Limits the events of a request that is retried many times. */
-const factsOfRequestMax = 20;
+const maxEventsPerRequest = 20;
 
-type OfRequest = Extract<Fact, { id: string; type: 'request' | Step }>;
-type Step = 'user' | 'passed' | 'asks' | 'held' | 'released' | 'answered';
+type RequestEvent = Extract<ConsoleEvent, { id: string; type: 'request' | RequestEventType }>;
+type RequestEventType = 'user' | 'passed' | 'asks' | 'held' | 'released' | 'answered';
 
-export class Standing {
+export class RetainedState {
   /** The latest status and state event of each member. */
-  readonly #members = new Map<string, Fact>();
+  readonly #members = new Map<string, ConsoleEvent>();
   /** The events of each open request, in arrival order. */
-  readonly #requests = new Map<string, OfRequest[]>();
+  readonly #requests = new Map<string, RequestEvent[]>();
 
   /** The retained events in chronological order, which the UI expects. */
-  get facts(): readonly Fact[] {
+  get events(): readonly ConsoleEvent[] {
     const all = [...this.#members.values(), ...[...this.#requests.values()].flat()];
     return all.sort((one, other) => one.at - other.at);
   }
 
   /** Processes evicted events, which must be in order. */
-  keep(facts: readonly Fact[]): void {
-    for (const fact of facts) this.#keep(fact);
+  retain(events: readonly ConsoleEvent[]): void {
+    for (const event of events) this.#retainEvent(event);
   }
 
   clear(): void {
@@ -33,17 +33,17 @@ export class Standing {
     this.#requests.clear();
   }
 
-  #keep(fact: Fact): void {
-    switch (fact.type) {
+  #retainEvent(event: ConsoleEvent): void {
+    switch (event.type) {
       case 'pulse':
-        this.#members.set(`pulse ${fact.member}`, fact);
+        this.#members.set(`pulse ${event.member}`, event);
         return;
       case 'state':
-        this.#members.set(`state ${fact.member}`, fact);
-        if (fact.state === 'gone') this.#forgetRequestsOf(fact.member);
+        this.#members.set(`state ${event.member}`, event);
+        if (event.state === 'gone') this.#dropRequestsOf(event.member);
         return;
       case 'request':
-        if (this.#requests.size < requestsMax) this.#requests.set(fact.id, [fact]);
+        if (this.#requests.size < maxRequests) this.#requests.set(event.id, [event]);
         return;
       case 'user':
       case 'passed':
@@ -51,19 +51,19 @@ export class Standing {
       case 'held':
       case 'released':
       case 'answered': {
-        const known = this.#requests.get(fact.id);
-        if (known && known.length < factsOfRequestMax) known.push(fact);
+        const known = this.#requests.get(event.id);
+        if (known && known.length < maxEventsPerRequest) known.push(event);
         return;
       }
       case 'ended':
-        this.#requests.delete(fact.id);
+        this.#requests.delete(event.id);
         return;
       default:
     }
   }
 
   /** Drops the requests of a dead member, which could not report that they ended. */
-  #forgetRequestsOf(member: string): void {
+  #dropRequestsOf(member: string): void {
     for (const [id, [request]] of this.#requests)
       if (request?.member === member) this.#requests.delete(id);
   }

@@ -9,24 +9,24 @@ export interface Viewer {
   /** Undefined for the owner, who opened the printed link. */
   readonly user: UserInfo | undefined;
   /** Resolves to false once the viewer's bearer token is no longer valid. */
-  readonly isWelcome: () => Promise<boolean>;
+  readonly isStillValid: () => Promise<boolean>;
 }
 
-export interface Refusal {
+export interface OriginRejection {
   readonly code: 401 | 403 | 421;
   readonly message: string;
 }
 
-const owner: Viewer = { user: undefined, isWelcome: () => Promise.resolve(true) };
+const owner: Viewer = { user: undefined, isStillValid: () => Promise.resolve(true) };
 
-const linksMax = 64;
-const viewersMax = 256;
+const maxLinks = 64;
+const maxSessions = 256;
 
-export class Door {
+export class SessionAuth {
   readonly #newSecret: () => string;
   readonly #userOfToken: (token: string) => Promise<UserInfo | undefined>;
   readonly #links = new Set<string>();
-  readonly #viewers = new Map<string, Viewer>();
+  readonly #sessions = new Map<string, Viewer>();
   #port = 0;
 
   /** @param newSecret Returns at least 128 unpredictable bits, in hex. */
@@ -38,7 +38,7 @@ export class Door {
     this.#userOfToken = userOfToken;
   }
 
-  opensAt(port: number): void {
+  setPort(port: number): void {
     this.#port = port;
   }
 
@@ -52,24 +52,24 @@ export class Door {
     const token = this.#newSecret();
     this.#links.add(token);
     const [oldest = ''] = this.#links;
-    if (this.#links.size > linksMax) this.#links.delete(oldest);
+    if (this.#links.size > maxLinks) this.#links.delete(oldest);
     return `http://127.0.0.1:${this.#port}/?token=${token}`;
   }
 
   /** Checks the Host, Origin and Sec-Fetch-Site headers. It must run first for every request. */
-  refuses(
+  checkOrigin(
     { host = '', origin, ...headers }: IncomingHttpHeaders,
     isPage: boolean,
-  ): Refusal | undefined {
+  ): OriginRejection | undefined {
     // Browsers omit the default port.
     const port = this.#port === 80 ? '' : `:${this.#port}`;
     const names = ['127.0.0.1', 'localhost', '[::1]'].map((name) => `${name}${port}`);
     if (!names.includes(host))
       return { code: 421, message: `this page is served at http://127.0.0.1:${this.#port} only` };
-    const from = headers['sec-fetch-site'];
+    const fetchSite = headers['sec-fetch-site'];
     // The link may be opened from any site. All other requests must come from the console itself.
-    const isForeign = from !== undefined && !['same-origin', 'none'].includes(from);
-    if ((origin !== undefined && origin !== `http://${host}`) || (isForeign && !isPage))
+    const isCrossSite = fetchSite !== undefined && !['same-origin', 'none'].includes(fetchSite);
+    if ((origin !== undefined && origin !== `http://${host}`) || (isCrossSite && !isPage))
       return { code: 403, message: 'cross-site requests are not allowed' };
     return undefined;
   }
@@ -78,23 +78,23 @@ export class Door {
    * Creates a session and returns its cookie value. Returns undefined if the token is neither an
    * unused link token nor a valid bearer token.
    */
-  async enter(token: string): Promise<string | undefined> {
+  async login(token: string): Promise<string | undefined> {
     const isLink = this.#links.delete(token);
-    if (isLink) return this.#admit();
+    if (isLink) return this.#createSession();
     const user = await this.#userOfToken(token);
-    const isWelcome = async () => (await this.#userOfToken(token)) !== undefined;
-    return user && this.#admit({ user, isWelcome });
+    const isStillValid = async () => (await this.#userOfToken(token)) !== undefined;
+    return user && this.#createSession({ user, isStillValid });
   }
 
   /** Creates an owner session and returns its cookie. */
   newCookie(): string {
-    return `${this.cookieName}=${this.#admit()}`;
+    return `${this.cookieName}=${this.#createSession()}`;
   }
 
-  #admit(viewer = owner): string {
+  #createSession(viewer = owner): string {
     const secret = this.#newSecret();
-    this.#viewers.set(secret, viewer);
-    if (this.#viewers.size > viewersMax) this.#viewers.delete(this.#firstToGo());
+    this.#sessions.set(secret, viewer);
+    if (this.#sessions.size > maxSessions) this.#sessions.delete(this.#pickEvictionVictim());
     return secret;
   }
 
@@ -102,33 +102,34 @@ export class Door {
    * Picks the oldest session of the user who has the most. A bearer token can create any number of
    * sessions, which must not evict those of other users. Owner sessions are evicted last.
    */
-  #firstToGo(): string {
-    const places = new Map<string, string[]>();
-    for (const [secret, { user }] of this.#viewers) {
+  #pickEvictionVictim(): string {
+    const sessionsByUser = new Map<string, string[]>();
+    for (const [secret, { user }] of this.#sessions) {
       if (user === undefined) continue;
-      const his = places.get(user.name);
-      if (his === undefined) places.set(user.name, [secret]);
-      else his.push(secret);
+      const sessions = sessionsByUser.get(user.name);
+      if (sessions === undefined) sessionsByUser.set(user.name, [secret]);
+      else sessions.push(secret);
     }
-    const [oldest = ''] = this.#viewers.keys();
-    const most = [...places.values()].reduce<readonly string[]>(
+    const [oldest = ''] = this.#sessions.keys();
+    const largest = [...sessionsByUser.values()].reduce<readonly string[]>(
       (one, other) => (other.length > one.length ? other : one),
       [],
     );
-    return most[0] ?? oldest;
+    return largest[0] ?? oldest;
   }
 
   viewerOf({ cookie = '' }: IncomingHttpHeaders): Viewer | undefined {
     for (const part of cookie.split(';')) {
       const [name = '', value = ''] = part.trim().split('=');
       if (name !== this.cookieName) continue;
-      for (const [secret, viewer] of this.#viewers) if (isSame(secret, value)) return viewer;
+      for (const [secret, viewer] of this.#sessions)
+        if (constantTimeEqual(secret, value)) return viewer;
     }
     return undefined;
   }
 }
 
-function isSame(a: string, b: string): boolean {
+function constantTimeEqual(a: string, b: string): boolean {
   const [left, right] = [Buffer.from(a), Buffer.from(b)];
   return left.length === right.length && timingSafeEqual(left, right);
 }

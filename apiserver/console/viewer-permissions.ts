@@ -2,7 +2,7 @@
 // stays hidden while its first authorization decision is pending.
 import type { Authorizer } from '../auth/authorization/authorizer.js';
 import { mastersGroup, type UserInfo } from '../apimachinery/user-info.js';
-import type { Fact } from './events.js';
+import type { ConsoleEvent } from './events.js';
 
 export type ResourceOfKey = (key: string) =>
   | {
@@ -14,30 +14,30 @@ export type ResourceOfKey = (key: string) =>
     }
   | undefined;
 
-export interface SightParts {
+export interface ViewerPermissionsDeps {
   readonly authorizer: Authorizer;
   readonly resourceOf: ResourceOfKey;
 }
 
-interface Verdict {
+interface CachedDecision {
   readonly isAllowed: boolean;
   readonly atMs: number;
 }
 
 /** Decisions expire, because permissions can be revoked during a session. */
-const verdictKeptMs = 10_000;
+const decisionTtlMs = 10_000;
 /** Limits the cache, because a viewer can request keys in arbitrary namespaces. */
-const verdictsMax = 10_000;
+const maxCachedDecisions = 10_000;
 
-export class Sight {
-  readonly #parts: SightParts | undefined;
+export class ViewerPermissions {
+  readonly #deps: ViewerPermissionsDeps | undefined;
   readonly #now: () => number;
   /** Cached decisions per viewer, which are released with the session. */
-  readonly #verdicts = new WeakMap<UserInfo, Map<string, Verdict>>();
+  readonly #decisions = new WeakMap<UserInfo, Map<string, CachedDecision>>();
 
   /** `deps` is undefined if only the owner can log in. */
-  constructor(parts: SightParts | undefined, now: () => number) {
-    this.#parts = parts;
+  constructor(deps: ViewerPermissionsDeps | undefined, now: () => number) {
+    this.#deps = deps;
     this.#now = now;
   }
 
@@ -45,25 +45,28 @@ export class Sight {
    * Returns a predicate for the keys that the user may read, or undefined if the user may read all
    * keys.
    */
-  of(user: UserInfo | undefined): ((key: string) => boolean) | undefined {
+  keyFilter(user: UserInfo | undefined): ((key: string) => boolean) | undefined {
     if (user === undefined || user.groups.includes(mastersGroup)) return undefined;
-    const verdicts = this.#verdicts.get(user) ?? new Map<string, Verdict>();
-    this.#verdicts.set(user, verdicts);
-    return (key) => this.#mayRead(user, key, verdicts);
+    const decisions = this.#decisions.get(user) ?? new Map<string, CachedDecision>();
+    this.#decisions.set(user, decisions);
+    return (key) => this.#mayRead(user, key, decisions);
   }
 
   /**
    * Returns the event without what the viewer may not see, or undefined if the whole event is
    * hidden.
    */
-  static shown(fact: Fact, mayRead: (key: string) => boolean): Fact | undefined {
-    switch (fact.type) {
+  static filterEvent(
+    event: ConsoleEvent,
+    mayRead: (key: string) => boolean,
+  ): ConsoleEvent | undefined {
+    switch (event.type) {
       case 'changed': {
-        const changes = fact.changes.filter(({ key }) => mayRead(key));
-        return { ...fact, changes, more: fact.more + fact.changes.length - changes.length };
+        const changes = event.changes.filter(({ key }) => mayRead(key));
+        return { ...event, changes, more: event.more + event.changes.length - changes.length };
       }
       case 'asks':
-        return mayRead(fact.key) ? fact : undefined;
+        return mayRead(event.key) ? event : undefined;
       // These events describe other users and their requests, and may name objects that the viewer
       // cannot read.
       case 'request':
@@ -72,30 +75,30 @@ export class Sight {
       case 'answered':
         return undefined;
       default:
-        return fact;
+        return event;
     }
   }
 
-  #mayRead(user: UserInfo, key: string, verdicts: Map<string, Verdict>): boolean {
-    const owner = this.#parts?.resourceOf(key);
-    if (this.#parts === undefined || owner === undefined) return false;
+  #mayRead(user: UserInfo, key: string, decisions: Map<string, CachedDecision>): boolean {
+    const owner = this.#deps?.resourceOf(key);
+    if (this.#deps === undefined || owner === undefined) return false;
     const id = `${owner.plural}.${owner.group}/${owner.namespace}`;
-    const known = verdicts.get(id);
+    const cached = decisions.get(id);
     const atMs = this.#now();
-    if (known !== undefined && atMs - known.atMs < verdictKeptMs) return known.isAllowed;
-    const keep = (isAllowed: boolean): boolean => {
-      if (verdicts.size >= verdictsMax) verdicts.clear();
-      verdicts.set(id, { isAllowed, atMs });
+    if (cached !== undefined && atMs - cached.atMs < decisionTtlMs) return cached.isAllowed;
+    const cacheDecision = (isAllowed: boolean): boolean => {
+      if (decisions.size >= maxCachedDecisions) decisions.clear();
+      decisions.set(id, { isAllowed, atMs });
       return isAllowed;
     };
     const resource = { ...owner, subresource: '', name: '' };
-    const asked = this.#parts.authorizer.authorize({ user, verb: 'list', resource, path: key });
-    if (!(asked instanceof Promise)) return keep(asked.allowed);
-    asked.then(
-      ({ allowed }) => keep(allowed),
-      () => verdicts.delete(id),
+    const decision = this.#deps.authorizer.authorize({ user, verb: 'list', resource, path: key });
+    if (!(decision instanceof Promise)) return cacheDecision(decision.allowed);
+    decision.then(
+      ({ allowed }) => cacheDecision(allowed),
+      () => decisions.delete(id),
     );
     // The previous decision applies until the new one arrives.
-    return keep(known?.isAllowed === true);
+    return cacheDecision(cached?.isAllowed === true);
   }
 }

@@ -2,32 +2,32 @@
 // resources that it matches, and writes the warnings to `status.typeChecking`. Equivalent to
 // kube-controller-manager's validatingadmissionpolicy-status-controller.
 import { types, type Type } from '../cel/checker/types.js';
-import { compile, CompileError, type Declared } from '../cel/environment.js';
-import { Pace } from '../cel/compile-budget.js';
-import { policyExpressions } from '../cel/policy-expressions.js';
-import { declaredType } from '../cel/schema/declared-type.js';
+import { compile, CompileError, type CelDeclarations } from '../cel/environment.js';
+import { CompileBudget } from '../cel/compile-budget.js';
+import { compilePolicyVariables } from '../cel/policy-expressions.js';
+import { declaredTypeToCel } from '../cel/schema/declared-type.js';
 import { parseApiVersion, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import {
-  child,
-  children,
-  ensure,
-  integer,
-  text,
-  textMap,
-  texts,
+  getObject,
+  getObjects,
+  getOrCreateObject,
+  getInt,
+  getString,
+  getStringMap,
+  getStrings,
 } from '../kinds/validation/field-accessors.js';
 import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
-import { inform } from '../storage/informer.js';
-import { inLaterTurns, laterTurn } from '../../runtime/scheduler/yield.js';
+import { startInformer } from '../storage/informer.js';
+import { runIncrementally, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { typeOf } from '../schema/compile-type.js';
 import type { ControllerContext } from './framework/types.js';
-import { controllerClient, refOf, unlessGone } from './framework/client.js';
+import { controllerClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
 
-const kindsMax = 10;
+const maxCheckedKinds = 10;
 
-export async function startPolicyTypeChecks(context: ControllerContext): Promise<void> {
+export async function startAdmissionPolicyStatus(context: ControllerContext): Promise<void> {
   const { rest } = context;
   const policies = rest.catalog.find(
     'admissionregistration.k8s.io',
@@ -40,56 +40,56 @@ export async function startPolicyTypeChecks(context: ControllerContext): Promise
     const policy = (await cacheOf(rest, policies).get(name, { type: 'fresh' }))?.read();
     if (policy === undefined || isChecked(policy)) return;
     const generation = policy.metadata.generation;
-    const expressionWarnings = await warningsOf(rest, child(policy, 'spec') ?? {});
-    const tell = (now: KubeObject): boolean => {
-      if (now.metadata.generation !== generation || isChecked(now)) return false;
-      const status = ensure(now, 'status');
+    const expressionWarnings = await computeWarnings(rest, getObject(policy, 'spec') ?? {});
+    const updateStatus = (current: KubeObject): boolean => {
+      if (current.metadata.generation !== generation || isChecked(current)) return false;
+      const status = getOrCreateObject(current, 'status');
       status['observedGeneration'] = generation ?? null;
       status['typeChecking'] = expressionWarnings.length === 0 ? {} : { expressionWarnings };
       return true;
     };
-    await unlessGone(
-      client.change(refOf(policies, undefined, name), tell, { subresource: 'status' }),
+    await ignoreNotFoundOrConflict(
+      client.change(objectRef(policies, undefined, name), updateStatus, { subresource: 'status' }),
     );
   };
   const queue = new WorkQueue(check, context, 1);
-  await inform({
+  await startInformer({
     ...context,
     cache: () => cacheOf(rest, policies),
-    tell: ({ path, after }) => {
+    onChange: ({ path, after }) => {
       if (after !== undefined) queue.add(path, path);
     },
   }).synced;
 }
 
 const isChecked = ({ metadata, ...policy }: KubeObject): boolean =>
-  (metadata.generation ?? 0) <= integer(child(policy, 'status'), 'observedGeneration');
+  (metadata.generation ?? 0) <= getInt(getObject(policy, 'status'), 'observedGeneration');
 
-async function warningsOf(rest: RestDeps, spec: JsonObject): Promise<JsonObject[]> {
-  const { apiVersion = '', kind = '' } = textMap(spec, 'paramKind');
+async function computeWarnings(rest: RestDeps, spec: JsonObject): Promise<JsonObject[]> {
+  const { apiVersion = '', kind = '' } = getStringMap(spec, 'paramKind');
   const { group, version } = parseApiVersion(apiVersion);
   const params = typeOfKind(rest, rest.catalog.findKind(group, version, kind));
-  const kinds: { readonly kind: string; readonly declared: Declared }[] = [];
-  for (const resource of kindsOf(rest, spec)) {
+  const kinds: { readonly kind: string; readonly declared: CelDeclarations }[] = [];
+  for (const resource of matchedResources(rest, spec)) {
     const object = typeOfKind(rest, resource);
     const variables = { object, oldObject: object, params };
-    const expressions = policyExpressions(children(spec, 'variables'), true, { variables });
+    const expressions = compilePolicyVariables(getObjects(spec, 'variables'), true, { variables });
     kinds.push({
       kind: `${resource.group}/${resource.version}, Kind=${resource.kind}`,
-      declared: (await inLaterTurns(expressions)).declared,
+      declared: (await runIncrementally(expressions)).declarations,
     });
   }
   const warnings: JsonObject[] = [];
-  const pace = new Pace();
-  for (const [index, validation] of children(spec, 'validations').entries())
+  const compileBudget = new CompileBudget();
+  for (const [index, validation] of getObjects(spec, 'validations').entries())
     for (const field of ['expression', 'messageExpression']) {
-      const written = text(validation, field);
-      if (written === '') continue;
+      const expression = getString(validation, field);
+      if (expression === '') continue;
       const found: string[] = [];
       for (const { kind, declared } of kinds) {
-        if (pace.isOver(written)) await laterTurn();
-        const mistakes = mistakesOf(written, declared);
-        if (mistakes !== undefined) found.push(`${kind}: ${mistakes}\n`);
+        if (compileBudget.shouldYield(expression)) await yieldToEventLoop();
+        const errors = compileErrors(expression, declared);
+        if (errors !== undefined) found.push(`${kind}: ${errors}\n`);
       }
       if (found.length === 0) continue;
       warnings.push({
@@ -100,9 +100,9 @@ async function warningsOf(rest: RestDeps, spec: JsonObject): Promise<JsonObject[
   return warnings;
 }
 
-function mistakesOf(written: string, declared: Declared): string | undefined {
+function compileErrors(expression: string, declared: CelDeclarations): string | undefined {
   try {
-    compile(written, declared);
+    compile(expression, declared);
     return undefined;
   } catch (error) {
     if (error instanceof CompileError) return error.message;
@@ -113,27 +113,29 @@ function mistakesOf(written: string, declared: Declared): string | undefined {
 const typeOfKind = (rest: RestDeps, resource: Resource | undefined): Type =>
   resource === undefined
     ? types.dyn
-    : declaredType(typeOf(resource.schema, rest.types), resource.kind);
+    : declaredTypeToCel(typeOf(resource.schema, rest.types), resource.kind);
 
 /** Returns the resources that the policy names explicitly. Wildcards are not type-checked. */
-function kindsOf({ catalog }: RestDeps, spec: JsonObject): readonly Resource[] {
+function matchedResources({ catalog }: RestDeps, spec: JsonObject): readonly Resource[] {
   const found = new Set<Resource>();
-  for (const rule of children(spec, 'matchConstraints', 'resourceRules')) {
-    const [groups, versions] = [texts(rule, 'apiGroups'), texts(rule, 'apiVersions')];
+  for (const rule of getObjects(spec, 'matchConstraints', 'resourceRules')) {
+    const [groups, versions] = [getStrings(rule, 'apiGroups'), getStrings(rule, 'apiVersions')];
     if ([...groups, ...versions].includes('*')) continue;
-    const plurals = texts(rule, 'resources').filter((name) => !/[*/]/.test(name));
-    const places = groups.flatMap((group) => versions.map((version) => ({ group, version })));
-    for (const { group, version } of places)
+    const plurals = getStrings(rule, 'resources').filter((name) => !/[*/]/.test(name));
+    const groupVersions = groups.flatMap((group) =>
+      versions.map((version) => ({ group, version })),
+    );
+    for (const { group, version } of groupVersions)
       for (const plural of plurals) {
         const resource = catalog.find(group, version, plural);
         if (resource !== undefined) found.add(resource);
-        if (found.size === kindsMax) return inOrder(found);
+        if (found.size === maxCheckedKinds) return sortResources(found);
       }
   }
-  return inOrder(found);
+  return sortResources(found);
 }
 
-const inOrder = (resources: ReadonlySet<Resource>): readonly Resource[] => {
+const sortResources = (resources: ReadonlySet<Resource>): readonly Resource[] => {
   const nameOf = ({ group, version, kind }: Resource): string => [group, version, kind].join('\0');
   return [...resources].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
 };

@@ -2,51 +2,53 @@
 import {
   bootstrapData,
   bootstrapTokenType,
-  expiryOf,
+  bootstrapTokenExpiryMs,
 } from '../auth/authentication/bootstrap-token.js';
 import { cacheOf } from '../rest/rest-deps.js';
-import { inform } from '../storage/informer.js';
+import { startInformer } from '../storage/informer.js';
 import type { ControllerContext } from './framework/types.js';
-import { controllerClient, refOf, unlessGone } from './framework/client.js';
-import { endWith } from './framework/leader-election.js';
+import { controllerClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
+import { stopOnAbort } from './framework/leader-election.js';
 import { WorkQueue } from './framework/work-queue.js';
 
-const folder = 'kube-system/';
+const pathPrefix = 'kube-system/';
 
-export async function startTokenCleaner(context: ControllerContext): Promise<void> {
+export async function startBootstrapTokenCleaner(context: ControllerContext): Promise<void> {
   const { rest, clock, signal } = context;
   const secrets = rest.catalog.find('', 'v1', 'secrets');
   if (secrets === undefined) return;
   const client = controllerClient(rest, 'token-cleaner');
   const timers = new Map<string, () => void>();
-  const look = async (path: string): Promise<void> => {
+  const reconcile = async (path: string): Promise<void> => {
     timers.get(path)?.();
     timers.delete(path);
     const entry = await cacheOf(rest, secrets).get(path, { type: 'any' });
     if (entry?.fields['type'] !== bootstrapTokenType) return;
     const secret = entry.read();
     const { name = '', namespace, uid = '' } = secret.metadata;
-    const leftMs = expiryOf(bootstrapData(secret)) - clock.now();
-    if (leftMs <= 0) {
-      await unlessGone(client.delete(refOf(secrets, namespace, name), { preconditions: { uid } }));
-    } else if (leftMs < Infinity) {
+    const remainingMs = bootstrapTokenExpiryMs(bootstrapData(secret)) - clock.now();
+    if (remainingMs <= 0) {
+      await ignoreNotFoundOrConflict(
+        client.delete(objectRef(secrets, namespace, name), { preconditions: { uid } }),
+      );
+    } else if (remainingMs < Infinity) {
       timers.set(
         path,
-        clock.after(leftMs, () => {
+        clock.after(remainingMs, () => {
           queue.add(path, path);
         }),
       );
     }
   };
-  const queue = new WorkQueue(look, context, 1);
-  endWith(signal, () => {
+  const queue = new WorkQueue(reconcile, context, 1);
+  stopOnAbort(signal, () => {
     for (const cancel of timers.values()) cancel();
   });
-  await inform({
+  await startInformer({
     ...context,
     cache: () => cacheOf(rest, secrets),
-    tell: ({ path }) => {
-      if (path.startsWith(folder)) queue.add(path, path);
+    onChange: ({ path }) => {
+      if (path.startsWith(pathPrefix)) queue.add(path, path);
     },
   }).synced;
 }

@@ -3,65 +3,72 @@
 // values. Expired and retired CA certificates are removed.
 import { X509Certificate } from 'node:crypto';
 import { cacheOf } from '../rest/rest-deps.js';
-import { textMap } from '../kinds/validation/field-accessors.js';
+import { getStringMap } from '../kinds/validation/field-accessors.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { pemBlocks } from '../apimachinery/pem.js';
-import type { Steps } from '../apimachinery/incremental.js';
-import { authorityName } from '../pki/pki.js';
-import { inform } from '../storage/informer.js';
-import { inLaterTurns } from '../../runtime/scheduler/yield.js';
+import type { Incremental } from '../apimachinery/incremental.js';
+import { caCommonName } from '../pki/pki.js';
+import { startInformer } from '../storage/informer.js';
+import { runIncrementally } from '../../runtime/scheduler/yield.js';
 import type { ControllerContext } from './framework/types.js';
-import { ownClient, unlessGone } from './framework/client.js';
-import { endWith } from './framework/leader-election.js';
+import { loopbackClient, ignoreNotFoundOrConflict } from './framework/client.js';
+import { stopOnAbort } from './framework/leader-election.js';
 import { WorkQueue } from './framework/work-queue.js';
 
 type Data = Readonly<Record<string, string>>;
 
-const place = { namespace: 'kube-system', name: 'extension-apiserver-authentication' };
-const path = `${place.namespace}/${place.name}`;
+const configMapRef = { namespace: 'kube-system', name: 'extension-apiserver-authentication' };
+const path = `${configMapRef.namespace}/${configMapRef.name}`;
 
-export const authenticationMap = (data: Data): KubeObject => ({
+export const buildAuthenticationConfigMap = (data: Data): KubeObject => ({
   kind: 'ConfigMap',
   apiVersion: 'v1',
-  metadata: place,
+  metadata: configMapRef,
   data: { ...data },
 });
 
-export async function startAuthenticationInfo(context: ControllerContext): Promise<void> {
+export async function startClusterAuthenticationTrust(context: ControllerContext): Promise<void> {
   const { rest, clock, signal, rootCa } = context;
-  const maps = rest.catalog.find('', 'v1', 'configmaps');
-  if (rootCa === undefined || maps === undefined) return;
-  const client = ownClient(rest, 'kube-apiserver');
-  const look = async (): Promise<void> => {
-    const found = await cacheOf(rest, maps).get(path, { type: 'any' });
+  const configMaps = rest.catalog.find('', 'v1', 'configmaps');
+  if (rootCa === undefined || configMaps === undefined) return;
+  const client = loopbackClient(rest, 'kube-apiserver');
+  const reconcile = async (): Promise<void> => {
+    const found = await cacheOf(rest, configMaps).get(path, { type: 'any' });
     if (found === undefined) {
-      await unlessGone(client.create(authenticationMap(rootCa.authenticationInfo)));
+      await ignoreNotFoundOrConflict(
+        client.create(buildAuthenticationConfigMap(rootCa.authenticationInfo)),
+      );
       return;
     }
     const map = found.read();
-    const known = combined(textMap(map, 'data'), rootCa.authenticationInfo, clock.now());
-    const data = await inLaterTurns(known, signal);
+    const merging = mergeAuthenticationInfo(
+      getStringMap(map, 'data'),
+      rootCa.authenticationInfo,
+      clock.now(),
+    );
+    const data = await runIncrementally(merging, signal);
     // After a conflict, the other writer's change triggers another reconcile.
-    if (!equalJson(map['data'] ?? {}, data)) await unlessGone(client.update({ ...map, data }));
+    if (!equalJson(map['data'] ?? {}, data))
+      await ignoreNotFoundOrConflict(client.update({ ...map, data }));
   };
-  const queue = new WorkQueue(look, context);
-  const again = (): void => {
+  const queue = new WorkQueue(reconcile, context);
+  const enqueue = (): void => {
     queue.add(path, path);
   };
-  endWith(signal, rootCa.onChange(again));
-  await inform({
+  stopOnAbort(signal, rootCa.onChange(enqueue));
+  await startInformer({
     ...context,
-    cache: () => cacheOf(rest, maps),
-    tell: (change) => {
-      if (change.path === path) again();
+    cache: () => cacheOf(rest, configMaps),
+    onChange: (change) => {
+      if (change.path === path) enqueue();
     },
   }).synced;
-  again();
+  enqueue();
 }
 
-const certificates = ['client-ca-file', 'requestheader-client-ca-file'];
-const lists = ['username', 'uid', 'group']
+const caBundleKeys = ['client-ca-file', 'requestheader-client-ca-file'];
+const listKeys = ['username', 'uid', 'group']
   .map((name) => `requestheader-${name}-headers`)
   .concat('requestheader-extra-headers-prefix', 'requestheader-allowed-names');
 
@@ -70,31 +77,39 @@ const lists = ['username', 'uid', 'group']
  * in the ConfigMap.
  */
 const certificatesPerStep = 100;
-const listLengthMax = 64 * 1024;
+const maxListLength = 64 * 1024;
 
 /**
  * Returns the union of the stored and the local data. The header and name lists are JSON arrays.
  */
-export function* combined(there: Data, own: Data, nowMs: number): Steps<Data> {
+export function* mergeAuthenticationInfo(
+  stored: Data,
+  own: Data,
+  nowMs: number,
+): Incremental<Data> {
   const data: Record<string, string> = {};
-  for (const name of [...certificates, ...lists]) {
-    const texts = [there[name] ?? [], own[name] ?? []].flat();
-    if (texts.length > 0)
-      data[name] = certificates.includes(name)
-        ? yield* certificatesOf(texts, own[name] ?? '', nowMs)
-        : listOf(texts.filter(({ length }) => length <= listLengthMax));
+  for (const name of [...caBundleKeys, ...listKeys]) {
+    const values = [stored[name] ?? [], own[name] ?? []].flat();
+    if (values.length > 0)
+      data[name] = caBundleKeys.includes(name)
+        ? yield* mergeCaBundles(values, own[name] ?? '', nowMs)
+        : mergeLists(values.filter(({ length }) => length <= maxListLength));
   }
   return data;
 }
 
-function* certificatesOf(texts: readonly string[], own: string, nowMs: number): Steps<string> {
+function* mergeCaBundles(
+  values: readonly string[],
+  own: string,
+  nowMs: number,
+): Incremental<string> {
   const found = new Set<string>();
-  let looked = 0;
-  for (const text of texts)
+  let count = 0;
+  for (const text of values)
     for (const block of pemBlocks(text)) {
-      if (++looked % certificatesPerStep === 0) yield;
+      if (++count % certificatesPerStep === 0) yield;
       const pem = `${block.text}\n`;
-      if (!found.has(pem) && isGood(pem, own, nowMs)) found.add(pem);
+      if (!found.has(pem) && shouldKeepCertificate(pem, own, nowMs)) found.add(pem);
     }
   return [...found].join('');
 }
@@ -103,18 +118,18 @@ function* certificatesOf(texts: readonly string[], own: string, nowMs: number): 
  * Returns true unless the certificate is invalid, expired or retired. Every server knows all of the
  * cluster's own CAs, so one with that subject that is missing from `own` has been retired.
  */
-function isGood(pem: string, own: string, nowMs: number): boolean {
+function shouldKeepCertificate(pem: string, own: string, nowMs: number): boolean {
   try {
     const { subject, validTo } = new X509Certificate(pem);
-    const isWithdrawn = subject === `CN=${authorityName}` && !own.includes(pem.trimEnd());
+    const isWithdrawn = subject === `CN=${caCommonName}` && !own.includes(pem.trimEnd());
     return !isWithdrawn && Date.parse(validTo) > nowMs;
   } catch {
     return false;
   }
 }
 
-function listOf(texts: readonly string[]): string {
-  const items = texts.flatMap((text) => {
+function mergeLists(values: readonly string[]): string {
+  const items = values.flatMap((text) => {
     try {
       const list: unknown = JSON.parse(text);
       return Array.isArray(list) ? list.filter((item) => typeof item === 'string') : [];

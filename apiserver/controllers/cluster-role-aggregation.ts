@@ -6,18 +6,18 @@ import { equalJson, stringifyJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type KubeObject } from '../apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../apimachinery/selectors/label-selector.js';
 import { cacheOf } from '../rest/rest-deps.js';
-import { inform } from '../storage/informer.js';
+import { startInformer } from '../storage/informer.js';
 import type { ControllerContext } from './framework/types.js';
-import { controllerClient, refOf, unlessGone } from './framework/client.js';
+import { controllerClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
 
-export const aggregationName = 'clusterrole-aggregation-controller';
+export const roleAggregationControllerName = 'clusterrole-aggregation-controller';
 
 export async function startRoleAggregation(context: ControllerContext): Promise<void> {
   const { rest } = context;
   const roles = rest.catalog.find(rbacGroup, 'v1', 'clusterroles');
   if (roles === undefined) return;
-  const client = controllerClient(rest, aggregationName);
+  const client = controllerClient(rest, roleAggregationControllerName);
   const aggregate = async (name: string): Promise<void> => {
     const cache = cacheOf(rest, roles);
     const role = (await cache.get(name, { type: 'fresh' }))?.read();
@@ -28,23 +28,23 @@ export async function startRoleAggregation(context: ControllerContext): Promise<
       await cache.slices.step();
       if (entry.name === name || !selectors.some((one) => one.matches(entry.labels))) continue;
       await cache.slices.step(entry.sizeBytes);
-      for (const rule of listOf(entry.read()['rules'])) rules.set(stringifyJson(rule), rule);
+      for (const rule of asArray(entry.read()['rules'])) rules.set(stringifyJson(rule), rule);
     }
-    const wanted = [...rules.values()];
-    const adopt = (now: KubeObject): boolean => {
-      if (selectorsOf(now).length === 0 || equalJson([...listOf(now['rules'])], wanted))
+    const desired = [...rules.values()];
+    const setRules = (current: KubeObject): boolean => {
+      if (selectorsOf(current).length === 0 || equalJson([...asArray(current['rules'])], desired))
         return false;
-      now['rules'] = wanted;
+      current['rules'] = desired;
       return true;
     };
-    await unlessGone(client.change(refOf(roles, undefined, name), adopt));
+    await ignoreNotFoundOrConflict(client.change(objectRef(roles, undefined, name), setRules));
   };
   const queue = new WorkQueue(aggregate, context, 1);
   const aggregated = new Set<string>();
-  await inform({
+  await startInformer({
     ...context,
     cache: () => cacheOf(rest, roles),
-    tell: ({ path, after }) => {
+    onChange: ({ path, after }) => {
       if (after !== undefined && selectorsOf(after.read()).length > 0) aggregated.add(path);
       else aggregated.delete(path);
       // Any aggregated role may select the role that changed.
@@ -55,7 +55,7 @@ export async function startRoleAggregation(context: ControllerContext): Promise<
 
 function selectorsOf(role: KubeObject): readonly Json[] {
   const rule = role['aggregationRule'];
-  return isJsonObject(rule) ? listOf(rule['clusterRoleSelectors']) : [];
+  return isJsonObject(rule) ? asArray(rule['clusterRoleSelectors']) : [];
 }
 
-const listOf = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
+const asArray = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);

@@ -4,10 +4,10 @@
 // version performs the round.
 import { StoreError, type Clock, type KeyValueStore, type Revision } from '../../store/index.js';
 
-export const compactEveryMs = 5 * 60_000;
+export const defaultCompactionIntervalMs = 5 * 60_000;
 
 /** The key that kube-apiserver uses, outside /registry. Its value is the revision to compact to. */
-const roundKey = new TextEncoder().encode('compact_rev_key');
+const compactRevKey = new TextEncoder().encode('compact_rev_key');
 
 interface Round {
   /** The key's version, which counts the rounds so far. */
@@ -21,14 +21,14 @@ export function startCompactor(
   store: KeyValueStore,
   clock: Clock,
   signal: AbortSignal,
-  everyMs: number = compactEveryMs,
+  intervalMs: number = defaultCompactionIntervalMs,
 ): void {
-  if (everyMs === 0) return;
+  if (intervalMs === 0) return;
   let last: Round = { number: 0, revision: 0 };
   let cancel = (): void => undefined;
   const round = async (): Promise<void> => {
     try {
-      const { next, target } = await takeTurn(store, last);
+      const { next, target } = await claimRound(store, last);
       // Saved before compacting, so that one failed compaction does not block all later ones.
       last = next;
       if (target > 0) await store.compact(target);
@@ -36,10 +36,10 @@ export function startCompactor(
       // Another server compacted further, or the store has no leader. The next round retries.
       if (!(error instanceof StoreError)) throw error;
     }
-    if (!signal.aborted) arm();
+    if (!signal.aborted) schedule();
   };
-  const arm = (): void => {
-    cancel = clock.after(everyMs, () => void round());
+  const schedule = (): void => {
+    cancel = clock.after(intervalMs, () => void round());
   };
   signal.addEventListener(
     'abort',
@@ -55,11 +55,11 @@ export function startCompactor(
  * Tries to claim the next round. `target` is the revision to compact to, or 0 in the first round or
  * if another server claimed it.
  */
-async function takeTurn(
+async function claimRound(
   store: KeyValueStore,
   { number, revision: seen }: Round,
 ): Promise<{ next: Round; target: Revision }> {
-  const key = roundKey;
+  const key = compactRevKey;
   const { succeeded, revision, responses } = await store.txn({
     compare: [{ key, target: 'version', result: 'equal', number }],
     success: [{ type: 'put', key, value: new TextEncoder().encode(String(seen)) }],

@@ -2,14 +2,14 @@
 // VolumeAttributesClass once it is unused. A PVC is in use while a scheduled Pod mounts it, a PV
 // while it is bound, and a class while a PVC or PV names it. Equivalent to
 // kube-controller-manager's three protection controllers.
-import { child, children, text } from '../kinds/validation/field-accessors.js';
-import { storageFinalizers } from '../kinds/storage/protection-finalizers.js';
+import { getObject, getObjects, getString } from '../kinds/validation/field-accessors.js';
+import { storageProtectionFinalizers } from '../kinds/storage/protection-finalizers.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
 import type { WatchCache } from '../storage/cache/watch-cache-manager.js';
-import { inform } from '../storage/informer.js';
+import { startInformer } from '../storage/informer.js';
 import type { Controller, ControllerContext } from './framework/types.js';
-import { controllerClient, refOf, unlessGone } from './framework/client.js';
+import { controllerClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
 
 interface Protection {
@@ -22,21 +22,21 @@ interface Protection {
   readonly uses: (user: KubeObject, object: KubeObject) => boolean;
 }
 
-const classOf = (user: KubeObject): string => text(user, 'spec', 'volumeAttributesClassName');
+const classOf = (user: KubeObject): string => getString(user, 'spec', 'volumeAttributesClassName');
 
-const table: readonly Protection[] = [
+const protections: readonly Protection[] = [
   {
     name: 'pvc-protection-controller',
     group: '',
     plural: 'persistentvolumeclaims',
     users: ['pods'],
     uses: (pod, { metadata: { name = '' } }) =>
-      text(pod, 'spec', 'nodeName') !== '' &&
-      children(pod, 'spec', 'volumes').some(
+      getString(pod, 'spec', 'nodeName') !== '' &&
+      getObjects(pod, 'spec', 'volumes').some(
         (volume) =>
-          text(volume, 'persistentVolumeClaim', 'claimName') === name ||
-          (child(volume, 'ephemeral') !== undefined &&
-            `${pod.metadata.name ?? ''}-${text(volume, 'name')}` === name),
+          getString(volume, 'persistentVolumeClaim', 'claimName') === name ||
+          (getObject(volume, 'ephemeral') !== undefined &&
+            `${pod.metadata.name ?? ''}-${getString(volume, 'name')}` === name),
       ),
   },
   {
@@ -52,11 +52,12 @@ const table: readonly Protection[] = [
     plural: 'volumeattributesclasses',
     users: ['persistentvolumeclaims', 'persistentvolumes'],
     uses: (user, { metadata: { name } }) =>
-      classOf(user) === name || text(user, 'status', 'currentVolumeAttributesClassName') === name,
+      classOf(user) === name ||
+      getString(user, 'status', 'currentVolumeAttributesClassName') === name,
   },
 ];
 
-export const protectionControllers: readonly Controller[] = table.map((protection) => ({
+export const protectionControllers: readonly Controller[] = protections.map((protection) => ({
   name: protection.name,
   start: (context) => protect(context, protection),
 }));
@@ -65,57 +66,59 @@ async function protect(context: ControllerContext, protection: Protection): Prom
   const { rest } = context;
   const { name: controller, group, plural, users, uses } = protection;
   const resource = rest.catalog.find(group, 'v1', plural);
-  const finalizer = storageFinalizers[plural];
+  const finalizer = storageProtectionFinalizers[plural];
   if (resource === undefined || finalizer === undefined) return;
   const client = controllerClient(rest, controller);
   /** The paths of terminating objects that are still in use. */
   const waiting = new Set<string>();
-  const release = async (path: string): Promise<void> => {
+  const reconcile = async (path: string): Promise<void> => {
     const object = (await cacheOf(rest, resource).get(path, { type: 'fresh' }))?.read();
-    if (object === undefined || !isLeaving(object, finalizer)) {
+    if (object === undefined || !needsFinalizing(object, finalizer)) {
       waiting.delete(path);
       return;
     }
     waiting.add(path);
     const { namespace, name = '' } = object.metadata;
-    if (text(object, 'status', 'phase') === 'Bound' && plural === 'persistentvolumes') return;
+    if (getString(object, 'status', 'phase') === 'Bound' && plural === 'persistentvolumes') return;
     for (const cache of cachesOf(rest, users)) if (await isUsed(cache, object, uses)) return;
-    const drop = (now: KubeObject): boolean => {
-      if (!isLeaving(now, finalizer)) return false;
-      const { finalizers = [] } = now.metadata;
-      now.metadata.finalizers = finalizers.filter((other) => other !== finalizer);
+    const removeFinalizer = (current: KubeObject): boolean => {
+      if (!needsFinalizing(current, finalizer)) return false;
+      const { finalizers = [] } = current.metadata;
+      current.metadata.finalizers = finalizers.filter((other) => other !== finalizer);
       return true;
     };
-    await unlessGone(client.change(refOf(resource, namespace, name), drop));
+    await ignoreNotFoundOrConflict(
+      client.change(objectRef(resource, namespace, name), removeFinalizer),
+    );
     waiting.delete(path);
   };
-  const queue = new WorkQueue(release, context, 1);
-  const followed = users.map((user) =>
-    inform({
+  const queue = new WorkQueue(reconcile, context, 1);
+  const userInformers = users.map((user) =>
+    startInformer({
       ...context,
       cache: () => cachesOf(rest, [user])[0],
-      tell: ({ before }) => {
+      onChange: ({ before }) => {
         if (before !== undefined) for (const path of waiting) queue.add(path, path);
       },
     }),
   );
-  const own = inform({
+  const informer = startInformer({
     ...context,
     cache: () => cacheOf(rest, resource),
-    tell: ({ path, after }) => {
+    onChange: ({ path, after }) => {
       if (after?.metadata.deletionTimestamp !== undefined) queue.add(path, path);
     },
   });
-  await Promise.all([own, ...followed].map(({ synced }) => synced));
+  await Promise.all([informer, ...userInformers].map(({ synced }) => synced));
 }
 
-const isLeaving = ({ metadata }: KubeObject, finalizer: string): boolean =>
+const needsFinalizing = ({ metadata }: KubeObject, finalizer: string): boolean =>
   metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(finalizer) === true;
 
 const cachesOf = ({ catalog, caches }: RestDeps, plurals: readonly string[]): WatchCache[] =>
   plurals.flatMap((plural) => {
-    const row = catalog.find('', 'v1', plural);
-    return row === undefined ? [] : [caches.for(row)];
+    const resource = catalog.find('', 'v1', plural);
+    return resource === undefined ? [] : [caches.for(resource)];
   });
 
 async function isUsed(

@@ -2,66 +2,69 @@
 // their autoupdate annotation is false. Added rules and subjects are kept.
 import { missingRules } from '../auth/authorization/rbac/escalation-check.js';
 import { readRules } from '../auth/authorization/rbac/policy-rule.js';
-import { autoUpdate, defaultRbac } from '../bootstrap/default-rbac.js';
+import { rbacAutoUpdateAnnotation, defaultRbac } from '../bootstrap/default-rbac.js';
 import { seedMissing } from '../bootstrap/seed.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import { parseApiVersion, type Json, type KubeObject } from '../apimachinery/kube-object.js';
 import { apiServer } from '../apimachinery/user-info.js';
 import { cacheOf, pathOf } from '../rest/rest-deps.js';
-import { inLaterTurns } from '../../runtime/scheduler/yield.js';
+import { runIncrementally } from '../../runtime/scheduler/yield.js';
 import type { ControllerContext } from './framework/types.js';
-import { ownClient, refOf, unlessGone } from './framework/client.js';
+import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
 
 /**
  * Runs in the background. Startup need not wait, because an unmodified cluster has all defaults.
  */
-export function startStandingRoles(context: ControllerContext): void {
-  const restoreAll = async (): Promise<void> => {
-    for (const wanted of defaultRbac()) await restore(context, wanted);
+export function startRbacReconciler(context: ControllerContext): void {
+  const reconcileAll = async (): Promise<void> => {
+    for (const desired of defaultRbac()) await reconcile(context, desired);
   };
-  new WorkQueue(restoreAll, context, 1).add('all', undefined);
+  new WorkQueue(reconcileAll, context, 1).add('all', undefined);
 }
 
-async function restore({ rest }: ControllerContext, wanted: KubeObject): Promise<void> {
-  const { group, version } = parseApiVersion(wanted.apiVersion);
-  const resource = rest.catalog.findKind(group, version, wanted.kind);
+async function reconcile({ rest }: ControllerContext, desired: KubeObject): Promise<void> {
+  const { group, version } = parseApiVersion(desired.apiVersion);
+  const resource = rest.catalog.findKind(group, version, desired.kind);
   if (resource === undefined) return;
-  const { name = '', namespace } = wanted.metadata;
+  const { name = '', namespace } = desired.metadata;
   const path = pathOf(resource, namespace, name);
   const found = (await cacheOf(rest, resource).get(path, { type: 'any' }))?.read();
-  if (found === undefined || found.metadata.annotations?.[autoUpdate] === 'false') return;
-  const client = ownClient(rest, 'rbac-defaults');
-  const ref = refOf(resource, namespace, name);
-  if (wanted['roleRef'] !== undefined && !equalJson(found['roleRef'], wanted['roleRef'])) {
+  if (found === undefined || found.metadata.annotations?.[rbacAutoUpdateAnnotation] === 'false')
+    return;
+  const client = loopbackClient(rest, 'rbac-defaults');
+  const ref = objectRef(resource, namespace, name);
+  if (desired['roleRef'] !== undefined && !equalJson(found['roleRef'], desired['roleRef'])) {
     // roleRef is immutable, so the binding is recreated.
-    await unlessGone(client.delete(ref, { preconditions: { uid: found.metadata.uid ?? '' } }));
-    await seedMissing(rest, [wanted]);
+    await ignoreNotFoundOrConflict(
+      client.delete(ref, { preconditions: { uid: found.metadata.uid ?? '' } }),
+    );
+    await seedMissing(rest, [desired]);
     return;
   }
-  const whole = await restored(found, wanted);
-  if (!equalJson(whole, found)) await client.update(whole);
+  const updated = await mergeDefaults(found, desired);
+  if (!equalJson(updated, found)) await client.update(updated);
 }
 
-async function restored(found: KubeObject, wanted: KubeObject): Promise<KubeObject> {
+async function mergeDefaults(found: KubeObject, desired: KubeObject): Promise<KubeObject> {
   const object = { ...found };
-  const { aggregationRule } = wanted;
+  const { aggregationRule } = desired;
   if (aggregationRule !== undefined) object['aggregationRule'] ??= aggregationRule;
-  else if (wanted['rules'] !== undefined) {
-    const held = readRules(found);
-    const lost: Json[] = [];
-    for (const rule of listOf(wanted['rules'])) {
-      const missing = missingRules(apiServer, held, readRules({ rules: [rule] }));
-      if ((await inLaterTurns(missing)).length > 0) lost.push(rule);
+  else if (desired['rules'] !== undefined) {
+    const currentRules = readRules(found);
+    const absent: Json[] = [];
+    for (const rule of asArray(desired['rules'])) {
+      const missing = missingRules(apiServer, currentRules, readRules({ rules: [rule] }));
+      if ((await runIncrementally(missing)).length > 0) absent.push(rule);
     }
-    if (lost.length > 0) object['rules'] = [...listOf(found['rules']), ...lost];
+    if (absent.length > 0) object['rules'] = [...asArray(found['rules']), ...absent];
   }
-  const known = listOf(found['subjects']);
-  const lost = listOf(wanted['subjects']).filter(
-    (subject) => !known.some((other) => equalJson(subject, other)),
+  const currentSubjects = asArray(found['subjects']);
+  const absent = asArray(desired['subjects']).filter(
+    (subject) => !currentSubjects.some((other) => equalJson(subject, other)),
   );
-  if (lost.length > 0) object['subjects'] = [...known, ...lost];
+  if (absent.length > 0) object['subjects'] = [...currentSubjects, ...absent];
   return object;
 }
 
-const listOf = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
+const asArray = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);

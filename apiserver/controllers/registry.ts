@@ -1,87 +1,95 @@
 // The registry of all controllers. To add one, add an entry here. Controllers run only on the
 // elected leader, and restart from scratch in each leadership term.
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
-import { alike } from '../bootstrap/seed.js';
+import { asSeedTemplate } from '../bootstrap/seed.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { RestDeps } from '../rest/rest-deps.js';
-import { accountSecretsName, startAccountSecrets } from './service-account/token-controller.js';
-import { authenticationMap, startAuthenticationInfo } from './cluster-authentication-trust.js';
-import { approvingName, startApproving } from './certificates/csr-approver.js';
-import { cleaningName, startCleaning } from './certificates/csr-cleaner.js';
-import { signingName, startSigning } from './certificates/csr-signer.js';
+import { tokenControllerName, startTokenController } from './service-account/token-controller.js';
+import {
+  buildAuthenticationConfigMap,
+  startClusterAuthenticationTrust,
+} from './cluster-authentication-trust.js';
+import { csrApproverName, startCsrApprover } from './certificates/csr-approver.js';
+import { csrCleanerName, startCsrCleaner } from './certificates/csr-cleaner.js';
+import { csrSignerName, startCsrSigner } from './certificates/csr-signer.js';
 import { startCompactor } from './compactor.js';
-import type { Controller, Settings } from './framework/types.js';
-import { startDefinitionControllers } from './crd/crd-controllers.js';
+import type { Controller, ControllerSettings } from './framework/types.js';
+import { startCrdControllers } from './crd/crd-controllers.js';
 import { eventCleanerName, startEventCleaner } from './event-ttl.js';
-import { startFlowControl, startSchemaStatus } from './flow-control/flow-control.js';
+import { startFlowControl, startFlowSchemaStatus } from './flow-control/flow-control.js';
 import { startGarbageCollector } from './garbage-collector/garbage-collector.js';
-import { alwaysLeading, whileLeading, type Leadership } from './framework/leader-election.js';
-import { defaultAccount, startDefaultAccounts } from './service-account/default-service-account.js';
-import { startNamespaceCleaner } from './namespace/namespace-deletion.js';
-import { rootCaMap, startRootCaPublisher } from './namespace/root-ca-publisher.js';
+import { alwaysLeading, runWhileLeader, type Leadership } from './framework/leader-election.js';
 import {
-  oldTokenCleanerName,
-  startOldTokenCleaner,
+  defaultServiceAccount,
+  startDefaultServiceAccounts,
+} from './service-account/default-service-account.js';
+import { startNamespaceDeletion } from './namespace/namespace-deletion.js';
+import { buildRootCaConfigMap, startRootCaPublisher } from './namespace/root-ca-publisher.js';
+import {
+  legacyTokenCleanerName,
+  startLegacyTokenCleaner,
 } from './service-account/legacy-token-cleaner.js';
-import { startPolicyTypeChecks } from './admission-policy-status.js';
+import { startAdmissionPolicyStatus } from './admission-policy-status.js';
 import { quotaControllerName, startResourceQuotas } from './resource-quota/resource-quotas.js';
-import { aggregationName, startRoleAggregation } from './cluster-role-aggregation.js';
-import { serviceCidrsName, startServiceCidrs } from './service-cidrs.js';
-import { startServiceClaims } from './service-allocation-repair.js';
+import { roleAggregationControllerName, startRoleAggregation } from './cluster-role-aggregation.js';
+import { serviceCidrControllerName, startServiceCidrs } from './service-cidrs.js';
+import { startServiceAllocationRepair } from './service-allocation-repair.js';
 import { protectionControllers } from './pvc-pv-protection.js';
-import { startStandingRoles } from './rbac-reconciler.js';
+import { startRbacReconciler } from './rbac-reconciler.js';
 import { startKubernetesService, startSystemNamespaces } from './system-objects.js';
-import { startTokenCleaner } from './bootstrap-token-cleaner.js';
+import { startBootstrapTokenCleaner } from './bootstrap-token-cleaner.js';
 import {
-  migratorName,
+  storageVersionMigratorName,
   startStorageMigrations,
 } from './storage-version-migration/storage-migration.js';
 
-const inSystem = (make: (namespace: string) => KubeObject): KubeObject[] =>
+const inSystemNamespaces = (make: (namespace: string) => KubeObject): KubeObject[] =>
   systemNamespaces.map(({ metadata }) => make(metadata.name ?? ''));
 
-const systemAccounts = inSystem(defaultAccount).map(alike);
+const systemServiceAccounts = inSystemNamespaces(defaultServiceAccount).map(asSeedTemplate);
 
 const controllers: readonly Controller[] = [
-  { name: 'definitions', start: startDefinitionControllers, isOwn: true },
-  { name: 'kubernetes-service', start: startKubernetesService, isOwn: true },
-  { name: 'system-namespaces', start: startSystemNamespaces, isOwn: true },
-  { name: 'rbac-defaults', start: startStandingRoles, isOwn: true },
+  { name: 'definitions', start: startCrdControllers, isCore: true },
+  { name: 'kubernetes-service', start: startKubernetesService, isCore: true },
+  { name: 'system-namespaces', start: startSystemNamespaces, isCore: true },
+  { name: 'rbac-defaults', start: startRbacReconciler, isCore: true },
   {
     name: 'authentication-info',
-    start: startAuthenticationInfo,
-    isOwn: true,
+    start: startClusterAuthenticationTrust,
+    isCore: true,
     seeds: ({ rootCa }) =>
-      rootCa === undefined ? [] : [authenticationMap(rootCa.authenticationInfo)],
+      rootCa === undefined ? [] : [buildAuthenticationConfigMap(rootCa.authenticationInfo)],
   },
-  { name: 'flow-control', start: startFlowControl, isOwn: true },
-  { name: 'service-claims', start: startServiceClaims, isOwn: true },
-  { name: 'namespace', start: startNamespaceCleaner },
+  { name: 'flow-control', start: startFlowControl, isCore: true },
+  { name: 'service-claims', start: startServiceAllocationRepair, isCore: true },
+  { name: 'namespace', start: startNamespaceDeletion },
   { name: 'garbage-collector', start: startGarbageCollector },
   {
     name: 'serviceaccount-controller',
-    start: startDefaultAccounts,
-    seeds: () => systemAccounts,
+    start: startDefaultServiceAccounts,
+    seeds: () => systemServiceAccounts,
   },
   {
     name: 'root-ca-certificate-publisher-controller',
     start: startRootCaPublisher,
     seeds: ({ rootCa }) =>
-      rootCa === undefined ? [] : inSystem((name) => rootCaMap(name, rootCa.bundle)),
+      rootCa === undefined
+        ? []
+        : inSystemNamespaces((name) => buildRootCaConfigMap(name, rootCa.bundle)),
   },
-  { name: accountSecretsName, start: startAccountSecrets },
-  { name: 'token-cleaner-controller', start: startTokenCleaner },
-  { name: oldTokenCleanerName, start: startOldTokenCleaner },
-  { name: 'validatingadmissionpolicy-status-controller', start: startPolicyTypeChecks },
-  { name: 'flowschema-status-controller', start: startSchemaStatus },
-  { name: aggregationName, start: startRoleAggregation },
-  { name: signingName, start: startSigning },
-  { name: approvingName, start: startApproving },
-  { name: cleaningName, start: startCleaning },
-  { name: serviceCidrsName, start: startServiceCidrs },
+  { name: tokenControllerName, start: startTokenController },
+  { name: 'token-cleaner-controller', start: startBootstrapTokenCleaner },
+  { name: legacyTokenCleanerName, start: startLegacyTokenCleaner },
+  { name: 'validatingadmissionpolicy-status-controller', start: startAdmissionPolicyStatus },
+  { name: 'flowschema-status-controller', start: startFlowSchemaStatus },
+  { name: roleAggregationControllerName, start: startRoleAggregation },
+  { name: csrSignerName, start: startCsrSigner },
+  { name: csrApproverName, start: startCsrApprover },
+  { name: csrCleanerName, start: startCsrCleaner },
+  { name: serviceCidrControllerName, start: startServiceCidrs },
   ...protectionControllers,
   { name: quotaControllerName, start: startResourceQuotas },
-  { name: migratorName, start: startStorageMigrations },
+  { name: storageVersionMigratorName, start: startStorageMigrations },
   { name: eventCleanerName, start: startEventCleaner },
   {
     name: 'compactor',
@@ -91,18 +99,18 @@ const controllers: readonly Controller[] = [
   },
 ];
 
-export const ownControllers = controllers.filter(({ isOwn }) => isOwn === true);
+export const coreControllers = controllers.filter(({ isCore }) => isCore === true);
 /** The controllers that --controllers can enable or disable. */
-export const otherControllers = controllers.filter(({ isOwn }) => isOwn !== true);
+export const optionalControllers = controllers.filter(({ isCore }) => isCore !== true);
 
-export interface ControllersOptions extends Settings {
+export interface ControllersOptions extends ControllerSettings {
   readonly rest: RestDeps;
   readonly signal: AbortSignal;
   readonly leadership?: Leadership;
   /**
    * Called when a controller fails to start, which is retried, or when its work fails repeatedly.
    */
-  readonly failed?: (controller: string, error: unknown, about?: string) => void;
+  readonly onError?: (controller: string, error: unknown, about?: string) => void;
 }
 
 /**
@@ -110,18 +118,18 @@ export interface ControllersOptions extends Settings {
  */
 export async function startControllers(
   options: ControllersOptions,
-  which: readonly Controller[] = otherControllers,
+  selected: readonly Controller[] = optionalControllers,
 ): Promise<void> {
-  const { rest, signal, leadership = alwaysLeading, failed } = options;
+  const { rest, signal, leadership = alwaysLeading, onError } = options;
   const { clock } = rest;
-  const starting = which.map(({ name, start }) => {
+  const starting = selected.map(({ name, start }) => {
     const report = (error: unknown, about?: string): void => {
       // Errors caused by shutdown are not reported.
-      if (!signal.aborted) failed?.(name, error, about);
+      if (!signal.aborted) onError?.(name, error, about);
     };
     const begin = async (term: AbortSignal): Promise<void> =>
       start({ ...options, clock, signal: term, report });
-    return whileLeading({ leadership, clock, signal, start: begin, failed: report });
+    return runWhileLeader({ leadership, clock, signal, start: begin, onError: report });
   });
   await Promise.all(starting);
 }

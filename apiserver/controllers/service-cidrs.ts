@@ -6,20 +6,25 @@ import { parseCidr } from '../apimachinery/ip.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import type { Resource } from '../kinds/resource.js';
-import { texts } from '../kinds/validation/field-accessors.js';
-import { addressManager } from '../kinds/core/service/cidrs.js';
+import { getStrings } from '../kinds/validation/field-accessors.js';
+import { ipAllocatorName } from '../kinds/core/service/cidrs.js';
 import { AddressRange } from '../kinds/core/service/allocator-ranges.js';
 import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
 import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import { inform } from '../storage/informer.js';
+import { startInformer } from '../storage/informer.js';
 import type { ControllerContext } from './framework/types.js';
-import { controllerClient, onlyWhile, refOf, unlessGone } from './framework/client.js';
+import {
+  controllerClient,
+  whileUnchanged,
+  objectRef,
+  ignoreNotFoundOrConflict,
+} from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
 
-export const serviceCidrsName = 'service-cidr-controller';
+export const serviceCidrControllerName = 'service-cidr-controller';
 /** The ServiceAccount to which the controller's role is bound. */
-const account = 'service-cidrs-controller';
+const serviceAccountName = 'service-cidrs-controller';
 
 const ready: Condition = {
   type: 'Ready',
@@ -41,32 +46,36 @@ export function startServiceCidrs(context: ControllerContext): void {
   const addresses = rest.catalog.find('networking.k8s.io', 'v1', 'ipaddresses');
   if (ranges === undefined || addresses === undefined) return;
   /** The names of the ServiceCIDRs that are being deleted. */
-  const leaving = new Set<string>();
-  const queue = new WorkQueue((name: string) => settle(rest, ranges, addresses, name), context, 1);
-  const lookAgain = (): void => {
-    for (const name of leaving) queue.add(name, name);
+  const terminating = new Set<string>();
+  const queue = new WorkQueue(
+    (name: string) => reconcile(rest, ranges, addresses, name),
+    context,
+    1,
+  );
+  const requeueTerminating = (): void => {
+    for (const name of terminating) queue.add(name, name);
   };
-  inform({
+  startInformer({
     ...context,
     cache: () => cacheOf(rest, ranges),
-    tell: ({ path, after }) => {
-      if (after?.parse().metadata.deletionTimestamp === undefined) leaving.delete(path);
-      else leaving.add(path);
+    onChange: ({ path, after }) => {
+      if (after?.parse().metadata.deletionTimestamp === undefined) terminating.delete(path);
+      else terminating.add(path);
       if (after !== undefined) queue.add(path, path);
       // A new ServiceCIDR may cover the addresses of a terminating one.
-      lookAgain();
+      requeueTerminating();
     },
   });
-  inform({
+  startInformer({
     ...context,
     cache: () => cacheOf(rest, addresses),
-    tell: ({ after }) => {
-      if (after === undefined) lookAgain();
+    onChange: ({ after }) => {
+      if (after === undefined) requeueTerminating();
     },
   });
 }
 
-async function settle(
+async function reconcile(
   rest: RestDeps,
   ranges: Resource,
   addresses: Resource,
@@ -75,29 +84,32 @@ async function settle(
   const cache = cacheOf(rest, ranges);
   const found = (await cache.get(name, { type: 'fresh' }))?.read();
   if (found === undefined) return;
-  const ref = refOf(ranges, undefined, name);
-  const client = controllerClient(rest, account);
-  const say = async (state: Condition): Promise<void> => {
+  const ref = objectRef(ranges, undefined, name);
+  const client = controllerClient(rest, serviceAccountName);
+  const updateCondition = async (state: Condition): Promise<void> => {
     const now = formatTime(rest.clock.now());
     if (!setCondition(structuredClone(found), now, state)) return;
     const change = (object: KubeObject): boolean => setCondition(object, now, state);
-    await unlessGone(client.change(ref, change, { subresource: 'status' }));
+    await ignoreNotFoundOrConflict(client.change(ref, change, { subresource: 'status' }));
   };
   if (found.metadata.deletionTimestamp === undefined) {
-    if (hold(structuredClone(found))) await unlessGone(client.change(ref, hold));
-    await say(ready);
+    if (addFinalizer(structuredClone(found)))
+      await ignoreNotFoundOrConflict(client.change(ref, addFinalizer));
+    await updateCondition(ready);
     return;
   }
-  const others = cache.all().filter((entry) => entry.name !== name && !isLeaving(entry));
+  const others = cache.all().filter((entry) => entry.name !== name && !isTerminating(entry));
   if (await isNeeded(rest, addresses, found, others)) {
-    await say(inUse);
+    await updateCondition(inUse);
     return;
   }
-  const guards = () => others.map((entry) => onlyWhile(ranges, entry.name, entry));
-  await unlessGone(controllerClient(rest, account, guards).change(ref, release));
+  const preconditions = () => others.map((entry) => whileUnchanged(ranges, entry.name, entry));
+  await ignoreNotFoundOrConflict(
+    controllerClient(rest, serviceAccountName, preconditions).change(ref, removeFinalizer),
+  );
 }
 
-const isLeaving = (entry: StoredEntry): boolean =>
+const isTerminating = (entry: StoredEntry): boolean =>
   entry.parse().metadata.deletionTimestamp !== undefined;
 
 /** Returns true if a Service's IP address is in this ServiceCIDR and in none of the others. */
@@ -108,33 +120,33 @@ async function isNeeded(
   others: readonly StoredEntry[],
 ): Promise<boolean> {
   const own = rangesOf(range);
-  const theirs = others.flatMap((entry) => rangesOf(entry.parse()));
+  const otherRanges = others.flatMap((entry) => rangesOf(entry.parse()));
   const cache = cacheOf(rest, addresses);
   await cache.ready({ type: 'fresh' });
   for (const { name, labels } of cache.all()) {
     await cache.slices.step();
-    if (labels['ipaddress.kubernetes.io/managed-by'] !== addressManager) continue;
+    if (labels['ipaddress.kubernetes.io/managed-by'] !== ipAllocatorName) continue;
     const covers = (one: AddressRange): boolean => one.covers(name);
-    if (own.some(covers) && !theirs.some(covers)) return true;
+    if (own.some(covers) && !otherRanges.some(covers)) return true;
   }
   return false;
 }
 
 /** Skips invalid CIDRs, which may have been written directly to the store. */
 const rangesOf = (object: KubeObject): readonly AddressRange[] =>
-  texts(object, 'spec', 'cidrs')
+  getStrings(object, 'spec', 'cidrs')
     .filter((cidr) => parseCidr(cidr) !== undefined)
     .map((cidr) => new AddressRange(cidr));
 
 /** Adds the finalizer. Returns false if it is present or the object is being deleted. */
-function hold({ metadata }: KubeObject): boolean {
+function addFinalizer({ metadata }: KubeObject): boolean {
   const { finalizers = [], deletionTimestamp } = metadata;
   if (deletionTimestamp !== undefined || finalizers.includes(serviceCidrFinalizer)) return false;
   metadata.finalizers = [...finalizers, serviceCidrFinalizer];
   return true;
 }
 
-function release({ metadata }: KubeObject): boolean {
+function removeFinalizer({ metadata }: KubeObject): boolean {
   const { finalizers = [], deletionTimestamp } = metadata;
   if (deletionTimestamp === undefined || !finalizers.includes(serviceCidrFinalizer)) return false;
   metadata.finalizers = finalizers.filter((one) => one !== serviceCidrFinalizer);

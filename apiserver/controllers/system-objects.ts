@@ -3,32 +3,32 @@
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
 import { publishAddress } from '../bootstrap/kubernetes-service.js';
 import { seedMissing } from '../bootstrap/seed.js';
-import { pause } from '../../store/index.js';
+import { sleep } from '../../store/index.js';
 import type { ControllerContext } from './framework/types.js';
 
-const addressEveryMs = 10_000;
-const namespacesEveryMs = 60_000;
+const serviceIntervalMs = 10_000;
+const namespacesIntervalMs = 60_000;
 
 /** Resolves when the address is published. */
 export async function startKubernetesService(context: ControllerContext): Promise<void> {
   const { rest, address } = context;
   if (address === undefined) return;
   await publishAddress(rest, address);
-  void repeat(context, addressEveryMs, () => publishAddress(rest, address));
+  void repeat(context, serviceIntervalMs, () => publishAddress(rest, address));
 }
 
 /** Starts with a delay, because bootstrap has just created the namespaces. */
 export function startSystemNamespaces(context: ControllerContext): void {
-  void repeat(context, namespacesEveryMs, () => seedMissing(context.rest, systemNamespaces));
+  void repeat(context, namespacesIntervalMs, () => seedMissing(context.rest, systemNamespaces));
 }
 
 async function repeat(
   { clock, signal }: ControllerContext,
-  everyMs: number,
+  intervalMs: number,
   work: () => Promise<void>,
 ): Promise<void> {
   for (;;) {
-    await pause(clock, everyMs, signal);
+    await sleep(clock, intervalMs, signal);
     if (signal.aborted) return;
     try {
       await work();

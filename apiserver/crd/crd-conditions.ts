@@ -3,10 +3,10 @@
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { structuralErrors } from '../schema/structural/structural.js';
-import { bundleProblem } from '../kinds/validation/certificate-data.js';
-import { child, children, flag, text } from '../kinds/validation/field-accessors.js';
+import { validateCaBundle } from '../kinds/validation/certificate-data.js';
+import { getObject, getObjects, getBool, getString } from '../kinds/validation/field-accessors.js';
 import type { Condition } from './conditions.js';
-import { conditionOf, isConditionTrue } from './crd.js';
+import { findCrdCondition, isConditionTrue } from './crd.js';
 
 /**
  * Returns the Established condition to set. `isAccepted` is true if all requested names were
@@ -20,7 +20,7 @@ export function establishedCondition(
   const type = 'Established';
   if (!isAccepted)
     return { type, status: 'False', reason: 'NotAccepted', message: 'not all names are accepted' };
-  if (bundleProblem(conversionBundle(object)) !== undefined) {
+  if (validateCaBundle(getConversionCaBundle(object)) !== undefined) {
     const message = 'The conversion webhook CABundle is invalid';
     return { type, status: 'False', reason: 'InvalidCABundle', message };
   }
@@ -29,37 +29,39 @@ export function establishedCondition(
 }
 
 /** Returns the conversion webhook's CA bundle as base64-encoded PEM, or '' if there is none. */
-export const conversionBundle = (object: KubeObject): string =>
-  text(object, 'spec', 'conversion', 'webhook', 'clientConfig', 'caBundle');
+export const getConversionCaBundle = (object: KubeObject): string =>
+  getString(object, 'spec', 'conversion', 'webhook', 'clientConfig', 'caBundle');
 
 /**
  * Returns true if `nonStructuralSchemaCondition` needs to be computed. Validation rejects
  * non-structural schemas, so they can only come from an older server, through a backup or a direct
  * write to the store.
  */
-export const mayLackStructure = (object: KubeObject): boolean =>
+export const mayBeNonStructural = (object: KubeObject): boolean =>
   !isConditionTrue(object, 'Established') ||
-  flag(object, 'spec', 'preserveUnknownFields') ||
-  conditionOf(object, nonStructural) !== undefined;
+  getBool(object, 'spec', 'preserveUnknownFields') ||
+  findCrdCondition(object, nonStructuralSchemaType) !== undefined;
 
-export const nonStructural = 'NonStructuralSchema';
+export const nonStructuralSchemaType = 'NonStructuralSchema';
 
 /** Returns the NonStructuralSchema condition, or undefined if all schemas are structural. */
-export function structureCondition(object: KubeObject): Condition | undefined {
-  const spec = child(object, 'spec');
+export function nonStructuralSchemaCondition(object: KubeObject): Condition | undefined {
+  const spec = getObject(object, 'spec');
   const errors: FieldError[] = [];
-  if (flag(spec, 'preserveUnknownFields'))
+  if (getBool(spec, 'preserveUnknownFields'))
     errors.push(invalid('spec.preserveUnknownFields', true, 'must be false'));
-  for (const [index, version] of children(spec, 'versions').entries()) {
-    const schema = child(version, 'schema', 'openAPIV3Schema');
+  for (const [index, version] of getObjects(spec, 'versions').entries()) {
+    const schema = getObject(version, 'schema', 'openAPIV3Schema');
     const path = `spec.versions[${index}].schema.openAPIV3Schema`;
     if (schema !== undefined) errors.push(...structuralErrors(schema, path));
   }
-  const lines = errors.slice(0, errorsMax).map(({ field, message }) => `${field}: ${message}`);
+  const lines = errors
+    .slice(0, maxReportedViolations)
+    .map(({ field, message }) => `${field}: ${message}`);
   const [first] = lines;
   if (first === undefined) return undefined;
   return {
-    type: nonStructural,
+    type: nonStructuralSchemaType,
     status: 'True',
     reason: 'Violations',
     message: lines.length === 1 ? first : `[${lines.join(', ')}]`,
@@ -70,4 +72,4 @@ export function structureCondition(object: KubeObject): Condition | undefined {
  * kube-apiserver lists every violation. The list is truncated here so that the CRD still fits in
  * the store.
  */
-const errorsMax = 100;
+const maxReportedViolations = 100;

@@ -5,13 +5,25 @@ import { cloneJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { isRequestUri } from '../apimachinery/go-url.js';
 import type { Kind } from '../kinds/kind.js';
-import { bundleProblem } from '../kinds/validation/certificate-data.js';
+import { validateCaBundle } from '../kinds/validation/certificate-data.js';
 import { immutable } from '../kinds/validation/validators.js';
-import { child, children, ensure, flag, text, texts } from '../kinds/validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getOrCreateObject,
+  getBool,
+  getString,
+  getStrings,
+} from '../kinds/validation/field-accessors.js';
 import { setCondition } from './conditions.js';
-import { checkNames, checkSize, checkSpec, schemaWarnings } from './validation/spec.js';
-import { conversionBundle } from './crd-conditions.js';
-import { schemaRuleErrors } from './validation/schema.js';
+import {
+  validateCrdNames,
+  validateCrdSize,
+  validateCrdSpec,
+  schemaWarnings,
+} from './validation/spec.js';
+import { getConversionCaBundle } from './crd-conditions.js';
+import { validateCrdRules } from './validation/schema.js';
 import { crdFromV1beta1 } from './v1beta1-conversion.js';
 import { isConditionTrue } from './crd.js';
 
@@ -27,12 +39,12 @@ export const customResourceDefinition: Kind = {
   prepareForCreate: (object) => {
     const acceptedNames = { kind: '', plural: '' };
     object['status'] = { acceptedNames, conditions: [], storedVersions: [] };
-    rememberStorageVersion(object);
+    recordStorageVersion(object);
   },
   prepareForUpdate: (object, old) => {
     if (old['status'] === undefined) Reflect.deleteProperty(object, 'status');
     else object['status'] = cloneJson(old['status']);
-    rememberStorageVersion(object);
+    recordStorageVersion(object);
   },
   prepareForDelete: (object, now) => {
     const finalizers = object.metadata.finalizers ?? [];
@@ -48,75 +60,77 @@ export const customResourceDefinition: Kind = {
   },
   validate: (object) => [
     ...nameErrors(object),
-    ...checkSpec(object),
+    ...validateCrdSpec(object),
     ...statusErrors(object),
     ...storedVersionErrors(object),
   ],
   validateCreate: (object) => [
-    ...checkSize(object, undefined),
+    ...validateCrdSize(object, undefined),
     ...approvalErrors(object, undefined),
-    ...preserveErrors(object),
+    ...preserveUnknownFieldsErrors(object),
   ],
   validateUpdate: (object, old) => [
-    ...checkSize(object, old),
-    ...(isConditionTrue(old, 'Established') ? establishedKept(object, old) : []),
-    ...namesKept(object, old),
+    ...validateCrdSize(object, old),
+    ...(isConditionTrue(old, 'Established') ? validateImmutableOnceEstablished(object, old) : []),
+    ...validateAlwaysImmutable(object, old),
     ...approvalErrors(object, old),
-    ...(flag(old, 'spec', 'preserveUnknownFields') ? [] : preserveErrors(object)),
-    ...bundleErrors(object, old),
+    ...(getBool(old, 'spec', 'preserveUnknownFields') ? [] : preserveUnknownFieldsErrors(object)),
+    ...caBundleErrors(object, old),
   ],
-  rules: schemaRuleErrors,
+  rules: validateCrdRules,
   validateStatusUpdate: statusErrors,
   warnings: schemaWarnings,
   allowUnconditionalUpdate: false,
 };
 
 function applyDefaults(object: KubeObject): void {
-  const spec = child(object, 'spec');
+  const spec = getObject(object, 'spec');
   if (spec === undefined) return;
-  const names = ensure(spec, 'names');
-  const kind = text(names, 'kind');
-  if (text(names, 'singular') === '' && kind !== '') names['singular'] = kind.toLowerCase();
-  if (text(names, 'listKind') === '' && kind !== '') names['listKind'] = `${kind}List`;
-  if (child(spec, 'conversion') === undefined) spec['conversion'] = { strategy: 'None' };
+  const names = getOrCreateObject(spec, 'names');
+  const kind = getString(names, 'kind');
+  if (getString(names, 'singular') === '' && kind !== '') names['singular'] = kind.toLowerCase();
+  if (getString(names, 'listKind') === '' && kind !== '') names['listKind'] = `${kind}List`;
+  if (getObject(spec, 'conversion') === undefined) spec['conversion'] = { strategy: 'None' };
   if (spec['preserveUnknownFields'] === false)
     Reflect.deleteProperty(spec, 'preserveUnknownFields');
-  const service = child(spec, 'conversion', 'webhook', 'clientConfig', 'service');
+  const service = getObject(spec, 'conversion', 'webhook', 'clientConfig', 'service');
   if (service !== undefined) service['port'] ??= 443;
-  if (texts(object, 'status', 'storedVersions').length === 0) rememberStorageVersion(object);
+  if (getStrings(object, 'status', 'storedVersions').length === 0) recordStorageVersion(object);
 }
 
 /**
  * Adds the storage version to `status.storedVersions`, which lists every version that may still be
  * in the store.
  */
-function rememberStorageVersion(object: KubeObject): void {
-  const status = ensure(object, 'status');
-  const storage = children(object, 'spec', 'versions').find((version) => flag(version, 'storage'));
-  const stored = texts(status, 'storedVersions');
-  const name = text(storage, 'name');
+function recordStorageVersion(object: KubeObject): void {
+  const status = getOrCreateObject(object, 'status');
+  const storage = getObjects(object, 'spec', 'versions').find((version) =>
+    getBool(version, 'storage'),
+  );
+  const stored = getStrings(status, 'storedVersions');
+  const name = getString(storage, 'name');
   if (name !== '' && !stored.includes(name)) status['storedVersions'] = [...stored, name];
 }
 
 function nameErrors(object: KubeObject): FieldError[] {
-  const spec = child(object, 'spec');
+  const spec = getObject(object, 'spec');
   const { name = '' } = object.metadata;
-  const wanted = `${text(spec, 'names', 'plural')}.${text(spec, 'group')}`;
-  if (name === wanted) return [];
+  const expected = `${getString(spec, 'names', 'plural')}.${getString(spec, 'group')}`;
+  if (name === expected) return [];
   return [invalid('metadata.name', name, 'must be spec.names.plural+"."+spec.group')];
 }
 
 function statusErrors(object: KubeObject): FieldError[] {
-  const accepted = child(object, 'status', 'acceptedNames');
-  return checkNames(accepted, 'status.acceptedNames');
+  const accepted = getObject(object, 'status', 'acceptedNames');
+  return validateCrdNames(accepted, 'status.acceptedNames');
 }
 
 function storedVersionErrors(object: KubeObject): FieldError[] {
   const field = 'status.storedVersions';
-  const stored = texts(object, 'status', 'storedVersions');
+  const stored = getStrings(object, 'status', 'storedVersions');
   if (stored.length === 0) return [invalid(field, [], 'must have at least one stored version')];
   const versions = new Set(
-    children(object, 'spec', 'versions').map((version) => text(version, 'name')),
+    getObjects(object, 'spec', 'versions').map((version) => getString(version, 'name')),
   );
   return stored.flatMap((name, index) =>
     versions.has(name)
@@ -131,25 +145,25 @@ function storedVersionErrors(object: KubeObject): FieldError[] {
   );
 }
 
-const namesKept = immutable('spec.group', 'spec.names.plural');
-const establishedKept = immutable('spec.scope', 'spec.names.kind');
+const validateAlwaysImmutable = immutable('spec.group', 'spec.names.plural');
+const validateImmutableOnceEstablished = immutable('spec.scope', 'spec.names.kind');
 
-function preserveErrors(object: KubeObject): FieldError[] {
-  if (!flag(object, 'spec', 'preserveUnknownFields')) return [];
-  const why =
+function preserveUnknownFieldsErrors(object: KubeObject): FieldError[] {
+  if (!getBool(object, 'spec', 'preserveUnknownFields')) return [];
+  const message =
     'cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead';
-  return [invalid('spec.preserveUnknownFields', true, why)];
+  return [invalid('spec.preserveUnknownFields', true, message)];
 }
 
 /**
  * Rejects an invalid CA bundle only if the CRD is established and its old bundle was valid or
  * absent. Before it is established, the problem is reported in its status instead.
  */
-function bundleErrors(object: KubeObject, old: KubeObject): FieldError[] {
-  const bundle = conversionBundle(object);
-  const problem = bundleProblem(bundle);
+function caBundleErrors(object: KubeObject, old: KubeObject): FieldError[] {
+  const bundle = getConversionCaBundle(object);
+  const problem = validateCaBundle(bundle);
   if (problem === undefined || !isConditionTrue(old, 'Established')) return [];
-  if (bundleProblem(conversionBundle(old)) !== undefined) return [];
+  if (validateCaBundle(getConversionCaBundle(old)) !== undefined) return [];
   return [invalid('spec.conversion.webhookClientConfig.caBundle', bundle, problem)];
 }
 
@@ -160,17 +174,17 @@ export const isProtectedGroup = (group: string): boolean =>
 
 /** Requires the approval annotation on CRDs in the k8s.io and kubernetes.io groups. */
 function approvalErrors(object: KubeObject, old: KubeObject | undefined): FieldError[] {
-  const group = text(object, 'spec', 'group');
+  const group = getString(object, 'spec', 'group');
   const value = object.metadata.annotations?.[approvalAnnotation] ?? '';
-  const before = old?.metadata.annotations?.[approvalAnnotation] ?? '';
-  if (!isProtectedGroup(group) || (old !== undefined && value === before)) return [];
+  const oldValue = old?.metadata.annotations?.[approvalAnnotation] ?? '';
+  if (!isProtectedGroup(group) || (old !== undefined && value === oldValue)) return [];
   const field = `metadata.annotations[${approvalAnnotation}]`;
-  const demand = `protected groups must have approval annotation "${approvalAnnotation}"`;
+  const requirement = `protected groups must have approval annotation "${approvalAnnotation}"`;
   const see = 'see https://github.com/kubernetes/enhancements/pull/1111';
-  if (value === '') return [required(field, `${demand}, ${see}`)];
+  if (value === '') return [required(field, `${requirement}, ${see}`)];
   if (value.startsWith('unapproved') || isAbsoluteUrl(value)) return [];
   const either = 'with either a URL or a reason starting with "unapproved"';
-  return [invalid(field, value, `${demand} ${either}, ${see}`)];
+  return [invalid(field, value, `${requirement} ${either}, ${see}`)];
 }
 
 const isAbsoluteUrl = (value: string): boolean =>

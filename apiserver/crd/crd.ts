@@ -4,16 +4,16 @@ import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import type { ScalePaths } from '../kinds/resource.js';
 import {
-  child,
-  children,
-  flag,
-  integer,
-  optionalText,
-  text,
-  texts,
+  getObject,
+  getObjects,
+  getBool,
+  getInt,
+  getOptionalString,
+  getString,
+  getStrings,
 } from '../kinds/validation/field-accessors.js';
 
-export interface CustomNames {
+export interface CrdNames {
   readonly plural: string;
   readonly singular: string;
   readonly kind: string;
@@ -22,7 +22,7 @@ export interface CustomNames {
   readonly categories: readonly string[];
 }
 
-export interface CustomColumn {
+export interface CrdPrinterColumn {
   readonly name: string;
   readonly type: string;
   readonly format: string;
@@ -31,7 +31,7 @@ export interface CustomColumn {
   readonly jsonPath: string;
 }
 
-export interface CustomVersion {
+export interface CrdVersion {
   readonly name: string;
   readonly isServed: boolean;
   readonly isStorage: boolean;
@@ -40,102 +40,106 @@ export interface CustomVersion {
   readonly schema: SchemaNode | undefined;
   readonly hasStatus: boolean;
   readonly scale: ScalePaths | undefined;
-  readonly columns: readonly CustomColumn[];
+  readonly columns: readonly CrdPrinterColumn[];
   /** JSONPaths, each with a leading dot. */
   readonly selectableFields: readonly string[];
 }
 
-export interface CustomDefinition {
+export interface ParsedCrd {
   readonly name: string;
   readonly group: string;
   readonly scope: 'Namespaced' | 'Cluster';
-  readonly names: CustomNames;
-  readonly acceptedNames: CustomNames;
+  readonly names: CrdNames;
+  readonly acceptedNames: CrdNames;
   /**
    * The kind used in the names of this CRD's schemas. It is the accepted kind, unless another CRD's
    * schemas already use that name.
    */
   readonly typeKind: string;
-  readonly versions: readonly CustomVersion[];
+  readonly versions: readonly CrdVersion[];
   /** Undefined for the None strategy, where versions differ only in `apiVersion`. */
   readonly conversion:
     { readonly client: JsonObject; readonly reviewVersions: readonly string[] } | undefined;
   /** `spec.preserveUnknownFields`, which disables pruning. Only v1beta1 CRDs could set it. */
-  readonly keepsUnknown: boolean;
+  readonly preservesUnknownFields: boolean;
   readonly isEstablished: boolean;
 }
 
-export function readDefinition(object: KubeObject): CustomDefinition {
-  const spec = child(object, 'spec');
-  const acceptedNames = readNames(child(object, 'status', 'acceptedNames'));
+export function parseCrd(object: KubeObject): ParsedCrd {
+  const spec = getObject(object, 'spec');
+  const acceptedNames = parseCrdNames(getObject(object, 'status', 'acceptedNames'));
   return {
     name: object.metadata.name ?? '',
-    group: text(spec, 'group'),
-    scope: text(spec, 'scope') === 'Cluster' ? 'Cluster' : 'Namespaced',
-    names: readNames(child(spec, 'names')),
+    group: getString(spec, 'group'),
+    scope: getString(spec, 'scope') === 'Cluster' ? 'Cluster' : 'Namespaced',
+    names: parseCrdNames(getObject(spec, 'names')),
     acceptedNames,
     typeKind: acceptedNames.kind,
-    versions: children(spec, 'versions').map(readVersion),
-    conversion: readConversion(child(spec, 'conversion')),
-    keepsUnknown: flag(spec, 'preserveUnknownFields'),
+    versions: getObjects(spec, 'versions').map(readVersion),
+    conversion: readConversion(getObject(spec, 'conversion')),
+    preservesUnknownFields: getBool(spec, 'preserveUnknownFields'),
     isEstablished: isConditionTrue(object, 'Established'),
   };
 }
 
-const readConversion = (conversion: JsonObject | undefined): CustomDefinition['conversion'] =>
-  text(conversion, 'strategy') === 'Webhook'
+const readConversion = (conversion: JsonObject | undefined): ParsedCrd['conversion'] =>
+  getString(conversion, 'strategy') === 'Webhook'
     ? {
-        client: child(conversion, 'webhook', 'clientConfig') ?? {},
-        reviewVersions: texts(conversion, 'webhook', 'conversionReviewVersions'),
+        client: getObject(conversion, 'webhook', 'clientConfig') ?? {},
+        reviewVersions: getStrings(conversion, 'webhook', 'conversionReviewVersions'),
       }
     : undefined;
 
-export const readNames = (names: JsonObject | undefined): CustomNames => ({
-  plural: text(names, 'plural'),
-  singular: text(names, 'singular'),
-  kind: text(names, 'kind'),
-  listKind: text(names, 'listKind'),
-  shortNames: texts(names, 'shortNames'),
-  categories: texts(names, 'categories'),
+export const parseCrdNames = (names: JsonObject | undefined): CrdNames => ({
+  plural: getString(names, 'plural'),
+  singular: getString(names, 'singular'),
+  kind: getString(names, 'kind'),
+  listKind: getString(names, 'listKind'),
+  shortNames: getStrings(names, 'shortNames'),
+  categories: getStrings(names, 'categories'),
 });
 
 export const isConditionTrue = (object: KubeObject, type: string): boolean =>
-  text(conditionOf(object, type), 'status') === 'True';
+  getString(findCrdCondition(object, type), 'status') === 'True';
 
-export const conditionOf = (object: KubeObject, type: string): JsonObject | undefined =>
-  children(object, 'status', 'conditions').find((condition) => text(condition, 'type') === type);
+export const findCrdCondition = (object: KubeObject, type: string): JsonObject | undefined =>
+  getObjects(object, 'status', 'conditions').find(
+    (condition) => getString(condition, 'type') === type,
+  );
 
-function readVersion(version: JsonObject): CustomVersion {
-  const subresources = child(version, 'subresources');
+function readVersion(version: JsonObject): CrdVersion {
+  const subresources = getObject(version, 'subresources');
   // Safe because the value was decoded as JSONSchemaProps, which SchemaNode mirrors.
-  const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
+  const schema = getObject(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
   return {
-    name: text(version, 'name'),
-    isServed: flag(version, 'served'),
-    isStorage: flag(version, 'storage'),
-    isDeprecated: flag(version, 'deprecated'),
-    deprecationWarning: optionalText(version, 'deprecationWarning'),
+    name: getString(version, 'name'),
+    isServed: getBool(version, 'served'),
+    isStorage: getBool(version, 'storage'),
+    isDeprecated: getBool(version, 'deprecated'),
+    deprecationWarning: getOptionalString(version, 'deprecationWarning'),
     schema,
-    hasStatus: child(subresources, 'status') !== undefined,
-    scale: readScale(child(subresources, 'scale')),
-    columns: children(version, 'additionalPrinterColumns').map((column) => ({
-      name: text(column, 'name'),
-      type: text(column, 'type'),
-      format: text(column, 'format'),
-      description: text(column, 'description'),
-      priority: integer(column, 'priority'),
-      jsonPath: text(column, 'jsonPath'),
+    hasStatus: getObject(subresources, 'status') !== undefined,
+    scale: readScale(getObject(subresources, 'scale')),
+    columns: getObjects(version, 'additionalPrinterColumns').map((column) => ({
+      name: getString(column, 'name'),
+      type: getString(column, 'type'),
+      format: getString(column, 'format'),
+      description: getString(column, 'description'),
+      priority: getInt(column, 'priority'),
+      jsonPath: getString(column, 'jsonPath'),
     })),
-    selectableFields: children(version, 'selectableFields').map((field) => text(field, 'jsonPath')),
+    selectableFields: getObjects(version, 'selectableFields').map((field) =>
+      getString(field, 'jsonPath'),
+    ),
   };
 }
 
 function readScale(scale: JsonObject | undefined): ScalePaths | undefined {
   if (scale === undefined) return undefined;
-  const labelSelectorPath = text(scale, 'labelSelectorPath');
+  const labelSelectorPath = getString(scale, 'labelSelectorPath');
   return {
-    specReplicasPath: text(scale, 'specReplicasPath'),
-    statusReplicasPath: text(scale, 'statusReplicasPath'),
+    specReplicasPath: getString(scale, 'specReplicasPath'),
+    statusReplicasPath: getString(scale, 'statusReplicasPath'),
     labelSelectorPath: labelSelectorPath === '' ? undefined : labelSelectorPath,
   };
 }

@@ -4,17 +4,17 @@ import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Strategy } from '../kinds/resource.js';
 import { scaleErrors, scaleStatusErrors } from './scale-paths.js';
 import { keepStatus } from '../kinds/validation/status.js';
-import type { CustomVersion } from './crd.js';
-import { ruleErrors } from './cel-validation/validate-object.js';
+import type { CrdVersion } from './crd.js';
+import { validateCelRules } from './cel-validation/validate-object.js';
 import { hasRules } from './cel-validation/compiled-rules.js';
 
-export const customStrategy = ({
+export const customResourceStrategy = ({
   hasStatus,
   scale,
   schema,
-}: Pick<CustomVersion, 'hasStatus' | 'scale' | 'schema'>): Strategy => ({
+}: Pick<CrdVersion, 'hasStatus' | 'scale' | 'schema'>): Strategy => ({
   ...(schema !== undefined && hasRules(schema)
-    ? { rules: (object, old, warn) => ruleErrors(object, { schema, old, warn }) }
+    ? { rules: (object, old, warn) => validateCelRules(object, { schema, old, warn }) }
     : {}),
   ...(hasStatus
     ? {

@@ -25,50 +25,51 @@ type Operand =
   | { readonly type: 'path'; readonly path: JsonPath };
 
 /** Returns the matching values. Returns none if the evaluation exceeds its step budget. */
-export type JsonPath = (root: Json, steps?: PathSteps) => Json[];
+export type JsonPath = (root: Json, steps?: JsonPathBudget) => Json[];
 
 /**
  * Limits how many values an evaluation visits. `..a[*]..b` can traverse a large object a thousand
  * times.
  */
-export class PathSteps {
-  left: number;
+export class JsonPathBudget {
+  remaining: number;
 
   constructor(max = 10_000) {
-    this.left = max;
+    this.remaining = max;
   }
 }
 
 /** Limits the length of a path. JsonPathBudget limits the work of evaluating it. */
-const pathCharsMax = 4_096;
+const maxPathLength = 4_096;
 
 /**
  * Compiles a JSONPath.
  * @throws JsonPathError if the path is invalid or too long.
  */
 export function parseJsonPath(text: string): JsonPath {
-  if (text.length > pathCharsMax) throw new JsonPathError(`longer than ${pathCharsMax} characters`);
+  if (text.length > maxPathLength)
+    throw new JsonPathError(`longer than ${maxPathLength} characters`);
   const path = new Parser(text).steps();
-  return (root, steps = new PathSteps()) => {
+  return (root, steps = new JsonPathBudget()) => {
     let found = [root];
     for (const step of path) {
       const next: Json[] = [];
       for (const value of found) {
-        if (--steps.left < 0) return [];
-        take(value, step, next, steps);
+        if (--steps.remaining < 0) return [];
+        applyStep(value, step, next, steps);
       }
       found = next;
     }
-    return steps.left < 0 ? [] : found;
+    return steps.remaining < 0 ? [] : found;
   };
 }
 
-function take(value: Json, step: Step, found: Json[], steps: PathSteps): void {
+function applyStep(value: Json, step: Step, found: Json[], steps: JsonPathBudget): void {
   switch (step.type) {
     case 'field': {
-      const member =
+      const child =
         isJsonObject(value) && Object.hasOwn(value, step.name) ? value[step.name] : undefined;
-      if (member !== undefined) found.push(member);
+      if (child !== undefined) found.push(child);
       return;
     }
     case 'index': {
@@ -77,59 +78,63 @@ function take(value: Json, step: Step, found: Json[], steps: PathSteps): void {
       return;
     }
     case 'slice':
-      if (Array.isArray(value)) takeAll(value.slice(step.from, step.to), found, steps);
+      if (Array.isArray(value)) collectAll(value.slice(step.from, step.to), found, steps);
       return;
     case 'all':
-      takeAll(membersOf(value), found, steps);
+      collectAll(childValues(value), found, steps);
       return;
     case 'below':
-      takeBelow(value, found, steps);
+      collectDescendants(value, found, steps);
       return;
     case 'filter':
       if (!Array.isArray(value)) return;
       for (const item of value) {
-        if (--steps.left < 0) return;
-        if (passes(item, step.filter, steps)) found.push(item);
+        if (--steps.remaining < 0) return;
+        if (matchesFilter(item, step.filter, steps)) found.push(item);
       }
   }
 }
 
-function takeAll(values: readonly Json[], found: Json[], steps: PathSteps): void {
+function collectAll(values: readonly Json[], found: Json[], steps: JsonPathBudget): void {
   for (const value of values) {
-    if (--steps.left < 0) return;
+    if (--steps.remaining < 0) return;
     found.push(value);
   }
 }
 
 /** Recursive descent: collects the value and all of its descendants in pre-order. */
-function takeBelow(value: Json, found: Json[], steps: PathSteps): void {
-  if (--steps.left < 0) return;
+function collectDescendants(value: Json, found: Json[], steps: JsonPathBudget): void {
+  if (--steps.remaining < 0) return;
   found.push(value);
   if (typeof value !== 'object') return;
-  for (const member of membersOf(value)) {
-    if (steps.left < 0) return;
-    takeBelow(member, found, steps);
+  for (const child of childValues(value)) {
+    if (steps.remaining < 0) return;
+    collectDescendants(child, found, steps);
   }
 }
 
-function membersOf(value: Json): Json[] {
+function childValues(value: Json): Json[] {
   if (Array.isArray(value)) return value;
   if (!isJsonObject(value)) return [];
-  return Object.values(value).filter((member) => member !== undefined);
+  return Object.values(value).filter((child) => child !== undefined);
 }
 
-function passes(item: Json, { left, operator, right }: Filter, steps: PathSteps): boolean {
-  const found = valueOf(item, left, steps);
+function matchesFilter(
+  item: Json,
+  { left, operator, right }: Filter,
+  steps: JsonPathBudget,
+): boolean {
+  const found = evaluateOperand(item, left, steps);
   if (operator === 'exists') return found !== undefined;
-  const wanted = valueOf(item, right, steps);
-  if (found === undefined || wanted === undefined) return false;
+  const expected = evaluateOperand(item, right, steps);
+  if (found === undefined || expected === undefined) return false;
   switch (operator) {
     case '==':
-      return found === wanted;
+      return found === expected;
     case '!=':
-      return found !== wanted;
+      return found !== expected;
     default:
-      return compare(found, wanted, operator);
+      return compare(found, expected, operator);
   }
 }
 
@@ -144,7 +149,7 @@ function compare(a: Json, b: Json, operator: '<' | '<=' | '>' | '>='): boolean {
 const isNumber = (value: Json): value is number | bigint =>
   typeof value === 'number' || typeof value === 'bigint';
 
-const valueOf = (item: Json, operand: Operand, steps: PathSteps): Json | undefined =>
+const evaluateOperand = (item: Json, operand: Operand, steps: JsonPathBudget): Json | undefined =>
   operand.type === 'value' ? operand.value : operand.path(item, steps)[0];
 
 class Parser {

@@ -5,12 +5,12 @@ import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../apimachinery/kube-object.js';
 import { parseTime } from '../apimachinery/time.js';
 import { nameColumn } from '../kinds/columns/cells.js';
-import { since } from '../kinds/columns/duration.js';
+import { formatAge } from '../kinds/columns/duration.js';
 import type { Column } from '../kinds/resource.js';
-import type { CustomColumn } from './crd.js';
-import { JsonPathError, parseJsonPath, PathSteps, type JsonPath } from './json-path.js';
+import type { CrdPrinterColumn } from './crd.js';
+import { JsonPathError, parseJsonPath, JsonPathBudget, type JsonPath } from './json-path.js';
 
-const age: CustomColumn = {
+const age: CrdPrinterColumn = {
   name: 'Age',
   type: 'date',
   format: '',
@@ -19,22 +19,22 @@ const age: CustomColumn = {
   jsonPath: '.metadata.creationTimestamp',
 };
 
-export function customColumns(asked: readonly CustomColumn[]): Column[] {
-  const columns = asked.length === 0 ? [age] : asked;
-  const rows = new WeakMap<JsonObject, PathSteps>();
-  return [nameColumn, ...columns.map((column) => columnOf(column, rows))];
+export function buildPrinterColumns(printerColumns: readonly CrdPrinterColumn[]): Column[] {
+  const columns = printerColumns.length === 0 ? [age] : printerColumns;
+  const budgets = new WeakMap<JsonObject, JsonPathBudget>();
+  return [nameColumn, ...columns.map((column) => buildColumn(column, budgets))];
 }
 
 /** The number of printed characters that count as one JSONPath step. */
 const charactersPerStep = 8;
 
 /** Builds one column. All columns of a table row share one step budget in `budgets`. */
-function columnOf(
-  { name, type, format, description, priority, jsonPath }: CustomColumn,
-  rows: WeakMap<JsonObject, PathSteps>,
+function buildColumn(
+  { name, type, format, description, priority, jsonPath }: CrdPrinterColumn,
+  budgets: WeakMap<JsonObject, JsonPathBudget>,
 ): Column {
-  const path = pathOf(jsonPath);
-  const show = shows[type] ?? shows['string'];
+  const path = parseJsonPathOrEmpty(jsonPath);
+  const formatCell = cellFormatters[type] ?? cellFormatters['string'];
   return {
     name,
     type: type as Column['type'], // Safe because the type was validated when the CRD was stored.
@@ -45,18 +45,20 @@ function columnOf(
         : description,
     priority,
     cell: (object, nowMs) => {
-      const steps = rows.get(object) ?? new PathSteps();
-      rows.set(object, steps);
+      const steps = budgets.get(object) ?? new JsonPathBudget();
+      budgets.set(object, steps);
       const [value] = path(object, steps);
-      const shown = value === undefined || value === null ? null : (show?.(value, nowMs) ?? null);
-      if (typeof shown === 'string') steps.left -= Math.trunc(shown.length / charactersPerStep);
-      return shown;
+      const formatted =
+        value === undefined || value === null ? null : (formatCell?.(value, nowMs) ?? null);
+      if (typeof formatted === 'string')
+        steps.remaining -= Math.trunc(formatted.length / charactersPerStep);
+      return formatted;
     },
   };
 }
 
 /** Parses a JSONPath. An invalid path matches nothing, as in kube-apiserver. */
-function pathOf(text: string): JsonPath {
+function parseJsonPathOrEmpty(text: string): JsonPath {
   try {
     return parseJsonPath(text);
   } catch (error) {
@@ -65,16 +67,16 @@ function pathOf(text: string): JsonPath {
   }
 }
 
-type Show = (value: Json, nowMs: number) => string | number | boolean | null;
+type CellFormatter = (value: Json, nowMs: number) => string | number | boolean | null;
 
-const shows: Readonly<Record<string, Show>> = {
+const cellFormatters: Readonly<Record<string, CellFormatter>> = {
   integer: (value) => (isNumber(value) ? Math.trunc(Number(value)) : null),
   number: (value) => (isNumber(value) ? Number(value) : null),
   boolean: (value) => (typeof value === 'boolean' ? value : null),
   string: (value) => (typeof value === 'string' ? value : stringifyJson(value)),
   date: (value, nowMs) => {
     if (typeof value !== 'string') return null;
-    return parseTime(value) === undefined ? '<invalid>' : since(value, nowMs);
+    return parseTime(value) === undefined ? '<invalid>' : formatAge(value, nowMs);
   },
 };
 
@@ -85,8 +87,8 @@ const isNumber = (value: Json): value is number | bigint =>
  * Returns a getter for a selectable field, as the string that field selectors compare. An absent
  * field is ''. `path` is a simple path such as `.spec.host`.
  */
-export function selectableField(path: string): (object: JsonObject) => string {
-  const read = pathOf(path);
+export function selectableFieldGetter(path: string): (object: JsonObject) => string {
+  const read = parseJsonPathOrEmpty(path);
   return (object) => {
     const [value] = read(object);
     return typeof value === 'string' ||

@@ -5,19 +5,19 @@ import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-o
 import { goType, goValue } from '../patch/managed-fields/go-format.js';
 import type { ScalePaths } from '../kinds/resource.js';
 
-export const membersOfPath = (path: string): string[] =>
-  path.split('.').filter((member) => member !== '');
+export const splitScalePath = (path: string): string[] =>
+  path.split('.').filter((field) => field !== '');
 
 /** Returns the value at a path. An empty path returns undefined. */
 export function valueAtPath(object: JsonObject, path: string): Json | undefined {
   if (path === '') return undefined;
   let value: Json | undefined = object;
-  for (const member of membersOfPath(path))
-    value = isJsonObject(value) && Object.hasOwn(value, member) ? value[member] : undefined;
+  for (const field of splitScalePath(path))
+    value = isJsonObject(value) && Object.hasOwn(value, field) ? value[field] : undefined;
   return value;
 }
 
-const replicasMax = 2 ** 31 - 1;
+const maxReplicas = 2 ** 31 - 1;
 
 /** Returns the errors that would prevent reading a custom resource as a Scale. */
 export function scaleErrors(object: JsonObject, paths: ScalePaths): FieldError[] {
@@ -29,18 +29,21 @@ export function scaleStatusErrors(object: JsonObject, paths: ScalePaths): FieldE
   const errors = replicasErrors(object, statusReplicasPath);
   const selector = valueAtPath(object, labelSelectorPath);
   if (selector !== undefined && typeof selector !== 'string')
-    errors.push(invalid(labelSelectorPath, '', mistyped(labelSelectorPath, selector, 'string')));
+    errors.push(
+      invalid(labelSelectorPath, '', accessorError(labelSelectorPath, selector, 'string')),
+    );
   return errors;
 }
 
 function replicasErrors(object: JsonObject, path: string): FieldError[] {
   const replicas = valueAtPath(object, path);
   if (replicas === undefined) return [];
-  if (goType(replicas) !== 'int64') return [invalid(path, 0, mistyped(path, replicas, 'int64'))];
+  if (goType(replicas) !== 'int64')
+    return [invalid(path, 0, accessorError(path, replicas, 'int64'))];
   if (Number(replicas) < 0) return [invalid(path, replicas, 'should be a non-negative integer')];
-  if (Number(replicas) <= replicasMax) return [];
-  return [invalid(path, replicas, `should be less than or equal to ${replicasMax}`)];
+  if (Number(replicas) <= maxReplicas) return [];
+  return [invalid(path, replicas, `should be less than or equal to ${maxReplicas}`)];
 }
 
-const mistyped = (path: string, value: Json, expected: string): string =>
+const accessorError = (path: string, value: Json, expected: string): string =>
   `${path} accessor error: ${goValue(value)} is of the type ${value === null ? '<nil>' : goType(value)}, expected ${expected}`;

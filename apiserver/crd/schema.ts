@@ -4,53 +4,65 @@ import type { Json } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import { prunedDefault, prunedMetadata } from '../schema/structural/metadata-defaults.js';
 import type { SchemaName } from '../kinds/resource.js';
-import type { CustomDefinition, CustomVersion } from './crd.js';
+import type { ParsedCrd, CrdVersion } from './crd.js';
 
 /** `stable.example.com`, `v1`, `Widget` -> `com.example.stable.v1.Widget`. */
 export function customSchemaName(group: string, version: string, kind: string): SchemaName {
   const name = `${group.split('.').reverse().join('.')}.${version}.${kind}`;
-  return ofBuiltIn.test(name) ? `custom.${name}` : name;
+  return builtInSchemaName.test(name) ? `custom.${name}` : name;
 }
 
 /**
  * Matches the names of built-in schemas. A CRD in the group `core.api.k8s.io` would otherwise be
  * able to take the name `io.k8s.api.core.v1.Pod`.
  */
-const ofBuiltIn = /^io\.k8s\.(?:api|apiextensions-apiserver|apimachinery|kube-aggregator)\./;
+const builtInSchemaName =
+  /^io\.k8s\.(?:api|apiextensions-apiserver|apimachinery|kube-aggregator)\./;
 
-export function customType(
-  { group, acceptedNames, keepsUnknown }: CustomDefinition,
-  { name, schema, selectableFields }: CustomVersion,
+export function buildCrdVersionSchema(
+  { group, acceptedNames, preservesUnknownFields }: ParsedCrd,
+  { name, schema, selectableFields }: CrdVersion,
 ): SchemaNode {
   const fields = selectableFields.map((path) => ({ fieldPath: path.replace(/^\./, '') }));
   return {
-    ...plain(keepsUnknown ? opened(schema ?? anything) : (schema ?? anything)),
+    ...normalizeSchema(
+      preservesUnknownFields
+        ? preserveUnknownFields(schema ?? anyObjectSchema)
+        : (schema ?? anyObjectSchema),
+    ),
     'x-kubernetes-group-version-kind': [{ group, version: name, kind: acceptedNames.kind }],
     ...(fields.length === 0 ? {} : { 'x-kubernetes-selectable-fields': fields }),
   };
 }
 
 /** The schema for old CRDs, from before schemas were required. */
-const anything: SchemaNode = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+const anyObjectSchema: SchemaNode = {
+  type: 'object',
+  'x-kubernetes-preserve-unknown-fields': true,
+};
 
 /** Sets x-kubernetes-preserve-unknown-fields on every object in the schema. */
-function opened(node: SchemaNode): SchemaNode {
+function preserveUnknownFields(node: SchemaNode): SchemaNode {
   const { additionalProperties, items, properties = {}, type = '' } = node;
-  const members = Object.entries(properties).map(([name, child]) => [name, opened(child)] as const);
+  const entries = Object.entries(properties).map(
+    ([name, child]) => [name, preserveUnknownFields(child)] as const,
+  );
   const isObject =
     type === 'object' || (type === '' && node['x-kubernetes-int-or-string'] !== true);
   return {
     ...node,
-    ...(members.length === 0 ? {} : { properties: Object.fromEntries(members) }),
-    ...(items === undefined ? {} : { items: opened(items) }),
-    ...(isNode(additionalProperties) ? { additionalProperties: opened(additionalProperties) } : {}),
+    ...(entries.length === 0 ? {} : { properties: Object.fromEntries(entries) }),
+    ...(items === undefined ? {} : { items: preserveUnknownFields(items) }),
+    ...(isNode(additionalProperties)
+      ? { additionalProperties: preserveUnknownFields(additionalProperties) }
+      : {}),
     ...(isObject && additionalProperties === undefined
       ? { 'x-kubernetes-preserve-unknown-fields': true }
       : {}),
   };
 }
 
-const copied: ReadonlySet<string> = new Set([
+const copiedKeywords: ReadonlySet<string> = new Set([
   'description',
   'enum',
   'example',
@@ -76,33 +88,38 @@ const copied: ReadonlySet<string> = new Set([
 ]);
 
 /** Drops unknown keywords and empty strings, as decoding into the Go types does. */
-function plain(node: SchemaNode): SchemaNode {
-  const made: Record<string, unknown> = {};
+function normalizeSchema(node: SchemaNode): SchemaNode {
+  const normalized: Record<string, unknown> = {};
   for (const [keyword, value] of Object.entries(node)) {
     if (value === undefined || (value === '' && keyword !== 'default')) continue;
     if (keyword === 'default')
-      made[keyword] = prunedDefault(value as Json, node); // Safe because a schema is JSON.
-    else if (copied.has(keyword) || keyword.startsWith('x-kubernetes-')) made[keyword] = value;
-    else if (keyword === 'properties') made[keyword] = plainMembers(node);
-    else if (schemas.has(keyword) && isNode(value)) made[keyword] = plain(value);
-    else if (keyword === 'additionalProperties') made[keyword] = value;
-    else if (lists.has(keyword) && Array.isArray(value))
-      made[keyword] = value.map((branch: SchemaNode) => plain(branch));
+      normalized[keyword] = prunedDefault(value as Json, node); // Safe because a schema is JSON.
+    else if (copiedKeywords.has(keyword) || keyword.startsWith('x-kubernetes-'))
+      normalized[keyword] = value;
+    else if (keyword === 'properties') normalized[keyword] = normalizeProperties(node);
+    else if (subschemaKeywords.has(keyword) && isNode(value))
+      normalized[keyword] = normalizeSchema(value);
+    else if (keyword === 'additionalProperties') normalized[keyword] = value;
+    else if (subschemaListKeywords.has(keyword) && Array.isArray(value))
+      normalized[keyword] = value.map((branch: SchemaNode) => normalizeSchema(branch));
   }
-  return made;
+  return normalized;
 }
 
-function plainMembers(node: SchemaNode): Readonly<Record<string, SchemaNode>> {
-  const embeds = node['x-kubernetes-embedded-resource'] === true;
-  const members = Object.entries(node.properties ?? {}).map(([name, child]) => {
-    const made = plain(child);
-    return [name, embeds && name === 'metadata' ? prunedMetadata(made) : made] as const;
+function normalizeProperties(node: SchemaNode): Readonly<Record<string, SchemaNode>> {
+  const isEmbeddedResource = node['x-kubernetes-embedded-resource'] === true;
+  const entries = Object.entries(node.properties ?? {}).map(([name, child]) => {
+    const normalized = normalizeSchema(child);
+    return [
+      name,
+      isEmbeddedResource && name === 'metadata' ? prunedMetadata(normalized) : normalized,
+    ] as const;
   });
-  return Object.fromEntries(members);
+  return Object.fromEntries(entries);
 }
 
-const schemas: ReadonlySet<string> = new Set(['additionalProperties', 'items', 'not']);
-const lists: ReadonlySet<string> = new Set(['allOf', 'anyOf', 'oneOf']);
+const subschemaKeywords: ReadonlySet<string> = new Set(['additionalProperties', 'items', 'not']);
+const subschemaListKeywords: ReadonlySet<string> = new Set(['allOf', 'anyOf', 'oneOf']);
 
 const isNode = (value: unknown): value is SchemaNode =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,34 +1,34 @@
 // Builds the resource descriptors and schemas for the versions of a CRD. All versions share one
 // storage path and are written in the storage version. On read, each version prunes and defaults by
 // its own schema.
-import type { InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
+import type { DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import { cloneJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
-import { repairStored } from '../schema/structural/coerce-stored.js';
+import { coerceStored } from '../schema/structural/coerce-stored.js';
 import { addedBytesOf } from '../schema/defaults.js';
 import { typeOf } from '../schema/compile-type.js';
 import type { TypeRegistry } from '../schema/type-registry.js';
 import { prune } from '../schema/prune.js';
 import { compareVersions } from '../kinds/resource-registry.js';
-import type { ConvertByWebhook } from '../webhook-client/conversion-review.js';
+import type { WebhookConverter } from '../webhook-client/conversion-review.js';
 import type {
   Converter,
-  DefinitionState,
+  CrdState,
   Resource,
   SchemaName,
-  StorageRow,
+  ResourceStorage,
   Subresource,
   Verb,
 } from '../kinds/resource.js';
-import { text } from '../kinds/validation/field-accessors.js';
-import { customColumns, selectableField } from './printer-columns.js';
-import type { CustomDefinition, CustomVersion } from './crd.js';
-import { customSchemaName, customType } from './schema.js';
-import { customStrategy } from './custom-resource-strategy.js';
+import { getString } from '../kinds/validation/field-accessors.js';
+import { buildPrinterColumns, selectableFieldGetter } from './printer-columns.js';
+import type { ParsedCrd, CrdVersion } from './crd.js';
+import { customSchemaName, buildCrdVersionSchema } from './schema.js';
+import { customResourceStrategy } from './custom-resource-strategy.js';
 
-export interface CustomRows {
+export interface CrdResources {
   /** One descriptor per served version. */
   readonly rows: readonly Resource[];
   /**
@@ -51,35 +51,35 @@ const verbs: readonly Verb[] = [
 ];
 
 /** The server dependencies that the descriptors use while they are served. */
-export interface CustomGround {
+export interface CrdResourceDeps {
   /** The registry to which the caller adds the returned `types`. */
   readonly types: TypeRegistry;
-  readonly definition: () => DefinitionState | undefined;
-  readonly convertByWebhook: ConvertByWebhook;
+  readonly definition: () => CrdState | undefined;
+  readonly convertByWebhook: WebhookConverter;
 }
 
-export function customResources(definition: CustomDefinition, ground: CustomGround): CustomRows {
+export function buildCrdResources(definition: ParsedCrd, deps: CrdResourceDeps): CrdResources {
   const storage = definition.versions.find(({ isStorage }) => isStorage);
   if (storage === undefined) return { rows: [], stored: undefined, types: new Map() };
-  const around = {
-    ...ground,
+  const versionDeps = {
+    ...deps,
     // Safe because this is called only after all descriptors have been built.
     stored: (): Resource => stored as Resource,
     unserved: (): readonly Resource[] => unserved,
   };
-  const made = definition.versions.map((version) => ({
+  const built = definition.versions.map((version) => ({
     version,
-    type: customType(definition, version),
-    row: rowOf(definition, version, storage, around),
+    type: buildCrdVersionSchema(definition, version),
+    row: buildResource(definition, version, storage, versionDeps),
   }));
-  const stored = made.find(({ version }) => version === storage)?.row;
-  const rowsThat = (areServed: boolean): readonly Resource[] =>
-    made.filter(({ version }) => version.isServed === areServed).map(({ row }) => row);
-  const unserved = rowsThat(false);
+  const stored = built.find(({ version }) => version === storage)?.row;
+  const resourcesWhere = (areServed: boolean): readonly Resource[] =>
+    built.filter(({ version }) => version.isServed === areServed).map(({ row }) => row);
+  const unserved = resourcesWhere(false);
   return {
-    rows: rowsThat(true),
+    rows: resourcesWhere(true),
     stored,
-    types: new Map(made.map(({ row, type }) => [row.schema, type])),
+    types: new Map(built.map(({ row, type }) => [row.schema, type])),
   };
 }
 
@@ -87,25 +87,29 @@ export function customResources(definition: CustomDefinition, ground: CustomGrou
  * Like `buildCrdResources`, but never calls a conversion webhook. A CRD that has one is served in
  * its storage version only, and each object keeps the version in which it was stored.
  */
-export function storedResources(definition: CustomDefinition, ground: CustomGround): CustomRows {
-  const made = customResources(definition, ground);
-  if (made.stored?.converter === undefined) return made;
-  const stored = { ...made.stored };
+export function buildStoredCrdResources(
+  definition: ParsedCrd,
+  deps: CrdResourceDeps,
+): CrdResources {
+  const built = buildCrdResources(definition, deps);
+  if (built.stored?.converter === undefined) return built;
+  const stored = { ...built.stored };
   delete stored.converter;
-  return { ...made, rows: [stored], stored };
+  return { ...built, rows: [stored], stored };
 }
 
-function rowOf(
-  definition: CustomDefinition,
-  version: CustomVersion,
-  storage: CustomVersion,
-  ground: CustomGround & Required<Pick<Resource, 'unserved'>> & { readonly stored: () => Resource },
+function buildResource(
+  definition: ParsedCrd,
+  version: CrdVersion,
+  storage: CrdVersion,
+  deps: CrdResourceDeps &
+    Required<Pick<Resource, 'unserved'>> & { readonly stored: () => Resource },
 ): Resource {
-  const { types, definition: state, unserved } = ground;
+  const { types, definition: state, unserved } = deps;
   const { group, acceptedNames: names, scope } = definition;
   const schema = customSchemaName(group, version.name, definition.typeKind);
   const warning = deprecationWarning(definition, version);
-  const converter = converterOf(definition, ground);
+  const converter = buildConverter(definition, deps);
   return {
     group,
     version: version.name,
@@ -120,13 +124,16 @@ function rowOf(
     scope,
     verbs,
     schema,
-    storage: storageOf(definition, version, storage, { schema, types }),
-    subresources: subresourcesOf(definition, version, schema),
-    columns: customColumns(version.columns),
+    storage: buildStorage(definition, version, storage, { schema, types }),
+    subresources: buildSubresources(definition, version, schema),
+    columns: buildPrinterColumns(version.columns),
     selectableFields: Object.fromEntries(
-      version.selectableFields.map((path) => [path.replace(/^\./, ''), selectableField(path)]),
+      version.selectableFields.map((path) => [
+        path.replace(/^\./, ''),
+        selectableFieldGetter(path),
+      ]),
     ),
-    strategy: customStrategy(version),
+    strategy: customResourceStrategy(version),
     hasGeneration: true,
     virtual: false,
     isCustom: true,
@@ -143,9 +150,9 @@ function rowOf(
  * Returns the webhook converter, if any. The storage version needs one too, because objects written
  * under an earlier storage version may still be in the store.
  */
-function converterOf(
-  { conversion, group, typeKind }: CustomDefinition,
-  { types, stored, convertByWebhook }: CustomGround & { readonly stored: () => Resource },
+function buildConverter(
+  { conversion, group, typeKind }: ParsedCrd,
+  { types, stored, convertByWebhook }: CrdResourceDeps & { readonly stored: () => Resource },
 ): Converter | undefined {
   if (conversion === undefined) return undefined;
   return {
@@ -159,8 +166,8 @@ function converterOf(
       const { version } = parseApiVersion(apiVersion);
       const type = typeOf(customSchemaName(group, version, typeKind), types);
       if (keepsUnknown !== true) for (const object of converted) prune(object, type);
-      const made = new Map(others.map((object, index) => [object, converted[index] ?? object]));
-      return objects.map((object) => made.get(object) ?? object);
+      const built = new Map(others.map((object, index) => [object, converted[index] ?? object]));
+      return objects.map((object) => built.get(object) ?? object);
     },
   };
 }
@@ -169,7 +176,7 @@ function converterOf(
  * A CRD group contains a dot and no built-in path in frontdesk's key layout does, so they cannot
  * collide.
  */
-const customPath = ({ group, names }: CustomDefinition): string => `${group}/${names.plural}`;
+const customPath = ({ group, names }: ParsedCrd): string => `${group}/${names.plural}`;
 
 /**
  * In kube-apiserver's key layout, two built-in kinds are stored under their group. A colliding path
@@ -189,30 +196,30 @@ const builtInPaths: ReadonlySet<string> = new Set([
  * once per object, and again when the CRD changes. On write, an object is pruned to the storage
  * version's schema.
  */
-function storageOf(
-  definition: CustomDefinition,
-  version: CustomVersion,
-  storage: CustomVersion,
+function buildStorage(
+  definition: ParsedCrd,
+  version: CrdVersion,
+  storage: CrdVersion,
   { schema, types }: { readonly schema: SchemaName; readonly types: TypeRegistry },
-): StorageRow {
+): ResourceStorage {
   const path = customPath(definition);
   const { group, acceptedNames, typeKind } = definition;
   const keepsVersion = definition.conversion !== undefined;
-  const repair = (object: KubeObject, instead?: InsteadOfCopies): boolean => {
+  const repair = (object: KubeObject, instead?: DefaultsSharing): boolean => {
     // The writer may have omitted apiVersion.
-    const { version: writtenIn } = parseApiVersion(text(object, 'apiVersion'));
-    const written = customSchemaName(group, writtenIn, typeKind);
-    const isKnown = written !== schema && types.has(written);
+    const { version: storedVersion } = parseApiVersion(getString(object, 'apiVersion'));
+    const storedSchema = customSchemaName(group, storedVersion, typeKind);
+    const isKnown = storedSchema !== schema && types.has(storedSchema);
     // Defaults must be real copies if the object is then pruned to another version.
     const isRepaired = isKnown
-      ? repairStored(object, written, types)
-      : repairStored(object, schema, types, instead);
+      ? coerceStored(object, storedSchema, types)
+      : coerceStored(object, schema, types, instead);
     if (isKnown && keepsVersion) return isRepaired;
     if (isKnown) prune(object, typeOf(schema, types));
     object.apiVersion = apiVersionOf(group, version.name);
-    return isRepaired || written !== schema;
+    return isRepaired || storedSchema !== schema;
   };
-  const fromStored = (object: KubeObject, instead?: InsteadOfCopies): KubeObject => {
+  const fromStored = (object: KubeObject, instead?: DefaultsSharing): KubeObject => {
     repair(object, instead);
     return object;
   };
@@ -237,22 +244,24 @@ function storageOf(
   };
 }
 
-function subresourcesOf(
-  { group, acceptedNames }: CustomDefinition,
-  { name: version, hasStatus, scale }: CustomVersion,
+function buildSubresources(
+  { group, acceptedNames }: ParsedCrd,
+  { name: version, hasStatus, scale }: CrdVersion,
   schema: SchemaName,
 ): Readonly<Record<string, Subresource>> {
-  const views: readonly Verb[] = ['get', 'patch', 'update'];
-  const own = { group, version, kind: acceptedNames.kind };
+  const subresourceVerbs: readonly Verb[] = ['get', 'patch', 'update'];
+  const ownKind = { group, version, kind: acceptedNames.kind };
   return {
-    ...(hasStatus ? { status: { name: 'status', kind: own, verbs: views, schema } } : {}),
+    ...(hasStatus
+      ? { status: { name: 'status', kind: ownKind, verbs: subresourceVerbs, schema } }
+      : {}),
     ...(scale === undefined
       ? {}
       : {
           scale: {
             name: 'scale',
             kind: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
-            verbs: views,
+            verbs: subresourceVerbs,
             schema: 'io.k8s.api.autoscaling.v1.Scale',
           },
         }),
@@ -260,16 +269,18 @@ function subresourcesOf(
 }
 
 function deprecationWarning(
-  { group, names, versions }: CustomDefinition,
-  version: CustomVersion,
+  { group, names, versions }: ParsedCrd,
+  version: CrdVersion,
 ): string | undefined {
   if (!version.isDeprecated) return undefined;
   if (version.deprecationWarning !== undefined) return version.deprecationWarning;
-  const head = `${group}/${version.name} ${names.kind} is deprecated`;
-  const [better] = versions
+  const message = `${group}/${version.name} ${names.kind} is deprecated`;
+  const [replacement] = versions
     .filter(({ isServed, isDeprecated }) => isServed && !isDeprecated)
     .map(({ name }) => name)
     .filter((name) => compareVersions(name, version.name) < 0)
     .sort(compareVersions);
-  return better === undefined ? head : `${head}; use ${group}/${better} ${names.kind}`;
+  return replacement === undefined
+    ? message
+    : `${message}; use ${group}/${replacement} ${names.kind}`;
 }

@@ -2,7 +2,13 @@
 // version keeps a setting at the top of the spec when all versions of the CRD share it.
 import { cloneJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { child, children, ensure, text, texts } from '../kinds/validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getOrCreateObject,
+  getString,
+  getStrings,
+} from '../kinds/validation/field-accessors.js';
 
 /** Maps each shared field of a v1beta1 spec to its name within a version. */
 const sharedFields: Readonly<Record<string, string>> = {
@@ -15,16 +21,16 @@ const sharedFields: Readonly<Record<string, string>> = {
 /** Converts the spec to v1 in place. A CRD of any other version is returned unchanged. */
 export function crdFromV1beta1(crd: KubeObject): KubeObject {
   if (crd.apiVersion !== 'apiextensions.k8s.io/v1beta1') return crd;
-  const spec = ensure(crd, 'spec');
+  const spec = getOrCreateObject(crd, 'spec');
   const { version = null } = spec;
-  const listed = children(spec, 'versions');
+  const listed = getObjects(spec, 'versions');
   const versions = listed.length > 0 ? listed : [{ name: version, served: true, storage: true }];
   spec['versions'] = versions.map((it) => convertVersion(it, spec));
   for (const name of ['version', ...Object.keys(sharedFields)]) Reflect.deleteProperty(spec, name);
   // The default is true in v1beta1 and false in v1, where false is omitted.
   if (spec['preserveUnknownFields'] === false) delete spec['preserveUnknownFields'];
   else spec['preserveUnknownFields'] = true;
-  const conversion = child(spec, 'conversion');
+  const conversion = getObject(spec, 'conversion');
   if (conversion !== undefined) spec['conversion'] = convertConversion(conversion);
   return crd;
 }
@@ -35,7 +41,7 @@ function convertVersion(version: JsonObject, spec: JsonObject): JsonObject {
     const value = spec[field] ?? null;
     if (value !== null) result[name] = cloneJson(value);
   }
-  const columns = children(result, 'additionalPrinterColumns');
+  const columns = getObjects(result, 'additionalPrinterColumns');
   if (columns.length > 0)
     result['additionalPrinterColumns'] = columns.map(({ JSONPath: jsonPath = '', ...column }) => ({
       ...column,
@@ -45,10 +51,10 @@ function convertVersion(version: JsonObject, spec: JsonObject): JsonObject {
 }
 
 function convertConversion(conversion: JsonObject): JsonObject {
-  const strategy = text(conversion, 'strategy');
+  const strategy = getString(conversion, 'strategy');
   if (strategy !== 'Webhook') return { strategy };
-  const clientConfig = child(conversion, 'webhookClientConfig');
-  const reviews = texts(conversion, 'conversionReviewVersions');
+  const clientConfig = getObject(conversion, 'webhookClientConfig');
+  const reviews = getStrings(conversion, 'conversionReviewVersions');
   const webhook = {
     ...(clientConfig === undefined ? {} : { clientConfig }),
     conversionReviewVersions: reviews.length > 0 ? [...reviews] : ['v1beta1'],

@@ -3,15 +3,15 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 
 export interface Cipher {
-  seal(plain: Uint8Array, key: Uint8Array): Uint8Array;
+  encrypt(plaintext: Uint8Array, key: Uint8Array): Uint8Array;
   /** Throws an Error if the value was not encrypted with the same secret. */
-  open(sealed: Uint8Array, key: Uint8Array): Uint8Array;
+  decrypt(ciphertext: Uint8Array, key: Uint8Array): Uint8Array;
 }
 
 export interface CipherKind {
   /** The valid secret lengths, in bytes. */
   readonly lengths: readonly number[];
-  readonly make: (secret: Uint8Array) => Promise<Cipher> | Cipher;
+  readonly create: (secret: Uint8Array) => Promise<Cipher> | Cipher;
 }
 
 export type CipherName = 'aesgcm' | 'aescbc' | 'secretbox';
@@ -19,9 +19,9 @@ export type CipherName = 'aesgcm' | 'aescbc' | 'secretbox';
 const aesLengths = [16, 24, 32];
 
 export const cipherKinds: Readonly<Record<CipherName, CipherKind>> = {
-  aesgcm: { lengths: aesLengths, make: aesGcm },
-  aescbc: { lengths: aesLengths, make: aesCbc },
-  secretbox: { lengths: [32], make: secretbox },
+  aesgcm: { lengths: aesLengths, create: aesGcm },
+  aescbc: { lengths: aesLengths, create: aesCbc },
+  secretbox: { lengths: [32], create: secretbox },
 };
 
 const gcmNonceBytes = 12;
@@ -32,20 +32,20 @@ function aesGcm(secret: Uint8Array): Cipher {
   // Safe because the only valid lengths are those in `aesLengths`.
   const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm';
   return {
-    seal: (plain, key) => {
+    encrypt: (plaintext, key) => {
       const nonce = randomBytes(gcmNonceBytes);
       const cipher = createCipheriv(algorithm, secret, nonce).setAAD(key);
-      return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
+      return Buffer.concat([nonce, cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]);
     },
-    open: (sealed, key) => {
-      const tagAt = sealed.length - gcmTagBytes;
+    decrypt: (ciphertext, key) => {
+      const tagAt = ciphertext.length - gcmTagBytes;
       if (tagAt < gcmNonceBytes)
         throw new Error('the stored data was shorter than the required size');
-      const nonce = sealed.subarray(0, gcmNonceBytes);
+      const nonce = ciphertext.subarray(0, gcmNonceBytes);
       const decipher = createDecipheriv(algorithm, secret, nonce, { authTagLength: gcmTagBytes })
         .setAAD(key)
-        .setAuthTag(sealed.subarray(tagAt));
-      return whole(decipher, sealed.subarray(gcmNonceBytes, tagAt), authenticationFailed);
+        .setAuthTag(ciphertext.subarray(tagAt));
+      return decryptAll(decipher, ciphertext.subarray(gcmNonceBytes, tagAt), authenticationFailed);
     },
   };
 }
@@ -57,16 +57,16 @@ const cbcBlockBytes = 16;
 function aesCbc(secret: Uint8Array): Cipher {
   const algorithm = `aes-${secret.length * 8}-cbc`;
   return {
-    seal: (plain) => {
-      const vector = randomBytes(cbcBlockBytes);
-      const cipher = createCipheriv(algorithm, secret, vector);
-      return Buffer.concat([vector, cipher.update(plain), cipher.final()]);
+    encrypt: (plaintext) => {
+      const iv = randomBytes(cbcBlockBytes);
+      const cipher = createCipheriv(algorithm, secret, iv);
+      return Buffer.concat([iv, cipher.update(plaintext), cipher.final()]);
     },
-    open: (sealed) => {
-      if (sealed.length < 2 * cbcBlockBytes)
+    decrypt: (ciphertext) => {
+      if (ciphertext.length < 2 * cbcBlockBytes)
         throw new Error('the stored data was shorter than the required size');
-      const decipher = createDecipheriv(algorithm, secret, sealed.subarray(0, cbcBlockBytes));
-      return whole(decipher, sealed.subarray(cbcBlockBytes), 'invalid padding on input');
+      const decipher = createDecipheriv(algorithm, secret, ciphertext.subarray(0, cbcBlockBytes));
+      return decryptAll(decipher, ciphertext.subarray(cbcBlockBytes), 'invalid padding on input');
     },
   };
 }
@@ -77,14 +77,14 @@ const boxNonceBytes = 24;
 async function secretbox(secret: Uint8Array): Promise<Cipher> {
   const { xsalsa20poly1305 } = await import('@noble/ciphers/salsa.js');
   return {
-    seal: (plain) => {
+    encrypt: (plaintext) => {
       const nonce = randomBytes(boxNonceBytes);
-      return Buffer.concat([nonce, xsalsa20poly1305(secret, nonce).encrypt(plain)]);
+      return Buffer.concat([nonce, xsalsa20poly1305(secret, nonce).encrypt(plaintext)]);
     },
-    open: (sealed) => {
+    decrypt: (ciphertext) => {
       try {
-        const nonce = sealed.subarray(0, boxNonceBytes);
-        return xsalsa20poly1305(secret, nonce).decrypt(sealed.subarray(boxNonceBytes));
+        const nonce = ciphertext.subarray(0, boxNonceBytes);
+        return xsalsa20poly1305(secret, nonce).decrypt(ciphertext.subarray(boxNonceBytes));
       } catch (cause) {
         throw new Error(authenticationFailed, { cause });
       }
@@ -93,16 +93,16 @@ async function secretbox(secret: Uint8Array): Promise<Cipher> {
 }
 
 /** Avoids Node's buffer pool where possible, because a cached slice would retain its whole slab. */
-function whole(
+function decryptAll(
   decipher: ReturnType<typeof createDecipheriv>,
-  sealed: Uint8Array,
-  refusal: string,
+  ciphertext: Uint8Array,
+  errorMessage: string,
 ): Uint8Array {
   try {
-    const head = decipher.update(sealed);
+    const head = decipher.update(ciphertext);
     const rest = decipher.final();
     return rest.length === 0 ? head : Buffer.concat([head, rest]);
   } catch (cause) {
-    throw new Error(refusal, { cause });
+    throw new Error(errorMessage, { cause });
   }
 }

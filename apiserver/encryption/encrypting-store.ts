@@ -1,7 +1,11 @@
 // A store decorator that implements encryption at rest. Clients that read the underlying store,
 // through the etcd API or /inspect, see ciphertext.
-import { largeBytes, laterTurn, shareTurn } from '../../runtime/scheduler/yield.js';
-import { StoreAround } from '../storage/store-decorator.js';
+import {
+  largeObjectBytes,
+  yieldToEventLoop,
+  yieldIfOverBudget,
+} from '../../runtime/scheduler/yield.js';
+import { StoreDecorator } from '../storage/store-decorator.js';
 import type { DecryptingStore } from '../storage/decryption-state.js';
 import { decodeKey } from '../storage/store-keys.js';
 import type {
@@ -18,42 +22,42 @@ import type {
   WatchQuery,
 } from '../../store/index.js';
 import {
-  openValue,
-  sealValue,
-  type KeysOfResource,
-  type SealedResource,
+  decryptValue,
+  encryptValue,
+  type EncryptionKeyLookup,
+  type EncryptedResource,
 } from './value-transformer.js';
 
-export interface Sealing {
+export interface EncryptionDeps {
   /** Returns the current keys, which change when the configuration is reloaded. */
-  readonly keys: () => KeysOfResource;
+  readonly keys: () => EncryptionKeyLookup;
   /** Returns undefined for keys that do not hold API objects. */
-  readonly resourceOf: (storeKey: string) => SealedResource | undefined;
+  readonly resourceOf: (storeKey: string) => EncryptedResource | undefined;
 }
 
-export class SealedStore extends StoreAround implements DecryptingStore {
-  readonly #sealing: Sealing;
+export class EncryptingStore extends StoreDecorator implements DecryptingStore {
+  readonly #encryption: EncryptionDeps;
 
-  constructor(store: KeyValueStore, sealing: Sealing) {
+  constructor(store: KeyValueStore, encryption: EncryptionDeps) {
     super(store);
-    this.#sealing = sealing;
+    this.#encryption = encryption;
   }
 
   override async range(query: RangeQuery): Promise<RangeResult> {
-    return this.#openRange(await this.store.range(query));
+    return this.#decryptRange(await this.store.range(query));
   }
 
   /** Value comparisons are not translated, because encryption is not deterministic. */
   override async txn(txn: Txn): Promise<TxnResult> {
-    const success = txn.success.map((op) => this.#seal(op));
-    const failure = txn.failure.map((op) => this.#seal(op));
-    return this.#openTxn(await this.store.txn({ ...txn, success, failure }));
+    const success = txn.success.map((op) => this.#encryptOp(op));
+    const failure = txn.failure.map((op) => this.#encryptOp(op));
+    return this.#decryptTxn(await this.store.txn({ ...txn, success, failure }));
   }
 
   override async *watch(query: WatchQuery, signal: AbortSignal): AsyncGenerator<WatchBatch> {
     for await (const batch of this.store.watch(query, signal)) {
       const events: WatchEvent[] = [];
-      for (const event of batch.events) events.push(await this.#openEvent(event));
+      for (const event of batch.events) events.push(await this.#decryptEvent(event));
       yield { ...batch, events };
     }
   }
@@ -61,56 +65,61 @@ export class SealedStore extends StoreAround implements DecryptingStore {
   /** Returns the plaintext of a value, or the value itself if it cannot be decrypted. */
   decrypt({ key, value }: KeyValue): Uint8Array {
     const resource = this.#resourceOf(key);
-    return resource === undefined ? value : openValue(this.#sealing.keys()(resource), value, key);
+    return resource === undefined
+      ? value
+      : decryptValue(this.#encryption.keys()(resource), value, key);
   }
 
-  #seal(op: Op): Op {
+  #encryptOp(op: Op): Op {
     if (op.type !== 'put') return op;
     const resource = this.#resourceOf(op.key);
     if (resource === undefined) return op;
-    return { ...op, value: sealValue(this.#sealing.keys()(resource), op.value, op.key) };
+    return { ...op, value: encryptValue(this.#encryption.keys()(resource), op.value, op.key) };
   }
 
-  async #openTxn(result: TxnResult): Promise<TxnResult> {
+  async #decryptTxn(result: TxnResult): Promise<TxnResult> {
     const responses: OpResult[] = [];
     for (const response of result.responses)
       responses.push(
         response.type === 'range'
-          ? { ...response, kvs: await this.#openAll(response.kvs) }
+          ? { ...response, kvs: await this.#decryptAll(response.kvs) }
           : response,
       );
     return { ...result, responses };
   }
 
-  async #openRange(result: RangeResult): Promise<RangeResult> {
-    return { ...result, kvs: await this.#openAll(result.kvs) };
+  async #decryptRange(result: RangeResult): Promise<RangeResult> {
+    return { ...result, kvs: await this.#decryptAll(result.kvs) };
   }
 
-  async #openAll(kvs: readonly KeyValue[]): Promise<KeyValue[]> {
-    const opened: KeyValue[] = [];
-    for (const kv of kvs) opened.push(await this.#open(kv));
-    return opened;
+  async #decryptAll(kvs: readonly KeyValue[]): Promise<KeyValue[]> {
+    const decrypted: KeyValue[] = [];
+    for (const kv of kvs) decrypted.push(await this.#decryptKv(kv));
+    return decrypted;
   }
 
-  async #openEvent(event: WatchEvent): Promise<WatchEvent> {
+  async #decryptEvent(event: WatchEvent): Promise<WatchEvent> {
     const { kv, prevKv } = event;
-    const opened = event.type === 'put' ? { ...event, kv: await this.#open(kv) } : event;
-    return prevKv === undefined ? opened : { ...opened, prevKv: await this.#open(prevKv) };
+    const decrypted = event.type === 'put' ? { ...event, kv: await this.#decryptKv(kv) } : event;
+    return prevKv === undefined
+      ? decrypted
+      : { ...decrypted, prevKv: await this.#decryptKv(prevKv) };
   }
 
   /** Skips empty values, which keys-only reads return. */
-  async #open(kv: KeyValue): Promise<KeyValue> {
+  async #decryptKv(kv: KeyValue): Promise<KeyValue> {
     if (kv.value.length === 0) return kv;
     const resource = this.#resourceOf(kv.key);
     if (resource === undefined) return kv;
     // Yield so that decrypting a large range does not block the event loop.
     const { length } = kv.value;
-    await (shareTurn(length) ?? (length > largeBytes ? laterTurn() : undefined));
-    const keysNow = (): ReturnType<KeysOfResource> => this.#sealing.keys()(resource);
-    return { ...kv, value: openValue(keysNow(), kv.value, kv.key, keysNow) };
+    await (yieldIfOverBudget(length) ??
+      (length > largeObjectBytes ? yieldToEventLoop() : undefined));
+    const currentKeys = (): ReturnType<EncryptionKeyLookup> => this.#encryption.keys()(resource);
+    return { ...kv, value: decryptValue(currentKeys(), kv.value, kv.key, currentKeys) };
   }
 
-  #resourceOf(key: Uint8Array): SealedResource | undefined {
-    return this.#sealing.resourceOf(decodeKey(key));
+  #resourceOf(key: Uint8Array): EncryptedResource | undefined {
+    return this.#encryption.resourceOf(decodeKey(key));
   }
 }

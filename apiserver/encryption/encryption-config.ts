@@ -3,22 +3,27 @@
 import {
   readConfigFile,
   struct,
-  texts,
-  versionsOfConfig,
+  stringFields,
+  configApiVersions,
   type ConfigKind,
 } from '../apimachinery/config-file.js';
 import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.js';
 import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
-import { child, children, text, texts as textsIn } from '../kinds/validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getString,
+  getStrings as textsIn,
+} from '../kinds/validation/field-accessors.js';
 import { cipherKinds, type CipherName } from './ciphers.js';
-import { isMeant, resourceErrors } from './resource-patterns.js';
-import type { KeysOfResource, SealingKey } from './value-transformer.js';
+import { matchesResource, resourceErrors } from './resource-patterns.js';
+import type { EncryptionKeyLookup, EncryptionKey } from './value-transformer.js';
 
 const keys = struct('KeysConfiguration', {
-  keys: { list: struct('Key', texts('name', 'secret')) },
+  keys: { list: struct('Key', stringFields('name', 'secret')) },
 });
 const configuration: ConfigKind = {
-  kinds: { EncryptionConfiguration: versionsOfConfig('v1'), EncryptionConfig: ['v1'] },
+  kinds: { EncryptionConfiguration: configApiVersions('v1'), EncryptionConfig: ['v1'] },
   shape: struct('EncryptionConfiguration', {
     resources: {
       list: struct('ResourceConfiguration', {
@@ -38,27 +43,28 @@ const cipherNames: readonly CipherName[] = ['aesgcm', 'aescbc', 'secretbox'];
 const providerNames = [...cipherNames, 'identity', 'kms'];
 
 /** Returns the keys for each resource. Throws an Error if the configuration is invalid. */
-export async function readEncryptionConfig(source: string): Promise<KeysOfResource> {
-  const entries = children(readConfigFile(source, configuration), 'resources');
-  const [error] = errorsOf(entries);
+export async function readEncryptionConfig(source: string): Promise<EncryptionKeyLookup> {
+  const entries = getObjects(readConfigFile(source, configuration), 'resources');
+  const [error] = validateEntries(entries);
   if (error !== undefined) throw new Error(`${error.field}: ${error.message}`);
-  const sealed = await Promise.all(
+  const resourceConfigs = await Promise.all(
     entries.map(async (entry) => ({
       names: textsIn(entry, 'resources'),
-      keys: (await Promise.all(children(entry, 'providers').map(keysOf))).flat(),
+      keys: (await Promise.all(getObjects(entry, 'providers').map(createKeys))).flat(),
     })),
   );
   // The first matching entry wins.
   return (resource) =>
-    sealed.find(({ names }) => names.some((name) => isMeant(name, resource)))?.keys;
+    resourceConfigs.find(({ names }) => names.some((name) => matchesResource(name, resource)))
+      ?.keys;
 }
 
-function errorsOf(entries: readonly JsonObject[]): FieldError[] {
+function validateEntries(entries: readonly JsonObject[]): FieldError[] {
   if (entries.length === 0) return [atLeastOne('resources')];
   return entries.flatMap((entry, at) => {
     const path = `resources[${at}]`;
     const names = textsIn(entry, 'resources');
-    const providers = children(entry, 'providers');
+    const providers = getObjects(entry, 'providers');
     return [
       ...(names.length === 0 ? [atLeastOne(`${path}.resources`)] : []),
       ...resourceErrors(names, `${path}.resources`),
@@ -93,7 +99,7 @@ function providerErrors(provider: JsonObject, path: string): FieldError[] {
   if (name === 'kms') return [invalid(`${path}.kms`, 'REDACTED', 'key services are not supported')];
   const cipher = cipherNames.find((each) => each === name);
   if (cipher === undefined) return [];
-  const keys = children(provider, cipher, 'keys');
+  const keys = getObjects(provider, cipher, 'keys');
   if (keys.length === 0)
     return [required(`${path}.${cipher}.keys`, 'at least one keys is required')];
   return keys.flatMap((key, at) => keyErrors(key, cipher, `${path}.${cipher}.keys[${at}]`));
@@ -101,9 +107,9 @@ function providerErrors(provider: JsonObject, path: string): FieldError[] {
 
 function keyErrors(key: JsonObject, cipher: CipherName, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  if (text(key, 'name') === '')
+  if (getString(key, 'name') === '')
     errors.push(required(`${path}.name`, 'name is a mandatory field for a key'));
-  const secret = text(key, 'secret');
+  const secret = getString(key, 'secret');
   const { lengths } = cipherKinds[cipher];
   const bytes = Buffer.from(secret, 'base64');
   if (secret === '')
@@ -121,13 +127,13 @@ function keyErrors(key: JsonObject, cipher: CipherName, path: string): FieldErro
   return errors;
 }
 
-async function keysOf(provider: JsonObject): Promise<SealingKey[]> {
-  const name = cipherNames.find((each) => child(provider, each) !== undefined);
+async function createKeys(provider: JsonObject): Promise<EncryptionKey[]> {
+  const name = cipherNames.find((each) => getObject(provider, each) !== undefined);
   if (name === undefined) return [{ prefix: new Uint8Array(), cipher: undefined }];
   return Promise.all(
-    children(provider, name, 'keys').map(async (key) => ({
-      prefix: Buffer.from(`k8s:enc:${name}:v1:${text(key, 'name')}:`),
-      cipher: await cipherKinds[name].make(Buffer.from(text(key, 'secret'), 'base64')),
+    getObjects(provider, name, 'keys').map(async (key) => ({
+      prefix: Buffer.from(`k8s:enc:${name}:v1:${getString(key, 'name')}:`),
+      cipher: await cipherKinds[name].create(Buffer.from(getString(key, 'secret'), 'base64')),
     })),
   );
 }

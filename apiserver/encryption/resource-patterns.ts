@@ -1,7 +1,7 @@
 // Matches and validates the resource patterns of an EncryptionConfiguration: `secrets`,
 // `widgets.example.com`, `*.apps`, `*.` (the core group) and `*.*` (all resources).
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
-import type { SealedResource } from './value-transformer.js';
+import type { EncryptedResource } from './value-transformer.js';
 
 interface Pattern {
   readonly plural: string;
@@ -9,15 +9,15 @@ interface Pattern {
 }
 
 /** A name without a dot is in the core group. */
-function patternOf(name: string): Pattern {
+function parsePattern(name: string): Pattern {
   const dot = name.indexOf('.');
   return dot < 0
     ? { plural: name, group: '' }
     : { plural: name.slice(0, dot), group: name.slice(dot + 1) };
 }
 
-export function isMeant(name: string, { group, plural }: SealedResource): boolean {
-  const pattern = patternOf(name);
+export function matchesResource(name: string, { group, plural }: EncryptedResource): boolean {
+  const pattern = parsePattern(name);
   if (pattern.plural !== '*') return pattern.plural === plural && pattern.group === group;
   return pattern.group === '*' || pattern.group === group;
 }
@@ -56,7 +56,7 @@ const rules: readonly Rule[] = [
 
 export function resourceErrors(names: readonly string[], path: string): FieldError[] {
   const errors = names.flatMap((name, index) => {
-    const pattern = patternOf(name);
+    const pattern = parsePattern(name);
     const broken = rules.find(([isWrong]) => isWrong(pattern, name));
     return broken === undefined ? [] : [invalid(`${path}[${index}]`, name, broken[1])];
   });
@@ -73,6 +73,6 @@ const overlapping =
   "using overlapping resources such as 'secrets' and '*.' in the same resource list is not allowed as they will be masked";
 
 function covers(wide: string, name: string): boolean {
-  const [all, one] = [patternOf(wide), patternOf(name)];
+  const [all, one] = [parsePattern(wide), parsePattern(name)];
   return all.plural === '*' && (all.group === '*' || all.group === one.group);
 }

@@ -1,8 +1,8 @@
 // Flags that select and configure admission plugins.
-import { must, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
+import { requireFlag, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
 import { admissionPlugins, integerIn, nonEmpty } from './parser/value-parsers.js';
 
-const secondsMax = 2 ** 31 - 1;
+const maxSeconds = 2 ** 31 - 1;
 
 export const admissionFlags = {
   'enable-admission-plugins': {
@@ -29,13 +29,13 @@ export const admissionFlags = {
     value: 'SECONDS',
     fallback: '300',
     help: 'Default tolerationSeconds for the node.kubernetes.io/not-ready taint.',
-    parse: integerIn(0, secondsMax),
+    parse: integerIn(0, maxSeconds),
   },
   'default-unreachable-toleration-seconds': {
     value: 'SECONDS',
     fallback: '300',
     help: 'Default tolerationSeconds for the node.kubernetes.io/unreachable taint.',
-    parse: integerIn(0, secondsMax),
+    parse: integerIn(0, maxSeconds),
   },
 } as const satisfies FlagTable;
 
@@ -61,8 +61,8 @@ export function admissionConfig(values: FlagValues<typeof admissionFlags>): Admi
     ...{ enabled, disabled },
     configFile: values['admission-control-config-file'],
     tolerationSeconds: {
-      notReady: must(values, 'default-not-ready-toleration-seconds'),
-      unreachable: must(values, 'default-unreachable-toleration-seconds'),
+      notReady: requireFlag(values, 'default-not-ready-toleration-seconds'),
+      unreachable: requireFlag(values, 'default-unreachable-toleration-seconds'),
     },
   };
 }

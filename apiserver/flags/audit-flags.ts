@@ -1,5 +1,5 @@
 // Flags for the audit log's destination, policy and rotation.
-import { must, type FlagTable, type FlagValues } from './parser/parse.js';
+import { requireFlag, type FlagTable, type FlagValues } from './parser/parse.js';
 import { boolean, integerIn, nonEmpty } from './parser/value-parsers.js';
 
 export const auditFlags = {
@@ -49,21 +49,21 @@ export interface AuditConfig {
 }
 
 export interface AuditRotation {
-  readonly bytesMax: number;
+  readonly maxBytes: number;
   /** The number of rotated files to retain. 0 means no limit. */
-  readonly countMax: number;
+  readonly maxBackups: number;
   /** The number of days to retain rotated files. 0 means no limit. */
-  readonly daysMax: number;
-  readonly isPacked: boolean;
+  readonly maxAgeDays: number;
+  readonly isCompressed: boolean;
 }
 
 export const auditConfig = (values: FlagValues<typeof auditFlags>): AuditConfig => ({
   path: values['audit-log-path'],
   policyFile: values['audit-policy-file'],
   rotation: {
-    bytesMax: must(values, 'audit-log-maxsize') * 2 ** 20 || Infinity,
-    countMax: must(values, 'audit-log-maxbackup'),
-    daysMax: must(values, 'audit-log-maxage'),
-    isPacked: must(values, 'audit-log-compress'),
+    maxBytes: requireFlag(values, 'audit-log-maxsize') * 2 ** 20 || Infinity,
+    maxBackups: requireFlag(values, 'audit-log-maxbackup'),
+    maxAgeDays: requireFlag(values, 'audit-log-maxage'),
+    isCompressed: requireFlag(values, 'audit-log-compress'),
   },
 });

@@ -1,15 +1,15 @@
 // Builds the authentication configuration from flags. Conflicting flags cause a UsageError with
 // kube-apiserver's message.
-import { must, UsageError, type FlagValues } from './parser/parse.js';
-import type { signInFlags } from './authentication-flags.js';
+import { requireFlag, UsageError, type FlagValues } from './parser/parse.js';
+import type { authenticationFlags } from './authentication-flags.js';
 
-export interface SignInConfig {
+export interface AuthenticationConfig {
   /** The path from --authentication-config. */
   readonly file: string | undefined;
   readonly oidc: OidcConfig | undefined;
   readonly webhook: TokenWebhookConfig | undefined;
   /** True if --anonymous-auth was set. The configuration file must not set `anonymous` then. */
-  readonly isAnonymousChosen: boolean;
+  readonly isAnonymousFlagSet: boolean;
 }
 
 /** Strings that were not provided are empty. */
@@ -32,11 +32,11 @@ export interface TokenWebhookConfig {
   readonly rememberedMs: number;
 }
 
-type Values = FlagValues<typeof signInFlags> & {
+type Values = FlagValues<typeof authenticationFlags> & {
   readonly 'anonymous-auth': boolean | undefined;
 };
 
-export function signInConfig(values: Values): SignInConfig {
+export function authenticationConfig(values: Values): AuthenticationConfig {
   const file = values['authentication-config'];
   const oidc = oidcConfig(values);
   if (file !== undefined && oidc !== undefined)
@@ -47,23 +47,23 @@ export function signInConfig(values: Values): SignInConfig {
   return {
     file,
     oidc,
-    isAnonymousChosen: values['anonymous-auth'] !== undefined,
+    isAnonymousFlagSet: values['anonymous-auth'] !== undefined,
     webhook:
       webhookFile === undefined
         ? undefined
         : {
             file: webhookFile,
-            version: must(values, 'authentication-token-webhook-version'),
-            rememberedMs: must(values, 'authentication-token-webhook-cache-ttl'),
+            version: requireFlag(values, 'authentication-token-webhook-version'),
+            rememberedMs: requireFlag(values, 'authentication-token-webhook-cache-ttl'),
           },
   };
 }
 
 function oidcConfig(values: Values): OidcConfig | undefined {
-  const isGiven = Object.entries(values).some(
+  const hasOidcFlags = Object.entries(values).some(
     ([name, value]) => name.startsWith('oidc-') && value !== undefined,
   );
-  if (!isGiven) return undefined;
+  if (!hasOidcFlags) return undefined;
   const issuerUrl = values['oidc-issuer-url'];
   const clientId = values['oidc-client-id'];
   if (issuerUrl === undefined || clientId === undefined)

@@ -10,7 +10,7 @@ import {
 
 const dayMs = 24 * 3600 * 1000;
 
-export const signInFlags = {
+export const authenticationFlags = {
   'authentication-config': {
     value: 'FILE',
     fallback: undefined,

@@ -1,5 +1,5 @@
 // Flags that select and configure authorizers.
-import { must, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
+import { requireFlag, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
 import {
   authorizationModes,
   durationIn,
@@ -66,8 +66,8 @@ export interface AuthorizationConfig {
   readonly webhook: {
     readonly configFile: string | undefined;
     readonly version: 'v1' | 'v1beta1';
-    readonly allowedMs: number;
-    readonly refusedMs: number;
+    readonly authorizedTtlMs: number;
+    readonly unauthorizedTtlMs: number;
   };
 }
 
@@ -78,12 +78,12 @@ export function authorizationConfig(
   const configFile = values['authorization-config'];
   const policyFile = values['authorization-policy-file'];
   const webhookFile = values['authorization-webhook-config-file'];
-  const asked = values['authorization-mode'];
-  if (configFile !== undefined && (asked !== undefined || webhookFile !== undefined))
+  const requestedModes = values['authorization-mode'];
+  if (configFile !== undefined && (requestedModes !== undefined || webhookFile !== undefined))
     throw new UsageError(
       '--authorization-config can not be specified when --authorization-mode or --authorization-webhook-* flags are defined',
     );
-  const modes = asked ?? (configFile === undefined ? (['RBAC'] as const) : []);
+  const modes = requestedModes ?? (configFile === undefined ? (['RBAC'] as const) : []);
   if (modes.includes('ABAC') && policyFile === undefined)
     throw new UsageError('--authorization-mode=ABAC needs --authorization-policy-file');
   if (modes.includes('Webhook') !== (webhookFile !== undefined))
@@ -94,9 +94,9 @@ export function authorizationConfig(
     ...{ modes, configFile, policyFile },
     webhook: {
       configFile: webhookFile,
-      version: must(values, 'authorization-webhook-version'),
-      allowedMs: must(values, 'authorization-webhook-cache-authorized-ttl'),
-      refusedMs: must(values, 'authorization-webhook-cache-unauthorized-ttl'),
+      version: requireFlag(values, 'authorization-webhook-version'),
+      authorizedTtlMs: requireFlag(values, 'authorization-webhook-cache-authorized-ttl'),
+      unauthorizedTtlMs: requireFlag(values, 'authorization-webhook-cache-unauthorized-ttl'),
     },
   };
 }

@@ -12,18 +12,19 @@ const suites = new Set(
   TLS_RSA_WITH_AES_256_CBC_SHA TLS_RSA_WITH_AES_128_CBC_SHA256 TLS_RSA_WITH_AES_128_GCM_SHA256
   TLS_RSA_WITH_AES_256_GCM_SHA384`.split(/\s+/),
 );
-const ofTls13 = [
+const tls13Suites = [
   'TLS_AES_128_GCM_SHA256',
   'TLS_AES_256_GCM_SHA384',
   'TLS_CHACHA20_POLY1305_SHA256',
 ];
-const gone = /_(RC4_128|3DES_EDE_CBC)_SHA$/;
+const removedSuites = /_(RC4_128|3DES_EDE_CBC)_SHA$/;
 
 /** Parses a comma-separated list of Go names and returns the OpenSSL names. */
 export function cipherSuites(value: string): readonly string[] {
   return list(value).flatMap((name) => {
-    if (ofTls13.includes(name)) return [];
-    if (gone.test(name)) throw new Error(`${name} is insecure and no longer supported by OpenSSL`);
+    if (tls13Suites.includes(name)) return [];
+    if (removedSuites.test(name))
+      throw new Error(`${name} is insecure and no longer supported by OpenSSL`);
     if (!suites.has(name)) throw new Error(`unexpected TLS cipher suite ${JSON.stringify(name)}`);
     return [openSslName(name)];
   });

@@ -1,8 +1,8 @@
 // Builds the validated server configuration from flags, environment variables or library options.
 // The flags are defined in server-flags.ts.
 import { join } from 'node:path';
-import { isGateOn } from './feature-gates.js';
-import { must, parseArguments, UsageError, type FlagValues } from './parser/parse.js';
+import { isGateEnabled } from './feature-gates.js';
+import { requireFlag, parseArguments, UsageError, type FlagValues } from './parser/parse.js';
 import { auditConfig, type AuditConfig } from './audit-flags.js';
 import { admissionConfig, type AdmissionConfig } from './admission-flags.js';
 import { servesStorageMigration } from './runtime-config.js';
@@ -11,7 +11,7 @@ import { authorizationConfig, type AuthorizationConfig } from './authorization-f
 import type { AuthorizationMode } from './parser/value-parsers.js';
 import { flags } from './server-flags.js';
 import { memberConfig, type MemberConfig } from './member-config.js';
-import { signInConfig, type SignInConfig } from './authentication-config.js';
+import { authenticationConfig, type AuthenticationConfig } from './authentication-config.js';
 
 export { flags } from './server-flags.js';
 export type { MemberConfig } from './member-config.js';
@@ -26,7 +26,7 @@ export interface Config {
   /** The path that the admin kubeconfig is written to at startup. If undefined, none is written. */
   readonly kubeconfigPath: string | undefined;
   /** True if --kubeconfig was set explicitly. */
-  readonly isKubeconfigChosen: boolean;
+  readonly isKubeconfigExplicit: boolean;
   readonly storageLayout: 'frontdesk' | 'kubernetes';
   readonly serviceIpRanges: readonly string[];
   readonly nodePortRange: readonly [number, number];
@@ -38,20 +38,20 @@ export interface Config {
   readonly authorization: AuthorizationConfig;
   readonly anonymous: 'public-paths' | 'all' | 'none';
   /** The configuration of OIDC and webhook authentication. */
-  readonly signIn: SignInConfig;
-  readonly accountTokens: AccountTokensConfig;
+  readonly signIn: AuthenticationConfig;
+  readonly accountTokens: ServiceAccountTokenConfig;
   readonly frontProxy: FrontProxyConfig;
   /** Whether bootstrap token authentication is enabled. */
   readonly bootstrapTokens: boolean;
   /** The configuration of encryption at rest. */
   readonly encryption: { readonly path: string | undefined; readonly isReloaded: boolean };
   readonly audit: AuditConfig;
-  readonly inFlight: { readonly readingMax: number; readonly writingMax: number };
+  readonly inFlight: { readonly maxReadOnlyInFlight: number; readonly maxMutatingInFlight: number };
   /** Whether API Priority and Fairness (APF) is enabled. */
   readonly isFair: boolean;
-  readonly connectionsMax: number;
+  readonly maxConnections: number;
   /** The stream limit per connection. 0 disables HTTP/2. */
-  readonly http2StreamsMax: number;
+  readonly maxHttp2Streams: number;
   readonly requestTimeoutMs: number;
   readonly watchTimeoutMinMs: number;
   /** The prefix of all storage keys, such as `/registry`. */
@@ -77,13 +77,13 @@ export interface Config {
 }
 
 /** The configuration of ServiceAccount tokens. */
-export interface AccountTokensConfig {
+export interface ServiceAccountTokenConfig {
   readonly issuers: readonly string[];
   readonly audiences: readonly string[];
   readonly keyFiles: readonly string[];
   readonly signingKeyFile: string | undefined;
   /** The maximum token lifetime. 0 means no limit. */
-  readonly secondsMax: number;
+  readonly maxExpirationSeconds: number;
   readonly extendsExpiration: boolean;
   readonly jwksUrl: string | undefined;
 }
@@ -118,29 +118,33 @@ export interface ExitWith {
  * When a client disconnects, all its streams close in one event-loop iteration. That takes 80 to
  * 100 ms for 1,000 streams.
  */
-const http2StreamsUsual = 500;
+const defaultMaxHttp2Streams = 500;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** @throws UsageError for an unknown, invalid or conflicting flag. */
 export function parseFlags(argv: readonly string[], env: Environment = {}): Config & ProcessConfig {
-  const { flags: values, words } = parseArguments(flags, argv, env);
-  const [word] = words;
-  if (word !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(word)}`);
-  return configOfProcess(values);
+  const { flags: values, positionals } = parseArguments(flags, argv, env);
+  const [positional] = positionals;
+  if (positional !== undefined)
+    throw new UsageError(`unexpected argument: ${JSON.stringify(positional)}`);
+  return buildProcessConfig(values);
 }
 
 /** @throws UsageError if the flags conflict. */
-export function configOfProcess(values: FlagValues<typeof flags>): Config & ProcessConfig {
+export function buildProcessConfig(values: FlagValues<typeof flags>): Config & ProcessConfig {
   return {
-    ...configOf(values),
-    readyFormat: must(values, 'ready-format'),
+    ...buildConfig(values),
+    readyFormat: requireFlag(values, 'ready-format'),
     console: values.console && {
       mayControl: values.console === 'control',
-      port: must(values, 'console-port'),
+      port: requireFlag(values, 'console-port'),
     },
     tracingConfigFile: values['tracing-config-file'],
-    exitWith: { parent: must(values, 'exit-with-parent'), stdin: must(values, 'exit-with-stdin') },
+    exitWith: {
+      parent: requireFlag(values, 'exit-with-parent'),
+      stdin: requireFlag(values, 'exit-with-stdin'),
+    },
   };
 }
 
@@ -148,60 +152,60 @@ export function configOfProcess(values: FlagValues<typeof flags>): Config & Proc
  * Builds the configuration and validates combinations of flags.
  * @throws UsageError if the flags conflict.
  */
-export function configOf(values: FlagValues<typeof flags>): Config {
+export function buildConfig(values: FlagValues<typeof flags>): Config {
   const dataDir = values['data-dir'];
   const store = memberConfig(values);
-  if (must(values, 'in-memory') && store.peers.listenUrls.length > 0) {
+  if (requireFlag(values, 'in-memory') && store.peers.listenUrls.length > 0) {
     // After a restart, the member would have lost its Raft votes.
     throw new UsageError(
       '--in-memory cannot be used with --listen-peer-urls: a cluster member must persist its Raft log',
     );
   }
   return {
-    bindAddress: must(values, 'bind-address'),
-    port: must(values, 'secure-port'),
+    bindAddress: requireFlag(values, 'bind-address'),
+    port: requireFlag(values, 'secure-port'),
     dataDir,
-    inMemory: must(values, 'in-memory'),
+    inMemory: requireFlag(values, 'in-memory'),
     kubeconfigPath: values.kubeconfig ?? (dataDir && join(dataDir, 'kubeconfig')),
-    isKubeconfigChosen: values.kubeconfig !== undefined,
-    storageLayout: must(values, 'storage-layout'),
-    serviceIpRanges: must(values, 'service-cluster-ip-range'),
-    nodePortRange: must(values, 'service-node-port-range'),
+    isKubeconfigExplicit: values.kubeconfig !== undefined,
+    storageLayout: requireFlag(values, 'storage-layout'),
+    serviceIpRanges: requireFlag(values, 'service-cluster-ip-range'),
+    nodePortRange: requireFlag(values, 'service-node-port-range'),
     clientCaFile: values['client-ca-file'],
     servingFiles: servingFiles(values),
-    certDirFiles: filesOfCertDir(values['cert-dir']),
+    certDirFiles: certDirFiles(values['cert-dir']),
     tokenFile: values['token-auth-file'],
     authorization: authorizationConfig(values),
     anonymous: anonymousMode(values['anonymous-auth'], values['authorization-mode'] ?? []),
-    signIn: signInConfig(values),
+    signIn: authenticationConfig(values),
     accountTokens: accountTokens(values),
     frontProxy: frontProxy(values),
-    bootstrapTokens: must(values, 'enable-bootstrap-token-auth'),
+    bootstrapTokens: requireFlag(values, 'enable-bootstrap-token-auth'),
     encryption: {
       path: values['encryption-provider-config'],
-      isReloaded: must(values, 'encryption-provider-config-automatic-reload'),
+      isReloaded: requireFlag(values, 'encryption-provider-config-automatic-reload'),
     },
     audit: auditConfig(values),
     inFlight: {
-      readingMax: must(values, 'max-requests-inflight'),
-      writingMax: must(values, 'max-mutating-requests-inflight'),
+      maxReadOnlyInFlight: requireFlag(values, 'max-requests-inflight'),
+      maxMutatingInFlight: requireFlag(values, 'max-mutating-requests-inflight'),
     },
-    isFair: must(values, 'enable-priority-and-fairness'),
-    connectionsMax: must(values, 'max-connections'),
-    http2StreamsMax: must(values, 'disable-http2-serving')
+    isFair: requireFlag(values, 'enable-priority-and-fairness'),
+    maxConnections: requireFlag(values, 'max-connections'),
+    maxHttp2Streams: requireFlag(values, 'disable-http2-serving')
       ? 0
-      : must(values, 'http2-max-streams-per-connection') || http2StreamsUsual,
-    requestTimeoutMs: must(values, 'request-timeout'),
-    watchTimeoutMinMs: must(values, 'min-request-timeout') * 1000,
+      : requireFlag(values, 'http2-max-streams-per-connection') || defaultMaxHttp2Streams,
+    requestTimeoutMs: requireFlag(values, 'request-timeout'),
+    watchTimeoutMinMs: requireFlag(values, 'min-request-timeout') * 1000,
     admissionPlugins: admissionConfig(values),
-    webhookServiceUrls: urlsOfServices(values['webhook-service-url']),
-    constrainedImpersonation: isGateOn('ConstrainedImpersonation', values['feature-gates']),
+    webhookServiceUrls: parseServiceUrls(values['webhook-service-url']),
+    constrainedImpersonation: isGateEnabled('ConstrainedImpersonation', values['feature-gates']),
     storageMigration: servesStorageMigration(values['runtime-config'], values['feature-gates']),
-    allowPrivileged: must(values, 'allow-privileged'),
-    controllers: must(values, 'controllers'),
-    keyRoot: must(values, 'etcd-prefix'),
-    compactEveryMs: must(values, 'etcd-compaction-interval'),
-    eventTtlMs: must(values, 'event-ttl'),
+    allowPrivileged: requireFlag(values, 'allow-privileged'),
+    controllers: requireFlag(values, 'controllers'),
+    keyRoot: requireFlag(values, 'etcd-prefix'),
+    compactEveryMs: requireFlag(values, 'etcd-compaction-interval'),
+    eventTtlMs: requireFlag(values, 'event-ttl'),
     etcd: etcdConfig(values, store),
     store,
   };
@@ -209,23 +213,23 @@ export function configOf(values: FlagValues<typeof flags>): Config {
 
 type Values = FlagValues<typeof flags>;
 
-const accountTokens = (values: Values): AccountTokensConfig => ({
-  issuers: must(values, 'service-account-issuer'),
-  audiences: values['api-audiences'] ?? must(values, 'service-account-issuer'),
+const accountTokens = (values: Values): ServiceAccountTokenConfig => ({
+  issuers: requireFlag(values, 'service-account-issuer'),
+  audiences: values['api-audiences'] ?? requireFlag(values, 'service-account-issuer'),
   keyFiles: values['service-account-key-file'] ?? [],
   signingKeyFile: values['service-account-signing-key-file'],
-  secondsMax: must(values, 'service-account-max-token-expiration') / 1000,
-  extendsExpiration: must(values, 'service-account-extend-token-expiration'),
+  maxExpirationSeconds: requireFlag(values, 'service-account-max-token-expiration') / 1000,
+  extendsExpiration: requireFlag(values, 'service-account-extend-token-expiration'),
   jwksUrl: values['service-account-jwks-uri'],
 });
 
 const frontProxy = (values: Values): FrontProxyConfig => ({
   caFile: values['requestheader-client-ca-file'],
   allowedNames: values['requestheader-allowed-names'] ?? [],
-  userHeaders: must(values, 'requestheader-username-headers'),
-  uidHeaders: must(values, 'requestheader-uid-headers'),
-  groupHeaders: must(values, 'requestheader-group-headers'),
-  extraPrefixes: must(values, 'requestheader-extra-headers-prefix'),
+  userHeaders: requireFlag(values, 'requestheader-username-headers'),
+  uidHeaders: requireFlag(values, 'requestheader-uid-headers'),
+  groupHeaders: requireFlag(values, 'requestheader-group-headers'),
+  extraPrefixes: requireFlag(values, 'requestheader-extra-headers-prefix'),
 });
 
 function servingFiles(values: Values): Config['servingFiles'] {
@@ -238,12 +242,12 @@ function servingFiles(values: Values): Config['servingFiles'] {
   return { certificate, key };
 }
 
-function filesOfCertDir(folder: string | undefined): Config['certDirFiles'] {
-  if (folder === undefined) return undefined;
-  return { certificate: join(folder, 'apiserver.crt'), key: join(folder, 'apiserver.key') };
+function certDirFiles(directory: string | undefined): Config['certDirFiles'] {
+  if (directory === undefined) return undefined;
+  return { certificate: join(directory, 'apiserver.crt'), key: join(directory, 'apiserver.key') };
 }
 
-const urlsOfServices = (items: readonly string[] = []): Config['webhookServiceUrls'] =>
+const parseServiceUrls = (items: readonly string[] = []): Config['webhookServiceUrls'] =>
   Object.fromEntries(
     items.map((item) => [item.slice(0, item.indexOf('=')), item.slice(item.indexOf('=') + 1)]),
   );

@@ -1,14 +1,14 @@
 // Builds the configuration for connecting to an external etcd.
-import { must, UsageError, type FlagValues } from './parser/parse.js';
+import { requireFlag, UsageError, type FlagValues } from './parser/parse.js';
 import type { etcdFlags } from './etcd-flags.js';
 import type { MemberConfig } from './member-config.js';
 
 export interface EtcdConfig {
   readonly endpoints: readonly string[];
-  readonly authorityFile: string | undefined;
+  readonly caFile: string | undefined;
   readonly clientFiles: { readonly certificate: string; readonly key: string } | undefined;
-  readonly healthMaxMs: number;
-  readonly readyMaxMs: number;
+  readonly healthTimeoutMs: number;
+  readonly readyTimeoutMs: number;
 }
 
 /** Returns undefined if the server uses its embedded store. */
@@ -31,9 +31,9 @@ export function etcdConfig(
   }
   return {
     endpoints,
-    authorityFile: values['etcd-cafile'],
+    caFile: values['etcd-cafile'],
     clientFiles: certificate === undefined || key === undefined ? undefined : { certificate, key },
-    healthMaxMs: must(values, 'etcd-healthcheck-timeout'),
-    readyMaxMs: must(values, 'etcd-readycheck-timeout'),
+    healthTimeoutMs: requireFlag(values, 'etcd-healthcheck-timeout'),
+    readyTimeoutMs: requireFlag(values, 'etcd-readycheck-timeout'),
   };
 }

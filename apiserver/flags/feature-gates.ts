@@ -4,13 +4,13 @@
 import { boolean, list } from './parser/value-parsers.js';
 
 /** The gates that can be toggled, with their defaults. */
-const switchedGates = { StorageVersionMigrator: false, ConstrainedImpersonation: true };
-type SwitchedGate = keyof typeof switchedGates;
+const configurableGates = { StorageVersionMigrator: false, ConstrainedImpersonation: true };
+type ConfigurableGate = keyof typeof configurableGates;
 
 const namesOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
 /** Gates that are always enabled here. They are on by default in 1.36, and many are locked. */
-const on = namesOf(`
+const alwaysEnabled = namesOf(`
   APIResponseCompression APIServerIdentity APIServerTracing AggregatedDiscoveryRemoveBetaType
   AllowParsingUserUIDFromCertAuth AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeNodeWithSelectors
   AuthorizePodWebsocketUpgradeCreatePermission AuthorizeWithSelectors BtreeWatchCache CPUManagerPolicyOptions
@@ -45,7 +45,7 @@ const on = namesOf(`
   VolumeAttributesClass WatchList WinDSR WinOverlay`);
 
 /** Gates that are off by default in 1.36 and not implemented here. */
-const off = namesOf(`
+const alwaysDisabled = namesOf(`
   AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowOverwriteTerminationGracePeriodSeconds
   AllowUnsafeMalformedObjectDeletion CBORServingAndStorage ClusterTrustBundle ClusterTrustBundleProjection
   ContainerStopSignals CoordinatedLeaderElection CrossNamespaceVolumeDataSource DRADeviceTaintRules
@@ -90,24 +90,30 @@ export function featureGates(text: string): readonly string[] {
   for (const item of items) {
     const [name = '', value] = item.split('=');
     if (value === undefined) throw new Error(`missing bool value for ${name}`);
-    check(name, boolean(value));
+    validateGate(name, boolean(value));
   }
   return items;
 }
 
-function check(name: string, isWanted: boolean): void {
-  if (Object.hasOwn(switchedGates, name) || withoutEffect.has(name)) return;
+function validateGate(name: string, isEnabled: boolean): void {
+  if (Object.hasOwn(configurableGates, name) || withoutEffect.has(name)) return;
   if (name === 'AllBeta') throw new Error('AllBeta is not implemented');
-  if (!on.has(name) && !off.has(name)) throw new Error(`unrecognized feature gate: ${name}`);
-  if (isWanted && off.has(name)) throw new Error(`${name} is not implemented`);
-  if (!isWanted && on.has(name)) throw new Error(`${name} cannot be disabled`);
+  if (!alwaysEnabled.has(name) && !alwaysDisabled.has(name))
+    throw new Error(`unrecognized feature gate: ${name}`);
+  if (isEnabled && alwaysDisabled.has(name)) throw new Error(`${name} is not implemented`);
+  if (!isEnabled && alwaysEnabled.has(name)) throw new Error(`${name} cannot be disabled`);
 }
 
-export const isGateOn = (name: SwitchedGate, gates: readonly string[] | undefined): boolean =>
-  lastWordOn(name, gates) ?? switchedGates[name];
+export const isGateEnabled = (
+  name: ConfigurableGate,
+  gates: readonly string[] | undefined,
+): boolean => lastBooleanSetting(name, gates) ?? configurableGates[name];
 
 /** Returns the last value set for `name`, or undefined. A bare `NAME` means true. */
-export function lastWordOn(name: string, items: readonly string[] = []): boolean | undefined {
+export function lastBooleanSetting(
+  name: string,
+  items: readonly string[] = [],
+): boolean | undefined {
   const last = items.findLast((item) => item.split('=')[0] === name);
   return last === undefined ? undefined : boolean(last.split('=')[1] ?? 'true');
 }

@@ -1,8 +1,8 @@
 // Derives the options of startCluster from the flag table: `--secure-port 0` becomes `securePort:
 // 0`. The table supplies the help and validation; this file maps names and value types.
-import { configOf, type Config } from './config.js';
+import { buildConfig, type Config } from './config.js';
 import { didYouMean } from './parser/suggest.js';
-import { shown } from '../../store/index.js';
+import { formatOptionValue } from '../../store/index.js';
 import { UsageError, valuesOf, type Flag } from './parser/parse.js';
 import { processFlags } from './process-flags.js';
 import { flags } from './server-flags.js';
@@ -41,7 +41,7 @@ export type FlagOptions = {
 };
 
 /** `secure-port` -> `securePort` */
-const optionOf = (flag: string): string =>
+const toOptionName = (flag: string): string =>
   flag.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
 export interface OptionRow extends Flag<unknown> {
@@ -49,14 +49,14 @@ export interface OptionRow extends Flag<unknown> {
 }
 
 /** Unlike the CLI, the library defaults to a free port and writes nothing to disk. */
-const ownFallbacks: Readonly<Record<string, string | undefined>> = {
+const libraryDefaults: Readonly<Record<string, string | undefined>> = {
   'secure-port': '0',
   'data-dir': undefined,
   'in-memory': undefined,
 };
 
 /** The options of startCluster that are not flags. They are used for typo suggestions. */
-const noFlags = ['crds', 'objects', 'log', 'clock', 'random', 'signal'];
+const nonFlagOptions = ['crds', 'objects', 'log', 'clock', 'random', 'signal'];
 
 /** The flag definitions, indexed by option name. */
 export const optionRows: ReadonlyMap<string, OptionRow> = new Map(
@@ -64,74 +64,76 @@ export const optionRows: ReadonlyMap<string, OptionRow> = new Map(
     .filter(([name]) => !Object.hasOwn(processFlags, name))
     .filter(([, { help }]) => !help.startsWith('Accepted and not used'))
     .map(([flag, row]) => {
-      const fallback = Object.hasOwn(ownFallbacks, flag) ? ownFallbacks[flag] : row.fallback;
-      return [optionOf(flag), { ...row, flag, fallback }];
+      const fallback = Object.hasOwn(libraryDefaults, flag) ? libraryDefaults[flag] : row.fallback;
+      return [toOptionName(flag), { ...row, flag, fallback }];
     }),
 );
 
 /** Replaces flag names in a message with option names, and calls `onOption` for each one. */
 export const inWordsOfOptions = (
   text: string,
-  found: (option: string) => void = () => undefined,
+  onOption: (option: string) => void = () => undefined,
 ): string =>
   text.replace(/--([a-z][a-z0-9-]*)/g, (written, flag: string) => {
-    const option = optionOf(flag);
+    const option = toOptionName(flag);
     if (!optionRows.has(option)) return written;
-    found(option);
+    onOption(option);
     return option;
   });
 
 /** @throws UsageError for an unknown, invalid or conflicting option. */
-export function configOfOptions(options: FlagOptions): Config {
-  const texts = new Map<string, string>();
+export function configFromOptions(options: FlagOptions): Config {
+  const rawValues = new Map<string, string>();
   for (const { flag, fallback } of optionRows.values()) {
-    if (fallback !== undefined) texts.set(flag, fallback);
+    if (fallback !== undefined) rawValues.set(flag, fallback);
   }
   const inMemory = options.dataDir === undefined && options.etcdServers === undefined;
-  texts.set('in-memory', String(inMemory));
+  rawValues.set('in-memory', String(inMemory));
   for (const [option, value] of Object.entries(options)) {
     const row = optionRows.get(option);
     if (row === undefined) {
-      const advice = didYouMean(option, [...optionRows.keys(), ...noFlags]);
-      throw new UsageError(`unknown option: ${option}${advice}`, option);
+      const suggestion = didYouMean(option, [...optionRows.keys(), ...nonFlagOptions]);
+      throw new UsageError(`unknown option: ${option}${suggestion}`, option);
     }
     if (value === undefined) continue;
-    const text = textOf(value, row);
-    checkForm(value, text, row);
-    texts.set(row.flag, text);
+    const text = toFlagValue(value, row);
+    checkType(value, text, row);
+    rawValues.set(row.flag, text);
   }
   if (options.inMemory === false && inMemory)
     throw new UsageError('--data-dir is required when --in-memory is false');
-  return configOf(valuesOf(flags, texts));
+  return buildConfig(valuesOf(flags, rawValues));
 }
 
-const forms: Readonly<Record<string, string>> = {
+const typeDescriptions: Readonly<Record<string, string>> = {
   boolean: 'true or false',
   list: 'an array of strings',
   number: 'a number',
   string: 'a string',
 };
 
-const formOf = (value: unknown): string => (Array.isArray(value) ? 'list' : typeof value);
+const typeNameOf = (value: unknown): string => (Array.isArray(value) ? 'list' : typeof value);
 
 /**
  * Checks that the value has the type that the flag's parser returns. Otherwise stringification
  * would turn `dataDir: 5` into a valid path.
  */
-function checkForm(value: unknown, text: string, { flag, parse }: OptionRow): void {
+function checkType(value: unknown, text: string, { flag, parse }: OptionRow): void {
   if (typeof value === 'string') return;
-  let form: string;
+  let typeName: string;
   try {
-    form = formOf(parse(text));
+    typeName = typeNameOf(parse(text));
   } catch {
     return; // valuesOf reports the parse error.
   }
-  const expected = forms[form] ?? 'a string';
-  if (form !== formOf(value))
-    throw new UsageError(`invalid value ${shown(value)} for --${flag}: expected ${expected}`);
+  const expected = typeDescriptions[typeName] ?? 'a string';
+  if (typeName !== typeNameOf(value))
+    throw new UsageError(
+      `invalid value ${formatOptionValue(value)} for --${flag}: expected ${expected}`,
+    );
 }
 
-function textOf(value: unknown, { value: form }: Flag<unknown>): string {
+function toFlagValue(value: unknown, { value: form }: Flag<unknown>): string {
   if (Array.isArray(value)) return value.map(String).join(',');
   return typeof value === 'number' && form === 'DURATION' ? `${value}ms` : String(value);
 }

@@ -2,7 +2,7 @@
 // flags are validated in etcd's order and with its messages.
 import type { SecureVersion } from 'node:tls';
 import { autoCompaction } from './auto-compaction.js';
-import { must, UsageError, type FlagValues } from './parser/parse.js';
+import { requireFlag, UsageError, type FlagValues } from './parser/parse.js';
 import type { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
 import { hostAndPort, isSecure, type NamedPeer } from './parser/url-parsers.js';
 import type { AutoCompactionPolicy } from '../../store/index.js';
@@ -80,22 +80,22 @@ type StoreValues = FlagValues<typeof storeFlags & typeof clusterFlags & typeof e
 
 export function memberConfig(values: StoreValues): MemberConfig {
   const config: MemberConfig = {
-    name: must(values, 'name'),
-    quotaBytes: must(values, 'quota-backend-bytes'),
-    maxRequestBytes: must(values, 'max-request-bytes'),
-    maxTxnOps: must(values, 'max-txn-ops'),
+    name: requireFlag(values, 'name'),
+    quotaBytes: requireFlag(values, 'quota-backend-bytes'),
+    maxRequestBytes: requireFlag(values, 'max-request-bytes'),
+    maxTxnOps: requireFlag(values, 'max-txn-ops'),
     ...autoCompaction(
-      must(values, 'auto-compaction-mode'),
-      must(values, 'auto-compaction-retention'),
+      requireFlag(values, 'auto-compaction-mode'),
+      requireFlag(values, 'auto-compaction-retention'),
     ),
-    heartbeatMs: must(values, 'heartbeat-interval'),
-    electionMs: must(values, 'election-timeout'),
-    snapshotEntries: must(values, 'snapshot-count'),
+    heartbeatMs: requireFlag(values, 'heartbeat-interval'),
+    electionMs: requireFlag(values, 'election-timeout'),
+    snapshotEntries: requireFlag(values, 'snapshot-count'),
     snapshots: snapshotConfig(values),
     peers: peerConfig(values),
     clients: clientConfig(values),
   };
-  checkTimes(config.heartbeatMs, config.electionMs);
+  checkRaftTimeouts(config.heartbeatMs, config.electionMs);
   checkPeers(config.peers);
   checkTls('client', config.clients.listenUrls, config.clients.tls);
   checkMetricsUrls(config.clients);
@@ -104,47 +104,47 @@ export function memberConfig(values: StoreValues): MemberConfig {
 }
 
 function snapshotConfig(values: StoreValues): SnapshotConfig | undefined {
-  const intervalMs = must(values, 'snapshot-interval');
+  const intervalMs = requireFlag(values, 'snapshot-interval');
   if (intervalMs === 0) {
     if (values['snapshot-dir'] === undefined) return undefined;
     throw new UsageError('--snapshot-dir requires --snapshot-interval');
   }
-  if (intervalMs < snapshotIntervalMsMin)
+  if (intervalMs < minSnapshotIntervalMs)
     throw new UsageError('--snapshot-interval must be at least one second');
   return {
     intervalMs,
     folder: values['snapshot-dir'],
-    retention: must(values, 'snapshot-retention'),
+    retention: requireFlag(values, 'snapshot-retention'),
   };
 }
 
-const snapshotIntervalMsMin = 1_000;
+const minSnapshotIntervalMs = 1_000;
 
 /** The advertised URLs default to the listen URLs. */
 function peerConfig(values: StoreValues): PeerConfig {
   const listenUrls = values['listen-peer-urls'] ?? [];
   const advertiseUrls =
-    values['initial-advertise-peer-urls'] ?? (listenUrls.length > 0 ? listenUrls : ownPeerUrls);
+    values['initial-advertise-peer-urls'] ?? (listenUrls.length > 0 ? listenUrls : defaultPeerUrls);
   return {
     listenUrls,
     advertiseUrls,
     initialCluster: values['initial-cluster'] ?? [
-      { name: must(values, 'name'), peerUrls: advertiseUrls },
+      { name: requireFlag(values, 'name'), peerUrls: advertiseUrls },
     ],
-    clusterState: must(values, 'initial-cluster-state'),
-    clusterToken: must(values, 'initial-cluster-token'),
+    clusterState: requireFlag(values, 'initial-cluster-state'),
+    clusterToken: requireFlag(values, 'initial-cluster-token'),
     tls: {
       certificate: values['peer-cert-file'],
       key: values['peer-key-file'],
       trusted: values['peer-trusted-ca-file'],
-      clientCertAuth: must(values, 'peer-client-cert-auth'),
-      auto: must(values, 'peer-auto-tls'),
+      clientCertAuth: requireFlag(values, 'peer-client-cert-auth'),
+      auto: requireFlag(values, 'peer-auto-tls'),
     },
   };
 }
 
 /** etcd's default, so that a single member gets the same IDs as it would in etcd. */
-const ownPeerUrls: readonly string[] = ['http://localhost:2380'];
+const defaultPeerUrls: readonly string[] = ['http://localhost:2380'];
 
 function clientConfig(values: StoreValues): ClientConfig {
   const listenUrls = values['listen-client-urls'] ?? [];
@@ -155,24 +155,24 @@ function clientConfig(values: StoreValues): ClientConfig {
       certificate: values['cert-file'],
       key: values['key-file'],
       trusted: values['trusted-ca-file'],
-      clientCertAuth: must(values, 'client-cert-auth'),
-      auto: must(values, 'auto-tls'),
+      clientCertAuth: requireFlag(values, 'client-cert-auth'),
+      auto: requireFlag(values, 'auto-tls'),
     },
     metricsUrls: values['listen-metrics-urls'] ?? [],
   };
 }
 
-const electionMsMax = 50_000;
+const maxElectionMs = 50_000;
 
-function checkTimes(heartbeatMs: number, electionMs: number): void {
+function checkRaftTimeouts(heartbeatMs: number, electionMs: number): void {
   if (heartbeatMs * 5 > electionMs) {
     throw new UsageError(
       `--election-timeout[${electionMs}ms] should be at least as 5 times as --heartbeat-interval[${heartbeatMs}ms]`,
     );
   }
-  if (electionMs > electionMsMax) {
+  if (electionMs > maxElectionMs) {
     throw new UsageError(
-      `--election-timeout[${electionMs}ms] is too long, and should be set less than ${electionMsMax}ms`,
+      `--election-timeout[${electionMs}ms] is too long, and should be set less than ${maxElectionMs}ms`,
     );
   }
 }
@@ -184,11 +184,11 @@ function checkPeers({ initialCluster, listenUrls, clusterState }: PeerConfig): v
 }
 
 export function checkTls(
-  whose: 'client' | 'peer',
+  listenerType: 'client' | 'peer',
   listenUrls: readonly string[],
   tls: TlsFiles,
 ): void {
-  const prefix = whose === 'peer' ? 'peer-' : '';
+  const prefix = listenerType === 'peer' ? 'peer-' : '';
   if ((tls.certificate === undefined) !== (tls.key === undefined)) {
     throw new UsageError(
       `--${prefix}cert-file and --${prefix}key-file must both be present or both absent`,
@@ -197,7 +197,7 @@ export function checkTls(
   const secure = listenUrls.find(isSecure);
   if (secure !== undefined && tls.certificate === undefined && !tls.auto) {
     throw new UsageError(
-      `TLS key/cert (--${prefix}cert-file, --${prefix}key-file) must be provided for ${whose} url ${secure} with HTTPS scheme`,
+      `TLS key/cert (--${prefix}cert-file, --${prefix}key-file) must be provided for ${listenerType} url ${secure} with HTTPS scheme`,
     );
   }
 }

@@ -1,7 +1,7 @@
 // Defines --runtime-config and --feature-gates. Only StorageVersionMigration and constrained
 // impersonation can be toggled. Settings that match the current behavior are accepted, and settings
 // that would have to change it are rejected.
-import { featureGates, isGateOn, lastWordOn } from './feature-gates.js';
+import { featureGates, isGateEnabled, lastBooleanSetting } from './feature-gates.js';
 import { UsageError, type FlagTable } from './parser/parse.js';
 import { boolean, list } from './parser/value-parsers.js';
 
@@ -34,19 +34,19 @@ function versions(text: string): readonly string[] {
   return items;
 }
 
-function checkVersion(name: string, isWanted: boolean): void {
+function checkVersion(name: string, isEnabled: boolean): void {
   if (name === migrationVersion) return;
   const version = /^(.*\/)?v\d+[a-z0-9]*(?=\/|$)/.exec(name)?.[0] ?? name;
   const isServed = stableVersions.has(version) || levelsServed.includes(name);
   const isOff = /\/v\d+(alpha|beta)\d+$/.test(version) || levelsOff.includes(name);
-  if (isWanted && !isServed)
+  if (isEnabled && !isServed)
     throw new Error(
       `${name} is not served; of the versions that are disabled by default, only ${migrationVersion} can be enabled`,
     );
-  if (!isWanted && !isOff) throw new Error(`${name} cannot be disabled`);
+  if (!isEnabled && !isOff) throw new Error(`${name} cannot be disabled`);
 }
 
-export const apiSwitches = {
+export const runtimeConfigFlags = {
   'runtime-config': {
     value: 'LIST',
     fallback: undefined,
@@ -70,8 +70,8 @@ export function servesStorageMigration(
   runtimeConfig: readonly string[] | undefined,
   gates: readonly string[] | undefined,
 ): boolean {
-  if (lastWordOn(migrationVersion, runtimeConfig) !== true) return false;
-  if (isGateOn(migrationGate, gates)) return true;
+  if (lastBooleanSetting(migrationVersion, runtimeConfig) !== true) return false;
+  if (isGateEnabled(migrationGate, gates)) return true;
   throw new UsageError(
     `--runtime-config: ${migrationVersion} needs --feature-gates=${migrationGate}=true`,
   );

@@ -1,6 +1,6 @@
 // The server's flag table, which drives parsing, --help and the library's options. Names and
 // meanings follow kube-apiserver and etcd.
-import { accountFlags } from './service-account-flags.js';
+import { serviceAccountFlags } from './service-account-flags.js';
 import { admissionFlags } from './admission-flags.js';
 import { auditFlags } from './audit-flags.js';
 import { authorizationFlags } from './authorization-flags.js';
@@ -17,11 +17,11 @@ import {
   oneOf,
   portRange,
 } from './parser/value-parsers.js';
-import { apiSwitches } from './runtime-config.js';
+import { runtimeConfigFlags } from './runtime-config.js';
 import { etcdFlags } from './etcd-flags.js';
 import { frontProxyFlags } from './request-header-flags.js';
 import { processFlags } from './process-flags.js';
-import { signInFlags } from './authentication-flags.js';
+import { authenticationFlags } from './authentication-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
 
 const dayMs = 24 * 3600 * 1000;
@@ -113,8 +113,8 @@ export const flags = {
     help: 'Treat requests without credentials as system:anonymous. If false, they are rejected. Default: true, but limited to the health and version endpoints with AlwaysAllow.',
     parse: boolean,
   },
-  ...signInFlags,
-  ...accountFlags,
+  ...authenticationFlags,
+  ...serviceAccountFlags,
   ...frontProxyFlags,
   'encryption-provider-config': {
     value: 'FILE',
@@ -191,7 +191,7 @@ export const flags = {
     help: 'URLs to call for webhooks that reference a Service, as comma-separated NAMESPACE/NAME=https://HOST:PORT pairs. Use it for a webhook under test, which has no endpoints.',
     parse: serviceUrls,
   },
-  ...apiSwitches,
+  ...runtimeConfigFlags,
   controllers: {
     value: 'LIST',
     isRepeated: true,

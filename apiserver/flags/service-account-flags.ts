@@ -2,9 +2,9 @@
 import type { FlagTable } from './parser/parse.js';
 import { boolean, durationIn, httpsUrl, issuers, list, nonEmpty } from './parser/value-parsers.js';
 
-const longestMs = 2 ** 32 * 1000;
+const maxExpirationMs = 2 ** 32 * 1000;
 
-export const accountFlags = {
+export const serviceAccountFlags = {
   'service-account-issuer': {
     value: 'URL',
     fallback: 'https://kubernetes.default.svc.cluster.local',
@@ -36,7 +36,7 @@ export const accountFlags = {
     value: 'DURATION',
     fallback: '0s',
     help: 'Maximum lifetime of a ServiceAccount token. Longer requested lifetimes are reduced to this value. 0 means no limit.',
-    parse: durationIn(0, longestMs),
+    parse: durationIn(0, maxExpirationMs),
   },
   'service-account-extend-token-expiration': {
     value: 'BOOL',

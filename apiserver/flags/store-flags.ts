@@ -2,7 +2,7 @@
 // defaults. Names and meanings follow etcd.
 import type { FlagTable } from './parser/parse.js';
 import { boolean, durationIn, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
-import { bindUrls, initialCluster, someUrls } from './parser/url-parsers.js';
+import { bindUrls, initialCluster, nonEmptyUrls } from './parser/url-parsers.js';
 
 /** Flags for limits, compaction, Raft timing and snapshots. */
 export const storeFlags = {
@@ -94,7 +94,7 @@ export const clusterFlags = {
     value: 'URLS',
     fallback: undefined,
     help: 'Peer URLs to advertise to the other members. Default: --listen-peer-urls.',
-    parse: someUrls,
+    parse: nonEmptyUrls,
   },
   'initial-cluster': {
     value: 'NAME=URL,...',
@@ -158,7 +158,7 @@ export const etcdApiFlags = {
     value: 'URLS',
     fallback: undefined,
     help: 'Client URLs to advertise in the member list. Default: --listen-client-urls.',
-    parse: someUrls,
+    parse: nonEmptyUrls,
   },
   'listen-metrics-urls': {
     value: 'URLS',

@@ -2,84 +2,85 @@
 // handler. Only filters that return a promise are awaited.
 import type { Authenticator } from '../auth/authentication/authenticator.js';
 import type { Authorizer } from '../auth/authorization/authorizer.js';
-import type { Obstacles, Trace } from '../../store/index.js';
-import type { Call, Handler, Reply, Stage } from './request-context.js';
+import type { FaultInjector, Trace } from '../../store/index.js';
+import type { RequestContext, Handler, Reply, Filter } from './request-context.js';
 import type { AuditLog } from './audit/audit-log.js';
-import type { Fairness } from './flow-control/controller.js';
-import { audit, auditRefusals } from './filters/audit.js';
+import type { FlowController } from './flow-control/controller.js';
+import { audit, withFailedAuthenticationAudit } from './filters/audit.js';
 import { authenticate, type AnonymousMode } from './filters/authenticate.js';
 import { authorize } from './filters/authorize.js';
 import { setDeadline } from './filters/deadline.js';
-import { takeSeat } from './filters/priority-and-fairness.js';
-import { hold } from './filters/breakpoint.js';
+import { priorityAndFairness } from './filters/priority-and-fairness.js';
+import { breakpoint } from './filters/breakpoint.js';
 import { impersonate } from './filters/impersonate.js';
-import { keepPast, momentOf } from './filters/time-travel.js';
+import { rejectHistoricalWrites, parseRevisionPrefix } from './filters/time-travel.js';
 import { failureReply, type FailureLog } from './filters/error-to-status.js';
 import { parseRequestInfo } from './filters/request-info.js';
 import { recordMetrics, type RequestMetrics } from './filters/request-metrics.js';
-import { traceParentOf } from './trace-parent.js';
+import { parseTraceParent } from './trace-parent.js';
 
-export interface PipelineParts {
+export interface FilterChainDeps {
   readonly authenticator: Authenticator;
   readonly anonymous: AnonymousMode;
   readonly authorizer: Authorizer;
   readonly constrainedImpersonation: boolean;
   readonly auditLog: AuditLog | undefined;
   readonly metrics: RequestMetrics;
-  readonly fairness: Fairness;
+  readonly fairness: FlowController;
   readonly requestTimeoutMs: number;
   readonly failures: FailureLog;
   readonly trace: Trace;
-  readonly obstacles?: Obstacles | undefined;
+  readonly obstacles?: FaultInjector | undefined;
 }
 
 /** The returned handler never rejects. */
-export function createPipeline(parts: PipelineParts, handler: Handler): Handler {
-  const { trace, failures, obstacles } = parts;
-  const stages = inOrder({
-    metrics: recordMetrics(parts.metrics),
+export function createFilterChain(deps: FilterChainDeps, handler: Handler): Handler {
+  const { trace, failures, obstacles } = deps;
+  const filters = inOrder({
+    metrics: recordMetrics(deps.metrics),
     'request info': readRequestInfo,
-    deadline: auditRefusals(
-      parts.auditLog,
-      setDeadline(parts.requestTimeoutMs, obstacles?.patience),
+    deadline: withFailedAuthenticationAudit(
+      deps.auditLog,
+      setDeadline(deps.requestTimeoutMs, obstacles?.requestClock),
     ),
-    authentication: auditRefusals(
-      parts.auditLog,
-      authenticate(parts.authenticator, parts.anonymous),
+    authentication: withFailedAuthenticationAudit(
+      deps.auditLog,
+      authenticate(deps.authenticator, deps.anonymous),
     ),
-    audit: audit(parts.auditLog),
-    impersonation: impersonate(parts.authorizer, parts.constrainedImpersonation),
-    fairness: takeSeat(parts.fairness, parts.metrics, parts.requestTimeoutMs),
-    authorization: authorize(parts.authorizer),
-    past: keepPast,
-    hold: hold(obstacles),
+    audit: audit(deps.auditLog),
+    impersonation: impersonate(deps.authorizer, deps.constrainedImpersonation),
+    fairness: priorityAndFairness(deps.fairness, deps.metrics, deps.requestTimeoutMs),
+    authorization: authorize(deps.authorizer),
+    past: rejectHistoricalWrites,
+    hold: breakpoint(obstacles),
   });
-  const pass = async (call: Call): Promise<void> => {
-    for (const { name, stage } of stages) {
-      const waits = stage(call);
-      if (waits !== undefined) {
-        await waits;
+  const runFilters = async (context: RequestContext): Promise<void> => {
+    for (const { name, stage } of filters) {
+      const pending = stage(context);
+      if (pending !== undefined) {
+        await pending;
         // Do not start more work if the client has disconnected in the meantime.
-        if (call.isFinished) call.signal.throwIfAborted();
+        if (context.isFinished) context.signal.throwIfAborted();
       }
-      if (call.isTold) trace.mark?.('passed', { id: call.auditId, name, user: call.user });
+      if (context.isTraced)
+        trace.mark?.('passed', { id: context.auditId, name, user: context.user });
     }
   };
-  const serve = async (call: Call): Promise<void> => {
+  const serve = async (context: RequestContext): Promise<void> => {
     try {
-      await pass(call);
-      call.answer(await handler(call));
+      await runFilters(context);
+      context.setReply(await handler(context));
     } catch (error) {
       // Errors after the deadline are dropped, because the client already has its response.
-      if (!call.isAnswered) call.answer(replyTo(call, error, failures));
+      if (!context.hasReply) context.setReply(replyTo(context, error, failures));
     }
-    call.endWork();
+    context.endWork();
   };
-  return (call) =>
+  return (context) =>
     new Promise((resolve) => {
-      call.onAnswer(resolve);
-      if (trace.mark !== undefined) call.isTold = follow(call, trace);
-      void serve(call);
+      context.onReply(resolve);
+      if (trace.mark !== undefined) context.isTraced = startTracing(context, trace);
+      void serve(context);
     });
 }
 
@@ -87,47 +88,47 @@ export function createPipeline(parts: PipelineParts, handler: Handler): Handler 
  * An error can contain external data that fails to serialize. That is reported as an internal error
  * instead of crashing the process.
  */
-function replyTo(call: Call, error: unknown, failures: FailureLog): Reply {
+function replyTo(context: RequestContext, error: unknown, failures: FailureLog): Reply {
   try {
-    return failureReply(call, error, failures);
-  } catch (untold) {
-    return failureReply(call, untold, failures);
+    return failureReply(context, error, failures);
+  } catch (serializationError) {
+    return failureReply(context, serializationError, failures);
   }
 }
 
 const inOrder = (
-  stages: Readonly<Record<string, Stage>>,
-): readonly { readonly name: string; readonly stage: Stage }[] =>
-  Object.entries(stages).map(([name, stage]) => ({ name, stage }));
+  filters: Readonly<Record<string, Filter>>,
+): readonly { readonly name: string; readonly stage: Filter }[] =>
+  Object.entries(filters).map(([name, stage]) => ({ name, stage }));
 
-const readRequestInfo: Stage = (call) => {
-  const { revision, path } = momentOf(call.rawPath);
-  call.revision = revision;
-  call.info = parseRequestInfo(call.method, path, call.search);
+const readRequestInfo: Filter = (context) => {
+  const { revision, path } = parseRevisionPrefix(context.rawPath);
+  context.revision = revision;
+  context.info = parseRequestInfo(context.method, path, context.search);
 };
 
 /**
  * Traces the start and end of a request; other steps are marked where they happen. Returns false if
  * the request is not being traced.
  */
-function follow(call: Call, trace: Trace): boolean {
-  const { auditId: id, method, rawPath: path, search, userAgent } = call;
-  const parent = traceParentOf(call.request.headers);
+function startTracing(context: RequestContext, trace: Trace): boolean {
+  const { auditId: id, method, rawPath: path, search, userAgent } = context;
+  const parent = parseTraceParent(context.request.headers);
   const received = { id, method, path, search, userAgent, ...(parent && { parent }) };
   if (trace.mark?.('received', received) !== true) return false;
-  call.onAnswer((reply) => {
+  context.onReply((reply) => {
     const { code } = reply;
-    const message = code >= 400 ? messageOf(reply) : undefined;
+    const message = code >= 400 ? statusMessage(reply) : undefined;
     trace.mark?.('answered', { id, code, ...(message !== undefined && { message }) });
   });
-  call.onFinish(() => {
+  context.onFinish(() => {
     trace.mark?.('ended', { id });
   });
   return true;
 }
 
 /** Returns the message of a JSON Status response. */
-function messageOf(reply: Reply): string | undefined {
+function statusMessage(reply: Reply): string | undefined {
   if (reply.type !== 'bytes' || reply.contentType !== 'application/json') return undefined;
   const status: unknown = JSON.parse(Buffer.from(reply.body).toString());
   if (typeof status !== 'object' || status === null || !('message' in status)) return undefined;

@@ -1,11 +1,15 @@
 // Converts protobuf request bodies to JSON. The REST layer parses JSON and YAML itself.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
-import { inLaterTurns, largeBytes, laterTurn } from '../../runtime/scheduler/yield.js';
+import {
+  runIncrementally,
+  largeObjectBytes,
+  yieldToEventLoop,
+} from '../../runtime/scheduler/yield.js';
 import { protobufMediaType } from '../schema/protobuf/descriptors.js';
 import { ProtobufDecoder } from '../schema/protobuf/decode.js';
 
-export interface Body {
+export interface DecodedBody {
   readonly bytes: Uint8Array;
   /** The media type of `bytes`. */
   readonly contentType: string;
@@ -13,31 +17,31 @@ export interface Body {
 
 const encoder = new TextEncoder();
 
-export class BodyForms {
+export class RequestBodyDecoder {
   readonly #protobuf = new ProtobufDecoder();
 
   /**
    * Decodes a protobuf body and passes other or empty bodies through. A large body is decoded
    * incrementally. Throws a 400 error if it is malformed.
    */
-  read(bytes: Uint8Array, contentType: string): Body | Promise<Body> {
+  read(bytes: Uint8Array, contentType: string): DecodedBody | Promise<DecodedBody> {
     if (contentType !== protobufMediaType || bytes.length === 0) return { bytes, contentType };
-    return bytes.length > largeBytes
-      ? this.#readInTurns(bytes)
+    return bytes.length > largeObjectBytes
+      ? this.#readIncrementally(bytes)
       : jsonBody(this.#protobuf.decode(bytes));
   }
 
-  async #readInTurns(bytes: Uint8Array): Promise<Body> {
-    await laterTurn();
-    const object = await inLaterTurns(this.#protobuf.decodeInSteps(bytes));
-    await laterTurn();
+  async #readIncrementally(bytes: Uint8Array): Promise<DecodedBody> {
+    await yieldToEventLoop();
+    const object = await runIncrementally(this.#protobuf.decodeInSteps(bytes));
+    await yieldToEventLoop();
     const body = jsonBody(object);
-    await laterTurn();
+    await yieldToEventLoop();
     return body;
   }
 }
 
-const jsonBody = (object: JsonObject): Body => ({
+const jsonBody = (object: JsonObject): DecodedBody => ({
   bytes: encoder.encode(stringifyJson(object)),
   contentType: 'application/json',
 });

@@ -1,40 +1,40 @@
 // Reads a whole request body, up to 3 MiB (apiserver's MaxRequestBodyBytes). The listener's request
 // timeout disconnects a client that stops sending.
 import { badRequest, entityTooLarge } from '../apimachinery/api-error.js';
-import type { Call } from './request-context.js';
+import type { RequestContext } from './request-context.js';
 
-export const bodyBytesMax = 3 * 1024 * 1024;
+export const maxRequestBodyBytes = 3 * 1024 * 1024;
 
 /**
  * Chunks beyond this count are merged, because each has about 200 bytes of overhead and may hold a
  * single byte.
  */
-const chunksMax = 1_000;
+const maxChunks = 1_000;
 
-const none = new Uint8Array(0);
+const emptyBody = new Uint8Array(0);
 
-export function receiveBody(call: Call): Uint8Array | Promise<Uint8Array> {
-  const { headers } = call.request;
+export function receiveBody(context: RequestContext): Uint8Array | Promise<Uint8Array> {
+  const { headers } = context.request;
   const declared = headers['content-length'];
-  if (declared === undefined && headers['transfer-encoding'] === undefined) return none;
-  if (Number(declared) > bodyBytesMax) throw tooLarge();
-  return Number(declared) === 0 ? none : collect(call);
+  if (declared === undefined && headers['transfer-encoding'] === undefined) return emptyBody;
+  if (Number(declared) > maxRequestBodyBytes) throw tooLarge();
+  return Number(declared) === 0 ? emptyBody : collect(context);
 }
 
-function collect({ request, arrives }: Call): Promise<Uint8Array> {
+function collect({ request, beginClientWait }: RequestContext): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const chunks: Uint8Array[] = [];
     let length = 0;
     let hasEnded = false;
-    const isThere = arrives?.((refusal) => {
+    const onDone = beginClientWait?.((createError) => {
       length = Infinity;
       chunks.length = 0;
-      reject(refusal());
+      reject(createError());
     });
     request.on('data', (chunk: Uint8Array) => {
       length += chunk.length;
-      if (length <= bodyBytesMax) {
-        if (chunks.push(chunk) > chunksMax) chunks.splice(0, chunks.length, Buffer.concat(chunks));
+      if (length <= maxRequestBodyBytes) {
+        if (chunks.push(chunk) > maxChunks) chunks.splice(0, chunks.length, Buffer.concat(chunks));
         return;
       }
       // Keep reading and discarding the body, so that the client gets to read the response.
@@ -43,9 +43,9 @@ function collect({ request, arrives }: Call): Promise<Uint8Array> {
     });
     request.once('end', () => {
       hasEnded = true;
-      isThere?.();
+      onDone?.();
       if (!request.complete) {
-        reject(cutShort());
+        reject(incompleteBody());
         return;
       }
       const [first] = chunks;
@@ -53,24 +53,25 @@ function collect({ request, arrives }: Call): Promise<Uint8Array> {
     });
     // The client disconnected mid-body. It will not read this error, and no work has started.
     request.once('error', () => {
-      reject(cutShort());
+      reject(incompleteBody());
     });
     request.once('close', () => {
       // Every request emits 'close', and creating an Error costs as much as reading a short body.
       if (hasEnded) return;
-      isThere?.();
-      reject(cutShort());
+      onDone?.();
+      reject(incompleteBody());
     });
   });
 }
 
-const cutShort = (): Error => badRequest('the request body ended before it was complete');
+const incompleteBody = (): Error => badRequest('the request body ended before it was complete');
 
-const tooLarge = (): Error => entityTooLarge(`Request entity too large: limit is ${bodyBytesMax}`);
+const tooLarge = (): Error =>
+  entityTooLarge(`Request entity too large: limit is ${maxRequestBodyBytes}`);
 
 /** Returns the Content-Type in lower case without parameters, or '' if there is none. */
-export function contentTypeOf(call: Call): string {
-  const header = call.request.headers['content-type'];
+export function contentTypeOf(context: RequestContext): string {
+  const header = context.request.headers['content-type'];
   if (header === undefined) return '';
   const semicolon = header.indexOf(';');
   const type = (semicolon < 0 ? header : header.slice(0, semicolon)).trim().toLowerCase();

@@ -11,7 +11,7 @@ import type { Clock } from '../../store/index.js';
 import type { HttpRequest, HttpResponse } from './transport/types.js';
 import type { Ticket } from './flow-control/priority-level.js';
 import type { ListPage } from '../storage/cache/watch-cache-types.js';
-import type { ListForm } from './response/list-body.js';
+import type { ListLayout } from './response/list-body.js';
 import { auditIdOf, declaredBytes, originForm } from './request-headers.js';
 import type { RequestInfo } from './filters/request-info.js';
 
@@ -34,7 +34,7 @@ export type Reply =
       /**
        * The same chunks in a reused buffer, for a writer that waits until each one has been sent.
        */
-      readonly lentChunks?: Iterable<Uint8Array>;
+      readonly reusedChunks?: Iterable<Uint8Array>;
       /** The total length of the chunks. Absent if it is unknown until they are generated. */
       readonly length?: number;
     }
@@ -57,27 +57,27 @@ export interface Output {
 }
 
 /** Collects the audit data of a request while it is handled. */
-export interface AuditNotes {
+export interface AuditRecorder {
   annotate(key: string, value: string): void;
   /** Records the decoded request body. */
-  sent(value: Json): void;
+  recordRequest(value: Json): void;
   /** Records the response object, as serialized JSON. */
-  answered(object: Uint8Array): void;
-  answeredList(form: ListForm, page: ListPage): void;
+  recordResponse(object: Uint8Array): void;
+  recordListResponse(layout: ListLayout, page: ListPage): void;
   /** Records a Status response, as returned for errors and most deletes. */
-  answeredStatus(status: Status): void;
+  recordStatus(status: Status): void;
 }
 
 /**
  * A filter that runs before the handler. It updates the context, or throws an ApiError to reject
  * the request.
  */
-export type Stage = (call: Call) => void | Promise<void>;
+export type Filter = (context: RequestContext) => void | Promise<void>;
 
 /** Produces the response, or throws an ApiError. */
-export type Handler = (call: Call) => Promise<Reply>;
+export type Handler = (context: RequestContext) => Promise<Reply>;
 
-export class Call {
+export class RequestContext {
   readonly request: HttpRequest;
   readonly response: HttpResponse;
   readonly clock: Clock;
@@ -94,21 +94,21 @@ export class Call {
    * Reports that the request is waiting for its client to send or read data. APF may call `evict`
    * to free the seats. Returns a function to call when the wait ends.
    */
-  arrives: ((giveUp: (refusal: () => Error) => void) => () => void) | undefined;
+  beginClientWait: ((evict: (createError: () => Error) => void) => () => void) | undefined;
   user: UserInfo = anonymous;
   /** The authenticated user, when `user` is impersonated. */
   impersonator: UserInfo | undefined;
   /** The request timeout, or undefined if there is none. */
-  allowedMs: number | undefined;
+  timeoutMs: number | undefined;
   /** True once the request is authorized, so that any later rejection has another cause. */
-  isAllowed = false;
+  isAuthorized = false;
   /** The request's APF state. Undefined until it reaches the APF filter. */
   ticket: Ticket | undefined;
   warnings: string[] = [];
   /** Details about the bearer token that authenticated the request. */
   tokenNotes: TokenNotes | undefined;
   /** Undefined if the request is not audited. */
-  record: AuditNotes | undefined;
+  record: AuditRecorder | undefined;
   /** The HTTP status code, or 0 until the reply is known. */
   code = 0;
   /** True if the path matches a served route, so that its segments are safe as metric labels. */
@@ -116,23 +116,23 @@ export class Call {
   /**
    * True if the request is observed or may be paused, in which case each of its steps is traced.
    */
-  isTold = false;
+  isTraced = false;
   #controller: AbortController | undefined;
   #query: URLSearchParams | undefined;
-  #onAnswer: ((reply: Reply) => void) | undefined;
+  #onReply: ((reply: Reply) => void) | undefined;
   #onFinish: (() => void)[] | undefined;
   #isFinished = false;
-  #onOver: (() => void)[] | undefined;
-  #isAtWork = false;
+  #onSettled: (() => void)[] | undefined;
+  #isWorking = false;
 
   constructor(request: HttpRequest, response: HttpResponse, clock: Clock) {
     const url = originForm(request.url ?? '/');
-    const mark = url.indexOf('?');
+    const queryStart = url.indexOf('?');
     this.request = request;
     this.response = response;
     this.clock = clock;
-    this.rawPath = mark < 0 ? url : url.slice(0, mark);
-    this.search = mark < 0 ? '' : url.slice(mark + 1);
+    this.rawPath = queryStart < 0 ? url : url.slice(0, queryStart);
+    this.search = queryStart < 0 ? '' : url.slice(queryStart + 1);
     this.startedAtMs = clock.monotonic();
     this.auditId = auditIdOf(request);
     this.info = { type: 'path', verb: this.method.toLowerCase(), path: this.rawPath };
@@ -154,7 +154,7 @@ export class Call {
   }
 
   get query(): URLSearchParams {
-    this.#query ??= this.search === '' ? noQuery : new URLSearchParams(this.search);
+    this.#query ??= this.search === '' ? emptyQuery : new URLSearchParams(this.search);
     return this.#query;
   }
 
@@ -178,7 +178,7 @@ export class Call {
   get signal(): AbortSignal {
     if (this.#controller === undefined) {
       this.#controller = new AbortController();
-      if (this.response.destroyed) this.#controller.abort(over);
+      if (this.response.destroyed) this.#controller.abort(abortReason);
     }
     return this.#controller.signal;
   }
@@ -187,33 +187,33 @@ export class Call {
    * Resets the stream or connection, when the client has stalled or the response cannot be
    * completed.
    */
-  cut(): void {
+  disconnect(): void {
     if (this.request.reset) this.request.reset();
     // Destroy the socket, because the response may be queued behind another on this connection.
     else this.socket.destroy();
   }
 
   abort(): void {
-    (this.#controller ??= new AbortController()).abort(over);
+    (this.#controller ??= new AbortController()).abort(abortReason);
   }
 
-  get isAnswered(): boolean {
+  get hasReply(): boolean {
     return this.code !== 0;
   }
 
   /**
    * Sets the reply. The first one wins, because the deadline can fire before the handler finishes.
    */
-  answer(reply: Reply): void {
-    if (this.isAnswered) return;
+  setReply(reply: Reply): void {
+    if (this.hasReply) return;
     this.code = reply.code;
-    this.#onAnswer?.(reply);
+    this.#onReply?.(reply);
   }
 
   /** Runs `task` once the reply is known. */
-  onAnswer(task: (reply: Reply) => void): void {
-    const earlier = this.#onAnswer;
-    this.#onAnswer =
+  onReply(task: (reply: Reply) => void): void {
+    const earlier = this.#onReply;
+    this.#onReply =
       earlier === undefined
         ? task
         : (reply) => {
@@ -238,31 +238,31 @@ export class Call {
    * Marks the start of handler work, which can continue for a while after the client disconnects.
    */
   beginWork(): void {
-    this.#isAtWork = true;
+    this.#isWorking = true;
   }
 
   endWork(): void {
-    this.#isAtWork = false;
+    this.#isWorking = false;
     if (this.#isFinished) this.#end();
   }
 
   /** Runs `task` once the request has finished and its handler work has ended. */
-  onOver(task: () => void): void {
-    if (this.#isFinished && !this.#isAtWork) task();
-    else (this.#onOver ??= []).push(task);
+  onSettled(task: () => void): void {
+    if (this.#isFinished && !this.#isWorking) task();
+    else (this.#onSettled ??= []).push(task);
   }
 
   #finish(): void {
     if (this.#isFinished) return;
     this.#isFinished = true;
-    this.#controller?.abort(over);
+    this.#controller?.abort(abortReason);
     for (const task of this.#onFinish ?? []) task();
-    if (!this.#isAtWork) this.#end();
+    if (!this.#isWorking) this.#end();
   }
 
   #end(): void {
-    const tasks = this.#onOver ?? [];
-    this.#onOver = undefined;
+    const tasks = this.#onSettled ?? [];
+    this.#onSettled = undefined;
     for (const task of tasks) task();
   }
 }
@@ -271,7 +271,7 @@ export class Call {
  * The default abort reason, shared because constructing one takes a tenth of the time of a create
  * request.
  */
-const over = new DOMException('This operation was aborted', 'AbortError');
+const abortReason = new DOMException('This operation was aborted', 'AbortError');
 
 /** Shared by all requests without a query. Callers must copy it before modifying it. */
-const noQuery = new URLSearchParams();
+const emptyQuery = new URLSearchParams();

@@ -13,8 +13,8 @@ export const originForm = (url: string): string =>
  * Uses the client's Audit-ID header if it is a simple token, like kube-apiserver's WithAuditInit.
  */
 export function auditIdOf(request: HttpRequest): string {
-  const given = request.headers['audit-id'];
-  return typeof given === 'string' && /^[\w.:-]{1,64}$/.test(given) ? given : randomUUID();
+  const provided = request.headers['audit-id'];
+  return typeof provided === 'string' && /^[\w.:-]{1,64}$/.test(provided) ? provided : randomUUID();
 }
 
 /** Returns the declared body size, or undefined if it is unknown. */
@@ -25,7 +25,7 @@ export function declaredBytes({ headers }: HttpRequest): number | undefined {
 }
 
 /** Returns the combined size of the URL and the header values. */
-export function headBytes({ url = '', headers }: HttpRequest): number {
+export function requestHeaderBytes({ url = '', headers }: HttpRequest): number {
   let bytes = url.length;
   for (const name in headers) bytes += headers[name]?.length ?? 0;
   return bytes;

@@ -22,7 +22,7 @@ import { deployment } from './apps/deployment.js';
 import { deviceClass, resourceClaim, resourceClaimTemplate } from './dra/resource-claim.js';
 import { endpointSlice } from './discovery/endpoint-slice.js';
 import { endpoints } from './core/endpoints.js';
-import { event, renamedEvent } from './core/event/event.js';
+import { event, eventsV1Event } from './core/event/event.js';
 import { flowSchema } from './flowcontrol/flow-schema.js';
 import { horizontalPodAutoscaler } from './autoscaling/horizontal-pod-autoscaler.js';
 import { ingressClass } from './networking/ingress-class.js';
@@ -53,7 +53,7 @@ import { runtimeClass } from './node/runtime-class.js';
 import { secret } from './core/secret.js';
 import { serviceAccount } from './core/service-account.js';
 import { serviceCidr } from './networking/service-cidr.js';
-import { createService, type ServiceConfig } from './core/service/service.js';
+import { createServiceKind, type ServiceKindOptions } from './core/service/service.js';
 import { statefulSet } from './apps/stateful-set.js';
 import { storageClass } from './storage/storage-class.js';
 import { storageVersionMigration } from './storagemigration/storage-version-migration.js';
@@ -64,7 +64,7 @@ import {
   validatingWebhookConfiguration,
 } from './admissionregistration/webhook-configuration/webhook-configuration.js';
 
-export interface KindsConfig extends ServiceConfig {
+export interface BuiltInKindsOptions extends ServiceKindOptions {
   /**
    * The CRD strategy. It is injected because it lives in custom/, which depends on this directory.
    */
@@ -75,7 +75,7 @@ export interface KindsConfig extends ServiceConfig {
   readonly allowPrivileged?: boolean;
 }
 
-const table: Readonly<Record<string, Kind | ((config: KindsConfig) => Kind)>> = {
+const table: Readonly<Record<string, Kind | ((config: BuiltInKindsOptions) => Kind)>> = {
   'apiservices.apiregistration.k8s.io': apiService,
 
   bindings: { virtual: true },
@@ -94,7 +94,7 @@ const table: Readonly<Record<string, Kind | ((config: KindsConfig) => Kind)>> = 
   resourcequotas: resourceQuota,
   secrets: secret,
   serviceaccounts: serviceAccount,
-  services: createService,
+  services: createServiceKind,
 
   'controllerrevisions.apps': controllerRevision,
   'daemonsets.apps': daemonSet,
@@ -102,7 +102,7 @@ const table: Readonly<Record<string, Kind | ((config: KindsConfig) => Kind)>> = 
   'replicasets.apps': replicaSet,
   'statefulsets.apps': statefulSet,
 
-  'events.events.k8s.io': renamedEvent,
+  'events.events.k8s.io': eventsV1Event,
 
   'selfsubjectreviews.authentication.k8s.io': review,
   'tokenreviews.authentication.k8s.io': review,
@@ -166,7 +166,7 @@ const table: Readonly<Record<string, Kind | ((config: KindsConfig) => Kind)>> = 
   'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io': priorityLevel,
 };
 
-export const builtInKinds = (config: KindsConfig): Readonly<Record<string, Kind>> => ({
+export const builtInKinds = (config: BuiltInKindsOptions): Readonly<Record<string, Kind>> => ({
   ...Object.fromEntries(
     Object.entries(table).map(([name, entry]) => {
       const kind = typeof entry === 'function' ? entry(config) : entry;

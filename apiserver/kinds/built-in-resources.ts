@@ -12,13 +12,13 @@ import { typeOf } from '../schema/compile-type.js';
 import { kubernetesTypes } from '../schema/type-registry.js';
 import { fillZeros } from '../schema/zero-values.js';
 import { packagePath } from '../paths.js';
-import { plainColumns, textOf } from './columns/cells.js';
+import { defaultColumns, stringCell } from './columns/cells.js';
 import type { Kind } from './kind.js';
 import type { Resource, SchemaName, Subresource, Verb } from './resource.js';
-import { withoutSwitchedOff } from './drop-disabled-fields.js';
+import { withDisabledFieldsDropped } from './drop-disabled-fields.js';
 
 /** One entry of schemas/resources.json. */
-interface ServedRow {
+interface ResourceEntry {
   readonly group?: string;
   readonly version: string;
   readonly plural: string;
@@ -35,16 +35,16 @@ function readSchemaFile(name: string): unknown {
 }
 
 /** Keyed by qualified resource name, such as `pods` or `deployments.apps`. */
-type ServedRows = ReadonlyMap<string, readonly ServedRow[]>;
+type ResourceEntries = ReadonlyMap<string, readonly ResourceEntry[]>;
 
-function readServedRows(): ServedRows {
-  const byName = new Map<string, ServedRow[]>();
+function readResourceEntries(): ResourceEntries {
+  const byName = new Map<string, ResourceEntry[]>();
   // Safe because the file ships with the package and tests check its shape.
-  for (const row of readSchemaFile('resources.json') as ServedRow[]) {
-    const name = qualifiedName({ group: row.group ?? '', plural: row.plural });
-    const known = byName.get(name);
-    if (known === undefined) byName.set(name, [row]);
-    else known.push(row);
+  for (const entry of readSchemaFile('resources.json') as ResourceEntry[]) {
+    const name = qualifiedName({ group: entry.group ?? '', plural: entry.plural });
+    const existing = byName.get(name);
+    if (existing === undefined) byName.set(name, [entry]);
+    else existing.push(entry);
   }
   return byName;
 }
@@ -53,8 +53,11 @@ function readServedRows(): ServedRows {
  * Shared by all servers in the process. The file never changes, and neither do the descriptors of a
  * kind that does not depend on server options.
  */
-let served: ServedRows | undefined;
-const known = new Map<string, { readonly kind: Kind; readonly rows: readonly Resource[] }>();
+let cachedEntries: ResourceEntries | undefined;
+const descriptorCache = new Map<
+  string,
+  { readonly kind: Kind; readonly rows: readonly Resource[] }
+>();
 
 /**
  * Returns a descriptor for each stable or explicitly enabled beta version of each kind, in the
@@ -62,17 +65,17 @@ const known = new Map<string, { readonly kind: Kind; readonly rows: readonly Res
  */
 export const builtInResources = (kinds: Readonly<Record<string, Kind>>): Resource[] =>
   Object.entries(kinds).flatMap(([name, kind]) => {
-    const last = known.get(name);
-    if (last?.kind === kind) return last.rows;
-    served ??= readServedRows();
-    const all = (served.get(name) ?? []).filter(
+    const cached = descriptorCache.get(name);
+    if (cached?.kind === kind) return cached.rows;
+    cachedEntries ??= readResourceEntries();
+    const all = (cachedEntries.get(name) ?? []).filter(
       ({ version }) => /^v[0-9]+$/.test(version) || kind.betaVersions?.includes(version) === true,
     );
-    const rows = all
+    const resources = all
       .filter(({ subresource }) => subresource === undefined)
-      .map((row) => resourceOf(row, kind, all));
-    known.set(name, { kind, rows });
-    return rows;
+      .map((entry) => buildResource(entry, kind, all));
+    descriptorCache.set(name, { kind, rows: resources });
+    return resources;
   });
 
 /** These kinds have no zero values to fill in, so their stored bytes are served without parsing. */
@@ -94,37 +97,41 @@ const withStoredZeros = ({ fromStored, toStored }: Conversion): Conversion => ({
   },
 });
 
-function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Resource {
-  const { version } = row;
-  const group = row.group ?? '';
-  const { columns = plainColumns, conversion } = { ...kind, ...kind.versions?.[version] };
-  const subresources = rows.flatMap((it) =>
+function buildResource(
+  entry: ResourceEntry,
+  kind: Kind,
+  entries: readonly ResourceEntry[],
+): Resource {
+  const { version } = entry;
+  const group = entry.group ?? '';
+  const { columns = defaultColumns, conversion } = { ...kind, ...kind.versions?.[version] };
+  const subresources = entries.flatMap((it) =>
     it.version === version && it.subresource !== undefined
-      ? [[it.subresource, subresourceOf(it, it.subresource)] as const]
+      ? [[it.subresource, buildSubresource(it, it.subresource)] as const]
       : [],
   );
-  const schema = builtInSchemaName({ group, version, kind: row.kind });
+  const schema = builtInSchemaName({ group, version, kind: entry.kind });
   return {
     group,
     version,
-    plural: row.plural,
-    singular: row.kind.toLowerCase(),
-    kind: row.kind,
-    listKind: `${row.kind}List`,
+    plural: entry.plural,
+    singular: entry.kind.toLowerCase(),
+    kind: entry.kind,
+    listKind: `${entry.kind}List`,
     shortNames: kind.shortNames ?? [],
     categories: kind.categories ?? [],
-    scope: row.namespaced ? 'Namespaced' : 'Cluster',
-    verbs: verbsOf(row.verbs),
+    scope: entry.namespaced ? 'Namespaced' : 'Cluster',
+    verbs: toVerbs(entry.verbs),
     schema,
     storage: {
-      path: row.plural,
-      kubernetesPath: kind.kubernetesPath ?? row.plural,
+      path: entry.plural,
+      kubernetesPath: kind.kubernetesPath ?? entry.plural,
       apiVersion: kind.storedVersion ?? apiVersionOf(group, version),
-      kind: row.kind,
+      kind: entry.kind,
       // Most beta versions differ from the stable version only in their `apiVersion`.
       upgrade: kind.upgrade ?? ((object) => object),
       ...(conversion === undefined ? {} : { conversion: withStoredZeros(conversion) }),
-      ...(withoutZeros.has(row.kind)
+      ...(withoutZeros.has(entry.kind)
         ? {}
         : {
             fillZeros: (object: KubeObject) => fillZeros(object, typeOf(schema, kubernetesTypes)),
@@ -132,8 +139,8 @@ function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Res
     },
     subresources: Object.fromEntries(subresources),
     columns,
-    selectableFields: selectable(kind.selectableFields ?? {}),
-    strategy: withoutSwitchedOff(row.kind, kind),
+    selectableFields: compileSelectableFields(kind.selectableFields ?? {}),
+    strategy: withDisabledFieldsDropped(entry.kind, kind),
     hasGeneration: kind.hasGeneration ?? false,
     returnsDeletedObject: kind.returnsDeletedObject ?? false,
     ...(kind.orphansByDefault === undefined ? {} : { orphansByDefault: kind.orphansByDefault }),
@@ -146,18 +153,20 @@ function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Res
   };
 }
 
-const selectable = (fields: Required<Kind>['selectableFields']): Resource['selectableFields'] =>
+const compileSelectableFields = (
+  fields: Required<Kind>['selectableFields'],
+): Resource['selectableFields'] =>
   Object.fromEntries(
     Object.entries(fields).map(([path, read]) => [
       path,
-      typeof read === 'string' ? textOf(path, read) : read,
+      typeof read === 'string' ? stringCell(path, read) : read,
     ]),
   );
 
-function subresourceOf(row: ServedRow, name: string): Subresource {
-  const kind = { group: row.kindGroup ?? '', version: row.kindVersion, kind: row.kind };
-  if (row.verbs.includes('connect')) return { name, kind, verbs: ['connect'], schema: undefined };
-  return { name, kind, verbs: verbsOf(row.verbs), schema: builtInSchemaName(kind) };
+function buildSubresource(entry: ResourceEntry, name: string): Subresource {
+  const kind = { group: entry.kindGroup ?? '', version: entry.kindVersion, kind: entry.kind };
+  if (entry.verbs.includes('connect')) return { name, kind, verbs: ['connect'], schema: undefined };
+  return { name, kind, verbs: toVerbs(entry.verbs), schema: builtInSchemaName(kind) };
 }
 
 const verbNames: Readonly<Record<string, readonly Verb[]>> = {
@@ -170,7 +179,7 @@ const verbNames: Readonly<Record<string, readonly Verb[]>> = {
   put: ['update'],
 };
 
-function verbsOf(actions: readonly string[]): readonly Verb[] {
+function toVerbs(actions: readonly string[]): readonly Verb[] {
   const verbs = actions.flatMap((action) => verbNames[action] ?? []);
   // ComponentStatuses are computed on each request, so they cannot be watched.
   const isReadOnly = !verbs.includes('create') && !verbs.includes('update');

@@ -3,131 +3,136 @@
 // that it came from a cluster with the feature enabled.
 import { ownValue } from '../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
-import { isOfDeployment } from './apps/legacy-replica-set-quantities.js';
+import { isOwnedByDeployment } from './apps/legacy-replica-set-quantities.js';
 import type { Strategy } from './resource.js';
-import { child, children, isEmpty, isSet, text } from './validation/field-accessors.js';
+import { getObject, getObjects, isEmpty, isSet, getString } from './validation/field-accessors.js';
 
-interface Part {
+interface GatedField {
   /** Returns the nested objects that can contain the field. */
   readonly owners: (spec: JsonObject) => readonly JsonObject[];
   readonly has: (owner: JsonObject) => boolean;
   readonly remove: (owner: JsonObject) => void;
 }
 
-const field = (name: string, owners: Part['owners'] = (spec) => [spec]): Part => ({
+const field = (name: string, owners: GatedField['owners'] = (spec) => [spec]): GatedField => ({
   owners,
   has: (owner) => isSet(owner, name),
   remove: (owner) => Reflect.deleteProperty(owner, name),
 });
 
-const projections: Part['owners'] = (spec) =>
-  children(spec, 'volumes').flatMap((volume) => children(volume, 'projected', 'sources'));
+const projections: GatedField['owners'] = (spec) =>
+  getObjects(spec, 'volumes').flatMap((volume) => getObjects(volume, 'projected', 'sources'));
 
-const stopSignal: Part = {
+const stopSignal: GatedField = {
   owners: (spec) =>
-    ['containers', 'initContainers', 'ephemeralContainers'].flatMap((list) => children(spec, list)),
-  has: (container) => isSet(child(container, 'lifecycle'), 'stopSignal'),
+    ['containers', 'initContainers', 'ephemeralContainers'].flatMap((list) =>
+      getObjects(spec, list),
+    ),
+  has: (container) => isSet(getObject(container, 'lifecycle'), 'stopSignal'),
   remove: (container) => {
-    const lifecycle = child(container, 'lifecycle');
+    const lifecycle = getObject(container, 'lifecycle');
     delete lifecycle?.['stopSignal'];
     if (isEmpty(lifecycle)) delete container['lifecycle'];
   },
 };
 
-const ofPods: readonly Part[] = [
+const podSpecFields: readonly GatedField[] = [
   field('schedulingGroup'),
   field('clusterTrustBundle', projections),
   field('podCertificate', projections),
   stopSignal,
 ];
 
-const ofStatefulSets: readonly Part[] = [
+const statefulSetFields: readonly GatedField[] = [
   field('maxUnavailable', (spec) => {
-    const update = child(spec, 'updateStrategy', 'rollingUpdate');
+    const update = getObject(spec, 'updateStrategy', 'rollingUpdate');
     return update === undefined ? [] : [update];
   }),
 ];
 
 /** Cross-namespace data sources. */
-const ofClaims: readonly Part[] = [
+const pvcFields: readonly GatedField[] = [
   {
     ...field('dataSourceRef'),
-    has: (spec) => text(spec, 'dataSourceRef', 'namespace') !== '',
+    has: (spec) => getString(spec, 'dataSourceRef', 'namespace') !== '',
   },
 ];
 
-const strategyOfLeases: readonly Part[] = [field('strategy'), field('preferredHolder')];
-const ofDrivers: readonly Part[] = [field('preventPodSchedulingIfMissing')];
+const leaseFields: readonly GatedField[] = [field('strategy'), field('preferredHolder')];
+const csiDriverFields: readonly GatedField[] = [field('preventPodSchedulingIfMissing')];
 
 /** The list-valued fields of a device attribute. */
-const lists = ['bools', 'ints', 'strings', 'versions'];
-const devices: Part['owners'] = (spec) => children(spec, 'devices');
-const ofSlices: readonly Part[] = [
+const listAttributeFields = ['bools', 'ints', 'strings', 'versions'];
+const devices: GatedField['owners'] = (spec) => getObjects(spec, 'devices');
+const resourceSliceFields: readonly GatedField[] = [
   field('nodeAllocatableResourceMappings', devices),
   {
     owners: (spec) =>
       devices(spec).flatMap((device) =>
-        Object.values(child(device, 'attributes') ?? {}).filter(isJsonObject),
+        Object.values(getObject(device, 'attributes') ?? {}).filter(isJsonObject),
       ),
-    has: (attribute) => lists.some((list) => isSet(attribute, list)),
+    has: (attribute) => listAttributeFields.some((list) => isSet(attribute, list)),
     remove: (attribute) => {
-      for (const list of lists) Reflect.deleteProperty(attribute, list);
+      for (const list of listAttributeFields) Reflect.deleteProperty(attribute, list);
     },
   },
 ];
 
-const ofStatuses: readonly Part[] = [
+const podStatusFields: readonly GatedField[] = [
   field('nodeAllocatableResourceClaimStatuses'),
   field('volumeStatus', (status) =>
     ['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses']
-      .flatMap((list) => children(status, list))
-      .flatMap((container) => children(container, 'volumeMounts')),
+      .flatMap((list) => getObjects(status, list))
+      .flatMap((container) => getObjects(container, 'volumeMounts')),
   ),
 ];
 
 /** Dynamic kubelet configuration has been removed from Kubernetes. */
-const ofNodes: readonly Part[] = [field('configSource')];
+const nodeFields: readonly GatedField[] = [field('configSource')];
 
 /** Pairs the path of a spec or status with the gated fields under it. */
-type Places = readonly (readonly [path: readonly string[], parts: readonly Part[]])[];
+type GatedFieldLocations = readonly (readonly [
+  path: readonly string[],
+  parts: readonly GatedField[],
+])[];
 
-const ofTemplate: Places = [[['spec', 'template', 'spec'], ofPods]];
-const places: Readonly<Record<string, Places>> = {
-  CSIDriver: [[['spec'], ofDrivers]],
-  CronJob: [[['spec', 'jobTemplate', 'spec', 'template', 'spec'], ofPods]],
-  DaemonSet: ofTemplate,
-  Deployment: ofTemplate,
-  Job: ofTemplate,
-  Lease: [[['spec'], strategyOfLeases]],
-  Node: [[['spec'], ofNodes]],
-  PersistentVolumeClaim: [[['spec'], ofClaims]],
+const podTemplateLocations: GatedFieldLocations = [[['spec', 'template', 'spec'], podSpecFields]];
+const locationsByKind: Readonly<Record<string, GatedFieldLocations>> = {
+  CSIDriver: [[['spec'], csiDriverFields]],
+  CronJob: [[['spec', 'jobTemplate', 'spec', 'template', 'spec'], podSpecFields]],
+  DaemonSet: podTemplateLocations,
+  Deployment: podTemplateLocations,
+  Job: podTemplateLocations,
+  Lease: [[['spec'], leaseFields]],
+  Node: [[['spec'], nodeFields]],
+  PersistentVolumeClaim: [[['spec'], pvcFields]],
   Pod: [
-    [['spec'], ofPods],
-    [['status'], ofStatuses],
+    [['spec'], podSpecFields],
+    [['status'], podStatusFields],
   ],
-  PodTemplate: [[['template', 'spec'], ofPods]],
-  ReplicaSet: ofTemplate,
-  ReplicationController: ofTemplate,
-  ResourceSlice: [[['spec'], ofSlices]],
-  StatefulSet: [...ofTemplate, [['spec'], ofStatefulSets]],
+  PodTemplate: [[['template', 'spec'], podSpecFields]],
+  ReplicaSet: podTemplateLocations,
+  ReplicationController: podTemplateLocations,
+  ResourceSlice: [[['spec'], resourceSliceFields]],
+  StatefulSet: [...podTemplateLocations, [['spec'], statefulSetFields]],
 };
 
 /** Drops disabled fields directly, for callers that bypass the kind's strategy. */
-export function dropSwitchedOff(kind: string, next: KubeObject, old?: KubeObject): void {
-  for (const [path, parts] of ownValue(places, kind) ?? [])
-    dropParts(parts, partAt(next, path), partAt(old, path));
+export function dropDisabledFields(kind: string, next: KubeObject, old?: KubeObject): void {
+  for (const [path, fields] of ownValue(locationsByKind, kind) ?? [])
+    dropFields(fields, objectAtPath(next, path), objectAtPath(old, path));
 }
 
 /** Wraps a strategy so that it drops disabled fields before preparing an object. */
-export function withoutSwitchedOff(kind: string, strategy: Strategy): Strategy {
-  if (ownValue(places, kind) === undefined) return strategy;
+export function withDisabledFieldsDropped(kind: string, strategy: Strategy): Strategy {
+  if (ownValue(locationsByKind, kind) === undefined) return strategy;
   const drop = (next: KubeObject, old?: KubeObject): void => {
-    dropSwitchedOff(kind, next, old);
+    dropDisabledFields(kind, next, old);
   };
   return {
     ...strategy,
     prepareForCreate: (object, context) => {
-      if (!isOfDeployment(object)) drop(object);
+      if (!isOwnedByDeployment(object)) drop(object);
       strategy.prepareForCreate?.(object, context);
     },
     prepareForUpdate: (object, old, context) => {
@@ -141,16 +146,19 @@ export function withoutSwitchedOff(kind: string, strategy: Strategy): Strategy {
   };
 }
 
-const partAt = (object: JsonObject | undefined, path: readonly string[]): JsonObject | undefined =>
-  path.reduce<JsonObject | undefined>((part, name) => child(part, name), object);
+const objectAtPath = (
+  object: JsonObject | undefined,
+  path: readonly string[],
+): JsonObject | undefined =>
+  path.reduce<JsonObject | undefined>((parent, name) => getObject(parent, name), object);
 
-function dropParts(
-  parts: readonly Part[],
+function dropFields(
+  fields: readonly GatedField[],
   next: JsonObject | undefined,
   old: JsonObject | undefined,
 ): void {
   if (next === undefined) return;
-  for (const { owners, has, remove } of parts) {
+  for (const { owners, has, remove } of fields) {
     if (old !== undefined && owners(old).some(has)) continue;
     for (const owner of owners(next)) if (has(owner)) remove(owner);
   }

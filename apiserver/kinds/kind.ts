@@ -2,10 +2,10 @@
 // (schemas/resources.json). Each kind defines one `Kind` and is registered in built-in-kinds.ts.
 // Omitted properties default to false or empty.
 import type { JsonObject } from '../apimachinery/kube-object.js';
-import type { Resource, StorageRow, Strategy } from './resource.js';
+import type { Resource, ResourceStorage, Strategy } from './resource.js';
 
 /** Properties that are copied to the resource descriptor. They are documented in resource.ts. */
-type RowFacts = Pick<
+type DescriptorFields = Pick<
   Resource,
   | 'shortNames'
   | 'categories'
@@ -20,7 +20,7 @@ type RowFacts = Pick<
 >;
 
 export interface Kind
-  extends Strategy, Partial<RowFacts>, Pick<StorageRow, 'conversion' | 'upgrade'> {
+  extends Strategy, Partial<DescriptorFields>, Pick<ResourceStorage, 'conversion' | 'upgrade'> {
   /**
    * Field selector paths other than `metadata.name` and `metadata.namespace`. Each maps to its
    * value when unset, or to a function that reads it.

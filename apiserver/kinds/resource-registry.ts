@@ -2,7 +2,7 @@
 // at run time. Every change increments `generation`, which invalidates derived documents.
 import type { Resource } from './resource.js';
 
-export interface CatalogGroup {
+export interface RegisteredGroup {
   /** The empty string is the core group. */
   readonly name: string;
   /** Ordered by priority, starting with the preferred version. */
@@ -10,18 +10,18 @@ export interface CatalogGroup {
 }
 
 /** Groups passed to the constructor keep their order. Groups added later follow, sorted by name. */
-export class Catalog {
+export class ResourceRegistry {
   readonly #order: ReadonlyMap<string, number>;
-  #rows: readonly Resource[] = [];
+  #resources: readonly Resource[] = [];
   #byPlural = new Map<string, Resource>();
   #byKind = new Map<string, Resource>();
-  #groups: readonly CatalogGroup[] = [];
+  #groups: readonly RegisteredGroup[] = [];
   #generation = 0;
 
-  constructor(rows: readonly Resource[]) {
-    const groups = [...new Set(rows.map(({ group }) => group))];
+  constructor(resources: readonly Resource[]) {
+    const groups = [...new Set(resources.map(({ group }) => group))];
     this.#order = new Map(groups.map((name, index) => [name, index]));
-    this.#set([...rows]);
+    this.#set([...resources]);
   }
 
   find(group: string, version: string, plural: string): Resource | undefined {
@@ -34,15 +34,17 @@ export class Catalog {
 
   /** Returns all resources, ordered by group, version priority and plural name. */
   all(): readonly Resource[] {
-    return this.#rows;
+    return this.#resources;
   }
 
   /** Returns the resources of one group version, ordered by plural name. */
   version(group: string, version: string): readonly Resource[] {
-    return this.#rows.filter((row) => row.group === group && row.version === version);
+    return this.#resources.filter(
+      (resource) => resource.group === group && resource.version === version,
+    );
   }
 
-  groups(): readonly CatalogGroup[] {
+  groups(): readonly RegisteredGroup[] {
     return this.#groups;
   }
 
@@ -51,67 +53,70 @@ export class Catalog {
   }
 
   /** Adds resources, replacing any with the same group, version and plural name. */
-  put(rows: Iterable<Resource>): void {
-    const merged = new Map(this.#rows.map((row) => [keyOf(row), row]));
-    for (const row of rows) merged.set(keyOf(row), row);
+  put(resources: Iterable<Resource>): void {
+    const merged = new Map(this.#resources.map((resource) => [resourceKey(resource), resource]));
+    for (const resource of resources) merged.set(resourceKey(resource), resource);
     this.#set([...merged.values()]);
   }
 
   /** Removes every version of a custom resource. Keeps a built-in resource of the same name. */
   remove(group: string, plural: string): void {
-    const kept = this.#rows.filter(
-      (row) => row.isCustom !== true || row.group !== group || row.plural !== plural,
+    const remaining = this.#resources.filter(
+      (resource) =>
+        resource.isCustom !== true || resource.group !== group || resource.plural !== plural,
     );
-    if (kept.length !== this.#rows.length) this.#set(kept);
+    if (remaining.length !== this.#resources.length) this.#set(remaining);
   }
 
   /**
    * Invalidates derived documents after a CRD's state changed without a change to its descriptors.
    */
-  renew(): void {
+  bumpGeneration(): void {
     this.#generation += 1;
   }
 
   /**
    * Two CRDs may briefly declare the same kind. The resource that already had the kind keeps it.
    */
-  #kindsOf(rows: readonly Resource[]): Map<string, Resource> {
+  #indexByKind(resources: readonly Resource[]): Map<string, Resource> {
     const byKind = new Map<string, Resource>();
-    for (const row of rows) {
-      const had = this.#byKind.get(kindOf(row))?.plural;
-      const found = byKind.get(kindOf(row))?.plural;
-      if (found === undefined || found !== had) byKind.set(kindOf(row), row);
+    for (const resource of resources) {
+      const previousOwner = this.#byKind.get(kindKey(resource))?.plural;
+      const currentOwner = byKind.get(kindKey(resource))?.plural;
+      if (currentOwner === undefined || currentOwner !== previousOwner)
+        byKind.set(kindKey(resource), resource);
     }
     return byKind;
   }
 
-  #set(rows: Resource[]): void {
+  #set(resources: Resource[]): void {
     const rank = (group: string): number => this.#order.get(group) ?? this.#order.size;
-    this.#rows = rows.sort(
+    this.#resources = resources.sort(
       (a, b) =>
         rank(a.group) - rank(b.group) ||
-        compareText(a.group, b.group) ||
+        compareStrings(a.group, b.group) ||
         compareVersions(a.version, b.version) ||
-        compareText(a.plural, b.plural),
+        compareStrings(a.plural, b.plural),
     );
-    this.#byPlural = new Map(rows.map((row) => [keyOf(row), row]));
-    this.#byKind = this.#kindsOf(rows);
+    this.#byPlural = new Map(resources.map((resource) => [resourceKey(resource), resource]));
+    this.#byKind = this.#indexByKind(resources);
     const groups = new Map<string, string[]>();
-    for (const row of this.#rows) {
-      const versions = groups.get(row.group) ?? [];
-      if (!versions.includes(row.version)) versions.push(row.version);
-      groups.set(row.group, versions);
+    for (const resource of this.#resources) {
+      const versions = groups.get(resource.group) ?? [];
+      if (!versions.includes(resource.version)) versions.push(resource.version);
+      groups.set(resource.group, versions);
     }
     this.#groups = [...groups].map(([name, versions]) => ({ name, versions }));
     this.#generation += 1;
   }
 }
 
-const kindOf = ({ group, version, kind }: Resource): string => `${group}/${version}/${kind}`;
+const kindKey = ({ group, version, kind }: Resource): string => `${group}/${version}/${kind}`;
 
-const keyOf = (row: Resource): string => `${row.group}/${row.version}/${row.plural}`;
+const resourceKey = (resource: Resource): string =>
+  `${resource.group}/${resource.version}/${resource.plural}`;
 
-const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /**
  * Orders versions by priority like kube-aggregator: v10, v2, v1, v2beta1, v1beta2, v1alpha1, then
@@ -122,7 +127,7 @@ export function compareVersions(a: string, b: string): number {
   const right = rankVersion(b);
   if (left === undefined || right === undefined) {
     if (left !== undefined) return -1;
-    return right === undefined ? compareText(a, b) : 1;
+    return right === undefined ? compareStrings(a, b) : 1;
   }
   for (let i = 0; i < 3; i++) {
     const order = (right[i] ?? 0) - (left[i] ?? 0);

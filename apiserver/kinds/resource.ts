@@ -2,16 +2,16 @@
 // version and resource. CRDs produce the same descriptors at run time. Kind-specific behavior lives
 // in its `Strategy`.
 import type { FieldError } from '../apimachinery/validation/field-error.js';
-import type { InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
+import type { DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import type {
   GroupVersionKind,
   Json,
   JsonObject,
   KubeObject,
 } from '../apimachinery/kube-object.js';
-import type { Steps } from '../apimachinery/incremental.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import type { Guard } from '../storage/preconditions.js';
+import type { WritePrecondition } from '../storage/preconditions.js';
 import type { SchemaName } from '../schema/type-registry.js';
 
 export type Verb =
@@ -50,7 +50,7 @@ export interface Column {
  * Describes how a resource is stored: its key prefix, storage version and conversions. Keys end in
  * `<namespace>/<name>` or `<name>`.
  */
-export interface StorageRow {
+export interface ResourceStorage {
   /**
    * The key prefix under /registry in the default layout. It is the plural name, such as
    * `services`.
@@ -66,7 +66,7 @@ export interface StorageRow {
   readonly kind: string;
   /** Set only if the served version differs from the storage version. */
   readonly conversion?: {
-    readonly fromStored: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
+    readonly fromStored: (object: KubeObject, instead?: DefaultsSharing) => KubeObject;
     readonly toStored: (object: KubeObject) => KubeObject;
   };
   /** Converts an object that kube-apiserver stored in a version other than `apiVersion`. */
@@ -75,7 +75,7 @@ export interface StorageRow {
    * Normalizes an object in place when it is read in the storage version. Returns true if it
    * changed.
    */
-  readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
+  readonly repair?: (object: KubeObject, instead?: DefaultsSharing) => boolean;
   /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
   readonly fillZeros?: (object: KubeObject) => boolean;
   /**
@@ -108,7 +108,7 @@ export interface ScalePaths {
  * The state of a CRD that creating a custom resource depends on. It must stay unchanged until the
  * write commits.
  */
-export interface DefinitionState {
+export interface CrdState {
   readonly key: string;
   readonly revision: number;
   /** True if the CRD is being deleted and accepts no new objects. */
@@ -154,7 +154,7 @@ export interface Resource {
   readonly scope: 'Namespaced' | 'Cluster';
   readonly verbs: readonly Verb[];
   readonly schema: SchemaName;
-  readonly storage: StorageRow;
+  readonly storage: ResourceStorage;
   readonly subresources: Readonly<Record<string, Subresource>>;
   readonly columns: readonly Column[];
   /** Returns the conditions of an object's Table row, such as Completed for a finished Pod. */
@@ -183,7 +183,7 @@ export interface Resource {
   /** For custom resources: the versions that are not served. */
   readonly unserved?: () => readonly Resource[];
   /** For custom resources: the current state of the CRD, or undefined if it was deleted. */
-  readonly definition?: () => DefinitionState | undefined;
+  readonly definition?: () => CrdState | undefined;
   /** For custom resources: all API versions of the CRD, served or not. */
   readonly apiVersions?: ReadonlySet<string>;
   /** Set if objects are or were stored in another version and only a webhook can convert them. */
@@ -200,7 +200,7 @@ export interface Resource {
  * An exclusive allocation, such as a cluster IP or node port. It is a store key that is written and
  * deleted in the same transaction as the object that owns it.
  */
-export interface Claim {
+export interface Allocation {
   /** The store key relative to the registry root, with a leading slash. */
   readonly key: string;
   readonly value: JsonObject;
@@ -224,7 +224,7 @@ export interface StrategyContext {
     readonly extra: Readonly<Record<string, readonly string[]>>;
   };
   /** Returns the names (last key segments) of the current allocations under a key prefix. */
-  readonly claimed: (keyPrefix: string) => Promise<ReadonlySet<string>>;
+  readonly listAllocated: (keyPrefix: string) => Promise<ReadonlySet<string>>;
 }
 
 /** The context of `Strategy.allocate`. */
@@ -232,7 +232,7 @@ export interface AllocationContext extends StrategyContext {
   /** Lists the current objects of a cluster-scoped resource. */
   readonly stored: (group: string, plural: string) => Promise<readonly StoredEntry[]>;
   /** Preconditions that must still hold at commit for the allocation to be valid. */
-  readonly guards: Guard[];
+  readonly guards: WritePrecondition[];
 }
 
 /**
@@ -263,7 +263,7 @@ export interface Strategy {
     old: KubeObject | undefined,
     context: AllocationContext,
   ) => Promise<FieldError[]>;
-  readonly claims?: (object: KubeObject) => readonly Claim[];
+  readonly claims?: (object: KubeObject) => readonly Allocation[];
   /** Validates the object on create and on every update. */
   readonly validate?: (object: KubeObject) => FieldError[];
   /**
@@ -275,7 +275,7 @@ export interface Strategy {
     object: KubeObject,
     old: KubeObject | undefined,
     warn: (text: string) => void,
-  ) => Steps<FieldError[]>;
+  ) => Incremental<FieldError[]>;
   /** Additional validation on create only. */
   readonly validateCreate?: (object: KubeObject) => FieldError[];
   /** Additional validation on update, against the old object. */
@@ -302,12 +302,15 @@ export interface Strategy {
    * Returns the grace period of a deletion. If it is undefined or 0, the object is removed
    * immediately.
    */
-  readonly graceSeconds?: (object: KubeObject, asked: number | undefined) => number | undefined;
+  readonly graceSeconds?: (
+    object: KubeObject,
+    requestedSeconds: number | undefined,
+  ) => number | undefined;
   /**
    * Returns the reason why the named object may not be deleted, or undefined if it may. As in
    * kube-apiserver, deletecollection skips this check.
    */
-  readonly whyKept?: (name: string) => string | undefined;
+  readonly undeletableReason?: (name: string) => string | undefined;
   /** If true, a PUT creates a missing object (Lease, Event). By default it returns 404. */
   readonly allowCreateOnUpdate?: boolean;
   /** If false, a PUT must include a `resourceVersion`. The default is true. */
@@ -315,7 +318,7 @@ export interface Strategy {
   /** If true, `metadata.generation` always stays 1. */
   readonly countsNothing?: boolean;
   /** If true, updates never change the spec, so managed fields record no owner for it. */
-  readonly keepsSpec?: boolean;
+  readonly hasImmutableSpec?: boolean;
   /** Metadata whose changes also increment the generation. */
-  readonly countsMetadata?: 'labels' | 'annotations';
+  readonly generationIncludes?: 'labels' | 'annotations';
 }

@@ -2,21 +2,26 @@
 // property as null, `add` cannot replace the whole document, and negative indexes count from the
 // end. Neither the target nor the patch is mutated.
 import { ApiError, badRequest, entityTooLarge } from '../apimachinery/api-error.js';
-import { cloneJson, equalJson, ownedDepthMax, stringifyJson } from '../apimachinery/json/json.js';
+import {
+  cloneJson,
+  equalJson,
+  maxManagedFieldsDepth,
+  stringifyJson,
+} from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import type { Steps } from '../apimachinery/incremental.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 import * as pointer from './json-pointer.js';
-import { getMember } from './managed-fields/safe-properties.js';
-import { jsonKind, unfitPatch } from './patch-errors.js';
+import { getOwnProperty } from './managed-fields/safe-properties.js';
+import { jsonKind, inapplicablePatchError } from './patch-errors.js';
 
-export const operationsMax = 10_000;
+export const maxJsonPatchOperations = 10_000;
 /**
  * An operation takes at most about 0.1 ms, to shift the longest possible list. Operations for which
  * `isExpensive` is true get a step of their own.
  */
 const operationsPerStep = 100;
 /** Limits the total size of all `copy` operations in a patch to that of a request body. */
-export const copiedBytesMax = 3 * 1024 * 1024;
+export const maxCopiedBytes = 3 * 1024 * 1024;
 
 interface Operation {
   readonly op: string;
@@ -32,7 +37,7 @@ class FailedTest extends pointer.PointerError {}
 export const isFailedTest = (error: unknown): boolean =>
   error instanceof ApiError && error.cause instanceof FailedTest;
 
-interface Run {
+interface PatchState {
   document: pointer.Container;
   copiedBytes: number;
 }
@@ -41,28 +46,28 @@ interface Run {
  * Applies a JSON Patch.
  * @throws 400 for a malformed patch, 413 for too many operations, or 422 if an operation fails.
  */
-export function* applyJsonPatch(target: Json, patch: Json): Steps<Json> {
+export function* applyJsonPatch(target: Json, patch: Json): Incremental<Json> {
   const operations = readOperations(patch);
   if (typeof target !== 'object' || target === null)
-    throw unfitPatch('the document is neither an object nor an array');
-  const run: Run = { document: cloneJson(target), copiedBytes: 0 };
+    throw inapplicablePatchError('the document is neither an object nor an array');
+  const state: PatchState = { document: cloneJson(target), copiedBytes: 0 };
   try {
     for (const [index, operation] of operations.entries()) {
-      if (index % operationsPerStep === 0 || isLong(operation)) yield;
-      if (operation.op === 'copy') yield* copy(run, operation);
-      else applyOperation(run, operation);
+      if (index % operationsPerStep === 0 || isExpensive(operation)) yield;
+      if (operation.op === 'copy') yield* copy(state, operation);
+      else applyOperation(state, operation);
     }
     yield;
-    refuseDepth(run.document);
+    checkDepth(state.document);
   } catch (error) {
-    if (error instanceof pointer.PointerError) throw unfitPatch(error.message, error);
+    if (error instanceof pointer.PointerError) throw inapplicablePatchError(error.message, error);
     throw error;
   }
-  return run.document;
+  return state.document;
 }
 
 /** Returns an upper bound on the size after a patch. Each `copy` may double `bytes`. */
-export const grownBytes = (patch: Json, bytes: number): number =>
+export const maxPatchedBytes = (patch: Json, bytes: number): number =>
   Array.isArray(patch)
     ? bytes * 2 ** patch.filter((item) => isJsonObject(item) && item['op'] === 'copy').length
     : bytes;
@@ -71,31 +76,31 @@ export const grownBytes = (patch: Json, bytes: number): number =>
  * Returns true for an operation that copies or compares a value that may be as large as a request
  * body.
  */
-const isLong = ({ op, value }: Operation): boolean =>
+const isExpensive = ({ op, value }: Operation): boolean =>
   op === 'copy' || (typeof value === 'object' && value !== null);
 
 function readOperations(patch: Json): readonly Operation[] {
   // Go decodes a null patch as no operations, and a null operation as an empty one.
   if (patch === null) return [];
   if (!Array.isArray(patch)) throw undecodable(patch, 'value of type []handlers.jsonPatchOp');
-  if (patch.length > operationsMax)
+  if (patch.length > maxJsonPatchOperations)
     throw entityTooLarge(
-      `Request entity too large: The allowed maximum operations in a JSON patch is ${operationsMax}, got ${patch.length}`,
+      `Request entity too large: The allowed maximum operations in a JSON patch is ${maxJsonPatchOperations}, got ${patch.length}`,
     );
-  return patch.map((given) => {
-    const item = given ?? {};
+  return patch.map((raw) => {
+    const item = raw ?? {};
     if (!isJsonObject(item)) throw undecodable(item, 'value of type handlers.jsonPatchOp');
     return {
-      op: textMember(item, 'op') ?? 'unknown',
-      path: textMember(item, 'path'),
-      from: textMember(item, 'from'),
-      value: getMember(item, 'value') ?? null,
+      op: stringProperty(item, 'op') ?? 'unknown',
+      path: stringProperty(item, 'path'),
+      from: stringProperty(item, 'from'),
+      value: getOwnProperty(item, 'value') ?? null,
     };
   });
 }
 
-function textMember(item: JsonObject, key: string): string | undefined {
-  const value = getMember(item, key) ?? undefined;
+function stringProperty(item: JsonObject, key: string): string | undefined {
+  const value = getOwnProperty(item, key) ?? undefined;
   if (value === undefined || typeof value === 'string') return value;
   throw undecodable(value, `struct field jsonPatchOp.${key} of type string`);
 }
@@ -106,30 +111,30 @@ function undecodable(value: Json, where: string): ApiError {
   );
 }
 
-function applyOperation(run: Run, operation: Operation): void {
+function applyOperation(state: PatchState, operation: Operation): void {
   switch (operation.op) {
     case 'add':
-      insert(run, operation, cloneJson(operation.value));
+      insert(state, operation, cloneJson(operation.value));
       return;
     case 'remove':
-      remove(run, operation);
+      remove(state, operation);
       return;
     case 'replace':
-      replace(run, operation);
+      replace(state, operation);
       return;
     case 'move':
-      move(run, operation);
+      move(state, operation);
       return;
     case 'test':
-      test(run, operation);
+      test(state, operation);
       return;
     default:
       throw new pointer.PointerError(`Unexpected kind: ${operation.op}`);
   }
 }
 
-const insert = (run: Run, operation: Operation, value: Json): void => {
-  pointer.insert(placeAt(run, operation), value);
+const insert = (state: PatchState, operation: Operation, value: Json): void => {
+  pointer.insert(resolvePointer(state, operation), value);
 };
 
 /**
@@ -137,8 +142,8 @@ const insert = (run: Run, operation: Operation, value: Json): void => {
  * checking after each operation would be quadratic. `copy` also checks first, since it traverses
  * its value anyway.
  */
-function refuseDepth(value: Json): void {
-  if (isDeeper(value, ownedDepthMax)) throw new pointer.PointerError('exceeded max depth');
+function checkDepth(value: Json): void {
+  if (isDeeper(value, maxManagedFieldsDepth)) throw new pointer.PointerError('exceeded max depth');
 }
 
 function isDeeper(value: Json, levels: number): boolean {
@@ -149,10 +154,10 @@ function isDeeper(value: Json, levels: number): boolean {
   return Object.keys(value).some((key) => isDeeper(value[key] ?? null, levels - 1));
 }
 
-function remove(run: Run, operation: Operation): void {
-  const place = placeAt(run, operation);
+function remove(state: PatchState, operation: Operation): void {
+  const location = resolvePointer(state, operation);
   try {
-    pointer.remove(place);
+    pointer.remove(location);
   } catch (error) {
     if (!(error instanceof pointer.PointerError)) throw error;
     throw new pointer.PointerError(
@@ -161,62 +166,68 @@ function remove(run: Run, operation: Operation): void {
   }
 }
 
-function replace(run: Run, operation: Operation): void {
+function replace(state: PatchState, operation: Operation): void {
   if (operation.path !== '') {
-    const place = placeAt(run, operation);
-    pointer.overwrite(place, cloneJson(operation.value));
+    const location = resolvePointer(state, operation);
+    pointer.overwrite(location, cloneJson(operation.value));
     return;
   }
   if (typeof operation.value !== 'object' || operation.value === null)
     throw new pointer.PointerError('replace operation value must be object or array');
-  run.document = cloneJson(operation.value);
+  state.document = cloneJson(operation.value);
 }
 
-function move(run: Run, operation: Operation): void {
-  const source = placeAt(run, operation, 'from');
+function move(state: PatchState, operation: Operation): void {
+  const source = resolvePointer(state, operation, 'from');
   const value = pointer.read(source);
   pointer.remove(source);
-  insert(run, operation, value ?? null);
+  insert(state, operation, value ?? null);
 }
 
 /** Yields between traversals, because the copied value may be as large as a request body. */
-function* copy(run: Run, operation: Operation): Steps<void> {
-  const value = pointer.read(placeAt(run, operation, 'from')) ?? null;
-  refuseDepth(value);
+function* copy(state: PatchState, operation: Operation): Incremental<void> {
+  const value = pointer.read(resolvePointer(state, operation, 'from')) ?? null;
+  checkDepth(value);
   if (typeof value === 'object') yield;
-  run.copiedBytes += Buffer.byteLength(stringifyJson(value));
-  if (run.copiedBytes > copiedBytesMax)
+  state.copiedBytes += Buffer.byteLength(stringifyJson(value));
+  if (state.copiedBytes > maxCopiedBytes)
     throw new pointer.PointerError(
-      `Unable to complete the copy, the accumulated size increase of copy is ${run.copiedBytes}, exceeding the limit ${copiedBytesMax}`,
+      `Unable to complete the copy, the accumulated size increase of copy is ${state.copiedBytes}, exceeding the limit ${maxCopiedBytes}`,
     );
   if (typeof value === 'object') yield;
-  insert(run, operation, cloneJson(value));
+  insert(state, operation, cloneJson(value));
 }
 
-function test(run: Run, operation: Operation): void {
+function test(state: PatchState, operation: Operation): void {
   const actual =
-    operation.path === '' ? run.document : (pointer.read(placeAt(run, operation)) ?? null);
+    operation.path === ''
+      ? state.document
+      : (pointer.read(resolvePointer(state, operation)) ?? null);
   if (!equalJson(actual, operation.value))
     throw new FailedTest(`testing value ${operation.path ?? ''} failed: test failed`);
 }
 
-function placeAt(run: Run, operation: Operation, member: 'path' | 'from' = 'path'): pointer.Place {
+function resolvePointer(
+  state: PatchState,
+  operation: Operation,
+  property: 'path' | 'from' = 'path',
+): pointer.PointerLocation {
   const { op } = operation;
-  const path = operation[member];
+  const path = operation[property];
   if (path === undefined)
-    throw new pointer.PointerError(`${op} operation failed to decode ${member}: missing value`);
-  const place = pointer.findPlace(run.document, path);
-  if (place === undefined)
+    throw new pointer.PointerError(`${op} operation failed to decode ${property}: missing value`);
+  const location = pointer.findLocation(state.document, path);
+  if (location === undefined)
     throw new pointer.PointerError(
-      `${op} operation does not apply: ${nowhere(op, member, path)}: missing value`,
+      `${op} operation does not apply: ${missingPathMessage(op, property, path)}: missing value`,
     );
-  return place;
+  return location;
 }
 
 /** Returns kube-apiserver's message for a missing path. Authors of mutating webhooks see it. */
-function nowhere(op: string, member: 'path' | 'from', path: string): string {
+function missingPathMessage(op: string, property: 'path' | 'from', path: string): string {
   if (op === 'add' || op === 'remove') return `doc is missing path: "${path}"`;
   if (op === 'test') return `is missing path: ${path}`;
   if (op === 'replace') return `doc is missing path: ${path}`;
-  return `doc is missing ${member === 'from' ? 'from' : 'destination'} path: ${path}`;
+  return `doc is missing ${property === 'from' ? 'from' : 'destination'} path: ${path}`;
 }

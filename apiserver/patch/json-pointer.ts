@@ -2,12 +2,16 @@
 // first `/` is ignored, negative array indexes count from the end, and a missing property is not an
 // error.
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { deleteMember, getMember, setMember } from './managed-fields/safe-properties.js';
+import {
+  deleteOwnProperty,
+  getOwnProperty,
+  setOwnProperty,
+} from './managed-fields/safe-properties.js';
 
 export type Container = JsonObject | Json[];
 
 /** A pointer's last segment, and the container in which to look it up. */
-export interface Place {
+export interface PointerLocation {
   readonly container: Container;
   readonly key: string;
 }
@@ -16,13 +20,13 @@ export interface Place {
 export class PointerError extends Error {}
 
 /** Resolves a pointer. Returns undefined if an intermediate value is missing or not a container. */
-export function findPlace(document: Container, pointer: string): Place | undefined {
+export function findLocation(document: Container, pointer: string): PointerLocation | undefined {
   let from = pointer.indexOf('/') + 1;
   if (from === 0) return undefined;
   let container = document;
   // Scans one segment at a time, because a pointer with a million segments may fail at the first.
   for (let to = pointer.indexOf('/', from); to >= 0; to = pointer.indexOf('/', from)) {
-    const next = readOrNothing(container, unescapeSegment(pointer.slice(from, to)));
+    const next = tryRead(container, unescapeSegment(pointer.slice(from, to)));
     if (typeof next !== 'object' || next === null) return undefined;
     container = next;
     from = to + 1;
@@ -33,9 +37,9 @@ export function findPlace(document: Container, pointer: string): Place | undefin
 const unescapeSegment = (segment: string): string =>
   segment.replaceAll('~1', '/').replaceAll('~0', '~');
 
-function readOrNothing(container: Container, key: string): Json | undefined {
-  if (!Array.isArray(container)) return getMember(container, key);
-  const index = indexFrom(key);
+function tryRead(container: Container, key: string): Json | undefined {
+  if (!Array.isArray(container)) return getOwnProperty(container, key);
+  const index = parseIndex(key);
   return index === undefined ? undefined : container.at(index);
 }
 
@@ -43,42 +47,42 @@ function readOrNothing(container: Container, key: string): Json | undefined {
  * Returns undefined for a missing object property.
  * @throws PointerError if an array index is out of range.
  */
-export function read({ container, key }: Place): Json | undefined {
-  if (isJsonObject(container)) return getMember(container, key);
+export function read({ container, key }: PointerLocation): Json | undefined {
+  if (isJsonObject(container)) return getOwnProperty(container, key);
   return container[existingIndex(container, key)];
 }
 
-export function insert({ container, key }: Place, value: Json): void {
-  if (isJsonObject(container)) setMember(container, key, value);
+export function insert({ container, key }: PointerLocation, value: Json): void {
+  if (isJsonObject(container)) setOwnProperty(container, key, value);
   else if (key === '-') container.push(value);
   else container.splice(boundedIndex(key, container.length + 1), 0, value);
 }
 
-export function overwrite({ container, key }: Place, value: Json): void {
-  if (isJsonObject(container)) setMember(container, key, value);
+export function overwrite({ container, key }: PointerLocation, value: Json): void {
+  if (isJsonObject(container)) setOwnProperty(container, key, value);
   else container[existingIndex(container, key)] = value;
 }
 
-export function remove({ container, key }: Place): void {
+export function remove({ container, key }: PointerLocation): void {
   if (!isJsonObject(container)) {
     container.splice(existingIndex(container, key), 1);
     return;
   }
-  if (getMember(container, key) === undefined)
+  if (getOwnProperty(container, key) === undefined)
     throw new PointerError(`Unable to remove nonexistent key: ${key}: missing value`);
-  deleteMember(container, key);
+  deleteOwnProperty(container, key);
 }
 
 const existingIndex = (array: readonly Json[], key: string): number =>
   boundedIndex(key, array.length);
 
 function boundedIndex(key: string, length: number): number {
-  const index = indexFrom(key);
+  const index = parseIndex(key);
   if (index === undefined) throw new PointerError(`value was not a proper array index: '${key}'`);
   if (index >= length || index < -length)
     throw new PointerError(`Unable to access invalid index: ${index}: invalid index referenced`);
   return index < 0 ? index + length : index;
 }
 
-const indexFrom = (key: string): number | undefined =>
+const parseIndex = (key: string): number | undefined =>
   /^[+-]?\d{1,15}$/.test(key) ? Number(key) : undefined;

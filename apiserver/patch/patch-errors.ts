@@ -4,7 +4,7 @@ import { ApiError, badRequest } from '../apimachinery/api-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 
 /** Returns kube-apiserver's generic 422 error. The reason is logged but not sent to the client. */
-export function unfitPatch(why: string, cause: Error = new Error(why)): ApiError {
+export function inapplicablePatchError(reason: string, cause: Error = new Error(reason)): ApiError {
   return new ApiError(
     422,
     'Invalid',
@@ -14,7 +14,7 @@ export function unfitPatch(why: string, cause: Error = new Error(why)): ApiError
 }
 
 /** Returns a 500 error without a reason, as kube-apiserver does for errors it does not classify. */
-export function unclassified(text: string): ApiError {
+export function unclassifiedError(text: string): ApiError {
   return new ApiError(500, '', text);
 }
 
@@ -26,13 +26,15 @@ export function jsonKind(value: Json): string {
 }
 
 /** Checks that a merge patch or strategic merge patch is an object. */
-export function objectPatch(value: Json, type: 'merge' | 'strategic'): JsonObject {
+export function requireObjectPatch(value: Json, type: 'merge' | 'strategic'): JsonObject {
   if (isJsonObject(value)) return value;
   // Go decodes null as an empty map.
   if (value === null && type === 'strategic') return {};
   if (value === null) throw badRequest('Invalid JSON Patch');
-  throw badRequest(type === 'merge' ? `error decoding patch: ${notAMap(value)}` : notAMap(value));
+  throw badRequest(
+    type === 'merge' ? `error decoding patch: ${notAMapMessage(value)}` : notAMapMessage(value),
+  );
 }
 
-export const notAMap = (value: Json): string =>
+export const notAMapMessage = (value: Json): string =>
   `json: cannot unmarshal ${jsonKind(value)} into Go value of type map[string]interface {}`;

@@ -3,34 +3,34 @@
 // restore map from string".
 import { invalid, invalidObject } from '../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { membersPerStep, type Steps } from '../apimachinery/incremental.js';
-import { shownOf } from '../apimachinery/redacted.js';
+import { entriesPerStep, type Incremental } from '../apimachinery/incremental.js';
+import { redactIfSecret } from '../apimachinery/redacted.js';
 import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
 import { goKind, goType, goValue } from './managed-fields/go-format.js';
-import { getMember } from './managed-fields/safe-properties.js';
+import { getOwnProperty } from './managed-fields/safe-properties.js';
 
 /**
  * Checks the patched object. Values that it shares with `target` are skipped as already valid.
  * @throws 422 on the field `patch`, with the whole patch as the invalid value, as kube-apiserver
  * does.
  */
-export function* assertShape(
+export function* assertPatchedType(
   patched: JsonObject,
   target: JsonObject,
   type: Type,
   patch: JsonObject,
-): Steps<void> {
-  const mismatch = yield* new Check().value(patched, target, type);
+): Incremental<void> {
+  const mismatch = yield* new TypeChecker().value(patched, target, type);
   if (mismatch === undefined) return;
-  const shown = shownOf(target, () => goValue(patch));
-  throw invalidObject({ group: '', kind: '' }, '', [invalid('patch', shown, mismatch)]);
+  const formattedPatch = redactIfSecret(target, () => goValue(patch));
+  throw invalidObject({ group: '', kind: '' }, '', [invalid('patch', formattedPatch, mismatch)]);
 }
 
 /** Each method returns the first mismatch. */
-class Check {
-  #membersCount = 0;
+class TypeChecker {
+  #visitedCount = 0;
 
-  *value(value: Json, before: Json | undefined, type: Type): Steps<string | undefined> {
+  *value(value: Json, before: Json | undefined, type: Type): Incremental<string | undefined> {
     if (value === before || value === null) return undefined;
     const { leaf, map, list } = type;
     if (leaf !== undefined) return leafMismatch(value, leaf);
@@ -39,25 +39,25 @@ class Check {
     if (!Array.isArray(value)) return `cannot restore slice from ${goKind(value)}`;
     const old = new Set(Array.isArray(before) ? before : []);
     for (const item of value) {
-      if (++this.#membersCount % membersPerStep === 0) yield;
+      if (++this.#visitedCount % entriesPerStep === 0) yield;
       const mismatch = old.has(item) ? undefined : yield* this.value(item, undefined, list.item);
       if (mismatch !== undefined) return mismatch;
     }
     return undefined;
   }
 
-  *#map(value: Json, before: JsonObject, map: MapType): Steps<string | undefined> {
+  *#map(value: Json, before: JsonObject, map: MapType): Incremental<string | undefined> {
     if (map.isStruct && map.fields.size === 0) return undefined;
     if (!isJsonObject(value))
       return map.isStruct
         ? `cannot restore struct from: ${goKind(value)}`
         : `cannot restore map from ${goKind(value)}`;
     for (const name of Object.keys(value)) {
-      if (++this.#membersCount % membersPerStep === 0) yield;
+      if (++this.#visitedCount % entriesPerStep === 0) yield;
       const type = map.isStruct ? map.fields.get(name)?.type : map.others;
-      const member = value[name];
-      if (type === undefined || member === undefined) continue;
-      const mismatch = yield* this.value(member, getMember(before, name), type);
+      const fieldValue = value[name];
+      if (type === undefined || fieldValue === undefined) continue;
+      const mismatch = yield* this.value(fieldValue, getOwnProperty(before, name), type);
       if (mismatch !== undefined) return mismatch;
     }
     return undefined;

@@ -3,12 +3,12 @@
 // NAME.
 import { badRequest } from '../apimachinery/api-error.js';
 import type { Json, JsonObject } from '../apimachinery/kube-object.js';
-import { eachInSteps, type Steps } from '../apimachinery/incremental.js';
+import { forEachIncrementally, type Incremental } from '../apimachinery/incremental.js';
 import { goKind, goValue } from './managed-fields/go-format.js';
-import { deleteMember, getMember } from './managed-fields/safe-properties.js';
-import { unclassified } from './patch-errors.js';
+import { deleteOwnProperty, getOwnProperty } from './managed-fields/safe-properties.js';
+import { unclassifiedError } from './patch-errors.js';
 
-export interface MemberChange {
+export interface FieldPatch {
   /** The patch's value for the field itself. */
   readonly value?: Json;
   readonly order?: Json;
@@ -21,22 +21,22 @@ const listDirectives = [
   ['$deleteFromPrimitiveList', 'removed', 'invalid patch format of primitive list'],
 ] as const;
 
-const directiveNamed = (key: string): (typeof listDirectives)[number] | undefined =>
+const findListDirective = (key: string): (typeof listDirectives)[number] | undefined =>
   listDirectives.find(([prefix]) => key.startsWith(prefix));
 
 /**
  * Groups a patch's values and list directives by field name.
  * @throws 400 for a directive without a field name.
  */
-export function* memberChanges(patch: JsonObject): Steps<Map<string, MemberChange>> {
-  const changes = new Map<string, MemberChange>();
-  const add = (name: string, part: MemberChange): void => {
+export function* parseFieldPatches(patch: JsonObject): Incremental<Map<string, FieldPatch>> {
+  const changes = new Map<string, FieldPatch>();
+  const add = (name: string, part: FieldPatch): void => {
     changes.set(name, { ...changes.get(name), ...part });
   };
-  yield* eachInSteps(Object.keys(patch), (key) => {
+  yield* forEachIncrementally(Object.keys(patch), (key) => {
     const value = patch[key];
     if (value === undefined || key === '$retainKeys') return;
-    const directive = key.startsWith('$') ? directiveNamed(key) : undefined;
+    const directive = key.startsWith('$') ? findListDirective(key) : undefined;
     const [prefix, part, malformed] = directive ?? [];
     if (part === undefined) add(key, { value });
     else if (key[prefix.length] === '/') add(key.slice(prefix.length + 1), { [part]: value });
@@ -46,47 +46,48 @@ export function* memberChanges(patch: JsonObject): Steps<Map<string, MemberChang
 }
 
 /** Returns the map that a `$patch` directive substitutes, or undefined if there is no directive. */
-export function wholeMap(patch: JsonObject): JsonObject | undefined {
-  const directive = getMember(patch, '$patch');
+export function applyPatchDirective(patch: JsonObject): JsonObject | undefined {
+  const directive = getOwnProperty(patch, '$patch');
   if (directive === undefined) return undefined;
   if (directive === 'delete') return {};
   if (directive !== 'replace') throw unknownDirective(patch);
   const rest = { ...patch };
-  deleteMember(rest, '$patch');
+  deleteOwnProperty(rest, '$patch');
   return rest;
 }
 
 export const unknownDirective = (patch: JsonObject): Error =>
-  unclassified(
-    `unknown patch type: ${goText(getMember(patch, '$patch'))} in map: ${goValue(patch)}`,
+  unclassifiedError(
+    `unknown patch type: ${formatGoString(getOwnProperty(patch, '$patch'))} in map: ${goValue(patch)}`,
   );
 
 /**
  * Returns a copy of the target with only the keys in `$retainKeys`, if present.
  * @throws 400 if the patch sets any other key.
  */
-export function* retained(
+export function* applyRetainKeys(
   target: JsonObject,
   patch: JsonObject,
-  changes: ReadonlyMap<string, MemberChange>,
-): Steps<JsonObject> {
+  changes: ReadonlyMap<string, FieldPatch>,
+): Incremental<JsonObject> {
   const result = { ...target };
-  const keys = getMember(patch, '$retainKeys');
+  const keys = getOwnProperty(patch, '$retainKeys');
   if (keys === undefined) return result;
-  const stays = new Set<Json>();
-  yield* eachInSteps(Array.isArray(keys) ? keys : [], (name) => {
-    stays.add(name);
+  const retainedKeys = new Set<Json>();
+  yield* forEachIncrementally(Array.isArray(keys) ? keys : [], (name) => {
+    retainedKeys.add(name);
   });
-  const isForeign = ([name, { value }]: readonly [string, MemberChange]): boolean =>
-    value !== undefined && value !== null && !stays.has(name);
-  if (!Array.isArray(keys) || [...changes].some(isForeign))
+  const setsUnretainedKey = ([name, { value }]: readonly [string, FieldPatch]): boolean =>
+    value !== undefined && value !== null && !retainedKeys.has(name);
+  if (!Array.isArray(keys) || [...changes].some(setsUnretainedKey))
     throw badRequest('invalid patch format of retainKeys');
-  for (const name of Object.keys(target)) if (!stays.has(name)) deleteMember(result, name);
+  for (const name of Object.keys(target))
+    if (!retainedKeys.has(name)) deleteOwnProperty(result, name);
   return result;
 }
 
 /** Formats a value like Go's `%s`, including its error notation for non-strings. */
-export function goText(value: Json | undefined): string {
+export function formatGoString(value: Json | undefined): string {
   if (typeof value === 'string') return value;
   if (value === undefined || value === null) return '%!s(<nil>)';
   return typeof value === 'object' ? goValue(value) : `%!s(${goKind(value)}=${goValue(value)})`;

@@ -2,9 +2,9 @@
 // object, removes what the previous manifest had and this one lacks, and leaves the rest alone.
 import { equalJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { atOnce } from '../apimachinery/incremental.js';
+import { runToCompletion } from '../apimachinery/incremental.js';
 import { anything, type Field, type Type } from '../apimachinery/compiled-type.js';
-import { getMember, setMember } from './managed-fields/safe-properties.js';
+import { getOwnProperty, setOwnProperty } from './managed-fields/safe-properties.js';
 import { applyStrategicMergePatch } from './strategic-merge.js';
 
 export interface Versions<T> {
@@ -24,17 +24,17 @@ export function createThreeWayPatch(
 ): JsonObject {
   const patch: JsonObject = {};
   for (const name of Object.keys(previous))
-    if (getMember(desired, name) === undefined) setMember(patch, name, null);
+    if (getOwnProperty(desired, name) === undefined) setOwnProperty(patch, name, null);
   for (const [name, value] of Object.entries(desired)) {
     if (value === undefined) continue;
-    const before = getMember(previous, name);
-    const current = getMember(live, name);
+    const before = getOwnProperty(previous, name);
+    const current = getOwnProperty(live, name);
     const field = type?.map?.fields.get(name);
     const fieldType = type && (field?.type ?? type.map?.others ?? anything);
     if (isJsonObject(value) && isJsonObject(current) && field?.patchStrategy !== 'replace') {
       const maps = { previous: isJsonObject(before) ? before : {}, desired: value, live: current };
       const change = diffMap(maps, fieldType, field?.retainsKeys);
-      if (!isEmpty(change)) setMember(patch, name, change);
+      if (!isEmpty(change)) setOwnProperty(patch, name, change);
     } else if (Array.isArray(value) && Array.isArray(current) && field?.patchStrategy === 'merge') {
       const lists = {
         previous: Array.isArray(before) ? before : [],
@@ -45,8 +45,8 @@ export function createThreeWayPatch(
       Object.assign(patch, diffList(name, lists, field));
     } else if (value === null && type === undefined) {
       // In a custom resource, kubectl sends a null only when the manifest introduces it.
-      if (before !== null) setMember(patch, name, null);
-    } else if (!equalJson(value, current)) setMember(patch, name, value);
+      if (before !== null) setOwnProperty(patch, name, null);
+    } else if (!equalJson(value, current)) setOwnProperty(patch, name, value);
   }
   return patch;
 }
@@ -83,7 +83,7 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
   const key = field.patchMergeKey;
   const itemType = field.type.list?.item ?? anything;
   const keyOf = (item: Json): Json | undefined =>
-    isJsonObject(item) ? getMember(item, key) : undefined;
+    isJsonObject(item) ? getOwnProperty(item, key) : undefined;
   const previous = groupByKey(lists.previous, keyOf);
   const desired = groupByKey(lists.desired, keyOf);
   const live = groupByKey(lists.live, keyOf);
@@ -120,14 +120,16 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
     live.has(undefined)
   ) {
     const merged = pairs.map(({ item, current, change }) =>
-      current === undefined ? item : atOnce(applyStrategicMergePatch(current, change, itemType)),
+      current === undefined
+        ? item
+        : runToCompletion(applyStrategicMergePatch(current, change, itemType)),
     );
-    const foreign = lists.live.filter((item) => {
+    const unmanaged = lists.live.filter((item) => {
       const id = keyOf(item);
       const known = Math.max(previous.get(id)?.length ?? 0, desired.get(id)?.length ?? 0);
       return (live.get(id)?.indexOf(item) ?? 0) >= known;
     });
-    return { [name]: [...merged, ...foreign, { $patch: 'replace' }] };
+    return { [name]: [...merged, ...unmanaged, { $patch: 'replace' }] };
   }
 
   const items = [

@@ -12,17 +12,17 @@ import {
 } from 'node:crypto';
 import { isIP } from 'node:net';
 import {
-  bits,
-  identifier,
+  bitString,
+  oid,
   integer,
-  numbered,
-  octets,
-  renamed,
+  explicit,
+  octetString,
+  implicit,
   sequence,
   set,
-  text,
+  utf8String,
   time,
-  truth,
+  booleanTrue,
   type Der,
 } from './der-writer.js';
 
@@ -42,7 +42,7 @@ export interface Validity {
   readonly notAfterMs: number;
 }
 
-const ids = {
+const oids = {
   ecdsaWithSha256: '1.2.840.10045.4.3.2',
   ecPublicKey: '1.2.840.10045.2.1',
   p256: '1.2.840.10045.3.1.7',
@@ -50,7 +50,7 @@ const ids = {
   organization: '2.5.4.10',
   subjectKey: '2.5.29.14',
   keyUsage: '2.5.29.15',
-  otherNames: '2.5.29.17',
+  subjectAltName: '2.5.29.17',
   constraints: '2.5.29.19',
   authorityKey: '2.5.29.35',
   extendedUsage: '2.5.29.37',
@@ -66,92 +66,92 @@ interface Signer {
 /** Caches the parsed key of each CA, because parsing the PEM takes ten times as long as signing. */
 const signers = new WeakMap<KeyPair, Signer>();
 
-function signerOf(authority: KeyPair): Signer {
-  const known = signers.get(authority);
-  if (known !== undefined) return known;
-  const key = createPrivateKey(authority.key);
+function getSigner(ca: KeyPair): Signer {
+  const cached = signers.get(ca);
+  if (cached !== undefined) return cached;
+  const key = createPrivateKey(ca.key);
   const publicKey = createPublicKey(key).export({ type: 'spki', format: 'der' });
   const signer = { key, identifier: keyIdentifier(publicKey) };
-  signers.set(authority, signer);
+  signers.set(ca, signer);
   return signer;
 }
 
 /** Creates a self-signed CA. */
-export function createAuthority(commonName: string, validity: Validity): KeyPair {
-  const keys = newKeys();
+export function createCa(commonName: string, validity: Validity): KeyPair {
+  const keys = generateKeys();
   const signer = { key: createPrivateKey(keys.pem), identifier: keyIdentifier(keys.publicKey) };
-  const authority = issue({
+  const ca = issue({
     subject: { commonName },
     issuer: { commonName },
     keys,
     signingKey: signer.key,
     validity,
     extensions: [
-      extension(ids.constraints, sequence(truth), true),
+      extension(oids.constraints, sequence(booleanTrue), true),
       // digitalSignature, keyCertSign, cRLSign
-      extension(ids.keyUsage, bits(Uint8Array.of(0b1000_0110), 1), true),
-      extension(ids.subjectKey, octets(signer.identifier)),
+      extension(oids.keyUsage, bitString(Uint8Array.of(0b1000_0110), 1), true),
+      extension(oids.subjectKey, octetString(signer.identifier)),
     ],
   });
-  signers.set(authority, signer);
-  return authority;
+  signers.set(ca, signer);
+  return ca;
 }
 
 /** Creates a server certificate for the given DNS names and IP addresses. */
 export function createServerCertificate(
-  authority: KeyPair,
-  authorityName: string,
+  ca: KeyPair,
+  caName: string,
   commonName: string,
   hosts: readonly string[],
   validity: Validity,
 ): KeyPair {
-  return createLeaf(authority, authorityName, { commonName }, validity, [
-    extension(ids.extendedUsage, sequence(identifier(ids.serverAuth))),
-    extension(ids.otherNames, sequence(...hosts.map(generalName))),
+  return createLeaf(ca, caName, { commonName }, validity, [
+    extension(oids.extendedUsage, sequence(oid(oids.serverAuth))),
+    extension(oids.subjectAltName, sequence(...hosts.map(generalName))),
   ]);
 }
 
 /** Creates a client certificate. The CN is the user name, and each O is a group. */
 export function createClientCertificate(
-  authority: KeyPair,
-  authorityName: string,
+  ca: KeyPair,
+  caName: string,
   subject: Subject,
   validity: Validity,
 ): KeyPair {
-  return createLeaf(authority, authorityName, subject, validity, [
-    extension(ids.extendedUsage, sequence(identifier(ids.clientAuth))),
+  return createLeaf(ca, caName, subject, validity, [
+    extension(oids.extendedUsage, sequence(oid(oids.clientAuth))),
   ]);
 }
 
 function createLeaf(
-  authority: KeyPair,
-  authorityName: string,
+  ca: KeyPair,
+  caName: string,
   subject: Subject,
   validity: Validity,
   extensions: readonly Der[],
 ): KeyPair {
-  const signer = signerOf(authority);
+  const signer = getSigner(ca);
   return issue({
     subject,
-    issuer: { commonName: authorityName },
-    keys: newKeys(),
+    issuer: { commonName: caName },
+    keys: generateKeys(),
     signingKey: signer.key,
     validity,
     extensions: [
-      extension(ids.constraints, sequence(), true),
+      extension(oids.constraints, sequence(), true),
       // digitalSignature
-      extension(ids.keyUsage, bits(Uint8Array.of(0b1000_0000), 7), true),
-      extension(ids.authorityKey, sequence(renamed(0, signer.identifier))),
+      extension(oids.keyUsage, bitString(Uint8Array.of(0b1000_0000), 7), true),
+      extension(oids.authorityKey, sequence(implicit(0, signer.identifier))),
       ...extensions,
     ],
   });
 }
 
 /** The contents of a certificate for a CSR: its subject, public key, SANs and requested usages. */
-export interface Granted {
+export interface CertificateTemplate {
   readonly subject: Der;
   readonly publicKey: Der;
-  readonly otherNames: Der | undefined;
+  readonly subjectAltNames: Der | undefined;
   readonly usages: readonly string[];
   readonly validity: Validity;
 }
@@ -166,46 +166,48 @@ const keyUsages: Readonly<Record<string, number>> = {
   'key agreement': 4,
 };
 const extendedUsages: Readonly<Record<string, string>> = {
-  'server auth': ids.serverAuth,
-  'client auth': ids.clientAuth,
+  'server auth': oids.serverAuth,
+  'client auth': oids.clientAuth,
 };
 
 /** Signs a certificate for a CSR and returns it in PEM. The result is never a CA. */
-export function signRequested(authority: KeyPair, authorityName: string, granted: Granted): string {
-  const signer = signerOf(authority);
-  const { subject, publicKey, otherNames, usages, validity } = granted;
+export function signCsr(ca: KeyPair, caName: string, template: CertificateTemplate): string {
+  const signer = getSigner(ca);
+  const { subject, publicKey, subjectAltNames, usages, validity } = template;
   const used = usages.flatMap((usage) => keyUsages[usage] ?? []);
   const extended = usages.flatMap((usage) => extendedUsages[usage] ?? []);
   const mask = used.reduce((byte, bit) => byte | (0b1000_0000 >> bit), 0);
   const last = Math.max(...used, 0);
-  return issueTo({
+  return signCertificate({
     ...{ subject, publicKey, validity },
-    issuer: { commonName: authorityName },
+    issuer: { commonName: caName },
     signingKey: signer.key,
     extensions: [
-      extension(ids.constraints, sequence(), true),
-      ...(mask === 0 ? [] : [extension(ids.keyUsage, bits(Uint8Array.of(mask), 7 - last), true)]),
+      extension(oids.constraints, sequence(), true),
+      ...(mask === 0
+        ? []
+        : [extension(oids.keyUsage, bitString(Uint8Array.of(mask), 7 - last), true)]),
       ...(extended.length === 0
         ? []
-        : [extension(ids.extendedUsage, sequence(...extended.map(identifier)))]),
-      extension(ids.authorityKey, sequence(renamed(0, signer.identifier))),
-      ...(otherNames === undefined ? [] : [extension(ids.otherNames, otherNames)]),
+        : [extension(oids.extendedUsage, sequence(...extended.map(oid)))]),
+      extension(oids.authorityKey, sequence(implicit(0, signer.identifier))),
+      ...(subjectAltNames === undefined ? [] : [extension(oids.subjectAltName, subjectAltNames)]),
     ],
   });
 }
 
-interface Issue {
+interface IssueOptions {
   readonly subject: Subject;
   readonly issuer: Subject;
   /** The subject's key pair. */
-  readonly keys: NewKeys;
+  readonly keys: GeneratedKeys;
   readonly signingKey: KeyObject;
   readonly validity: Validity;
   readonly extensions: readonly Der[];
 }
 
-const issue = ({ subject, keys, ...request }: Issue): KeyPair => ({
-  certificate: issueTo({
+const issue = ({ subject, keys, ...request }: IssueOptions): KeyPair => ({
+  certificate: signCertificate({
     ...request,
     subject: distinguishedName(subject),
     publicKey: keys.publicKey,
@@ -213,21 +215,22 @@ const issue = ({ subject, keys, ...request }: Issue): KeyPair => ({
   key: keys.pem,
 });
 
-type IssueTo = Omit<Issue, 'subject' | 'keys'> & Pick<Granted, 'subject' | 'publicKey'>;
+type SignOptions = Omit<IssueOptions, 'subject' | 'keys'> &
+  Pick<CertificateTemplate, 'subject' | 'publicKey'>;
 
-function issueTo({ validity, ...request }: IssueTo): string {
-  const algorithm = sequence(identifier(ids.ecdsaWithSha256));
+function signCertificate({ validity, ...request }: SignOptions): string {
+  const algorithm = sequence(oid(oids.ecdsaWithSha256));
   const body = sequence(
-    numbered(0, integer(Uint8Array.of(2))), // version 3
+    explicit(0, integer(Uint8Array.of(2))), // version 3
     integer(serialNumber()),
     algorithm,
     distinguishedName(request.issuer),
     sequence(time(validity.notBeforeMs), time(validity.notAfterMs)),
     request.subject,
     request.publicKey,
-    numbered(3, sequence(...request.extensions)),
+    explicit(3, sequence(...request.extensions)),
   );
-  const signature = bits(sign('sha256', body, request.signingKey));
+  const signature = bitString(sign('sha256', body, request.signingKey));
   return pem('CERTIFICATE', sequence(body, algorithm, signature));
 }
 
@@ -242,19 +245,19 @@ function serialNumber(): Uint8Array {
 
 /** Encodes one RDN per value, organizations first, as Go's pkix does. */
 function distinguishedName({ organizations = [], commonName }: Subject): Der {
-  const named = (type: string, value: string): Der => set(sequence(identifier(type), text(value)));
+  const named = (type: string, value: string): Der => set(sequence(oid(type), utf8String(value)));
   return sequence(
-    ...organizations.map((name) => named(ids.organization, name)),
-    named(ids.commonName, commonName),
+    ...organizations.map((name) => named(oids.organization, name)),
+    named(oids.commonName, commonName),
   );
 }
 
 const extension = (type: string, value: Der, isCritical = false): Der =>
-  sequence(identifier(type), ...(isCritical ? [truth] : []), octets(value));
+  sequence(oid(type), ...(isCritical ? [booleanTrue] : []), octetString(value));
 
 /** Encodes a SAN as a dNSName or an iPAddress. */
 const generalName = (host: string): Der =>
-  isIP(host) === 0 ? renamed(2, Buffer.from(host)) : renamed(7, addressBytes(host));
+  isIP(host) === 0 ? implicit(2, Buffer.from(host)) : implicit(7, addressBytes(host));
 
 function addressBytes(address: string): Der {
   if (isIP(address) === 4) return Uint8Array.from(address.split('.'), Number);
@@ -269,9 +272,9 @@ function addressBytes(address: string): Der {
 }
 
 /** Generates a standalone private key, in PEM. */
-export const newKey = (): string => newKeys().pem;
+export const generatePrivateKey = (): string => generateKeys().pem;
 
-interface NewKeys {
+interface GeneratedKeys {
   /** SubjectPublicKeyInfo (RFC 5480 §2). */
   readonly publicKey: Der;
   /**
@@ -281,25 +284,25 @@ interface NewKeys {
   readonly pem: string;
 }
 
-const algorithmOfKeys = sequence(identifier(ids.ecPublicKey), identifier(ids.p256));
+const keyAlgorithm = sequence(oid(oids.ecPublicKey), oid(oids.p256));
 const secretBytes = 32;
 
 /**
  * Encodes a new key from its raw numbers, because OpenSSL's encoders take longer than key
  * generation. Exporting a new key as a JWK is not an option, because it can hang Node.js 20.
  */
-function newKeys(): NewKeys {
+function generateKeys(): GeneratedKeys {
   const pair = createECDH('prime256v1');
-  const point = bits(pair.generateKeys());
+  const point = bitString(pair.generateKeys());
   const secret = Buffer.alloc(secretBytes);
   // The private key is returned without leading zeros, so pad it.
   const number = pair.getPrivateKey();
   secret.set(number, secretBytes - number.length);
-  const curve = numbered(0, identifier(ids.p256));
+  const curve = explicit(0, oid(oids.p256));
   const version = integer(Uint8Array.of(1));
   return {
-    publicKey: sequence(algorithmOfKeys, point),
-    pem: pem('EC PRIVATE KEY', sequence(version, octets(secret), curve, numbered(1, point))),
+    publicKey: sequence(keyAlgorithm, point),
+    pem: pem('EC PRIVATE KEY', sequence(version, octetString(secret), curve, explicit(1, point))),
   };
 }
 

@@ -7,15 +7,15 @@ import { createPublicKey, verify } from 'node:crypto';
 import { pemBlocks } from '../apimachinery/pem.js';
 import {
   contentOf,
-  dottedOf,
+  decodeOid,
   eachElement,
-  elementsOf,
-  NotDer,
+  parseElements,
+  DerError,
   tag,
-  type Element,
+  type DerElement,
 } from './der-reader.js';
 
-export type SortOfName = 'DNS' | 'Email' | 'IP' | 'URI' | 'other';
+export type SanType = 'DNS' | 'Email' | 'IP' | 'URI' | 'other';
 
 export interface CertificateRequest {
   readonly commonName: string;
@@ -24,9 +24,9 @@ export interface CertificateRequest {
   readonly subject: Buffer;
   readonly publicKey: Buffer;
   /** The value of the subjectAltName extension. */
-  readonly otherNames: Buffer | undefined;
+  readonly subjectAltNames: Buffer | undefined;
   /** The types of the SANs in the request. */
-  readonly sortsOfNames: ReadonlySet<SortOfName>;
+  readonly sanTypes: ReadonlySet<SanType>;
 }
 
 const hashes: Readonly<Record<string, string | null>> = {
@@ -44,17 +44,17 @@ const hashes: Readonly<Record<string, string | null>> = {
  * Enough for a thousand hosts or the largest key. It bounds parsing, because every two zero bytes
  * parse as an element.
  */
-const pemLengthMax = 64 * 1024;
+const maxPemLength = 64 * 1024;
 /** No legitimate subject is this long. */
-const subjectBytesMax = 16 * 1024;
+const maxSubjectBytes = 16 * 1024;
 
 /** Returns undefined if the CSR is malformed, too long or not signed by its own key. */
-export function readCertificateRequest(pem: string): CertificateRequest | undefined {
-  if (pem.length > pemLengthMax) return undefined;
+export function parseCsr(pem: string): CertificateRequest | undefined {
+  if (pem.length > maxPemLength) return undefined;
   try {
     const [block] = pemBlocks(pem);
     return block?.label === 'CERTIFICATE REQUEST'
-      ? read(Buffer.from(block.content, 'base64'))
+      ? parseAndVerify(Buffer.from(block.content, 'base64'))
       : undefined;
   } catch {
     return undefined;
@@ -66,14 +66,14 @@ export function readCertificateRequest(pem: string): CertificateRequest | undefi
  * signature is not checked, because an external signer may accept algorithms that this server does
  * not.
  */
-export function organizationsAskedFor(pem: string): readonly string[] | undefined {
+export function csrOrganizations(pem: string): readonly string[] | undefined {
   try {
     const [block] = pemBlocks(pem);
     // No size limit is needed, because nothing after the subject is parsed.
     const [outer] = eachElement(Buffer.from(block?.content ?? '', 'base64'));
     const [info] = eachElement(contentOf(outer, tag.sequence));
     const [, subject] = eachElement(contentOf(info, tag.sequence));
-    return textsIn(namesIn(subject), organization);
+    return attributeValues(parseSubject(subject), organization);
   } catch {
     return undefined;
   }
@@ -84,49 +84,49 @@ export function organizationsAskedFor(pem: string): readonly string[] | undefine
  * parse here, are checked before a certificate is issued.
  */
 export function isCertificateRequest(der: Buffer): boolean {
-  if (der.length > pemLengthMax) return true;
+  if (der.length > maxPemLength) return true;
   try {
-    const [outer] = elementsOf(der);
-    const [info] = elementsOf(contentOf(outer, tag.sequence));
-    const [, subject, publicKey, attributes] = elementsOf(contentOf(info, tag.sequence));
-    namesIn(subject);
+    const [outer] = parseElements(der);
+    const [info] = parseElements(contentOf(outer, tag.sequence));
+    const [, subject, publicKey, attributes] = parseElements(contentOf(info, tag.sequence));
+    parseSubject(subject);
     contentOf(publicKey, tag.sequence);
-    otherNamesIn(attributes);
+    findSubjectAltNames(attributes);
     return true;
   } catch {
     return false;
   }
 }
 
-function read(der: Buffer): CertificateRequest | undefined {
-  const [outer] = elementsOf(der);
-  const [info, algorithm, signature] = elementsOf(contentOf(outer, tag.sequence));
-  const [, subject, publicKey, attributes] = elementsOf(contentOf(info, tag.sequence));
-  if (info === undefined || subject === undefined || publicKey === undefined) throw new NotDer();
-  const [method] = elementsOf(contentOf(algorithm, tag.sequence));
-  const hash = hashes[dottedOf(contentOf(method, tag.oid))];
+function parseAndVerify(der: Buffer): CertificateRequest | undefined {
+  const [outer] = parseElements(der);
+  const [info, algorithm, signature] = parseElements(contentOf(outer, tag.sequence));
+  const [, subject, publicKey, attributes] = parseElements(contentOf(info, tag.sequence));
+  if (info === undefined || subject === undefined || publicKey === undefined) throw new DerError();
+  const [method] = parseElements(contentOf(algorithm, tag.sequence));
+  const hash = hashes[decodeOid(contentOf(method, tag.oid))];
   const key = createPublicKey({ key: publicKey.whole, format: 'der', type: 'spki' });
   // Skip the BIT STRING's count of unused bits, which is zero.
   const signed = contentOf(signature, tag.bitString).subarray(1);
   if (hash === undefined || !verify(hash, info.whole, key, signed)) return undefined;
-  const names = namesIn(subject);
-  const otherNames = otherNamesIn(attributes);
+  const names = parseSubject(subject);
+  const subjectAltNames = findSubjectAltNames(attributes);
   const kinds =
-    otherNames === undefined
+    subjectAltNames === undefined
       ? []
-      : elementsOf(otherNames).flatMap(({ content }) => elementsOf(content));
+      : parseElements(subjectAltNames).flatMap(({ content }) => parseElements(content));
   return {
-    commonName: textsIn(names, '2.5.4.3').at(-1) ?? '',
-    organizations: textsIn(names, organization),
+    commonName: attributeValues(names, '2.5.4.3').at(-1) ?? '',
+    organizations: attributeValues(names, organization),
     subject: subject.whole,
     publicKey: publicKey.whole,
-    otherNames,
-    sortsOfNames: new Set(kinds.map(({ type }) => sortsOfNames[type] ?? 'other')),
+    subjectAltNames,
+    sanTypes: new Set(kinds.map(({ type }) => sanTypeByTag[type] ?? 'other')),
   };
 }
 
 /** Maps GeneralName tags to SAN types. */
-const sortsOfNames: Readonly<Record<number, SortOfName>> = {
+const sanTypeByTag: Readonly<Record<number, SanType>> = {
   0x81: 'Email',
   0x82: 'DNS',
   0x86: 'URI',
@@ -136,17 +136,17 @@ const sortsOfNames: Readonly<Record<number, SortOfName>> = {
 const organization = '2.5.4.10';
 
 /** The OID and value of one attribute of a distinguished name. */
-type Part = readonly [type: string, text: string];
+type NameAttribute = readonly [type: string, text: string];
 
-const textsIn = (parts: readonly Part[], type: string): readonly string[] =>
-  parts.filter(([of]) => of === type).map(([, text]) => text);
+const attributeValues = (fields: readonly NameAttribute[], type: string): readonly string[] =>
+  fields.filter(([of]) => of === type).map(([, value]) => value);
 
-function namesIn(subject: Element | undefined): readonly Part[] {
-  if (subject !== undefined && subject.whole.length > subjectBytesMax) throw new NotDer();
-  return elementsOf(contentOf(subject, tag.sequence)).flatMap((set) =>
-    elementsOf(contentOf(set, tag.set)).map((part): Part => {
-      const [type, text] = elementsOf(contentOf(part, tag.sequence));
-      return [dottedOf(contentOf(type, tag.oid)), textOf(text)];
+function parseSubject(subject: DerElement | undefined): readonly NameAttribute[] {
+  if (subject !== undefined && subject.whole.length > maxSubjectBytes) throw new DerError();
+  return parseElements(contentOf(subject, tag.sequence)).flatMap((set) =>
+    parseElements(contentOf(set, tag.set)).map((attribute): NameAttribute => {
+      const [type, value] = parseElements(contentOf(attribute, tag.sequence));
+      return [decodeOid(contentOf(type, tag.oid)), decodeString(value)];
     }),
   );
 }
@@ -154,10 +154,10 @@ function namesIn(subject: Element | undefined): readonly Part[] {
 /**
  * Decodes every string type that a verifier may later accept, so that no encoding can hide a group.
  */
-function textOf(element: Element | undefined): string {
+function decodeString(element: DerElement | undefined): string {
   const { type = 0, content = Buffer.alloc(0) } = element ?? {};
   const encoding = encodings[type];
-  if (encoding === undefined) throw new NotDer();
+  if (encoding === undefined) throw new DerError();
   // A BMPString is big-endian, and Go drops a trailing NUL from it.
   return type === tag.bmpString
     ? Buffer.from(content).swap16().toString('utf16le').replace(/\0$/, '')
@@ -177,15 +177,15 @@ const extensionRequest = '1.2.840.113549.1.9.14';
 const subjectAltName = '2.5.29.17';
 
 /** Returns the subjectAltName from the requested extensions. */
-function otherNamesIn(attributes: Element | undefined): Buffer | undefined {
-  for (const attribute of attributes === undefined ? [] : elementsOf(attributes.content)) {
-    const [type, values] = elementsOf(contentOf(attribute, tag.sequence));
-    if (dottedOf(contentOf(type, tag.oid)) !== extensionRequest) continue;
-    const [list] = elementsOf(contentOf(values, tag.set));
-    for (const extension of elementsOf(contentOf(list, tag.sequence))) {
-      const parts = elementsOf(contentOf(extension, tag.sequence));
-      if (dottedOf(contentOf(parts[0], tag.oid)) === subjectAltName)
-        return contentOf(parts.at(-1), tag.octetString);
+function findSubjectAltNames(attributes: DerElement | undefined): Buffer | undefined {
+  for (const attribute of attributes === undefined ? [] : parseElements(attributes.content)) {
+    const [type, values] = parseElements(contentOf(attribute, tag.sequence));
+    if (decodeOid(contentOf(type, tag.oid)) !== extensionRequest) continue;
+    const [list] = parseElements(contentOf(values, tag.set));
+    for (const extension of parseElements(contentOf(list, tag.sequence))) {
+      const fields = parseElements(contentOf(extension, tag.sequence));
+      if (decodeOid(contentOf(fields[0], tag.oid)) === subjectAltName)
+        return contentOf(fields.at(-1), tag.octetString);
     }
   }
   return undefined;

@@ -18,42 +18,42 @@ export const tag = {
   set: 0x31,
 } as const;
 
-export interface Element {
+export interface DerElement {
   readonly type: number;
   readonly content: Buffer;
   /** The complete encoding, including the tag and length. */
   readonly whole: Buffer;
 }
 
-export class NotDer extends Error {}
+export class DerError extends Error {}
 
-export const elementsOf = (bytes: Buffer): readonly Element[] => [...eachElement(bytes)];
+export const parseElements = (bytes: Buffer): readonly DerElement[] => [...eachElement(bytes)];
 
 /** Parses elements lazily, because every two zero bytes form an element. */
-export function* eachElement(bytes: Buffer): Generator<Element> {
-  for (let at = 0; at < bytes.length;) {
-    const start = at;
-    const type = bytes[at] ?? 0;
-    const first = bytes[at + 1] ?? 0x80;
+export function* eachElement(bytes: Buffer): Generator<DerElement> {
+  for (let offset = 0; offset < bytes.length;) {
+    const start = offset;
+    const type = bytes[offset] ?? 0;
+    const first = bytes[offset + 1] ?? 0x80;
     // In the long form, the first byte gives the number of length bytes.
     const lengthBytes = first < 0x80 ? 0 : first - 0x80;
-    const from = at + 2 + lengthBytes;
-    if (first === 0x80 || lengthBytes > 4 || from > bytes.length) throw new NotDer();
-    const length = lengthBytes === 0 ? first : bytes.readUIntBE(at + 2, lengthBytes);
-    at = from + length;
-    if (at > bytes.length) throw new NotDer();
-    yield { type, content: bytes.subarray(from, at), whole: bytes.subarray(start, at) };
+    const from = offset + 2 + lengthBytes;
+    if (first === 0x80 || lengthBytes > 4 || from > bytes.length) throw new DerError();
+    const length = lengthBytes === 0 ? first : bytes.readUIntBE(offset + 2, lengthBytes);
+    offset = from + length;
+    if (offset > bytes.length) throw new DerError();
+    yield { type, content: bytes.subarray(from, offset), whole: bytes.subarray(start, offset) };
   }
 }
 
 /** Returns an element's content. Throws DerError if it is missing or has another tag. */
-export function contentOf(element: Element | undefined, type: number): Buffer {
-  if (element?.type !== type) throw new NotDer();
+export function contentOf(element: DerElement | undefined, type: number): Buffer {
+  if (element?.type !== type) throw new DerError();
   return element.content;
 }
 
 /** Decodes an OID to dotted notation, such as `2.5.4.3`. */
-export function dottedOf(identifier: Buffer): string {
+export function decodeOid(identifier: Buffer): string {
   const numbers: number[] = [];
   let number = 0;
   for (const byte of identifier) {

@@ -2,7 +2,7 @@
 
 export type Der = Uint8Array;
 
-const lengthOf = (bytes: number): number[] => {
+const encodeLength = (bytes: number): number[] => {
   if (bytes < 0x80) return [bytes];
   const digits: number[] = [];
   for (let rest = bytes; rest > 0; rest >>>= 8) digits.unshift(rest & 0xff);
@@ -12,29 +12,30 @@ const lengthOf = (bytes: number): number[] => {
 /** Encodes a tag, a length and the content. */
 export function tagged(tag: number, ...content: readonly Der[]): Der {
   const body = Buffer.concat(content);
-  return Buffer.concat([Uint8Array.of(tag, ...lengthOf(body.length)), body]);
+  return Buffer.concat([Uint8Array.of(tag, ...encodeLength(body.length)), body]);
 }
 
 export const sequence = (...items: readonly Der[]): Der => tagged(0x30, ...items);
 export const set = (...items: readonly Der[]): Der => tagged(0x31, ...items);
-export const truth: Der = Uint8Array.of(0x01, 1, 0xff);
+export const booleanTrue: Der = Uint8Array.of(0x01, 1, 0xff);
 /** Encodes an INTEGER from big-endian two's complement bytes. */
 export const integer = (bytes: Der): Der => tagged(0x02, bytes);
-export const octets = (bytes: Der): Der => tagged(0x04, bytes);
-export const text = (value: string): Der => tagged(0x0c, Buffer.from(value));
+export const octetString = (bytes: Der): Der => tagged(0x04, bytes);
+export const utf8String = (value: string): Der => tagged(0x0c, Buffer.from(value));
 /** Encodes a BIT STRING. `unused` is the number of padding bits at the end. */
-export const bits = (bytes: Der, unused = 0): Der => tagged(0x03, Uint8Array.of(unused), bytes);
+export const bitString = (bytes: Der, unused = 0): Der =>
+  tagged(0x03, Uint8Array.of(unused), bytes);
 /** Wraps complete values in an EXPLICIT context-specific tag. */
-export const numbered = (tag: number, ...items: readonly Der[]): Der =>
+export const explicit = (tag: number, ...items: readonly Der[]): Der =>
   tagged(0xa0 | tag, ...items);
 /** Encodes primitive content with an IMPLICIT context-specific tag. */
-export const renamed = (tag: number, bytes: Der): Der => tagged(0x80 | tag, bytes);
+export const implicit = (tag: number, bytes: Der): Der => tagged(0x80 | tag, bytes);
 
 /**
  * Encodes a dotted OID such as `2.5.29.17`. The first two arcs share a byte, and the others use
  * base 128 with continuation bits.
  */
-export function identifier(dotted: string): Der {
+export function oid(dotted: string): Der {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
   const bytes = rest.flatMap((number) => {
     const digits = [number & 0x7f];

@@ -1,13 +1,13 @@
 // Generates a kubeconfig with one cluster, user and context and with embedded certificates. The
 // file is readable only by its owner.
 import { dirname } from 'node:path';
-import { makeFolder } from '../../store/index.js';
+import { ensureDirectory } from '../../store/index.js';
 import type { KeyPair } from './certificates.js';
 import { writePrivate } from './pki.js';
 
-const base64 = (text: string): string => Buffer.from(text, 'utf8').toString('base64');
+const base64 = (content: string): string => Buffer.from(content, 'utf8').toString('base64');
 
-export interface KubeconfigParts {
+export interface KubeconfigOptions {
   readonly url: string;
   /** The CA bundle that verifies the server, in PEM. */
   readonly authority: string;
@@ -16,7 +16,7 @@ export interface KubeconfigParts {
   readonly client: KeyPair;
 }
 
-export function kubeconfigText({ url, authority, user, client }: KubeconfigParts): string {
+export function formatKubeconfig({ url, authority, user, client }: KubeconfigOptions): string {
   // Quote the name, because YAML would read a name such as `no` as a boolean. JSON strings are
   // valid YAML.
   const name = JSON.stringify(user);
@@ -42,7 +42,7 @@ preferences: {}
 `;
 }
 
-export async function writeKubeconfig(path: string, text: string): Promise<void> {
-  makeFolder(dirname(path));
-  await writePrivate(path, text);
+export async function writeKubeconfig(path: string, content: string): Promise<void> {
+  ensureDirectory(dirname(path));
+  await writePrivate(path, content);
 }

@@ -6,8 +6,8 @@ import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { mastersGroup } from '../apimachinery/user-info.js';
-import { makeFolder } from '../../store/index.js';
-import type { Granted, KeyPair, Subject, Validity } from './certificates.js';
+import { ensureDirectory } from '../../store/index.js';
+import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
 
 export interface Pki {
   /** The CA certificate that clients trust, in PEM. */
@@ -19,7 +19,7 @@ export interface Pki {
   readonly authorityKey: string;
 }
 
-export interface PkiRequest {
+export interface PkiOptions {
   /** If undefined, nothing is read or stored, as for an in-memory server. */
   readonly directory: string | undefined;
   /** If false, existing certificates are used but new ones are not stored. */
@@ -35,58 +35,58 @@ export interface PkiRequest {
 }
 
 const dayMs = 24 * 3600 * 1000;
-const authorityDays = 3650;
-const leafDays = 365;
+const caValidityDays = 3650;
+const leafValidityDays = 365;
 const renewBeforeMs = 30 * dayMs;
 /** Certificates are backdated, because client clocks may be behind. */
 const backdateMs = 3600 * 1000;
-export const authorityName = 'frontdesk-ca';
+export const caCommonName = 'frontdesk-ca';
 export const adminName = 'kubernetes-admin';
 
-export async function openPki(request: PkiRequest): Promise<Pki> {
-  const { hosts, nowMs } = request;
-  const [oldAuthority, oldServing, oldAdmin] = await findPairs(request);
-  const stays = oldAuthority && (request.known !== undefined || isFresh(oldAuthority, nowMs));
-  const authority = stays ? oldAuthority : undefined;
+export async function openPki(options: PkiOptions): Promise<Pki> {
+  const { hosts, nowMs } = options;
+  const [oldCa, oldServing, oldAdmin] = await findPairs(options);
+  const keepsCa = oldCa && (options.known !== undefined || isFresh(oldCa, nowMs));
+  const ca = keepsCa ? oldCa : undefined;
   const usable = (pair: KeyPair | undefined): KeyPair | undefined =>
-    pair && authority && isFresh(pair, nowMs) && isIssuedBy(pair, authority) ? pair : undefined;
+    pair && ca && isFresh(pair, nowMs) && isIssuedBy(pair, ca) ? pair : undefined;
   const serving = usable(oldServing);
   const admin = usable(oldAdmin);
-  if (authority && serving && admin && covers(serving, hosts)) {
-    return pkiOf({ authority, serving, admin });
+  if (ca && serving && admin && coversHosts(serving, hosts)) {
+    return toPki({ authority: ca, serving, admin });
   }
-  const made = await make(
-    authority,
-    serving && covers(serving, hosts) ? serving : undefined,
+  const pairs = await generateMissing(
+    ca,
+    serving && coversHosts(serving, hosts) ? serving : undefined,
     admin,
-    request,
+    options,
   );
-  const { directory } = request;
-  if (directory !== undefined && request.keep) {
-    makeFolder(directory);
+  const { directory } = options;
+  if (directory !== undefined && options.keep) {
+    ensureDirectory(directory);
     await Promise.all([
-      keep(directory, 'ca', made.authority),
-      keep(directory, 'apiserver', made.serving),
-      keep(directory, 'admin', made.admin),
+      keep(directory, 'ca', pairs.authority),
+      keep(directory, 'apiserver', pairs.serving),
+      keep(directory, 'admin', pairs.admin),
     ]);
   }
-  return pkiOf(made);
+  return toPki(pairs);
 }
 
-async function findPairs({ directory, known }: PkiRequest): Promise<(KeyPair | undefined)[]> {
+async function findPairs({ directory, known }: PkiOptions): Promise<(KeyPair | undefined)[]> {
   if (known)
     return [{ certificate: known.authority, key: known.authorityKey }, known.serving, known.admin];
   if (directory === undefined) return [];
   return Promise.all(['ca', 'apiserver', 'admin'].map((name) => read(directory, name)));
 }
 
-interface Pairs {
+interface KeyPairs {
   readonly authority: KeyPair;
   readonly serving: KeyPair;
   readonly admin: KeyPair;
 }
 
-const pkiOf = ({ authority, serving, admin }: Pairs): Pki => ({
+const toPki = ({ authority, serving, admin }: KeyPairs): Pki => ({
   authority: authority.certificate,
   authorityKey: authority.key,
   serving,
@@ -104,35 +104,38 @@ export async function issueClientCertificate(
 ): Promise<KeyPair> {
   const { createClientCertificate } = await import('./certificates.js');
   const issuer = { certificate: authority, key: authorityKey };
-  return createClientCertificate(issuer, authorityName, subject, validity(nowMs, leafDays));
+  return createClientCertificate(issuer, caCommonName, subject, validity(nowMs, leafValidityDays));
 }
 
-export type SignRequested = (granted: Granted) => Promise<string>;
+export type CsrSigner = (template: CertificateTemplate) => Promise<string>;
 
 /** Returns a function that signs CSRs with the server's CA. */
-export function signerWith({ authority, authorityKey }: Pki): SignRequested {
+export function createCsrSigner({ authority, authorityKey }: Pki): CsrSigner {
   const pair = { certificate: authority, key: authorityKey };
-  return async (granted) => {
-    const { signRequested } = await import('./certificates.js');
-    return signRequested(pair, authorityName, granted);
+  return async (template) => {
+    const { signCsr: signRequested } = await import('./certificates.js');
+    return signRequested(pair, caCommonName, template);
   };
 }
 
-async function make(
-  oldAuthority: KeyPair | undefined,
+async function generateMissing(
+  oldCa: KeyPair | undefined,
   oldServing: KeyPair | undefined,
   oldAdmin: KeyPair | undefined,
-  { hosts, nowMs }: PkiRequest,
-): Promise<Pairs> {
-  const { createAuthority, createClientCertificate, createServerCertificate } =
-    await import('./certificates.js');
-  const authority = oldAuthority ?? createAuthority(authorityName, validity(nowMs, authorityDays));
-  const leaf = validity(nowMs, leafDays);
+  { hosts, nowMs }: PkiOptions,
+): Promise<KeyPairs> {
+  const {
+    createCa: createAuthority,
+    createClientCertificate,
+    createServerCertificate,
+  } = await import('./certificates.js');
+  const ca = oldCa ?? createAuthority(caCommonName, validity(nowMs, caValidityDays));
+  const leaf = validity(nowMs, leafValidityDays);
   const serving =
-    oldServing ?? createServerCertificate(authority, authorityName, 'kube-apiserver', hosts, leaf);
+    oldServing ?? createServerCertificate(ca, caCommonName, 'kube-apiserver', hosts, leaf);
   const subject = { commonName: adminName, organizations: [mastersGroup] };
-  const admin = oldAdmin ?? createClientCertificate(authority, authorityName, subject, leaf);
-  return { authority, serving, admin };
+  const admin = oldAdmin ?? createClientCertificate(ca, caCommonName, subject, leaf);
+  return { authority: ca, serving, admin };
 }
 
 export const validity = (nowMs: number, days: number): Validity => ({
@@ -145,12 +148,12 @@ export function isFresh(pair: Pick<KeyPair, 'certificate'>, nowMs: number): bool
   return Date.parse(validFrom) <= nowMs && Date.parse(validTo) - renewBeforeMs > nowMs;
 }
 
-function isIssuedBy(pair: KeyPair, authority: KeyPair): boolean {
-  const { publicKey } = new X509Certificate(authority.certificate);
+function isIssuedBy(pair: KeyPair, ca: KeyPair): boolean {
+  const { publicKey } = new X509Certificate(ca.certificate);
   return new X509Certificate(pair.certificate).verify(publicKey);
 }
 
-export function covers(pair: KeyPair, hosts: readonly string[]): boolean {
+export function coversHosts(pair: KeyPair, hosts: readonly string[]): boolean {
   const certificate = new X509Certificate(pair.certificate);
   return hosts.every((host) =>
     isIP(host) === 0
@@ -168,8 +171,8 @@ export async function readPair(
   keyPath: string,
 ): Promise<KeyPair | undefined> {
   const [certificate, key] = await Promise.all([
-    readIfThere(certificatePath),
-    readIfThere(keyPath),
+    readFileIfExists(certificatePath),
+    readFileIfExists(keyPath),
   ]);
   if (certificate === undefined || key === undefined) return undefined;
   try {
@@ -185,7 +188,7 @@ export async function readPair(
 }
 
 /** Returns undefined if the file does not exist. */
-export async function readIfThere(path: string): Promise<string | undefined> {
+export async function readFileIfExists(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
@@ -205,14 +208,14 @@ async function keep(directory: string, name: string, pair: KeyPair): Promise<voi
 }
 
 /** Atomically writes a file that only its owner can read. */
-export async function writePrivate(path: string, text: string): Promise<void> {
+export async function writePrivate(path: string, content: string): Promise<void> {
   // Use a unique temporary name, because servers that start together may write the same file.
-  const draft = `${path}.${randomUUID()}.new`;
+  const temporaryPath = `${path}.${randomUUID()}.new`;
   try {
-    await writeFile(draft, text, { mode: 0o600 });
-    await rename(draft, path);
+    await writeFile(temporaryPath, content, { mode: 0o600 });
+    await rename(temporaryPath, path);
   } catch (error) {
-    await rm(draft, { force: true });
+    await rm(temporaryPath, { force: true });
     throw error;
   }
 }

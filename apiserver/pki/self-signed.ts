@@ -3,13 +3,13 @@
 // file. The file includes the throwaway CA and is stored where etcd and kube-apiserver store
 // theirs.
 import { dirname } from 'node:path';
-import { makeFolder } from '../../store/index.js';
+import { ensureDirectory } from '../../store/index.js';
 import type { KeyPair } from './certificates.js';
-import { covers, isFresh, readPair, validity, writePrivate } from './pki.js';
+import { coversHosts, isFresh, readPair, validity, writePrivate } from './pki.js';
 
-const days = 365;
+const validityDays = 365;
 
-export interface SelfSignedRequest {
+export interface SelfSignedOptions {
   readonly commonName: string;
   readonly hosts: readonly string[];
   readonly nowMs: number;
@@ -18,24 +18,24 @@ export interface SelfSignedRequest {
 }
 
 /** Loads or generates the key pair. Its PEM holds the certificate followed by the CA. */
-export async function openSelfSigned(request: SelfSignedRequest): Promise<KeyPair> {
-  const { hosts, nowMs, paths } = request;
+export async function openSelfSigned(options: SelfSignedOptions): Promise<KeyPair> {
+  const { hosts, nowMs, paths } = options;
   const found = paths ? await readPair(paths.certificate, paths.key) : undefined;
-  if (found && isFresh(found, nowMs) && covers(found, hosts)) return found;
-  const made = await make(request);
+  if (found && isFresh(found, nowMs) && coversHosts(found, hosts)) return found;
+  const generated = await generate(options);
   if (paths) {
-    makeFolder(dirname(paths.certificate));
-    await writePrivate(paths.key, made.key);
-    await writePrivate(paths.certificate, made.certificate);
+    ensureDirectory(dirname(paths.certificate));
+    await writePrivate(paths.key, generated.key);
+    await writePrivate(paths.certificate, generated.certificate);
   }
-  return made;
+  return generated;
 }
 
-async function make({ commonName, hosts, nowMs }: SelfSignedRequest): Promise<KeyPair> {
-  const { createAuthority, createServerCertificate } = await import('./certificates.js');
-  const valid = validity(nowMs, days);
+async function generate({ commonName, hosts, nowMs }: SelfSignedOptions): Promise<KeyPair> {
+  const { createCa: createAuthority, createServerCertificate } = await import('./certificates.js');
+  const valid = validity(nowMs, validityDays);
   const name = `${commonName}-auto-tls`;
-  const authority = createAuthority(name, valid);
-  const { certificate, key } = createServerCertificate(authority, name, commonName, hosts, valid);
-  return { certificate: certificate + authority.certificate, key };
+  const ca = createAuthority(name, valid);
+  const { certificate, key } = createServerCertificate(ca, name, commonName, hosts, valid);
+  return { certificate: certificate + ca.certificate, key };
 }

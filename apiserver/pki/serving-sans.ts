@@ -10,13 +10,13 @@ const serviceNames = [
   'kubernetes.default.svc.cluster.local',
 ];
 
-export function servingHosts(
+export function servingSans(
   bindAddress: string,
   serviceIpRanges: readonly string[],
   machine: string = hostname(),
   addresses: () => readonly string[] = reachableAddresses,
 ): string[] {
-  const bound = isUnspecified(bindAddress) ? addresses().slice(0, addressesMax) : [bindAddress];
+  const bound = isUnspecified(bindAddress) ? addresses().slice(0, maxAddresses) : [bindAddress];
   const services = serviceIpRanges.map(firstAddress).filter((address) => address !== undefined);
   const names = /^[A-Za-z0-9.-]+$/.test(machine) ? [machine.toLowerCase()] : [];
   return [
@@ -25,7 +25,7 @@ export function servingHosts(
 }
 
 /** A host with more addresses than this gets them from its containers. */
-const addressesMax = 32;
+const maxAddresses = 32;
 
 /**
  * Returns the host's external addresses. Link-local addresses are excluded, because they are

@@ -14,14 +14,14 @@ const uidAttribute = '1.3.6.1.4.1.57683.2';
 
 /** `subject` is in Node's format, such as `{ CN: 'a', O: ['b', 'c'] }`. */
 export function subjectNames(subject: unknown): SubjectNames {
-  const texts = (key: string): readonly string[] => {
+  const valuesOf = (key: string): readonly string[] => {
     const value: unknown =
       typeof subject === 'object' && subject !== null ? Reflect.get(subject, key) : undefined;
     return [value].flat().filter((item) => typeof item === 'string');
   };
   return {
-    commonName: texts('CN').at(-1) ?? '',
-    organizations: texts('O'),
-    uids: texts(uidAttribute),
+    commonName: valuesOf('CN').at(-1) ?? '',
+    organizations: valuesOf('O'),
+    uids: valuesOf(uidAttribute),
   };
 }

@@ -21,7 +21,7 @@ export function changedObject<T>(
     const { resourceVersion } = before().metadata;
     return { ...returned, metadata: { resourceVersion, ...metadata } };
   }
-  if (Array.isArray(returned) || isWithin(object, returned)) return object;
+  if (Array.isArray(returned) || contains(object, returned)) return object;
   if (isDeepStrictEqual(object, before()))
     throw badRequest(
       `change: the function has changed nothing and returned no ${object.kind}: change the object that it gets, or return a whole one`,
@@ -29,8 +29,8 @@ export function changedObject<T>(
   return object;
 }
 
-const isWithin = (whole: unknown, part: object): boolean =>
+const contains = (whole: unknown, part: object): boolean =>
   whole === part ||
   (typeof whole === 'object' &&
     whole !== null &&
-    Object.values(whole).some((value) => isWithin(value, part)));
+    Object.values(whole).some((value) => contains(value, part)));

@@ -9,7 +9,7 @@ import {
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { dryRunErrors, readBoolean, readInteger } from './query-options.js';
 import { decodeCall } from './read-body.js';
-import type { RestCall } from './rest-request.js';
+import type { RestRequest } from './rest-request.js';
 
 export type Propagation = 'Foreground' | 'Background' | 'Orphan';
 
@@ -25,7 +25,7 @@ export interface DeleteOptions {
 
 const propagations = ['Foreground', 'Background', 'Orphan'];
 
-export async function deleteOptions(call: RestCall): Promise<DeleteOptions> {
+export async function deleteOptions(call: RestRequest): Promise<DeleteOptions> {
   const isBodySent = call.body.length > 0 || call.value !== undefined;
   const raw = isBodySent ? await fromBody(call) : fromQuery(call.query);
   const errors: FieldError[] = [];
@@ -57,7 +57,7 @@ export async function deleteOptions(call: RestCall): Promise<DeleteOptions> {
 }
 
 /** Returns the meta.k8s.io DeleteOptions object that admission receives. */
-export function shownOptions({
+export function toAdmissionDeleteOptions({
   isDryRun,
   gracePeriodSeconds,
   propagation,
@@ -99,7 +99,7 @@ function fromQuery(query: URLSearchParams): RawOptions {
   };
 }
 
-async function fromBody(call: RestCall): Promise<RawOptions> {
+async function fromBody(call: RestRequest): Promise<RawOptions> {
   const { value } = await decodeCall(call, 'DeleteOptions');
   const { kind } = value;
   if (typeof kind === 'string' && kind !== '' && kind !== 'DeleteOptions') {
@@ -109,19 +109,20 @@ async function fromBody(call: RestCall): Promise<RawOptions> {
   }
   // Use kube-apiserver's kind and apiVersion, by which audit log consumers recognize the options.
   call.noteBody?.({ ...value, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' });
-  const grace = member(value, 'gracePeriodSeconds', isInteger, 'int64');
-  const preconditions = member(value, 'preconditions', isJsonObject, 'object');
+  const grace = readField(value, 'gracePeriodSeconds', isInteger, 'int64');
+  const preconditions = readField(value, 'preconditions', isJsonObject, 'object');
   return {
-    dryRun: member(value, 'dryRun', isStringArray, 'array') ?? [],
-    gracePeriodSeconds: grace === undefined ? undefined : nearest(grace),
-    propagationPolicy: member(value, 'propagationPolicy', isString, 'string'),
-    orphanDependents: member(value, 'orphanDependents', isBoolean, 'bool'),
-    uid: preconditions && member(preconditions, 'uid', isString, 'string'),
-    resourceVersion: preconditions && member(preconditions, 'resourceVersion', isString, 'string'),
+    dryRun: readField(value, 'dryRun', isStringArray, 'array') ?? [],
+    gracePeriodSeconds: grace === undefined ? undefined : clampToSafeInteger(grace),
+    propagationPolicy: readField(value, 'propagationPolicy', isString, 'string'),
+    orphanDependents: readField(value, 'orphanDependents', isBoolean, 'bool'),
+    uid: preconditions && readField(preconditions, 'uid', isString, 'string'),
+    resourceVersion:
+      preconditions && readField(preconditions, 'resourceVersion', isString, 'string'),
   };
 }
 
-function member<T extends Json>(
+function readField<T extends Json>(
   object: JsonObject,
   name: string,
   is: (value: Json) => value is T,
@@ -141,7 +142,7 @@ const isBoolean = (value: Json): value is boolean => typeof value === 'boolean';
 const isInteger = (value: Json): value is number | bigint =>
   typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value);
 /** Clamps to the safe integer range, as query parameters are. */
-const nearest = (value: number | bigint): number =>
+const clampToSafeInteger = (value: number | bigint): number =>
   Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER));
 const isStringArray = (value: Json): value is string[] =>
   Array.isArray(value) && value.every(isString);

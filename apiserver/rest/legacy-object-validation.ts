@@ -6,36 +6,36 @@ import { cloneJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { readObjectInSteps } from '../schema/read-object.js';
 import { ownKind } from './read-body.js';
-import type { WriteCall } from './rest-deps.js';
+import type { WriteContext } from './rest-deps.js';
 
 /** Validates an update against `old` and, only if that fails, against its normalized form. */
-export async function judgedFairly(
-  write: WriteCall,
+export async function validateAgainstNormalizedOld(
+  write: WriteContext,
   old: KubeObject,
-  judge: (old: KubeObject) => readonly FieldError[],
+  validate: (old: KubeObject) => readonly FieldError[],
 ): Promise<readonly FieldError[]> {
-  const errors = judge(old);
+  const errors = validate(old);
   if (errors.length === 0 || write.resource.isCustom === true) return errors;
-  await write.turns.next();
-  const now = await asWrittenNow(write, old);
-  await write.turns.next();
-  const left = now === undefined ? errors : judge(now);
-  return left.length < errors.length ? left : errors;
+  await write.yielder.next();
+  const normalized = await normalize(write, old);
+  await write.yielder.next();
+  const remaining = normalized === undefined ? errors : validate(normalized);
+  return remaining.length < errors.length ? remaining : errors;
 }
 
 /** Returns undefined if the stored object no longer fits its type. */
-async function asWrittenNow(
-  { rest, resource, turns }: WriteCall,
+async function normalize(
+  { rest, resource, yielder }: WriteContext,
   old: KubeObject,
 ): Promise<KubeObject | undefined> {
   const { types, validator } = rest;
   const how = { fieldValidation: 'Ignore', warn: () => undefined } as const;
   const options = { ...ownKind(resource), ...how, types, validator };
   const copy = cloneJson(old);
-  await turns.next();
+  await yielder.next();
   try {
-    const object = await turns.run(readObjectInSteps(copy, [], options));
-    await turns.next();
+    const object = await yielder.run(readObjectInSteps(copy, [], options));
+    await yielder.next();
     resource.strategy.applyDefaults?.(object);
     return object;
   } catch (error) {

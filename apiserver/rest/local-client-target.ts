@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { ApiError, badRequest } from '../apimachinery/api-error.js';
 import { parseApiVersion } from '../apimachinery/kube-object.js';
 import type { KindRef, ObjectRef } from '../apimachinery/local-client-types.js';
-import type { Catalog } from '../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { Resource } from '../kinds/resource.js';
 
 export interface Target {
@@ -17,8 +17,8 @@ export interface Target {
 type Named = { readonly [Field in keyof KindRef]?: KindRef[Field] | undefined };
 
 /** Resolves a single object, which may not have a name yet. */
-export function targetOf(catalog: Catalog, ref: ObjectRef): Target {
-  const target = targetIn(catalog, ref);
+export function resolveObjectTarget(catalog: ResourceRegistry, ref: ObjectRef): Target {
+  const target = resolveCollectionTarget(catalog, ref);
   const { name, namespace = 'default' } = isNamed(ref) ? ref : (ref.metadata ?? {});
   return {
     ...target,
@@ -28,11 +28,16 @@ export function targetOf(catalog: Catalog, ref: ObjectRef): Target {
 }
 
 /** Resolves a collection. Without a namespace or `defaultNamespace`, it spans all namespaces. */
-export function targetIn(catalog: Catalog, ref: Named, otherwise?: string): Target {
-  const given: unknown = ref;
-  if (typeof given !== 'object' || given === null) throw unfit(given);
-  const { apiVersion, kind, namespace = otherwise } = ref;
-  if (!isText(apiVersion) || !isText(kind)) throw unfit({ apiVersion, kind });
+export function resolveCollectionTarget(
+  catalog: ResourceRegistry,
+  ref: Named,
+  defaultNamespace?: string,
+): Target {
+  const input: unknown = ref;
+  if (typeof input !== 'object' || input === null) throw invalidRefError(input);
+  const { apiVersion, kind, namespace = defaultNamespace } = ref;
+  if (!isNonEmptyString(apiVersion) || !isNonEmptyString(kind))
+    throw invalidRefError({ apiVersion, kind });
   const { group, version } = parseApiVersion(apiVersion);
   const resource = catalog.findKind(group, version, kind);
   if (resource === undefined) {
@@ -43,12 +48,13 @@ export function targetIn(catalog: Catalog, ref: Named, otherwise?: string): Targ
   return { resource, namespace: isNamespaced ? namespace : undefined, name: undefined };
 }
 
-const unfit = (given: unknown): ApiError =>
+const invalidRefError = (input: unknown): ApiError =>
   badRequest(
-    `expected an object with apiVersion and kind, such as { apiVersion: 'v1', kind: 'Pod', name: 'web' }, not ${inspect(given)}`,
+    `expected an object with apiVersion and kind, such as { apiVersion: 'v1', kind: 'Pod', name: 'web' }, not ${inspect(input)}`,
   );
 
-const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
+const isNonEmptyString = (value: unknown): value is string =>
+  typeof value === 'string' && value !== '';
 
 const isNamed = (ref: ObjectRef): ref is KindRef & { readonly name: string } =>
   ref.metadata === undefined && 'name' in ref;

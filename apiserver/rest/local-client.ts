@@ -1,7 +1,10 @@
 // Implements LocalClient. Each call goes through the same authorization and verb handlers as an
 // HTTP request. The contract is documented in apimachinery/local-client-types.ts.
-import { demand } from '../auth/authorization/authorizer.js';
-import { nameSelected, selectionOf } from '../auth/authorization/request-selectors.js';
+import { assertAuthorized } from '../auth/authorization/authorizer.js';
+import {
+  nameFromFieldSelector,
+  createLazySelectors,
+} from '../auth/authorization/request-selectors.js';
 import { ApiError, badRequest } from '../apimachinery/api-error.js';
 import { JsonSyntaxError, toJson } from '../apimachinery/json/json.js';
 import { apiVersionOf, type Json } from '../apimachinery/kube-object.js';
@@ -28,14 +31,18 @@ import type {
 } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Resource, Verb } from '../kinds/resource.js';
-import { largeBytes, laterTurn } from '../../runtime/scheduler/yield.js';
-import { Slices } from '../../runtime/scheduler/work-budget.js';
-import type { Turn } from '../storage/key-locks.js';
+import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { WorkBudget } from '../../runtime/scheduler/work-budget.js';
+import type { LockHandle } from '../storage/key-locks.js';
 import { changedObject } from './change-callback.js';
-import { targetIn, targetOf, type Target } from './local-client-target.js';
-import { follow, objectOf } from './local-watch.js';
-import type { ReplyEntry, RestCall, RestReply } from './rest-request.js';
-import { placeOf, type RestDeps } from './rest-deps.js';
+import {
+  resolveCollectionTarget,
+  resolveObjectTarget,
+  type Target,
+} from './local-client-target.js';
+import { iterateWatch, parseStoredObject } from './local-watch.js';
+import type { ReplyEntry, RestRequest, RestReply } from './rest-request.js';
+import { storageTarget, type RestDeps } from './rest-deps.js';
 import { RestHandler } from './rest-handler.js';
 import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js';
 import { mediaTypes, type PatchType } from './verbs/patch.js';
@@ -44,9 +51,9 @@ export interface ClientOptions {
   /** The default field manager. Defaults to the user name. */
   readonly manager?: string;
   /** Preconditions and extra operations that are added to every write. */
-  readonly guards?: RestCall['guards'];
+  readonly guards?: RestRequest['guards'];
   /** Receives every warning, in addition to the call's own `onWarning`. */
-  readonly tellWarning?: (text: string) => void;
+  readonly onAnyWarning?: (text: string) => void;
 }
 
 export const localClient = (
@@ -55,7 +62,7 @@ export const localClient = (
   options: ClientOptions = {},
 ): LocalClient => new Client(rest, user, options);
 
-interface Sent {
+interface RequestInput {
   readonly options: CallOptions;
   /** Query parameters in addition to those in `options`. */
   readonly parameters?: Readonly<Record<string, unknown>>;
@@ -66,7 +73,7 @@ interface Sent {
 }
 
 /** A list passes its selectors in `options`, and deleteCollection in `parameters`. */
-const selectorsOf = ({ options, parameters }: Sent): Selectors =>
+const selectorsOf = ({ options, parameters }: RequestInput): Selectors =>
   // Safe because the client's methods only put strings in these fields.
   ({ ...options, ...parameters }) as Selectors;
 
@@ -75,43 +82,43 @@ class Client implements LocalClient {
   readonly #handler: RestHandler;
   readonly #user: UserInfo;
   readonly #manager: string;
-  readonly #guards: RestCall['guards'];
-  readonly #tellWarning: ((text: string) => void) | undefined;
+  readonly #guards: RestRequest['guards'];
+  readonly #onAnyWarning: ((text: string) => void) | undefined;
 
   constructor(
     rest: RestDeps,
     user: UserInfo,
-    { manager = user.name, guards, tellWarning }: ClientOptions,
+    { manager = user.name, guards, onAnyWarning }: ClientOptions,
   ) {
     this.#rest = rest;
     this.#handler = new RestHandler(rest);
     this.#user = user;
     this.#manager = manager;
     this.#guards = guards;
-    this.#tellWarning = tellWarning;
+    this.#onAnyWarning = onAnyWarning;
   }
 
   async get<T>(ref: ObjectRef, options: GetOptions & SubresourceOptions = {}): Promise<Stored<T>> {
     warnAboutUnknownOptions('get', options);
-    return this.#object('get', this.#one(ref, options), { options });
+    return this.#object('get', this.#objectTarget(ref, options), { options });
   }
 
   async list<T>(kind: KindRef, options: ListOptions = {}): Promise<ObjectList<T>> {
     warnAboutUnknownOptions('list', options);
-    const target = this.#in(kind);
-    return listOf(target.resource, await this.#ask('list', target, { options }));
+    const target = this.#collectionTarget(kind);
+    return toObjectList(target.resource, await this.#request('list', target, { options }));
   }
 
   async *watch<T>(kind: KindRef, options: WatchOptions = {}): AsyncGenerator<WatchEvent<T>> {
     warnAboutUnknownOptions('watch', options);
-    const reply = await this.#ask('watch', this.#in(kind), { options });
-    if (reply.type === 'watch') yield* follow<T>(reply.start, options.signal);
+    const reply = await this.#request('watch', this.#collectionTarget(kind), { options });
+    if (reply.type === 'watch') yield* iterateWatch<T>(reply.start, options.signal);
   }
 
   async create<T extends ObjectLike>(object: T, options: WriteOptions = {}): Promise<Stored<T>> {
     warnAboutUnknownOptions('create', options);
-    const target = { ...this.#one(object), name: undefined };
-    return this.#object('create', target, { options, value: valueOf(object) });
+    const target = { ...this.#objectTarget(object), name: undefined };
+    return this.#object('create', target, { options, value: copyAsJson(object) });
   }
 
   async update<T extends ObjectLike>(
@@ -119,7 +126,10 @@ class Client implements LocalClient {
     options: WriteOptions & SubresourceOptions = {},
   ): Promise<Stored<T>> {
     warnAboutUnknownOptions('update', options);
-    return this.#object('update', this.#one(object, options), { options, value: valueOf(object) });
+    return this.#object('update', this.#objectTarget(object, options), {
+      options,
+      value: copyAsJson(object),
+    });
   }
 
   async patch<T>(
@@ -128,7 +138,7 @@ class Client implements LocalClient {
     options: PatchOptions & SubresourceOptions = {},
   ): Promise<Stored<T>> {
     warnAboutUnknownOptions('patch', options);
-    return this.#patch(this.#one(ref, options), patch, options);
+    return this.#patch(this.#objectTarget(ref, options), patch, options);
   }
 
   async change<T>(
@@ -138,32 +148,34 @@ class Client implements LocalClient {
   ): Promise<Stored<T>> {
     warnAboutUnknownOptions('change', options);
     const { signal } = options;
-    const place = this.#one(ref, options);
+    const location = this.#objectTarget(ref, options);
     // The scale subresource reads and writes a Scale. The others take the whole object.
-    const target = place.subresource === 'scale' ? place : this.#one(ref);
-    const { key } = placeOf(this.#rest, target.resource, target.namespace, target.name ?? '');
-    return this.#rest.objects.inTurn(async (turn) => {
-      await turn.comeAfter(key);
+    const target = location.subresource === 'scale' ? location : this.#objectTarget(ref);
+    const { key } = storageTarget(this.#rest, target.resource, target.namespace, target.name ?? '');
+    return this.#rest.objects.withLock(async (turn) => {
+      await turn.acquireIfContended(key);
       for (let tries = 1; ; tries++) {
-        const entry = entryOf('get', await this.#ask('get', target, { options: { signal } }));
-        const object = await readOf<Stored<T>>(entry);
-        const returned = await this.#inTime(change(object), turn);
+        const entry = entryOf('get', await this.#request('get', target, { options: { signal } }));
+        const object = await parseEntry<Stored<T>>(entry);
+        const returned = await this.#awaitCallback(change(object), turn);
         if (returned === false) return object;
-        const value = valueOf(changedObject(object, returned, () => objectOf<T>(entry)));
+        const value = copyAsJson(
+          changedObject(object, returned, () => parseStoredObject<T>(entry)),
+        );
         const valueBytes = entry.bytes.length;
-        if (valueBytes > largeBytes) await laterTurn();
+        if (valueBytes > largeObjectBytes) await yieldToEventLoop();
         try {
-          return await this.#object('update', place, {
+          return await this.#object('update', location, {
             options,
             value,
             valueBytes,
             isInTurn: true,
           });
         } catch (error) {
-          const isLate = error instanceof ApiError && error.reason === 'Conflict';
-          if (!isLate || tries >= triesMax) throw error;
+          const isConflict = error instanceof ApiError && error.reason === 'Conflict';
+          if (!isConflict || tries >= maxAttempts) throw error;
         }
-        await turn.take(key);
+        await turn.acquire(key);
       }
     });
   }
@@ -171,10 +183,10 @@ class Client implements LocalClient {
   /**
    * Releases the lock after a timeout, because the callback may await a write to the same object.
    */
-  async #inTime(changing: unknown, turn: Turn): Promise<unknown> {
-    if (!isAwaited(changing)) return changing;
-    const cancel = this.#rest.clock.after(turnMaxMs, () => {
-      turn.end();
+  async #awaitCallback(changing: unknown, turn: LockHandle): Promise<unknown> {
+    if (!isThenable(changing)) return changing;
+    const cancel = this.#rest.clock.after(maxLockHoldMs, () => {
+      turn.release();
     });
     try {
       return await changing;
@@ -188,13 +200,15 @@ class Client implements LocalClient {
     options: ApplyOptions & SubresourceOptions = {},
   ): Promise<Stored<T>> {
     warnAboutUnknownOptions('apply', options);
-    return this.#apply(this.#one(object, options), object, options);
+    return this.#apply(this.#objectTarget(object, options), object, options);
   }
 
   async delete<T>(ref: ObjectRef, options: DeleteOptions = {}): Promise<Stored<T> | undefined> {
     warnAboutUnknownOptions('delete', options);
-    const reply = await this.#ask('delete', this.#one(ref), deletion(options));
-    return reply.type === 'object' && reply.isGone !== true ? objectOf(reply.entry) : undefined;
+    const reply = await this.#request('delete', this.#objectTarget(ref), deletion(options));
+    return reply.type === 'object' && reply.isGone !== true
+      ? parseStoredObject(reply.entry)
+      : undefined;
   }
 
   async deleteCollection<T>(
@@ -202,23 +216,23 @@ class Client implements LocalClient {
     { labelSelector, fieldSelector, ...options }: DeleteOptions & Selectors = {},
   ): Promise<ObjectList<T>> {
     warnAboutUnknownOptions('deleteCollection', options);
-    const target = this.#in(kind, 'default');
+    const target = this.#collectionTarget(kind, 'default');
     const parameters = { labelSelector, fieldSelector };
-    const sent = { ...deletion(options), parameters };
-    return listOf(target.resource, await this.#ask('deletecollection', target, sent));
+    const input = { ...deletion(options), parameters };
+    return toObjectList(target.resource, await this.#request('deletecollection', target, input));
   }
 
   subresource(ref: ObjectRef, subresource: string): Subresource {
     const target = (method: ClientMethod, options: CallOptions): Target => {
       warnAboutUnknownOptions(method, options);
-      return this.#one(ref, { subresource });
+      return this.#objectTarget(ref, { subresource });
     };
     return {
       get: async (options = {}) => this.#object('get', target('get', options), { options }),
       create: async (body, options = {}) =>
-        this.#object('create', target('create', options), { options, value: valueOf(body) }),
+        this.#object('create', target('create', options), { options, value: copyAsJson(body) }),
       update: async (object, options = {}) =>
-        this.#object('update', target('update', options), { options, value: valueOf(object) }),
+        this.#object('update', target('update', options), { options, value: copyAsJson(object) }),
       patch: async (patch, options = {}) => this.#patch(target('patch', options), patch, options),
       apply: async (object, options = {}) => this.#apply(target('apply', options), object, options),
     };
@@ -226,7 +240,7 @@ class Client implements LocalClient {
 
   #patch<T>(target: Target, patch: object, { type, ...options }: PatchOptions): Promise<T> {
     const contentType = mediaTypes[type ?? (Array.isArray(patch) ? 'json' : 'merge')];
-    return this.#object('patch', target, { options, value: valueOf(patch), contentType });
+    return this.#object('patch', target, { options, value: copyAsJson(patch), contentType });
   }
 
   #apply<T>(target: Target, configuration: object, options: ApplyOptions): Promise<T> {
@@ -234,51 +248,51 @@ class Client implements LocalClient {
     return this.#object('patch', target, {
       options,
       parameters: { fieldManager: options.fieldManager ?? this.#manager },
-      value: valueOf(configuration),
+      value: copyAsJson(configuration),
       contentType: mediaTypes[type],
     });
   }
 
-  async #object<T>(verb: Verb, target: Target, sent: Sent): Promise<T> {
-    const reply = await this.#ask(verb, target, sent);
+  async #object<T>(verb: Verb, target: Target, input: RequestInput): Promise<T> {
+    const reply = await this.#request(verb, target, input);
     // Safe because the caller chooses T to match the response.
     if (reply.type === 'status') return toJson(reply.status) as T;
-    return readOf(entryOf(verb, reply));
+    return parseEntry(entryOf(verb, reply));
   }
 
-  async #ask(verb: Verb, target: Target, sent: Sent): Promise<RestReply> {
+  async #request(verb: Verb, target: Target, input: RequestInput): Promise<RestReply> {
     // An aborted watch ends without an error.
-    if (verb !== 'watch') sent.options.signal?.throwIfAborted();
+    if (verb !== 'watch') input.options.signal?.throwIfAborted();
     const { resource, namespace = '', name = '', subresource = '' } = target;
-    if (name === '' && ofOne.has(verb)) throw badRequest('resource name may not be empty');
+    if (name === '' && namedVerbs.has(verb)) throw badRequest('resource name may not be empty');
     const { group, version, plural } = resource;
     const isNamespace = group === '' && plural === 'namespaces';
-    const { fieldSelector = '', labelSelector = '' } = selectorsOf(sent);
-    const place = {
+    const { fieldSelector = '', labelSelector = '' } = selectorsOf(input);
+    const location = {
       namespace: isNamespace ? name : namespace,
-      name: name || nameSelected(verb, fieldSelector),
+      name: name || nameFromFieldSelector(verb, fieldSelector),
       subresource,
-      selection: selectionOf(verb, fieldSelector, labelSelector),
+      selection: createLazySelectors(verb, fieldSelector, labelSelector),
     };
-    const { authorizer, witness } = this.#rest;
-    const about = { group, version, plural, ...place };
-    const work = async (call: RestCall): Promise<RestReply> => {
-      await demand(authorizer, { user: this.#user, verb, resource: about, path: '' });
+    const { authorizer, auditHook } = this.#rest;
+    const about = { group, version, plural, ...location };
+    const work = async (call: RestRequest): Promise<RestReply> => {
+      await assertAuthorized(authorizer, { user: this.#user, verb, resource: about, path: '' });
       return this.#handler.handle(call);
     };
-    const call = this.#call(verb, target, sent);
-    return witness === undefined || reads.has(verb) ? work(call) : witness(call, work);
+    const call = this.#buildRequest(verb, target, input);
+    return auditHook === undefined || reads.has(verb) ? work(call) : auditHook(call, work);
   }
 
-  #call(verb: Verb, target: Target, sent: Sent): RestCall {
-    const { options, parameters, value, valueBytes, contentType, isInTurn } = sent;
-    const { signal = neverAborted, onWarning, ...asked } = options;
-    const tellWarning = this.#tellWarning;
+  #buildRequest(verb: Verb, target: Target, input: RequestInput): RestRequest {
+    const { options, parameters, value, valueBytes, contentType, isInTurn } = input;
+    const { signal = neverAborted, onWarning, ...queryOptions } = options;
+    const onAnyWarning = this.#onAnyWarning;
     return {
       verb,
       ...target,
       subresource: target.subresource,
-      query: queryOf({ ...asked, ...parameters }),
+      query: queryOf({ ...queryOptions, ...parameters }),
       user: this.#user,
       userAgent: this.#manager,
       contentType: contentType ?? '',
@@ -290,18 +304,18 @@ class Client implements LocalClient {
       signal,
       warn: (text) => {
         onWarning?.(text);
-        tellWarning?.(text);
+        onAnyWarning?.(text);
       },
     };
   }
 
-  #one(ref: ObjectRef, { subresource = '' }: SubresourceOptions = {}): Target {
-    const target = targetOf(this.#rest.catalog, ref);
+  #objectTarget(ref: ObjectRef, { subresource = '' }: SubresourceOptions = {}): Target {
+    const target = resolveObjectTarget(this.#rest.catalog, ref);
     return subresource === '' ? target : { ...target, subresource };
   }
 
-  #in(kind: KindRef, byDefault?: string): Target {
-    return targetIn(this.#rest.catalog, kind, byDefault);
+  #collectionTarget(kind: KindRef, defaultNamespace?: string): Target {
+    return resolveCollectionTarget(this.#rest.catalog, kind, defaultNamespace);
   }
 }
 
@@ -310,28 +324,28 @@ function entryOf(verb: Verb, reply: RestReply): ReplyEntry {
   return reply.entry;
 }
 
-async function readOf<T>({ bytes }: ReplyEntry): Promise<T> {
-  if (bytes.length <= largeBytes) return objectOf({ bytes });
-  await laterTurn();
-  const object: T = objectOf({ bytes });
-  await laterTurn();
+async function parseEntry<T>({ bytes }: ReplyEntry): Promise<T> {
+  if (bytes.length <= largeObjectBytes) return parseStoredObject({ bytes });
+  await yieldToEventLoop();
+  const object: T = parseStoredObject({ bytes });
+  await yieldToEventLoop();
   return object;
 }
 
 /** Detects thenables, since promises of other libraries and realms are not `Promise` instances. */
-const isAwaited = (value: unknown): value is PromiseLike<unknown> =>
+const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   typeof value === 'object' && value !== null && 'then' in value;
 
 const reads: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);
 
 /** The verbs that require a name. Over HTTP, an empty name would address the collection. */
-const ofOne: ReadonlySet<Verb> = new Set(['get', 'update', 'patch', 'delete']);
+const namedVerbs: ReadonlySet<Verb> = new Set(['get', 'update', 'patch', 'delete']);
 
 /** How long an async `change` callback may hold the object's lock. */
-const turnMaxMs = 20;
+const maxLockHoldMs = 20;
 
 /** The number of attempts after which `change` gives up on conflicts. */
-const triesMax = 100;
+const maxAttempts = 100;
 
 const neverAborted = new AbortController().signal;
 const noBody = new Uint8Array();
@@ -343,43 +357,54 @@ const isDryRun = (option: unknown): boolean =>
 
 /** Converts options to query parameters. */
 function queryOf({ dryRun, ...others }: Readonly<Record<string, unknown>>): URLSearchParams {
-  const given = Object.entries(isDryRun(dryRun) ? { ...others, dryRun: 'All' } : others)
+  const entries = Object.entries(isDryRun(dryRun) ? { ...others, dryRun: 'All' } : others)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]): [string, string] => [name, String(value)]);
-  return given.length === 0 ? noQuery : new URLSearchParams(given);
+  return entries.length === 0 ? noQuery : new URLSearchParams(entries);
 }
 
 /** Sends the options in the body, as a DeleteOptions object. */
-function deletion({ signal, onWarning, dryRun, preconditions, ...options }: DeleteOptions): Sent {
+function deletion({
+  signal,
+  onWarning,
+  dryRun,
+  preconditions,
+  ...options
+}: DeleteOptions): RequestInput {
   const isDry = isDryRun(dryRun) ? { dryRun: ['All'] } : {};
   return {
     options: { signal, onWarning },
-    value: valueOf({ ...options, ...isDry, preconditions }),
+    value: copyAsJson({ ...options, ...isDry, preconditions }),
   };
 }
 
 /** Returns a JSON copy, so that the caller's object is never mutated or retained. */
-function valueOf(given: object): Json {
+function copyAsJson(input: object): Json {
   try {
-    return toJson(given);
+    return toJson(input);
   } catch (error) {
     throw error instanceof JsonSyntaxError ? badRequest(error.message) : error;
   }
 }
 
-async function listOf<T>(row: Resource, reply: RestReply): Promise<ObjectList<T>> {
+async function toObjectList<T>(resource: Resource, reply: RestReply): Promise<ObjectList<T>> {
   if (reply.type !== 'list') throw new Error(`a list was answered with a ${reply.type}`);
   const { revision, entries, continueToken, remainingItemCount } = reply.page;
-  const slices = new Slices();
+  const slices = new WorkBudget();
   const items: Stored<T>[] = [];
   for (const entry of entries) {
     await slices.step(entry.bytes.length);
-    items.push(objectOf(entry));
+    items.push(parseStoredObject(entry));
   }
   const metadata = {
     resourceVersion: String(revision),
     ...(continueToken === undefined ? {} : { continue: continueToken }),
     ...(remainingItemCount === undefined ? {} : { remainingItemCount }),
   };
-  return { apiVersion: apiVersionOf(row.group, row.version), kind: row.listKind, metadata, items };
+  return {
+    apiVersion: apiVersionOf(resource.group, resource.version),
+    kind: resource.listKind,
+    metadata,
+    items,
+  };
 }

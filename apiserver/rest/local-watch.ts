@@ -2,22 +2,22 @@
 // in the watch cache's history until the consumer catches up.
 import { setMaxListeners } from 'node:events';
 import { ApiError, type Status } from '../apimachinery/api-error.js';
-import { parseOwnJson } from '../apimachinery/json/json.js';
+import { parseTrustedJson } from '../apimachinery/json/json.js';
 import type { Stored, WatchEvent } from '../apimachinery/local-client-types.js';
 import type { Stop, WatchFrameEvent, WatchSink } from '../storage/cache/watch-cache-types.js';
 
 const decoder = new TextDecoder();
 
 /** Parses a serialized object into a copy that the caller owns. */
-export const objectOf = <T>({ bytes }: { readonly bytes: Uint8Array }): Stored<T> =>
+export const parseStoredObject = <T>({ bytes }: { readonly bytes: Uint8Array }): Stored<T> =>
   // Safe because the bytes are a serialized object.
-  parseOwnJson(decoder.decode(bytes)) as unknown as Stored<T>;
+  parseTrustedJson(decoder.decode(bytes)) as unknown as Stored<T>;
 
 /**
  * Ends normally when the signal aborts or the server closes the watch.
  * @throws ApiError if the watch cannot continue.
  */
-export async function* follow<T>(
+export async function* iterateWatch<T>(
   start: (sink: WatchSink) => Stop,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<WatchEvent<T>> {
@@ -34,8 +34,8 @@ export async function* follow<T>(
     for (;;) {
       const event = await queue.next();
       if (event === undefined) return;
-      if (event.type === 'ERROR') throw failureOf(event);
-      yield { type: event.type, object: objectOf(event.object) };
+      if (event.type === 'ERROR') throw toWatchError(event);
+      yield { type: event.type, object: parseStoredObject(event.object) };
     }
   } finally {
     signal?.removeEventListener('abort', end);
@@ -43,7 +43,7 @@ export async function* follow<T>(
   }
 }
 
-function failureOf({ object: { bytes } }: WatchFrameEvent): ApiError {
+function toWatchError({ object: { bytes } }: WatchFrameEvent): ApiError {
   // Safe because an ERROR event carries a Status.
   const status = JSON.parse(decoder.decode(bytes)) as Status;
   const { code = 500, reason = '', message = '', details } = status;
@@ -51,8 +51,8 @@ function failureOf({ object: { bytes } }: WatchFrameEvent): ApiError {
 }
 
 /** The queue applies backpressure at these limits. */
-const waitingMax = 1_000;
-const waitingBytesMax = 1024 * 1024;
+const maxQueuedEvents = 1_000;
+const maxQueuedBytes = 1024 * 1024;
 
 class EventQueue implements WatchSink {
   #waiting: WatchFrameEvent[] = [];
@@ -68,7 +68,7 @@ class EventQueue implements WatchSink {
       this.#waitingBytes += event.object.bytes.length;
     }
     this.#wake();
-    return this.#waiting.length - this.#at < waitingMax && this.#waitingBytes < waitingBytesMax;
+    return this.#waiting.length - this.#at < maxQueuedEvents && this.#waitingBytes < maxQueuedBytes;
   }
 
   drained(): Promise<void> {
@@ -92,10 +92,10 @@ class EventQueue implements WatchSink {
         this.#at += 1;
         this.#waitingBytes -= event.object.bytes.length;
         // A consumer that always lags never drains the queue, so compact it when half is consumed.
-        if (this.#at > waitingMax && this.#at * 2 > this.#waiting.length) this.#forgetRead();
+        if (this.#at > maxQueuedEvents && this.#at * 2 > this.#waiting.length) this.#dropConsumed();
         return event;
       }
-      this.#forgetRead();
+      this.#dropConsumed();
       if (this.#isOver) return undefined;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -104,7 +104,7 @@ class EventQueue implements WatchSink {
     }
   }
 
-  #forgetRead(): void {
+  #dropConsumed(): void {
     this.#waiting = this.#waiting.slice(this.#at);
     this.#at = 0;
   }

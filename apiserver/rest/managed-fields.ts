@@ -1,17 +1,17 @@
 // Updates managedFields for writes other than apply. The main endpoint cannot set `status`, so it
 // never takes ownership of it.
 import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { Steps } from '../apimachinery/incremental.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 import { recordUpdate, type UpdateInput } from '../patch/managed-fields/apply.js';
 import { typeOf } from '../schema/compile-type.js';
-import type { WriteCall } from './rest-deps.js';
-import { fieldsNoStatusOwns } from './status-fields.js';
+import type { WriteContext } from './rest-deps.js';
+import { fieldsIgnoredByStatus } from './status-fields.js';
 
 export function recordWrite(
-  write: WriteCall,
+  write: WriteContext,
   live: KubeObject | undefined,
   updated: KubeObject,
-): Steps<void> {
+): Incremental<void> {
   const { rest, call, resource, manager, now } = write;
   return recordUpdate({
     live,
@@ -25,10 +25,10 @@ export function recordWrite(
 }
 
 /** The API versions that managers may use. The managers of a Scale use the Scale's version. */
-export const versionsOfOwners = ({ call, resource }: WriteCall): UpdateInput['apiVersions'] =>
+export const managerApiVersions = ({ call, resource }: WriteContext): UpdateInput['apiVersions'] =>
   call.subresource === 'scale' ? undefined : resource.apiVersions;
 
-const statusAlone: readonly string[] = ['status'];
+const statusOnly: readonly string[] = ['status'];
 const specAndStatus: readonly string[] = ['spec', 'status'];
 
 /** Returns the fields that a write to this endpoint may own. */
@@ -36,13 +36,13 @@ export function ownableFields({
   rest,
   call: { subresource },
   resource,
-}: WriteCall): Pick<UpdateInput, 'subresource' | 'ignoreFields' | 'onlyFields'> {
+}: WriteContext): Pick<UpdateInput, 'subresource' | 'ignoreFields' | 'onlyFields'> {
   if (subresource === undefined) {
-    if (resource.strategy.keepsSpec === true) return { ignoreFields: specAndStatus };
-    return resource.subresources['status'] === undefined ? {} : { ignoreFields: statusAlone };
+    if (resource.strategy.hasImmutableSpec === true) return { ignoreFields: specAndStatus };
+    return resource.subresources['status'] === undefined ? {} : { ignoreFields: statusOnly };
   }
   if (subresource !== 'status') return { subresource };
   return rest.types.isBuiltIn(resource.schema)
-    ? { subresource, ignoreFields: fieldsNoStatusOwns(resource.plural) }
-    : { subresource, onlyFields: statusAlone };
+    ? { subresource, ignoreFields: fieldsIgnoredByStatus(resource.plural) }
+    : { subresource, onlyFields: statusOnly };
 }

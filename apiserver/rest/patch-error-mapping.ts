@@ -5,7 +5,7 @@ import { ApiError, badRequest } from '../apimachinery/api-error.js';
  * kube-apiserver returns some invalid patches as 500 without a reason. They are client errors, so
  * this returns the same message as a 400.
  */
-export async function callersFault<T>(patching: () => Promise<T> | T): Promise<T> {
+export async function mapPatchErrors<T>(patching: () => Promise<T> | T): Promise<T> {
   try {
     return await patching();
   } catch (error) {

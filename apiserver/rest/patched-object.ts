@@ -3,7 +3,7 @@ import { ApiError } from '../apimachinery/api-error.js';
 import { invalid, invalidObject } from '../apimachinery/validation/field-error.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { shownOf } from '../apimachinery/redacted.js';
+import { redactIfSecret } from '../apimachinery/redacted.js';
 import { goValue } from '../patch/managed-fields/go-format.js';
 
 /** Errors quote the patch for a strategic merge, and the result for other patch types. */
@@ -24,7 +24,9 @@ export async function readPatched(
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== 400) throw error;
     const why = error.message.replace(/^\S+ in version "[^"]*" cannot be handled as an? \S+: /, '');
-    const shown = shownOf(target, () => (isStrategic ? goValue(patch) : stringifyJson(result)));
-    throw invalidObject({ group: '', kind: '' }, '', [invalid('patch', shown, why)]);
+    const badValue = redactIfSecret(target, () =>
+      isStrategic ? goValue(patch) : stringifyJson(result),
+    );
+    throw invalidObject({ group: '', kind: '' }, '', [invalid('patch', badValue, why)]);
   }
 }

@@ -36,7 +36,7 @@ export interface ListParameters {
   readonly sendInitialEvents: boolean | undefined;
 }
 
-const fieldManagerMax = 128;
+const maxFieldManagerBytes = 128;
 const fieldValidations = ['Ignore', 'Strict', 'Warn'];
 
 const metaKind = (kind: string): { group: string; kind: string } => ({
@@ -78,15 +78,16 @@ export function writeParameters(
 }
 
 /** Returns the meta.k8s.io options object that admission receives. */
-export function optionsOf(kind: string, query: URLSearchParams): JsonObject {
-  const given = (name: string): JsonObject => (query.get(name) ? { [name]: query.get(name) } : {});
+export function toAdmissionOptions(kind: string, query: URLSearchParams): JsonObject {
+  const ifPresent = (name: string): JsonObject =>
+    query.get(name) ? { [name]: query.get(name) } : {};
   const dryRun = query.getAll('dryRun');
   return {
     kind,
     apiVersion: 'meta.k8s.io/v1',
     ...(dryRun.length > 0 && { dryRun }),
-    ...given('fieldManager'),
-    ...given('fieldValidation'),
+    ...ifPresent('fieldManager'),
+    ...ifPresent('fieldValidation'),
   };
 }
 
@@ -105,8 +106,8 @@ export function dryRunErrors(values: readonly string[]): FieldError[] {
 
 function fieldManagerErrors(manager: string): FieldError[] {
   const errors: FieldError[] = [];
-  if (Buffer.byteLength(manager) > fieldManagerMax) {
-    errors.push(tooLong('fieldManager', fieldManagerMax));
+  if (Buffer.byteLength(manager) > maxFieldManagerBytes) {
+    errors.push(tooLong('fieldManager', maxFieldManagerBytes));
   }
   let position = 0;
   for (const character of manager) {
@@ -222,10 +223,10 @@ export function readBoolean(query: URLSearchParams, name: string): boolean | und
 export function readInteger(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
-  const refused = (why: string): ApiError =>
+  const parseError = (why: string): ApiError =>
     badRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`);
-  if (!/^[+-]?\d+$/.test(text)) throw refused('invalid syntax');
+  if (!/^[+-]?\d+$/.test(text)) throw parseError('invalid syntax');
   const number = BigInt(text.replace('+', ''));
-  if (BigInt.asIntN(64, number) !== number) throw refused('value out of range');
+  if (BigInt.asIntN(64, number) !== number) throw parseError('value out of range');
   return Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(text), Number.MAX_SAFE_INTEGER));
 }

@@ -8,16 +8,16 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../apimachinery/kube-object.js';
-import type { Steps } from '../apimachinery/incremental.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 import type { Resource } from '../kinds/resource.js';
-import { decodeBody, objectIn, type Decoded } from '../schema/decode.js';
+import { decodeBody, requireObjectBody, type Decoded } from '../schema/decode.js';
 import { readObject, readObjectInSteps, type ReadOptions } from '../schema/read-object.js';
-import { readLongYaml } from './yaml-worker-client.js';
+import { parseLargeYaml } from './yaml-worker-client.js';
 import type { FieldValidation } from './query-options.js';
 import type { RestDeps } from './rest-deps.js';
-import { sizeOf, type RestCall } from './rest-request.js';
-import { refuseUnstorable, refuseUnstorableText } from './size-limits.js';
-import { Turns } from './write-yielder.js';
+import { sizeOf, type RestRequest } from './rest-request.js';
+import { rejectOversizedObject, rejectOversizedBody } from './size-limits.js';
+import { WriteYielder } from './write-yielder.js';
 
 /** The expected kind of a body: the resource's own, or a subresource's such as Scale or Binding. */
 export interface BodyKind {
@@ -34,33 +34,33 @@ export const ownKind = ({ group, version, kind, schema }: Resource): BodyKind =>
 
 export async function readBody(
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   kind: BodyKind,
   fieldValidation: FieldValidation,
 ): Promise<KubeObject> {
-  const turns = new Turns(sizeOf(call), call);
+  const turns = new WriteYielder(sizeOf(call), call);
   if (turns.isLarge) await turns.next();
-  refuseUnstorableText(call.body, call.contentType);
+  rejectOversizedBody(call.body, call.contentType);
   const { value, duplicates, wholeFloats } = await decodeCall(call, kind.gvk.kind);
   if (turns.isLarge) await turns.next();
-  refuseUnstorable(value, call.body.length);
+  rejectOversizedObject(value, call.body.length);
   const untyped = { value, duplicates, wholeFloats, fieldValidation };
   const object = turns.isLarge
-    ? await turns.run(typedInSteps(rest, call, kind, untyped))
-    : typed(rest, call, kind, untyped);
+    ? await turns.run(toTypedObjectIncrementally(rest, call, kind, untyped))
+    : toTypedObject(rest, call, kind, untyped);
   if (turns.isLarge) await turns.next();
   call.noteBody?.(object);
   return object;
 }
 
 /** Decodes the body into an object that the caller may mutate. */
-export async function decodeCall(call: RestCall, kind: string): Promise<Decoded<JsonObject>> {
+export async function decodeCall(call: RestRequest, kind: string): Promise<Decoded<JsonObject>> {
   const { value, body, contentType } = call;
   if (isJsonObject(value)) return { value: cloneJson(value), duplicates: [] };
-  const long = contentType === 'application/yaml' ? readLongYaml(call, kind) : undefined;
+  const long = contentType === 'application/yaml' ? parseLargeYaml(call, kind) : undefined;
   return long === undefined
     ? decodeBody(body, contentType, kind)
-    : objectIn(await long, body, kind);
+    : requireObjectBody(await long, body, kind);
 }
 
 export interface Untyped {
@@ -73,9 +73,9 @@ export interface Untyped {
 }
 
 /** Converts JSON to a defaulted object of the kind. Mutates `value`. */
-export function typed(
+export function toTypedObject(
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   kind: BodyKind,
   untyped: Untyped,
 ): KubeObject {
@@ -86,12 +86,12 @@ export function typed(
 }
 
 /** The incremental form of `toTypedObject`, for large objects. */
-export function* typedInSteps(
+export function* toTypedObjectIncrementally(
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   kind: BodyKind,
   untyped: Untyped,
-): Steps<KubeObject> {
+): Incremental<KubeObject> {
   const { value, duplicates } = untyped;
   const options = readOptions(rest, call, kind, untyped);
   const object = yield* readObjectInSteps(value, duplicates, options);
@@ -102,13 +102,16 @@ export function* typedInSteps(
 
 const readOptions = (
   { types, validator }: RestDeps,
-  { warn }: RestCall,
+  { warn }: RestRequest,
   kind: BodyKind,
   { fieldValidation, keepsNulls, wholeFloats }: Untyped,
 ): ReadOptions => ({ ...kind, fieldValidation, keepsNulls, wholeFloats, warn, types, validator });
 
 /** Defaults the namespace from the URL and rejects a different one. */
-export function settleNamespace({ resource, namespace }: RestCall, object: KubeObject): void {
+export function ensureNamespaceMatches(
+  { resource, namespace }: RestRequest,
+  object: KubeObject,
+): void {
   const { metadata } = object;
   if (resource.scope === 'Cluster') {
     delete metadata.namespace;
@@ -126,21 +129,21 @@ export function settleNamespace({ resource, namespace }: RestCall, object: KubeO
 }
 
 /** Checks that a subresource body names the parent object in the URL. */
-export function checkOwnersName({ name }: RestCall, object: KubeObject, kind: string): void {
+export function checkParentName({ name }: RestRequest, object: KubeObject, kind: string): void {
   if (object.metadata.name !== name)
     throw badRequest(`name in URL does not match name in ${kind} object`);
 }
 
 /** Checks that the name in a PUT or PATCH is present and matches the URL. */
-export function checkName({ name = '' }: RestCall, object: KubeObject): void {
-  const given = object.metadata.name ?? '';
-  if (given === '')
+export function checkName({ name = '' }: RestRequest, object: KubeObject): void {
+  const objectName = object.metadata.name ?? '';
+  if (objectName === '')
     throw badRequest(
       `the name of the object (${name} based on URL) was undeterminable: name must be provided`,
     );
-  if (given !== name) {
+  if (objectName !== name) {
     throw badRequest(
-      `the name of the object (${given}) does not match the name on the URL (${name})`,
+      `the name of the object (${objectName}) does not match the name on the URL (${name})`,
     );
   }
 }

@@ -1,41 +1,44 @@
 // The dependencies of the verb handlers, built once at startup, and the per-write context.
 import type { AdmissionChain } from '../admission/chain.js';
-import type { TokenReview } from '../auth/authentication/authenticator.js';
-import { ledgerOf, quotaLine } from '../admission/plugins/resource-quota/usage-tracker.js';
+import type { TokenReviewResult } from '../auth/authentication/authenticator.js';
+import {
+  createUsageTracker,
+  quotaLockKey,
+} from '../admission/plugins/resource-quota/usage-tracker.js';
 import type { Authorizer, RuleResolver } from '../auth/authorization/authorizer.js';
-import type { AccountTokens } from '../auth/authentication/service-account/token-authenticator.js';
+import type { ServiceAccountTokens } from '../auth/authentication/service-account/token-authenticator.js';
 import { formatTime } from '../apimachinery/time.js';
-import { askerOf, type UserInfo } from '../apimachinery/user-info.js';
-import type { Catalog } from '../kinds/resource-registry.js';
+import { fairnessKey, type UserInfo } from '../apimachinery/user-info.js';
+import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
 import type { AllocationContext, Converter, Resource, StrategyContext } from '../kinds/resource.js';
-import { portPrefix } from '../kinds/core/service/allocation.js';
+import { nodePortKeyPrefix } from '../kinds/core/service/allocation.js';
 import { portsInBitmap, updateBitmap } from '../storage/node-port-bitmap.js';
 import type { TypeRegistry } from '../schema/type-registry.js';
 import { encodeObject } from '../schema/protobuf/encode.js';
 import type { Validator } from '../schema/validator.js';
 import type { KeyLayout } from '../storage/keys.js';
 import type { Conversion } from '../storage/conversion.js';
-import type { Guard } from '../storage/preconditions.js';
-import type { ObjectPlace, ObjectStore } from '../storage/object-store.js';
-import { guarded } from '../storage/store-errors.js';
+import type { WritePrecondition } from '../storage/preconditions.js';
+import type { StorageTarget, ObjectStore } from '../storage/object-store.js';
+import { mapStoreErrors } from '../storage/store-errors.js';
 import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache-manager.js';
 import { prefixEnd, type Clock, type KeyValueStore } from '../../store/index.js';
-import type { ConvertByWebhook } from '../webhook-client/conversion-review.js';
+import type { WebhookConverter } from '../webhook-client/conversion-review.js';
 import type { WriteParameters } from './query-options.js';
-import { sizeOf, type RestCall, type RestReply } from './rest-request.js';
-import { Turns } from './write-yielder.js';
+import { sizeOf, type RestRequest, type RestReply } from './rest-request.js';
+import { WriteYielder } from './write-yielder.js';
 
 export interface RestDeps {
   readonly store: KeyValueStore;
   readonly objects: ObjectStore;
   readonly caches: WatchCaches;
   readonly layout: KeyLayout;
-  readonly catalog: Catalog;
+  readonly catalog: ResourceRegistry;
   readonly types: TypeRegistry;
   readonly validator: Validator;
   /** For custom resources whose versions a webhook converts. */
-  readonly convertByWebhook: ConvertByWebhook;
+  readonly convertByWebhook: WebhookConverter;
   /** Serves such resources only as they are stored, so that no webhook is called. */
   readonly skipsConversionWebhooks?: boolean;
   readonly admission: AdmissionChain;
@@ -48,67 +51,69 @@ export interface RestDeps {
   readonly reviewToken: (
     token: string,
     audiences: readonly string[] | undefined,
-    whom: string,
-  ) => Promise<TokenReview>;
+    client: string,
+  ) => Promise<TokenReviewResult>;
   /** Issues ServiceAccount tokens. */
-  readonly accountTokens: AccountTokens;
+  readonly accountTokens: ServiceAccountTokens;
   readonly clock: Clock;
   /** Uniform in [0, 1). */
   readonly random: () => number;
   /** A fresh UUID. */
   readonly newUid: () => string;
   /** Audits writes by in-process clients. Undefined if auditing is disabled. */
-  readonly witness?: Witness | undefined;
+  readonly auditHook?: AuditHook | undefined;
 }
 
 /** Runs `work` with the request, or with a copy that collects audit data. */
-export type Witness = (
-  call: RestCall,
-  work: (call: RestCall) => Promise<RestReply>,
+export type AuditHook = (
+  call: RestRequest,
+  work: (call: RestRequest) => Promise<RestReply>,
 ) => Promise<RestReply>;
 
 /** The state of one write, shared by the stages of create, update and patch. */
-export interface WriteCall {
+export interface WriteContext {
   readonly rest: RestDeps;
-  readonly call: RestCall;
+  readonly call: RestRequest;
   readonly resource: Resource;
   readonly parameters: WriteParameters;
   /** The field manager: the `fieldManager` parameter, or else derived from the user agent. */
   readonly manager: string;
   readonly now: string;
   readonly context: StrategyContext;
-  readonly turns: Turns;
+  readonly yielder: WriteYielder;
 }
 
-const managerMax = 128;
+const maxManagerLength = 128;
 
-export function writeCall(
+export function createWriteContext(
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   parameters: WriteParameters,
   resource: Resource = call.resource,
-): WriteCall {
+): WriteContext {
   const now = formatTime(rest.clock.now());
   const manager =
-    parameters.fieldManager === '' ? call.userAgent.slice(0, managerMax) : parameters.fieldManager;
+    parameters.fieldManager === ''
+      ? call.userAgent.slice(0, maxManagerLength)
+      : parameters.fieldManager;
   const context: StrategyContext = {
     now,
     random: rest.random,
     user: call.user.name,
     requester: call.user,
     warn: call.warn,
-    claimed: (keyPrefix) => allocated(rest, keyPrefix),
+    listAllocated: (keyPrefix) => allocated(rest, keyPrefix),
   };
-  const turns = new Turns(sizeOf(call), call);
-  return { rest, call, resource, parameters, manager, now, context, turns };
+  const yielder = new WriteYielder(sizeOf(call), call);
+  return { rest, call, resource, parameters, manager, now, context, yielder };
 }
 
 /**
  * The context for allocating cluster IPs and node ports. `guards` are the write's preconditions.
  */
 export const allocationContext = (
-  { rest, context }: WriteCall,
-  guards: Guard[],
+  { rest, context }: WriteContext,
+  guards: WritePrecondition[],
 ): AllocationContext => ({
   ...context,
   guards,
@@ -128,13 +133,13 @@ export const cacheOf = (rest: RestDeps, resource: Resource): WatchCache =>
 export const pathOf = (resource: Resource, namespace: string | undefined, name: string): string =>
   resource.scope === 'Namespaced' ? `${namespace ?? ''}/${name}` : name;
 
-export function placeOf(
+export function storageTarget(
   rest: RestDeps,
   resource: Resource,
   namespace: string | undefined,
   name: string,
   user?: UserInfo,
-): ObjectPlace {
+): StorageTarget {
   const { claims } = resource.strategy;
   const { converter } = resource;
   const { root } = rest.layout;
@@ -152,8 +157,8 @@ export function placeOf(
     protobufBytes: resource.isCustom === true ? undefined : protobufBytes,
     ...(claims &&
       rest.layout.layout === 'kubernetes' && { mirrorClaims: bitmapMirror(rest, claims) }),
-    ledger: ledgerOf(rest, resource, namespace, key),
-    line: quotaLine(rest, resource, namespace),
+    ledger: createUsageTracker(rest, resource, namespace, key),
+    line: quotaLockKey(rest, resource, namespace),
   };
 }
 
@@ -165,8 +170,8 @@ async function allocated(
   { store, layout }: RestDeps,
   prefix: string,
 ): Promise<ReadonlySet<string>> {
-  const claimed = await claimedBelow(store, layout.root + prefix);
-  if (prefix !== portPrefix || layout.layout !== 'kubernetes') return claimed;
+  const claimed = await listKeySuffixes(store, layout.root + prefix);
+  if (prefix !== nodePortKeyPrefix || layout.layout !== 'kubernetes') return claimed;
   const ports = (await portsInBitmap(store, layout.root)) ?? [];
   return new Set([...claimed, ...ports.map(String)]);
 }
@@ -174,11 +179,11 @@ async function allocated(
 function bitmapMirror(
   { store, layout }: RestDeps,
   claims: NonNullable<Resource['strategy']['claims']>,
-): NonNullable<ObjectPlace['mirrorClaims']> {
+): NonNullable<StorageTarget['mirrorClaims']> {
   const portsOf = (object: KubeObject | undefined): number[] =>
     (object === undefined ? [] : claims(object))
-      .filter(({ key }) => key.startsWith(portPrefix))
-      .map(({ key }) => Number(key.slice(portPrefix.length)));
+      .filter(({ key }) => key.startsWith(nodePortKeyPrefix))
+      .map(({ key }) => Number(key.slice(nodePortKeyPrefix.length)));
   return (before, after) => updateBitmap(store, layout.root, portsOf(before), portsOf(after));
 }
 
@@ -188,9 +193,9 @@ function conversionOf(
   { stored, convert }: Converter,
   user: UserInfo | undefined,
 ): Conversion {
-  const asked = user && { whom: askerOf(user) };
+  const options = user && { whom: fairnessKey(user) };
   const to = (apiVersion: string) => async (object: KubeObject) => {
-    const [converted = object] = await convert([object], apiVersion, asked);
+    const [converted = object] = await convert([object], apiVersion, options);
     return converted;
   };
   return {
@@ -201,12 +206,12 @@ function conversionOf(
 }
 
 /** Returns the suffixes of all keys under a prefix. */
-export async function claimedBelow(
+export async function listKeySuffixes(
   store: KeyValueStore,
   prefix: string,
 ): Promise<ReadonlySet<string>> {
   const key = new TextEncoder().encode(prefix);
-  const { kvs } = await guarded(store.range({ key, end: prefixEnd(key), keysOnly: true }));
+  const { kvs } = await mapStoreErrors(store.range({ key, end: prefixEnd(key), keysOnly: true }));
   const decoder = new TextDecoder();
   return new Set(kvs.map((kv) => decoder.decode(kv.key).slice(prefix.length)));
 }

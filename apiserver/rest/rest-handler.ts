@@ -2,15 +2,15 @@
 import { methodNotSupported, noSuchResource } from '../apimachinery/api-error.js';
 import type { Resource, Verb } from '../kinds/resource.js';
 import { toApiError } from '../storage/store-errors.js';
-import { answerConverted } from './conversion/convert-reads.js';
-import { Redefined } from './crd-precondition.js';
+import { handleConvertedRead } from './conversion/convert-reads.js';
+import { CrdChangedError } from './crd-precondition.js';
 import { create } from './verbs/create.js';
 import { removeCollection } from './verbs/delete-collection.js';
 import { remove } from './verbs/delete.js';
 import { get } from './verbs/get.js';
 import { list } from './verbs/list.js';
 import { patch } from './verbs/patch.js';
-import { callWith, type Rest, type RestCall, type RestReply } from './rest-request.js';
+import { withRequestChanges, type Rest, type RestRequest, type RestReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
 import { review } from './reviews.js';
 import { handleSubresource } from './subresources/subresources.js';
@@ -20,11 +20,11 @@ import { watch } from './verbs/watch.js';
 export type { RestDeps } from './rest-deps.js';
 
 /** Reads run in the storage version and are then converted. Writes run in the requested version. */
-const reading: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);
+const readVerbs: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);
 
 /** A read of /status returns the whole object, so it is converted too. */
-const isRead = ({ verb, subresource, resource }: RestCall): boolean =>
-  reading.has(verb) &&
+const isRead = ({ verb, subresource, resource }: RestRequest): boolean =>
+  readVerbs.has(verb) &&
   (subresource === undefined ||
     (subresource === 'status' && resource.subresources['status'] !== undefined));
 
@@ -35,16 +35,16 @@ export class RestHandler implements Rest {
     this.deps = deps;
   }
 
-  async handle(call: RestCall): Promise<RestReply> {
+  async handle(call: RestRequest): Promise<RestReply> {
     try {
       return await this.dispatch(call);
     } catch (error) {
       const { group, version, plural } = call.resource;
       const now = this.deps.catalog.find(group, version, plural);
       // Retry for as long as the CRD keeps changing and the request has not timed out.
-      if (error instanceof Redefined && now !== undefined && !call.signal.aborted)
-        return this.handle(callWith(call, { resource: now }));
-      const isGone = error instanceof Redefined || this.isGone(call.resource);
+      if (error instanceof CrdChangedError && now !== undefined && !call.signal.aborted)
+        return this.handle(withRequestChanges(call, { resource: now }));
+      const isGone = error instanceof CrdChangedError || this.isGone(call.resource);
       throw isGone ? noSuchResource() : toApiError(error);
     }
   }
@@ -54,12 +54,13 @@ export class RestHandler implements Rest {
     return isCustom === true && !this.deps.types.has(schema);
   }
 
-  private dispatch(call: RestCall): Promise<RestReply> {
+  private dispatch(call: RestRequest): Promise<RestReply> {
     const { deps } = this;
     const { converter, deprecationWarning } = call.resource;
     if (deprecationWarning !== undefined) call.warn(deprecationWarning);
     const isConverted = isRead(call) && call.isAsStored !== true;
-    if (converter !== undefined && isConverted) return answerConverted(deps, this, call, converter);
+    if (converter !== undefined && isConverted)
+      return handleConvertedRead(deps, this, call, converter);
     if (call.subresource !== undefined) return handleSubresource(deps, call);
     if (!call.resource.verbs.includes(call.verb)) {
       throw methodNotSupported(call.resource, call.verb);

@@ -5,9 +5,9 @@ import type { Status } from '../apimachinery/api-error.js';
 import type { Json, KubeObject } from '../apimachinery/kube-object.js';
 import type { CacheEntry, ListPage, Stop, WatchSink } from '../storage/cache/watch-cache-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
-import type { Guard } from '../storage/preconditions.js';
+import type { WritePrecondition } from '../storage/preconditions.js';
 
-export interface RestCall {
+export interface RestRequest {
   readonly verb: Verb;
   readonly resource: Resource;
   /** The request ID for tracing. In-process callers have none. */
@@ -29,7 +29,10 @@ export interface RestCall {
   readonly valueBytes?: number | undefined;
   /** Preconditions and extra operations from an in-process caller, added to each write attempt. */
   readonly guards?:
-    ((current?: KubeObject) => Promise<readonly Guard[]> | readonly Guard[]) | undefined;
+    | ((
+        current?: KubeObject,
+      ) => Promise<readonly WritePrecondition[]> | readonly WritePrecondition[])
+    | undefined;
   /** Set when an in-process caller manages the object's lock itself (see storage/key-locks.ts). */
   readonly isInTurn?: boolean | undefined;
   /** Returns objects in their storage version, for the caller to convert. */
@@ -48,7 +51,10 @@ export interface RestCall {
  * Returns a copy with `changes` applied. A spread would lose the fields that HTTP requests compute
  * lazily with accessors.
  */
-export const callWith = (call: RestCall, changes: Partial<RestCall>): RestCall => ({
+export const withRequestChanges = (
+  call: RestRequest,
+  changes: Partial<RestRequest>,
+): RestRequest => ({
   verb: call.verb,
   resource: call.resource,
   id: call.id,
@@ -73,13 +79,14 @@ export const callWith = (call: RestCall, changes: Partial<RestCall>): RestCall =
 });
 
 /** Estimates the object's size in bytes: the body plus defaults. */
-export const sizeOf = ({ body, valueBytes, resource }: RestCall): number =>
+export const sizeOf = ({ body, valueBytes, resource }: RestRequest): number =>
   (valueBytes ?? body.length) + (resource.storage.addedBytes?.() ?? 0);
 
 /** Returns a write's initial preconditions. Admission and allocation append to them. */
-export const guardsOf = async (call: RestCall, current?: KubeObject): Promise<Guard[]> => [
-  ...((await call.guards?.(current)) ?? []),
-];
+export const initialPreconditions = async (
+  call: RestRequest,
+  current?: KubeObject,
+): Promise<WritePrecondition[]> => [...((await call.guards?.(current)) ?? [])];
 
 export type RestReply =
   | {
@@ -106,5 +113,5 @@ export type ReplyEntry = Pick<CacheEntry, 'bytes'>;
 
 export interface Rest {
   /** Throws ApiError. */
-  handle(call: RestCall): Promise<RestReply>;
+  handle(call: RestRequest): Promise<RestReply>;
 }

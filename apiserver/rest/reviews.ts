@@ -9,27 +9,27 @@ import {
   type KubeObject,
 } from '../apimachinery/kube-object.js';
 import type { PolicyRule } from '../auth/authorization/authorizer.js';
-import { largeBytes, laterTurn } from '../../runtime/scheduler/yield.js';
+import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { formatTime } from '../apimachinery/time.js';
-import { askerOf, type UserInfo } from '../apimachinery/user-info.js';
+import { fairnessKey, type UserInfo } from '../apimachinery/user-info.js';
 import { typeOf } from '../schema/compile-type.js';
 import { fillZeros } from '../schema/zero-values.js';
 import { reviewAccess } from './access-reviews.js';
 import { writeParameters } from './query-options.js';
 import { wipeMetadata } from './verbs/create.js';
-import { ownKind, readBody, settleNamespace } from './read-body.js';
-import type { RestCall, RestReply } from './rest-request.js';
+import { ownKind, readBody, ensureNamespaceMatches } from './read-body.js';
+import type { RestRequest, RestReply } from './rest-request.js';
 import { cacheOf, type RestDeps } from './rest-deps.js';
 import { bindByBody } from './subresources/binding.js';
 
-type Answer = (
+type ReviewHandler = (
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   spec: JsonObject,
   metadata: JsonObject,
 ) => Promise<JsonObject>;
 
-const answers: Readonly<Record<string, Answer>> = {
+const reviewHandlers: Readonly<Record<string, ReviewHandler>> = {
   selfsubjectreviews: (_rest, call) => Promise.resolve({ userInfo: userJson(call.user) }),
   tokenreviews: reviewToken,
   selfsubjectaccessreviews: reviewAccess,
@@ -38,7 +38,7 @@ const answers: Readonly<Record<string, Answer>> = {
   selfsubjectrulesreviews: reviewRules,
 };
 
-export async function review(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function review(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, verb } = call;
   if (resource.plural === 'componentstatuses') return noComponents(rest, call);
   if (verb !== 'create') throw methodNotSupported(resource, verb);
@@ -47,22 +47,22 @@ export async function review(rest: RestDeps, call: RestCall): Promise<RestReply>
     if (pods === undefined) throw methodNotSupported(resource, verb);
     return bindByBody(rest, call, pods);
   }
-  const answer = answers[resource.plural];
-  if (answer === undefined) throw methodNotSupported(resource, verb);
+  const handler = reviewHandlers[resource.plural];
+  if (handler === undefined) throw methodNotSupported(resource, verb);
   const { fieldValidation } = writeParameters(call.query, 'CreateOptions');
-  const question = await readBody(rest, call, ownKind(resource), fieldValidation);
-  wipeMetadata(question);
-  settleNamespace(call, question);
-  const spec = isJsonObject(question['spec']) ? question['spec'] : {};
-  const metadata: JsonObject = { ...question.metadata };
-  const status = await answer(rest, call, spec, metadata);
+  const object = await readBody(rest, call, ownKind(resource), fieldValidation);
+  wipeMetadata(object);
+  ensureNamespaceMatches(call, object);
+  const spec = isJsonObject(object['spec']) ? object['spec'] : {};
+  const metadata: JsonObject = { ...object.metadata };
+  const status = await handler(rest, call, spec, metadata);
   const statusType = typeOf(resource.schema, rest.types).map?.fields.get('status')?.type;
   if (statusType !== undefined) fillZeros(status, statusType);
-  return reply({ ...question, ...answeredAnew(rest, resource.plural) }, status);
+  return reply({ ...object, ...responseOverrides(rest, resource.plural) }, status);
 }
 
 /** Returns overrides for the kinds whose response does not echo the request. */
-function answeredAnew({ clock }: RestDeps, plural: string): Partial<KubeObject> {
+function responseOverrides({ clock }: RestDeps, plural: string): Partial<KubeObject> {
   if (plural === 'selfsubjectrulesreviews') return { metadata: {}, spec: {} };
   if (plural !== 'selfsubjectreviews') return {};
   return { metadata: { creationTimestamp: formatTime(clock.now()) } };
@@ -77,7 +77,7 @@ function reply({ kind, apiVersion, metadata, ...rest }: KubeObject, status: Json
 /** ComponentStatus is deprecated upstream, and there are no components to report. */
 async function noComponents(
   rest: RestDeps,
-  { verb, resource, name = '' }: RestCall,
+  { verb, resource, name = '' }: RestRequest,
 ): Promise<RestReply> {
   if (verb === 'get') throw notFound(resource, name);
   const cache = cacheOf(rest, resource);
@@ -98,47 +98,58 @@ function userJson({ name, uid, groups, extra }: UserInfo): JsonObject {
   };
 }
 
-async function reviewToken(rest: RestDeps, call: RestCall, spec: JsonObject): Promise<JsonObject> {
+async function reviewToken(
+  rest: RestDeps,
+  call: RestRequest,
+  spec: JsonObject,
+): Promise<JsonObject> {
   const token = text(spec['token']);
   if (token === '') throw badRequest('token is required for TokenReview in authentication');
-  const asked = Array.isArray(spec['audiences']) ? spec['audiences'].map(text) : [];
+  const requested = Array.isArray(spec['audiences']) ? spec['audiences'].map(text) : [];
   const { user, audiences, errors } = await rest.reviewToken(
     token,
-    asked.length > 0 ? asked : undefined,
-    askerOf(call.user),
+    requested.length > 0 ? requested : undefined,
+    fairnessKey(call.user),
   );
   if (user === undefined) {
     const all = ['invalid bearer token', ...errors];
     return { user: {}, error: errors.length === 0 ? all.join() : `[${all.join(', ')}]` };
   }
   // Keep the order of the request.
-  const meant = asked.filter((one) => audiences.includes(one));
+  const matching = requested.filter((one) => audiences.includes(one));
   return {
     authenticated: true,
     user: userJson(user),
-    audiences: meant.length > 0 ? meant : [...audiences],
+    audiences: matching.length > 0 ? matching : [...audiences],
   };
 }
 
-async function reviewRules(rest: RestDeps, call: RestCall, spec: JsonObject): Promise<JsonObject> {
+async function reviewRules(
+  rest: RestDeps,
+  call: RestRequest,
+  spec: JsonObject,
+): Promise<JsonObject> {
   const namespace = text(spec['namespace']);
   if (namespace === '') throw badRequest('no namespace on request');
   const { rules, missing, hasMore = false } = await rest.ruleResolver.rulesOf(call.user, namespace);
-  const { shown, length } = shownRules(rules);
-  const isCut = shown.length < rules.length;
-  const error = [missing, isCut ? `only ${shown.length} of ${rules.length} rules are listed` : '']
+  const { shown: listed, length } = truncateRules(rules);
+  const isTruncated = listed.length < rules.length;
+  const error = [
+    missing,
+    isTruncated ? `only ${listed.length} of ${rules.length} rules are listed` : '',
+  ]
     .filter((each) => each !== '')
     .join(', ');
-  if (length > largeBytes) await laterTurn(length);
-  const isOfPaths = ({ nonResourceURLs }: PolicyRule): boolean => nonResourceURLs.length > 0;
-  const resourceRules = shown.filter((rule) => !isOfPaths(rule)).map(ruleJson);
-  const nonResourceRules = shown.filter(isOfPaths).map(ruleJson);
+  if (length > largeObjectBytes) await yieldToEventLoop(length);
+  const isNonResource = ({ nonResourceURLs }: PolicyRule): boolean => nonResourceURLs.length > 0;
+  const resourceRules = listed.filter((rule) => !isNonResource(rule)).map(ruleJson);
+  const nonResourceRules = listed.filter(isNonResource).map(ruleJson);
   // Yield again, because serializing the response is also expensive.
-  if (length > largeBytes) await laterTurn(length);
+  if (length > largeObjectBytes) await yieldToEventLoop(length);
   return {
     resourceRules,
     nonResourceRules,
-    incomplete: hasMore || isCut,
+    incomplete: hasMore || isTruncated,
     ...(error !== '' && { evaluationError: error }),
   };
 }
@@ -146,15 +157,15 @@ async function reviewRules(rest: RestDeps, call: RestCall, spec: JsonObject): Pr
 /**
  * A user who can write roles could otherwise cause a response of gigabytes. Any single role fits.
  */
-const rulesLengthMax = 2 * 1024 * 1024;
+const maxRulesLength = 2 * 1024 * 1024;
 /** The JSON overhead of a rule and of each string in it. */
 const [ruleLength, quotesLength] = [60, 3];
 
-function shownRules(rules: readonly PolicyRule[]) {
+function truncateRules(rules: readonly PolicyRule[]) {
   let length = 0;
   for (const [index, rule] of rules.entries()) {
     const next = length + lengthOf(rule);
-    if (next > rulesLengthMax) return { shown: rules.slice(0, index), length };
+    if (next > maxRulesLength) return { shown: rules.slice(0, index), length };
     length = next;
   }
   return { shown: rules, length };
@@ -163,7 +174,7 @@ function shownRules(rules: readonly PolicyRule[]) {
 function lengthOf(rule: PolicyRule): number {
   let length = ruleLength;
   for (const field of ruleFields)
-    for (const word of rule[field]) length += word.length + quotesLength;
+    for (const item of rule[field]) length += item.length + quotesLength;
   return length;
 }
 

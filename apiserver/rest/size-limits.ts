@@ -2,28 +2,28 @@
 // fields is rejected early, because every pass over it would block the event loop.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Json } from '../apimachinery/kube-object.js';
-import { objectBytesMax } from '../storage/object-store.js';
+import { maxObjectBytes } from '../storage/object-store.js';
 import { toApiError } from '../storage/store-errors.js';
 import { StoreError } from '../../store/index.js';
 
-const membersMax = 50_000;
+const maxFields = 50_000;
 /** A stored object, with its managedFields, has no more fields than this for a patch to delete. */
-const nullsMax = 100_000;
+const maxNulls = 100_000;
 const comma = 0x2c;
 const bracket = 0x5b;
 const brace = 0x7b;
 const newline = 0x0a;
-const blank = 0x20;
+const space = 0x20;
 const backslash = 0x5c;
 const letterU = 0x75;
 const letterL = 0x6c;
 const quote = 0x22;
 
 /** `bytes` is the body size. A body within the limit cannot add an oversized value. */
-export function refuseUnstorable(object: Json, bytes: number): void {
-  if (bytes <= objectBytesMax) return;
+export function rejectOversizedObject(object: Json, bytes: number): void {
+  if (bytes <= maxObjectBytes) return;
   const text = stringifyJson(object);
-  if (text.length > objectBytesMax && hasMore(text, ',', membersMax))
+  if (text.length > maxObjectBytes && hasMore(text, ',', maxFields))
     throw toApiError(new StoreError('request-too-large'));
 }
 
@@ -33,32 +33,32 @@ export function refuseUnstorable(object: Json, bytes: number): void {
  * as `\u003c`. In a patch, the first 100,000 nulls do not count as fields, since they delete
  * fields. Neither does punctuation inside its strings, which may hold both old and new values.
  */
-export function refuseUnstorableText(body: Uint8Array, mediaType: string): void {
-  if (body.length <= objectBytesMax) return;
+export function rejectOversizedBody(body: Uint8Array, mediaType: string): void {
+  if (body.length <= maxObjectBytes) return;
   const isPatch = mediaType.endsWith('patch+json');
   // Newlines only count in YAML. For JSON, use a character that is counted anyway.
   const lineEnd = mediaType.endsWith('yaml') ? newline : brace;
   let size = 0;
-  let members = 0;
+  let fields = 0;
   let nulls = 0;
-  let isInText = false;
+  let isInString = false;
   /** The previous non-whitespace byte. */
-  let before = blank;
+  let before = space;
   for (let at = 0; at < body.length; at++) {
-    const byte = body[at] ?? blank;
+    const byte = body[at] ?? space;
     const isAfterNull = isPatch && before === letterL;
-    if (byte > blank) {
+    if (byte > space) {
       size++;
       before = byte;
     }
     if (byte === backslash) at += body[at + 1] === letterU ? 5 : 1;
-    if (isPatch && byte === quote) isInText = !isInText;
-    if (isInText) continue;
+    if (isPatch && byte === quote) isInString = !isInString;
+    if (isInString) continue;
     // Brackets count too, because nested lists may have few commas.
-    const isFree = byte === comma && isAfterNull && ++nulls <= nullsMax;
+    const isFree = byte === comma && isAfterNull && ++nulls <= maxNulls;
     const isMark =
       (byte === comma && !isFree) || byte === lineEnd || byte === bracket || byte === brace;
-    if (isMark && ++members > membersMax && size > objectBytesMax)
+    if (isMark && ++fields > maxFields && size > maxObjectBytes)
       throw toApiError(new StoreError('request-too-large'));
   }
 }

@@ -6,7 +6,7 @@ export const metadataFields = ['labels', 'annotations', 'finalizers', 'ownerRefe
 type MetadataField = (typeof metadataFields)[number];
 
 /** The metadata fields that a status update cannot change, by resource. */
-const leftAlone: Readonly<Record<string, readonly MetadataField[]>> = {
+const preservedMetadata: Readonly<Record<string, readonly MetadataField[]>> = {
   deployments: ['labels'],
   pods: ['ownerReferences'],
   apiservices: metadataFields,
@@ -18,17 +18,17 @@ const leftAlone: Readonly<Record<string, readonly MetadataField[]>> = {
   volumeattachments: metadataFields,
 };
 
-export const metadataLeftAlone = (plural: string): readonly MetadataField[] =>
-  ownValue(leftAlone, plural) ?? [];
+export const metadataPreservedByStatus = (plural: string): readonly MetadataField[] =>
+  ownValue(preservedMetadata, plural) ?? [];
 
-const specAlone: readonly string[] = ['spec'];
+const specOnly: readonly string[] = ['spec'];
 const unowned = new Map(
-  Object.entries(leftAlone).map(([plural, fields]) => [
+  Object.entries(preservedMetadata).map(([plural, fields]) => [
     plural,
-    [...specAlone, ...fields.map((field) => `metadata.${field}`)],
+    [...specOnly, ...fields.map((field) => `metadata.${field}`)],
   ]),
 );
 
 /** Returns dotted paths. The same array instance is returned for each call with a resource. */
-export const fieldsNoStatusOwns = (plural: string): readonly string[] =>
-  unowned.get(plural) ?? specAlone;
+export const fieldsIgnoredByStatus = (plural: string): readonly string[] =>
+  unowned.get(plural) ?? specOnly;

@@ -1,10 +1,10 @@
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { typeOf } from '../schema/compile-type.js';
 import { fillZeros } from '../schema/zero-values.js';
-import type { WriteCall } from './rest-deps.js';
+import type { WriteContext } from './rest-deps.js';
 
 /** Decoding adds the zero values, but a strategy may then reset the status or add to it. */
-export function restoreStatusZeros({ rest, resource }: WriteCall, object: KubeObject): void {
+export function restoreStatusZeros({ rest, resource }: WriteContext, object: KubeObject): void {
   if (resource.isCustom === true) return;
   const field = typeOf(resource.schema, rest.types).map?.fields.get('status');
   if (field !== undefined) fillZeros(object['status'], field.type);

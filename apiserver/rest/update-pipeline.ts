@@ -7,18 +7,24 @@ import { invalidObject, type FieldError } from '../apimachinery/validation/field
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
 import { validateObjectMetaUpdate } from '../apimachinery/validation/object-meta.js';
-import { keepTimesWhenUnchanged } from '../patch/managed-fields/apply.js';
-import type { Guard } from '../storage/preconditions.js';
+import { restoreTimestampsIfNoOp } from '../patch/managed-fields/apply.js';
+import type { WritePrecondition } from '../storage/preconditions.js';
 import { guardedBy, type Outcome, type StoredObject } from '../storage/object-store.js';
-import { refuseHopeless, refuseInvalid, ruleErrors, structuralErrors, warn } from './validate.js';
-import { definitionGuards } from './crd-precondition.js';
+import {
+  throwIfTooManyErrors,
+  throwIfInvalid,
+  ruleErrors,
+  structuralErrors,
+  warn,
+} from './validate.js';
+import { crdPreconditions } from './crd-precondition.js';
 import { recordWrite } from './managed-fields.js';
-import { judgedFairly } from './legacy-object-validation.js';
-import { settleOtherVersions } from './conversion/managed-fields.js';
+import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
+import { updateOtherVersionManagers } from './conversion/managed-fields.js';
 import { Ratcheting } from './ratcheting.js';
-import { optionsOf } from './query-options.js';
-import { guardsOf } from './rest-request.js';
-import { allocationContext, type WriteCall } from './rest-deps.js';
+import { toAdmissionOptions } from './query-options.js';
+import { initialPreconditions } from './rest-request.js';
+import { allocationContext, type WriteContext } from './rest-deps.js';
 import { restoreStatusZeros } from './status-zeros.js';
 
 /**
@@ -27,7 +33,7 @@ import { restoreStatusZeros } from './status-zeros.js';
 export interface AdmissionView {
   readonly request: Partial<AdmissionRequest>;
   /** Copies the mutations made by admission to the stored object. */
-  readonly take: () => void;
+  readonly applyMutations: () => void;
 }
 
 /** Defines which fields an endpoint may change and how it validates them. */
@@ -35,8 +41,8 @@ export interface UpdateRules {
   /** Resets the fields that this endpoint must not change. */
   readonly isolate: (next: KubeObject, old: KubeObject) => void;
   /** Runs the kind's strategy after mutating admission. */
-  readonly prepare?: (write: WriteCall, next: KubeObject, old: KubeObject) => void;
-  readonly validate: (write: WriteCall, next: KubeObject, old: KubeObject) => FieldError[];
+  readonly prepare?: (write: WriteContext, next: KubeObject, old: KubeObject) => void;
+  readonly validate: (write: WriteContext, next: KubeObject, old: KubeObject) => FieldError[];
   readonly viewOf?: (next: KubeObject, old: KubeObject) => AdmissionView;
   /** True for the main endpoint, which preserves status, allocates addresses and emits warnings. */
   readonly isMain: boolean;
@@ -59,80 +65,85 @@ export const mainRules: UpdateRules = {
 };
 
 export async function updateObject(
-  write: WriteCall,
+  write: WriteContext,
   current: StoredObject,
   next: KubeObject,
   rules: UpdateRules,
 ): Promise<Outcome> {
-  const { rest, call, resource, turns } = write;
+  const { rest, call, resource, yielder } = write;
   const { strategy } = resource;
   const old = current.object;
-  turns.expect(current.sizeBytes);
-  await turns.next();
+  yielder.expect(current.sizeBytes);
+  await yielder.next();
   checkPreconditions(write, next, old);
   const { resourceVersion } = next.metadata;
   carryMetadata(next, old);
-  keepOthers(write, next, old, rules);
-  if (rules.ownership === 'record') await turns.run(recordWrite(write, old, next));
-  if (rules.ownership !== 'none') await settleOtherVersions(write, old, next, rules.ownership);
-  await turns.next();
-  const guards = [...(await guardsOf(call, old)), ...definitionGuards(rest, resource)];
+  resetProtectedFields(write, next, old, rules);
+  if (rules.ownership === 'record') await yielder.run(recordWrite(write, old, next));
+  if (rules.ownership !== 'none')
+    await updateOtherVersionManagers(write, old, next, rules.ownership);
+  await yielder.next();
+  const guards = [...(await initialPreconditions(call, old)), ...crdPreconditions(rest, resource)];
   const view = rules.viewOf?.(next, old);
   const admitted = { ...admittedUpdate(write, old, next, guards), ...view?.request };
-  await showing(next, resourceVersion, () => rest.admission.mutate(admitted));
-  view?.take();
+  await withResourceVersion(next, resourceVersion, () => rest.admission.mutate(admitted));
+  view?.applyMutations();
   // Reset again, because webhooks that mutate the spec are also called for /status.
-  keepOthers(write, next, old, rules);
+  resetProtectedFields(write, next, old, rules);
   carry(next, old, 'creationTimestamp');
   rules.prepare?.(write, next, old);
   restoreStatusZeros(write, next);
-  if (rules.countsNothing !== true) settleGeneration(write, next, old, rules.isMain);
-  await turns.next();
+  if (rules.countsNothing !== true) updateGeneration(write, next, old, rules.isMain);
+  await yielder.next();
   const updated = { subresource: call.subresource, old };
   const ratcheting = new Ratcheting(write, next, old, (object) => [
     ...structuralErrors(rest, resource, object, updated),
     ...rules.validate(write, object, old),
   ]);
-  const structural = await ratcheting.settle(structuralErrors(rest, resource, next, updated));
-  await turns.next();
-  refuseHopeless(resource, next, structural);
-  const found = await judgedFairly(write, old, (before) => rules.validate(write, next, before));
+  const structural = await ratcheting.filter(structuralErrors(rest, resource, next, updated));
+  await yielder.next();
+  throwIfTooManyErrors(resource, next, structural);
+  const found = await validateAgainstNormalizedOld(write, old, (before) =>
+    rules.validate(write, next, before),
+  );
   const violations = [
     ...structural,
     ...validateObjectMetaUpdate(next.metadata, old.metadata, 'metadata'),
-    ...(await ratcheting.settle(found)),
+    ...(await ratcheting.filter(found)),
   ];
-  const broken = await ratcheting.settle(await ruleErrors(write, next, old, structural));
-  refuseInvalid(resource, next, [...violations, ...broken]);
+  const ruleViolations = await ratcheting.filter(await ruleErrors(write, next, old, structural));
+  throwIfInvalid(resource, next, [...violations, ...ruleViolations]);
   if (rules.isMain) await warn(write, next, old);
-  await showing(next, old.metadata.resourceVersion, () => rest.admission.validate(admitted));
-  if (turns.isLarge) await turns.next();
+  await withResourceVersion(next, old.metadata.resourceVersion, () =>
+    rest.admission.validate(admitted),
+  );
+  if (yielder.isLarge) await yielder.next();
   if (rules.isMain) {
     const allocation = allocationContext(write, guards);
-    refuseInvalid(resource, next, (await strategy.allocate?.(next, old, allocation)) ?? []);
+    throwIfInvalid(resource, next, (await strategy.allocate?.(next, old, allocation)) ?? []);
   }
-  await turns.next();
+  await yielder.next();
   const outcome = outcomeOf(next, old);
-  await turns.next();
+  await yielder.next();
   return guardedBy(guards, outcome);
 }
 
 /** Sets resourceVersion while admission runs. The stored object must not contain it. */
-async function showing(
+async function withResourceVersion(
   { metadata }: KubeObject,
   version: string | undefined,
-  ask: () => Promise<void>,
+  admit: () => Promise<void>,
 ): Promise<void> {
   if (version !== undefined) metadata.resourceVersion = version;
-  await ask();
+  await admit();
   delete metadata.resourceVersion;
 }
 
 const admittedUpdate = (
-  { call, resource, parameters }: WriteCall,
+  { call, resource, parameters }: WriteContext,
   old: KubeObject,
   next: KubeObject,
-  guards: Guard[],
+  guards: WritePrecondition[],
 ): AdmissionRequest => ({
   operation: 'UPDATE',
   verb: call.verb,
@@ -144,7 +155,7 @@ const admittedUpdate = (
   oldObject: old,
   user: call.user,
   isDryRun: parameters.isDryRun,
-  options: () => optionsOf('UpdateOptions', call.query),
+  options: () => toAdmissionOptions('UpdateOptions', call.query),
   warn: call.warn,
   annotate: call.annotate,
   signal: call.signal,
@@ -152,8 +163,8 @@ const admittedUpdate = (
   guards,
 });
 
-function keepOthers(
-  { resource }: WriteCall,
+function resetProtectedFields(
+  { resource }: WriteContext,
   next: KubeObject,
   old: KubeObject,
   { isolate, isMain }: UpdateRules,
@@ -172,15 +183,15 @@ function keepStatus(next: KubeObject, old: KubeObject): void {
  * An update that changes only managedFields timestamps is a no-op and keeps its resourceVersion.
  */
 function outcomeOf(next: KubeObject, old: KubeObject): Outcome {
-  if (isFinished(next)) return { type: 'delete', object: next };
+  if (isReadyForRemoval(next)) return { type: 'delete', object: next };
   const metadata = { ...old.metadata };
   delete metadata.resourceVersion;
-  if (keepTimesWhenUnchanged({ ...old, metadata }, next)) return { type: 'unchanged' };
+  if (restoreTimestampsIfNoOp({ ...old, metadata }, next)) return { type: 'unchanged' };
   return { type: 'put', object: next };
 }
 
 /** Returns true if the object is terminating, with no grace period and no finalizers left. */
-export function isFinished(object: KubeObject): boolean {
+export function isReadyForRemoval(object: KubeObject): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, finalizers = [] } = object.metadata;
   if (deletionTimestamp === undefined || deletionGracePeriodSeconds !== 0) return false;
   return finalizers.length === 0 && namespaceFinalizers(object).length === 0;
@@ -196,7 +207,7 @@ export function namespaceFinalizers(object: KubeObject): readonly unknown[] {
 }
 
 function checkPreconditions(
-  { call, resource }: WriteCall,
+  { call, resource }: WriteContext,
   next: KubeObject,
   old: KubeObject,
 ): void {
@@ -213,9 +224,9 @@ function checkPreconditions(
     throw invalidObject({ group, kind: plural }, name, [versionRequired]);
   }
   if (!/^\d+$/.test(version)) {
-    const shown = JSON.stringify(version);
+    const quoted = JSON.stringify(version);
     throw badRequest(
-      `resourceVersion: Invalid value: ${shown}: strconv.ParseUint: parsing ${shown}: invalid syntax`,
+      `resourceVersion: Invalid value: ${quoted}: strconv.ParseUint: parsing ${quoted}: invalid syntax`,
     );
   }
   if (version !== old.metadata.resourceVersion) throw conflict(resource, name, staleObject);
@@ -227,8 +238,8 @@ const versionRequired: FieldError = {
   message: 'Invalid value: 0: must be specified for an update',
 };
 
-export const uidMismatch = (asked: string, found: string): string =>
-  `Precondition failed: UID in precondition: ${asked}, UID in object meta: ${found}`;
+export const uidMismatch = (expected: string, found: string): string =>
+  `Precondition failed: UID in precondition: ${expected}, UID in object meta: ${found}`;
 
 /** Copies server-managed and omitted metadata from `old`. Immutability is validated afterwards. */
 function carryMetadata(next: KubeObject, old: KubeObject): void {
@@ -251,20 +262,20 @@ function carry(next: KubeObject, { metadata }: KubeObject, name: keyof ObjectMet
  * Increments the generation if anything other than status and most metadata changed. The status of
  * a custom resource counts if it has no status subresource.
  */
-function settleGeneration(
-  { resource }: WriteCall,
+function updateGeneration(
+  { resource }: WriteContext,
   next: KubeObject,
   old: KubeObject,
   isMain: boolean,
 ): void {
   if (!resource.hasGeneration || resource.strategy.countsNothing === true) return;
-  const members = new Set([...Object.keys(next), ...Object.keys(old)]);
-  members.delete('metadata');
+  const fields = new Set([...Object.keys(next), ...Object.keys(old)]);
+  fields.delete('metadata');
   if (resource.isCustom !== true || resource.subresources['status'] !== undefined)
-    members.delete('status');
-  const also = isMain ? resource.strategy.countsMetadata : undefined;
+    fields.delete('status');
+  const also = isMain ? resource.strategy.generationIncludes : undefined;
   const isChanged =
-    [...members].some((member) => !equalJson(next[member], old[member])) ||
+    [...fields].some((field) => !equalJson(next[field], old[field])) ||
     (also !== undefined && !equalJson(next.metadata[also] ?? {}, old.metadata[also] ?? {}));
   const generation = old.metadata.generation ?? 0;
   if (isChanged || generation > 0) next.metadata.generation = generation + (isChanged ? 1 : 0);

@@ -1,17 +1,17 @@
 // Validates an object against its schema, the metadata rules and the kind's own rules, and reports
 // all errors in one 422.
-import { errorCharactersMax } from '../apimachinery/api-error.js';
+import { maxErrorCharacters } from '../apimachinery/api-error.js';
 import {
   invalid,
   invalidObject,
-  violationsMax,
+  maxFieldErrors,
   type FieldError,
 } from '../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { validateObjectMeta } from '../apimachinery/validation/object-meta.js';
 import type { Resource } from '../kinds/resource.js';
-import { inLaterTurns } from '../../runtime/scheduler/yield.js';
-import type { RestDeps, WriteCall } from './rest-deps.js';
+import { runIncrementally } from '../../runtime/scheduler/yield.js';
+import type { RestDeps, WriteContext } from './rest-deps.js';
 
 /** The old object and the endpoint of an update. */
 interface Updated {
@@ -25,13 +25,13 @@ export function structuralErrors(
   object: KubeObject,
   update?: Updated,
 ): FieldError[] {
-  refuseOtherKind(resource, object);
+  rejectWrongKind(resource, object);
   return [
     ...validateObjectMeta(object.metadata, {
       namespaced: resource.scope === 'Namespaced',
       nameKind: resource.strategy.name ?? 'dns-subdomain',
       field: 'metadata',
-      anyFinalizer: !rest.types.isBuiltIn(resource.schema) || isServedApart(resource),
+      anyFinalizer: !rest.types.isBuiltIn(resource.schema) || isExtensionGroup(resource),
     }),
     ...contentErrors(rest, resource, object, update),
   ];
@@ -50,7 +50,7 @@ function contentErrors(
 }
 
 /** Errors that prevent the kind's rules from being evaluated. */
-const hopeless: ReadonlySet<FieldError['reason']> = new Set([
+const blockingReasons: ReadonlySet<FieldError['reason']> = new Set([
   'FieldValueRequired',
   'FieldValueTooLong',
   'FieldValueTooMany',
@@ -58,15 +58,15 @@ const hopeless: ReadonlySet<FieldError['reason']> = new Set([
 ]);
 
 /** For custom resources, an enum violation is blocking too. */
-const isHopeless = ({ reason }: FieldError, isCustom: boolean): boolean =>
-  hopeless.has(reason) || (isCustom && reason === 'FieldValueNotSupported');
+const isBlocking = ({ reason }: FieldError, isCustom: boolean): boolean =>
+  blockingReasons.has(reason) || (isCustom && reason === 'FieldValueNotSupported');
 
 const notChecked =
   'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
 
 /** Runs the kind's expensive rules incrementally, yielding to the event loop. */
 export async function ruleErrors(
-  { resource, call }: WriteCall,
+  { resource, call }: WriteContext,
   object: KubeObject,
   old: KubeObject | undefined,
   found: readonly FieldError[],
@@ -74,9 +74,9 @@ export async function ruleErrors(
   const { rules } = resource.strategy;
   if (rules === undefined) return [];
   const isCustom = resource.isCustom === true;
-  if (found.some((error) => isHopeless(error, isCustom)))
+  if (found.some((error) => isBlocking(error, isCustom)))
     return isCustom ? [invalid('<nil>', null, notChecked)] : [];
-  return inLaterTurns(
+  return runIncrementally(
     rules(object, old, (text) => {
       call.warn(text);
     }),
@@ -89,50 +89,50 @@ export async function ruleErrors(
  * validation, so a large write yields around them.
  */
 export async function warn(
-  { resource, call, turns }: WriteCall,
+  { resource, call, yielder }: WriteContext,
   object: KubeObject,
   old: KubeObject | undefined,
 ): Promise<void> {
-  await turns.next();
+  await yielder.next();
   for (const text of resource.strategy.warnings?.(object, old) ?? []) call.warn(text);
-  await turns.next();
+  await yielder.next();
 }
 
 /** In Kubernetes, separate servers handle these groups and do not restrict finalizer names. */
-const isServedApart = ({ group }: Resource): boolean =>
+const isExtensionGroup = ({ group }: Resource): boolean =>
   group === 'apiextensions.k8s.io' || group === 'apiregistration.k8s.io';
 
 /** Only custom resources need this check, because the decoder rejects a wrong built-in kind. */
-function refuseOtherKind(
+function rejectWrongKind(
   { group, kind, isCustom }: Resource,
-  { kind: given, metadata }: KubeObject,
+  { kind: actualKind, metadata }: KubeObject,
 ): void {
-  if (isCustom !== true || given === kind) return;
-  const error = invalid('kind', given, `must be ${kind}`);
-  throw invalidObject({ group, kind: given }, metadata.name ?? '', [error]);
+  if (isCustom !== true || actualKind === kind) return;
+  const error = invalid('kind', actualKind, `must be ${kind}`);
+  throw invalidObject({ group, kind: actualKind }, metadata.name ?? '', [error]);
 }
 
 /** Fails early at the error limit, so that the kind's rules need not scan a huge invalid object. */
-export function refuseHopeless(
+export function throwIfTooManyErrors(
   resource: Resource,
   object: KubeObject,
   errors: readonly FieldError[],
 ): void {
-  if (errors.length >= violationsMax) refuseInvalid(resource, object, errors);
+  if (errors.length >= maxFieldErrors) throwIfInvalid(resource, object, errors);
 }
 
 /** Deduplication examines this multiple of the reported limits, since some errors occur twice. */
-const lookedAtTimes = 4;
+const dedupeFactor = 4;
 
 /**
  * Returns the errors that could be reported, plus one if there are more. Custom resource field
  * names can be as long as the body, and comparing 1,000 of those takes seconds.
  */
-function lookedAt(errors: readonly FieldError[]): readonly FieldError[] {
+function limitErrors(errors: readonly FieldError[]): readonly FieldError[] {
   let characters = 0;
   const end = errors.findIndex(({ field, message }, index) => {
     const isFull =
-      index >= lookedAtTimes * violationsMax || characters > lookedAtTimes * errorCharactersMax;
+      index >= dedupeFactor * maxFieldErrors || characters > dedupeFactor * maxErrorCharacters;
     characters += field.length + message.length;
     return isFull;
   });
@@ -140,14 +140,14 @@ function lookedAt(errors: readonly FieldError[]): readonly FieldError[] {
 }
 
 /** Throws a 422 with the deduplicated errors, if there are any. */
-export function refuseInvalid(
+export function throwIfInvalid(
   kind: Pick<Resource, 'group' | 'kind'>,
   object: KubeObject,
   errors: readonly FieldError[],
 ): void {
   if (errors.length === 0) return;
   const seen = new Set<string>();
-  const distinct = lookedAt(errors).filter(({ field, message }) => {
+  const distinct = limitErrors(errors).filter(({ field, message }) => {
     const text = `${field}: ${message}`;
     return !seen.has(text) && seen.add(text);
   });

@@ -1,9 +1,9 @@
 // Yields to the event loop between the steps of a large write, and stops if the request was
 // aborted. Small writes never yield, because their steps cost less than yielding does.
-import type { Steps } from '../apimachinery/incremental.js';
-import { largeBytes, laterTurn } from '../../runtime/scheduler/yield.js';
+import type { Incremental } from '../apimachinery/incremental.js';
+import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
-export class Turns {
+export class WriteYielder {
   readonly #call: { readonly signal: AbortSignal };
   #isLarge = false;
 
@@ -14,7 +14,7 @@ export class Turns {
   }
 
   expect(bytes: number): void {
-    if (bytes > largeBytes) this.#isLarge = true;
+    if (bytes > largeObjectBytes) this.#isLarge = true;
   }
 
   get isLarge(): boolean {
@@ -23,19 +23,19 @@ export class Turns {
 
   /** Call between two steps. Returns undefined if there is no need to yield. */
   next(): Promise<void> | undefined {
-    return this.#isLarge ? this.#laterTurn() : undefined;
+    return this.#isLarge ? this.#yield() : undefined;
   }
 
-  async #laterTurn(): Promise<void> {
-    await laterTurn();
+  async #yield(): Promise<void> {
+    await yieldToEventLoop();
     this.#call.signal.throwIfAborted();
   }
 
-  async run<T>(steps: Steps<T>): Promise<T> {
+  async run<T>(steps: Incremental<T>): Promise<T> {
     for (;;) {
       const step = steps.next();
       if (step.done === true) return step.value;
-      if (this.#isLarge) await this.#laterTurn();
+      if (this.#isLarge) await this.#yield();
     }
   }
 }

@@ -3,65 +3,65 @@
 import { Worker } from 'node:worker_threads';
 import { badRequest } from '../apimachinery/api-error.js';
 import { parseJson } from '../apimachinery/json/json.js';
-import { askerOf } from '../apimachinery/user-info.js';
+import { fairnessKey } from '../apimachinery/user-info.js';
 import { parseJsonInYaml } from '../apimachinery/yaml/yaml.js';
 import type { Decoded } from '../schema/decode.js';
-import { Lane } from '../webhook-client/concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../webhook-client/concurrency-limiter.js';
 import { bundlePath } from '../paths.js';
-import type { RestCall } from './rest-request.js';
-import { refuseUnstorableText } from './size-limits.js';
+import type { RestRequest } from './rest-request.js';
+import { rejectOversizedBody } from './size-limits.js';
 
 /** Smaller bodies parse in at most 40 ms, and starting a worker blocks the loop for about 5 ms. */
-const longBytes = 64 * 1024;
+const maxInlineBytes = 64 * 1024;
 
-export interface YamlQuestion {
+export interface YamlWorkerRequest {
   readonly bytes: Uint8Array;
   /** The `kind` argument of decodeValue. */
   readonly kind: string;
 }
 
-export type YamlAnswer =
+export type YamlWorkerResponse =
   { readonly json: string; readonly duplicates: string[] } | { readonly refusal: string };
 
 /** One worker per process, because parsing one body can use hundreds of megabytes. */
-const lane = new Lane(1);
+const limiter = new ConcurrencyLimiter(1);
 
-type Sent = Pick<RestCall, 'body' | 'signal' | 'user'>;
+type YamlSource = Pick<RestRequest, 'body' | 'signal' | 'user'>;
 
 /**
  * Parses YAML as decodeValue does, serving users round-robin. Returns undefined for a small body,
  * which the caller should parse inline. Rejects with the signal's reason if it aborts first.
  */
-export function readLongYaml(sent: Sent, kind = ''): Promise<Decoded> | undefined {
-  if (sent.body.length <= longBytes) return undefined;
+export function parseLargeYaml(source: YamlSource, kind = ''): Promise<Decoded> | undefined {
+  if (source.body.length <= maxInlineBytes) return undefined;
   // kubectl sends apply configurations as JSON.
-  const value = parseJsonInYaml(new TextDecoder().decode(sent.body));
+  const value = parseJsonInYaml(new TextDecoder().decode(source.body));
   if (value !== undefined) return Promise.resolve({ value, duplicates: [] });
-  return readInThread(sent, kind);
+  return readInThread(source, kind);
 }
 
-async function readInThread({ body, signal, user }: Sent, kind: string): Promise<Decoded> {
-  const whom = askerOf(user);
-  await lane.enter(signal, whom);
+async function readInThread({ body, signal, user }: YamlSource, kind: string): Promise<Decoded> {
+  const client = fairnessKey(user);
+  await limiter.acquire(signal, client);
   try {
-    const answer = await askThread({ bytes: new Uint8Array(body), kind });
-    if ('refusal' in answer) throw badRequest(answer.refusal);
+    const response = await runWorker({ bytes: new Uint8Array(body), kind });
+    if ('refusal' in response) throw badRequest(response.refusal);
     // Check the size again, because `{a,b}` is more than twice as long in JSON.
-    refuseUnstorableText(Buffer.from(answer.json), 'application/json');
-    return { value: parseJson(answer.json), duplicates: answer.duplicates };
+    rejectOversizedBody(Buffer.from(response.json), 'application/json');
+    return { value: parseJson(response.json), duplicates: response.duplicates };
   } finally {
-    lane.leave(whom);
+    limiter.release(client);
   }
 }
 
-const heapMegabytesMax = 1024;
+const maxHeapMegabytes = 1024;
 
-const askThread = (question: YamlQuestion): Promise<YamlAnswer> =>
+const runWorker = (request: YamlWorkerRequest): Promise<YamlWorkerResponse> =>
   new Promise((resolve, reject) => {
     const thread = new Worker(bundlePath('yaml-thread.js'), {
-      workerData: question,
+      workerData: request,
       execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: heapMegabytesMax },
+      resourceLimits: { maxOldGenerationSizeMb: maxHeapMegabytes },
     });
     thread.once('message', resolve);
     thread.once('error', reject);

@@ -4,9 +4,9 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { ApiError } from '../apimachinery/api-error.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { decodeValue } from '../schema/decode.js';
-import type { YamlAnswer, YamlQuestion } from './yaml-worker-client.js';
+import type { YamlWorkerResponse, YamlWorkerRequest } from './yaml-worker-client.js';
 
-function answer({ bytes, kind }: YamlQuestion): YamlAnswer {
+function parseRequest({ bytes, kind }: YamlWorkerRequest): YamlWorkerResponse {
   try {
     const { value, duplicates } = decodeValue(bytes, 'application/yaml', kind);
     return { json: stringifyJson(value), duplicates };
@@ -17,4 +17,4 @@ function answer({ bytes, kind }: YamlQuestion): YamlAnswer {
 }
 
 // Safe because yaml-worker-client.ts sets workerData.
-parentPort?.postMessage(answer(workerData as YamlQuestion));
+parentPort?.postMessage(parseRequest(workerData as YamlWorkerRequest));

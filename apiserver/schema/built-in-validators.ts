@@ -5,27 +5,27 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import {
-  cutShort,
+  tooManyErrors,
   duplicate,
   invalid,
   notSupported,
   required,
   tooMany,
-  violationsMax,
+  maxFieldErrors,
   type FieldError,
 } from '../apimachinery/validation/field-error.js';
 import type { Json, JsonObject } from '../apimachinery/kube-object.js';
 import { bundlePath } from '../paths.js';
 import { typeOf } from './compile-type.js';
 import { repeatedItems } from './unique-items.js';
-import { comparePlaces, placeOf } from './field-path.js';
+import { compareRanks, resolvePointer } from './field-path.js';
 import { missedPaths, type Choices } from './json-schema.js';
-import { misfitOf, type ValueKind } from './type-mismatch.js';
+import { findTypeMismatch, type ValueKind } from './type-mismatch.js';
 import type { SchemaName, TypeRegistry } from './type-registry.js';
 
 type Check = (this: Walk, value: Json, at: { readonly instancePath: string }) => void;
 
-export class BuiltInChecks {
+export class BuiltInValidators {
   readonly #types: TypeRegistry;
   readonly #checks = new Map<SchemaName, Check>();
   #source: string | undefined;
@@ -64,13 +64,13 @@ interface Finding {
 
 /** One validation pass. Generated code calls its methods by name, so they must not be renamed. */
 class Walk {
-  readonly #checks: BuiltInChecks;
+  readonly #checks: BuiltInValidators;
   readonly #types: TypeRegistry;
   readonly #found: Finding[] = [];
   /** The schema whose validator is running. */
   #owner: SchemaName = '';
 
-  constructor(checks: BuiltInChecks, types: TypeRegistry) {
+  constructor(checks: BuiltInValidators, types: TypeRegistry) {
     this.#checks = checks;
     this.#types = types;
   }
@@ -79,17 +79,17 @@ class Walk {
     if (this.#found.length === 0) return [];
     const type = typeOf(schemaName, this.#types);
     const errors = this.#found
-      .map(({ pointer, errorAt }) => ({ errorAt, ...placeOf(pointer, type) }))
-      .sort((a, b) => comparePlaces(a.ranks, b.ranks))
+      .map(({ pointer, errorAt }) => ({ errorAt, ...resolvePointer(pointer, type) }))
+      .sort((a, b) => compareRanks(a.ranks, b.ranks))
       .map(({ field, errorAt }) => errorAt(field));
-    return this.#isFull ? [...errors, cutShort] : errors;
+    return this.#isFull ? [...errors, tooManyErrors] : errors;
   }
 
   get #isFull(): boolean {
-    return this.#found.length >= violationsMax;
+    return this.#found.length >= maxFieldErrors;
   }
 
-  #tell(pointer: string, errorAt: (field: string) => FieldError): void {
+  #report(pointer: string, errorAt: (field: string) => FieldError): void {
     if (!this.#isFull) this.#found.push({ pointer, errorAt });
   }
 
@@ -103,39 +103,41 @@ class Walk {
 
   needs(member: string, pointer: string): void {
     for (const path of missedPaths(this.#owner, member, this.#types))
-      this.#tell([pointer, ...path].join('/'), (field) => required(field));
+      this.#report([pointer, ...path].join('/'), (field) => required(field));
   }
 
   /**
    * The decoder rejects type mismatches in requests, so these can only come from the server itself.
    */
   is(value: Json, kind: ValueKind, pointer: string): void {
-    const misfit = misfitOf(value, kind);
-    if (misfit !== undefined) this.#tell(pointer, (field) => ({ ...misfit, field }));
+    const typeError = findTypeMismatch(value, kind);
+    if (typeError !== undefined) this.#report(pointer, (field) => ({ ...typeError, field }));
   }
 
   choices(value: Json, { supported }: Choices, pointer: string): void {
     if (typeof value === 'string')
-      this.#tell(pointer, (field) => notSupported(field, value, supported));
+      this.#report(pointer, (field) => notSupported(field, value, supported));
   }
 
   atLeast(value: Json, bound: number, pointer: string): void {
-    this.#tell(pointer, (field) =>
+    this.#report(pointer, (field) =>
       invalid(field, value, `must be greater than or equal to ${bound}`),
     );
   }
 
   atMost(value: Json, bound: number, pointer: string): void {
-    this.#tell(pointer, (field) => invalid(field, value, `must be less than or equal to ${bound}`));
+    this.#report(pointer, (field) =>
+      invalid(field, value, `must be less than or equal to ${bound}`),
+    );
   }
 
   itemsMax(list: readonly Json[], max: number, pointer: string): void {
-    this.#tell(pointer, (field) => tooMany(field, list.length, max));
+    this.#report(pointer, (field) => tooMany(field, list.length, max));
   }
 
   distinct(list: readonly Json[], member: string, pointer: string): void {
     const below = member === '' ? '' : `.${member}`;
-    for (const { index, value } of repeatedItems(list, member, violationsMax))
-      this.#tell(`${pointer}/${index}`, (item) => duplicate(item + below, value));
+    for (const { index, value } of repeatedItems(list, member, maxFieldErrors))
+      this.#report(`${pointer}/${index}`, (item) => duplicate(item + below, value));
   }
 }

@@ -14,7 +14,7 @@ import {
 } from '../apimachinery/compiled-type.js';
 import { defaultsOf, holdsDefaults } from './default-values.js';
 import { goStringType } from './go-types.js';
-import { listOf } from './list-type.js';
+import { compileListType } from './list-type.js';
 import { kubernetesTypes, refName, type SchemaName, type TypeRegistry } from './type-registry.js';
 import { zeroStruct } from './zero-values.js';
 
@@ -54,7 +54,7 @@ const schemaOr = (goType: string): Type => ({
 });
 
 /** The definitions whose Go types implement UnmarshalJSON. */
-const ownForms: Readonly<Record<SchemaName, Type>> = {
+const customDecodedTypes: Readonly<Record<SchemaName, Type>> = {
   'io.k8s.apimachinery.pkg.api.resource.Quantity': quantity,
   'io.k8s.apimachinery.pkg.apis.meta.v1.Time': leaf('time', 'v1.Time', 'untyped'),
   'io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime': leaf('micro-time', 'v1.MicroTime', 'untyped'),
@@ -66,55 +66,56 @@ const ownForms: Readonly<Record<SchemaName, Type>> = {
 };
 
 /** The context in which a schema node is compiled. */
-interface Place {
+interface CompileContext {
   readonly types: TypeRegistry;
   readonly isBuiltIn: boolean;
   /**
    * The Go path, such as `v1.PodSpec.restartPolicy`, used in errors and to look up string types.
    */
-  readonly where: string;
+  readonly goPath: string;
   /** Whether an enclosing node allows undeclared fields. This is not inherited through a $ref. */
   readonly isOpen: boolean;
 }
 
 /** `io.k8s.api.core.v1.PodSpec` -> `v1.PodSpec`. */
-const placeOf = (name: SchemaName, types: TypeRegistry): Place => ({
+const rootContext = (name: SchemaName, types: TypeRegistry): CompileContext => ({
   types,
   isBuiltIn: types.isBuiltIn(name),
-  where: name.split('.').slice(-2).join('.'),
+  goPath: name.split('.').slice(-2).join('.'),
   isOpen: false,
 });
 
 function compileDefinition(name: SchemaName, types: TypeRegistry): Type {
-  const known = ownForms[name];
+  const known = customDecodedTypes[name];
   if (known !== undefined) return known;
   const node = types.get(name);
-  const place = placeOf(name, types);
-  if (!place.isBuiltIn) return structOf(new CompiledMap(node, place, 'struct', 'root'), place);
+  const context = rootContext(name, types);
+  if (!context.isBuiltIn)
+    return structOf(new CompiledMap(node, context, 'struct', 'root'), context);
   // Types without properties are empty structs, except apiextensions' JSON types, which lack
   // `type`.
   const isStruct =
-    node.properties !== undefined || (node.type === 'object' && place.where !== 'v1.Patch');
-  return isStruct ? structOf(new CompiledMap(node, place, 'struct'), place) : anything;
+    node.properties !== undefined || (node.type === 'object' && context.goPath !== 'v1.Patch');
+  return isStruct ? structOf(new CompiledMap(node, context, 'struct'), context) : anything;
 }
 
-const structOf = (map: MapType, { where }: Place): Type => ({
-  goType: where,
+const structOf = (map: MapType, { goPath }: CompileContext): Type => ({
+  goType: goPath,
   leaf: undefined,
   scalar: undefined,
   map,
   list: undefined,
 });
 
-function compileNode(node: SchemaNode, place: Place): Type {
+function compileNode(node: SchemaNode, context: CompileContext): Type {
   const name = refName(node);
-  if (name !== undefined) return referred(node, name, place.types);
+  if (name !== undefined) return compileRef(node, name, context.types);
   if (node['x-kubernetes-int-or-string'] === true) return intOrString;
   switch (node.type) {
     case 'string': {
       if (node.format === 'byte') return bytes;
       const isPlain = node.format === undefined || node.format === '';
-      return leaf('string', goStringType(place.where), isPlain ? 'string' : 'untyped');
+      return leaf('string', goStringType(context.goPath), isPlain ? 'string' : 'untyped');
     }
     case 'integer':
       return node.format === 'int32' ? int32 : int64;
@@ -123,40 +124,44 @@ function compileNode(node: SchemaNode, place: Place): Type {
     case 'boolean':
       return bool;
     case 'array': {
-      const list = compileList(node, place);
+      const list = compileList(node, context);
       const goType = `[]${list.item.goType}`;
       return { goType, leaf: undefined, scalar: undefined, map: undefined, list };
     }
     case 'object':
-      return compileObject(node, place);
+      return compileObject(node, context);
     default:
-      return { ...compileObject(node, place), scalar: 'untyped', list: compileList(node, place) };
+      return {
+        ...compileObject(node, context),
+        scalar: 'untyped',
+        list: compileList(node, context),
+      };
   }
 }
 
 /** Resolves a $ref. The referring field may override x-kubernetes-map-type. */
-function referred(node: SchemaNode, name: SchemaName, types: TypeRegistry): Type {
+function compileRef(node: SchemaNode, name: SchemaName, types: TypeRegistry): Type {
   const mapType = node['x-kubernetes-map-type'];
   if (mapType === undefined) return typeOf(name, types);
-  const place = placeOf(name, types);
+  const context = rootContext(name, types);
   const definition = { ...types.get(name), 'x-kubernetes-map-type': mapType };
-  return structOf(new CompiledMap(definition, place, 'struct'), place);
+  return structOf(new CompiledMap(definition, context, 'struct'), context);
 }
 
-function compileObject(node: SchemaNode, place: Place): Type {
-  const form = formOf(node);
+function compileObject(node: SchemaNode, context: CompileContext): Type {
+  const shape = classifyObject(node);
   const isResource = node['x-kubernetes-embedded-resource'] === true;
-  const map = new CompiledMap(node, place, form, isResource ? 'embedded' : undefined);
-  if (form === 'struct') return structOf(map, place);
-  if (form === 'any') return { ...anything, scalar: undefined, map, list: undefined };
+  const map = new CompiledMap(node, context, shape, isResource ? 'embedded' : undefined);
+  if (shape === 'struct') return structOf(map, context);
+  if (shape === 'any') return { ...anything, scalar: undefined, map, list: undefined };
   const goType =
     map.others === quantity ? 'v1.ResourceList' : `map[string]${map.others?.goType ?? ''}`;
   return { goType, leaf: undefined, scalar: undefined, map, list: undefined };
 }
 
-type Form = 'struct' | 'map' | 'any';
+type ObjectShape = 'struct' | 'map' | 'any';
 
-function formOf(node: SchemaNode): Form {
+function classifyObject(node: SchemaNode): ObjectShape {
   const { additionalProperties, properties, type } = node;
   if (properties !== undefined) return 'struct';
   if (type === undefined) return 'any';
@@ -174,7 +179,7 @@ class CompiledMap implements MapType {
   readonly isAtomic: boolean;
   readonly keepsUnknown: boolean;
   readonly #node: SchemaNode;
-  readonly #place: Place;
+  readonly #context: CompileContext;
   readonly #resource: 'root' | 'embedded' | undefined;
   #fields: ReadonlyMap<string, Field> | undefined;
   #zeros: MapType['zeros'] | undefined;
@@ -182,12 +187,17 @@ class CompiledMap implements MapType {
   #defaults: ReadonlyMap<string, Default> | undefined;
   #withDefaultsBelow: ReadonlyMap<string, Type> | undefined;
 
-  constructor(node: SchemaNode, place: Place, form: Form, resource?: 'root' | 'embedded') {
-    this.isStruct = form === 'struct';
+  constructor(
+    node: SchemaNode,
+    context: CompileContext,
+    shape: ObjectShape,
+    resource?: 'root' | 'embedded',
+  ) {
+    this.isStruct = shape === 'struct';
     this.isAtomic = node['x-kubernetes-map-type'] === 'atomic' && resource !== 'root';
     this.keepsUnknown = keepsUnknown(node);
     this.#node = node;
-    this.#place = { ...place, isOpen: place.isOpen || this.keepsUnknown };
+    this.#context = { ...context, isOpen: context.isOpen || this.keepsUnknown };
     this.#resource = resource;
   }
 
@@ -196,7 +206,7 @@ class CompiledMap implements MapType {
   }
 
   get zeros(): MapType['zeros'] {
-    const { isBuiltIn, types } = this.#place;
+    const { isBuiltIn, types } = this.#context;
     return (this.#zeros ??= Object.entries(isBuiltIn ? zeroStruct(this.#node, types) : {}).map(
       ([name, value = null]) => ({ name, value }),
     ));
@@ -209,17 +219,17 @@ class CompiledMap implements MapType {
 
   get dropsNulls(): boolean {
     const { additionalProperties: other } = this.#node;
-    if (this.#place.isBuiltIn || typeof other !== 'object') return false;
+    if (this.#context.isBuiltIn || typeof other !== 'object') return false;
     return other['nullable'] !== true && other.default === undefined;
   }
 
   get defaults(): ReadonlyMap<string, Default> {
     // Built-in kinds are defaulted by their own tables (see kinds/validation/defaults.ts).
-    return (this.#defaults ??= this.#place.isBuiltIn ? new Map() : defaultsOf(this.#node));
+    return (this.#defaults ??= this.#context.isBuiltIn ? new Map() : defaultsOf(this.#node));
   }
 
   get withDefaultsBelow(): ReadonlyMap<string, Type> {
-    const { types } = this.#place;
+    const { types } = this.#context;
     return (this.#withDefaultsBelow ??= new Map(
       Object.entries(this.#node.properties ?? {})
         .filter(([, node]) => holdsDefaults(node, types))
@@ -231,15 +241,17 @@ class CompiledMap implements MapType {
   #typeWithDefaults(name: string, node: SchemaNode): Type {
     const known = this.fields.get(name)?.type;
     const isHeader = this.#resource !== undefined && known === objectMeta();
-    return known === undefined || isHeader ? compileNode(node, this.#place) : known;
+    return known === undefined || isHeader ? compileNode(node, this.#context) : known;
   }
 
   #compileOthers(): Type | undefined {
     const { additionalProperties, properties } = this.#node;
     if (typeof additionalProperties === 'object')
-      return compileNode(additionalProperties, this.#place);
+      return compileNode(additionalProperties, this.#context);
     if (additionalProperties !== undefined) return additionalProperties ? anything : undefined;
-    return this.#place.isOpen || Object.keys(properties ?? {}).length === 0 ? anything : undefined;
+    return this.#context.isOpen || Object.keys(properties ?? {}).length === 0
+      ? anything
+      : undefined;
   }
 
   #compileFields(): ReadonlyMap<string, Field> {
@@ -247,12 +259,12 @@ class CompiledMap implements MapType {
     const omitted = new Set(this.#node['x-omitted-zeros']);
     const fields = new Map<string, Field>();
     for (const [name, node] of Object.entries(this.#node.properties ?? {})) {
-      const { types, where } = this.#place;
+      const { types, goPath } = this.#context;
       const resolved = types.resolve(node);
       const strategies =
         node['x-kubernetes-patch-strategy'] ?? resolved['x-kubernetes-patch-strategy'];
       fields.set(name, {
-        type: compileNode(node, { ...this.#place, where: `${where}.${name}` }),
+        type: compileNode(node, { ...this.#context, goPath: `${goPath}.${name}` }),
         element: `f:${name}`,
         zero: this.zeros.find((zero) => zero.name === name)?.value,
         isRequired: required.has(name),
@@ -278,10 +290,10 @@ class CompiledMap implements MapType {
   }
 }
 
-const compileList = (node: SchemaNode, place: Place): ListType =>
-  listOf(
+const compileList = (node: SchemaNode, context: CompileContext): ListType =>
+  compileListType(
     node,
-    node.items === undefined ? anything : compileNode(node.items, place),
-    place.types,
-    place.isBuiltIn,
+    node.items === undefined ? anything : compileNode(node.items, context),
+    context.types,
+    context.isBuiltIn,
   );

@@ -6,7 +6,7 @@ import { jsonSchemaOf, type Choices, type Need } from './json-schema.js';
 import { TypeRegistry, type Definitions, type SchemaName } from './type-registry.js';
 
 /** Emits a test that is true only for valid values. Other values go to the keyword's method. */
-type QuickTest = (value: Name, wanted: unknown) => Code;
+type QuickTest = (value: Name, keywordValue: unknown) => Code;
 
 /** Inline type tests. Kinds that are not listed are always checked by the method. */
 const isOfKind: Readonly<Record<string, (value: Name) => Code>> = {
@@ -25,9 +25,9 @@ const isOfKind: Readonly<Record<string, (value: Name) => Code>> = {
 const quickTests: Readonly<Record<string, QuickTest>> = {
   is: (value, kind) => isOfKind[String(kind)]?.(value) ?? _`false`,
   struct: (value) => _`${value} === null`,
-  choices: (value, wanted) => {
+  choices: (value, keywordValue) => {
     // Safe because json-schema.ts generated the keyword's value.
-    const { supported, orEmpty } = wanted as Choices;
+    const { supported, orEmpty } = keywordValue as Choices;
     return [...supported, ...(orEmpty ? [''] : [])]
       .map((choice) => _`${value} === ${choice}`)
       .reduce((one, other) => _`${one} || ${other}`);
@@ -58,10 +58,10 @@ const keywords: CodeKeywordDefinition[] = Object.entries(quickTests).map(([keywo
 const needsKeyword: CodeKeywordDefinition = {
   keyword: 'needs',
   code: ({ gen, data, schema }) => {
-    for (const [member, need] of Object.entries(schema as Readonly<Record<string, Need>>)) {
-      const value = _`${data}?.${new Name(member)}`;
+    for (const [field, need] of Object.entries(schema as Readonly<Record<string, Need>>)) {
+      const value = _`${data}?.${new Name(field)}`;
       const isEmpty = need === 'content' ? _`${value}?.length === 0` : _`false`;
-      gen.if(_`${value} == null || ${isEmpty}`, _`this.needs(${member}, ${instancePath})`);
+      gen.if(_`${value} == null || ${isEmpty}`, _`this.needs(${field}, ${instancePath})`);
     }
   },
 };

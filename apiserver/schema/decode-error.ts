@@ -2,19 +2,19 @@
 // (quantities, times) aborts decoding, and otherwise the first type mismatch is reported.
 import type { WholeFloat } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { quantityError, quantityText } from '../apimachinery/quantity.js';
+import { quantityError, trimQuantity } from '../apimachinery/quantity.js';
 import { timeError } from '../apimachinery/time.js';
 import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
 
 /** Returns the error message, or undefined if the value fits the type. */
-export function decodeProblem(value: Json, type: Type): string | undefined {
+export function findDecodeError(value: Json, type: Type): string | undefined {
   const walk = new DecodeWalk();
   walk.check(value, type);
   return walk.fatal ?? walk.saved;
 }
 
 /** Like `findDecodeError`, but checks only one field of the object. */
-export function memberProblem(
+export function findFieldDecodeError(
   object: JsonObject,
   name: string,
   { goType, map }: Type,
@@ -27,7 +27,7 @@ export function memberProblem(
 }
 
 /** Go's decoder rejects `45.0` in an integer field. Returns its message, or undefined. */
-export function wholeFloatProblem({ path, literal }: WholeFloat, root: Type): string | undefined {
+export function findWholeFloatError({ path, literal }: WholeFloat, root: Type): string | undefined {
   let type: Type | undefined = root;
   let struct = '';
   const fields: string[] = [];
@@ -47,12 +47,12 @@ export function wholeFloatProblem({ path, literal }: WholeFloat, root: Type): st
   return `json: cannot unmarshal number ${literal} into Go struct field ${struct}.${fields.join('.')} of type ${goType}`;
 }
 
-const int32Min = -(2 ** 31);
-const int32Max = 2 ** 31 - 1;
-const int64Min = -(2n ** 63n);
-const int64Max = 2n ** 63n - 1n;
+const minInt32 = -(2 ** 31);
+const maxInt32 = 2 ** 31 - 1;
+const minInt64 = -(2n ** 63n);
+const maxInt64 = 2n ** 63n - 1n;
 
-interface Misfit {
+interface TypeMismatch {
   /** The value as Go describes it, such as `number 1.5`. */
   readonly what: string;
   readonly goType: string;
@@ -61,7 +61,7 @@ interface Misfit {
 class DecodeWalk {
   fatal: string | undefined;
   saved: string | undefined;
-  misfit: Misfit | undefined;
+  mismatch: TypeMismatch | undefined;
   readonly #path: string[] = [];
   /** The Go name of the struct being decoded, such as `v1.PodSpec`. */
   #struct = '';
@@ -69,31 +69,32 @@ class DecodeWalk {
   check(value: Json | undefined, type: Type): void {
     if (value === null || value === undefined || this.fatal !== undefined) return;
     const { goType, leaf, list, map, objectsAs } = type;
-    if (objectsAs !== undefined) this.#inside(value, objectsAs, goType);
+    if (objectsAs !== undefined) this.#union(value, objectsAs, goType);
     else if (leaf !== undefined) this.#leaf(value, leaf, goType);
     else if (map !== undefined) {
-      if (!isJsonObject(value)) this.#misfit(describe(value), goType);
-      else if (map.isStruct) this.#members(value, map, goType);
+      if (!isJsonObject(value)) this.#recordMismatch(describe(value), goType);
+      else if (map.isStruct) this.#fields(value, map, goType);
       else if (map.others !== undefined)
         for (const key of Object.keys(value)) this.check(value[key], map.others);
     } else if (list !== undefined) {
       if (Array.isArray(value)) for (const item of value) this.check(item, list.item);
-      else this.#misfit(describe(value), goType);
+      else this.#recordMismatch(describe(value), goType);
     }
   }
 
   /** Decodes a union type. Go uses a nested decoder for it, so errors omit the inner path. */
-  #inside(value: Json, type: Type, goType: string): void {
+  #union(value: Json, type: Type, goType: string): void {
     if (isJsonObject(value)) {
       const inner = new DecodeWalk();
       inner.check(value, type);
       this.fatal = inner.fatal;
-      if (inner.misfit !== undefined) this.#misfit(inner.misfit.what, inner.misfit.goType);
+      if (inner.mismatch !== undefined)
+        this.#recordMismatch(inner.mismatch.what, inner.mismatch.goType);
     } else if (goType.endsWith('OrBool') && typeof value !== 'boolean')
       this.fatal = 'boolean or JSON schema expected';
   }
 
-  #members(value: JsonObject, map: MapType, goType: string): void {
+  #fields(value: JsonObject, map: MapType, goType: string): void {
     const outer = this.#struct;
     for (const key of Object.keys(value)) {
       const field = map.fields.get(key);
@@ -112,10 +113,10 @@ class DecodeWalk {
   #leaf(value: Json, kind: LeafKind, goType: string): void {
     switch (kind) {
       case 'string':
-        if (typeof value !== 'string') this.#misfit(describe(value), goType);
+        if (typeof value !== 'string') this.#recordMismatch(describe(value), goType);
         return;
       case 'bool':
-        if (typeof value !== 'boolean') this.#misfit(describe(value), goType);
+        if (typeof value !== 'boolean') this.#recordMismatch(describe(value), goType);
         return;
       case 'int32':
       case 'int64':
@@ -123,7 +124,7 @@ class DecodeWalk {
         return;
       case 'double':
         if (typeof value !== 'number' && typeof value !== 'bigint')
-          this.#misfit(describe(value), goType);
+          this.#recordMismatch(describe(value), goType);
         return;
       case 'bytes':
         this.#bytes(value, goType);
@@ -136,8 +137,9 @@ class DecodeWalk {
   }
 
   #integer(value: Json, kind: IntegerKind): void {
-    if (typeof value !== 'number' && typeof value !== 'bigint') this.#misfit(describe(value), kind);
-    else if (!isInteger(value, kind)) this.#misfit(`number ${value}`, kind);
+    if (typeof value !== 'number' && typeof value !== 'bigint')
+      this.#recordMismatch(describe(value), kind);
+    else if (!isInteger(value, kind)) this.#recordMismatch(`number ${value}`, kind);
   }
 
   /** Go decodes `[]byte` from a base64 string or from an array of numbers. */
@@ -147,22 +149,22 @@ class DecodeWalk {
       return;
     }
     if (typeof value !== 'string') {
-      this.#misfit(describe(value), goType);
+      this.#recordMismatch(describe(value), goType);
       return;
     }
     const at = illegalBase64(value);
     if (at !== undefined) this.saved ??= `illegal base64 data at input byte ${at}`;
   }
 
-  #misfit(what: string, goType: string): void {
+  #recordMismatch(what: string, goType: string): void {
     if (this.saved !== undefined) return;
-    this.misfit = { what, goType };
+    this.mismatch = { what, goType };
     const struct = this.#struct.slice(this.#struct.lastIndexOf('.') + 1);
-    const place =
+    const target =
       this.#path.length === 0
         ? `Go value of type ${goType}`
         : `Go struct field ${struct}.${this.#path.join('.')} of type ${goType}`;
-    this.saved = `json: cannot unmarshal ${what} into ${place}`;
+    this.saved = `json: cannot unmarshal ${what} into ${target}`;
   }
 }
 
@@ -171,8 +173,8 @@ type IntegerKind = 'uint8' | 'int32' | 'int64';
 function isInteger(value: number | bigint, kind: IntegerKind): boolean {
   if (kind === 'uint8') return Number.isInteger(value) && value >= 0 && value <= 255;
   if (kind === 'int32')
-    return Number.isInteger(value) && Number(value) >= int32Min && Number(value) <= int32Max;
-  if (typeof value === 'bigint') return value >= int64Min && value <= int64Max;
+    return Number.isInteger(value) && Number(value) >= minInt32 && Number(value) <= maxInt32;
+  if (typeof value === 'bigint') return value >= minInt64 && value <= maxInt64;
   return Number.isSafeInteger(value);
 }
 
@@ -189,19 +191,19 @@ function unmarshalError(
   value: Json,
   kind: 'quantity' | 'int-or-string' | 'time' | 'micro-time' | 'raw',
 ): string | undefined {
-  const misfit = (what: string, goType: string): string =>
+  const mismatch = (what: string, goType: string): string =>
     `json: cannot unmarshal ${what} into Go value of type ${goType}`;
   switch (kind) {
     case 'quantity':
-      return quantityError(quantityText(value));
+      return quantityError(trimQuantity(value));
     case 'int-or-string':
       if (typeof value === 'string') return undefined;
       if (typeof value !== 'number' && typeof value !== 'bigint')
-        return misfit(describe(value), 'int32');
-      return isInteger(value, 'int32') ? undefined : misfit(`number ${value}`, 'int32');
+        return mismatch(describe(value), 'int32');
+      return isInteger(value, 'int32') ? undefined : mismatch(`number ${value}`, 'int32');
     case 'time':
     case 'micro-time':
-      if (typeof value !== 'string') return misfit(describe(value), 'string');
+      if (typeof value !== 'string') return mismatch(describe(value), 'string');
       return timeError(value, kind === 'time' ? 'time' : 'microTime');
     case 'raw':
       return undefined;

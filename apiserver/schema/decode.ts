@@ -4,7 +4,7 @@ import { JsonSyntaxError, parseJson, type WholeFloat } from '../apimachinery/jso
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { decodeYamlText } from '../apimachinery/text-encoding.js';
 import { parseYamlDocument, YamlSyntaxError } from '../apimachinery/yaml/yaml.js';
-import { repeatedText } from './prune.js';
+import { duplicateFieldMessage } from './prune.js';
 
 export interface Decoded<T extends Json = Json> {
   readonly value: T;
@@ -17,7 +17,7 @@ export interface Decoded<T extends Json = Json> {
 export const bodyMediaTypes: readonly string[] = ['application/json', 'application/yaml'];
 
 /** kube-apiserver's decoder has the same limit. */
-const duplicatesMax = 100;
+const maxDuplicates = 100;
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
@@ -29,16 +29,20 @@ const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 export function decodeBody(bytes: Uint8Array, mediaType: string, kind = ''): Decoded<JsonObject> {
   if (mediaType !== '' && !bodyMediaTypes.includes(mediaType))
     throw unsupportedMediaType([...bodyMediaTypes, 'application/vnd.kubernetes.protobuf']);
-  return objectIn(decodeValue(bytes, mediaType, kind), bytes, kind);
+  return requireObjectBody(decodeValue(bytes, mediaType, kind), bytes, kind);
 }
 
 /** Narrows a decoded value to an object. Throws ApiError (400) for any other JSON type. */
-export function objectIn(decoded: Decoded, bytes: Uint8Array, kind: string): Decoded<JsonObject> {
+export function requireObjectBody(
+  decoded: Decoded,
+  bytes: Uint8Array,
+  kind: string,
+): Decoded<JsonObject> {
   const { value, duplicates } = decoded;
   if (isJsonObject(value)) return { ...decoded, value };
   const what = Array.isArray(value) ? 'array' : typeof value === 'bigint' ? 'number' : typeof value;
   if (value === null) return { value: {}, duplicates };
-  throw unreadable(
+  throw badJson(
     bytes,
     kind,
     `json: cannot unmarshal ${what === 'boolean' ? 'bool' : what} into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`,
@@ -52,7 +56,7 @@ export function decodeValue(bytes: Uint8Array, mediaType: string, kind = ''): De
     if (mediaType.endsWith('yaml')) {
       const value = parseYamlDocument(decodeYamlText(bytes), {
         onDuplicate: (message) => {
-          if (duplicates.length < duplicatesMax) duplicates.push(message);
+          if (duplicates.length < maxDuplicates) duplicates.push(message);
         },
       });
       return { value, duplicates };
@@ -62,19 +66,19 @@ export function decodeValue(bytes: Uint8Array, mediaType: string, kind = ''): De
     const value = parseJson(utf8.decode(bytes), {
       wholeFloats,
       onDuplicate: (path) => {
-        if (seen.size < duplicatesMax) seen.add(path);
+        if (seen.size < maxDuplicates) seen.add(path);
       },
     });
-    for (const path of seen) duplicates.push(repeatedText(path));
+    for (const path of seen) duplicates.push(duplicateFieldMessage(path));
     return wholeFloats.length === 0 ? { value, duplicates } : { value, duplicates, wholeFloats };
   } catch (error) {
-    if (error instanceof JsonSyntaxError) throw unreadable(bytes, kind, error.message);
+    if (error instanceof JsonSyntaxError) throw badJson(bytes, kind, error.message);
     if (error instanceof YamlSyntaxError) throw badYaml(bytes, kind, error.message);
     throw error;
   }
 }
 
-const unreadable = (bytes: Uint8Array, kind: string, why: string): ApiError =>
+const badJson = (bytes: Uint8Array, kind: string, why: string): ApiError =>
   notRecognised(bytes, kind, `couldn't get version/kind; json parse error: ${why}`);
 
 const badYaml = (bytes: Uint8Array, kind: string, why: string): ApiError =>
@@ -87,14 +91,14 @@ function notRecognised(bytes: Uint8Array, kind: string, why: string): ApiError {
   );
 }
 
-const summaryBytesMax = 30;
+const maxSummaryBytes = 30;
 
 /**
  * Formats the start of a body as kube-apiserver does: as text if it looks like JSON, else as hex.
  */
 function summary(bytes: Uint8Array): string {
   if (bytes.length === 0) return '<empty>';
-  const head = bytes.subarray(0, summaryBytesMax);
-  const shown = bytes[0] === 0x7b ? utf8.decode(head) : Buffer.from(head).toString('hex');
-  return bytes.length > summaryBytesMax ? `${shown} ...` : shown;
+  const head = bytes.subarray(0, maxSummaryBytes);
+  const preview = bytes[0] === 0x7b ? utf8.decode(head) : Buffer.from(head).toString('hex');
+  return bytes.length > maxSummaryBytes ? `${preview} ...` : preview;
 }

@@ -21,8 +21,8 @@ const known = new WeakMap<SchemaNode, boolean>();
 export function holdsDefaults(node: SchemaNode, types: TypeRegistry): boolean {
   const name = refName(node);
   if (name !== undefined) return !types.isBuiltIn(name) && holdsDefaults(types.get(name), types);
-  const answer = known.get(node);
-  if (answer !== undefined) return answer;
+  const cached = known.get(node);
+  if (cached !== undefined) return cached;
   // Ends the recursion for self-referential types, which have no defaults.
   known.set(node, false);
   const { additionalProperties, items, properties = {} } = node;

@@ -1,31 +1,31 @@
 // Applies schema defaults wherever the parent exists, as Go's defaulting does. Defaults apply to
 // every list item, so `maxDefaultBytes` stops a small object from growing without bound.
-import type { InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
+import type { DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import { cloneJson, ownValue, setKey, stringifyJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { freezeJson } from '../apimachinery/json/interned.js';
 import type { Default, MapType, Type } from '../apimachinery/compiled-type.js';
 
 /** The store's object size limit. An object with more defaults could not be written. */
-export const defaultBytesMax = 1.5 * 2 ** 20;
+export const maxDefaultBytes = 1.5 * 2 ** 20;
 
 /** A slowly decaying maximum of the bytes that defaults recently added, by type. */
 const added = new WeakMap<Type, number>();
-const forgottenPart = 1 / 128;
+const decayRate = 1 / 128;
 
 /** Estimates how many bytes defaults will add to the next object of this type. */
 export const addedBytesOf = (type: Type): number => added.get(type) ?? 0;
 
-function note(type: Type, bytes: number): void {
+function recordAddedBytes(type: Type, bytes: number): void {
   const known = addedBytesOf(type);
-  if (known !== bytes) added.set(type, Math.max(bytes, known - Math.ceil(known * forgottenPart)));
+  if (known !== bytes) added.set(type, Math.max(bytes, known - Math.ceil(known * decayRate)));
 }
 
-interface Filling {
+interface DefaultingState {
   isChanged: boolean;
   /** Negative if the limit was exceeded and the remaining defaults were skipped. */
   bytesLeft: number;
-  readonly instead: InsteadOfCopies | undefined;
+  readonly sharing: DefaultsSharing | undefined;
 }
 
 /**
@@ -35,85 +35,89 @@ interface Filling {
 export function fillDefaults(
   object: JsonObject,
   type: Type,
-  instead?: InsteadOfCopies,
+  sharing?: DefaultsSharing,
 ): { readonly isChanged: boolean; readonly isComplete: boolean } {
-  const filling: Filling = { isChanged: false, bytesLeft: defaultBytesMax, instead };
-  fill(object, type, filling);
-  note(type, defaultBytesMax - filling.bytesLeft);
-  return { isChanged: filling.isChanged, isComplete: filling.bytesLeft >= 0 };
+  const state: DefaultingState = { isChanged: false, bytesLeft: maxDefaultBytes, sharing };
+  fill(object, type, state);
+  recordAddedBytes(type, maxDefaultBytes - state.bytesLeft);
+  return { isChanged: state.isChanged, isComplete: state.bytesLeft >= 0 };
 }
 
-function fill(value: Json, type: Type, filling: Filling): void {
-  const gaps = filling.instead === 'shared' ? undefined : filling.instead;
+function fill(value: Json, type: Type, state: DefaultingState): void {
+  const gaps = state.sharing === 'shared' ? undefined : state.sharing;
   const gapsBefore = gaps?.count;
-  fillValue(value, type, filling);
+  fillValue(value, type, state);
   if (gaps?.count !== gapsBefore && typeof value === 'object' && value !== null)
-    gaps?.isBelow(value);
+    gaps?.markAncestor(value);
 }
 
-function fillValue(value: Json, { map, list }: Type, filling: Filling): void {
+function fillValue(value: Json, { map, list }: Type, state: DefaultingState): void {
   if (map !== undefined) {
     if (!isJsonObject(value)) return;
-    if (map.isStruct) fillMembers(value, map, filling);
-    else if (map.others !== undefined) fillEach(Object.values(value), map.others, filling);
-  } else if (list !== undefined && Array.isArray(value)) fillEach(value, list.item, filling);
+    if (map.isStruct) fillFields(value, map, state);
+    else if (map.others !== undefined) fillEach(Object.values(value), map.others, state);
+  } else if (list !== undefined && Array.isArray(value)) fillEach(value, list.item, state);
 }
 
-function fillEach(values: readonly (Json | undefined)[], type: Type, filling: Filling): void {
+function fillEach(values: readonly (Json | undefined)[], type: Type, state: DefaultingState): void {
   for (const value of values) {
-    if (filling.bytesLeft < 0) return;
-    if (value !== undefined) fill(value, type, filling);
+    if (state.bytesLeft < 0) return;
+    if (value !== undefined) fill(value, type, state);
   }
 }
 
-function fillMembers(object: JsonObject, map: MapType, filling: Filling): void {
-  for (const [name, standard] of map.defaults) {
+function fillFields(object: JsonObject, map: MapType, state: DefaultingState): void {
+  for (const [name, fieldDefault] of map.defaults) {
     if (ownValue(object, name) !== undefined) continue;
-    filling.bytesLeft -= standard.bytes;
-    if (filling.bytesLeft < 0) return;
-    filling.isChanged = true;
-    const { instead } = filling;
-    const text = instead && textOf(standard, map.withDefaultsBelow.get(name));
-    if (text === undefined) setKey(object, name, cloneJson(standard.value));
-    else if (instead === 'shared') setKey(object, name, standard.value);
+    state.bytesLeft -= fieldDefault.bytes;
+    if (state.bytesLeft < 0) return;
+    state.isChanged = true;
+    const { sharing } = state;
+    const text = sharing && getSerializedDefault(fieldDefault, map.withDefaultsBelow.get(name));
+    if (text === undefined) setKey(object, name, cloneJson(fieldDefault.value));
+    else if (sharing === 'shared') setKey(object, name, fieldDefault.value);
     else {
       setKey(object, name, null);
-      instead?.put(object, name, text);
+      sharing?.put(object, name, text);
     }
   }
-  for (const name of namesOfBoth(object, map.withDefaultsBelow)) {
+  for (const name of candidateNames(object, map.withDefaultsBelow)) {
     const child = ownValue(object, name);
     const type = map.withDefaultsBelow.get(name);
-    if (child !== undefined && type !== undefined) fill(child, type, filling);
+    if (child !== undefined && type !== undefined) fill(child, type, state);
   }
 }
 
 /** Smaller defaults are cheap to copy and serialize. */
-const copiedBytesMax = 4096;
-const texts = new WeakMap<Default, Uint8Array | 'none'>();
+const maxCopiedBytes = 4096;
+const serializedDefaults = new WeakMap<Default, Uint8Array | 'none'>();
 
 /**
  * Returns the cached JSON of a large default, or undefined if it is small or has nested defaults to
  * apply. The latter rule keeps the cache no larger than the CRDs.
  */
-function textOf(standard: Default, type: Type | undefined): Uint8Array | undefined {
-  if (standard.bytes <= copiedBytesMax) return undefined;
-  const text = texts.get(standard) ?? printWhole(standard.value, type) ?? 'none';
-  texts.set(standard, text);
+function getSerializedDefault(
+  fieldDefault: Default,
+  type: Type | undefined,
+): Uint8Array | undefined {
+  if (fieldDefault.bytes <= maxCopiedBytes) return undefined;
+  const text =
+    serializedDefaults.get(fieldDefault) ?? serializeIfComplete(fieldDefault.value, type) ?? 'none';
+  serializedDefaults.set(fieldDefault, text);
   return text === 'none' ? undefined : text;
 }
 
-function printWhole(value: Json, type: Type | undefined): Uint8Array | undefined {
+function serializeIfComplete(value: Json, type: Type | undefined): Uint8Array | undefined {
   const copy = { value: cloneJson(value) };
-  const filling = { isChanged: false, bytesLeft: defaultBytesMax, instead: undefined };
-  if (type !== undefined) fill(copy.value, type, filling);
-  if (filling.isChanged) return undefined;
+  const state = { isChanged: false, bytesLeft: maxDefaultBytes, sharing: undefined };
+  if (type !== undefined) fill(copy.value, type, state);
+  if (state.isChanged) return undefined;
   if (typeof value === 'object' && value !== null) freezeJson(value);
   return new TextEncoder().encode(stringifyJson(value));
 }
 
 /** Iterates over the smaller key set, because a schema may have thousands of absent fields. */
-function namesOfBoth(object: JsonObject, types: ReadonlyMap<string, Type>): Iterable<string> {
+function candidateNames(object: JsonObject, types: ReadonlyMap<string, Type>): Iterable<string> {
   if (types.size < 8) return types.keys();
   const present = Object.keys(object);
   return present.length < types.size ? present : types.keys();

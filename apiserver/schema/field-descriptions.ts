@@ -6,7 +6,7 @@ import { bundlePath } from '../paths.js';
 import type { SchemaName } from './type-registry.js';
 
 /** Type and field descriptions, by client library model name (`V1Pod`, `CoreV1Event`). */
-export type FieldTexts = Readonly<
+export type FieldDescriptions = Readonly<
   Record<string, readonly [type: string, fields: Readonly<Record<string, string>>]>
 >;
 
@@ -16,24 +16,24 @@ const conventions =
   'More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md';
 
 /** Fallbacks for types that are newer than the extracted descriptions. */
-const commonTexts: Readonly<Record<string, string>> = {
+const commonDescriptions: Readonly<Record<string, string>> = {
   metadata: `Standard object's metadata. ${conventions}#metadata`,
   spec: `Specification of the desired behavior. ${conventions}#spec-and-status`,
   status: `Most recently observed status. Populated by the system. Read-only. ${conventions}#spec-and-status`,
 };
 
 /** Descriptions for the list types of custom resources. */
-export const listTexts = {
+export const listDescriptions = {
   type: (listKind: string, kind: string): string => `${listKind} is a list of ${kind}`,
   items: (plural: string): string => `List of ${plural}. ${conventions}`,
   metadata: `Standard list metadata. ${conventions}#types-kinds`,
 };
 
 export class Descriptions {
-  readonly #load: () => FieldTexts | undefined;
-  #texts: FieldTexts | 'none' | undefined;
+  readonly #load: () => FieldDescriptions | undefined;
+  #texts: FieldDescriptions | 'none' | undefined;
 
-  constructor(load: () => FieldTexts | undefined = readFieldTexts) {
+  constructor(load: () => FieldDescriptions | undefined = readFieldDescriptions) {
     this.#load = load;
   }
 
@@ -48,8 +48,8 @@ export class Descriptions {
     const texts = this.#read();
     const fields = texts === 'none' ? undefined : entryOf(texts, schema)?.[1];
     if (fields !== undefined && Object.hasOwn(fields, field)) return fields[field];
-    if (field === 'metadata' && schema.endsWith('List')) return listTexts.metadata;
-    return Object.hasOwn(commonTexts, field) ? commonTexts[field] : undefined;
+    if (field === 'metadata' && schema.endsWith('List')) return listDescriptions.metadata;
+    return Object.hasOwn(commonDescriptions, field) ? commonDescriptions[field] : undefined;
   }
 
   /** Describes only the fields that the server adds to a custom resource's schema. */
@@ -59,13 +59,16 @@ export class Descriptions {
       : undefined;
   }
 
-  #read(): FieldTexts | 'none' {
+  #read(): FieldDescriptions | 'none' {
     return (this.#texts ??= this.#load() ?? 'none');
   }
 }
 
 /** Model names include the group only if the kind is ambiguous: CoreV1Event, but V1Pod. */
-function entryOf(texts: FieldTexts, schema: SchemaName): FieldTexts[string] | undefined {
+function entryOf(
+  texts: FieldDescriptions,
+  schema: SchemaName,
+): FieldDescriptions[string] | undefined {
   const [group = '', version = '', kind = ''] = schema.split('.').slice(-3);
   const short = `${upper(version)}${kind}`;
   const long = `${upper(group)}${short}`;
@@ -75,9 +78,9 @@ function entryOf(texts: FieldTexts, schema: SchemaName): FieldTexts[string] | un
 
 const upper = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
 
-function readFieldTexts(): FieldTexts | undefined {
+function readFieldDescriptions(): FieldDescriptions | undefined {
   const file = bundlePath('field-texts.json');
   if (!existsSync(file)) return undefined;
   // Safe because the build generates the file.
-  return (JSON.parse(readFileSync(file, 'utf8')) as { models: FieldTexts }).models;
+  return (JSON.parse(readFileSync(file, 'utf8')) as { models: FieldDescriptions }).models;
 }

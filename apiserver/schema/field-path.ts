@@ -1,7 +1,7 @@
 // Converts a JSON pointer to a field path such as `spec.containers[0].name`, and to a sort key.
 import type { Type } from '../apimachinery/compiled-type.js';
 
-export interface Place {
+export interface FieldPosition {
   readonly field: string;
   /**
    * The sort key: at each step, the field's position in its type or the item's index in its list.
@@ -9,7 +9,7 @@ export interface Place {
   readonly ranks: readonly number[];
 }
 
-export function placeOf(pointer: string, root: Type): Place {
+export function resolvePointer(pointer: string, root: Type): FieldPosition {
   const ranks: number[] = [];
   let field = '';
   let type: Type | undefined = root;
@@ -38,7 +38,7 @@ const segments = (pointer: string): string[] =>
     .slice(1)
     .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'));
 
-export function comparePlaces(a: readonly number[], b: readonly number[]): number {
+export function compareRanks(a: readonly number[], b: readonly number[]): number {
   for (const [index, rank] of a.entries()) {
     const other = b[index];
     if (other === undefined) return 1;

@@ -7,29 +7,29 @@ import type { Type } from '../apimachinery/compiled-type.js';
 import { refName, type SchemaName, type TypeRegistry } from './type-registry.js';
 import { objectMetaName, typeOf } from './compile-type.js';
 import {
-  distinctMember,
-  isAsked,
-  isEmptyGiven,
+  uniqueKeyField,
+  isRequiredEnforced,
+  isPointerEnum,
   isEnumChecked,
-  isSeenWhenMissing,
+  isValidatedWhenMissing,
 } from './required-overrides.js';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /** The field names along a path in an object. */
-export type MemberPath = readonly string[];
+export type PropertyPath = readonly string[];
 
 export function jsonSchemaOf(name: SchemaName, types: TypeRegistry): JsonSchema {
   const type = typeOf(name, types);
   if (type.map?.isStruct !== true) return valueSchema({}, type, true);
-  const members = types.derived(membersOf, name);
-  const needs = members.filter(({ missed }) => missed.length > 0);
+  const fields = types.derived(fieldSchemas, name);
+  const needs = fields.filter(({ missed }) => missed.length > 0);
   return {
     is: 'object',
     ...(needs.length === 0
       ? {}
       : { needs: Object.fromEntries(needs.map(({ key, need }) => [key, need])) }),
-    properties: Object.fromEntries(members.map(({ key, schema }) => [key, schema])),
+    properties: Object.fromEntries(fields.map(({ key, schema }) => [key, schema])),
   };
 }
 
@@ -39,25 +39,27 @@ export type Need = 'value' | 'content';
 /** Returns the paths to report for a missing field: itself, or its zero value's required fields. */
 export function missedPaths(
   name: SchemaName,
-  member: string,
+  fieldName: string,
   types: TypeRegistry,
-): readonly MemberPath[] {
-  return types.derived(membersOf, name).find(({ key }) => key === member)?.missed ?? [[member]];
+): readonly PropertyPath[] {
+  return (
+    types.derived(fieldSchemas, name).find(({ key }) => key === fieldName)?.missed ?? [[fieldName]]
+  );
 }
 
-interface Member {
+interface FieldSchema {
   readonly key: string;
   readonly schema: JsonSchema;
   readonly need: Need;
-  readonly missed: readonly MemberPath[];
+  readonly missed: readonly PropertyPath[];
 }
 
-function membersOf(name: SchemaName, types: TypeRegistry): readonly Member[] {
+function fieldSchemas(name: SchemaName, types: TypeRegistry): readonly FieldSchema[] {
   const { goType, map } = typeOf(name, types);
   if (map?.isStruct !== true) return [];
   const node = types.get(name);
   const isTop = node['x-kubernetes-group-version-kind'] !== undefined;
-  return Object.entries(node.properties ?? {}).map(([key, child]): Member => {
+  return Object.entries(node.properties ?? {}).map(([key, child]): FieldSchema => {
     const type = map.fields.get(key)?.type;
     const free = { key, need: 'value', missed: [] } as const;
     if (type === undefined) return { ...free, schema: {} };
@@ -68,7 +70,7 @@ function membersOf(name: SchemaName, types: TypeRegistry): readonly Member[] {
     if (isTop && (key === 'status' || key === 'metadata') && type.map !== undefined)
       return { ...free, schema: { is: 'object' } };
     const structName = goType.slice(goType.lastIndexOf('.') + 1);
-    return memberOf(key, child, type, { name, structName, types });
+    return fieldSchema(key, child, type, { name, structName, types });
   });
 }
 
@@ -78,22 +80,24 @@ interface Owner {
   readonly types: TypeRegistry;
 }
 
-function memberOf(
+function fieldSchema(
   key: string,
   node: SchemaNode,
   type: Type,
   { name, structName, types }: Owner,
-): Member {
-  const isRequired = types.get(name).required?.includes(key) === true && isAsked(structName, key);
+): FieldSchema {
+  const isRequired =
+    types.get(name).required?.includes(key) === true && isRequiredEnforced(structName, key);
   const need = isRequired ? needOf(type, node) : undefined;
-  const distinct = distinctMember(structName, key);
+  const distinct = uniqueKeyField(structName, key);
   const schema = {
-    ...valueSchema(node, type, isEnumChecked(structName, key), !isEmptyGiven(structName, key)),
+    ...valueSchema(node, type, isEnumChecked(structName, key), !isPointerEnum(structName, key)),
     ...(distinct === undefined ? {} : { distinct }),
   };
-  const isSeen = type.map?.isStruct === true && (isRequired || isSeenWhenMissing(structName, key));
+  const isSeen =
+    type.map?.isStruct === true && (isRequired || isValidatedWhenMissing(structName, key));
   const target = isSeen ? refName(node) : undefined;
-  const inside = target === undefined ? [] : zeroMisses(target, types);
+  const inside = target === undefined ? [] : requiredPathsOfZero(target, types);
   const missed = inside.length > 0 ? inside.map((path) => [key, ...path]) : [[key]];
   const isMissed = need !== undefined || inside.length > 0;
   return { key, schema, need: need ?? 'value', missed: isMissed ? missed : [] };
@@ -102,8 +106,8 @@ function memberOf(
 /**
  * Returns the required paths of a struct's zero value. It ends because no struct requires itself.
  */
-const zeroMisses = (name: SchemaName, types: TypeRegistry): MemberPath[] =>
-  types.derived(membersOf, name).flatMap(({ missed }) => missed);
+const requiredPathsOfZero = (name: SchemaName, types: TypeRegistry): PropertyPath[] =>
+  types.derived(fieldSchemas, name).flatMap(({ missed }) => missed);
 
 /**
  * Go cannot tell an unset number or bool from zero, so only explicitly marked integers are
@@ -122,17 +126,17 @@ function needOf({ leaf, map, list }: Type, node: SchemaNode): Need | undefined {
 function valueSchema(
   node: SchemaNode,
   type: Type,
-  isEnumAsked: boolean,
+  checksEnum: boolean,
   orEmpty = true,
 ): JsonSchema {
   const { leaf, map, list } = type;
   if (leaf !== undefined)
-    return { is: leaf, ...choicesOf(node, isEnumAsked, orEmpty), ...marked(node) };
+    return { is: leaf, ...choicesOf(node, checksEnum, orEmpty), ...markerConstraints(node) };
   if (list !== undefined) {
     const { items = {} } = node;
-    const choices = choicesOf(items, isEnumAsked, false);
+    const choices = choicesOf(items, checksEnum, false);
     const item = { ...valueSchema(items, list.item, false), ...choices };
-    return { is: 'array', items: item, ...marked(node) };
+    return { is: 'array', items: item, ...markerConstraints(node) };
   }
   const struct = refName(node);
   if (struct !== undefined) return { struct };
@@ -147,8 +151,10 @@ export interface Choices {
   readonly orEmpty: boolean;
 }
 
-function choicesOf(node: SchemaNode, isAsked: boolean, orEmpty: boolean): JsonSchema {
-  const supported = isAsked ? node.enum?.filter((value) => typeof value === 'string') : undefined;
+function choicesOf(node: SchemaNode, checksEnum: boolean, orEmpty: boolean): JsonSchema {
+  const supported = checksEnum
+    ? node.enum?.filter((value) => typeof value === 'string')
+    : undefined;
   return supported === undefined ? {} : { choices: { supported, orEmpty } satisfies Choices };
 }
 
@@ -162,7 +168,7 @@ const markerKeywords: Readonly<Record<string, string>> = {
   'k8s:maxItems': 'itemsMax',
 };
 
-function marked(node: SchemaNode): JsonSchema {
+function markerConstraints(node: SchemaNode): JsonSchema {
   const schema: Record<string, unknown> = {};
   for (const marker of node['x-markers'] ?? []) {
     const [name = '', value] = marker.split('=');

@@ -1,11 +1,11 @@
 // Derives from a list's schema how its items are owned and merged.
-import { compareText } from '../apimachinery/utf8-compare.js';
+import { compareUtf8 } from '../apimachinery/utf8-compare.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import type { ListType, Type } from '../apimachinery/compiled-type.js';
 import type { TypeRegistry } from './type-registry.js';
 
-export function listOf(
+export function compileListType(
   node: SchemaNode,
   item: Type,
   types: TypeRegistry,
@@ -22,7 +22,7 @@ export function listOf(
     item,
     kind: names === undefined ? 'atomic' : names.length === 0 ? 'set' : 'map',
     keys,
-    sortedKeys: [...keys].sort((a, b) => compareText(a.name, b.name)),
+    sortedKeys: [...keys].sort((a, b) => compareUtf8(a.name, b.name)),
   };
 }
 

@@ -2,15 +2,15 @@
 // collections, canonicalizes quantities and times, and adds zero values. The object must already
 // have passed findDecodeError.
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { canonicalQuantity, quantityText } from '../apimachinery/quantity.js';
+import { canonicalQuantity, trimQuantity } from '../apimachinery/quantity.js';
 import { formatMicroTime, formatTime, parseTime } from '../apimachinery/time.js';
 import type { Field, LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
 import { fillStructZeros, fillZeros } from './zero-values.js';
 
 /** kube-apiserver's decoder has the same limit. */
-const unknownPathsMax = 100;
+const maxUnknownFields = 100;
 /** Limits the total length, because a path in a custom resource can be as long as the body. */
-const toldLengthMax = 64 * 1024;
+const maxReportedLength = 64 * 1024;
 
 const noRepeats: ReadonlySet<string> = new Set();
 
@@ -37,7 +37,8 @@ export function prune(value: Json, type: Type, options: PruneOptions = {}): Prun
 }
 
 /** Formats the message for a duplicate field. */
-export const repeatedText = (path: string): string => `duplicate field ${JSON.stringify(path)}`;
+export const duplicateFieldMessage = (path: string): string =>
+  `duplicate field ${JSON.stringify(path)}`;
 
 class PruneWalk implements Pruned {
   readonly problems: string[] = [];
@@ -47,7 +48,7 @@ class PruneWalk implements Pruned {
   readonly #repeated: ReadonlySet<string>;
   readonly #keepsNulls: boolean;
   #unknown = 0;
-  #toldLength = 0;
+  #reportedLength = 0;
 
   constructor({ isBuiltIn = false, repeated = noRepeats, keepsNulls = false }: PruneOptions) {
     this.#isBuiltIn = isBuiltIn;
@@ -65,7 +66,7 @@ class PruneWalk implements Pruned {
     }
     if (!isJsonObject(value)) return false;
     if (!map.isStruct) return this.#values(value, map, path);
-    this.#members(value, map, path);
+    this.#fields(value, map, path);
     return false;
   }
 
@@ -89,7 +90,7 @@ class PruneWalk implements Pruned {
     const isLeaf = type.leaf !== undefined && !this.#isRewritten(type.leaf);
     for (const key of keys) {
       const value = map[key];
-      if (this.#repeated.size > 0) this.#tellRepeated(join(path, key));
+      if (this.#repeated.size > 0) this.#reportDuplicate(join(path, key));
       if (value === null && dropsNulls === true && !this.#keepsNulls) {
         Reflect.deleteProperty(map, key);
         this.hasDropped = true;
@@ -101,12 +102,12 @@ class PruneWalk implements Pruned {
     return keys.length === 0;
   }
 
-  #members(object: JsonObject, map: MapType, path: string): void {
+  #fields(object: JsonObject, map: MapType, path: string): void {
     for (const key of Object.keys(object)) {
       const field = map.fields.get(key);
       if (field === undefined) {
         if (map.keepsUnknown) continue;
-        this.#tellUnknown(path, key);
+        this.#reportUnknown(path, key);
         Reflect.deleteProperty(object, key);
         this.hasDropped = true;
         continue;
@@ -118,27 +119,27 @@ class PruneWalk implements Pruned {
       } else if (value !== undefined && value !== null) {
         const isBuiltIn = this.#isBuiltIn;
         if (path === '' && key === 'metadata') this.#isBuiltIn = true;
-        this.#member(object, key, value, field, path);
+        this.#field(object, key, value, field, path);
         this.#isBuiltIn = isBuiltIn;
       }
-      if (this.#repeated.size > 0) this.#tellRepeated(join(path, key));
+      if (this.#repeated.size > 0) this.#reportDuplicate(join(path, key));
     }
     if (this.#isBuiltIn) fillStructZeros(object, map);
   }
 
-  #tellUnknown(path: string, key: string): void {
-    if (this.#unknown++ >= unknownPathsMax || this.#toldLength > toldLengthMax) return;
+  #reportUnknown(path: string, key: string): void {
+    if (this.#unknown++ >= maxUnknownFields || this.#reportedLength > maxReportedLength) return;
     const text = `unknown field ${JSON.stringify(join(path, key))}`;
-    this.#toldLength += text.length;
+    this.#reportedLength += text.length;
     this.problems.push(text);
   }
 
-  #tellRepeated(path: string): void {
-    const text = repeatedText(path);
+  #reportDuplicate(path: string): void {
+    const text = duplicateFieldMessage(path);
     if (this.#repeated.has(text)) this.problems.push(text);
   }
 
-  #member(object: JsonObject, key: string, value: Json, field: Field, path: string): void {
+  #field(object: JsonObject, key: string, value: Json, field: Field, path: string): void {
     const { type, isRequired } = field;
     if (field.omitsZero === true && (value === '' || value === 0 || value === false)) {
       Reflect.deleteProperty(object, key);
@@ -158,7 +159,7 @@ class PruneWalk implements Pruned {
   /** Go reads null as nothing; a custom resource keeps it where its schema is nullable. */
   #isNullDropped(key: string, { isNullable, zero }: Field, map: MapType, path: string): boolean {
     if (isNullable || zero === null) return false;
-    return !this.#keepsNulls || map.defaults.has(key) || ofMetadata.test(path);
+    return !this.#keepsNulls || map.defaults.has(key) || metadataPath.test(path);
   }
 
   #isRewritten(leaf: LeafKind): boolean {
@@ -170,7 +171,7 @@ class PruneWalk implements Pruned {
 }
 
 /** Matches paths in metadata, which has Go types for every kind. */
-const ofMetadata = /^metadata(?:$|[.[])/;
+const metadataPath = /^metadata(?:$|[.[])/;
 
 const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
 
@@ -178,7 +179,7 @@ const canonicalTime = /^[\d-]{10}T[\d:]{8}Z$/;
 
 /** Returns the value as Go would serialize it after decoding. */
 function canonical(value: Json, leaf: LeafKind): Json {
-  if (leaf === 'quantity') return canonicalQuantity(quantityText(value));
+  if (leaf === 'quantity') return canonicalQuantity(trimQuantity(value));
   if (leaf === 'bytes' && Array.isArray(value))
     return Buffer.from(value.map(Number)).toString('base64');
   if (typeof value !== 'string') return value;

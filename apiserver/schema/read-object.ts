@@ -10,9 +10,9 @@ import {
   type KubeObject,
 } from '../apimachinery/kube-object.js';
 import { stringifyJson, type WholeFloat } from '../apimachinery/json/json.js';
-import type { Steps } from '../apimachinery/incremental.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 import { typeOf } from './compile-type.js';
-import { defaultBytesMax, fillDefaults } from './defaults.js';
+import { maxDefaultBytes, fillDefaults } from './defaults.js';
 import type { SchemaName, TypeRegistry } from './type-registry.js';
 import { prune } from './prune.js';
 import type { Validator } from './validator.js';
@@ -45,7 +45,7 @@ export function readObject(
   options: ReadOptions,
 ): KubeObject {
   if (!isOfKind(value, options)) return withMetadata(value);
-  settleMembers(value, duplicates, options);
+  pruneAndReport(value, duplicates, options);
   return withDefaults(value, options);
 }
 
@@ -54,10 +54,10 @@ export function* readObjectInSteps(
   value: JsonObject,
   duplicates: readonly string[],
   options: ReadOptions,
-): Steps<KubeObject> {
+): Incremental<KubeObject> {
   if (!isOfKind(value, options)) return withMetadata(value);
   yield;
-  settleMembers(value, duplicates, options);
+  pruneAndReport(value, duplicates, options);
   yield;
   return withDefaults(value, options);
 }
@@ -70,13 +70,13 @@ function isOfKind(value: JsonObject, options: ReadOptions): boolean {
   // Types such as DeleteOptions belong to every group version.
   const isShared = (types.get(schemaName)['x-kubernetes-group-version-kind'] ?? []).length > 1;
   if (!isShared) setKind(value, gvk, types.isBuiltIn(schemaName));
-  const misfit = validator.decodeError(value, schemaName, gvk.kind, options.wholeFloats);
-  if (misfit !== undefined) throw misfit;
+  const decodeError = validator.decodeError(value, schemaName, gvk.kind, options.wholeFloats);
+  if (decodeError !== undefined) throw decodeError;
   return isShared || value['kind'] === gvk.kind;
 }
 
 /** Drops unknown fields, and reports unknown and duplicate fields. */
-function settleMembers(
+function pruneAndReport(
   value: JsonObject,
   duplicates: readonly string[],
   options: ReadOptions,
@@ -86,7 +86,7 @@ function settleMembers(
   const isBuiltIn = types.isBuiltIn(schemaName);
   // A typed decoder reports duplicate and unknown fields in one pass. For YAML and custom
   // resources, duplicates are reported first.
-  const isTyped = isBuiltIn && !duplicates.some(isOfYaml);
+  const isTyped = isBuiltIn && !duplicates.some(isYamlError);
   if (isTyped) {
     const repeated = duplicates.length === 0 ? undefined : new Set(duplicates);
     reportProblems(prune(value, type, { isBuiltIn, repeated }).problems, [], options);
@@ -100,7 +100,7 @@ function withDefaults(value: JsonObject, { schemaName, types }: ReadOptions): Ku
   const type = typeOf(schemaName, types);
   if (!fillDefaults(value, type).isComplete)
     throw entityTooLarge(
-      `Request entity too large: defaults of more than ${defaultBytesMax} bytes`,
+      `Request entity too large: defaults of more than ${maxDefaultBytes} bytes`,
     );
   const hasMetadata = type.map?.fields.has('metadata') === true;
   // Safe because types without metadata are only used as untyped JSON.
@@ -117,32 +117,32 @@ function withMetadata(value: JsonObject): KubeObject {
 function setKind(value: JsonObject, gvk: GroupVersionKind, isBuiltIn: boolean): void {
   const expected = apiVersionOf(gvk.group, gvk.version);
   const { apiVersion, kind } = value;
-  for (const [member, found] of [
+  for (const [field, found] of [
     ['apiVersion', apiVersion],
     ['kind', kind],
   ] as const) {
     if (found !== undefined && found !== null && typeof found !== 'string') {
       throw badRequest(
-        `the object provided is unrecognized (must be of type ${gvk.kind}): couldn't get version/kind; json parse error: json: cannot unmarshal ${goWord(found)} into Go struct field .${member} of type string`,
+        `the object provided is unrecognized (must be of type ${gvk.kind}): couldn't get version/kind; json parse error: json: cannot unmarshal ${goJsonType(found)} into Go struct field .${field} of type string`,
       );
     }
   }
-  const givenVersion = typeof apiVersion === 'string' ? apiVersion : '';
-  const givenKind = typeof kind === 'string' ? kind : '';
-  if (!isBuiltIn) requirePresent(value, givenVersion, givenKind);
-  const shownVersion = parseApiVersion(givenVersion === '' ? expected : givenVersion).version;
-  if (isBuiltIn && givenKind !== '' && givenKind !== gvk.kind) {
+  const actualVersion = typeof apiVersion === 'string' ? apiVersion : '';
+  const actualKind = typeof kind === 'string' ? kind : '';
+  if (!isBuiltIn) requirePresent(value, actualVersion, actualKind);
+  const displayVersion = parseApiVersion(actualVersion === '' ? expected : actualVersion).version;
+  if (isBuiltIn && actualKind !== '' && actualKind !== gvk.kind) {
     throw badRequest(
-      `${givenKind} in version ${JSON.stringify(shownVersion)} cannot be handled as a ${gvk.kind}: converting (${shownVersion}.${givenKind}) to (${internalPackage(gvk.group)}.${gvk.kind}): unknown conversion`,
+      `${actualKind} in version ${JSON.stringify(displayVersion)} cannot be handled as a ${gvk.kind}: converting (${displayVersion}.${actualKind}) to (${internalPackage(gvk.group)}.${gvk.kind}): unknown conversion`,
     );
   }
-  if (givenVersion !== '' && givenVersion !== expected) {
+  if (actualVersion !== '' && actualVersion !== expected) {
     throw badRequest(
-      `the API version in the data (${givenVersion}) does not match the expected API version (${expected})`,
+      `the API version in the data (${actualVersion}) does not match the expected API version (${expected})`,
     );
   }
   value['apiVersion'] = expected;
-  if (givenKind === '') value['kind'] = gvk.kind;
+  if (actualKind === '') value['kind'] = gvk.kind;
 }
 
 /** The Go package of a group's internal types. */
@@ -152,17 +152,17 @@ const internalPackage = (group: string): string =>
 function requirePresent(value: JsonObject, apiVersion: string, kind: string): void {
   const missing = kind === '' ? 'Kind' : apiVersion === '' ? 'apiVersion' : undefined;
   if (missing === undefined) return;
-  const shown = stringifyJson(value).slice(0, 200);
-  throw badRequest(`Object '${missing}' is missing in '${shown}'`);
+  const details = stringifyJson(value).slice(0, 200);
+  throw badRequest(`Object '${missing}' is missing in '${details}'`);
 }
 
-function goWord(value: unknown): string {
+function goJsonType(value: unknown): string {
   if (Array.isArray(value)) return 'array';
   if (typeof value === 'boolean') return 'bool';
   return typeof value === 'object' ? 'object' : 'number';
 }
 
-const isOfYaml = (text: string): boolean => text.startsWith('line ');
+const isYamlError = (text: string): boolean => text.startsWith('line ');
 
 /** The errors in `first` are reported before those in `problems`. */
 function reportProblems(
@@ -175,10 +175,10 @@ function reportProblems(
     for (const problem of [...first, ...problems]) warn(problem);
     return;
   }
-  const shown = first.some(isOfYaml)
+  const details = first.some(isYamlError)
     ? [`yaml: unmarshal errors:\n  ${first.join('\n  ')}`, ...problems]
     : [...first, ...problems];
   throw badRequest(
-    `${gvk.kind} in version ${JSON.stringify(gvk.version)} cannot be handled as a ${gvk.kind}: strict decoding error: ${shown.join(', ')}`,
+    `${gvk.kind} in version ${JSON.stringify(gvk.version)} cannot be handled as a ${gvk.kind}: strict decoding error: ${details.join(', ')}`,
   );
 }

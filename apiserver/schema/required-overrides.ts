@@ -2,7 +2,7 @@
 // it does not enforce or reports differently, and the list keys that must be unique.
 
 /** Required fields that schema validation skips, as `Struct.field` without the Go package. */
-const notAsked: ReadonlySet<string> = new Set([
+const notEnforced: ReadonlySet<string> = new Set([
   // An empty string is valid.
   'HTTPHeader.value',
   'Sysctl.value',
@@ -82,13 +82,13 @@ const notAsked: ReadonlySet<string> = new Set([
 ]);
 
 /** `spec` is a non-pointer struct in Go, so its required fields are reported instead of itself. */
-export const isAsked = (structName: string, member: string): boolean =>
-  member !== 'spec' && !notAsked.has(`${structName}.${member}`);
+export const isRequiredEnforced = (structName: string, field: string): boolean =>
+  field !== 'spec' && !notEnforced.has(`${structName}.${field}`);
 
 /**
  * Enums that a strategy or label-selector.ts reports with a message other than `Unsupported value`.
  */
-const wordedElsewhere: ReadonlySet<string> = new Set([
+const enumsCheckedElsewhere: ReadonlySet<string> = new Set([
   'NodeSelectorRequirement.operator',
   'PriorityClass.preemptionPolicy',
   'ResourceQuotaSpec.scopes',
@@ -100,11 +100,11 @@ const wordedElsewhere: ReadonlySet<string> = new Set([
   'ValidationRule.reason',
 ]);
 
-export const isEnumChecked = (structName: string, member: string): boolean =>
-  !wordedElsewhere.has(`${structName}.${member}`);
+export const isEnumChecked = (structName: string, field: string): boolean =>
+  !enumsCheckedElsewhere.has(`${structName}.${field}`);
 
 /** Pointer fields in Go, where an empty string is a set value and therefore fails the enum. */
-const emptyIsGiven: ReadonlySet<string> = new Set([
+const pointerEnums: ReadonlySet<string> = new Set([
   'EndpointPort.protocol',
   'HPAScalingRules.selectPolicy',
   'MatchResources.matchPolicy',
@@ -123,14 +123,14 @@ const emptyIsGiven: ReadonlySet<string> = new Set([
   'ValidatingWebhook.matchPolicy',
 ]);
 
-export const isEmptyGiven = (structName: string, member: string): boolean =>
-  emptyIsGiven.has(`${structName}.${member}`);
+export const isPointerEnum = (structName: string, field: string): boolean =>
+  pointerEnums.has(`${structName}.${field}`);
 
 /**
  * Optional non-pointer structs in Go, whose required fields are reported even if they are absent.
  */
-export const isSeenWhenMissing = (structName: string, member: string): boolean =>
-  member === 'spec' || (structName === 'ReplicaSetSpec' && member === 'template');
+export const isValidatedWhenMissing = (structName: string, field: string): boolean =>
+  field === 'spec' || (structName === 'ReplicaSetSpec' && field === 'template');
 
 /**
  * Lists whose items must be unique by a field, or as a whole for ''. Other built-in map lists are
@@ -147,5 +147,5 @@ const distinct: Readonly<Record<string, string>> = {
   'CSINodeSpec.drivers': 'name',
 };
 
-export const distinctMember = (structName: string, member: string): string | undefined =>
-  distinct[`${structName}.${member}`];
+export const uniqueKeyField = (structName: string, field: string): string | undefined =>
+  distinct[`${structName}.${field}`];

@@ -1,5 +1,5 @@
 // Describes type mismatches in JSON Schema's terms. decode-error.ts has Go's decoder messages.
-import { showValue, type FieldError } from '../apimachinery/validation/field-error.js';
+import { formatBadValue, type FieldError } from '../apimachinery/validation/field-error.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import { isQuantity } from '../apimachinery/quantity.js';
 import { isRfc3339 } from '../apimachinery/time.js';
@@ -7,18 +7,18 @@ import type { LeafKind } from '../apimachinery/compiled-type.js';
 
 export type ValueKind = LeafKind | 'array' | 'object';
 
-interface Form {
+interface TypeSpec {
   readonly types: readonly string[];
   readonly format?: readonly [name: string, test: (value: string | number) => boolean];
 }
 
-const text: Form = { types: ['string'] };
-const time: Form = {
+const text: TypeSpec = { types: ['string'] };
+const time: TypeSpec = {
   types: ['string'],
   format: ['date-time', (value) => isRfc3339(String(value))],
 };
 
-const forms: Readonly<Partial<Record<ValueKind, Form>>> = {
+const specs: Readonly<Partial<Record<ValueKind, TypeSpec>>> = {
   string: text,
   // The decoder has already checked the Base64, which may be a megabyte.
   bytes: text,
@@ -38,20 +38,23 @@ const forms: Readonly<Partial<Record<ValueKind, Form>>> = {
 };
 
 /** Returns undefined if the value fits. Null counts as unset, and a bigint is always accepted. */
-export function misfitOf(value: Json, kind: ValueKind): Omit<FieldError, 'field'> | undefined {
-  const form = forms[kind];
-  if (value === null || typeof value === 'bigint' || form === undefined) return undefined;
+export function findTypeMismatch(
+  value: Json,
+  kind: ValueKind,
+): Omit<FieldError, 'field'> | undefined {
+  const spec = specs[kind];
+  if (value === null || typeof value === 'bigint' || spec === undefined) return undefined;
   const message = (what: string): string =>
-    `Invalid value: ${showValue(value)}: must be of ${what}`;
-  if (!form.types.includes(typeWord(value)))
-    return { reason: 'FieldValueTypeInvalid', message: message(`type ${form.types.join(',')}`) };
-  const [name, test] = form.format ?? [];
+    `Invalid value: ${formatBadValue(value)}: must be of ${what}`;
+  if (!spec.types.includes(jsonTypeName(value)))
+    return { reason: 'FieldValueTypeInvalid', message: message(`type ${spec.types.join(',')}`) };
+  const [name, test] = spec.format ?? [];
   if (test === undefined || typeof value === 'object' || typeof value === 'boolean' || test(value))
     return undefined;
   return { reason: 'FieldValueInvalid', message: message(`format ${name ?? ''}`) };
 }
 
-export function typeWord(value: Json): string {
+export function jsonTypeName(value: Json): string {
   if (Array.isArray(value)) return 'array';
   return typeof value === 'number' && Number.isInteger(value) ? 'integer' : typeof value;
 }

@@ -59,11 +59,11 @@ export class TypeRegistry {
 
   put(name: SchemaName, node: SchemaNode): void {
     this.#custom.set(name, node);
-    this.#forget(name);
+    this.#invalidate(name);
   }
 
   delete(name: SchemaName): void {
-    if (this.#custom.delete(name)) this.#forget(name);
+    if (this.#custom.delete(name)) this.#invalidate(name);
   }
 
   nameOf({ group, version, kind }: GroupVersionKind): SchemaName | undefined {
@@ -79,16 +79,16 @@ export class TypeRegistry {
   derived<T>(compute: (name: SchemaName, types: TypeRegistry) => T, name: SchemaName): T {
     if (this.#builtIn instanceof TypeRegistry && this.isBuiltIn(name))
       return this.#builtIn.derived(compute, name);
-    let made = this.#derived.get(compute);
-    if (made === undefined) {
-      made = new Map<SchemaName, unknown>();
-      this.#derived.set(compute, made);
+    let cache = this.#derived.get(compute);
+    if (cache === undefined) {
+      cache = new Map<SchemaName, unknown>();
+      this.#derived.set(compute, cache);
     }
     // Safe because this map only holds results of `compute`.
-    const known = made.get(name) as T | undefined;
+    const known = cache.get(name) as T | undefined;
     if (known !== undefined) return known;
     const fresh = compute(name, this);
-    made.set(name, fresh);
+    cache.set(name, fresh);
     return fresh;
   }
 
@@ -105,9 +105,9 @@ export class TypeRegistry {
   }
 
   /** No other type refers to a custom type, so only its own derived data is invalidated. */
-  #forget(name: SchemaName): void {
+  #invalidate(name: SchemaName): void {
     this.#byKind = undefined;
-    for (const made of this.#derived.values()) made.delete(name);
+    for (const cache of this.#derived.values()) cache.delete(name);
   }
 
   #indexKinds(): Map<string, SchemaName> {

@@ -8,17 +8,17 @@ export function identityOf(value: Json): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(identityOf).join(',')}]`;
-  const members: string[] = [];
+  const fields: string[] = [];
   for (const key of Object.keys(value).sort()) {
-    const member = value[key];
-    if (member !== undefined) members.push(`${JSON.stringify(key)}:${identityOf(member)}`);
+    const field = value[key];
+    if (field !== undefined) fields.push(`${JSON.stringify(key)}:${identityOf(field)}`);
   }
-  return `{${members.join(',')}}`;
+  return `{${fields.join(',')}}`;
 }
 
 /** Compares items by `field`, or as a whole if it is ''. Items without the field are skipped. */
-export const hasRepeats = (list: readonly Json[], member: string): boolean =>
-  list.length > 1 && repeatedItems(list, member, 1).length > 0;
+export const hasRepeats = (list: readonly Json[], field: string): boolean =>
+  list.length > 1 && repeatedItems(list, field, 1).length > 0;
 
 export interface Repeated {
   readonly index: number;
@@ -26,11 +26,11 @@ export interface Repeated {
 }
 
 /** Returns up to `max` items that equal an earlier item. */
-export function repeatedItems(list: readonly Json[], member: string, max: number): Repeated[] {
+export function repeatedItems(list: readonly Json[], field: string, max: number): Repeated[] {
   const seen = new Set<string>();
   const repeated: Repeated[] = [];
   for (const [index, item] of list.entries()) {
-    const value = member === '' ? item : isJsonObject(item) ? item[member] : undefined;
+    const value = field === '' ? item : isJsonObject(item) ? item[field] : undefined;
     if (value === undefined) continue;
     const identity = identityOf(value);
     if (seen.has(identity) && repeated.push({ index, value }) === max) break;

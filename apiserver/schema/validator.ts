@@ -5,23 +5,23 @@ import type { FieldError } from '../apimachinery/validation/field-error.js';
 import type { WholeFloat } from '../apimachinery/json/json.js';
 import { parseApiVersion, type JsonObject } from '../apimachinery/kube-object.js';
 import { typeOf } from './compile-type.js';
-import { decodeProblem, memberProblem, wholeFloatProblem } from './decode-error.js';
+import { findDecodeError, findFieldDecodeError, findWholeFloatError } from './decode-error.js';
 import type { SchemaName, TypeRegistry } from './type-registry.js';
-import { BuiltInChecks } from './built-in-validators.js';
+import { BuiltInValidators } from './built-in-validators.js';
 import { fieldOf } from './structural/value-validation/context.js';
 import {
-  checkCustom,
-  embeddedProblem,
+  validateCustomResource,
+  embeddedDecodeError,
   embeddedResources,
 } from './structural/validate-custom-resource.js';
 
 export class Validator {
   readonly #types: TypeRegistry;
-  readonly #builtIn: BuiltInChecks;
+  readonly #builtIn: BuiltInValidators;
 
   constructor(types: TypeRegistry) {
     this.#types = types;
-    this.#builtIn = new BuiltInChecks(types);
+    this.#builtIn = new BuiltInValidators(types);
   }
 
   /** Returns kube-apiserver's decoding error if a value has the wrong type. */
@@ -34,7 +34,7 @@ export class Validator {
     let problem = this.#decodeProblem(object, schemaName);
     for (const float of wholeFloats) {
       if (this.#types.isBuiltIn(schemaName))
-        problem ??= wholeFloatProblem(float, typeOf(schemaName, this.#types));
+        problem ??= findWholeFloatError(float, typeOf(schemaName, this.#types));
     }
     if (problem === undefined) return undefined;
     const { apiVersion } = object;
@@ -50,7 +50,7 @@ export class Validator {
    */
   validate(object: JsonObject, schemaName: SchemaName, old?: JsonObject): FieldError[] {
     if (this.#types.isBuiltIn(schemaName)) return this.#builtIn.check(object, schemaName);
-    return checkCustom(object, this.#types.get(schemaName), '', old);
+    return validateCustomResource(object, this.#types.get(schemaName), '', old);
   }
 
   /**
@@ -60,18 +60,18 @@ export class Validator {
   validateStatus({ status }: JsonObject, schemaName: SchemaName, old?: JsonObject): FieldError[] {
     const schema = this.#types.get(schemaName).properties?.['status'];
     if (status === undefined || schema === undefined) return [];
-    const errors = checkCustom(status, schema, '', old?.['status']);
+    const errors = validateCustomResource(status, schema, '', old?.['status']);
     return errors.map((error) => ({ ...error, field: fieldOf('status', error) }));
   }
 
   /** In a custom resource, only its own and embedded metadata have Go types to decode. */
   #decodeProblem(object: JsonObject, schemaName: SchemaName): string | undefined {
     const type = typeOf(schemaName, this.#types);
-    if (this.#types.isBuiltIn(schemaName)) return decodeProblem(object, type);
-    const problem = memberProblem(object, 'metadata', type);
+    if (this.#types.isBuiltIn(schemaName)) return findDecodeError(object, type);
+    const problem = findFieldDecodeError(object, 'metadata', type);
     if (problem !== undefined) return problem;
     for (const embedded of embeddedResources(object, this.#types.get(schemaName))) {
-      const inner = embeddedProblem(embedded);
+      const inner = embeddedDecodeError(embedded);
       if (inner !== undefined) return `${inner.field}: ${inner.message}`;
     }
     return undefined;

@@ -1,6 +1,6 @@
 // Translates startup errors for library users, replacing flag names such as `--tls-cert-file` with
 // option names such as `tlsCertFile`.
-import { DataFolderError, UnreachedError } from '../../store/index.js';
+import { DataDirError, EtcdUnreachableError } from '../../store/index.js';
 import { UsageError } from '../flags/parser/parse.js';
 import { inWordsOfOptions } from '../flags/library-options.js';
 
@@ -15,10 +15,10 @@ export class ClusterError extends Error {
   /** The name of the option that caused the error, if any. */
   readonly option: string | undefined;
 
-  constructor(message: string, more: { option?: string | undefined; cause?: unknown } = {}) {
-    super(message, more.cause === undefined ? undefined : { cause: more.cause });
+  constructor(message: string, details: { option?: string | undefined; cause?: unknown } = {}) {
+    super(message, details.cause === undefined ? undefined : { cause: details.cause });
     this.name = 'ClusterError';
-    this.option = more.option;
+    this.option = details.option;
   }
 }
 
@@ -31,11 +31,11 @@ const optionsByCode: Readonly<Record<string, [option: string, words: string]>> =
 
 export function asClusterError(error: unknown): unknown {
   if (error instanceof ClusterError) return error;
-  if (error instanceof DataFolderError) {
+  if (error instanceof DataDirError) {
     return new ClusterError(`dataDir: ${error.message}`, { option: 'dataDir', cause: error });
   }
-  if (error instanceof UsageError) return ofUsage(error);
-  if (error instanceof UnreachedError) {
+  if (error instanceof UsageError) return fromUsageError(error);
+  if (error instanceof EtcdUnreachableError) {
     return new ClusterError(`etcdServers: ${error.message}`, {
       option: 'etcdServers',
       cause: error,
@@ -50,14 +50,14 @@ export function asClusterError(error: unknown): unknown {
   } = error as NodeJS.ErrnoException & { address?: string; port?: number };
   const found = syscall === 'listen' ? optionsByCode[code] : undefined;
   if (found === undefined) return error;
-  const [option, words] = found;
-  return new ClusterError(`${option}: ${address ?? ''}:${port ?? ''} ${words}`, {
+  const [option, description] = found;
+  return new ClusterError(`${option}: ${address ?? ''}:${port ?? ''} ${description}`, {
     option,
     cause: error,
   });
 }
 
-function ofUsage({ message, unknown }: UsageError): ClusterError {
+function fromUsageError({ message, unknown }: UsageError): ClusterError {
   const options: string[] = [];
   const text = inWordsOfOptions(message, (option) => options.push(option));
   return new ClusterError(text, { option: unknown ?? options[0] });

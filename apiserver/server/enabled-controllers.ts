@@ -1,10 +1,10 @@
 // Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one.
 import { UsageError } from '../flags/config.js';
 import type { Controller } from '../controllers/framework/types.js';
-import { otherControllers } from '../controllers/registry.js';
+import { optionalControllers } from '../controllers/registry.js';
 
-export function chosenControllers(list: readonly string[]): readonly Controller[] {
-  const known = new Set(otherControllers.map(({ name }) => name));
+export function enabledControllers(list: readonly string[]): readonly Controller[] {
+  const known = new Set(optionalControllers.map(({ name }) => name));
   for (const item of list) {
     const name = item.replace(/^-/, '');
     if (item !== '*' && !known.has(name)) {
@@ -15,7 +15,7 @@ export function chosenControllers(list: readonly string[]): readonly Controller[
     }
   }
   const withAll = list.includes('*');
-  return otherControllers.filter(
+  return optionalControllers.filter(
     ({ name }) => !list.includes(`-${name}`) && (withAll || list.includes(name)),
   );
 }

@@ -1,13 +1,13 @@
 // Reloads files while the server runs. It polls, because file system notifications miss the symlink
 // swap that updates a mounted volume.
 import { readFile } from 'node:fs/promises';
-import { pause, type Clock } from '../../store/index.js';
+import { sleep, type Clock } from '../../store/index.js';
 import { decodeText } from '../apimachinery/text-encoding.js';
 import type { Log } from './logger.js';
 
-const lookEveryMs = 5_000;
+const pollIntervalMs = 5_000;
 
-export interface FollowedFiles<T> {
+export interface FileWatchOptions<T> {
   readonly paths: readonly string[];
   /** The flag that names the files. */
   readonly flag: string;
@@ -22,21 +22,21 @@ export interface FollowedFiles<T> {
 /**
  * Thrown by `read` if the files are valid but a dependency is unavailable. The reload is retried.
  */
-export class NotUsableYet extends Error {}
+export class RetryableReloadError extends Error {}
 
 /**
  * Polls until the signal aborts.
  * @param known The contents that are currently in use.
  */
-export async function followFiles<T>(
-  followed: FollowedFiles<T>,
+export async function watchFiles<T>(
+  options: FileWatchOptions<T>,
   known: readonly string[],
 ): Promise<void> {
-  const { paths, flag, clock, signal, log, read, changed } = followed;
+  const { paths, flag, clock, signal, log, read, changed } = options;
   const fields = { flag, file: paths.join(', ') };
   let last: readonly string[] | undefined = known;
   for (;;) {
-    await pause(clock, lookEveryMs, signal);
+    await sleep(clock, pollIntervalMs, signal);
     if (signal.aborted) return;
     const contents = await readFiles(paths).catch(() => undefined);
     // A file that is missing or being replaced does not affect the value in use.
@@ -47,7 +47,7 @@ export async function followFiles<T>(
       log('file reloaded', fields);
     } catch (error) {
       log('failed to reload file', fields, error);
-      if (error instanceof NotUsableYet) last = undefined;
+      if (error instanceof RetryableReloadError) last = undefined;
     }
   }
 }

@@ -4,7 +4,7 @@ import { UsageError } from '../flags/config.js';
 import { decodeText } from '../apimachinery/text-encoding.js';
 
 /** Reads the file and parses it with `read`, which throws if the contents are invalid. */
-export async function readNamed<T>(
+export async function readFlagFile<T>(
   flag: string,
   path: string,
   read: (text: string) => T | Promise<T>,
@@ -12,15 +12,15 @@ export async function readNamed<T>(
   try {
     return await read(decodeText(await readFile(path)));
   } catch (error) {
-    throw unusable(flag, path, error);
+    throw flagFileError(flag, path, error);
   }
 }
 
-export function unusable(flag: string, path: string, error: unknown): UsageError {
-  const why = error instanceof Error ? error.message : String(error);
+export function flagFileError(flag: string, path: string, error: unknown): UsageError {
+  const reason = error instanceof Error ? error.message : String(error);
   // System errors already include the path.
-  return new UsageError(`--${flag}${why.includes(path) ? '' : ` ${path}`}: ${why}`);
+  return new UsageError(`--${flag}${reason.includes(path) ? '' : ` ${path}`}: ${reason}`);
 }
 
-export const readNamedText = (flag: string, path: string): Promise<string> =>
-  readNamed(flag, path, (text) => text);
+export const readFlagFileText = (flag: string, path: string): Promise<string> =>
+  readFlagFile(flag, path, (text) => text);

@@ -6,7 +6,7 @@ import { clearInterval, setInterval } from 'node:timers';
  * Node.js exits when only unreferenced timers remain, for example between two attempts to connect
  * to etcd.
  */
-export async function stayFor<T>(work: Promise<T>): Promise<T> {
+export async function keepProcessAlive<T>(work: Promise<T>): Promise<T> {
   // eslint-disable-next-line no-restricted-syntax -- not for its time: our clocks never hold a process
   const awake = setInterval(() => undefined, 60_000);
   try {

@@ -48,23 +48,23 @@ export interface LogLine {
   readonly [field: string]: string;
 }
 
-export const openLog =
+export const createLogger =
   (write: (line: LogLine) => void, clock: Pick<Clock, 'now'>): Log =>
   (message, fields = {}, error) => {
     const time = new Date(clock.now()).toISOString();
-    write({ time, level: logMessages[message], message, ...fields, ...failureOf(error) });
+    write({ time, level: logMessages[message], message, ...fields, ...errorFields(error) });
   };
 
-function failureOf(error: unknown): { stack?: string; cause?: string } {
+function errorFields(error: unknown): { stack?: string; cause?: string } {
   if (error === undefined) return {};
   const { stack, cause } = isError(error) ? error : new Error(inspect(error));
   return {
     ...(stack === undefined ? {} : { stack }),
-    ...(cause === undefined ? {} : { cause: causeOf(cause) }),
+    ...(cause === undefined ? {} : { cause: formatCause(cause) }),
   };
 }
 
 const isError = (value: unknown): value is Error => value instanceof Error;
 
-const causeOf = (cause: unknown): string =>
+const formatCause = (cause: unknown): string =>
   isError(cause) ? (cause.stack ?? cause.message) : inspect(cause);

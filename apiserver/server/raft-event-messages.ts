@@ -2,16 +2,16 @@
 // logger.ts.
 import type { ClusterEvent, MemberInfo } from '../../store/index.js';
 
-export function clusterWords(event: ClusterEvent): string {
+export function formatClusterEvent(event: ClusterEvent): string {
   switch (event.type) {
     case 'waiting':
-      return `waiting for a majority, cannot reach ${listed(event.unreachable)}`;
+      return `waiting for a majority, cannot reach ${formatMembers(event.unreachable)}`;
     case 'elected':
       return `${nameOf(event.leader)} is elected leader in term ${event.term}`;
     case 'leader-lost':
       return `leader ${nameOf(event.leader)} of term ${event.term} is lost`;
     case 'no-majority':
-      return `no majority, cannot reach ${listed(event.unreachable)}`;
+      return `no majority, cannot reach ${formatMembers(event.unreachable)}`;
     case 'snapshot-sent':
       return `snapshot of ${megabytes(event.bytes)} sent to ${nameOf(event.other)}`;
     case 'snapshot-received':
@@ -30,7 +30,7 @@ export function clusterWords(event: ClusterEvent): string {
 }
 
 /** Formats members as `b (http://10.1.0.2:2380), c (http://10.1.0.3:2380)`. */
-export const listed = (members: readonly MemberInfo[]): string =>
+export const formatMembers = (members: readonly MemberInfo[]): string =>
   members
     .map(({ name, peerUrls }) => (name === '' ? peerUrls.join() : `${name} (${peerUrls.join()})`))
     .join(', ');

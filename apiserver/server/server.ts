@@ -2,61 +2,64 @@
 // in reverse order.
 import { join } from 'node:path';
 import { Authenticator } from '../auth/authentication/authenticator.js';
-import { BootstrapTokens } from '../auth/authentication/bootstrap-token.js';
+import { BootstrapTokenAuthenticator } from '../auth/authentication/bootstrap-token.js';
 import { FrontProxy } from '../auth/authentication/request-header.js';
-import { AccountTokens } from '../auth/authentication/service-account/token-authenticator.js';
+import { ServiceAccountTokens } from '../auth/authentication/service-account/token-authenticator.js';
 import { bootstrap } from '../bootstrap/bootstrap.js';
 import type { Controller } from '../controllers/framework/types.js';
 import {
-  ownControllers,
+  coreControllers,
   startControllers,
   type ControllersOptions,
 } from '../controllers/registry.js';
-import { serveDefinitions } from '../controllers/crd/crd-serving.js';
-import { LocalLink, type MemberLink } from '../console/member-link.js';
-import type { Recorded } from '../console/recorder.js';
+import { serveCrds } from '../controllers/crd/crd-serving.js';
+import { LocalMemberLink, type MemberLink } from '../console/member-link.js';
+import type { RecorderSource } from '../console/recorder.js';
 import type { Config } from '../flags/config.js';
 import type { LocalClient } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
-import { firstAddress, servingHosts } from '../pki/serving-sans.js';
-import { signerWith, type Pki } from '../pki/pki.js';
+import { firstAddress, servingSans } from '../pki/serving-sans.js';
+import { createCsrSigner, type Pki } from '../pki/pki.js';
 import { localClient } from '../rest/local-client.js';
 import type { RestDeps } from '../rest/rest-deps.js';
 import { detectLayout } from '../storage/detect-layout.js';
 import { Timeline } from '../storage/revision-timeline.js';
 import { systemClock, Trace } from '../../store/index.js';
-import { chooseAdmission } from './admission/enabled-plugins.js';
+import { loadAdmissionSetup } from './admission/enabled-plugins.js';
 import { createApi } from './create-api.js';
-import { chosenControllers } from './enabled-controllers.js';
-import { StartingPoint } from './initial-objects/reset.js';
-import type { Ground, Surroundings } from './server-context.js';
-import { Lifetime } from './shutdown-stack.js';
+import { enabledControllers } from './enabled-controllers.js';
+import { ResetPoint } from './initial-objects/reset.js';
+import type { ServerContext, ServerDeps } from './server-context.js';
+import { ShutdownStack } from './shutdown-stack.js';
 import { openAuditLog } from './serving/audit-file.js';
 import {
   openConsole,
   recordedOf,
-  type ConsoleChoice,
+  type OpenConsoleOptions,
   type OpenedConsole,
 } from './serving/console.js';
 import { serveEtcdClients } from './serving/etcd-listener.js';
 import { serveApi, type ServedApi } from './serving/serve-api.js';
 import { openEncryption } from './storage-backend/encryption.js';
 import { openStore } from './storage-backend/open-store.js';
-import { MemberRemoved } from './storage-backend/types.js';
-import { isPassing, untilStoreAnswers } from './storage-backend/read-retry-store.js';
-import { findIn, openAccountTokens } from './auth/service-account-keys.js';
+import { MemberRemovedError } from './storage-backend/types.js';
+import {
+  isTransientStoreError,
+  retryUntilStoreAvailable,
+} from './storage-backend/read-retry-store.js';
+import { createObjectFinder, openServiceAccountTokens } from './auth/service-account-keys.js';
 import { openAuthorizers } from './auth/authorizers.js';
 import {
   readCredentials,
-  refuseClientsAsProxies,
+  assertDistinctProxyCas,
   type Credentials,
 } from './certs/credential-files.js';
-import { keepKubeconfig, placeOfKubeconfig } from './certs/kubeconfig-file.js';
+import { saveKubeconfig, resolveKubeconfigPath } from './certs/kubeconfig-file.js';
 import { Kubeconfigs } from './certs/kubeconfigs.js';
-import { tellPowerless } from './auth/unbound-token-users.js';
-import { OwnPki, renewWhileRunning } from './certs/rotation.js';
-import { openSignIn } from './auth/authenticators.js';
-import { openTrust, type Trust } from './certs/ca-bundle.js';
+import { warnAboutUnboundUsers } from './auth/unbound-token-users.js';
+import { RenewablePki, startCertificateRotation } from './certs/rotation.js';
+import { createAuthenticators } from './auth/authenticators.js';
+import { openCaBundle, type CaBundle } from './certs/ca-bundle.js';
 
 export interface RunningServer {
   readonly url: string;
@@ -68,7 +71,7 @@ export interface RunningServer {
   /**
    * Captures the current state for a later reset. Returns undefined unless the store is in memory.
    */
-  startingPoint(): Promise<StartingPoint> | undefined;
+  captureResetPoint(): Promise<ResetPoint> | undefined;
   /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
   /**
@@ -79,11 +82,11 @@ export interface RunningServer {
   /** Emits the trace events of every request. */
   readonly trace: Trace;
   /** The state that the console and /debug/trace observe. */
-  readonly recorded: Recorded;
+  readonly recorded: RecorderSource;
   /** The console's connection to this member, for observing it and injecting faults. */
   readonly link: MemberLink;
   /** Starts the web console. */
-  openConsole(options: ConsoleChoice): Promise<OpenedConsole>;
+  openConsole(options: OpenConsoleOptions): Promise<OpenedConsole>;
   /**
    * Lists the requests that ran at or after the monotonic time `sinceMs`, longest first, as `PATCH
    * /path`.
@@ -93,12 +96,12 @@ export interface RunningServer {
   stop(): Promise<void>;
 }
 
-const unlessGiven: Surroundings = {
+const defaultDeps: ServerDeps = {
   clock: systemClock,
   random: Math.random,
   log: () => undefined,
-  tellCluster: () => undefined,
-  tellWarning: () => undefined,
+  onClusterEvent: () => undefined,
+  onWarning: () => undefined,
 };
 
 /**
@@ -113,25 +116,25 @@ const unlessGiven: Surroundings = {
 export async function startServer(
   config: Config,
   signal?: AbortSignal,
-  given: Partial<Surroundings> = {},
+  overrides: Partial<ServerDeps> = {},
 ): Promise<RunningServer> {
-  const surroundings = { ...unlessGiven, ...given };
-  const trace = new Trace(surroundings.clock);
+  const serverDeps = { ...defaultDeps, ...overrides };
+  const trace = new Trace(serverDeps.clock);
   const credentials = await readCredentials(config);
-  const admissionChoice = await chooseAdmission(config);
-  const lifetime = new Lifetime();
+  const admissionChoice = await loadAdmissionSetup(config);
+  const lifetime = new ShutdownStack();
   try {
-    const encrypted = await openEncryption(config, { ...surroundings, signal: lifetime.signal });
-    const opened = await openStore(config, { ...surroundings, trace, signal });
-    lifetime.closesLater(() => opened.store.close());
+    const encrypted = await openEncryption(config, { ...serverDeps, signal: lifetime.signal });
+    const opened = await openStore(config, { ...serverDeps, trace, signal });
+    lifetime.defer(() => opened.store.close());
     const starting = signal ? AbortSignal.any([signal, lifetime.signal]) : lifetime.signal;
-    const timeline = new Timeline(surroundings.clock);
-    const read = { credentials, admissionChoice, encrypted };
-    const ground = { ...surroundings, ...opened, ...read, trace, lifetime, starting, timeline };
+    const timeline = new Timeline(serverDeps.clock);
+    const read = { credentials, admissionSetup: admissionChoice, encrypted };
+    const context = { ...serverDeps, ...opened, ...read, trace, lifetime, starting, timeline };
     const removed = opened.removed.then(() => {
-      throw new MemberRemoved();
+      throw new MemberRemovedError();
     });
-    return await Promise.race([serve(config, ground), opened.failed, removed]);
+    return await Promise.race([serve(config, context), opened.failed, removed]);
   } catch (error) {
     await lifetime.end();
     throw error;
@@ -139,65 +142,70 @@ export async function startServer(
 }
 
 /** Existing keys decide the layout. `--storage-layout` applies to a new store. */
-async function withDetectedLayout(config: Config, ground: Ground): Promise<Config> {
-  if (ground.inMemory) return config;
-  const detect = () => detectLayout(ground.store, config.keyRoot, config.storageLayout);
+async function withDetectedLayout(config: Config, context: ServerContext): Promise<Config> {
+  if (context.inMemory) return config;
+  const detect = () => detectLayout(context.store, config.keyRoot, config.storageLayout);
   return {
     ...config,
-    storageLayout: await untilStoreAnswers(detect, ground.clock, ground.starting),
+    storageLayout: await retryUntilStoreAvailable(detect, context.clock, context.starting),
   };
 }
 
-async function serve(config: Config, ground: Ground): Promise<RunningServer> {
-  const { lifetime, credentials } = ground;
+async function serve(config: Config, context: ServerContext): Promise<RunningServer> {
+  const { lifetime, credentials } = context;
   const { signal } = lifetime;
-  const controllers = chosenControllers(config.controllers);
+  const controllers = enabledControllers(config.controllers);
   const pki = await openOwnPki(config);
-  const accountTokens = new AccountTokens(config.accountTokens, ground.clock);
-  const bootstrapTokens = new BootstrapTokens(ground.clock);
+  const accountTokens = new ServiceAccountTokens(config.accountTokens, context.clock);
+  const bootstrapTokens = new BootstrapTokenAuthenticator(context.clock);
   const tokens = [...credentials.tokens, ...(config.bootstrapTokens ? [bootstrapTokens] : [])];
-  const signIn = await openSignIn(config, ground);
-  const proxy = frontProxyOf(config, credentials, pki);
-  const authenticator = new Authenticator(tokens, accountTokens, proxy, signIn.judges);
+  const authenticators = await createAuthenticators(config, context);
+  const proxy = createFrontProxy(config, credentials, pki);
+  const authenticator = new Authenticator(
+    tokens,
+    accountTokens,
+    proxy,
+    authenticators.tokenAuthenticators,
+  );
   if (proxy) trustInitialCas(authenticator, credentials, pki);
-  const authorizers = await openAuthorizers(config.authorization, { ...ground, signal });
+  const authorizers = await openAuthorizers(config.authorization, { ...context, signal });
   const { authorizer, rbac, metrics: authorizationMetrics } = authorizers;
-  const auditLog = await openAuditLog(config, ground);
-  const authentication = { authenticator, accountTokens, signIn };
+  const auditLog = await openAuditLog(config, context);
+  const authentication = { authenticator, accountTokens, authenticators };
   const access = { ...authentication, authorizer, rbac, authorizationMetrics, auditLog };
-  const deps = createApi(await withDetectedLayout(config, ground), ground, access);
-  bootstrapTokens.open(findIn(deps));
-  const trust = await prepare(config, ground, deps, pki, controllers);
+  const deps = createApi(await withDetectedLayout(config, context), context, access);
+  bootstrapTokens.open(createObjectFinder(deps));
+  const caBundle = await prepare(config, context, deps, pki, controllers);
   authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
-  const served = await serveApi(config, ground, deps, access, pki);
+  const served = await serveApi(config, context, deps, access, pki);
   const { url, state, metrics, listener } = served;
-  const kubeconfigPath = await placeOfKubeconfig(config, url);
-  const kubeconfigs = new Kubeconfigs(url, trust, pki);
-  const doors = { listener, authenticator };
-  await trust.serve(doors, () => keepKubeconfig(kubeconfigPath, kubeconfigs.ofAdmin()));
-  renewWhileRunning(config, { ...ground, pki, trust });
-  const options = controllersOptions(config, ground, deps, served, { rootCa: trust, pki });
-  await startControllers(options, ownControllers);
-  await serveEtcdClients(config, ground, pki, trust);
-  void tellPowerless(config, ground, access.rbac);
+  const kubeconfigPath = await resolveKubeconfigPath(config, url);
+  const kubeconfigs = new Kubeconfigs(url, caBundle, pki);
+  const caConsumers = { listener, authenticator };
+  await caBundle.serve(caConsumers, () => saveKubeconfig(kubeconfigPath, kubeconfigs.forAdmin()));
+  startCertificateRotation(config, { ...context, pki, trust: caBundle });
+  const options = controllersOptions(config, context, deps, served, { rootCa: caBundle, pki });
+  await startControllers(options, coreControllers);
+  await serveEtcdClients(config, context, pki, caBundle);
+  void warnAboutUnboundUsers(config, context, access.rbac);
   // No client request depends on the remaining controllers having started.
   void startControllers(options, controllers);
   state.becomeReady();
-  const recorded = recordedOf(config, ground);
-  const link = new LocalLink(recorded);
+  const recorded = recordedOf(config, context);
+  const link = new LocalMemberLink(recorded);
   return {
     url,
     kubeconfigPath,
     kubeconfigs,
-    client: (user) => localClient(deps, user, { tellWarning: ground.tellWarning }),
-    startingPoint: () => ground.inMemory && StartingPoint.take(ground.inMemory, deps.caches),
-    failed: ground.failed,
-    removed: ground.removed,
-    trace: ground.trace,
+    client: (user) => localClient(deps, user, { onAnyWarning: context.onWarning }),
+    captureResetPoint: () => context.inMemory && ResetPoint.take(context.inMemory, deps.caches),
+    failed: context.failed,
+    removed: context.removed,
+    trace: context.trace,
     ...{ recorded, link },
     openConsole: (choice) =>
       openConsole({
-        ...{ ...choice, ground, access, deps, link, kubeconfigPath },
+        ...{ ...choice, ground: context, access, deps, link, kubeconfigPath },
         keyRoot: config.keyRoot,
       }),
     requestsSince: (sinceMs) => metrics.recent.namesSince(sinceMs),
@@ -208,14 +216,14 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   };
 }
 
-function frontProxyOf(
+function createFrontProxy(
   { frontProxy }: Config,
   { proxyAuthorities: authorities, clientAuthorities }: Credentials,
   { authority }: Pki,
 ): FrontProxy | undefined {
   if (authorities.length === 0) return undefined;
   if (frontProxy.allowedNames.length === 0)
-    refuseClientsAsProxies(authorities, [authority, ...clientAuthorities]);
+    assertDistinctProxyCas(authorities, [authority, ...clientAuthorities]);
   return new FrontProxy(frontProxy);
 }
 
@@ -225,40 +233,40 @@ function trustInitialCas(authenticator: Authenticator, credentials: Credentials,
   authenticator.trust([pki.authority, ...clientAuthorities], proxyAuthorities);
 }
 
-const openOwnPki = (config: Config): Promise<OwnPki> =>
-  OwnPki.open({
+const openOwnPki = (config: Config): Promise<RenewablePki> =>
+  RenewablePki.open({
     directory: config.dataDir && join(config.dataDir, 'pki'),
     keep: !config.inMemory,
-    hosts: servingHosts(config.bindAddress, config.serviceIpRanges),
+    hosts: servingSans(config.bindAddress, config.serviceIpRanges),
   });
 
 /** Runs the steps that must precede the first request. Each step waits for a quorum. */
 async function prepare(
   config: Config,
-  ground: Ground,
+  context: ServerContext,
   deps: RestDeps,
   pki: Pki,
   controllers: readonly Controller[],
-): Promise<Trust> {
-  const { clock, lifetime, starting } = ground;
-  const patiently = <T>(step: () => Promise<T>): Promise<T> =>
-    untilStoreAnswers(step, clock, starting);
-  await patiently(() => deps.caches.start(lifetime.signal));
-  const trust = await patiently(() => openTrust(config, ground, deps.layout.root, pki));
-  await patiently(() => openAccountTokens(config, ground, deps));
-  const all = [...ownControllers, ...controllers];
-  const seeds = all.flatMap((each) => each.seeds?.({ rootCa: trust }) ?? []);
-  await patiently(() => bootstrap(deps, seeds));
-  await patiently(() => serveDefinitions(deps, lifetime.signal));
-  return trust;
+): Promise<CaBundle> {
+  const { clock, lifetime, starting } = context;
+  const withRetry = <T>(step: () => Promise<T>): Promise<T> =>
+    retryUntilStoreAvailable(step, clock, starting);
+  await withRetry(() => deps.caches.start(lifetime.signal));
+  const caBundle = await withRetry(() => openCaBundle(config, context, deps.layout.root, pki));
+  await withRetry(() => openServiceAccountTokens(config, context, deps));
+  const all = [...coreControllers, ...controllers];
+  const seeds = all.flatMap((each) => each.seeds?.({ rootCa: caBundle }) ?? []);
+  await withRetry(() => bootstrap(deps, seeds));
+  await withRetry(() => serveCrds(deps, lifetime.signal));
+  return caBundle;
 }
 
 function controllersOptions(
   { serviceIpRanges: serviceRanges, compactEveryMs, eventTtlMs }: Config,
-  { lifetime, leadership, log }: Ground,
+  { lifetime, leadership, log }: ServerContext,
   rest: RestDeps,
   { ip, port }: ServedApi,
-  { rootCa, pki }: { readonly rootCa: Trust; readonly pki: Pki },
+  { rootCa, pki }: { readonly rootCa: CaBundle; readonly pki: Pki },
 ): ControllersOptions {
   const serviceIp = firstAddress(serviceRanges[0] ?? '');
   return {
@@ -266,14 +274,14 @@ function controllersOptions(
     signal: lifetime.signal,
     leadership,
     // Transient store errors are not logged, because the loss of quorum is already reported once.
-    failed: (controller, error, about) => {
-      if (!isPassing(error))
+    onError: (controller, error, about) => {
+      if (!isTransientStoreError(error))
         log('controller failed', { controller, ...(about !== undefined && { about }) }, error);
     },
     compactEveryMs,
     eventTtlMs,
     rootCa,
-    signRequested: signerWith(pki),
+    signRequested: createCsrSigner(pki),
     // The `kubernetes` Service points to the leader, which is known to be up.
     address: serviceIp === undefined ? undefined : { serviceIp, serviceRanges, ip, port },
   };

@@ -7,12 +7,12 @@ import {
   type KubeObject,
   type ObjectMeta,
 } from '../apimachinery/kube-object.js';
-import { parseOwnJson, stringifyJson } from '../apimachinery/json/json.js';
-import { JsonGaps, type InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
+import { parseTrustedJson, stringifyJson } from '../apimachinery/json/json.js';
+import { SplicedDefaults, type DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
-import { sharedText } from '../apimachinery/json/interned.js';
+import { getInternedJson } from '../apimachinery/json/interned.js';
 import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
-import { asReadNow, unreadable } from './decryption-state.js';
+import { retryDecryption, unreadable } from './decryption-state.js';
 
 /** Describes a kind's stored and served representations. */
 export interface ObjectForm {
@@ -23,11 +23,11 @@ export interface ObjectForm {
   /** Converts an object that kube-apiserver stored in another version than `storedApiVersion`. */
   readonly upgrade?: (object: KubeObject) => KubeObject;
   /** Set only if the storage version differs from the served version. */
-  readonly fromStored?: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
+  readonly fromStored?: (object: KubeObject, sharing?: DefaultsSharing) => KubeObject;
   /**
    * Prunes and defaults a stored object in place. Returns false if its bytes can be served as is.
    */
-  readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
+  readonly repair?: (object: KubeObject, sharing?: DefaultsSharing) => boolean;
   /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
   readonly fillZeros?: (object: KubeObject) => boolean;
   readonly toStored?: (object: KubeObject) => KubeObject;
@@ -99,14 +99,14 @@ export class Codec {
 
   /** Served object -> stored bytes. */
   encode(object: KubeObject): Uint8Array {
-    return bytesOf(ordered(this.toStored(object)));
+    return serialize(ordered(this.toStored(object)));
   }
 
   /** Converts stored bytes to a served object. `sharing` avoids copying large defaults. */
-  decode(value: Uint8Array, revision: number, instead?: InsteadOfCopies): KubeObject {
+  decode(value: Uint8Array, revision: number, sharing?: DefaultsSharing): KubeObject {
     const stored = this.upgraded(parseStored(value));
-    const object = this.isSameForm ? stored : this.fromStored(stored, instead);
-    this.form.repair?.(object, instead);
+    const object = this.isSameForm ? stored : this.fromStored(stored, sharing);
+    this.form.repair?.(object, sharing);
     this.form.fillZeros?.(object);
     object.metadata.resourceVersion = String(revision);
     return object;
@@ -136,10 +136,10 @@ export class Codec {
     const fillZeros = mayLackZeros ? this.form.fillZeros : undefined;
     if (repair === undefined && fillZeros === undefined) return this.finishWritten(value, revision);
     const stored = parseStored(value);
-    const gaps = new JsonGaps();
-    const isRepaired = repair?.(stored, gaps) === true;
+    const spliced = new SplicedDefaults();
+    const isRepaired = repair?.(stored, spliced) === true;
     return fillZeros?.(stored) === true || isRepaired
-      ? this.print(stored, revision, gaps)
+      ? this.print(stored, revision, spliced)
       : this.finishWritten(value, revision);
   }
 
@@ -150,8 +150,8 @@ export class Codec {
     const isCompact =
       value[head.length] !== closingBrace && value[value.length - 1] === closingBrace;
     if (!this.isSameForm || !isCompact || !startsWith(value, head)) {
-      const gaps = new JsonGaps();
-      return this.print(this.decode(value, revision, gaps), revision, gaps);
+      const spliced = new SplicedDefaults();
+      return this.print(this.decode(value, revision, spliced), revision, spliced);
     }
     const version = `"resourceVersion":"${revision}",`;
     // Avoid Node's buffer pool, because these long-lived bytes would retain a whole slab.
@@ -166,14 +166,16 @@ export class Codec {
   }
 
   /** Served object -> served bytes, without passing through the store (dry run, nothing written). */
-  print(object: KubeObject, revision: number | undefined, gaps?: JsonGaps): Uint8Array {
+  print(object: KubeObject, revision: number | undefined, spliced?: SplicedDefaults): Uint8Array {
     const metadata: ObjectMeta = { ...object.metadata };
     if (revision === undefined) delete metadata.resourceVersion;
     else metadata.resourceVersion = String(revision);
     const shaped = ordered({ ...object, metadata });
     shaped.kind = this.form.kind;
     if (this.form.keepsVersion !== true) shaped.apiVersion = this.form.apiVersion;
-    return gaps === undefined || gaps.count === 0 ? bytesOf(shaped) : gaps.print(shaped, object);
+    return spliced === undefined || spliced.count === 0
+      ? serialize(shaped)
+      : spliced.print(shaped, object);
   }
 
   /** Served bytes with another resourceVersion: the last state of a deleted object, at the deletion's revision. */
@@ -209,8 +211,8 @@ export class Codec {
     return { ...upgrade(stored), apiVersion };
   }
 
-  private fromStored(stored: KubeObject, instead?: InsteadOfCopies): KubeObject {
-    const object = this.form.fromStored?.(stored, instead) ?? stored;
+  private fromStored(stored: KubeObject, sharing?: DefaultsSharing): KubeObject {
+    const object = this.form.fromStored?.(stored, sharing) ?? stored;
     object.kind = this.form.kind;
     if (this.form.keepsVersion !== true) object.apiVersion = this.form.apiVersion;
     return object;
@@ -218,11 +220,11 @@ export class Codec {
 }
 
 function parseStored(stored: Uint8Array): KubeObject {
-  const value = asReadNow(stored);
+  const value = retryDecryption(stored);
   try {
     const object = isProtobuf(value)
       ? decodeStoredProtobuf(value)
-      : parseOwnJson(decoder.decode(value));
+      : parseTrustedJson(decoder.decode(value));
     if (!isJsonObject(object) || !isJsonObject(object['metadata']))
       throw new Error('the value is not a Kubernetes object');
     return object as KubeObject; // Safe because it has metadata.
@@ -232,9 +234,9 @@ function parseStored(stored: Uint8Array): KubeObject {
 }
 
 /** Serializes an object. A new object's managedFields are half its size and usually interned. */
-function bytesOf(object: KubeObject): Uint8Array {
+function serialize(object: KubeObject): Uint8Array {
   const [entry, ...others] = object.metadata.managedFields ?? [];
-  const fields = entry?.fieldsV1 === undefined ? undefined : sharedText(entry.fieldsV1);
+  const fields = entry?.fieldsV1 === undefined ? undefined : getInternedJson(entry.fieldsV1);
   if (fields === undefined || others.length > 0) return encoder.encode(stringifyJson(object));
   const managedFields = [{ ...entry, fieldsV1: {} }];
   const text = stringifyJson({ ...object, metadata: { ...object.metadata, managedFields } });

@@ -8,29 +8,30 @@ export interface DecryptingStore extends KeyValueStore {
   decrypt?(kv: KeyValue): Uint8Array;
 }
 
-const dated = new WeakSet<Uint8Array>();
-const unread = new WeakMap<Uint8Array, Unread>();
+const stale = new WeakSet<Uint8Array>();
+const failures = new WeakMap<Uint8Array, DecryptionFailure>();
 
-export interface Unread {
+export interface DecryptionFailure {
   readonly why: string;
   /** Decrypts with the current keys. Returns undefined if they have not changed. */
-  readonly openAgain: () => Uint8Array | undefined;
+  readonly retry: () => Uint8Array | undefined;
 }
 
 /** Marks a value that was not encrypted with the current write key. */
-export const noteDated = (value: Uint8Array): void => {
-  dated.add(value);
+export const markStale = (value: Uint8Array): void => {
+  stale.add(value);
 };
 
-export const isDated = (value: Uint8Array): boolean => dated.has(value);
+export const isStaleEncryption = (value: Uint8Array): boolean => stale.has(value);
 
 /** Marks a value that could not be decrypted. */
-export const noteUnread = (value: Uint8Array, note: Unread): void => {
-  unread.set(value, note);
+export const markUndecryptable = (value: Uint8Array, note: DecryptionFailure): void => {
+  failures.set(value, note);
 };
 
 /** Retries a failed decryption, because the keys may have been reloaded since. */
-export const asReadNow = (value: Uint8Array): Uint8Array => unread.get(value)?.openAgain() ?? value;
+export const retryDecryption = (value: Uint8Array): Uint8Array =>
+  failures.get(value)?.retry() ?? value;
 
 /** A stored value cannot be decrypted or decoded. */
 export class UnreadableValue extends ApiError {
@@ -53,14 +54,14 @@ export class UnreadableValue extends ApiError {
 }
 
 export function unreadable(value: Uint8Array, cause: unknown): UnreadableValue {
-  const note = unread.get(value);
+  const note = failures.get(value);
   if (note !== undefined) return new UnreadableValue(note.why, cause, true);
   const parsing = cause instanceof Error ? cause.message : String(cause);
   return new UnreadableValue(isEncrypted(value) ? encryptedMessage : parsing, cause, false);
 }
 
 /** Adds the key to an error of the codec, which sees only values. */
-export const namingKey = (error: unknown, key: string): unknown =>
+export const withStorageKey = (error: unknown, key: string): unknown =>
   error instanceof UnreadableValue ? error.withKey(key) : error;
 
 /** An encrypted value without a note was read by a server that has no encryption configuration. */

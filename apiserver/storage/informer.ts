@@ -3,24 +3,24 @@
 // contents are compared, so that no change or deletion is missed.
 import type { StoredEntry } from './cache/entry.js';
 import type { KnownEntries, WatchCache } from './cache/watch-cache.js';
-import { Slices } from '../../runtime/scheduler/work-budget.js';
-import { pause, type Clock } from '../../store/index.js';
+import { WorkBudget } from '../../runtime/scheduler/work-budget.js';
+import { sleep, type Clock } from '../../store/index.js';
 
 /** A change to an object since the last notification. At least one of the states is set. */
-export interface Told {
+export interface InformerEvent {
   readonly path: string;
   readonly before: StoredEntry | undefined;
   readonly after: StoredEntry | undefined;
 }
 
-export interface Informed {
+export interface InformerOptions {
   /** Returns the kind's current cache, or undefined if the kind is no longer served. */
   readonly cache: () => WatchCache | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  readonly tell: (change: Told) => void;
+  readonly onChange: (change: InformerEvent) => void;
   /** The cost of `onChange` relative to reading the object. Defaults to 1. */
-  readonly effort?: number;
+  readonly costFactor?: number;
 }
 
 export interface Informer {
@@ -32,86 +32,88 @@ export interface Informer {
 
 const retryMs = 500;
 
-export function inform(request: Informed): Informer {
+export function startInformer(request: InformerOptions): Informer {
   let isSynced = (): void => undefined;
   const synced = new Promise<void>((resolve) => {
     isSynced = resolve;
   });
-  const toldAll = (): void => {
+  const onSynced = (): void => {
     isSynced();
   };
-  return { synced, ended: follow(request, toldAll).finally(isSynced) };
+  return { synced, ended: runInformer(request, onSynced).finally(isSynced) };
 }
 
 /** A value written directly to the store may be malformed, and must not block other objects. */
-const unlessUnfit =
-  (tell: Informed['tell']): Informed['tell'] =>
+const ignoreErrors =
+  (onChange: InformerOptions['onChange']): InformerOptions['onChange'] =>
   (change) => {
     try {
-      tell(change);
+      onChange(change);
     } catch {
       // Skip the object.
     }
   };
 
-async function follow(asked: Informed, toldAll: () => void): Promise<void> {
-  const request = { ...asked, tell: unlessUnfit(asked.tell) };
+async function runInformer(options: InformerOptions, onSynced: () => void): Promise<void> {
+  const request = { ...options, onChange: ignoreErrors(options.onChange) };
   const { clock, signal } = request;
-  let last: Last = { known: new Map(), isWhole: true };
+  let last: PreviousState = { known: new Map(), isComplete: true };
   while (!signal.aborted) {
     const cache = request.cache();
     if (cache === undefined) {
-      for (const before of last.known.values()) tellGone(request, before);
+      for (const before of last.known.values()) notifyDeleted(request, before);
       return;
     }
     try {
-      last = await followOnce(request, cache, last, toldAll);
+      last = await listAndWatch(request, cache, last, onSynced);
     } catch {
       // The cache cannot be loaded, for example because the store has no leader.
-      await pause(clock, retryMs, signal);
+      await sleep(clock, retryMs, signal);
     }
   }
 }
 
 /** The contents of a cache when it was reset. */
-interface Last {
+interface PreviousState {
   readonly known: KnownEntries;
   /** Whether all of it had been delivered. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /** Lists and watches until the cache is reset. */
-async function followOnce(
-  request: Informed,
+async function listAndWatch(
+  request: InformerOptions,
   cache: WatchCache,
-  last: Last,
-  toldAll: () => void,
-): Promise<Last> {
-  const { signal, tell } = request;
-  const following = new Following();
+  last: PreviousState,
+  onSynced: () => void,
+): Promise<PreviousState> {
+  const { signal, onChange } = request;
+  const subscription = new Subscription();
   let held: KnownEntries = new Map();
   const end = (known: KnownEntries): void => {
     held = known;
-    following.end();
+    subscription.end();
   };
-  const { entries, stop } = await cache.follow({ changed: tell, lost: end });
+  const { entries, stop } = await cache.follow({ changed: onChange, lost: end });
   const leave = (): void => {
     stop();
-    following.end();
+    subscription.end();
   };
   if (signal.aborted) leave();
   else signal.addEventListener('abort', leave, { once: true });
-  const isWhole = await compare(request, { cache, entries, last, following });
-  if (isWhole) {
-    toldAll();
-    await following.ended;
+  const isComplete = await resync(request, { cache, entries, last, subscription });
+  if (isComplete) {
+    onSynced();
+    await subscription.ended;
   }
   signal.removeEventListener('abort', leave);
-  return isWhole ? { known: held, isWhole } : { known: joined(last.known, held), isWhole };
+  return isComplete
+    ? { known: held, isComplete }
+    : { known: mergeKnown(last.known, held), isComplete };
 }
 
 /** Signals the end of a subscription. An AbortSignal would capture a stack trace for every kind. */
-class Following {
+class Subscription {
   isOver = false;
   readonly ended: Promise<void>;
   #resolve: () => void = () => undefined;
@@ -131,36 +133,36 @@ class Following {
 interface Comparison {
   readonly cache: WatchCache;
   readonly entries: readonly StoredEntry[];
-  readonly last: Last;
-  readonly following: Following;
+  readonly last: PreviousState;
+  readonly subscription: Subscription;
 }
 
 /**
  * Delivers the differences from the previous state incrementally. Concurrent changes are delivered
  * by the subscription. Returns false if it was interrupted.
  */
-async function compare(
-  request: Informed,
-  { cache, entries, last: { known, isWhole }, following }: Comparison,
+async function resync(
+  request: InformerOptions,
+  { cache, entries, last: { known, isComplete }, subscription }: Comparison,
 ): Promise<boolean> {
-  const slices = new Slices();
-  const { effort = 1 } = request;
+  const slices = new WorkBudget();
+  const { costFactor = 1 } = request;
   for (const before of known.values()) {
     await slices.step();
-    if (following.isOver) return false;
-    if (cache.at(before.path) === undefined) tellGone(request, before);
+    if (subscription.isOver) return false;
+    if (cache.at(before.path) === undefined) notifyDeleted(request, before);
   }
   for (const { path, sizeBytes } of entries) {
-    await slices.step(sizeBytes * effort);
-    if (following.isOver) return false;
+    await slices.step(sizeBytes * costFactor);
+    if (subscription.isOver) return false;
     const after = cache.at(path);
     const before = known.get(path);
-    if (after === undefined || (isWhole && before?.revision === after.revision)) continue;
-    const isAnother = before !== undefined && uidOf(before) !== uidOf(after);
-    if (isAnother) tellGone(request, before);
-    request.tell({ path, before: isAnother ? undefined : before, after });
+    if (after === undefined || (isComplete && before?.revision === after.revision)) continue;
+    const isRecreated = before !== undefined && uidOf(before) !== uidOf(after);
+    if (isRecreated) notifyDeleted(request, before);
+    request.onChange({ path, before: isRecreated ? undefined : before, after });
   }
-  return !following.isOver;
+  return !subscription.isOver;
 }
 
 function uidOf(entry: StoredEntry): string | undefined {
@@ -171,13 +173,14 @@ function uidOf(entry: StoredEntry): string | undefined {
   }
 }
 
-const tellGone = ({ tell }: Informed, before: StoredEntry): void => {
-  tell({ path: before.path, before, after: undefined });
+const notifyDeleted = ({ onChange }: InformerOptions, before: StoredEntry): void => {
+  onChange({ path: before.path, before, after: undefined });
 };
 
 /** Merges the state before an interrupted resync with the cache's contents at the interruption. */
-function joined(told: KnownEntries, held: KnownEntries): KnownEntries {
+function mergeKnown(delivered: KnownEntries, held: KnownEntries): KnownEntries {
   const all = new Map<string, StoredEntry>();
-  for (const known of [told, held]) for (const entry of known.values()) all.set(entry.path, entry);
+  for (const known of [delivered, held])
+    for (const entry of known.values()) all.set(entry.path, entry);
   return all;
 }

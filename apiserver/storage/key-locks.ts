@@ -3,9 +3,9 @@
 // therefore need at most two attempts each, instead of one per competitor.
 import { tooManyRequests } from '../apimachinery/api-error.js';
 
-const waitingMax = 10_000;
+const maxWaiters = 10_000;
 
-export class WriteQueues {
+export class KeyLocks {
   /** The waiters behind the current holder, by key. */
   readonly #waiting = new Map<string, (() => void)[]>();
 
@@ -14,17 +14,17 @@ export class WriteQueues {
   }
 
   /** Acquires the lock. Returns undefined if it was free. */
-  join(key: string): Promise<void> | undefined {
+  acquire(key: string): Promise<void> | undefined {
     const waiting = this.#waiting.get(key);
     if (waiting === undefined) {
       this.#waiting.set(key, []);
       return undefined;
     }
-    if (waiting.length >= waitingMax) throw tooManyRequests('too many concurrent writes', 1);
+    if (waiting.length >= maxWaiters) throw tooManyRequests('too many concurrent writes', 1);
     return new Promise((resolve) => waiting.push(resolve));
   }
 
-  leave(key: string): void {
+  release(key: string): void {
     const next = this.#waiting.get(key)?.shift();
     if (next === undefined) this.#waiting.delete(key);
     else next();
@@ -32,35 +32,35 @@ export class WriteQueues {
 }
 
 /** One writer's lock handle. It holds at most one lock at a time, which prevents deadlock. */
-export class Turn {
-  readonly #queues: WriteQueues;
+export class LockHandle {
+  readonly #locks: KeyLocks;
   #key: string | undefined;
 
-  constructor(queues: WriteQueues) {
-    this.#queues = queues;
+  constructor(locks: KeyLocks) {
+    this.#locks = locks;
   }
 
-  isBehindOthers(key: string): boolean {
-    return key !== this.#key && this.#queues.has(key);
+  isHeldByOthers(key: string): boolean {
+    return key !== this.#key && this.#locks.has(key);
   }
 
   /** Acquires the lock only if it is already held. */
-  async comeAfter(key: string): Promise<void> {
-    if (this.#queues.has(key)) await this.take(key);
+  async acquireIfContended(key: string): Promise<void> {
+    if (this.#locks.has(key)) await this.acquire(key);
   }
 
   /** Acquires the lock, releasing any other. Returns true if it had to wait. */
-  async take(key: string): Promise<boolean> {
+  async acquire(key: string): Promise<boolean> {
     if (key === this.#key) return false;
-    this.end();
-    const others = this.#queues.join(key);
+    this.release();
+    const others = this.#locks.acquire(key);
     await others;
     this.#key = key;
     return others !== undefined;
   }
 
-  end(): void {
-    if (this.#key !== undefined) this.#queues.leave(this.#key);
+  release(): void {
+    if (this.#key !== undefined) this.#locks.release(this.#key);
     this.#key = undefined;
   }
 }

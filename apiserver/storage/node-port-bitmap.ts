@@ -4,8 +4,8 @@
 import { internalError } from '../apimachinery/api-error.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { KeyValueStore } from '../../store/index.js';
-import { unchanged, type Guard } from './preconditions.js';
-import { guarded } from './store-errors.js';
+import { requireUnchanged, type WritePrecondition } from './preconditions.js';
+import { mapStoreErrors } from './store-errors.js';
 import { decodeKey, encodeKey } from './store-keys.js';
 import { protobufToJson } from './stored-protobuf.js';
 
@@ -21,7 +21,7 @@ const keyOf = (root: string): string => `${root}/ranges/servicenodeports`;
 
 /** Returns undefined if the bitmap is missing or malformed. */
 async function readBitmap(store: KeyValueStore, root: string): Promise<Bitmap | undefined> {
-  const [kv] = (await guarded(store.range({ key: encodeKey(keyOf(root)) }))).kvs;
+  const [kv] = (await mapStoreErrors(store.range({ key: encodeKey(keyOf(root)) }))).kvs;
   if (kv === undefined) return undefined;
   try {
     // Safe because any other shape throws below or fails the pattern.
@@ -58,7 +58,7 @@ export async function updateBitmap(
   root: string,
   before: readonly number[],
   after: readonly number[],
-): Promise<Guard | undefined> {
+): Promise<WritePrecondition | undefined> {
   const added = after.filter((port) => !before.includes(port));
   const removed = before.filter((port) => !after.includes(port));
   const bitmap = added.length + removed.length > 0 ? await readBitmap(store, root) : undefined;
@@ -83,15 +83,15 @@ export async function updateBitmap(
     data: Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, 'hex').toString('base64'),
   });
   return {
-    ...unchanged({ key, revision }),
+    ...requireUnchanged({ key, revision }),
     also: [{ type: 'put', key: encodeKey(key), value: encodeKey(value) }],
   };
 }
 
 const maxAttempts = 16;
 
-const takenGuard = (key: string, port: number): Guard => ({
-  ...unchanged({ key, revision: 0 }),
+const takenGuard = (key: string, port: number): WritePrecondition => ({
+  ...requireUnchanged({ key, revision: 0 }),
   lost: (_lost, times) =>
     times < maxAttempts ? 'retry' : internalError(`node port ${port} is already allocated`),
 });

@@ -3,38 +3,48 @@
 // as IPs and ports are part of the same transaction, so two objects never hold the same one.
 import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
-import { isFromLongAnswer } from '../apimachinery/json/large-value-marker.js';
+import { isMarkedLarge } from '../apimachinery/json/large-value-marker.js';
 import type { Timeline } from './revision-timeline.js';
 import type { Codec } from './codec.js';
 import {
-  claiming,
+  allocationPrecondition,
   guardedTxn,
-  lossesOf,
-  type Guard,
+  findFailedPreconditions,
+  type WritePrecondition,
   type GuardedWrite,
   type HeldClaim,
-  type Loss,
+  type FailedPrecondition,
 } from './preconditions.js';
 import type { Conversion } from './conversion.js';
-import type { WrittenStore } from './traced-store.js';
-import { largeBytes, laterTurn, shareTurn } from '../../runtime/scheduler/yield.js';
-import { guarded, toApiError } from './store-errors.js';
-import { encodeKey } from './store-keys.js';
-import { isDated, namingKey } from './decryption-state.js';
-import { Turn, WriteQueues } from './key-locks.js';
+import type { WritableStore } from './traced-store.js';
 import {
-  withoutWriting,
-  written,
+  largeObjectBytes,
+  yieldToEventLoop,
+  yieldIfOverBudget,
+} from '../../runtime/scheduler/yield.js';
+import { mapStoreErrors, toApiError } from './store-errors.js';
+import { encodeKey } from './store-keys.js';
+import { isStaleEncryption, withStorageKey } from './decryption-state.js';
+import { LockHandle, KeyLocks } from './key-locks.js';
+import {
+  uncommittedResult,
+  committedResult,
   type Outcome,
   type StoredObject,
-  type Written,
+  type WriteResult,
 } from './write-result.js';
-import { doneFor, StoreError, type KeyValue, type Txn, type TxnResult } from '../../store/index.js';
+import {
+  requestIdKey,
+  StoreError,
+  type KeyValue,
+  type Txn,
+  type TxnResult,
+} from '../../store/index.js';
 
-export type { Outcome, StoredObject, Written } from './write-result.js';
+export type { Outcome, StoredObject, WriteResult } from './write-result.js';
 
 /** Describes where and how one object is stored. */
-export interface ObjectPlace {
+export interface StorageTarget {
   readonly key: string;
   readonly codec: Codec;
   /** Undefined if the codec converts to the storage version itself. */
@@ -44,12 +54,12 @@ export interface ObjectPlace {
   readonly kind: string;
   readonly name: string;
   readonly claims?: ((object: KubeObject) => readonly HeldClaim[]) | undefined;
-  readonly ledger?: Ledger | undefined;
+  readonly ledger?: UsageTracker | undefined;
   /** Updates kube-apiserver's own record of the claims in the same transaction. */
   readonly mirrorClaims?: (
     before: KubeObject | undefined,
     after: KubeObject | undefined,
-  ) => Promise<Guard | undefined>;
+  ) => Promise<WritePrecondition | undefined>;
   /** The size of the object in a real cluster's etcd, for kinds that it stores as protobuf. */
   readonly protobufBytes?: ((object: KubeObject) => number) | undefined;
   /** The lock key, if writes also update a shared object. Defaults to the object's key. */
@@ -60,14 +70,14 @@ export interface ObjectPlace {
  * Returns the quota usage update to commit with a change. `after` is undefined for a deletion, and
  * `guards` are the write's existing preconditions.
  */
-export type Ledger = (
+export type UsageTracker = (
   before: KubeObject | undefined,
   after: KubeObject | undefined,
-  guards: readonly Guard[],
-) => Guard | undefined | Promise<Guard | undefined>;
+  guards: readonly WritePrecondition[],
+) => WritePrecondition | undefined | Promise<WritePrecondition | undefined>;
 
 /** Attaches preconditions to an outcome. */
-export const guardedBy = (guards: readonly Guard[], outcome: Outcome): Outcome => ({
+export const guardedBy = (guards: readonly WritePrecondition[], outcome: Outcome): Outcome => ({
   ...outcome,
   guards,
 });
@@ -89,177 +99,183 @@ export interface WriteOptions {
 }
 
 /** The watch caches. A retry waits until they reflect the write that caused the conflict. */
-export interface Followers {
+export interface RevisionWaiter {
   reached(revision: number): Promise<void>;
 }
 
-interface AskedWrite {
-  readonly place: ObjectPlace;
+interface WriteRequest {
+  readonly target: StorageTarget;
   readonly change: ChangeFunction;
   readonly options: WriteOptions;
 }
 
 /** Each conflict means that another write succeeded. kube-apiserver retries until the timeout. */
-const attemptsMax = 10_000;
+const maxAttempts = 10_000;
 const noValue = new Uint8Array();
 /** etcd's default limit of a request, which is what a real cluster's objects must fit in. */
-export const objectBytesMax = 1.5 * 2 ** 20;
+export const maxObjectBytes = 1.5 * 2 ** 20;
 
 export class ObjectStore {
-  private readonly store: WrittenStore;
-  private readonly followers: Followers;
+  private readonly store: WritableStore;
+  private readonly caches: RevisionWaiter;
   private readonly timeline: Timeline | undefined;
-  private readonly queues = new WriteQueues();
+  private readonly locks = new KeyLocks();
 
-  constructor(store: WrittenStore, followers: Followers, timeline?: Timeline) {
+  constructor(store: WritableStore, caches: RevisionWaiter, timeline?: Timeline) {
     this.store = store;
-    this.followers = followers;
+    this.caches = caches;
     this.timeline = timeline;
   }
 
-  async read(place: ObjectPlace): Promise<StoredObject | undefined> {
-    return (await this.look(place)).found;
+  async read(target: StorageTarget): Promise<StoredObject | undefined> {
+    return (await this.fetchCurrent(target)).found;
   }
 
   /**
    * Throws 409 if the object exists. `make` is rerun only after a precondition or allocation fails.
    */
   async create(
-    place: ObjectPlace,
+    target: StorageTarget,
     make: (attempt: number) => Promise<GuardedWrite> | GuardedWrite,
     options: WriteOptions,
-  ): Promise<Written> {
+  ): Promise<WriteResult> {
     const change: ChangeFunction = async (current, attempt) => {
-      if (current !== undefined) throw alreadyExists(place, place.name);
+      if (current !== undefined) throw alreadyExists(target, target.name);
       return { type: 'put', ...(await make(attempt)) };
     };
-    const asked = { place, change, options: { ...options, isInTurn: true } };
-    return this.inTurn((turn) => this.write(asked, turn, undefined));
+    const request = { target, change, options: { ...options, isInTurn: true } };
+    return this.withLock((lock) => this.write(request, lock, undefined));
   }
 
   async update(
-    place: ObjectPlace,
+    target: StorageTarget,
     change: ChangeFunction,
     options: WriteOptions,
-  ): Promise<Written> {
-    return this.inTurn(async (turn) => {
-      if (options.isInTurn !== true && !options.dryRun) await turn.comeAfter(lineOf(place));
-      return this.write({ place, change, options }, turn, await this.read(place));
+  ): Promise<WriteResult> {
+    return this.withLock(async (lock) => {
+      if (options.isInTurn !== true && !options.dryRun)
+        await lock.acquireIfContended(lockKeyOf(target));
+      return this.write({ target, change, options }, lock, await this.read(target));
     });
   }
 
   /** Runs `work` with a lock handle, also for callers that do their own read-modify-write. */
-  async inTurn<T>(work: (turn: Turn) => Promise<T>): Promise<T> {
-    const turn = new Turn(this.queues);
+  async withLock<T>(work: (lock: LockHandle) => Promise<T>): Promise<T> {
+    const lock = new LockHandle(this.locks);
     try {
-      return await work(turn);
+      return await work(lock);
     } finally {
-      turn.end();
+      lock.release();
     }
   }
 
   private async write(
-    asked: AskedWrite,
-    turn: Turn,
+    request: WriteRequest,
+    lock: LockHandle,
     first: StoredObject | undefined,
-  ): Promise<Written> {
-    const { place, change, options } = asked;
+  ): Promise<WriteResult> {
+    const { target, change, options } = request;
     let current = first;
     let timesLost = 0;
     let renewed: Outcome | undefined;
-    for (let attempt = 0; attempt < attemptsMax; attempt++) {
-      const outcome = renewed ?? settled(place, current, await change(current, attempt));
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+      const outcome = renewed ?? rewriteIfOutdated(target, current, await change(current, attempt));
       if (outcome.type === 'unchanged' || options.dryRun) {
-        if (current === undefined) await this.refuseExisting(place);
-        return withoutWriting(place, current, outcome);
+        if (current === undefined) await this.throwIfExists(target);
+        return uncommittedResult(target, current, outcome);
       }
-      const value = valueOf(place, outcome);
+      const value = valueOf(target, outcome);
       const stored = value instanceof Promise ? await value : value;
       const after = outcome.type === 'put' ? outcome.object : undefined;
-      const entered = place.ledger?.(current?.object, after, outcome.guards ?? []);
-      const also = entered instanceof Promise ? await entered : entered;
+      const usage = target.ledger?.(current?.object, after, outcome.guards ?? []);
+      const also = usage instanceof Promise ? await usage : usage;
       // Queue behind waiting writers, or a fast writer that wins every race would starve them.
-      if (also?.line !== undefined && turn.isBehindOthers(also.line)) {
-        const now = await this.afterOthers(place, turn, also.line);
-        const dated = (outcome.guards ?? []).filter((guard) => guard.renew !== undefined);
+      if (also?.line !== undefined && lock.isHeldByOthers(also.line)) {
+        const now = await this.afterOthers(target, lock, also.line);
+        const stale = (outcome.guards ?? []).filter((guard) => guard.renew !== undefined);
         renewed =
-          now?.revision === current?.revision ? await renew(outcome, dated, also) : undefined;
+          now?.revision === current?.revision ? await renew(outcome, stale, also) : undefined;
         current = now;
         continue;
       }
-      const mirrored = place.mirrorClaims && (await place.mirrorClaims(current?.object, after));
-      const write = planWrite(place, current, outcome, stored, [also, mirrored]);
-      const result = await guarded(this.store.txn(toldBy(options.request, write.txn)));
+      const mirrored = target.mirrorClaims && (await target.mirrorClaims(current?.object, after));
+      const write = planWrite(target, current, outcome, stored, [also, mirrored]);
+      const result = await mapStoreErrors(
+        this.store.txn(withRequestId(options.request, write.txn)),
+      );
       if (result.succeeded) {
         if (options.user !== undefined) this.timeline?.written(result.revision, options.user);
         const { revision } = result;
-        const made = place.conversion === undefined ? write : await asRead(place, write, revision);
-        return written(place, current, made, revision);
+        const committed =
+          target.conversion === undefined ? write : await asRead(target, write, revision);
+        return committedResult(target, current, committed, revision);
       }
-      const losses = lossesOf(write.guards, result);
+      const losses = findFailedPreconditions(write.guards, result);
       if (losses.length > 0) {
         timesLost += 1;
-        refuseLost(losses, timesLost);
+        throwUnlessRetryable(losses, timesLost);
       }
-      const now = await this.nextTry(asked, turn, result, losses);
+      const now = await this.nextTry(request, lock, result, losses);
       const lost = losses.map(({ guard }) => guard);
       renewed = now?.revision === current?.revision ? await renew(outcome, lost, also) : undefined;
       current = now;
     }
-    throw tooManyRequests(`too many concurrent writes to ${place.plural} "${place.name}"`, 1);
+    throw tooManyRequests(`too many concurrent writes to ${target.plural} "${target.name}"`, 1);
   }
 
   /** Acquires the lock on the conflicting key, and returns the current object. */
   private async nextTry(
-    { place, options }: AskedWrite,
-    turn: Turn,
+    { target, options }: WriteRequest,
+    lock: LockHandle,
     result: TxnResult,
-    losses: readonly Loss[],
+    losses: readonly FailedPrecondition[],
   ): Promise<StoredObject | undefined> {
     const lost = losses[0]?.lost[0];
     const hasWaited =
       lost === undefined
-        ? options.isInTurn !== true && (await turn.take(lineOf(place)))
-        : await turn.take('key' in lost ? lost.key : lost.below);
+        ? options.isInTurn !== true && (await lock.acquire(lockKeyOf(target)))
+        : await lock.acquire('key' in lost ? lost.key : lost.below);
     const { found, revision } = hasWaited
-      ? await this.look(place)
-      : { found: await toStored(place, rangeOf(result, 0)), revision: result.revision };
-    if (lost !== undefined) await this.followers.reached(revision);
+      ? await this.fetchCurrent(target)
+      : { found: await toStored(target, rangeOf(result, 0)), revision: result.revision };
+    if (lost !== undefined) await this.caches.reached(revision);
     return found;
   }
 
   /** Acquires the lock, waits for the caches to catch up, and returns the current object. */
   private async afterOthers(
-    place: ObjectPlace,
-    turn: Turn,
+    target: StorageTarget,
+    lock: LockHandle,
     line: string,
   ): Promise<StoredObject | undefined> {
-    await turn.take(line);
-    const { found, revision } = await this.look(place);
-    await this.followers.reached(revision);
+    await lock.acquire(line);
+    const { found, revision } = await this.fetchCurrent(target);
+    await this.caches.reached(revision);
     return found;
   }
 
-  private async look(
-    place: ObjectPlace,
+  private async fetchCurrent(
+    target: StorageTarget,
   ): Promise<{ readonly found: StoredObject | undefined; readonly revision: number }> {
-    const { kvs, revision } = await guarded(this.store.range({ key: encodeKey(place.key) }));
+    const { kvs, revision } = await mapStoreErrors(
+      this.store.range({ key: encodeKey(target.key) }),
+    );
     const [kv] = kvs;
-    const bytes = kv === undefined ? 0 : place.codec.servedBytes(kv.value);
-    const isLarge = bytes > largeBytes;
-    const waits = shareTurn(bytes);
+    const bytes = kv === undefined ? 0 : target.codec.servedBytes(kv.value);
+    const isLarge = bytes > largeObjectBytes;
+    const waits = yieldIfOverBudget(bytes);
     if (waits !== undefined) await waits;
-    const found = isLarge && kv !== undefined ? largeStored(place, kv) : toStored(place, kv);
+    const found = isLarge && kv !== undefined ? decodeLarge(target, kv) : toStored(target, kv);
     return { found: found instanceof Promise ? await found : found, revision };
   }
 
   /** A dry-run create must still fail if the object exists. */
-  private async refuseExisting(place: ObjectPlace): Promise<void> {
-    if ((await this.read(place)) !== undefined) throw alreadyExists(place, place.name);
+  private async throwIfExists(target: StorageTarget): Promise<void> {
+    if ((await this.read(target)) !== undefined) throw alreadyExists(target, target.name);
   }
 }
 
-const lineOf = ({ line, key }: ObjectPlace): string => line ?? key;
+const lockKeyOf = ({ line, key }: StorageTarget): string => line ?? key;
 
 /**
  * Renews stale preconditions, or returns undefined if the whole change must be rerun. `usage` is
@@ -267,39 +283,40 @@ const lineOf = ({ line, key }: ObjectPlace): string => line ?? key;
  */
 async function renew(
   outcome: Outcome,
-  dated: readonly Guard[],
-  entered: Guard | undefined,
+  stale: readonly WritePrecondition[],
+  usage: WritePrecondition | undefined,
 ): Promise<Outcome | undefined> {
-  const lost = new Set(dated);
-  for (const guard of lost) if (guard !== entered && guard.renew === undefined) return undefined;
-  const guards: Guard[] = [];
+  const lost = new Set(stale);
+  for (const guard of lost) if (guard !== usage && guard.renew === undefined) return undefined;
+  const guards: WritePrecondition[] = [];
   for (const guard of outcome.guards ?? [])
     guards.push(lost.has(guard) ? ((await guard.renew?.()) ?? guard) : guard);
   return { ...outcome, guards };
 }
 
 /** Turns a no-op update into a write if the stored version or encryption key is outdated. */
-function settled(
-  { codec }: ObjectPlace,
+function rewriteIfOutdated(
+  { codec }: StorageTarget,
   current: StoredObject | undefined,
-  asked: Outcome,
+  outcome: Outcome,
 ): Outcome {
-  const isKept = asked.type !== 'unchanged' || asked.object !== undefined || current === undefined;
-  return isKept || (codec.isStoredForm(current.value) && !isDated(current.value))
-    ? asked
-    : { type: 'put', object: current.object, guards: asked.guards ?? [] };
+  const isExplicit =
+    outcome.type !== 'unchanged' || outcome.object !== undefined || current === undefined;
+  return isExplicit || (codec.isStoredForm(current.value) && !isStaleEncryption(current.value))
+    ? outcome
+    : { type: 'put', object: current.object, guards: outcome.guards ?? [] };
 }
 
 interface Write {
   readonly outcome: Exclude<Outcome, { type: 'unchanged' }>;
   readonly value: Uint8Array;
-  readonly guards: readonly Guard[];
+  readonly guards: readonly WritePrecondition[];
   readonly txn: Txn;
 }
 
 /** Returns the bytes to store. */
 function valueOf(
-  { codec, conversion }: ObjectPlace,
+  { codec, conversion }: StorageTarget,
   outcome: Write['outcome'],
 ): Uint8Array | Promise<Uint8Array> {
   if (outcome.type === 'delete') return noValue;
@@ -308,25 +325,25 @@ function valueOf(
 }
 
 function planWrite(
-  place: ObjectPlace,
+  target: StorageTarget,
   current: StoredObject | undefined,
   outcome: Write['outcome'],
   value: Uint8Array,
-  others: readonly (Guard | undefined)[],
+  others: readonly (WritePrecondition | undefined)[],
 ): Write {
-  const key = encodeKey(place.key);
+  const key = encodeKey(target.key);
   const isPut = outcome.type === 'put';
   const isTooLarge =
-    value.length > objectBytesMax &&
-    (place.protobufBytes?.(outcome.object) ?? Infinity) > objectBytesMax;
+    value.length > maxObjectBytes &&
+    (target.protobufBytes?.(outcome.object) ?? Infinity) > maxObjectBytes;
   if (isTooLarge) throw toApiError(new StoreError('request-too-large'));
   const write = isPut ? ({ type: 'put', key, value } as const) : ({ type: 'delete', key } as const);
-  const { claims } = place;
+  const { claims } = target;
   const held = current === undefined ? [] : (claims?.(current.object) ?? []);
-  const wanted = isPut ? (claims?.(outcome.object) ?? []) : [];
+  const desired = isPut ? (claims?.(outcome.object) ?? []) : [];
   const guards = [
     ...(outcome.guards ?? []),
-    ...(claims === undefined ? [] : [claiming(place, held, wanted)]),
+    ...(claims === undefined ? [] : [allocationPrecondition(target, held, desired)]),
     ...others.filter((guard) => guard !== undefined),
   ];
   const txn = guardedTxn(write, current?.revision ?? 0, guards);
@@ -334,18 +351,18 @@ function planWrite(
 }
 
 /** Converts the stored value back, so that the response matches a read, including its defaults. */
-async function asRead(place: ObjectPlace, write: Write, modRevision: number): Promise<Write> {
+async function asRead(target: StorageTarget, write: Write, modRevision: number): Promise<Write> {
   const { outcome, value } = write;
   if (outcome.type === 'delete') return write;
-  const { object = outcome.object } = (await toStored(place, { value, modRevision })) ?? {};
+  const { object = outcome.object } = (await toStored(target, { value, modRevision })) ?? {};
   return { ...write, outcome: { ...outcome, object } };
 }
 
 /** Attaches the request ID for tracing. */
-const toldBy = (request: string | undefined, txn: Txn): Txn =>
-  request === undefined ? txn : { ...txn, [doneFor]: request };
+const withRequestId = (request: string | undefined, txn: Txn): Txn =>
+  request === undefined ? txn : { ...txn, [requestIdKey]: request };
 
-function refuseLost(losses: readonly Loss[], times: number): void {
+function throwUnlessRetryable(losses: readonly FailedPrecondition[], times: number): void {
   for (const { guard, lost } of losses) {
     const verdict = guard.lost(lost, times);
     if (verdict !== 'retry') throw verdict;
@@ -353,15 +370,15 @@ function refuseLost(losses: readonly Loss[], times: number): void {
 }
 
 /** Decodes a large object in an event-loop iteration of its own. */
-async function largeStored(place: ObjectPlace, kv: KeyValue): Promise<StoredObject | undefined> {
-  await laterTurn();
-  const stored = await toStored(place, kv);
-  await laterTurn();
+async function decodeLarge(target: StorageTarget, kv: KeyValue): Promise<StoredObject | undefined> {
+  await yieldToEventLoop();
+  const stored = await toStored(target, kv);
+  await yieldToEventLoop();
   return stored;
 }
 
 function toStored(
-  { codec, conversion, key }: ObjectPlace,
+  { codec, conversion, key }: StorageTarget,
   kv: Pick<KeyValue, 'value' | 'modRevision'> | undefined,
 ): StoredObject | undefined | Promise<StoredObject> {
   if (kv === undefined) return undefined;
@@ -370,13 +387,13 @@ function toStored(
   try {
     read = (conversion?.codec ?? codec).decode(value, revision);
   } catch (error) {
-    throw namingKey(error, key);
+    throw withStorageKey(error, key);
   }
   const rest = { revision, value, sizeBytes: codec.servedBytes(value) };
   if (conversion === undefined) return { object: read, ...rest };
   // A conversion webhook may return a much larger object.
   return conversion.fromStored(read).then((object) => {
-    const sizeBytes = isFromLongAnswer(object) ? Infinity : rest.sizeBytes;
+    const sizeBytes = isMarkedLarge(object) ? Infinity : rest.sizeBytes;
     return { object, ...rest, sizeBytes };
   });
 }

@@ -21,7 +21,7 @@ export interface RangeCondition {
 
 export type Condition = KeyCondition | RangeCondition;
 
-export interface Guard {
+export interface WritePrecondition {
   readonly conditions: readonly Condition[];
   /** Writes to other keys that commit together with the object. */
   readonly also: readonly Op[];
@@ -34,16 +34,16 @@ export interface Guard {
   /**
    * Recomputes this precondition alone when the rest of the write is still valid. Throws to reject.
    */
-  readonly renew?: () => Guard | Promise<Guard>;
+  readonly renew?: () => WritePrecondition | Promise<WritePrecondition>;
 }
 
 export interface GuardedWrite {
   readonly object: KubeObject;
-  readonly guards: readonly Guard[];
+  readonly guards: readonly WritePrecondition[];
 }
 
 /** Requires that the inputs of a decision are unchanged, and retries the write otherwise. */
-export const unchanged = (...conditions: readonly Condition[]): Guard => ({
+export const requireUnchanged = (...conditions: readonly Condition[]): WritePrecondition => ({
   conditions,
   also: [],
   lost: () => 'retry',
@@ -57,28 +57,28 @@ export interface HeldClaim {
 }
 
 /** The number of allocation conflicts after which the error is returned to the client. */
-const claimAttemptsMax = 16;
+const maxClaimAttempts = 16;
 
 /** Acquires the allocations that are newly desired and releases those that no longer are. */
-export function claiming(
+export function allocationPrecondition(
   owner: { readonly group: string; readonly kind: string; readonly name: string },
   held: readonly HeldClaim[],
-  wanted: readonly HeldClaim[],
-): Guard {
+  desired: readonly HeldClaim[],
+): WritePrecondition {
   const heldKeys = new Set(held.map(({ key }) => key));
-  const wantedKeys = new Set(wanted.map(({ key }) => key));
+  const desiredKeys = new Set(desired.map(({ key }) => key));
   const fresh = new Map(
-    wanted.filter(({ key }) => !heldKeys.has(key)).map((claim) => [claim.key, claim]),
+    desired.filter(({ key }) => !heldKeys.has(key)).map((claim) => [claim.key, claim]),
   );
-  const given = held.filter(({ key }) => !wantedKeys.has(key));
+  const released = held.filter(({ key }) => !desiredKeys.has(key));
   return {
     conditions: [...fresh.keys()].map((key) => ({ key, revision: 0 })),
     also: [
       ...[...fresh.values()].map(({ key, value }) => putOf(key, value)),
-      ...given.map(({ key }): Op => ({ type: 'delete', key: encodeKey(key) })),
+      ...released.map(({ key }): Op => ({ type: 'delete', key: encodeKey(key) })),
     ],
     lost: (lost, times) => {
-      if (times < claimAttemptsMax) return 'retry';
+      if (times < maxClaimAttempts) return 'retry';
       const taken = lost.flatMap((condition) =>
         'key' in condition ? (fresh.get(condition.key)?.taken ?? []) : [],
       );
@@ -100,7 +100,7 @@ const putOf = (key: string, value: JsonObject): Op => ({
 export function guardedTxn(
   write: Op & { readonly key: Uint8Array },
   revision: number,
-  guards: readonly Guard[],
+  guards: readonly WritePrecondition[],
 ): Txn {
   const { key } = write;
   const compare: Compare[] = [{ key, target: 'mod', result: 'equal', number: revision }];
@@ -108,9 +108,9 @@ export function guardedTxn(
   const failure: Op[] = [{ type: 'range', key }];
   for (const { conditions, also } of guards) {
     for (const condition of conditions) {
-      const [holds, look] = askAbout(condition);
+      const [holds, probe] = toCompareAndProbe(condition);
       compare.push(holds);
-      failure.push(look);
+      failure.push(probe);
     }
     for (const op of also) success.push(op);
   }
@@ -118,7 +118,7 @@ export function guardedTxn(
 }
 
 /** Returns the comparison for a condition, and a read that shows whether it failed. */
-function askAbout(condition: Condition): [Compare, Op] {
+function toCompareAndProbe(condition: Condition): [Compare, Op] {
   const { revision } = condition;
   if ('key' in condition) {
     const key = encodeKey(condition.key);
@@ -135,13 +135,16 @@ function askAbout(condition: Condition): [Compare, Op] {
   ];
 }
 
-export interface Loss {
-  readonly guard: Guard;
+export interface FailedPrecondition {
+  readonly guard: WritePrecondition;
   readonly lost: readonly Condition[];
 }
 
 /** Returns the preconditions that failed a transaction. It is empty if only the object changed. */
-export function lossesOf(guards: readonly Guard[], { responses }: TxnResult): Loss[] {
+export function findFailedPreconditions(
+  guards: readonly WritePrecondition[],
+  { responses }: TxnResult,
+): FailedPrecondition[] {
   let at = 0;
   return guards
     .map((guard) => ({

@@ -2,35 +2,35 @@
 // recomputed. CRD defaults can turn a small stored object into 500 KB, which the store's limits do
 // not account for. All servers in a process share the cache.
 
-export const keptBytesMax = 32 * 1024 * 1024;
+export const maxCachedBytes = 32 * 1024 * 1024;
 
 /** Growth below this is ignored. Most CRDs' defaults are smaller. */
-const grownBytesMin = 2048;
+const minGrownBytes = 2048;
 
 /**
  * Returns true if the bytes belong in the cache. Otherwise they may live as long as their source.
  */
 export const isGrown = (bytes: number, sourceBytes: number): boolean =>
-  bytes > 2 * sourceBytes + grownBytesMin;
+  bytes > 2 * sourceBytes + minGrownBytes;
 
 /** A cache entry. `bytes` is undefined after eviction. */
-export interface KeptBytes {
+export interface CachedBytes {
   readonly bytes: Uint8Array | undefined;
 }
 
-interface Kept {
+interface CacheSlot {
   bytes: Uint8Array | undefined;
 }
 
-export class KeepingRoom {
-  readonly #bytesMax: number;
+export class SerializationCache {
+  readonly #maxBytes: number;
   /** In insertion order. */
-  readonly #kept = new Set<Kept>();
+  readonly #slots = new Set<CacheSlot>();
   readonly #known = new WeakSet<Uint8Array>();
   #bytes = 0;
 
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
   get sizeBytes(): number {
@@ -45,56 +45,56 @@ export class KeepingRoom {
     return this.#known.has(bytes);
   }
 
-  keep(bytes: Uint8Array): KeptBytes {
-    const kept: Kept = { bytes };
+  keep(bytes: Uint8Array): CachedBytes {
+    const slot: CacheSlot = { bytes };
     this.#known.add(bytes);
-    this.#kept.add(kept);
+    this.#slots.add(slot);
     this.#bytes += bytes.length;
-    for (const oldest of this.#kept) {
-      if (this.#bytes <= this.#bytesMax) break;
-      this.#kept.delete(oldest);
+    for (const oldest of this.#slots) {
+      if (this.#bytes <= this.#maxBytes) break;
+      this.#slots.delete(oldest);
       this.#bytes -= oldest.bytes?.length ?? 0;
       oldest.bytes = undefined;
     }
-    return kept;
+    return slot;
   }
 }
 
-export const keepingRoom = new KeepingRoom(keptBytesMax);
+export const serializationCache = new SerializationCache(maxCachedBytes);
 
 /** Returns lazily computed bytes that are recomputed after eviction. */
-export function remade(make: () => Uint8Array): { readonly bytes: Uint8Array } {
-  let kept: KeptBytes | undefined;
+export function lazyCachedBytes(make: () => Uint8Array): { readonly bytes: Uint8Array } {
+  let slot: CachedBytes | undefined;
   return {
     get bytes() {
-      const known = kept?.bytes;
+      const known = slot?.bytes;
       if (known !== undefined) return known;
-      const made = make();
-      kept = keepingRoom.keep(made);
-      return made;
+      const computed = make();
+      slot = serializationCache.keep(computed);
+      return computed;
     },
   };
 }
 
 /** A watch event's encodings by format. Those much larger than `sourceBytes` can be evicted. */
-export class KeptLines {
-  readonly #paidBytes: number;
-  readonly #lines = new Map<string, KeptBytes>();
+export class FrameCache {
+  readonly #sourceBytes: number;
+  readonly #frames = new Map<string, CachedBytes>();
 
-  constructor(paidBytes: number) {
-    this.#paidBytes = paidBytes;
+  constructor(sourceBytes: number) {
+    this.#sourceBytes = sourceBytes;
   }
 
-  has(form: string): boolean {
-    return this.get(form) !== undefined;
+  has(format: string): boolean {
+    return this.get(format) !== undefined;
   }
 
-  get(form: string): Uint8Array | undefined {
-    return this.#lines.get(form)?.bytes;
+  get(format: string): Uint8Array | undefined {
+    return this.#frames.get(format)?.bytes;
   }
 
-  set(form: string, bytes: Uint8Array): void {
-    const isPaid = !isGrown(bytes.length, this.#paidBytes);
-    this.#lines.set(form, isPaid ? { bytes } : keepingRoom.keep(bytes));
+  set(format: string, bytes: Uint8Array): void {
+    const isSmall = !isGrown(bytes.length, this.#sourceBytes);
+    this.#frames.set(format, isSmall ? { bytes } : serializationCache.keep(bytes));
   }
 }

@@ -14,7 +14,7 @@ import type {
   WatchQuery,
 } from '../../store/index.js';
 
-export abstract class StoreAround implements KeyValueStore {
+export abstract class StoreDecorator implements KeyValueStore {
   protected readonly store: KeyValueStore;
 
   constructor(store: KeyValueStore) {

@@ -4,7 +4,7 @@ import { ApiError, entityTooLarge } from '../apimachinery/api-error.js';
 import { StoreError } from '../../store/index.js';
 
 /** Explains a prolonged loss of quorum, for which an immediate retry is pointless. */
-export class NoMajority extends Error {}
+export class NoQuorumError extends Error {}
 
 export function toApiError(error: unknown): unknown {
   if (!(error instanceof StoreError)) return error;
@@ -44,7 +44,7 @@ export function toApiError(error: unknown): unknown {
 
 function unavailable(error: StoreError): ApiError {
   // Omit retryAfterSeconds, with which kubectl would keep retrying for 90 seconds.
-  if (error.cause instanceof NoMajority)
+  if (error.cause instanceof NoQuorumError)
     return new ApiError(503, 'ServiceUnavailable', error.cause.message, { cause: error });
   return new ApiError(503, 'ServiceUnavailable', error.message, {
     details: { retryAfterSeconds: 1 },
@@ -53,7 +53,7 @@ function unavailable(error: StoreError): ApiError {
 }
 
 /** Awaits a store call and rethrows a StoreError as an ApiError. */
-export async function guarded<T>(call: Promise<T>): Promise<T> {
+export async function mapStoreErrors<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;
   } catch (error) {

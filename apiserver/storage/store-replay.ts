@@ -19,7 +19,7 @@ export type ReplayVisitor = (
   reached: number,
 ) => Promise<'go-on' | 'stop'>;
 
-export async function followFromStore(
+export async function replayFromStore(
   source: ReplaySource,
   after: number,
   signal: AbortSignal,

@@ -2,7 +2,7 @@
 import { ApiError } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Codec } from './codec.js';
-import type { Guard } from './preconditions.js';
+import type { WritePrecondition } from './preconditions.js';
 
 export interface StoredObject {
   readonly object: KubeObject;
@@ -18,16 +18,16 @@ export type Outcome =
   | {
       readonly type: 'put' | 'delete';
       readonly object: KubeObject;
-      readonly guards?: readonly Guard[];
+      readonly guards?: readonly WritePrecondition[];
     }
   /** `guards` apply if the object is rewritten anyway, to update its storage version. */
   | {
       readonly type: 'unchanged';
       readonly object?: KubeObject;
-      readonly guards?: readonly Guard[];
+      readonly guards?: readonly WritePrecondition[];
     };
 
-export interface Written {
+export interface WriteResult {
   readonly type: 'created' | 'updated' | 'deleted' | 'unchanged';
   /** Served bytes. */
   readonly bytes: Uint8Array;
@@ -36,21 +36,21 @@ export interface Written {
 }
 
 /** Describes how the response is serialized. */
-interface Printed {
+interface ResponseEncoding {
   readonly codec: Codec;
   /** Set if the stored bytes are in another version and cannot be served directly. */
   readonly conversion?: unknown;
 }
 
-export function written(
-  { codec, conversion }: Printed,
+export function committedResult(
+  { codec, conversion }: ResponseEncoding,
   current: StoredObject | undefined,
   {
     outcome,
     value,
   }: { readonly outcome: Exclude<Outcome, { type: 'unchanged' }>; readonly value: Uint8Array },
   revision: number,
-): Written {
+): WriteResult {
   const { object } = outcome;
   if (outcome.type === 'delete') {
     // Serialize lazily, because controllers delete many objects without reading the response.
@@ -70,11 +70,11 @@ export function written(
   return { type, bytes, object, revision };
 }
 
-export function withoutWriting(
-  { codec, conversion }: Printed,
+export function uncommittedResult(
+  { codec, conversion }: ResponseEncoding,
   current: StoredObject | undefined,
   outcome: Outcome,
-): Written {
+): WriteResult {
   if (outcome.type === 'unchanged' && current !== undefined && outcome.object === undefined) {
     const { object, revision, value } = current;
     const bytes =

@@ -15,7 +15,7 @@ export interface Framework {
   readonly after?: Hook;
 }
 
-const whatIsDone =
+const concurrentResetWarning =
   'frontdesk: the cluster was reset while another test was running, and its objects were deleted. Tests that run ' +
   'at the same time need testCluster({ resetBetweenTests: false }) and a namespace each: cluster.newNamespace()';
 
@@ -24,14 +24,14 @@ const whatIsDone =
  * otherwise see only a 404. Jest runs no hooks for concurrent tests, so it never resets the cluster
  * for them.
  */
-export function noticeSideBySide({ beforeEach, afterEach }: Framework): void {
+export function warnOnConcurrentTests({ beforeEach, afterEach }: Framework): void {
   if (afterEach === undefined) return;
   let running = 0;
-  let isTold = false;
+  let hasWarned = false;
   beforeEach?.(() => {
-    if (running > 0 && !isTold) {
-      isTold = true;
-      console.warn(whatIsDone);
+    if (running > 0 && !hasWarned) {
+      hasWarned = true;
+      console.warn(concurrentResetWarning);
     }
     running += 1;
   });

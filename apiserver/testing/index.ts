@@ -8,7 +8,7 @@ import {
   type ObjectRef,
   type Stored,
 } from '../index.js';
-import { noticeSideBySide, type Framework } from './framework.js';
+import { warnOnConcurrentTests, type Framework } from './framework.js';
 import { until, untilGone } from './wait-for.js';
 
 /** The options of {@link testCluster}. */
@@ -34,15 +34,15 @@ export interface TestCluster extends Cluster {
    */
   until<T extends object>(
     ref: ObjectRef,
-    isSo?: (object: Stored<T>) => unknown,
-    withinMs?: number,
+    predicate?: (object: Stored<T>) => unknown,
+    timeoutMs?: number,
   ): Promise<Stored<T>>;
   /**
    * Waits until the object no longer exists.
    * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
    * @throws Error on timeout, showing the object, its field managers and its Events.
    */
-  untilGone(ref: ObjectRef, withinMs?: number): Promise<void>;
+  untilGone(ref: ObjectRef, timeoutMs?: number): Promise<void>;
 }
 
 export type { Framework };
@@ -74,12 +74,12 @@ export function testCluster(
     started = await startCluster({ log, ...options });
   });
   if (resetBetweenTests) {
-    noticeSideBySide(framework);
+    warnOnConcurrentTests(framework);
     // Reset before a test, not after it, so that the project's other hooks run on a clean cluster.
     beforeEach(async () => started?.reset());
   }
   afterAll(async () => started?.stop());
-  return onceThere(() => {
+  return createLazyCluster(() => {
     if (started !== undefined) return started;
     throw new Error('the cluster starts before the first test: use it in tests and in their hooks');
   });
@@ -91,8 +91,8 @@ function printWarning({ warning }: LogLine): void {
 }
 
 /** Returns a proxy that forwards to the cluster once it has started, and adds the test helpers. */
-function onceThere(cluster: () => Cluster): TestCluster {
-  const ofTests: Pick<TestCluster, 'newNamespace' | 'until' | 'untilGone'> = {
+function createLazyCluster(cluster: () => Cluster): TestCluster {
+  const helpers: Pick<TestCluster, 'newNamespace' | 'until' | 'untilGone'> = {
     newNamespace: async () => {
       const namespace = {
         apiVersion: 'v1',
@@ -101,12 +101,12 @@ function onceThere(cluster: () => Cluster): TestCluster {
       };
       return (await cluster().client().create(namespace)).metadata.name;
     },
-    until: (ref, isSo, withinMs) => until(cluster().client(), ref, isSo, withinMs),
-    untilGone: (ref, withinMs) => untilGone(cluster().client(), ref, withinMs),
+    until: (ref, predicate, timeoutMs) => until(cluster().client(), ref, predicate, timeoutMs),
+    untilGone: (ref, timeoutMs) => untilGone(cluster().client(), ref, timeoutMs),
   };
-  return new Proxy(ofTests, {
+  return new Proxy(helpers, {
     get(_, name) {
-      if (name in ofTests) return Reflect.get(ofTests, name) as unknown;
+      if (name in helpers) return Reflect.get(helpers, name) as unknown;
       const member = Reflect.get(cluster(), name) as unknown;
       return typeof member === 'function' ? (member.bind(cluster()) as unknown) : member;
     },

@@ -6,57 +6,65 @@ import { ApiError, type LocalClient, type ObjectRef, type Stored } from '../inde
 /**
  * Shorter than the five-second default of test frameworks, so that this error is reported first.
  */
-const patienceMs = 4000;
+const defaultTimeoutMs = 4000;
 
 /** Resolves with the first state of the object that satisfies `predicate`. */
 export async function until<T extends object>(
   client: LocalClient,
   ref: ObjectRef,
-  isSo: (object: Stored<T>) => unknown = () => true,
-  withinMs: number = patienceMs,
+  predicate: (object: Stored<T>) => unknown = () => true,
+  timeoutMs: number = defaultTimeoutMs,
 ): Promise<Stored<T>> {
   let cause: unknown;
   let last: Stored<T> | undefined;
-  for await (const object of states<T>(client, placeOf(ref), AbortSignal.timeout(withinMs))) {
+  for await (const object of states<T>(client, toObjectKey(ref), AbortSignal.timeout(timeoutMs))) {
     last = object;
     cause = undefined;
     if (object === undefined) continue;
     try {
-      if (await isSo(object)) return object;
+      if (await predicate(object)) return object;
     } catch (error) {
       cause = error;
     }
   }
-  const why = cause instanceof Error ? `: ${cause.message}` : '';
-  return fail(client, placeOf(ref), `is not as expected after ${withinMs / 1000} s${why}`, last);
+  const reason = cause instanceof Error ? `: ${cause.message}` : '';
+  return fail(
+    client,
+    toObjectKey(ref),
+    `is not as expected after ${timeoutMs / 1000} s${reason}`,
+    last,
+  );
 }
 
 export async function untilGone(
   client: LocalClient,
   ref: ObjectRef,
-  withinMs: number = patienceMs,
+  timeoutMs: number = defaultTimeoutMs,
 ): Promise<void> {
   let last: Stored<object> | undefined;
-  for await (last of states(client, placeOf(ref), AbortSignal.timeout(withinMs))) {
+  for await (last of states(client, toObjectKey(ref), AbortSignal.timeout(timeoutMs))) {
     if (last === undefined) return;
   }
-  await fail(client, placeOf(ref), `is still there after ${withinMs / 1000} s`, last);
+  await fail(client, toObjectKey(ref), `is still there after ${timeoutMs / 1000} s`, last);
 }
 
 async function fail(
   client: LocalClient,
-  place: Place,
+  key: ObjectKey,
   what: string,
   last: Stored<object> | undefined,
 ): Promise<never> {
-  const found = last === undefined ? await neighbours(client, place) : await state(client, last);
-  throw new Error(`${place.kind} ${place.name} ${what}\n${found}`);
+  const found =
+    last === undefined
+      ? await describeAlternatives(client, key)
+      : await describeObject(client, last);
+  throw new Error(`${key.kind} ${key.name} ${what}\n${found}`);
 }
 
 /** Yields the object's current state and every later one, or undefined while it does not exist. */
 async function* states<T>(
   client: LocalClient,
-  { name, ...kind }: Place,
+  { name, ...kind }: ObjectKey,
   signal: AbortSignal,
 ): AsyncGenerator<Stored<T> | undefined> {
   const fieldSelector = `metadata.name=${name}`;
@@ -75,20 +83,20 @@ async function* states<T>(
   }
 }
 
-interface Place {
+interface ObjectKey {
   readonly apiVersion: string;
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
 }
 
-function placeOf(ref: ObjectRef): Place {
+function toObjectKey(ref: ObjectRef): ObjectKey {
   const { apiVersion = '', kind = '' } = ref;
   const { name = '', namespace = 'default' } = 'name' in ref ? ref : (ref.metadata ?? {});
   return { apiVersion, kind, namespace, name };
 }
 
-async function state(client: LocalClient, object: Stored<object>): Promise<string> {
+async function describeObject(client: LocalClient, object: Stored<object>): Promise<string> {
   const { managedFields = [], ...metadata } = object.metadata;
   const writers = managedFields.map(({ manager = '', subresource, time = '' }) =>
     [time, manager, subresource ?? ''].join(' ').trim(),
@@ -111,11 +119,14 @@ interface Event {
   readonly message: string;
 }
 
-const namesMax = 20;
+const maxListedNames = 20;
 
 /** Lists existing objects of the kind, to reveal a typo or a wrong namespace. */
-async function neighbours(client: LocalClient, { apiVersion, kind }: Place): Promise<string> {
-  const { items } = await client.list({ apiVersion, kind }, { limit: namesMax });
+async function describeAlternatives(
+  client: LocalClient,
+  { apiVersion, kind }: ObjectKey,
+): Promise<string> {
+  const { items } = await client.list({ apiVersion, kind }, { limit: maxListedNames });
   const names = items.map(({ metadata: { namespace, name } }) =>
     namespace === undefined ? name : `${namespace}/${name}`,
   );

@@ -16,9 +16,9 @@ import {
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import { detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
 import { BatchSpanProcessor, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace';
-import { Journeys, type Journey } from '../console/request-spans.js';
-import { Recorder, type Recorded } from '../console/recorder.js';
-import { routeOf } from './route.js';
+import { RequestSpanCollector, type RequestTrace } from '../console/request-spans.js';
+import { Recorder, type RecorderSource } from '../console/recorder.js';
+import { spanNameForRoute } from './route.js';
 import type { TracingConfig } from './tracing-config.js';
 
 export interface SpanExport {
@@ -26,17 +26,22 @@ export interface SpanExport {
   close(): Promise<void>;
 }
 
-interface ExportParts {
-  readonly recorded: Recorded;
+interface SpanExportDeps {
+  readonly recorded: RecorderSource;
   readonly config: TracingConfig;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
   /** Called for the first failure in a series of failed exports. */
-  readonly tellFailure: (error: unknown) => void;
+  readonly onExportError: (error: unknown) => void;
 }
 
 /** Starts recording requests and exporting their spans. */
-export function exportSpans({ recorded, config, random, tellFailure }: ExportParts): SpanExport {
+export function exportSpans({
+  recorded,
+  config,
+  random,
+  onExportError,
+}: SpanExportDeps): SpanExport {
   const { endpoint, samplingRate } = config;
   const exporter = new OTLPTraceExporter({
     url: endpoint.startsWith('unix:') ? endpoint : `http://${endpoint}`,
@@ -49,25 +54,28 @@ export function exportSpans({ recorded, config, random, tellFailure }: ExportPar
         'service.instance.id': recorded.name,
       }),
     ),
-    spanProcessors: [new BatchSpanProcessor({ exporter: heard(exporter, tellFailure) })],
+    spanProcessors: [
+      new BatchSpanProcessor({ exporter: withErrorReporting(exporter, onExportError) }),
+    ],
   });
   const tracer = provider.getTracer('frontdesk');
   /** The IDs of requests that were selected by random sampling. */
-  const picked = new Set<string>();
-  const journeys = new Journeys((journey) => {
-    const isPicked = picked.delete(journey.request.id);
-    const { trace: client } = journey;
-    if (client?.isParent === true ? client.isSampled : isPicked) toSpans(tracer, journey);
+  const sampledIds = new Set<string>();
+  const collector = new RequestSpanCollector((requestTrace) => {
+    const isRandomlySampled = sampledIds.delete(requestTrace.request.id);
+    const { trace: client } = requestTrace;
+    if (client?.isParent === true ? client.isSampled : isRandomlySampled)
+      toSpans(tracer, requestTrace);
   });
   const recorder = new Recorder(
     recorded,
-    (facts) => {
-      for (const fact of facts) journeys.hear(fact);
+    (events) => {
+      for (const event of events) collector.handleEvent(event);
     },
     ({ id, parent }) => {
-      const isPicked = random() < samplingRate;
-      if (isPicked) picked.add(id);
-      return isPicked || parent?.isSampled === true;
+      const isRandomlySampled = random() < samplingRate;
+      if (isRandomlySampled) sampledIds.add(id);
+      return isRandomlySampled || parent?.isSampled === true;
     },
   );
   return {
@@ -79,13 +87,16 @@ export function exportSpans({ recorded, config, random, tellFailure }: ExportPar
 }
 
 /** Wraps an exporter to report failures. Consecutive failures are reported once. */
-function heard(exporter: SpanExporter, tellFailure: (error: unknown) => void): SpanExporter {
+function withErrorReporting(
+  exporter: SpanExporter,
+  onExportError: (error: unknown) => void,
+): SpanExporter {
   let isFailing = false;
   return {
     export(spans, done) {
       exporter.export(spans, (result) => {
         const hasFailed = result.error !== undefined;
-        if (hasFailed && !isFailing) tellFailure(result.error);
+        if (hasFailed && !isFailing) onExportError(result.error);
         isFailing = hasFailed;
         done(result);
       });
@@ -96,27 +107,27 @@ function heard(exporter: SpanExporter, tellFailure: (error: unknown) => void): S
 }
 
 /** Creates a span for the request and a child span for each of its steps. */
-function toSpans(tracer: Tracer, journey: Journey): void {
-  const { request, steps, endMs, code = 0, message } = journey;
-  const client = clientOf(journey);
-  const isParent = journey.trace?.isParent === true;
+function toSpans(tracer: Tracer, requestTrace: RequestTrace): void {
+  const { request, steps, endMs, code = 0, message } = requestTrace;
+  const client = clientSpanContext(requestTrace);
+  const isParent = requestTrace.trace?.isParent === true;
   const context = client && isParent ? trace.setSpanContext(ROOT_CONTEXT, client) : ROOT_CONTEXT;
   const options = {
     kind: SpanKind.SERVER,
     startTime: request.at,
-    attributes: attributesOf(journey),
+    attributes: spanAttributes(requestTrace),
     ...(client && !isParent && { links: [{ context: client }] }),
   };
-  const span = tracer.startSpan(routeOf(request), options, context);
+  const span = tracer.startSpan(spanNameForRoute(request), options, context);
   if (code >= 500)
     span.setStatus({ code: SpanStatusCode.ERROR, ...(message !== undefined && { message }) });
-  const within: Context = trace.setSpan(context, span);
+  const childContext: Context = trace.setSpan(context, span);
   for (const { name, fromMs, toMs } of steps)
-    tracer.startSpan(name, { startTime: fromMs }, within).end(toMs);
+    tracer.startSpan(name, { startTime: fromMs }, childContext).end(toMs);
   span.end(endMs);
 }
 
-function clientOf({ trace: client }: Journey): SpanContext | undefined {
+function clientSpanContext({ trace: client }: RequestTrace): SpanContext | undefined {
   if (client === undefined) return undefined;
   const { traceId, spanId, isSampled, state } = client;
   return {
@@ -130,13 +141,13 @@ function clientOf({ trace: client }: Journey): SpanContext | undefined {
  * Attribute names follow the OpenTelemetry semantic conventions where those define one. `audit-id`
  * is kube-apiserver's name.
  */
-function attributesOf({
+function spanAttributes({
   request,
   user,
   code,
   key,
   revision,
-}: Journey): Record<string, string | number> {
+}: RequestTrace): Record<string, string | number> {
   const [path = '', query] = request.path.split(/\?(.*)/s);
   return {
     'http.request.method': request.method,

@@ -6,8 +6,8 @@ import { parseRequestInfo, type RequestInfo } from '../http/filters/request-info
  * Returns a name such as `GET /api/v1/namespaces/{:namespace}/pods/{:name}`, or only the method for
  * a non-resource request.
  */
-export function routeOf({ method, path }: { method: string; path: string }): string {
-  const info = infoOf(method, path);
+export function spanNameForRoute({ method, path }: { method: string; path: string }): string {
+  const info = tryParseRequestInfo(method, path);
   if (info?.type !== 'resource') return method;
   const { group, version, namespace, plural, name, subresource } = info;
   return [
@@ -19,10 +19,10 @@ export function routeOf({ method, path }: { method: string; path: string }): str
   ].join('/');
 }
 
-function infoOf(method: string, path: string): RequestInfo | undefined {
-  const [bare = '', search = ''] = path.split(/\?(.*)/s);
+function tryParseRequestInfo(method: string, path: string): RequestInfo | undefined {
+  const [pathname = '', search = ''] = path.split(/\?(.*)/s);
   try {
-    return parseRequestInfo(method, bare, search);
+    return parseRequestInfo(method, pathname, search);
   } catch {
     // The path is malformed, and the request was rejected for that reason.
     return undefined;

@@ -5,7 +5,7 @@ import { UsageError } from '../flags/config.js';
 import {
   readConfigFile,
   struct,
-  versionsOfConfig,
+  configApiVersions,
   type ConfigKind,
 } from '../apimachinery/config-file.js';
 import { decodeText } from '../apimachinery/text-encoding.js';
@@ -20,7 +20,7 @@ export interface TracingConfig {
 }
 
 const configuration: ConfigKind = {
-  kinds: { TracingConfiguration: versionsOfConfig('v1alpha1', 'v1beta1', 'v1') },
+  kinds: { TracingConfiguration: configApiVersions('v1alpha1', 'v1beta1', 'v1') },
   shape: struct('TracingConfiguration', { endpoint: 'any', samplingRatePerMillion: 'any' }),
 };
 const perMillion = 1_000_000;
@@ -28,26 +28,29 @@ const perMillion = 1_000_000;
 /** @throws UsageError if the file is unreadable or invalid. */
 export async function readTracingConfig(path: string): Promise<TracingConfig> {
   try {
-    return tracingConfig(decodeText(await readFile(path)));
+    return parseTracingConfig(decodeText(await readFile(path)));
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`--tracing-config-file ${path}: ${why}`);
+    const message = error instanceof Error ? error.message : String(error);
+    throw new UsageError(`--tracing-config-file ${path}: ${message}`);
   }
 }
 
 /** @throws Error if the configuration is invalid. */
-export function tracingConfig(text: string): TracingConfig {
+export function parseTracingConfig(text: string): TracingConfig {
   const { endpoint, samplingRatePerMillion: rate = 0 } = readConfigFile(text, configuration);
   if (typeof rate !== 'number' || !Number.isInteger(rate) || rate < 0 || rate > perMillion)
     throw new Error('samplingRatePerMillion must be a whole number from 0 to 1000000');
-  return { endpoint: targetOf(endpoint ?? 'localhost:4317'), samplingRate: rate / perMillion };
+  return {
+    endpoint: parseGrpcTarget(endpoint ?? 'localhost:4317'),
+    samplingRate: rate / perMillion,
+  };
 }
 
 /**
  * Normalizes a gRPC target. An address without a scheme is equivalent to `dns://`
  * (grpc/doc/naming.md).
  */
-function targetOf(endpoint: unknown): string {
+function parseGrpcTarget(endpoint: unknown): string {
   const [, scheme = 'dns', rest = ''] =
     typeof endpoint === 'string' ? (/^(?:([\w-]+):\/\/)?(.+)$/.exec(endpoint) ?? []) : [];
   if (rest === '') throw new Error('endpoint must be an address, such as localhost:4317');

@@ -3,26 +3,26 @@
 import { setMaxListeners } from 'node:events';
 
 /** Runs `work` with a signal that aborts when any of `signals` does, with the same reason. */
-export async function withEnds<T>(
-  ends: readonly AbortSignal[],
+export async function withAnySignal<T>(
+  signals: readonly AbortSignal[],
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const over = new AbortController();
-  const stops = ends.map((signal) => {
-    const end = (): void => {
-      over.abort(signal.reason);
+  const combined = new AbortController();
+  const cleanups = signals.map((signal) => {
+    const onAbort = (): void => {
+      combined.abort(signal.reason);
     };
     // Many concurrent calls may listen to one signal, which is not a leak.
     setMaxListeners(0, signal);
-    signal.addEventListener('abort', end, { once: true });
-    if (signal.aborted) end();
+    signal.addEventListener('abort', onAbort, { once: true });
+    if (signal.aborted) onAbort();
     return () => {
-      signal.removeEventListener('abort', end);
+      signal.removeEventListener('abort', onAbort);
     };
   });
   try {
-    return await work(over.signal);
+    return await work(combined.signal);
   } finally {
-    for (const stop of stops) stop();
+    for (const cleanup of cleanups) cleanup();
   }
 }

@@ -4,14 +4,14 @@
 import { ApiError, tooManyRequests } from '../apimachinery/api-error.js';
 
 /** The memory limit for all queued calls, which legitimate load does not reach. */
-const waitingBytesMax = 256 * 1024 * 1024;
+const maxQueuedBytes = 256 * 1024 * 1024;
 /** The fixed overhead charged for each queued call. */
-const bytesBeside = Math.floor(waitingBytesMax / 10_000);
+const callOverheadBytes = Math.floor(maxQueuedBytes / 10_000);
 /**
  * The limit on calls admitted after waiting too long. It is doubled for keys that have no such call
  * yet.
  */
-const overdueMax = 256;
+const maxOverdueCalls = 256;
 const retryAfterSeconds = 1;
 /**
  * The limiter counts as stuck if no slot was released for this long. Until then waiting is better,
@@ -19,23 +19,23 @@ const retryAfterSeconds = 1;
  */
 const stuckMs = 1_000;
 
-export interface Wait {
+export interface AcquireOptions {
   /** The memory that the call retains while it is queued. */
   readonly bytes?: number;
   /**
    * After this time the call is admitted even without a free slot. If undefined, it waits for one.
    */
-  readonly patienceMs?: number | undefined;
+  readonly maxWaitMs?: number | undefined;
 }
 
-interface Waiting {
+interface Waiter {
   readonly bytes: number;
-  readonly go: () => void;
-  readonly refuse: (why: Error) => void;
+  readonly admit: () => void;
+  readonly fail: (error: Error) => void;
 }
 
-interface Line {
-  readonly waiting: Set<Waiting>;
+interface WaitQueue {
+  readonly waiting: Set<Waiter>;
   bytes: number;
 }
 
@@ -43,50 +43,50 @@ interface Line {
  * Returns true if a call was rejected because the queue was full. The webhook did not fail, so this
  * error must never fail open.
  */
-export const isTurnedAway = (error: unknown): error is ApiError =>
+export const isQueueFull = (error: unknown): error is ApiError =>
   error instanceof ApiError && error.reason === 'TooManyRequests';
 
 /** Counts active calls by fairness key. */
-class Calls {
-  readonly #of = new Map<string, number>();
+class ActiveCalls {
+  readonly #countByKey = new Map<string, number>();
   count = 0;
 
-  has(whom: string): boolean {
-    return this.#of.has(whom);
+  has(key: string): boolean {
+    return this.#countByKey.has(key);
   }
 
-  change(whom: string, by: 1 | -1): void {
+  change(key: string, by: 1 | -1): void {
     this.count += by;
-    const left = (this.#of.get(whom) ?? 0) + by;
-    if (left === 0) this.#of.delete(whom);
-    else this.#of.set(whom, left);
+    const remaining = (this.#countByKey.get(key) ?? 0) + by;
+    if (remaining === 0) this.#countByKey.delete(key);
+    else this.#countByKey.set(key, remaining);
   }
 }
 
-export class Lane {
+export class ConcurrencyLimiter {
   readonly #max: number;
-  readonly #withBesideMax: number;
-  readonly #inside = new Calls();
+  readonly #maxWithOverflow: number;
+  readonly #active = new ActiveCalls();
   /** Calls admitted after waiting too long. They use neither regular nor overflow slots. */
-  readonly #overdue = new Calls();
+  readonly #overdue = new ActiveCalls();
   #waitingBytes = 0;
   /** The number of regular slots released so far, which is used to detect progress. */
-  #left = 0;
+  #releaseCount = 0;
   /** True if no regular slot has been released for `stuckMs`. */
   #isStuck = false;
   /** Keys with a pending check for whether the limiter is stuck. */
   readonly #watched = new Set<string>();
   /** The FIFO queue of each key. The first queue is served next. */
-  readonly #lines = new Map<string, Line>();
+  readonly #queues = new Map<string, WaitQueue>();
 
   /** `maxOverflow` is the number of overflow slots. Each key can use at most one. */
-  constructor(max: number, besideMax = 0) {
+  constructor(max: number, maxOverflow = 0) {
     this.#max = max;
-    this.#withBesideMax = max + besideMax;
+    this.#maxWithOverflow = max + maxOverflow;
   }
 
   get isEmpty(): boolean {
-    return this.#inside.count + this.#overdue.count === 0;
+    return this.#active.count + this.#overdue.count === 0;
   }
 
   /**
@@ -94,138 +94,143 @@ export class Lane {
    * signal's reason, or with an `isQueueFull` error if the queues exceed their memory limit and
    * this key holds the most.
    */
-  async enter(signal: AbortSignal, whom = '', { bytes = 0, patienceMs }: Wait = {}): Promise<void> {
+  async acquire(
+    signal: AbortSignal,
+    key = '',
+    { bytes = 0, maxWaitMs }: AcquireOptions = {},
+  ): Promise<void> {
     signal.throwIfAborted();
-    if (this.#inside.count < this.#max || (this.#isStuck && this.#hasRoomFor(whom))) {
-      this.#inside.change(whom, 1);
+    if (this.#active.count < this.#max || (this.#isStuck && this.#hasCapacityFor(key))) {
+      this.#active.change(key, 1);
       return;
     }
     await new Promise<void>((resolve, reject) => {
-      const giveUp = (): void => {
-        this.#drop(whom, waiting);
+      const onAbort = (): void => {
+        this.#drop(key, waiting);
         reject(signal.reason as Error); // Safe because this server aborts signals only with Errors.
       };
-      const waiting: Waiting = {
-        bytes: bytes + bytesBeside,
-        go: () => {
-          signal.removeEventListener('abort', giveUp);
+      const waiting: Waiter = {
+        bytes: bytes + callOverheadBytes,
+        admit: () => {
+          signal.removeEventListener('abort', onAbort);
           resolve();
         },
-        refuse: (why) => {
-          signal.removeEventListener('abort', giveUp);
-          reject(why);
+        fail: (error) => {
+          signal.removeEventListener('abort', onAbort);
+          reject(error);
         },
       };
-      signal.addEventListener('abort', giveUp, { once: true });
-      this.#add(whom, waiting);
-      if (patienceMs !== undefined) this.#callAfter(patienceMs, whom, waiting);
-      while (this.#waitingBytes > waitingBytesMax) this.#refuseOne();
+      signal.addEventListener('abort', onAbort, { once: true });
+      this.#add(key, waiting);
+      if (maxWaitMs !== undefined) this.#scheduleOverdueAdmission(maxWaitMs, key, waiting);
+      while (this.#waitingBytes > maxQueuedBytes) this.#rejectOne();
     });
   }
 
-  leave(whom = ''): void {
+  release(key = ''): void {
     // Release an overdue slot first, whichever call ended, so that the key keeps its regular slots.
-    if (this.#overdue.has(whom)) {
-      this.#overdue.change(whom, -1);
+    if (this.#overdue.has(key)) {
+      this.#overdue.change(key, -1);
       return;
     }
-    this.#inside.change(whom, -1);
-    if (this.#inside.count < this.#max) {
-      this.#left++;
+    this.#active.change(key, -1);
+    if (this.#active.count < this.#max) {
+      this.#releaseCount++;
       this.#isStuck = false;
     }
-    for (const next of this.#lines.keys())
-      if (this.#hasRoomFor(next)) {
-        this.#call(next);
+    for (const next of this.#queues.keys())
+      if (this.#hasCapacityFor(next)) {
+        this.#admitNext(next);
         break;
       }
-    this.#callSoon(whom);
+    this.#scheduleStuckCheck(key);
   }
 
-  #hasRoomFor(whom: string): boolean {
-    const { count } = this.#inside;
-    return count < this.#max || (count < this.#withBesideMax && !this.#inside.has(whom));
+  #hasCapacityFor(key: string): boolean {
+    const { count } = this.#active;
+    return count < this.#max || (count < this.#maxWithOverflow && !this.#active.has(key));
   }
 
   /** Schedules a check for a stuck limiter, if the key has queued calls but no active one. */
-  #callSoon(whom: string): void {
-    if (this.#withBesideMax === this.#max || this.#watched.has(whom)) return;
-    if (this.#inside.has(whom) || !this.#lines.has(whom)) return;
-    this.#watched.add(whom);
-    const before = this.#left;
-    const look = (): void => {
-      this.#watched.delete(whom);
-      this.#isStuck = this.#left === before;
-      if (this.#isStuck && this.#hasRoomFor(whom)) this.#call(whom);
-      else this.#callSoon(whom);
+  #scheduleStuckCheck(key: string): void {
+    if (this.#maxWithOverflow === this.#max || this.#watched.has(key)) return;
+    if (this.#active.has(key) || !this.#queues.has(key)) return;
+    this.#watched.add(key);
+    const before = this.#releaseCount;
+    const check = (): void => {
+      this.#watched.delete(key);
+      this.#isStuck = this.#releaseCount === before;
+      if (this.#isStuck && this.#hasCapacityFor(key)) this.#admitNext(key);
+      else this.#scheduleStuckCheck(key);
     };
-    AbortSignal.timeout(stuckMs).addEventListener('abort', look, { once: true });
+    AbortSignal.timeout(stuckMs).addEventListener('abort', check, { once: true });
   }
 
   /** Admits the first queued call of a key, if there is one. */
-  #call(whom: string): void {
-    const line = this.#lines.get(whom);
-    const [first] = line?.waiting ?? [];
-    if (line === undefined || first === undefined) return;
-    this.#let(whom, first, this.#inside);
+  #admitNext(key: string): void {
+    const queue = this.#queues.get(key);
+    const [first] = queue?.waiting ?? [];
+    if (queue === undefined || first === undefined) return;
+    this.#admit(key, first, this.#active);
     // Move the key to the back of the round-robin order.
-    if (this.#lines.delete(whom)) this.#lines.set(whom, line);
+    if (this.#queues.delete(key)) this.#queues.set(key, queue);
   }
 
-  #let(whom: string, waiting: Waiting, into: Calls): void {
-    this.#drop(whom, waiting);
-    into.change(whom, 1);
-    waiting.go();
+  #admit(key: string, waiting: Waiter, into: ActiveCalls): void {
+    this.#drop(key, waiting);
+    into.change(key, 1);
+    waiting.admit();
   }
 
   /**
    * Admits a call that is still queued after `maxWaitMs`, or earlier if there is no progress. The
    * active calls may be waiting for it, as when a webhook writes objects that it also intercepts.
    */
-  #callAfter(patienceMs: number, whom: string, waiting: Waiting): void {
-    const before = this.#left;
-    const lookAfter = (ms: number, isLast: boolean): void => {
-      const look = (): void => {
-        if (this.#lines.get(whom)?.waiting.has(waiting) !== true) return;
-        const max = this.#overdue.has(whom) ? overdueMax : 2 * overdueMax;
-        const hasRoom = this.#overdue.count < max;
-        if (hasRoom && (isLast || this.#left === before)) this.#let(whom, waiting, this.#overdue);
-        else if (isLast) this.#refuse(whom, waiting);
-        else lookAfter(patienceMs - ms, true);
+  #scheduleOverdueAdmission(maxWaitMs: number, key: string, waiting: Waiter): void {
+    const before = this.#releaseCount;
+    const checkAfter = (ms: number, isLast: boolean): void => {
+      const check = (): void => {
+        if (this.#queues.get(key)?.waiting.has(waiting) !== true) return;
+        const max = this.#overdue.has(key) ? maxOverdueCalls : 2 * maxOverdueCalls;
+        const hasCapacity = this.#overdue.count < max;
+        if (hasCapacity && (isLast || this.#releaseCount === before))
+          this.#admit(key, waiting, this.#overdue);
+        else if (isLast) this.#reject(key, waiting);
+        else checkAfter(maxWaitMs - ms, true);
       };
-      AbortSignal.timeout(ms).addEventListener('abort', look, { once: true });
+      AbortSignal.timeout(ms).addEventListener('abort', check, { once: true });
     };
-    lookAfter(Math.min(stuckMs, patienceMs), patienceMs <= stuckMs);
+    checkAfter(Math.min(stuckMs, maxWaitMs), maxWaitMs <= stuckMs);
   }
 
-  #add(whom: string, waiting: Waiting): void {
-    const line = this.#lines.get(whom) ?? { waiting: new Set(), bytes: 0 };
-    this.#lines.set(whom, line);
-    line.waiting.add(waiting);
-    line.bytes += waiting.bytes;
+  #add(key: string, waiting: Waiter): void {
+    const queue = this.#queues.get(key) ?? { waiting: new Set(), bytes: 0 };
+    this.#queues.set(key, queue);
+    queue.waiting.add(waiting);
+    queue.bytes += waiting.bytes;
     this.#waitingBytes += waiting.bytes;
-    if (line.waiting.size === 1) this.#callSoon(whom);
+    if (queue.waiting.size === 1) this.#scheduleStuckCheck(key);
   }
 
-  #drop(whom: string, waiting: Waiting): void {
-    const line = this.#lines.get(whom);
-    if (line?.waiting.delete(waiting) !== true) return;
-    line.bytes -= waiting.bytes;
+  #drop(key: string, waiting: Waiter): void {
+    const queue = this.#queues.get(key);
+    if (queue?.waiting.delete(waiting) !== true) return;
+    queue.bytes -= waiting.bytes;
     this.#waitingBytes -= waiting.bytes;
-    if (line.waiting.size === 0) this.#lines.delete(whom);
+    if (queue.waiting.size === 0) this.#queues.delete(key);
   }
 
   /** Rejects the newest call in the queue that holds the most memory. */
-  #refuseOne(): void {
-    const [whom, { waiting }] = [...this.#lines].reduce((most, one) =>
+  #rejectOne(): void {
+    const [key, { waiting }] = [...this.#queues].reduce((most, one) =>
       one[1].bytes > most[1].bytes ? one : most,
     );
     const last = [...waiting].at(-1);
-    if (last !== undefined) this.#refuse(whom, last);
+    if (last !== undefined) this.#reject(key, last);
   }
 
-  #refuse(whom: string, waiting: Waiting): void {
-    this.#drop(whom, waiting);
-    waiting.refuse(tooManyRequests('too many calls are queued for a webhook', retryAfterSeconds));
+  #reject(key: string, waiting: Waiter): void {
+    this.#drop(key, waiting);
+    waiting.fail(tooManyRequests('too many calls are queued for a webhook', retryAfterSeconds));
   }
 }

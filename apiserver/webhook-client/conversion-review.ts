@@ -1,6 +1,6 @@
 // Calls CRD conversion webhooks, sending the objects in batches.
 import { ApiError, quote } from '../apimachinery/api-error.js';
-import { linesOf } from '../apimachinery/validation/field-error.js';
+import { formatFieldErrors } from '../apimachinery/validation/field-error.js';
 import { equalJson, stringifyJson } from '../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -8,11 +8,11 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../apimachinery/kube-object.js';
-import { isFromLongAnswer, noteLongAnswer } from '../apimachinery/json/large-value-marker.js';
+import { isMarkedLarge, markLargeValue } from '../apimachinery/json/large-value-marker.js';
 import { validateAnnotationNames, validateLabels } from '../apimachinery/validation/object-meta.js';
-import { child, children, text } from '../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../kinds/validation/field-accessors.js';
 import type { WebhookClient } from './webhook-client.js';
-import { placeOf, type ServiceLookup } from './service-resolver.js';
+import { resolveWebhookEndpoint, type ServiceLookup } from './service-resolver.js';
 
 export interface ConversionWebhook {
   readonly client: JsonObject;
@@ -20,112 +20,119 @@ export interface ConversionWebhook {
 }
 
 /** Converts the objects to `apiVersion`. Throws an ApiError if that fails. */
-export type ConvertByWebhook = (
+export type WebhookConverter = (
   webhook: ConversionWebhook,
   objects: readonly KubeObject[],
   apiVersion: string,
-  whom?: string,
+  fairnessKey?: string,
 ) => Promise<readonly KubeObject[]>;
 
-const reviewKinds = ['v1', 'v1beta1'];
+const reviewVersions = ['v1', 'v1beta1'];
 const timeoutMs = 30_000;
 /** The limits for one ConversionReview. A longer list takes several calls. */
-const objectsMax = 500;
-const charactersMax = 1024 * 1024;
+const maxBatchObjects = 500;
+const maxBatchChars = 1024 * 1024;
 
 interface Batch {
   readonly objects: readonly KubeObject[];
   /** The JSON of each object. */
-  readonly texts: readonly string[];
+  readonly serialized: readonly string[];
 }
 
-function* batchesOf(objects: readonly KubeObject[]): Generator<Batch> {
+function* splitIntoBatches(objects: readonly KubeObject[]): Generator<Batch> {
   let from = 0;
   while (from < objects.length) {
-    const texts: string[] = [];
+    const serialized: string[] = [];
     let size = 0;
-    for (const object of objects.slice(from, from + objectsMax)) {
-      if (size >= charactersMax) break;
+    for (const object of objects.slice(from, from + maxBatchObjects)) {
+      if (size >= maxBatchChars) break;
       const text = stringifyJson(object);
       size += text.length;
-      texts.push(text);
+      serialized.push(text);
     }
-    yield { objects: objects.slice(from, from + texts.length), texts };
-    from += texts.length;
+    yield { objects: objects.slice(from, from + serialized.length), serialized };
+    from += serialized.length;
   }
 }
 
-export const convertBy =
+export const createWebhookConverter =
   (
     client: WebhookClient,
     services: ServiceLookup,
     signal: AbortSignal,
     newUid: () => string,
-  ): ConvertByWebhook =>
-  async (webhook, objects, apiVersion, whom) => {
-    const version = webhook.reviewVersions.find((each) => reviewKinds.includes(each)) ?? 'v1';
+  ): WebhookConverter =>
+  async (webhook, objects, apiVersion, fairnessKey) => {
+    const version = webhook.reviewVersions.find((each) => reviewVersions.includes(each)) ?? 'v1';
     const converted: KubeObject[] = [];
     try {
-      const place = await placeOf(webhook.client, timeoutMs, services);
-      for (const { objects: some, texts } of batchesOf(objects)) {
+      const endpoint = await resolveWebhookEndpoint(webhook.client, timeoutMs, services);
+      for (const { objects: batch, serialized } of splitIntoBatches(objects)) {
         const uid = newUid();
-        const asked = `"uid":"${uid}","desiredAPIVersion":${JSON.stringify(apiVersion)}`;
-        const review = `{"kind":"ConversionReview","apiVersion":"apiextensions.k8s.io/${version}","request":{${asked},"objects":[${texts.join(',')}]}}`;
-        const answer = await client.call(place, review, timeoutMs, signal, whom);
-        const made = readConverted(answer, { version, uid, apiVersion, objects: some });
-        if (isFromLongAnswer(answer)) made.forEach(noteLongAnswer);
-        converted.push(...made);
+        const requestFields = `"uid":"${uid}","desiredAPIVersion":${JSON.stringify(apiVersion)}`;
+        const review = `{"kind":"ConversionReview","apiVersion":"apiextensions.k8s.io/${version}","request":{${requestFields},"objects":[${serialized.join(',')}]}}`;
+        const body = await client.call(endpoint, review, timeoutMs, signal, fairnessKey);
+        const results = readConverted(body, { version, uid, apiVersion, objects: batch });
+        if (isMarkedLarge(body)) results.forEach(markLargeValue);
+        converted.push(...results);
       }
       return converted;
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      const what = error instanceof Misfit ? 'returned' : 'failed:';
+      const detail = error instanceof Error ? error.message : String(error);
+      const outcome = error instanceof InvalidConversionError ? 'returned' : 'failed:';
       // kube-apiserver also returns this as a 500 without a reason.
       const { apiVersion: from = '', kind = '' } = objects[0] ?? {};
-      throw new ApiError(500, '', `conversion webhook for ${from}, Kind=${kind} ${what} ${why}`, {
-        cause: error,
-      });
+      throw new ApiError(
+        500,
+        '',
+        `conversion webhook for ${from}, Kind=${kind} ${outcome} ${detail}`,
+        {
+          cause: error,
+        },
+      );
     }
   };
 
 /** The webhook returned objects that do not match the request. */
-class Misfit extends Error {}
+class InvalidConversionError extends Error {}
 
-interface Asked {
+interface ConversionRequest {
   readonly version: string;
   readonly uid: string;
   readonly apiVersion: string;
   readonly objects: readonly KubeObject[];
 }
 
-function readConverted(answer: Json, asked: Asked): readonly KubeObject[] {
-  const { apiVersion, objects } = asked;
-  const response = responseOf(answer, asked);
-  const result = child(response, 'result');
-  const status = text(result, 'status');
+function readConverted(body: Json, request: ConversionRequest): readonly KubeObject[] {
+  const { apiVersion, objects } = request;
+  const response = verifyResponse(body, request);
+  const result = getObject(response, 'result');
+  const status = getString(result, 'status');
   if (status !== 'Success')
     throw new Error(
-      text(result, 'message') || `response.result.status was '${status}', not 'Success'`,
+      getString(result, 'message') || `response.result.status was '${status}', not 'Success'`,
     );
-  const converted = children(response, 'convertedObjects');
+  const converted = getObjects(response, 'convertedObjects');
   if (converted.length !== objects.length)
-    throw new Misfit(`${converted.length} objects, expected ${objects.length}`);
-  return objects.map((object, index) => settled(converted[index] ?? {}, object, apiVersion));
+    throw new InvalidConversionError(`${converted.length} objects, expected ${objects.length}`);
+  return objects.map((object, index) =>
+    restoreMetadata(converted[index] ?? {}, object, apiVersion),
+  );
 }
 
 /** For v1beta1, neither the kind nor the UID is checked. */
-function responseOf(answer: Json, { version, uid }: Asked): JsonObject {
-  const review = isJsonObject(answer) ? answer : {};
+function verifyResponse(body: Json, { version, uid }: ConversionRequest): JsonObject {
+  const review = isJsonObject(body) ? body : {};
   const isV1 = version === 'v1';
   const expected = 'apiextensions.k8s.io/v1, Kind=ConversionReview';
-  const given = `${text(review, 'apiVersion') || '/'}, Kind=${text(review, 'kind')}`;
-  if (isV1 && given !== expected)
-    throw new Error(`expected webhook response of ${expected}, got ${given}`);
-  const response = child(review, 'response');
+  const actual = `${getString(review, 'apiVersion') || '/'}, Kind=${getString(review, 'kind')}`;
+  if (isV1 && actual !== expected)
+    throw new Error(`expected webhook response of ${expected}, got ${actual}`);
+  const response = getObject(review, 'response');
   if (response === undefined) throw new Error('no response provided');
-  const answered = text(response, 'uid');
-  if (isV1 && answered !== uid)
-    throw new Error(`expected response.uid=${quote(uid)}, got ${quote(answered)}`);
+  const responseUid = getString(response, 'uid');
+  if (isV1 && responseUid !== uid)
+    throw new Error(`expected response.uid=${quote(uid)}, got ${quote(responseUid)}`);
   return response;
 }
 
@@ -133,50 +140,53 @@ function responseOf(answer: Json, { version, uid }: Asked): JsonObject {
  * Validates a converted object and restores its metadata. A webhook may change only labels and
  * annotations.
  */
-function settled(object: JsonObject, before: KubeObject, apiVersion: string): KubeObject {
+function restoreMetadata(object: JsonObject, before: KubeObject, apiVersion: string): KubeObject {
   const { kind, metadata } = before;
-  const given = text(object, 'apiVersion');
-  if (given !== apiVersion)
-    throw new Misfit(
-      `invalid object at index 0: invalid groupVersion (expected ${apiVersion}, received ${given})`,
+  const actual = getString(object, 'apiVersion');
+  if (actual !== apiVersion)
+    throw new InvalidConversionError(
+      `invalid object at index 0: invalid groupVersion (expected ${apiVersion}, received ${actual})`,
     );
-  const meta = child(object, 'metadata');
-  const sameness = [
-    ['kind', kind, text(object, 'kind')],
-    ['name', metadata.name, text(meta, 'name')],
-    ['namespace', metadata.namespace, text(meta, 'namespace')],
-    ['UID', metadata.uid, text(meta, 'uid')],
+  const meta = getObject(object, 'metadata');
+  const immutableFields = [
+    ['kind', kind, getString(object, 'kind')],
+    ['name', metadata.name, getString(meta, 'name')],
+    ['namespace', metadata.namespace, getString(meta, 'namespace')],
+    ['UID', metadata.uid, getString(meta, 'uid')],
   ] as const;
-  for (const [what, expected = '', found] of sameness)
+  for (const [field, expected = '', found] of immutableFields)
     if (found !== expected)
-      throw new Misfit(`invalid object: must have the same ${what}: ${expected} != ${found}`);
-  const kept = { ...metadata };
+      throw new InvalidConversionError(
+        `invalid object: must have the same ${field}: ${expected} != ${found}`,
+      );
+  const restored = { ...metadata };
   for (const name of ['labels', 'annotations'] as const) {
     const value = meta?.[name] ?? undefined;
-    if (value === undefined) Reflect.deleteProperty(kept, name);
-    else if (!equalJson(value, metadata[name])) kept[name] = textsOf(value, name);
+    if (value === undefined) Reflect.deleteProperty(restored, name);
+    else if (!equalJson(value, metadata[name])) restored[name] = validateStringMap(value, name);
   }
-  return { ...object, apiVersion, kind, metadata: kept };
+  return { ...object, apiVersion, kind, metadata: restored };
 }
 
 /** Validates changed labels or annotations, because the read path does not validate them later. */
-function textsOf(value: Json, name: 'labels' | 'annotations'): Record<string, string> {
+function validateStringMap(value: Json, name: 'labels' | 'annotations'): Record<string, string> {
   if (!isJsonObject(value))
-    throw new Misfit(
+    throw new InvalidConversionError(
       `invalid metadata: invalid metadata.${name} of type ${goKind(value)} in converted object`,
     );
   for (const [key, each] of Object.entries(value))
     if (typeof each !== 'string')
-      throw new Misfit(
+      throw new InvalidConversionError(
         `invalid metadata: metadata.${name}[${key}] must be a string, but is ${goKind(each)} in converted object`,
       );
-  const texts = value as Record<string, string>; // Safe because every value was checked above.
+  const entries = value as Record<string, string>; // Safe because every value was checked above.
   const errors =
     name === 'labels'
-      ? validateLabels(texts, 'metadata.labels')
-      : validateAnnotationNames(texts, 'metadata.annotation');
-  if (errors.length > 0) throw new Misfit(`invalid metadata: ${linesOf(errors)}`);
-  return texts;
+      ? validateLabels(entries, 'metadata.labels')
+      : validateAnnotationNames(entries, 'metadata.annotation');
+  if (errors.length > 0)
+    throw new InvalidConversionError(`invalid metadata: ${formatFieldErrors(errors)}`);
+  return entries;
 }
 
 /** Returns the Go type that a JSON value decodes to. */

@@ -4,44 +4,44 @@
 // When the queue is full, the heaviest client's waiters are rejected.
 
 /** The number of recently served connections to remember. */
-const rememberedMax = 10_000;
+const maxRememberedConnections = 10_000;
 
 /** Identifies the client of a request. */
-export interface Sender {
+export interface ClientId {
   readonly address: string;
   /** A connection ID that is unique across all addresses. */
   readonly connection: string;
 }
 
-interface Waiting {
-  readonly go: () => void;
-  readonly refuse: (why: Error) => void;
+interface Waiter {
+  readonly admit: () => void;
+  readonly reject: (error: Error) => void;
 }
 
 interface Connection {
   readonly id: string;
   /** In arrival order. */
-  readonly waiting: Waiting[];
+  readonly waiting: Waiter[];
 }
 
-class Address {
+class AddressQueue {
   /** Connections that have not been served yet, in arrival order. */
   readonly #fresh: Connection[] = [];
   /** Connections that have been served before. The first is next. */
   readonly #served: Connection[] = [];
-  #turns = 0;
+  #rotation = 0;
   count = 0;
 
-  add(id: string, waiting: Waiting, hadTurn: boolean): void {
-    const known = this.#all.find((connection) => connection.id === id);
-    if (known === undefined)
-      (hadTurn ? this.#served : this.#fresh).push({ id, waiting: [waiting] });
-    else known.waiting.push(waiting);
+  add(id: string, waiting: Waiter, wasServed: boolean): void {
+    const existing = this.#all.find((connection) => connection.id === id);
+    if (existing === undefined)
+      (wasServed ? this.#served : this.#fresh).push({ id, waiting: [waiting] });
+    else existing.waiting.push(waiting);
     this.count += 1;
   }
 
   /** Dequeues the next waiter and returns it with its connection ID. */
-  take(): readonly [string, Waiting | undefined] {
+  take(): readonly [string, Waiter | undefined] {
     const next = this.#next();
     const first = next?.waiting.shift();
     if (next !== undefined && next.waiting.length > 0) this.#served.push(next);
@@ -53,17 +53,17 @@ class Address {
    * Removes the last waiter of the connection with the longest queue. Ties go to the middle of the
    * list, which is furthest from being served.
    */
-  drop(): Waiting | undefined {
+  drop(): Waiter | undefined {
     const all = this.#all;
     const middle = all.length >> 1;
-    const most = mostOf(
+    const longest = maxBy(
       [...all.slice(middle), ...all.slice(0, middle)],
       (one) => one.waiting.length,
     );
-    const last = most.waiting.pop();
-    if (most.waiting.length === 0) {
-      const list = this.#fresh.includes(most) ? this.#fresh : this.#served;
-      list.splice(list.indexOf(most), 1);
+    const last = longest.waiting.pop();
+    if (longest.waiting.length === 0) {
+      const list = this.#fresh.includes(longest) ? this.#fresh : this.#served;
+      list.splice(list.indexOf(longest), 1);
     }
     this.count -= 1;
     return last;
@@ -74,50 +74,50 @@ class Address {
   }
 
   #next(): Connection | undefined {
-    const turn = this.#turns++ % 3;
-    if (turn === 2 || this.#fresh.length === 0) return this.#served.shift() ?? this.#fresh.shift();
-    return turn === 0 ? this.#fresh.pop() : this.#fresh.shift();
+    const phase = this.#rotation++ % 3;
+    if (phase === 2 || this.#fresh.length === 0) return this.#served.shift() ?? this.#fresh.shift();
+    return phase === 0 ? this.#fresh.pop() : this.#fresh.shift();
   }
 }
 
-export class FairLane {
-  readonly #insideMax: number;
-  readonly #waitingMax: number;
-  #inside = 0;
+export class FairLimiter {
+  readonly #maxActive: number;
+  readonly #maxWaiting: number;
+  #active = 0;
   #waiting = 0;
   /** The first address is served next. */
-  readonly #addresses = new Map<string, Address>();
+  readonly #addresses = new Map<string, AddressQueue>();
   /** Recently served connections, least recent first. */
-  readonly #hadTurn = new Set<string>();
+  readonly #recentlyServed = new Set<string>();
 
-  constructor(insideMax: number, waitingMax: number) {
-    this.#insideMax = insideMax;
-    this.#waitingMax = waitingMax;
+  constructor(maxActive: number, maxWaiting: number) {
+    this.#maxActive = maxActive;
+    this.#maxWaiting = maxWaiting;
   }
 
   /**
    * Acquires a slot, which must be released exactly once. Rejects if the queue overflows, which can
    * also happen while waiting.
    */
-  async enter({ address: name, connection }: Sender): Promise<void> {
-    if (this.#inside < this.#insideMax) {
-      this.#inside += 1;
+  async acquire({ address: name, connection }: ClientId): Promise<void> {
+    if (this.#active < this.#maxActive) {
+      this.#active += 1;
       this.#remember(connection);
       return;
     }
-    await new Promise<void>((go, refuse) => {
-      const address = this.#addresses.get(name) ?? new Address();
+    await new Promise<void>((admit, reject) => {
+      const address = this.#addresses.get(name) ?? new AddressQueue();
       this.#addresses.set(name, address);
-      address.add(connection, { go, refuse }, this.#hadTurn.has(connection));
+      address.add(connection, { admit, reject }, this.#recentlyServed.has(connection));
       this.#waiting += 1;
-      if (this.#waiting > this.#waitingMax) this.#refuseOne();
+      if (this.#waiting > this.#maxWaiting) this.#rejectOne();
     });
   }
 
-  leave(): void {
+  release(): void {
     const [next] = this.#addresses;
     if (next === undefined) {
-      this.#inside -= 1;
+      this.#active -= 1;
       return;
     }
     const [name, address] = next;
@@ -126,25 +126,25 @@ export class FairLane {
     this.#waiting -= 1;
     this.#addresses.delete(name);
     if (address.count > 0) this.#addresses.set(name, address);
-    first?.go();
+    first?.admit();
   }
 
   #remember(connection: string): void {
-    this.#hadTurn.delete(connection);
-    this.#hadTurn.add(connection);
-    const [oldest = ''] = this.#hadTurn;
-    if (this.#hadTurn.size > rememberedMax) this.#hadTurn.delete(oldest);
+    this.#recentlyServed.delete(connection);
+    this.#recentlyServed.add(connection);
+    const [oldest = ''] = this.#recentlyServed;
+    if (this.#recentlyServed.size > maxRememberedConnections) this.#recentlyServed.delete(oldest);
   }
 
-  #refuseOne(): void {
-    const [name, address] = mostOf([...this.#addresses], ([, { count }]) => count);
-    const refused = address.drop();
+  #rejectOne(): void {
+    const [name, address] = maxBy([...this.#addresses], ([, { count }]) => count);
+    const rejected = address.drop();
     this.#waiting -= 1;
     if (address.count === 0) this.#addresses.delete(name);
-    refused?.refuse(new Error('too many requests are queued'));
+    rejected?.reject(new Error('too many requests are queued'));
   }
 }
 
 /** Returns the first item with the highest count. `all` must not be empty. */
-const mostOf = <T>(all: readonly T[], countOf: (one: T) => number): T =>
-  all.reduce((most, one) => (countOf(one) > countOf(most) ? one : most));
+const maxBy = <T>(all: readonly T[], countOf: (one: T) => number): T =>
+  all.reduce((longest, one) => (countOf(one) > countOf(longest) ? one : longest));

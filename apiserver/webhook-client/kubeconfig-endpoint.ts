@@ -6,10 +6,10 @@ import {
   unsupportedField,
 } from '../kubeconfig/connection.js';
 import { readKubeconfig, resolveCurrentContext, type User } from '../kubeconfig/kubeconfig.js';
-import type { WebhookPlace } from './webhook-client.js';
+import type { WebhookEndpoint } from './webhook-client.js';
 
 /** Returns the webhook of the current context. Calls go to exactly its URL. */
-export async function placeInKubeconfig(path: string): Promise<WebhookPlace> {
+export async function endpointFromKubeconfig(path: string): Promise<WebhookEndpoint> {
   const { cluster, user } = resolveCurrentContext(await readKubeconfig(path));
   const { url, host, port, serverName, ca, skipsVerification } = await readServerEndpoint(cluster);
   if (url.protocol !== 'https:')
@@ -18,13 +18,13 @@ export async function placeInKubeconfig(path: string): Promise<WebhookPlace> {
     url: cluster.server,
     address: { host, port },
     names: [serverName],
-    authorities: ca,
-    isTrusted: skipsVerification,
+    caBundle: ca,
+    skipsVerification,
     ...(await readWebhookCredentials(user)),
   };
 }
 
-export type WebhookCredentials = Pick<WebhookPlace, 'caller' | 'headers'>;
+export type WebhookCredentials = Pick<WebhookEndpoint, 'caller' | 'headers'>;
 
 async function readWebhookCredentials(user: User): Promise<WebhookCredentials> {
   if (user.exec !== undefined) throw unsupportedField('exec');
@@ -43,7 +43,7 @@ async function readWebhookCredentials(user: User): Promise<WebhookCredentials> {
  * `hook.default.svc:8443`, `*.example.com` or `*`. Port 443 may be left out. The result looks up
  * the credentials for a `host:port`.
  */
-export async function usersOfKubeconfig(
+export async function loadAdmissionKubeconfig(
   path: string,
 ): Promise<(target: string) => WebhookCredentials | undefined> {
   const { currentContext, contexts, users } = await readKubeconfig(path);

@@ -2,9 +2,9 @@
 // values to the expected ones, so a denial without a kind is still a denial.
 import { quote } from '../apimachinery/api-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { text } from '../kinds/validation/field-accessors.js';
+import { getString } from '../kinds/validation/field-accessors.js';
 
-export interface AnswerKind {
+export interface ResponseKind {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
@@ -14,19 +14,19 @@ export interface AnswerKind {
 const versions = ['v1', 'v1beta1'];
 
 /** Throws if the response has another kind or version. */
-export function answerOfKind(answer: Json, expected: AnswerKind): JsonObject {
+export function checkResponseKind(response: Json, expected: ResponseKind): JsonObject {
   // Go decodes null as the zero value.
-  if (answer === null) return {};
-  if (!isJsonObject(answer))
+  if (response === null) return {};
+  if (!isJsonObject(response))
     throw new Error(`couldn't get version/kind; json parse error: the response is not an object`);
   const { group, version, kind } = expected;
-  const givenVersion = text(answer, 'apiVersion') || `${group}/${version}`;
-  const givenKind = text(answer, 'kind') || kind;
-  if (givenVersion === `${group}/${version}` && givenKind === kind) return answer;
-  const other = versions.find((name) => givenVersion === `${group}/${name}`);
+  const actualVersion = getString(response, 'apiVersion') || `${group}/${version}`;
+  const actualKind = getString(response, 'kind') || kind;
+  if (actualVersion === `${group}/${version}` && actualKind === kind) return response;
+  const other = versions.find((name) => actualVersion === `${group}/${name}`);
   throw new Error(
-    other === undefined || givenKind !== kind
-      ? `no kind ${quote(givenKind)} is registered for version ${quote(givenVersion)}`
+    other === undefined || actualKind !== kind
+      ? `no kind ${quote(actualKind)} is registered for version ${quote(actualVersion)}`
       : `converting (${other}.${kind}) to (${version}.${kind}): unknown conversion`,
   );
 }

@@ -1,53 +1,64 @@
 // Limits the size of webhook responses, because parsing JSON blocks the event loop. The limits grow
 // with the request, because a response may echo user data, and one large object could otherwise
 // block the conversion of a whole list.
-import { jsonDepthMax } from '../apimachinery/json/json.js';
+import { maxJsonDepth } from '../apimachinery/json/json.js';
 
-const bytesBeside = 8 * 1024 * 1024;
+const baseResponseBytes = 8 * 1024 * 1024;
 /** Go escapes `<` as `\u003c`, which is six bytes. */
-const bytesPerByteAsked = 6;
-const valuesBeside = 250_000;
+const bytesPerRequestByte = 6;
+const defaultExtraValues = 250_000;
 /**
  * An AdmissionReview response needs few values, because its patch is one string. Handling each
  * warning and annotation costs more than parsing it.
  */
-export const valuesOfVerdict = 10_000;
+export const admissionExtraValues = 10_000;
 /** Converted objects are nested three levels deep, in `{response: {convertedObjects: [`. */
-export const answerDepthMax = jsonDepthMax + 3;
+export const maxResponseDepth = maxJsonDepth + 3;
 
 /**
  * The webhook responded, but exceeded a limit. This must never fail open, or a user who can inflate
  * the response could bypass the webhook.
  */
-class TooMuch extends Error {}
+class ResponseTooLargeError extends Error {}
 
 /** Also checks the error's chain of causes. */
-export const isTooMuch = (error: unknown): boolean =>
-  error instanceof Error && (error instanceof TooMuch || isTooMuch(error.cause));
+export const isResponseTooLarge = (error: unknown): boolean =>
+  error instanceof Error &&
+  (error instanceof ResponseTooLargeError || isResponseTooLarge(error.cause));
 
 /** Returns the maximum response size for a request of `requestBytes`. */
-export const answerBytesMax = (bytesAsked: number): number =>
-  bytesBeside + bytesPerByteAsked * bytesAsked;
+export const maxResponseBytes = (requestBytes: number): number =>
+  baseResponseBytes + bytesPerRequestByte * requestBytes;
 
-export function checkBytes(bytes: number, bytesMax: number): void {
-  if (bytes > bytesMax) throw new TooMuch(`the response has more than ${bytesMax} bytes`);
+export function checkResponseBytes(bytes: number, maxBytes: number): void {
+  if (bytes > maxBytes)
+    throw new ResponseTooLargeError(`the response has more than ${maxBytes} bytes`);
 }
 
 /** Throws if the response has at least `extraValues` more JSON values than the request. */
-export function checkValues(answer: string, asked: string, beside = valuesBeside): void {
-  if (marksIn(answer, beside) < beside) return;
-  const valuesMax = beside + marksIn(asked);
-  if (marksIn(answer, valuesMax) === valuesMax) throw new TooMuch(`${valuesMax} values or more`);
+export function checkResponseValues(
+  response: string,
+  request: string,
+  extraValues = defaultExtraValues,
+): void {
+  if (countValues(response, extraValues) < extraValues) return;
+  const maxValues = extraValues + countValues(request);
+  if (countValues(response, maxValues) === maxValues)
+    throw new ResponseTooLargeError(`${maxValues} values or more`);
 }
 
 /**
  * Estimates the number of JSON values, up to `max`, by counting commas and opening brackets. Those
  * inside strings count too, in both the request and the response that echoes it.
  */
-function marksIn(text: string, max = Infinity): number {
+function countValues(json: string, max = Infinity): number {
   let count = 0;
-  for (const mark of [',', '[', '{'])
-    for (let at = text.indexOf(mark); at >= 0; at = text.indexOf(mark, at + 1))
+  for (const delimiter of [',', '[', '{'])
+    for (
+      let index = json.indexOf(delimiter);
+      index >= 0;
+      index = json.indexOf(delimiter, index + 1)
+    )
       if (++count === max) return max;
   return count;
 }

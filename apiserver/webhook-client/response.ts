@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream';
 import { quote } from '../apimachinery/api-error.js';
 import { parseJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
-import { answerDepthMax, checkValues } from './response-limits.js';
+import { maxResponseDepth, checkResponseValues } from './response-limits.js';
 
 export interface WebhookResponse {
   readonly statusCode: number;
@@ -13,9 +13,9 @@ export interface WebhookResponse {
   readonly body: Readable;
 }
 
-const errorTextMax = 2048;
+const maxErrorBodyBytes = 2048;
 
-const refusals: Readonly<Record<number, string>> = {
+const messageByStatusCode: Readonly<Record<number, string>> = {
   400: 'the server rejected our request for an unknown reason',
   401: 'the server has asked for the client to provide credentials',
   404: 'the server could not find the requested resource',
@@ -31,29 +31,29 @@ const refusals: Readonly<Record<number, string>> = {
  * Returns the response's JSON, or throws. `request` is the request JSON, and `extraValues` is how
  * many more values the response may have.
  */
-export function readAnswer(
+export function parseWebhookResponse(
   { statusCode, headers }: WebhookResponse,
   body: Buffer,
-  asked: string,
-  beside?: number,
+  request: string,
+  extraValues?: number,
 ): Json {
   const type = headers['content-type'] ?? '';
   if (statusCode < 200 || statusCode > 299) {
-    const told = type.startsWith('application/json') ? messageOf(body) : '';
-    if (told !== '') throw new Error(told);
+    const statusMessage = type.startsWith('application/json') ? messageOf(body) : '';
+    if (statusMessage !== '') throw new Error(statusMessage);
     const isText = type === '' || type.startsWith('text/');
-    const said = isText ? body.toString('utf8', 0, errorTextMax).trim() : 'unknown';
-    throw new Error(refusalOf(statusCode, said));
+    const detail = isText ? body.toString('utf8', 0, maxErrorBodyBytes).trim() : 'unknown';
+    throw new Error(describeStatusCode(statusCode, detail));
   }
   if (body.length === 0)
     throw new Error(`0-length response with status code: ${statusCode} and content type: ${type}`);
   // Some .NET servers start their JSON with a byte order mark.
-  return contentOf(body.toString().replace(/^\uFEFF/, ''), asked, beside);
+  return parseBody(body.toString().replace(/^\uFEFF/, ''), request, extraValues);
 }
 
 /** Returns the message of a Status body, or '' for any other body. */
 function messageOf(body: Buffer): string {
-  if (body.length > errorTextMax) return '';
+  if (body.length > maxErrorBodyBytes) return '';
   try {
     const status: unknown = JSON.parse(body.toString());
     if (typeof status !== 'object' || status === null) return '';
@@ -69,39 +69,41 @@ function messageOf(body: Buffer): string {
  * Go's client parses a body that does not start with `{` or `[` as YAML, so an HTML page becomes a
  * string.
  */
-function contentOf(text: string, asked: string, beside?: number): Json {
-  const head = "couldn't get version/kind; json parse error: ";
-  let answer: Json;
+function parseBody(json: string, request: string, extraValues?: number): Json {
+  const prefix = "couldn't get version/kind; json parse error: ";
+  let value: Json;
   try {
-    answer = /^\s*[[{]/.test(text) ? parseForeign(text, asked, beside) : plainOf(text);
+    value = /^\s*[[{]/.test(json)
+      ? parseWebhookJson(json, request, extraValues)
+      : parseScalar(json);
   } catch (error) {
-    throw new Error(head + (error instanceof Error ? error.message : ''), { cause: error });
+    throw new Error(prefix + (error instanceof Error ? error.message : ''), { cause: error });
   }
-  if (answer === null || isJsonObject(answer)) return answer;
-  const type = Array.isArray(answer) ? 'array' : (typeof answer).replace('boolean', 'bool');
-  throw new Error(`${head}json: cannot unmarshal ${type} into Go value of type ${goType}`);
+  if (value === null || isJsonObject(value)) return value;
+  const type = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
+  throw new Error(`${prefix}json: cannot unmarshal ${type} into Go value of type ${goType}`);
 }
 
 const goType =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
-const plainOf = (text: string): Json =>
-  /^\s*(?:null|true|false|-?\d+(?:\.\d+)?)\s*$/.test(text) ? parseJson(text) : text;
+const parseScalar = (json: string): Json =>
+  /^\s*(?:null|true|false|-?\d+(?:\.\d+)?)\s*$/.test(json) ? parseJson(json) : json;
 
 /**
  * Parses JSON from a webhook, within limits derived from `request`. Throws if it is invalid, too
  * deep or too large.
  */
-export function parseForeign(text: string, asked: string, beside?: number): Json {
-  checkValues(text, asked, beside);
-  return parseJson(text, { depthMax: answerDepthMax });
+export function parseWebhookJson(json: string, request: string, extraValues?: number): Json {
+  checkResponseValues(json, request, extraValues);
+  return parseJson(json, { maxDepth: maxResponseDepth });
 }
 
-function refusalOf(code: number, said: string): string {
-  if (code === 403) return said;
-  const known = refusals[code];
+function describeStatusCode(code: number, detail: string): string {
+  if (code === 403) return detail;
+  const known = messageByStatusCode[code];
   if (known !== undefined) return known;
   return code >= 500
-    ? `an error on the server (${quote(said)}) has prevented the request from succeeding`
+    ? `an error on the server (${quote(detail)}) has prevented the request from succeeding`
     : `the server responded with the status code ${code} but did not return more information`;
 }

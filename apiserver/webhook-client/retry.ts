@@ -1,54 +1,62 @@
 // Calls a webhook that all requests depend on, retrying transient failures with exponential
 // backoff.
-import { pause, type Clock } from '../../store/index.js';
+import { sleep, type Clock } from '../../store/index.js';
 import type { Json } from '../apimachinery/kube-object.js';
-import type { WebhookClient, WebhookPlace } from './webhook-client.js';
+import type { WebhookClient, WebhookEndpoint } from './webhook-client.js';
 
 /** The outcome of one attempt. */
 export type CallResult = 'success' | 'canceled' | 'timeout' | 'error';
 
-export interface Patience {
+export interface RetryOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** The key under which the call is fair-queued. */
-  readonly whom?: string;
+  readonly fairnessKey?: string;
   /** The timeout of each attempt. */
   readonly timeoutMs: number;
   /** The delay before the first retry. */
-  readonly pauseMs?: number;
-  readonly called?: (result: CallResult, seconds: number) => void;
+  readonly initialDelayMs?: number;
+  readonly onAttempt?: (result: CallResult, seconds: number) => void;
   /** Called when the call fails and will not be retried. */
-  readonly gaveUp?: (result: CallResult) => void;
+  readonly onGiveUp?: (result: CallResult) => void;
 }
 
-const triesMax = 5;
-const growth = 1.5;
+const maxAttempts = 5;
+const backoffFactor = 1.5;
 
 /** Rejects with the error of the last attempt. */
-export async function callPatiently(
+export async function callWithRetry(
   client: WebhookClient,
-  place: WebhookPlace,
+  endpoint: WebhookEndpoint,
   body: string,
-  { clock, signal, whom, timeoutMs, pauseMs = 500, called, gaveUp }: Patience,
+  {
+    clock,
+    signal,
+    fairnessKey,
+    timeoutMs,
+    initialDelayMs = 500,
+    onAttempt,
+    onGiveUp,
+  }: RetryOptions,
 ): Promise<Json> {
-  for (let tries = 1; ; tries++) {
+  for (let attempt = 1; ; attempt++) {
     const startMs = clock.monotonic();
-    const tell = (result: CallResult): void => {
-      called?.(result, (clock.monotonic() - startMs) / 1000);
+    const report = (result: CallResult): void => {
+      onAttempt?.(result, (clock.monotonic() - startMs) / 1000);
     };
     try {
-      const answer = await client.call(place, body, timeoutMs, signal, whom);
-      tell('success');
-      return answer;
+      const response = await client.call(endpoint, body, timeoutMs, signal, fairnessKey);
+      report('success');
+      return response;
     } catch (error) {
       const result = resultOf(error, signal);
-      tell(result);
-      if (tries === triesMax || signal.aborted || !isWorthAnother(error)) {
-        gaveUp?.(result);
+      report(result);
+      if (attempt === maxAttempts || signal.aborted || !isRetryable(error)) {
+        onGiveUp?.(result);
         throw error;
       }
     }
-    await pause(clock, pauseMs * growth ** (tries - 1), signal);
+    await sleep(clock, initialDelayMs * backoffFactor ** (attempt - 1), signal);
   }
 }
 
@@ -60,7 +68,7 @@ function resultOf(error: unknown, signal: AbortSignal): CallResult {
 }
 
 /** Like Kubernetes' client, retries after a broken connection or a busy or failing server. */
-const isWorthAnother = (error: unknown): boolean =>
+const isRetryable = (error: unknown): boolean =>
   error instanceof Error &&
   /connection reset by peer|EOF$|an error on the server|too many requests|time allotted/.test(
     error.message,

@@ -2,29 +2,29 @@
 // or a ready endpoint of that Service.
 import { posix } from 'node:path';
 import {
-  child,
-  children,
-  integer,
-  optionalInteger,
-  text,
-  texts,
+  getObject,
+  getObjects,
+  getInt,
+  getOptionalInt,
+  getString,
+  getStrings,
 } from '../kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { WebhookCredentials } from './kubeconfig-endpoint.js';
-import type { WebhookPlace } from './webhook-client.js';
+import type { WebhookEndpoint } from './webhook-client.js';
 
 export interface ServiceLookup {
   /** Maps a Service's `namespace/name` to the URL that overrides it. */
-  readonly given: Readonly<Record<string, string>>;
+  readonly overrides: Readonly<Record<string, string>>;
   readonly service: (path: string) => Promise<KubeObject | undefined>;
   readonly endpointSlices: (namespace: string, service: string) => Promise<readonly JsonObject[]>;
   /** Returns the credentials to present to the webhook at `host:port`, if any. */
-  readonly shownTo?: ((target: string) => WebhookCredentials | undefined) | undefined;
+  readonly credentialsFor?: ((target: string) => WebhookCredentials | undefined) | undefined;
 }
 
 const httpsPort = 443;
 
-const partsOf = (url: string): { readonly host: string; readonly port: number } => {
+const hostAndPort = (url: string): { readonly host: string; readonly port: number } => {
   const { hostname, port } = new URL(url);
   return { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? httpsPort : Number(port) };
 };
@@ -33,84 +33,88 @@ const partsOf = (url: string): { readonly host: string; readonly port: number } 
  * Normalizes a path as Go's path.Join does. It drops a trailing slash, which matters to some
  * webhooks.
  */
-const asJoined = (path: string): string => posix.resolve('/', path);
+const cleanPath = (path: string): string => posix.resolve('/', path);
 
 /** Resolves `client`, which is a clientConfig. Throws if its Service cannot be resolved. */
-export async function placeOf(
+export async function resolveWebhookEndpoint(
   client: JsonObject,
   timeoutMs: number,
   lookup: ServiceLookup,
-): Promise<WebhookPlace> {
-  const place = await findPlace(client, timeoutMs, lookup);
-  if (lookup.shownTo === undefined) return place;
-  const { hostname, port } = new URL(place.url);
-  return { ...place, ...lookup.shownTo(`${hostname}:${port || httpsPort}`) };
+): Promise<WebhookEndpoint> {
+  const endpoint = await resolveClientConfig(client, timeoutMs, lookup);
+  if (lookup.credentialsFor === undefined) return endpoint;
+  const { hostname, port } = new URL(endpoint.url);
+  return { ...endpoint, ...lookup.credentialsFor(`${hostname}:${port || httpsPort}`) };
 }
 
-async function findPlace(
+async function resolveClientConfig(
   client: JsonObject,
   timeoutMs: number,
   lookup: ServiceLookup,
-): Promise<WebhookPlace> {
-  const bundle = text(client, 'caBundle');
-  const authorities = bundle === '' ? undefined : Buffer.from(bundle, 'base64').toString();
+): Promise<WebhookEndpoint> {
+  const bundle = getString(client, 'caBundle');
+  const caBundle = bundle === '' ? undefined : Buffer.from(bundle, 'base64').toString();
   const query = `timeout=${timeoutMs / 1000}s`;
-  const service = child(client, 'service');
+  const service = getObject(client, 'service');
   if (service === undefined) {
-    const { origin, pathname } = new URL(text(client, 'url'));
-    const url = `${origin}${asJoined(pathname)}?${query}`;
-    const address = partsOf(url);
-    return { url, address, names: [address.host], authorities, isTrusted: false };
+    const { origin, pathname } = new URL(getString(client, 'url'));
+    const url = `${origin}${cleanPath(pathname)}?${query}`;
+    const address = hostAndPort(url);
+    return { url, address, names: [address.host], caBundle, skipsVerification: false };
   }
-  const [namespace, name] = [text(service, 'namespace'), text(service, 'name')];
-  const port = optionalInteger(service, 'port') ?? httpsPort;
+  const [namespace, name] = [getString(service, 'namespace'), getString(service, 'name')];
+  const port = getOptionalInt(service, 'port') ?? httpsPort;
   const dnsName = `${name}.${namespace}.svc`;
-  const url = `https://${dnsName}:${port}${asJoined(text(service, 'path'))}?${query}`;
-  const given = lookup.given[`${namespace}/${name}`];
-  if (given !== undefined) {
-    const address = partsOf(given);
+  const url = `https://${dnsName}:${port}${cleanPath(getString(service, 'path'))}?${query}`;
+  const override = lookup.overrides[`${namespace}/${name}`];
+  if (override !== undefined) {
+    const address = hostAndPort(override);
     return {
       url,
       address,
       names: [dnsName, address.host],
-      authorities,
-      isTrusted: authorities === undefined,
+      caBundle,
+      skipsVerification: caBundle === undefined,
     };
   }
-  const address = await endpointOf({ namespace, name, port }, lookup).catch((error: unknown) => {
-    throw new Error(`Post ${JSON.stringify(url)}: ${error instanceof Error ? error.message : ''}`);
-  });
-  return { url, address, names: [dnsName], authorities, isTrusted: false };
+  const address = await resolveService({ namespace, name, port }, lookup).catch(
+    (error: unknown) => {
+      throw new Error(
+        `Post ${JSON.stringify(url)}: ${error instanceof Error ? error.message : ''}`,
+      );
+    },
+  );
+  return { url, address, names: [dnsName], caBundle, skipsVerification: false };
 }
 
-interface Wanted {
+interface ServiceReference {
   readonly namespace: string;
   readonly name: string;
   readonly port: number;
 }
 
-async function endpointOf(
-  { namespace, name, port }: Wanted,
+async function resolveService(
+  { namespace, name, port }: ServiceReference,
   lookup: ServiceLookup,
-): Promise<WebhookPlace['address']> {
+): Promise<WebhookEndpoint['address']> {
   const service = await lookup.service(`${namespace}/${name}`);
   if (service === undefined) throw new Error(`service ${JSON.stringify(name)} not found`);
   // The certificate must still be valid for the Service's own name, as in kube-apiserver.
-  if (text(service, 'spec', 'type') === 'ExternalName')
-    return { host: text(service, 'spec', 'externalName'), port };
-  const declared = children(service, 'spec', 'ports').find(
-    (each) => integer(each, 'port') === port,
+  if (getString(service, 'spec', 'type') === 'ExternalName')
+    return { host: getString(service, 'spec', 'externalName'), port };
+  const declared = getObjects(service, 'spec', 'ports').find(
+    (each) => getInt(each, 'port') === port,
   );
   if (declared === undefined)
     throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
-  const portName = text(declared, 'name');
+  const portName = getString(declared, 'name');
   for (const slice of await lookup.endpointSlices(namespace, name)) {
-    const found = children(slice, 'ports').find((each) => text(each, 'name') === portName);
-    const ready = children(slice, 'endpoints').find(
-      (each) => child(each, 'conditions')?.['ready'] !== false,
+    const found = getObjects(slice, 'ports').find((each) => getString(each, 'name') === portName);
+    const ready = getObjects(slice, 'endpoints').find(
+      (each) => getObject(each, 'conditions')?.['ready'] !== false,
     );
-    const host = texts(ready, 'addresses')[0];
-    if (found !== undefined && host !== undefined) return { host, port: integer(found, 'port') };
+    const host = getStrings(ready, 'addresses')[0];
+    if (found !== undefined && host !== undefined) return { host, port: getInt(found, 'port') };
   }
   throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
 }

@@ -4,29 +4,32 @@
 import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 
-export interface Names {
+export interface CertificateNames {
   readonly subject: PeerCertificate['subject'];
   /** In Node's format: `DNS:a.svc, IP Address:10.0.0.1`. */
   readonly subjectaltname?: string | undefined;
 }
 
 /** Returns an error if the certificate is not valid for `name`. */
-export function misnamed(name: string, certificate: Names): Error | undefined {
+export function verifySan(name: string, certificate: CertificateNames): Error | undefined {
   if (matches(name, certificate)) return undefined;
-  const why = isIP(name) === 0 ? whyNotName(name, certificate) : whyNotAddress(name, certificate);
-  return Object.assign(new Error(why), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
+  const message =
+    isIP(name) === 0
+      ? describeDnsMismatch(name, certificate)
+      : describeIpMismatch(name, certificate);
+  return Object.assign(new Error(message), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
 }
 
 /** Clears the common name, so that Node.js cannot fall back to it. */
-const matches = (name: string, { subject, subjectaltname }: Names): boolean =>
+const matches = (name: string, { subject, subjectaltname }: CertificateNames): boolean =>
   checkServerIdentity(name, {
     subject: { ...subject, CN: '' },
     subjectaltname,
     // Safe because checkServerIdentity reads only these two fields.
   } as PeerCertificate) === undefined;
 
-function whyNotName(name: string, { subject, subjectaltname }: Names): string {
-  const names = alternatives(subjectaltname, 'DNS:');
+function describeDnsMismatch(name: string, { subject, subjectaltname }: CertificateNames): string {
+  const names = sansOfType(subjectaltname, 'DNS:');
   if (names.length > 0) return `certificate is valid for ${names.join(', ')}, not ${name}`;
   const common = { subject, subjectaltname: `DNS:${String(subject.CN)}` };
   return subjectaltname === undefined && matches(name, common)
@@ -34,14 +37,14 @@ function whyNotName(name: string, { subject, subjectaltname }: Names): string {
     : `certificate is not valid for any names, but wanted to match ${name}`;
 }
 
-function whyNotAddress(name: string, { subjectaltname }: Names): string {
-  const addresses = alternatives(subjectaltname, 'IP Address:');
+function describeIpMismatch(name: string, { subjectaltname }: CertificateNames): string {
+  const addresses = sansOfType(subjectaltname, 'IP Address:');
   return addresses.length === 0
     ? `cannot validate certificate for ${name} because it doesn't contain any IP SANs`
     : `certificate is valid for ${addresses.join(', ')}, not ${name}`;
 }
 
-const alternatives = (all: string | undefined, kind: string): readonly string[] =>
+const sansOfType = (all: string | undefined, kind: string): readonly string[] =>
   (all ?? '')
     .split(', ')
     .filter((one) => one.startsWith(kind))

@@ -5,34 +5,38 @@ import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
 import { createSecureContext, type ConnectionOptions } from 'node:tls';
 import { clientTlsOptions, serverNameOf } from '../../store/index.js';
-import { misnamed } from './verify-san.js';
+import { verifySan } from './verify-san.js';
 
 /** How the webhook and this server authenticate each other. */
-export interface Trust {
+export interface WebhookTlsConfig {
   /** The webhook's certificate must be valid for one of these. */
   readonly names: readonly string[];
   /** A PEM bundle. The default is the system's root CAs. */
-  readonly authorities: string | undefined;
+  readonly caBundle: string | undefined;
   /** Skips verification. Only the server's operator can ask for that. */
-  readonly isTrusted: boolean;
+  readonly skipsVerification: boolean;
   /** The client certificate and its key, in PEM. */
   readonly caller?: { readonly certificate: string; readonly key: string };
 }
 
 export const tlsOptionsFor = ({
   names,
-  authorities,
-  isTrusted,
-  caller,
-}: Trust): ConnectionOptions => ({
+  caBundle,
+  skipsVerification,
+  caller: clientCertificate,
+}: WebhookTlsConfig): ConnectionOptions => ({
   // The context is shared because parsing certificates costs more than the rest of a connection.
   secureContext: createSecureContext(
-    clientTlsOptions({ ca: authorities, cert: caller?.certificate, key: caller?.key }),
+    clientTlsOptions({
+      ca: caBundle,
+      cert: clientCertificate?.certificate,
+      key: clientCertificate?.key,
+    }),
   ),
   servername: names.map(serverNameOf).find((name) => name !== '') ?? '',
-  rejectUnauthorized: !isTrusted,
+  rejectUnauthorized: !skipsVerification,
   checkServerIdentity: (_host, certificate) => {
-    const problems = names.map((name) => misnamed(name, certificate));
+    const problems = names.map((name) => verifySan(name, certificate));
     return problems.includes(undefined) ? undefined : problems[0];
   },
 });
@@ -44,7 +48,7 @@ export class WebhookAgent extends Agent {
   /** The pending connections of each user. The first user is next. */
   readonly #waiting = new Map<string, (() => void)[]>();
   /** The handshakes started in this event-loop iteration. */
-  #begun = 0;
+  #handshakesStarted = 0;
 
   constructor(tls: ConnectionOptions) {
     super({ ...tls, keepAlive: true, ALPNProtocols: ['http/1.1'] });
@@ -52,13 +56,14 @@ export class WebhookAgent extends Agent {
 
   override createConnection(
     options: RequestOptions & { readonly fairnessKey?: string },
-    made: (error: Error | null, socket?: Duplex) => void,
+    onCreated: (error: Error | null, socket?: Duplex) => void,
   ): undefined {
     const begin = (): void => {
       const socket = super.createConnection(options);
-      if (socket) made(null, socket);
+      if (socket) onCreated(null, socket);
     };
-    if (this.#waiting.size === 0 && this.#begun === 0) setImmediate(this.#nextTurn);
+    if (this.#waiting.size === 0 && this.#handshakesStarted === 0)
+      setImmediate(this.#nextIteration);
     const { fairnessKey = '' } = options;
     const queue = this.#waiting.get(fairnessKey);
     if (queue === undefined) this.#waiting.set(fairnessKey, [begin]);
@@ -67,17 +72,17 @@ export class WebhookAgent extends Agent {
     return undefined;
   }
 
-  readonly #nextTurn = (): void => {
-    this.#begun = 0;
+  readonly #nextIteration = (): void => {
+    this.#handshakesStarted = 0;
     this.#beginSome();
-    if (this.#begun > 0) setImmediate(this.#nextTurn);
+    if (this.#handshakesStarted > 0) setImmediate(this.#nextIteration);
   };
 
   #beginSome(): void {
-    while (this.#begun < maxHandshakesPerIteration) {
+    while (this.#handshakesStarted < maxHandshakesPerIteration) {
       const begin = this.#takeNext();
       if (begin === undefined) return;
-      this.#begun++;
+      this.#handshakesStarted++;
       begin();
     }
   }

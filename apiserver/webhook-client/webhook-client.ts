@@ -8,16 +8,16 @@ import type { TLSSocket } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import type { RequestHeaders } from '../kubeconfig/connection.js';
 import type { Json } from '../apimachinery/kube-object.js';
-import { noteLongAnswer } from '../apimachinery/json/large-value-marker.js';
-import { answerBytesMax, checkBytes } from './response-limits.js';
+import { markLargeValue } from '../apimachinery/json/large-value-marker.js';
+import { maxResponseBytes, checkResponseBytes } from './response-limits.js';
 import { Http2Fallback, type WebhookRequest } from './http2-fallback.js';
-import { Lane } from './concurrency-limiter.js';
-import { readAnswer, type WebhookResponse } from './response.js';
-import { tlsOptionsFor, WebhookAgent, type Trust } from './webhook-agent.js';
-import { goWords, maxHeaderBytes } from './webhook-error.js';
-import { withEnds } from './any-signal.js';
+import { ConcurrencyLimiter } from './concurrency-limiter.js';
+import { parseWebhookResponse, type WebhookResponse } from './response.js';
+import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.js';
+import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.js';
+import { withAnySignal } from './any-signal.js';
 
-export interface WebhookPlace extends Trust {
+export interface WebhookEndpoint extends WebhookTlsConfig {
   /** The URL for the request line and for error messages. */
   readonly url: string;
   /** The address to connect to. For a Service, it is one of the endpoints. */
@@ -25,7 +25,7 @@ export interface WebhookPlace extends Trust {
   /** Additional request headers. */
   readonly headers?: RequestHeaders;
   /** How many more JSON values the response may have than the request. */
-  readonly valuesBeside?: number;
+  readonly maxExtraValues?: number;
 }
 
 /** Longer responses are parsed one per event-loop iteration. */
@@ -49,11 +49,11 @@ const retainedPerByte = 6;
 
 /** The connections and limiters of one webhook. */
 interface Pool {
-  readonly address: WebhookPlace['address'];
+  readonly address: WebhookEndpoint['address'];
   readonly agent: WebhookAgent;
   readonly http2: Http2Fallback;
-  readonly calls: Lane;
-  readonly largeResponses: Lane;
+  readonly calls: ConcurrencyLimiter;
+  readonly largeResponses: ConcurrencyLimiter;
 }
 
 interface CallContext extends WebhookRequest {
@@ -80,26 +80,26 @@ export class WebhookClient {
    * Queued calls are served round-robin by `user`.
    */
   async call(
-    place: WebhookPlace,
+    endpoint: WebhookEndpoint,
     json: string,
     timeoutMs: number,
     signal: AbortSignal,
     user = '',
   ): Promise<Json> {
-    const url = new URL(place.url);
-    const pool = this.#poolFor(place);
+    const url = new URL(endpoint.url);
+    const pool = this.#poolFor(endpoint);
     const bytes = Buffer.byteLength(json);
     const headers = {
       Accept: 'application/json, */*',
       'Content-Type': 'application/json',
       'Content-Length': bytes,
       'User-Agent': 'kube-apiserver-admission',
-      ...place.headers,
+      ...endpoint.headers,
     };
-    const wait = { bytes: bytes * retainedPerByte, patienceMs: timeoutMs * maxQueueShare };
-    await withEnds([signal], (ended) => pool.calls.enter(ended, user, wait));
+    const wait = { bytes: bytes * retainedPerByte, maxWaitMs: timeoutMs * maxQueueShare };
+    await withAnySignal([signal], (ended) => pool.calls.acquire(ended, user, wait));
     const deadline = new Deadline(timeoutMs);
-    const [response, body] = await withEnds([deadline.signal, signal], (ended) =>
+    const [response, body] = await withAnySignal([deadline.signal, signal], (ended) =>
       exchange({
         authority: url.host,
         path: `${url.pathname}${url.search}`,
@@ -113,16 +113,16 @@ export class WebhookClient {
     )
       .finally(() => {
         deadline.cancel();
-        pool.calls.leave(user);
+        pool.calls.release(user);
       })
       .catch((error: unknown) => {
-        throw describeFailure(error, place, deadline);
+        throw describeFailure(error, endpoint, deadline);
       });
     if (body.length <= maxImmediateBytes)
-      return readAnswer(response, body, json, place.valuesBeside);
+      return parseWebhookResponse(response, body, json, endpoint.maxExtraValues);
     await this.#yieldFor(body.length);
-    const parsed = readAnswer(response, body, json, place.valuesBeside);
-    noteLongAnswer(parsed);
+    const parsed = parseWebhookResponse(response, body, json, endpoint.maxExtraValues);
+    markLargeValue(parsed);
     return parsed;
   }
 
@@ -131,10 +131,10 @@ export class WebhookClient {
     this.#pools.clear();
   }
 
-  #poolFor(place: WebhookPlace): Pool {
-    const { address, names, authorities, isTrusted, caller } = place;
-    const id = JSON.stringify([address, names, authorities, isTrusted, caller?.certificate]);
-    const pool = this.#pools.get(id) ?? createPool(place);
+  #poolFor(endpoint: WebhookEndpoint): Pool {
+    const { address, names, caBundle, skipsVerification, caller } = endpoint;
+    const id = JSON.stringify([address, names, caBundle, skipsVerification, caller?.certificate]);
+    const pool = this.#pools.get(id) ?? createPool(endpoint);
     this.#pools.delete(id);
     this.#evictIdlePools();
     this.#pools.set(id, pool);
@@ -151,14 +151,14 @@ export class WebhookClient {
   }
 }
 
-function createPool(place: WebhookPlace): Pool {
-  const tls = tlsOptionsFor(place);
+function createPool(endpoint: WebhookEndpoint): Pool {
+  const tls = tlsOptionsFor(endpoint);
   return {
-    address: place.address,
+    address: endpoint.address,
     agent: new WebhookAgent(tls),
-    http2: new Http2Fallback({ ...tls, ...place.address }),
-    calls: new Lane(maxCalls, maxOverflowCalls),
-    largeResponses: new Lane(maxLargeResponses),
+    http2: new Http2Fallback({ ...tls, ...endpoint.address }),
+    calls: new ConcurrencyLimiter(maxCalls, maxOverflowCalls),
+    largeResponses: new ConcurrencyLimiter(maxLargeResponses),
   };
 }
 
@@ -170,15 +170,15 @@ function closePool({ agent, http2 }: Pool): void {
 /** The response headers arrived, but reading the body failed. */
 class BodyError extends Error {}
 
-function describeFailure(error: unknown, place: WebhookPlace, deadline: Deadline): Error {
+function describeFailure(error: unknown, endpoint: WebhookEndpoint, deadline: Deadline): Error {
   const isBodyError = error instanceof BodyError;
   const cause = isBodyError ? error.cause : error;
   const reason = deadline.signal.aborted
     ? 'context deadline exceeded'
-    : goWords(cause, `${place.address.host}:${place.address.port}`);
+    : toGoErrorMessage(cause, `${endpoint.address.host}:${endpoint.address.port}`);
   const operation = isBodyError
     ? 'unexpected error when reading response body. Please retry. Original error'
-    : `Post ${JSON.stringify(place.url)}`;
+    : `Post ${JSON.stringify(endpoint.url)}`;
   return new Error(`${operation}: ${reason}`, { cause });
 }
 
@@ -291,7 +291,7 @@ async function postHttp2(call: CallContext, http1Error: Error): Promise<WebhookR
 /** The size limit applies after decompression. */
 async function readBody(response: WebhookResponse, call: CallContext): Promise<Buffer> {
   const { largeResponses } = call.pool;
-  const maxBytes = answerBytesMax(call.body.length);
+  const maxBytes = maxResponseBytes(call.body.length);
   const chunks: Buffer[] = [];
   let size = 0;
   let isLarge = false;
@@ -299,9 +299,9 @@ async function readBody(response: WebhookResponse, call: CallContext): Promise<B
     // Safe because the stream has no text encoding.
     for await (const chunk of decompress(response) as AsyncIterable<Buffer>) {
       size += chunk.length;
-      checkBytes(size, maxBytes);
+      checkResponseBytes(size, maxBytes);
       if (size > largeResponseBytes && !isLarge) {
-        await largeResponses.enter(call.signal);
+        await largeResponses.acquire(call.signal);
         isLarge = true;
       }
       chunks.push(chunk);
@@ -309,7 +309,7 @@ async function readBody(response: WebhookResponse, call: CallContext): Promise<B
   } catch (error) {
     throw new BodyError('', { cause: error });
   } finally {
-    if (isLarge) largeResponses.leave();
+    if (isLarge) largeResponses.release();
   }
   return Buffer.concat(chunks);
 }

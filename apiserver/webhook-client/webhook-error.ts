@@ -5,7 +5,7 @@ import { quote } from '../apimachinery/api-error.js';
 export const maxHeaderBytes = 1024 * 1024;
 
 /** Keyed by Node.js's messages for a connection that closed before or during the response. */
-const ends: Readonly<Record<string, string>> = {
+const eofMessages: Readonly<Record<string, string>> = {
   'socket hang up': 'EOF',
   aborted: 'unexpected EOF',
 };
@@ -15,7 +15,7 @@ const byCode: Readonly<
 > = {
   ECONNREFUSED: (_error, address) => `dial tcp ${address}: connect: connection refused`,
   ECONNRESET: ({ message }, address) =>
-    ends[message] ?? `read tcp ${address}: read: connection reset by peer`,
+    eofMessages[message] ?? `read tcp ${address}: read: connection reset by peer`,
   ENOTFOUND: ({ hostname = '' }) => `dial tcp: lookup ${hostname}: no such host`,
   EHOSTUNREACH: (_error, address) => `dial tcp ${address}: connect: no route to host`,
   ETIMEDOUT: () => 'context deadline exceeded',
@@ -30,7 +30,7 @@ const byCode: Readonly<
   EPROTO: () => 'http: server gave HTTP response to HTTPS client',
 };
 
-const shownCharactersMax = 256;
+const maxQuotedChars = 256;
 
 const unknownAuthority =
   'tls: failed to verify certificate: x509: certificate signed by unknown authority';
@@ -40,14 +40,14 @@ export const isCertificateError = (error: unknown): boolean =>
   'code' in error &&
   /CERT|SIGNATURE|SELF_SIGNED|INVALID_(CA|PURPOSE)/.test(String(error.code));
 
-export function goWords(error: unknown, address: string): string {
+export function toGoErrorMessage(error: unknown, address: string): string {
   // Under Jest, Node.js's own errors come from another realm and fail `instanceof Error`.
   if (!types.isNativeError(error) && !(error instanceof Error)) return String(error);
   // Safe because `code` is optional.
   const { code = '' } = error as NodeJS.ErrnoException;
   if (isCertificateError(error) && !Object.hasOwn(byCode, code)) return unknownAuthority;
   if (code.startsWith('HPE_') && !Object.hasOwn(byCode, code) && 'rawPacket' in error) {
-    const [line = ''] = String(error.rawPacket).slice(0, shownCharactersMax).split(/\r?\n/);
+    const [line = ''] = String(error.rawPacket).slice(0, maxQuotedChars).split(/\r?\n/);
     return `net/http: HTTP/1.x transport connection broken: malformed HTTP response ${quote(line)}`;
   }
   return Object.hasOwn(byCode, code)

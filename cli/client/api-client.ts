@@ -15,15 +15,15 @@ import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
 import { readClientConfig, type ClientConfig } from './kubeconfig-loader.js';
 import { runExecPlugin, type ExpiringCredentials } from './exec-plugin.js';
-import { parseOwnJson } from '../../apiserver/apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 
-export interface Reply {
+export interface ApiResponse {
   readonly code: number;
   readonly body: string;
   readonly warnings: readonly string[];
 }
 
-export interface Ask {
+export interface ApiRequest {
   readonly method?: string;
   readonly path: string;
   readonly accept?: string;
@@ -74,25 +74,25 @@ export class ApiClient {
   }
 
   /** Returns the parsed body. Throws a ServerError if the request fails. */
-  async json(ask: Ask): Promise<unknown> {
-    const { body } = await this.send(ask);
-    return parseOwnJson(body);
+  async json(apiRequest: ApiRequest): Promise<unknown> {
+    const { body } = await this.send(apiRequest);
+    return parseTrustedJson(body);
   }
 
-  async send(ask: Ask): Promise<Reply> {
-    const response = await this.#begin(ask);
-    const body = await textOf(response);
+  async send(apiRequest: ApiRequest): Promise<ApiResponse> {
+    const response = await this.#startRequest(apiRequest);
+    const body = await readBody(response);
     const code = response.statusCode ?? 0;
-    if (code >= 400) throw new ServerError(code, messageOf(body, code));
+    if (code >= 400) throw new ServerError(code, errorMessage(body, code));
     const warnings = response.headersDistinct['warning'] ?? [];
     return { code, body, warnings: warnings.map(warningText) };
   }
 
   /** Yields the lines of a streaming response as they arrive. */
-  async *lines(ask: Ask): AsyncGenerator<string> {
-    const response = await this.#begin(ask);
+  async *lines(apiRequest: ApiRequest): AsyncGenerator<string> {
+    const response = await this.#startRequest(apiRequest);
     const code = response.statusCode ?? 0;
-    if (code >= 400) throw new ServerError(code, messageOf(await textOf(response), code));
+    if (code >= 400) throw new ServerError(code, errorMessage(await readBody(response), code));
     response.setEncoding('utf8');
     let rest = '';
     for await (const chunk of response) {
@@ -116,12 +116,12 @@ export class ApiClient {
     }
   }
 
-  async #begin(ask: Ask): Promise<IncomingMessage> {
+  async #startRequest(apiRequest: ApiRequest): Promise<IncomingMessage> {
     if (Date.now() >= this.#session.expiresAtMs) await (this.#renewal ??= this.#renew());
     const { url, host, port } = this.#server;
     const { agent, headers } = this.#session;
     // With a string body, Node.js would encode the header bytes as UTF-8 a second time.
-    const body = ask.body === undefined ? undefined : Buffer.from(ask.body);
+    const body = apiRequest.body === undefined ? undefined : Buffer.from(apiRequest.body);
     return new Promise((resolve, reject) => {
       const sent = request(
         {
@@ -130,14 +130,14 @@ export class ApiClient {
           host,
           port,
           defaultPort: url.protocol === 'https:' ? 443 : 80,
-          method: ask.method ?? 'GET',
-          path: `${url.pathname.replace(/\/$/, '')}${ask.path}`,
+          method: apiRequest.method ?? 'GET',
+          path: `${url.pathname.replace(/\/$/, '')}${apiRequest.path}`,
           headers: {
-            Accept: ask.accept ?? 'application/json',
+            Accept: apiRequest.accept ?? 'application/json',
             'User-Agent': 'frontdesk/0.1',
             ...headers,
             ...(body !== undefined && {
-              'Content-Type': ask.contentType ?? 'application/json',
+              'Content-Type': apiRequest.contentType ?? 'application/json',
               'Content-Length': body.length,
             }),
           },
@@ -185,7 +185,7 @@ const authorizationInUrl = ({ username, password }: URL): string | undefined =>
     ? undefined
     : basicAuthorization(decodeURIComponent(username), decodeURIComponent(password));
 
-async function textOf(response: IncomingMessage): Promise<string> {
+async function readBody(response: IncomingMessage): Promise<string> {
   response.setEncoding('utf8');
   let text = '';
   for await (const chunk of response) text += String(chunk);
@@ -193,7 +193,7 @@ async function textOf(response: IncomingMessage): Promise<string> {
 }
 
 /** The body is usually a Status, in JSON or YAML. */
-function messageOf(body: string, code: number): string {
+function errorMessage(body: string, code: number): string {
   try {
     const status = readDocuments(Buffer.from(body))[0]?.value;
     if (isJsonObject(status) && typeof status['message'] === 'string') {

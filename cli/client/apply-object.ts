@@ -14,10 +14,10 @@ import {
   type KubeObject,
   type ManagedFieldsEntry,
 } from '../../apiserver/apimachinery/kube-object.js';
-import { has, unionOf } from '../../apiserver/patch/managed-fields/field-set.js';
+import { hasPath, unionOf } from '../../apiserver/patch/managed-fields/field-set.js';
 import { goJson } from '../../apiserver/patch/managed-fields/go-format.js';
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { readFieldSet, toFieldsV1 } from '../../apiserver/patch/managed-fields/fields-v1.js';
+import { parseFieldsV1, toFieldsV1 } from '../../apiserver/patch/managed-fields/fields-v1.js';
 
 export type ApplyResult = 'created' | 'configured' | 'unchanged';
 
@@ -148,7 +148,7 @@ async function adoptClientSideFields(
     ...adopted[0],
     manager: fieldManager,
     operation: 'Apply',
-    fieldsV1: toFieldsV1(unionOf(adopted.map(({ fieldsV1 }) => readFieldSet(fieldsV1)))),
+    fieldsV1: toFieldsV1(unionOf(adopted.map(({ fieldsV1 }) => parseFieldsV1(fieldsV1)))),
   };
   const others = managedFields.filter((other) => !adopted.includes(other));
   return endpoint.patch('merge', {
@@ -175,7 +175,7 @@ const entriesOf = (
   );
 
 const ownsLastApplied = ({ fieldsV1 }: ManagedFieldsEntry): boolean =>
-  has(readFieldSet(fieldsV1), ['f:metadata', 'f:annotations', `f:${lastAppliedAnnotation}`]);
+  hasPath(parseFieldsV1(fieldsV1), ['f:metadata', 'f:annotations', `f:${lastAppliedAnnotation}`]);
 
 /** Whether the manager's most recent apply was server-side. */
 function wasAppliedServerSide(live: KubeObject, manager: string): boolean {

@@ -149,7 +149,7 @@ const readFlags = [
   'show-managed-fields',
 ] as const;
 
-const flagsOfCommands = {
+const flagsByCommand = {
   apply: [...manifestFlags, 'server-side', 'force-conflicts', 'field-manager', 'validate'],
   get: [...readFlags, 'watch'],
   watch: readFlags,
@@ -168,19 +168,19 @@ const flagsOfCommands = {
   blame: ['kubeconfig', 'namespace'],
 } as const satisfies Readonly<Record<string, readonly FlagName[]>>;
 
-export type ClientCommand = keyof typeof flagsOfCommands;
+export type ClientCommand = keyof typeof flagsByCommand;
 export type ClientArguments = Parsed<typeof clientFlags>;
 
 /** Store keys are not API objects, so the server has no table for them. */
-const outputOfKeys = {
+const keyOutputFlag = {
   ...clientFlags.output,
   help: 'Output format: yaml or json. The default is two lines per key.',
   parse: oneOf('yaml', 'json'),
 };
 
-export function flagsOf(command: ClientCommand): FlagTable {
-  const flags = flagsOfCommands[command].map((name) => [name, clientFlags[name]] as const);
-  const own = command === 'inspect' ? { output: outputOfKeys } : {};
+export function flagsForCommand(command: ClientCommand): FlagTable {
+  const flags = flagsByCommand[command].map((name) => [name, clientFlags[name]] as const);
+  const own = command === 'inspect' ? { output: keyOutputFlag } : {};
   return { ...Object.fromEntries(flags), ...own };
 }
 
@@ -200,4 +200,4 @@ export const parseClientArguments = (
   argv: readonly string[],
 ): ClientArguments =>
   // Safe because the command's flags are a subset of the table, and every value may be undefined.
-  parseArguments(flagsOf(command), splitShorthands(argv)) as ClientArguments;
+  parseArguments(flagsForCommand(command), splitShorthands(argv)) as ClientArguments;

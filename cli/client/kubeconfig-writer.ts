@@ -3,7 +3,7 @@ import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import type { ClientConfig } from './kubeconfig-loader.js';
 
 /** Returns a kubeconfig with one cluster, one user and one context, all called `name`. */
-export function kubeconfigText({ cluster, user, namespace }: ClientConfig, name: string): string {
+export function formatKubeconfig({ cluster, user, namespace }: ClientConfig, name: string): string {
   const config = {
     apiVersion: 'v1',
     kind: 'Config',

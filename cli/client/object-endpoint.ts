@@ -1,6 +1,6 @@
 // The requests that `frontdesk apply` sends for one object.
 import { ServerError, type ApiClient } from './api-client.js';
-import { parseOwnJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { parseTrustedJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 
 export interface WriteOptions {
@@ -17,7 +17,7 @@ const patchContentTypes = {
 };
 
 // Safe because the server responds to these requests with the object.
-const parseObject = (body: string): KubeObject => parseOwnJson(body) as KubeObject;
+const parseObject = (body: string): KubeObject => parseTrustedJson(body) as KubeObject;
 
 /** In a client dry run, the write methods send nothing and resolve to undefined. */
 export class ObjectEndpoint {

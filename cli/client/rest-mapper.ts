@@ -33,7 +33,7 @@ interface GroupList {
   }[];
 }
 
-export class ResourceNames {
+export class RestMapper {
   readonly #client: ApiClient;
   readonly #lists = new Map<string, Promise<readonly ServedResource[]>>();
 
@@ -45,7 +45,7 @@ export class ResourceNames {
    * Resolves `pods`, `po`, `Pod`, `deployments.apps` or `deployments.v1.apps`. The core group is
    * searched first.
    */
-  async ofWord(word: string): Promise<ServedResource> {
+  async resolveName(word: string): Promise<ServedResource> {
     if (word.includes(',')) throw new UsageError(`one resource type at a time, not ${word}`);
     const [name = '', ...qualifier] = word.toLowerCase().split('.');
     const known: string[] = [];
@@ -64,12 +64,12 @@ export class ResourceNames {
   /** Like `ofWord`, but also expands a category such as `all`. */
   async ofWordOrCategory(word: string): Promise<readonly ServedResource[]> {
     try {
-      return [await this.ofWord(word)];
+      return [await this.resolveName(word)];
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       const members = new Map<string, ServedResource>();
       for await (const resource of this.#discover('', [])) {
-        const key = shownName(resource, '');
+        const key = formatObjectName(resource, '');
         if (resource.categories.includes(word) && !members.has(key)) members.set(key, resource);
       }
       if (members.size === 0) throw error;
@@ -77,7 +77,7 @@ export class ResourceNames {
     }
   }
 
-  async ofKind(apiVersion: string, kind: string): Promise<ServedResource> {
+  async resolveKind(apiVersion: string, kind: string): Promise<ServedResource> {
     const list = await this.#list(apiVersion).catch((error: unknown) => {
       if (error instanceof ServerError && error.code === 404) return undefined;
       throw error;
@@ -129,7 +129,9 @@ export class ResourceNames {
 
   async #load(groupVersion: string): Promise<readonly ServedResource[]> {
     // Safe because the discovery API defines this shape.
-    const document = (await this.#client.json({ path: rootOf(groupVersion) })) as ResourceList;
+    const document = (await this.#client.json({
+      path: groupVersionPath(groupVersion),
+    })) as ResourceList;
     return document.resources
       .filter(({ name }) => !name.includes('/'))
       .map(({ name, singularName, kind, namespaced, shortNames = [], categories = [] }) => ({
@@ -150,7 +152,7 @@ const isNamed = (resource: ServedResource, name: string): boolean =>
   resource.kind.toLowerCase() === name ||
   resource.shortNames.includes(name);
 
-const rootOf = (groupVersion: string): string =>
+const groupVersionPath = (groupVersion: string): string =>
   groupVersion.includes('/') ? `/apis/${groupVersion}` : `/api/${groupVersion}`;
 
 /**
@@ -178,12 +180,12 @@ export function splitResourceAndName(argument: string): [resource: string, name:
 }
 
 /** Returns the URL path of a collection or an object. An undefined namespace means all of them. */
-export function pathOf(
+export function resourcePath(
   resource: ServedResource,
   namespace: string | undefined,
   name?: string,
 ): string {
-  let path = rootOf(resource.groupVersion);
+  let path = groupVersionPath(resource.groupVersion);
   if (resource.namespaced && namespace !== undefined) {
     checkName(namespace, 'namespace');
     path += `/namespaces/${encodeURIComponent(namespace)}`;
@@ -194,7 +196,7 @@ export function pathOf(
 }
 
 /** Formats a name as kubectl prints it: `deployment.apps/web`. */
-export function shownName(
+export function formatObjectName(
   resource: Pick<ServedResource, 'groupVersion' | 'singular'>,
   name: string,
 ): string {

@@ -11,7 +11,12 @@ import {
   reportError,
 } from '../client/manifests.js';
 import { ObjectEndpoint, type WriteOptions } from '../client/object-endpoint.js';
-import { pathOf, ResourceNames, shownName, type ServedResource } from '../client/rest-mapper.js';
+import {
+  resourcePath,
+  RestMapper,
+  formatObjectName,
+  type ServedResource,
+} from '../client/rest-mapper.js';
 import {
   isCrd,
   isNamespace,
@@ -31,9 +36,9 @@ const crdTimeoutMs = 30_000;
 const crdPollIntervalMs = 25;
 
 export async function apply(argv: readonly string[]): Promise<number> {
-  const { flags, words } = parseClientArguments('apply', argv);
-  if (words.length > 0) {
-    const files = flags.filename === undefined ? words : [flags.filename, ...words];
+  const { flags, positionals } = parseClientArguments('apply', argv);
+  if (positionals.length > 0) {
+    const files = flags.filename === undefined ? positionals : [flags.filename, ...positionals];
     throw new UsageError(`name the manifests with -f: apply -f ${files.join(' -f ')}`);
   }
   if (flags['server-side'] === false && flags['force-conflicts'] === true)
@@ -65,14 +70,14 @@ class Applier {
   readonly #client: ApiClient;
   readonly #flags: Flags;
   readonly #options: WriteOptions;
-  readonly #resources: ResourceNames;
+  readonly #resources: RestMapper;
   readonly #crds: AppliedObject[] = [];
   readonly #createdNamespaces = new Set<string | undefined>();
 
   constructor(client: ApiClient, flags: Flags) {
     this.#client = client;
     this.#flags = flags;
-    this.#resources = new ResourceNames(client);
+    this.#resources = new RestMapper(client);
     this.#options = {
       fieldManager: flags['field-manager'] ?? 'frontdesk',
       fieldValidation: fieldValidations[flags.validate ?? 'strict'],
@@ -89,15 +94,15 @@ class Applier {
     const resource = await this.#resourceOf(manifest);
     if (resource === undefined) {
       const defined = { groupVersion: manifest.apiVersion, singular: manifest.kind.toLowerCase() };
-      return this.#skipInDryRun(shownName(defined, name), 'CRD');
+      return this.#skipInDryRun(formatObjectName(defined, name), 'CRD');
     }
     const namespaces = { flag: this.#flags.namespace, context: this.#client.namespace };
     const namespace = namespaceOf(manifest, resource, namespaces);
     const object = { ...manifest, metadata: { ...manifest.metadata } };
     if (namespace === undefined) delete object.metadata.namespace;
     else object.metadata.namespace = namespace;
-    const label = shownName(resource, name);
-    const path = pathOf(resource, namespace, name);
+    const label = formatObjectName(resource, name);
+    const path = resourcePath(resource, namespace, name);
     const endpoint = new ObjectEndpoint(this.#client, path, this.#options);
     let result: string;
     try {
@@ -136,7 +141,7 @@ class Applier {
     const deadline = Date.now() + crdTimeoutMs;
     for (;;) {
       try {
-        return await this.#resources.ofKind(object.apiVersion, object.kind);
+        return await this.#resources.resolveKind(object.apiVersion, object.kind);
       } catch (error) {
         const crd = this.#crds.find((applied) => defines(applied.object, object));
         if (!(error instanceof UsageError) || crd === undefined) throw error;

@@ -3,41 +3,41 @@ import { UsageError } from '../../apiserver/flags/config.js';
 import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
 
 /** The part of a `Command` that completion needs. */
-interface Completable {
-  readonly does: string;
+interface CompletableCommand {
+  readonly summary: string;
   readonly flags: () => Promise<FlagTable>;
   readonly verbs?: () => Promise<Readonly<Record<string, FlagTable>>>;
 }
 
-interface Completed {
+interface CommandCompletions {
   readonly name: string;
-  readonly does: string;
+  readonly summary: string;
   readonly verbs: readonly string[];
   readonly flags: FlagTable;
 }
 
-const writers: Readonly<Record<string, (rows: readonly Completed[]) => string>> = {
+const writers: Readonly<Record<string, (entries: readonly CommandCompletions[]) => string>> = {
   bash: bashScript,
-  zsh: (rows) =>
-    `#compdef frontdesk\nautoload -U +X bashcompinit && bashcompinit\n${bashScript(rows)}`,
+  zsh: (entries) =>
+    `#compdef frontdesk\nautoload -U +X bashcompinit && bashcompinit\n${bashScript(entries)}`,
   fish: fishScript,
 };
 
 export async function completion(
-  commands: Readonly<Record<string, Completable>>,
+  commands: Readonly<Record<string, CompletableCommand>>,
   argv: readonly string[],
 ): Promise<number> {
   const [shell = '', extra] = argv;
   const write = Object.hasOwn(writers, shell) ? writers[shell] : undefined;
   if (write === undefined || extra !== undefined)
     throw new UsageError(`specify a shell: ${Object.keys(writers).join(', ')}`);
-  const rows = Object.entries(commands).map(async ([name, { does, verbs, flags }]) => ({
+  const entries = Object.entries(commands).map(async ([name, { summary, verbs, flags }]) => ({
     name,
-    does,
+    summary,
     verbs: Object.keys((await verbs?.()) ?? {}),
     flags: await flags(),
   }));
-  process.stdout.write(write(await Promise.all(rows)));
+  process.stdout.write(write(await Promise.all(entries)));
   return 0;
 }
 
@@ -47,9 +47,9 @@ const flagWords = (flags: FlagTable): string =>
     .map(([name, { value }]) => `--${name}${value === '' ? '' : '='}`)
     .join(' ');
 
-function bashScript(rows: readonly Completed[]): string {
-  const names = rows.map(({ name }) => name).join(' ');
-  const cases = rows
+function bashScript(entries: readonly CommandCompletions[]): string {
+  const names = entries.map(({ name }) => name).join(' ');
+  const cases = entries
     .map(({ name, verbs, flags }) => {
       const words = verbs.length === 0 ? '' : `words='${verbs.join(' ')}' `;
       return `    ${name}) ${words}flags='${flagWords(flags)}' ;;`;
@@ -65,7 +65,7 @@ function bashScript(rows: readonly Completed[]): string {
   case "\${COMP_WORDS[1]}" in
 ${cases}
     help) words='${names}' ;;
-    *) flags='${flagWords(rows[0]?.flags ?? {})}' ;;
+    *) flags='${flagWords(entries[0]?.flags ?? {})}' ;;
   esac
   case "$now" in
     -*) COMPREPLY=($(compgen -W "$flags" -- "$now")) ;;
@@ -77,12 +77,12 @@ complete -o default -F _frontdesk frontdesk
 `;
 }
 
-function fishScript(rows: readonly Completed[]): string {
+function fishScript(entries: readonly CommandCompletions[]): string {
   const quoted = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
-  const lines = rows.flatMap(({ name, does, verbs, flags }) => {
+  const lines = entries.flatMap(({ name, summary, verbs, flags }) => {
     const isHere = `-n '__fish_seen_subcommand_from ${name}'`;
     return [
-      `complete -c frontdesk -n __fish_use_subcommand -f -a ${name} -d ${quoted(does)}`,
+      `complete -c frontdesk -n __fish_use_subcommand -f -a ${name} -d ${quoted(summary)}`,
       ...verbs.map((verb) => `complete -c frontdesk ${isHere} -f -a ${verb}`),
       ...Object.entries(flags).map(
         ([flag, { value, help }]) =>

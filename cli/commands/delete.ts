@@ -10,9 +10,9 @@ import {
 } from '../client/manifests.js';
 import {
   checkName,
-  pathOf,
-  ResourceNames,
-  shownName,
+  resourcePath,
+  RestMapper,
+  formatObjectName,
   splitResourceAndName,
 } from '../client/rest-mapper.js';
 import { UsageError } from '../../apiserver/flags/config.js';
@@ -40,10 +40,10 @@ const propagationPolicies = {
 };
 
 export async function deleteObjects(argv: readonly string[]): Promise<number> {
-  const { flags, words } = parseClientArguments('delete', argv);
-  if (flags.filename !== undefined && words.length > 0)
+  const { flags, positionals } = parseClientArguments('delete', argv);
+  if (flags.filename !== undefined && positionals.length > 0)
     throw new UsageError('specify either resource names or -f, not both');
-  const names = flags.filename === undefined ? parseNames(words) : undefined;
+  const names = flags.filename === undefined ? parseNames(positionals) : undefined;
   const manifests = names === undefined ? await loadNamedManifests(flags) : [];
   const client = await ApiClient.open(flags.kubeconfig);
   try {
@@ -97,12 +97,12 @@ async function planNames(
   names: readonly ResourceAndName[],
   flags: Flags,
 ): Promise<Plan> {
-  const resources = new ResourceNames(client);
+  const resources = new RestMapper(client);
   const targets: Target[] = [];
   for (const [word, name] of names) {
-    const resource = await resources.ofWord(word);
-    const path = pathOf(resource, flags.namespace ?? client.namespace, name);
-    targets.push({ path, label: shownName(resource, name) });
+    const resource = await resources.resolveName(word);
+    const path = resourcePath(resource, flags.namespace ?? client.namespace, name);
+    targets.push({ path, label: formatObjectName(resource, name) });
   }
   return { targets, isComplete: true };
 }
@@ -121,13 +121,13 @@ async function planManifests(
   manifests: readonly SourceManifest[],
   flags: Flags,
 ): Promise<Plan> {
-  const resources = new ResourceNames(client);
+  const resources = new RestMapper(client);
   const namespaces = { flag: flags.namespace, context: client.namespace };
   const targets: Target[] = [];
   let isComplete = true;
   for (const { object, source } of manifests) {
     const resource = await resources
-      .ofKind(object.apiVersion, object.kind)
+      .resolveKind(object.apiVersion, object.kind)
       .catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error;
         reportError(error, source);
@@ -136,9 +136,9 @@ async function planManifests(
     if (resource === undefined) continue;
     const name = nameOf(object);
     const path = withSource(source, () =>
-      pathOf(resource, namespaceOf(object, resource, namespaces), name),
+      resourcePath(resource, namespaceOf(object, resource, namespaces), name),
     );
-    targets.push({ path, label: shownName(resource, name), source });
+    targets.push({ path, label: formatObjectName(resource, name), source });
   }
   return { targets: targets.reverse(), isComplete };
 }

@@ -3,48 +3,48 @@ import { UsageError } from '../../apiserver/flags/config.js';
 import { ApiClient, ServerError } from '../client/api-client.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { reportError } from '../client/manifests.js';
-import { documentOf, textOf, withoutManagedFields } from './inspect-format.js';
+import { formatDocument, formatValue, withoutManagedFields } from './inspect-format.js';
 import { itemsOf } from '../client/list-items.js';
 import {
   checkName,
-  pathOf,
-  ResourceNames,
-  shownName,
+  resourcePath,
+  RestMapper,
+  formatObjectName,
   splitResourceAndName,
   type ServedResource,
 } from '../client/rest-mapper.js';
 import { TablePrinter, type Table } from '../output/table.js';
-import { readWanted, type Wanted } from '../client/resource-args.js';
-import { parseOwnJson } from '../../apiserver/apimachinery/json/json.js';
+import { parseResourceArgs, type ResourceArgs } from '../client/resource-args.js';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 
 const tableMediaType = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
 type Output = ClientArguments['flags']['output'];
 
-interface Listed {
+interface ObjectOrList {
   readonly metadata?: { readonly name?: string; readonly resourceVersion?: string };
-  readonly items?: readonly Listed[];
+  readonly items?: readonly ObjectOrList[];
 }
 
 // Safe because the server responds with an object, a list or a Table. JSON.parse would round
 // 64-bit integers.
-const parseResponse = (body: string): Listed => parseOwnJson(body) as Listed;
+const parseResponse = (body: string): ObjectOrList => parseTrustedJson(body) as ObjectOrList;
 
 export async function get(argv: readonly string[]): Promise<number> {
-  const { flags, words } = parseClientArguments('get', argv);
+  const { flags, positionals } = parseClientArguments('get', argv);
   if (flags.watch === true) {
-    const wanted = await readWanted('get', argv);
-    await listAndWatch(wanted, false);
-    wanted.client.close();
+    const args = await parseResourceArgs('get', argv);
+    await listAndWatch(args, false);
+    args.client.close();
     return 0;
   }
-  const requested = parseResourceArguments(words);
+  const requested = parseResourceArguments(positionals);
   const client = await ApiClient.open(flags.kubeconfig);
   try {
-    const resources = new ResourceNames(client);
+    const resources = new RestMapper(client);
     const namespace =
       flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
-    const targets: Wanted[] = [];
+    const targets: ResourceArgs[] = [];
     for (const [word, name] of requested) {
       for (const resource of await resources.ofWordOrCategory(word))
         targets.push({ client, resource, name, namespace, flags });
@@ -67,31 +67,34 @@ function parseResourceArguments(words: readonly string[]): [resource: string, na
 }
 
 export async function watch(argv: readonly string[]): Promise<number> {
-  const wanted = await readWanted('watch', argv);
-  await listAndWatch(wanted, true);
-  wanted.client.close();
+  const args = await parseResourceArgs('watch', argv);
+  await listAndWatch(args, true);
+  args.client.close();
   return 0;
 }
 
-const shownObject = (object: unknown, flags: Wanted['flags']): unknown =>
+const objectToPrint = (object: unknown, flags: ResourceArgs['flags']): unknown =>
   flags['show-managed-fields'] === true ? object : withoutManagedFields(object);
 
 const isTable = (output: Output): boolean =>
   output === undefined || output === 'table' || output === 'wide';
 
 interface Result {
-  readonly target: Wanted;
-  readonly response: Listed;
+  readonly target: ResourceArgs;
+  readonly response: ObjectOrList;
 }
 
 /** Resolves to the exit code. As in kubectl, a target that fails does not hide the others. */
-async function printCurrent(targets: readonly Wanted[], flags: Wanted['flags']): Promise<number> {
+async function printCurrent(
+  targets: readonly ResourceArgs[],
+  flags: ResourceArgs['flags'],
+): Promise<number> {
   const { output, selector } = flags;
   const query = new URLSearchParams(selector === undefined ? {} : { labelSelector: selector });
   const accept = isTable(output) ? tableMediaType : 'application/json';
   const results: Result[] = [];
   for (const target of targets) {
-    const path = `${pathOf(target.resource, target.namespace, target.name)}?${query.toString()}`;
+    const path = `${resourcePath(target.resource, target.namespace, target.name)}?${query.toString()}`;
     try {
       const { body } = await target.client.send({ path, accept });
       results.push({ target, response: parseResponse(body) });
@@ -105,10 +108,10 @@ async function printCurrent(targets: readonly Wanted[], flags: Wanted['flags']):
   if (output === 'yaml' || output === 'json') {
     const items = results
       .flatMap(({ response }) => itemsOf(response) ?? [response])
-      .map((item) => shownObject(item, flags));
+      .map((item) => objectToPrint(item, flags));
     const list = targets.length > 1 ? { apiVersion: 'v1', kind: 'List' } : first.response;
     const isOneObject = targets.length === 1 && first.target.name !== undefined;
-    process.stdout.write(textOf(isOneObject ? items[0] : { ...list, items }, output, true));
+    process.stdout.write(formatValue(isOneObject ? items[0] : { ...list, items }, output, true));
   } else if (output === 'name') process.stdout.write(results.map(formatNames).join(''));
   else {
     const showKinds = targets.some(({ resource }) => resource !== first.target.resource);
@@ -119,7 +122,7 @@ async function printCurrent(targets: readonly Wanted[], flags: Wanted['flags']):
 
 const formatNames = ({ target, response }: Result): string =>
   (response.items ?? [response])
-    .map(({ metadata }) => `${shownName(target.resource, metadata?.name ?? '')}\n`)
+    .map(({ metadata }) => `${formatObjectName(target.resource, metadata?.name ?? '')}\n`)
     .join('');
 
 /** Formats one table per resource. `showKinds` prefixes each name with its kind. */
@@ -134,7 +137,7 @@ function formatTables(results: readonly Result[], output: Output, showKinds: boo
     const shownRows = rows.map((row) => ({
       ...row,
       cells: row.cells.map((cell, index) =>
-        index === nameColumn ? shownName(resource, String(cell)) : cell,
+        index === nameColumn ? formatObjectName(resource, String(cell)) : cell,
       ),
     }));
     const earlierRows = tables.get(resource)?.rows ?? [];
@@ -148,7 +151,11 @@ function formatTables(results: readonly Result[], output: Output, showKinds: boo
 }
 
 const tablePrinter = (
-  { resource, namespace, output }: Pick<Wanted, 'resource' | 'namespace'> & { output: Output },
+  {
+    resource,
+    namespace,
+    output,
+  }: Pick<ResourceArgs, 'resource' | 'namespace'> & { output: Output },
   growth?: { readonly events: boolean },
 ): TablePrinter =>
   new TablePrinter({
@@ -159,14 +166,14 @@ const tablePrinter = (
   });
 
 /** Prints the existing objects, then each change. `events` adds the type of each event. */
-async function listAndWatch(wanted: Wanted, events: boolean): Promise<void> {
-  const { client, resource, name, namespace, flags } = wanted;
+async function listAndWatch(args: ResourceArgs, events: boolean): Promise<void> {
+  const { client, resource, name, namespace, flags } = args;
   const { output, selector } = flags;
   const query = new URLSearchParams();
   if (selector !== undefined) query.set('labelSelector', selector);
   if (name !== undefined) query.set('fieldSelector', `metadata.name=${name}`);
   const request = (): { path: string; accept?: string } => ({
-    path: `${pathOf(resource, namespace)}?${query.toString()}`,
+    path: `${resourcePath(resource, namespace)}?${query.toString()}`,
     ...(isTable(output) ? { accept: tableMediaType } : {}),
   });
   const printer = tablePrinter({ resource, namespace, output }, { events });
@@ -174,20 +181,24 @@ async function listAndWatch(wanted: Wanted, events: boolean): Promise<void> {
     // Safe because the Accept header determines the type of the object.
     if (isTable(output)) process.stdout.write(printer.print(object as Table, type));
     else if (output === 'name')
-      process.stdout.write(`${shownName(resource, (object as Listed).metadata?.name ?? '')}\n`);
+      process.stdout.write(
+        `${formatObjectName(resource, (object as ObjectOrList).metadata?.name ?? '')}\n`,
+      );
     else {
-      const shown = shownObject(object, flags);
-      process.stdout.write(documentOf(events ? { type, object: shown } : shown, output ?? ''));
+      const printed = objectToPrint(object, flags);
+      process.stdout.write(
+        formatDocument(events ? { type, object: printed } : printed, output ?? ''),
+      );
     }
   };
-  const now = parseResponse((await client.send(request())).body);
-  if (isTable(output)) show('ADDED', now);
-  else for (const item of itemsOf(now) ?? []) show('ADDED', item);
+  const initial = parseResponse((await client.send(request())).body);
+  if (isTable(output)) show('ADDED', initial);
+  else for (const item of itemsOf(initial) ?? []) show('ADDED', item);
   query.set('watch', 'true');
-  query.set('resourceVersion', now.metadata?.resourceVersion ?? '');
+  query.set('resourceVersion', initial.metadata?.resourceVersion ?? '');
   for await (const line of client.lines(request())) {
     // Safe because each line of a watch is an event.
-    const { type, object } = parseOwnJson(line) as { type: string; object: unknown };
+    const { type, object } = parseTrustedJson(line) as { type: string; object: unknown };
     if (type === 'ERROR') throw new Error((object as { message?: string }).message ?? line);
     show(type, object);
   }

@@ -4,7 +4,7 @@ import { describeFlags, describeGroups } from '../../apiserver/flags/parser/help
 import { commands, type Command } from '../command-table.js';
 
 /** The most common tasks, as pairs of command line and description. */
-const deeds: readonly (readonly [string, string])[] = [
+const examples: readonly (readonly [string, string])[] = [
   ['frontdesk', 'Start a server with its data in ./frontdesk-data.'],
   ['frontdesk serve --in-memory --secure-port=0', 'Start an in-memory test server on a free port.'],
   ['frontdesk apply -f FILE', 'Create or update objects (kubectl works too).'],
@@ -13,37 +13,37 @@ const deeds: readonly (readonly [string, string])[] = [
 ];
 
 /** Longer lines are hard to read. This is also the width used when stdout is not a terminal. */
-const widthMax = 100;
+const maxWidth = 100;
 
-function widthHere(): number {
-  const { isTTY, columns: columnsOfTerminal } = process.stdout;
-  return isTTY ? Math.min(columnsOfTerminal, widthMax) : widthMax;
+function outputWidth(): number {
+  const { isTTY, columns: terminalColumns } = process.stdout;
+  return isTTY ? Math.min(terminalColumns, maxWidth) : maxWidth;
 }
 
 /** Prints the overview or one command's help, and resolves to the exit code. */
 export async function help(name: string | undefined): Promise<number> {
-  const command = name === undefined ? undefined : commandOf(name);
+  const command = name === undefined ? undefined : findCommand(name);
   if (name !== undefined && command === undefined) {
-    process.stderr.write(`frontdesk: ${unknownCommand(name)}\n`);
+    process.stderr.write(`frontdesk: ${unknownCommandMessage(name)}\n`);
     return 2;
   }
   process.stdout.write(
-    command === undefined ? overview() : await describeCommand(name ?? '', command, widthHere()),
+    command === undefined ? overview() : await describeCommand(name ?? '', command, outputWidth()),
   );
   return 0;
 }
 
-export const commandOf = (name: string): Command | undefined =>
+export const findCommand = (name: string): Command | undefined =>
   Object.hasOwn(commands, name) ? commands[name] : undefined;
 
-export const unknownCommand = (name: string): string =>
+export const unknownCommandMessage = (name: string): string =>
   `unknown command ${JSON.stringify(name)}${didYouMean(name, Object.keys(commands)) || '; see frontdesk help'}`;
 
 function overview(): string {
-  const names = Object.entries(commands).map(([name, { does }]) => [name, does] as const);
+  const names = Object.entries(commands).map(([name, { summary }]) => [name, summary] as const);
   return [
     'frontdesk: a Kubernetes API server with its store built in',
-    columns(deeds),
+    columns(examples),
     '\nCommands:',
     columns(names),
     "\nfrontdesk help COMMAND shows a command's flags.\n",
@@ -54,16 +54,16 @@ function overview(): string {
 export async function describeCommand(
   name: string,
   command: Command,
-  width = widthMax,
+  width = maxWidth,
 ): Promise<string> {
-  const { usage, does, variables } = command;
-  const head = `frontdesk ${name}${usage === '' ? '' : ` ${usage}`}\n  ${does}\n`;
+  const { usage, summary, variables } = command;
+  const synopsis = `frontdesk ${name}${usage === '' ? '' : ` ${usage}`}\n  ${summary}\n`;
   const flags = await describeFlagsOf(name, command, width);
   const environment =
     variables === undefined
       ? ''
       : `\nEach flag may also be set in the environment: --data-dir as ${variables}_DATA_DIR.\n`;
-  return flags === '' ? head : `${head}\n${flags}\n${environment}`;
+  return flags === '' ? synopsis : `${synopsis}\n${flags}\n${environment}`;
 }
 
 async function describeFlagsOf(name: string, command: Command, width: number): Promise<string> {

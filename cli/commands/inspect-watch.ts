@@ -5,62 +5,58 @@ import { changedFields, type ChangedField } from '../../apiserver/apimachinery/j
 import type { ClientArguments } from '../client/flags.js';
 import { describeField } from '../output/field-diff.js';
 import {
-  documentOf,
-  endpoint,
-  fitted,
-  roomBehind,
-  shownPart,
-  type ShownKey,
+  formatDocument,
+  inspectKeysPath,
+  fitToLine,
+  remainingColumns,
+  filterKeyFields,
+  type InspectedKey,
 } from './inspect-format.js';
-import { paint } from '../output/colors.js';
+import { colorize } from '../output/colors.js';
 import { printable } from '../output/sanitize.js';
-import { parseOwnJson } from '../../apiserver/apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 
 type Flags = ClientArguments['flags'];
 
 interface Change {
   readonly type: 'put' | 'delete';
   readonly revision: number;
-  readonly kv: ShownKey;
-  readonly before?: ShownKey;
+  readonly kv: InspectedKey;
+  readonly before?: InspectedKey;
 }
 
 type Verb = 'create' | 'update' | 'delete';
 
-const fieldsMax = 8;
+const maxFields = 8;
 
-export async function followChanges(
-  client: ApiClient,
-  prefix: string,
-  flags: Flags,
-): Promise<void> {
+export async function watchChanges(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
   const query = new URLSearchParams({ prefix, watch: '1', before: '1' });
-  for await (const line of client.lines({ path: `${endpoint}?${query.toString()}` })) {
+  for await (const line of client.lines({ path: `${inspectKeysPath}?${query.toString()}` })) {
     // Safe because our own endpoint produces these lines.
-    const change = parseOwnJson(line) as Change | { message: string };
+    const change = parseTrustedJson(line) as Change | { message: string };
     if ('message' in change) throw new Error(change.message);
-    const kv = shownPart(change.kv, flags);
+    const kv = filterKeyFields(change.kv, flags);
     if (flags.output !== undefined && flags['keys-only'] !== true) {
       const { type, revision } = change;
-      process.stdout.write(documentOf({ type, revision, kv }, flags.output));
-    } else process.stdout.write(`${lineOf(change, kv, flags, new Date())}\n`);
+      process.stdout.write(formatDocument({ type, revision, kv }, flags.output));
+    } else process.stdout.write(`${formatChange(change, kv, flags, new Date())}\n`);
   }
 }
 
-function lineOf(change: Change, kv: ShownKey, flags: Flags, now: Date): string {
+function formatChange(change: Change, kv: InspectedKey, flags: Flags, now: Date): string {
   const verb = verbOf(change);
   const key = printable(kv.key);
-  const head = [
-    paint('quiet', now.toTimeString().slice(0, 8)),
+  const prefix = [
+    colorize('quiet', now.toTimeString().slice(0, 8)),
     String(change.revision).padStart(6),
-    paint(verb, verb),
+    colorize(verb, verb),
     key,
   ].join('  ');
-  if (verb !== 'update' || flags['keys-only'] === true) return head;
-  const before = change.before === undefined ? undefined : shownPart(change.before, flags);
+  if (verb !== 'update' || flags['keys-only'] === true) return prefix;
+  const before = change.before === undefined ? undefined : filterKeyFields(change.before, flags);
   const length = 8 + 2 + Math.max(6, String(change.revision).length) + 2 + 6 + 2 + key.length;
   const used = length + 2;
-  return `${head}  ${fitted(describeFields(before, kv, roomBehind(used)), used)}`;
+  return `${prefix}  ${fitToLine(describeFields(before, kv, remainingColumns(used)), used)}`;
 }
 
 function verbOf({ type, kv }: Change): Verb {
@@ -72,24 +68,33 @@ function verbOf({ type, kv }: Change): Verb {
  * Lists the changed fields. If they exceed `maxWidth`, paths are cut to their last segment, because
  * the old and new values matter more.
  */
-export function describeFields(before: ShownKey | undefined, kv: ShownKey, room: number): string {
+export function describeFields(
+  before: InspectedKey | undefined,
+  kv: InspectedKey,
+  maxWidth: number,
+): string {
   if (before === undefined) return '(previous value is compacted)';
   if (kv.value === undefined || before.value === undefined) return '(not JSON)';
-  const changed = changedFields(before.value, kv.value, fieldsMax + 2);
+  const changed = changedFields(before.value, kv.value, maxFields + 2);
   // The annotation that apply maintains repeats the other changes.
   const others = changed.filter(({ path }) => !path.includes('/last-applied-configuration'));
   const fields = others.length > 0 ? others : changed;
   if (fields.length === 0) return '(no field changed)';
   // metadata.generation goes last, because it only reflects the other changes.
-  const isCount = ({ path }: ChangedField): boolean => path === 'metadata.generation';
-  const ordered = [...fields.filter((field) => !isCount(field)), ...fields.filter(isCount)];
-  const rest = fields.length > fieldsMax ? ', …' : '';
-  const listed = ordered.slice(0, fieldsMax);
+  const isGeneration = ({ path }: ChangedField): boolean => path === 'metadata.generation';
+  const ordered = [
+    ...fields.filter((field) => !isGeneration(field)),
+    ...fields.filter(isGeneration),
+  ];
+  const rest = fields.length > maxFields ? ', …' : '';
+  const listed = ordered.slice(0, maxFields);
   const text = `${listed.map(describeField).join(', ')}${rest}`;
-  if (text.length <= room) return text;
-  const brief = listed.map((field) => describeField({ ...field, path: lastOf(field.path) }));
+  if (text.length <= maxWidth) return text;
+  const brief = listed.map((field) =>
+    describeField({ ...field, path: abbreviatePath(field.path) }),
+  );
   return `${brief.join(', ')}${rest}`;
 }
 
 /** Shortens `spec.containers[main].image` to `….image`. */
-const lastOf = (path: string): string => path.replace(/^.+?(\.[\w-]+|\[[^\]]*\])$/, '…$1');
+const abbreviatePath = (path: string): string => path.replace(/^.+?(\.[\w-]+|\[[^\]]*\])$/, '…$1');

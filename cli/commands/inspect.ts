@@ -2,8 +2,14 @@
 // --watch is in inspect-watch.ts.
 import { ApiClient } from '../client/api-client.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
-import { followChanges } from './inspect-watch.js';
-import { describeKey, documentOf, endpoint, shownPart, type ShownKey } from './inspect-format.js';
+import { watchChanges } from './inspect-watch.js';
+import {
+  describeKey,
+  formatDocument,
+  inspectKeysPath,
+  filterKeyFields,
+  type InspectedKey,
+} from './inspect-format.js';
 import { printable } from '../output/sanitize.js';
 import { summaryText } from '../output/summary-text.js';
 import type { KeySummary } from '../../apiserver/storage/key-summary.js';
@@ -12,13 +18,13 @@ import { UsageError } from '../../apiserver/flags/config.js';
 type Flags = ClientArguments['flags'];
 
 export async function inspect(argv: readonly string[]): Promise<number> {
-  const { flags, words } = parseClientArguments('inspect', argv);
-  if (words.length > 1) throw new UsageError('inspect takes one prefix');
+  const { flags, positionals } = parseClientArguments('inspect', argv);
+  if (positionals.length > 1) throw new UsageError('inspect takes one prefix');
   const client = await ApiClient.open(flags.kubeconfig);
-  const [prefix = '/registry/'] = words;
+  const [prefix = '/registry/'] = positionals;
   if (flags.history !== undefined) await showHistory(client, flags.history, flags);
-  else if (flags.watch === true) await followChanges(client, prefix, flags);
-  else if (process.stdout.isTTY && !selectsKeys(argv, words)) await showSummary(client);
+  else if (flags.watch === true) await watchChanges(client, prefix, flags);
+  else if (process.stdout.isTTY && !selectsKeys(argv, positionals)) await showSummary(client);
   else await showKeys(client, prefix, flags);
   client.close();
   return 0;
@@ -30,7 +36,7 @@ const selectsKeys = (argv: readonly string[], words: readonly string[]): boolean
 
 async function showSummary(client: ApiClient): Promise<void> {
   // Safe because this is the response of our own endpoint.
-  const summary = (await client.json({ path: `${endpoint}?summary=1` })) as KeySummary;
+  const summary = (await client.json({ path: `${inspectKeysPath}?summary=1` })) as KeySummary;
   process.stdout.write(
     `${summaryText(summary)}\nShow keys and values with: frontdesk inspect PREFIX\n`,
   );
@@ -38,40 +44,40 @@ async function showSummary(client: ApiClient): Promise<void> {
 
 async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
   const query = new URLSearchParams({ prefix, limit: String(flags.limit ?? '') });
-  const answer = await client.json({ path: `${endpoint}?${query.toString()}` });
+  const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
   // Safe because this is the response of our own endpoint.
-  const { revision, count, keys } = answer as {
+  const { revision, count, keys } = response as {
     revision: number;
     count: number;
-    keys: readonly ShownKey[];
+    keys: readonly InspectedKey[];
   };
-  const shown = keys.map((key) => shownPart(key, flags));
+  const entries = keys.map((key) => filterKeyFields(key, flags));
   if (flags.output !== undefined) {
-    process.stdout.write(documentOf({ revision, count, keys: shown }, flags.output));
+    process.stdout.write(formatDocument({ revision, count, keys: entries }, flags.output));
     return;
   }
   const left = count > keys.length ? `, ${keys.length} shown` : '';
   if (count === 0 && !prefix.startsWith('/'))
     process.stderr.write(`frontdesk: keys begin with /registry/, such as /registry/${prefix}\n`);
   process.stdout.write(`# revision ${revision}, ${count} ${count === 1 ? 'key' : 'keys'}${left}\n`);
-  for (const key of shown) process.stdout.write(describeKey(key));
+  for (const key of entries) process.stdout.write(describeKey(key));
 }
 
 async function showHistory(client: ApiClient, key: string, flags: Flags): Promise<void> {
   const query = new URLSearchParams({ history: key });
-  const answer = await client.json({ path: `${endpoint}?${query.toString()}` });
+  const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
   // Safe because this is the response of our own endpoint.
-  const { revision, compactRevision, events } = answer as {
+  const { revision, compactRevision, events } = response as {
     revision: number;
     compactRevision: number;
-    events: readonly { type: string; revision: number; kv?: ShownKey }[];
+    events: readonly { type: string; revision: number; kv?: InspectedKey }[];
   };
-  const shown = events.map(({ kv, ...event }) =>
-    kv === undefined ? event : { ...event, kv: shownPart(kv, flags) },
+  const entries = events.map(({ kv, ...event }) =>
+    kv === undefined ? event : { ...event, kv: filterKeyFields(kv, flags) },
   );
   if (flags.output !== undefined) {
-    const document = { key, revision, compactRevision, events: shown };
-    process.stdout.write(documentOf(document, flags.output));
+    const document = { key, revision, compactRevision, events: entries };
+    process.stdout.write(formatDocument(document, flags.output));
     return;
   }
   const name = printable(key);
@@ -84,7 +90,7 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
     process.stdout.write(
       `no changes since the compaction; frontdesk inspect ${name} shows the current value\n`,
     );
-  for (const event of shown) {
+  for (const event of entries) {
     const value = 'kv' in event ? describeKey(event.kv) : '';
     process.stdout.write(`${event.type} at revision ${event.revision}\n${value}`);
   }

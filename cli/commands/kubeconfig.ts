@@ -7,21 +7,24 @@ import { parseArguments, type FlagValues } from '../../apiserver/flags/parser/pa
 import { nonEmpty } from '../../apiserver/flags/parser/value-parsers.js';
 import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
 import { readClientConfig, type Cluster, type User } from '../client/kubeconfig-loader.js';
-import { kubeconfigText } from '../client/kubeconfig-writer.js';
+import { formatKubeconfig } from '../client/kubeconfig-writer.js';
 
-const text = (value: string, help: string) =>
+const stringFlag = (value: string, help: string) =>
   ({ value, help, fallback: undefined, parse: nonEmpty }) as const;
 
 export const kubeconfigFlags = {
-  'data-dir': text('DIR', 'Data directory of the server. Defaults to ./frontdesk-data.'),
-  kubeconfig: text('FILE', "The administrator's kubeconfig, if it is not in the data directory."),
-  token: text('TOKEN', 'Build a kubeconfig for the user with this token.'),
-  'client-certificate': text(
+  'data-dir': stringFlag('DIR', 'Data directory of the server. Defaults to ./frontdesk-data.'),
+  kubeconfig: stringFlag(
+    'FILE',
+    "The administrator's kubeconfig, if it is not in the data directory.",
+  ),
+  token: stringFlag('TOKEN', 'Build a kubeconfig for the user with this token.'),
+  'client-certificate': stringFlag(
     'FILE',
     'Build a kubeconfig for the user with this certificate. The user adds the key.',
   ),
-  namespace: { ...text('NAME', 'Default namespace of the new kubeconfig.'), letter: 'n' },
-  server: text(
+  namespace: { ...stringFlag('NAME', 'Default namespace of the new kubeconfig.'), letter: 'n' },
+  server: stringFlag(
     'URL',
     'Server URL of the new kubeconfig. Defaults to that of --kubeconfig, --data-dir or $KUBECONFIG.',
   ),
@@ -30,11 +33,12 @@ export const kubeconfigFlags = {
 type Values = FlagValues<typeof kubeconfigFlags>;
 
 export async function kubeconfig(argv: readonly string[]): Promise<number> {
-  const { flags, words } = parseArguments(kubeconfigFlags, argv, process.env);
-  if (words.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(words[0])}`);
-  const user = await userOf(flags);
+  const { flags, positionals } = parseArguments(kubeconfigFlags, argv, process.env);
+  if (positionals.length > 0)
+    throw new UsageError(`unexpected argument: ${JSON.stringify(positionals[0])}`);
+  const user = await userFromFlags(flags);
   process.stdout.write(
-    await (user === undefined ? readAdminKubeconfig(flags) : textFor(user, flags)),
+    await (user === undefined ? readAdminKubeconfig(flags) : buildUserKubeconfig(user, flags)),
   );
   return 0;
 }
@@ -52,19 +56,19 @@ async function readAdminKubeconfig(flags: Values): Promise<string> {
 }
 
 /** Returns undefined if the flags name no other user. */
-async function userOf(flags: Values): Promise<User | undefined> {
+async function userFromFlags(flags: Values): Promise<User | undefined> {
   const { token, 'client-certificate': file, namespace, server } = flags;
   if (token !== undefined && file !== undefined)
     throw new UsageError('--token and --client-certificate are mutually exclusive');
   if (token !== undefined) return { token };
-  if (file !== undefined) return { 'client-certificate-data': await certificatesIn(file) };
+  if (file !== undefined) return { 'client-certificate-data': await readCertificates(file) };
   if (namespace !== undefined || server !== undefined)
     throw new UsageError('--namespace and --server need --token or --client-certificate');
   return undefined;
 }
 
 /** Copies only the certificates, so that a private key in the same file is not passed on. */
-async function certificatesIn(file: string): Promise<string> {
+async function readCertificates(file: string): Promise<string> {
   const found = (await readFile(file, 'latin1')).match(certificate);
   if (found === null)
     throw new Error(`there is no certificate in ${file}: has it been issued already?`);
@@ -73,15 +77,15 @@ async function certificatesIn(file: string): Promise<string> {
 
 const certificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-async function textFor(user: User, flags: Values): Promise<string> {
+async function buildUserKubeconfig(user: User, flags: Values): Promise<string> {
   const { cluster } = await readClientConfig(namedKubeconfig(flags));
   const { server = cluster.server, namespace = 'default' } = flags;
-  const config = { cluster: { ...(await portable(cluster)), server }, user, namespace };
-  return kubeconfigText(config, 'frontdesk');
+  const config = { cluster: { ...(await embedCa(cluster)), server }, user, namespace };
+  return formatKubeconfig(config, 'frontdesk');
 }
 
 /** Embeds the CA file, which does not exist on the other user's machine. */
-async function portable({ 'certificate-authority': file, ...cluster }: Cluster): Promise<Cluster> {
+async function embedCa({ 'certificate-authority': file, ...cluster }: Cluster): Promise<Cluster> {
   if (file === undefined) return cluster;
   return { ...cluster, 'certificate-authority-data': await readFile(file, 'base64') };
 }

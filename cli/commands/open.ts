@@ -4,20 +4,20 @@ import { resolve } from 'node:path';
 import type { Log } from '../../apiserver/server/logger.js';
 import { startBackupServer } from '../../apiserver/server/time-travel/backup-server.js';
 import { KubeconfigFile } from '../../apiserver/server/certs/kubeconfig-file.js';
-import { must, parseArguments, UsageError } from '../../apiserver/flags/parser/parse.js';
-import { shellWord } from '../../apiserver/apimachinery/shell-quote.js';
+import { requireFlag, parseArguments, UsageError } from '../../apiserver/flags/parser/parse.js';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { detectRoot } from '../../apiserver/storage/detect-layout.js';
 import { summarizeKeys } from '../../apiserver/storage/key-summary.js';
 import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
 import { openBackup } from '../../store/index.js';
 import { openFlags } from './open-flags.js';
-import { stopInTime, untilTold } from '../process/signals.js';
+import { stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { logLine } from '../output/stderr-log.js';
 import { summaryText } from '../output/summary-text.js';
 
 export async function open(argv: readonly string[]): Promise<number> {
-  const { flags, words } = parseArguments(openFlags, argv);
-  const [path = '', extra] = words;
+  const { flags, positionals } = parseArguments(openFlags, argv);
+  const [path = '', extra] = positionals;
   if (path === '' || extra !== undefined)
     throw new UsageError('open takes one path: an etcd snapshot or data directory');
   if (flags.kubeconfig !== undefined && existsSync(flags.kubeconfig))
@@ -26,7 +26,7 @@ export async function open(argv: readonly string[]): Promise<number> {
   const progress = new Progress();
   const store = await openBackup({
     path,
-    skipHashCheck: must(flags, 'skip-hash-check'),
+    skipHashCheck: requireFlag(flags, 'skip-hash-check'),
     onProgress: (fraction) => {
       progress.show(fraction);
     },
@@ -44,12 +44,12 @@ export async function open(argv: readonly string[]): Promise<number> {
       throw new Error(
         `${path} has no Kubernetes objects under ${keyRoot}/; name another prefix with --etcd-prefix`,
       );
-    const port = must(flags, 'secure-port');
+    const port = requireFlag(flags, 'secure-port');
     const options = { port, keyRoot, encryptionConfigFile, log };
     const server = await startBackupServer(store, options);
     try {
       const stopped = Promise.race([
-        untilTold({ parent: false, stdin: false }),
+        waitForShutdownSignal({ parent: false, stdin: false }),
         new Promise((onHangup) => process.once('SIGHUP', onHangup)),
       ]);
       const kubeconfig = writeKubeconfig(flags.kubeconfig, server.kubeconfig);
@@ -60,11 +60,11 @@ export async function open(argv: readonly string[]): Promise<number> {
         );
       process.stdout.write(
         `frontdesk is ready: ${server.url} (read-only; press Ctrl-C to stop)\n` +
-          `  export KUBECONFIG=${shellWord(kubeconfig)}\n`,
+          `  export KUBECONFIG=${shellQuote(kubeconfig)}\n`,
       );
       await stopped;
     } finally {
-      await stopInTime(() => server.stop());
+      await stopWithTimeout(() => server.stop());
     }
   } finally {
     await store.close();

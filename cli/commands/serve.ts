@@ -3,28 +3,28 @@
 // with code 1.
 import { parseFlags, type Config, type ProcessConfig } from '../../apiserver/flags/config.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
-import { loadLateModules } from '../../apiserver/server/serving/preload-modules.js';
-import { MemberRemoved } from '../../apiserver/server/storage-backend/types.js';
-import { stayFor } from '../../apiserver/server/keep-process-alive.js';
+import { preloadModules } from '../../apiserver/server/serving/preload-modules.js';
+import { MemberRemovedError } from '../../apiserver/server/storage-backend/types.js';
+import { keepProcessAlive } from '../../apiserver/server/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../apiserver/server/logger.js';
-import { shellWord } from '../../apiserver/apimachinery/shell-quote.js';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import type { SpanExport } from '../../apiserver/tracing/exporter.js';
 import { readTracingConfig, type TracingConfig } from '../../apiserver/tracing/tracing-config.js';
-import { Obstacles, pause, systemClock, watchTurns } from '../../store/index.js';
-import { tellParent } from '../process/ipc.js';
-import { logLine, tellCluster } from '../output/stderr-log.js';
-import { endOnSurprise, stopInTime, untilTold } from '../process/signals.js';
-import { tellStartOver } from '../process/startup-complete.js';
+import { FaultInjector, sleep, systemClock, monitorEventLoopStalls } from '../../store/index.js';
+import { connectToParent } from '../process/ipc.js';
+import { logLine, logClusterEvent } from '../output/stderr-log.js';
+import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
+import { markStartupComplete } from '../process/startup-complete.js';
 
 const removedMessage = 'this member was removed from its cluster';
-const lastSpansMaxMs = 1000;
+const spanFlushTimeoutMs = 1000;
 
 export const serve = (argv: readonly string[]): Promise<number> =>
   run(parseFlags(argv, process.env));
 
 export async function run(config: Config & ProcessConfig): Promise<number> {
-  endOnSurprise(
-    (error, origin) => end('unexpected failure', { origin }, error),
+  exitOnUncaughtError(
+    (error, origin) => exitWithError('unexpected failure', { origin }, error),
     (warning) => {
       logLine('Node.js runtime warning', {}, warning);
     },
@@ -33,69 +33,76 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   const tracing =
     tracingConfigFile === undefined ? undefined : await readTracingConfig(tracingConfigFile);
   const stopping = new AbortController();
-  const told = untilTold(config.exitWith).then(() => {
+  const shutdownRequested = waitForShutdownSignal(config.exitWith).then(() => {
     stopping.abort();
   });
   // Fault injection is available to a parent with an IPC channel and to a console with control.
-  const isLookedInto = config.console?.mayControl === true || process.connected;
-  const obstacles = isLookedInto ? new Obstacles(systemClock) : undefined;
-  const starting = startServer(config, stopping.signal, { log: logLine, tellCluster, obstacles });
-  const server = await stayFor(starting).catch((error: unknown) => {
+  const allowsFaultInjection = config.console?.mayControl === true || process.connected;
+  const obstacles = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
+  const starting = startServer(config, stopping.signal, {
+    log: logLine,
+    onClusterEvent: logClusterEvent,
+    obstacles,
+  });
+  const server = await keepProcessAlive(starting).catch((error: unknown) => {
     if (stopping.signal.aborted) return undefined;
-    if (!(error instanceof MemberRemoved)) throw error;
+    if (!(error instanceof MemberRemovedError)) throw error;
     logLine(removedMessage);
     return undefined;
   });
   // A signal arrived, or the member was removed, while the server was waiting for a quorum.
   if (server === undefined) return 0;
-  watchTurns(systemClock, ({ heldMs, cpuMs }) => {
+  monitorEventLoopStalls(systemClock, ({ heldMs, cpuMs }) => {
     const requests = server.requestsSince(systemClock.monotonic() - heldMs);
-    const figures = { heldMs: heldMs.toFixed(), cpuMs: cpuMs.toFixed() };
-    logLine('event loop blocked', { ...figures, requests: requests.join(', ') });
+    const timings = { heldMs: heldMs.toFixed(), cpuMs: cpuMs.toFixed() };
+    logLine('event loop blocked', { ...timings, requests: requests.join(', ') });
   });
-  void loadLateModules(systemClock, stopping.signal);
-  const opened = config.console && (await server.openConsole(config.console));
-  if (process.connected) tellParent(server.link);
-  const spans = tracing && (await sendSpans(server, tracing));
-  process.stdout.write(readyText[config.readyFormat](server, opened?.newLink()));
-  tellStartOver();
+  void preloadModules(systemClock, stopping.signal);
+  const consoleServer = config.console && (await server.openConsole(config.console));
+  if (process.connected) connectToParent(server.link);
+  const spans = tracing && (await startSpanExport(server, tracing));
+  process.stdout.write(readyText[config.readyFormat](server, consoleServer?.newLink()));
+  markStartupComplete();
   await Promise.race([
-    told,
+    shutdownRequested,
     server.removed.then(() => {
       logLine(removedMessage);
     }),
-    server.failed.catch((error: unknown) => end('the store failed', {}, error)),
+    server.failed.catch((error: unknown) => exitWithError('the store failed', {}, error)),
   ]);
-  await stopInTime(async () => {
+  await stopWithTimeout(async () => {
     await server.stop();
     // An unresponsive trace collector must not delay shutdown.
-    await Promise.race([spans?.close(), pause(systemClock, lastSpansMaxMs)]);
+    await Promise.race([spans?.close(), sleep(systemClock, spanFlushTimeoutMs)]);
   });
   return 0;
 }
 
-async function sendSpans({ recorded }: RunningServer, config: TracingConfig): Promise<SpanExport> {
+async function startSpanExport(
+  { recorded }: RunningServer,
+  config: TracingConfig,
+): Promise<SpanExport> {
   const { exportSpans } = await import('../../apiserver/tracing/exporter.js');
-  const tellFailure = (error: unknown): void => {
+  const onFailure = (error: unknown): void => {
     logLine('failed to export trace spans', { endpoint: config.endpoint }, error);
   };
-  return exportSpans({ recorded, config, random: Math.random, tellFailure });
+  return exportSpans({ recorded, config, random: Math.random, onExportError: onFailure });
 }
 
 /** Exits without cleanup, because further I/O after a failed write could do more damage. */
-function end(message: LogMessage, fields: LogFields, error: unknown): never {
+function exitWithError(message: LogMessage, fields: LogFields, error: unknown): never {
   logLine(message, fields, error);
   process.exit(1);
 }
 
 const readyText = {
-  text: ({ url, kubeconfigPath }: RunningServer, page?: string) =>
+  text: ({ url, kubeconfigPath }: RunningServer, consoleUrl?: string) =>
     `frontdesk is ready: ${url}` +
     (kubeconfigPath === undefined
       ? '\n'
-      : ` kubeconfig ${kubeconfigPath}\n  export KUBECONFIG=${shellWord(kubeconfigPath)}\n`) +
-    (page === undefined ? '' : `  console: ${page}\n`),
+      : ` kubeconfig ${kubeconfigPath}\n  export KUBECONFIG=${shellQuote(kubeconfigPath)}\n`) +
+    (consoleUrl === undefined ? '' : `  console: ${consoleUrl}\n`),
   /** Test harnesses parse this line (docs/testing.md). Fields may be added but never removed. */
-  json: ({ url, kubeconfigPath }: RunningServer, page?: string) =>
-    `${JSON.stringify({ url, kubeconfig: kubeconfigPath, pid: process.pid, console: page })}\n`,
+  json: ({ url, kubeconfigPath }: RunningServer, consoleUrl?: string) =>
+    `${JSON.stringify({ url, kubeconfig: kubeconfigPath, pid: process.pid, console: consoleUrl })}\n`,
 };

@@ -12,7 +12,7 @@ import {
   nonEmpty,
   oneOf,
 } from '../../apiserver/flags/parser/value-parsers.js';
-import { initialCluster, someUrls } from '../../apiserver/flags/parser/url-parsers.js';
+import { initialCluster, nonEmptyUrls } from '../../apiserver/flags/parser/url-parsers.js';
 
 const saveFlags = {
   endpoints: {
@@ -83,7 +83,7 @@ const restoreFlags = {
     value: 'URL[,URL]',
     fallback: 'http://localhost:2380',
     help: 'Peer URLs of this member. They must match its entry in --initial-cluster.',
-    parse: someUrls,
+    parse: nonEmptyUrls,
   },
   'skip-hash-check': {
     value: '',
@@ -119,7 +119,7 @@ export const parseStatusArguments = (argv: readonly string[]): Parsed<typeof sta
 export const parseRestoreArguments = (argv: readonly string[]): Parsed<typeof restoreFlags> =>
   parseArguments(restoreFlags, argv);
 
-export const flagsOfVerbs = { save: saveFlags, status: statusFlags, restore: restoreFlags };
+export const flagsBySubcommand = { save: saveFlags, status: statusFlags, restore: restoreFlags };
 
 /** The flags of all three subcommands. A flag has the same meaning wherever it appears. */
 export const snapshotFlags = { ...saveFlags, ...statusFlags, ...restoreFlags };

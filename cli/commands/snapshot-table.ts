@@ -1,11 +1,11 @@
 // Formats a snapshot's status in etcdutl's four output formats.
 import type { BackupStatus } from '../../store/index.js';
 
-export type StatusForm = 'simple' | 'table' | 'json' | 'fields';
+export type StatusFormat = 'simple' | 'table' | 'json' | 'fields';
 
-export function describeBackup(status: BackupStatus, form: StatusForm): string {
+export function describeBackup(status: BackupStatus, format: StatusFormat): string {
   const { hash, revision, totalKeys, totalBytes, version } = status;
-  switch (form) {
+  switch (format) {
     case 'json':
       return JSON.stringify({
         hash,
@@ -33,27 +33,29 @@ const cellsOf = (status: BackupStatus): readonly string[] => [
   status.hash.toString(16),
   String(status.revision),
   String(status.totalKeys),
-  sizeText(status.totalBytes),
+  formatSize(status.totalBytes),
   status.version,
 ];
 
 function table(headings: readonly string[], cells: readonly string[]): string {
-  const widths = headings.map((heading, at) => Math.max(heading.length, (cells[at] ?? '').length));
+  const widths = headings.map((heading, index) =>
+    Math.max(heading.length, (cells[index] ?? '').length),
+  );
   const line = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+`;
-  const centred = headings.map((text, at) => {
-    const room = (widths[at] ?? 0) - text.length;
-    const left = Math.floor(room / 2);
-    return `${' '.repeat(left)}${text}${' '.repeat(room - left)}`;
+  const centered = headings.map((text, index) => {
+    const padding = (widths[index] ?? 0) - text.length;
+    const left = Math.floor(padding / 2);
+    return `${' '.repeat(left)}${text}${' '.repeat(padding - left)}`;
   });
-  const right = cells.map((text, at) => text.padStart(widths[at] ?? 0));
+  const right = cells.map((text, index) => text.padStart(widths[index] ?? 0));
   const row = (texts: readonly string[]): string => `| ${texts.join(' | ')} |`;
-  return [line, row(centred), line, row(right), line].join('\n');
+  return [line, row(centered), line, row(right), line].join('\n');
 }
 
 const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;
 
 /** Formats a size in SI units, with one decimal below 10: `6.6 MB`, `25 kB`. */
-export function sizeText(bytes: number): string {
+export function formatSize(bytes: number): string {
   if (bytes < 10) return `${bytes} B`;
   const power = Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
   const value = Math.floor((bytes / 1000 ** power) * 10 + 0.5) / 10;

@@ -3,14 +3,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UsageError } from '../../apiserver/flags/config.js';
-import { must } from '../../apiserver/flags/parser/parse.js';
+import { requireFlag } from '../../apiserver/flags/parser/parse.js';
 import type { NamedPeer } from '../../apiserver/flags/parser/url-parsers.js';
 import {
   fetchSnapshot,
   restoreBackup,
   saveStream,
   statusOfBackup,
-  UnreachedError,
+  EtcdUnreachableError,
 } from '../../store/index.js';
 import {
   parseRestoreArguments,
@@ -33,19 +33,19 @@ export async function snapshot(argv: readonly string[]): Promise<number> {
 }
 
 async function save(argv: readonly string[]): Promise<void> {
-  const { flags, words } = parseSaveArguments(argv, process.env);
-  const path = fileOf(words, 'save');
+  const { flags, positionals } = parseSaveArguments(argv, process.env);
+  const path = fileArgument(positionals, 'save');
   const [endpoint, ...others] = flags.endpoints ?? [];
   if (endpoint === undefined || others.length > 0)
     throw new UsageError(
       'a snapshot is taken from one server: specify exactly one URL in --endpoints',
     );
   if (!existsSync(dirname(path))) throw new Error(`no such directory: ${dirname(path)}`);
-  const tls = tlsOf(flags);
-  const user = userOf(flags);
+  const tls = readTlsFiles(flags);
+  const user = parseCredentials(flags);
   const options = { endpoints: [endpoint], ...(tls && { tls }), ...(user && { user }) };
   await saveStream(path, fetchSnapshot(options)).catch((error: unknown) => {
-    if (!(error instanceof UnreachedError)) throw error;
+    if (!(error instanceof EtcdUnreachableError)) throw error;
     const advice = "frontdesk serve opens etcd's API with --listen-client-urls";
     throw new Error(`${error.message}; ${advice}`, { cause: error });
   });
@@ -53,38 +53,38 @@ async function save(argv: readonly string[]): Promise<void> {
 }
 
 async function status(argv: readonly string[]): Promise<void> {
-  const { flags, words } = parseStatusArguments(argv);
-  const found = await statusOfBackup(fileOf(words, 'status'));
-  process.stdout.write(`${describeBackup(found, must(flags, 'write-out'))}\n`);
+  const { flags, positionals } = parseStatusArguments(argv);
+  const result = await statusOfBackup(fileArgument(positionals, 'status'));
+  process.stdout.write(`${describeBackup(result, requireFlag(flags, 'write-out'))}\n`);
 }
 
 async function restore(argv: readonly string[]): Promise<void> {
-  const { flags, words } = parseRestoreArguments(argv);
-  const file = fileOf(words, 'restore');
-  const bumpRevision = must(flags, 'bump-revision');
+  const { flags, positionals } = parseRestoreArguments(argv);
+  const file = fileArgument(positionals, 'restore');
+  const bumpRevision = requireFlag(flags, 'bump-revision');
   if (bumpRevision > 0 !== (flags['mark-compacted'] === true))
     throw new UsageError('--bump-revision and --mark-compacted must be used together');
-  const name = must(flags, 'name');
+  const name = requireFlag(flags, 'name');
   // As in etcdutl, the default data directory is named after the member.
   const dataDir = flags['data-dir'] ?? `${name}.etcd`;
-  const found = await restoreBackup({
+  const result = await restoreBackup({
     file,
     dataDir,
     name,
-    initialCluster: clusterOf(flags, name),
-    clusterToken: must(flags, 'initial-cluster-token'),
+    initialCluster: checkedInitialCluster(flags, name),
+    clusterToken: requireFlag(flags, 'initial-cluster-token'),
     skipHashCheck: flags['skip-hash-check'] === true,
     bumpRevision,
   });
-  const { revision, members, unknownBuckets } = found;
+  const { revision, members, unknownBuckets } = result;
   for (const bucket of unknownBuckets)
     process.stderr.write(`skipped bucket ${bucket}, which etcd 3.6 does not have\n`);
-  const ids = `member ${found.memberId.toString(16)} of cluster ${found.clusterId.toString(16)}`;
+  const ids = `member ${result.memberId.toString(16)} of cluster ${result.clusterId.toString(16)}`;
   const count = members.length === 1 ? '1 member' : `${members.length} members`;
   process.stdout.write(`Restored revision ${revision} into ${dataDir}: ${ids}, ${count}\n`);
 }
 
-function fileOf(words: readonly string[], verb: string): string {
+function fileArgument(words: readonly string[], verb: string): string {
   const [file, ...others] = words;
   if (file === undefined || others.length > 0)
     throw new UsageError(`snapshot ${verb} takes one file`);
@@ -92,9 +92,9 @@ function fileOf(words: readonly string[], verb: string): string {
 }
 
 /** Returns --initial-cluster, after checking that it lists this member's advertised peer URLs. */
-function clusterOf(flags: RestoreFlags, name: string): readonly NamedPeer[] {
-  const cluster = must(flags, 'initial-cluster');
-  const own = must(flags, 'initial-advertise-peer-urls');
+function checkedInitialCluster(flags: RestoreFlags, name: string): readonly NamedPeer[] {
+  const cluster = requireFlag(flags, 'initial-cluster');
+  const own = requireFlag(flags, 'initial-advertise-peer-urls');
   const listed = cluster.find((peer) => peer.name === name);
   if (!listed) throw new UsageError(`--initial-cluster has no member named ${name}`);
   if (listed.peerUrls.join() !== own.join()) {
@@ -105,7 +105,7 @@ function clusterOf(flags: RestoreFlags, name: string): readonly NamedPeer[] {
   return cluster;
 }
 
-function tlsOf(flags: SaveFlags): { ca?: Buffer; cert?: Buffer; key?: Buffer } | undefined {
+function readTlsFiles(flags: SaveFlags): { ca?: Buffer; cert?: Buffer; key?: Buffer } | undefined {
   const { cacert, cert, key } = flags;
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError('--cert and --key must be used together');
@@ -118,7 +118,10 @@ function tlsOf(flags: SaveFlags): { ca?: Buffer; cert?: Buffer; key?: Buffer } |
 }
 
 /** Accepts `--user name:password`, or `--user name` with --password. */
-function userOf({ user, password }: SaveFlags): { name: string; password: string } | undefined {
+function parseCredentials({
+  user,
+  password,
+}: SaveFlags): { name: string; password: string } | undefined {
   if (user === undefined) {
     if (password !== undefined) throw new UsageError('--password needs --user');
     return undefined;

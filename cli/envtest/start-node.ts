@@ -6,28 +6,28 @@
 // CAs up there on demand.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWord } from '../../apiserver/apimachinery/shell-quote.js';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 
-const systemFolder = '/etc/ssl/certs';
+const systemCertDir = '/etc/ssl/certs';
 
 /**
  * Most startup allocations survive. With V8's default young generation, they cause a dozen garbage
  * collections that take 100 ms.
  */
-const roomForStart = '--min-semi-space-size=16';
+const semiSpaceFlag = '--min-semi-space-size=16';
 
 /** The script's own arguments are appended to `args`. `certDir` is the system's CA directory. */
-export function startNode(words: readonly string[], folder = systemFolder): string {
-  const node = `${shellWord(process.execPath)} ${roomForStart}`;
-  const rest = `${words.map(shellWord).join(' ')} "$@"`;
-  const bundle = join(folder, 'ca-certificates.crt');
-  if (!hasAllByName(folder, bundle)) return `exec ${node} ${rest}`;
+export function startNodeScript(args: readonly string[], certDir = systemCertDir): string {
+  const node = `${shellQuote(process.execPath)} ${semiSpaceFlag}`;
+  const rest = `${args.map(shellQuote).join(' ')} "$@"`;
+  const bundle = join(certDir, 'ca-certificates.crt');
+  if (!isBundleFullyHashed(certDir, bundle)) return `exec ${node} ${rest}`;
   // A CA file or CA option that the user has configured takes precedence.
-  return `bundle=${shellWord(bundle)}
+  return `bundle=${shellQuote(bundle)}
 if [ "\${NODE_EXTRA_CA_CERTS:-$bundle}" = "$bundle" ] && [ "\${SSL_CERT_FILE:-$bundle}" = "$bundle" ] &&
   [ "\${NODE_OPTIONS#*-ca}" = "$NODE_OPTIONS" ]; then
   unset NODE_EXTRA_CA_CERTS
-  export SSL_CERT_FILE=/dev/null SSL_CERT_DIR=${shellWord(folder)}"\${SSL_CERT_DIR:+:$SSL_CERT_DIR}"
+  export SSL_CERT_FILE=/dev/null SSL_CERT_DIR=${shellQuote(certDir)}"\${SSL_CERT_DIR:+:$SSL_CERT_DIR}"
   exec ${node} --use-openssl-ca ${rest}
 fi
 exec ${node} ${rest}`;
@@ -37,10 +37,10 @@ exec ${node} ${rest}`;
  * Whether every CA in the bundle also has a hashed file. update-ca-certificates keeps the two in
  * sync, but container images often append to the bundle directly.
  */
-function hasAllByName(folder: string, bundle: string): boolean {
+function isBundleFullyHashed(certDir: string, bundle: string): boolean {
   try {
-    const names = readdirSync(folder).filter((name) => /^[0-9a-f]{8}\.\d+$/.test(name));
-    const named = new Set(names.flatMap((name) => certificatesIn(join(folder, name))));
+    const names = readdirSync(certDir).filter((name) => /^[0-9a-f]{8}\.\d+$/.test(name));
+    const named = new Set(names.flatMap((name) => certificatesIn(join(certDir, name))));
     const all = certificatesIn(bundle);
     return all.length > 0 && all.every((certificate) => named.has(certificate));
   } catch {

@@ -27,7 +27,7 @@ export async function readZipEntry(archive: string, name: string): Promise<Buffe
     const header = await read(entry.offset, localHeaderBytes);
     const start =
       entry.offset + localHeaderBytes + header.readUInt16LE(26) + header.readUInt16LE(28);
-    const data = await read(start, entry.packedBytes);
+    const data = await read(start, entry.compressedBytes);
     return entry.method === 0 ? data : inflateRawSync(data);
   } finally {
     await file.close();
@@ -36,7 +36,7 @@ export async function readZipEntry(archive: string, name: string): Promise<Buffe
 
 interface Entry {
   readonly method: number;
-  readonly packedBytes: number;
+  readonly compressedBytes: number;
   readonly offset: number;
 }
 
@@ -47,7 +47,7 @@ function findEntry(directory: Buffer, name: string): Entry | undefined {
     if (directory.toString('utf8', at + 46, at + 46 + nameBytes) === name) {
       return {
         method: directory.readUInt16LE(at + 10),
-        packedBytes: directory.readUInt32LE(at + 20),
+        compressedBytes: directory.readUInt32LE(at + 20),
         offset: directory.readUInt32LE(at + 42),
       };
     }

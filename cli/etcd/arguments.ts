@@ -1,7 +1,7 @@
 // Reads flags as etcd does: from `-name` or `--name`, from ETCD_NAME variables, or from a YAML file
 // that replaces both. Command line and file are normalized to `--name` arguments for one parser.
 import { readFileSync } from 'node:fs';
-import { UsageError, variableOf } from '../../apiserver/flags/parser/parse.js';
+import { UsageError, envVariableName } from '../../apiserver/flags/parser/parse.js';
 import {
   isJsonObject,
   type Json,
@@ -18,22 +18,22 @@ export const envPrefix = 'ETCD_';
 /**
  * Accepts one or two dashes, as Go's flag package does, and maps etcd 3.5 names to current ones.
  */
-export function normalWords(argv: readonly string[]): string[] {
-  return argv.map((word) => {
-    const [, name, rest = ''] = /^--?([a-z][a-z0-9-]*)(=.*)?$/s.exec(word) ?? [];
-    return name === undefined ? word : `--${currentName(name)}${rest}`;
+export function normalizeArgs(argv: readonly string[]): string[] {
+  return argv.map((arg) => {
+    const [, name, rest = ''] = /^--?([a-z][a-z0-9-]*)(=.*)?$/s.exec(arg) ?? [];
+    return name === undefined ? arg : `--${currentName(name)}${rest}`;
   });
 }
 
 /** Returns the non-empty ETCD_* variables under their current names. */
-export function ownVariables(env: Environment): Record<string, string> {
-  const own: Record<string, string> = {};
+export function etcdVariables(env: Environment): Record<string, string> {
+  const variables: Record<string, string> = {};
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith(envPrefix) || text === undefined || text === '') continue;
     const name = variable.slice(envPrefix.length).toLowerCase().replaceAll('_', '-');
-    own[variableOf(currentName(name), envPrefix)] = text;
+    variables[envVariableName(currentName(name), envPrefix)] = text;
   }
-  return own;
+  return variables;
 }
 
 /** Variables that etcd recognizes but that are not flags. */
@@ -41,8 +41,8 @@ const specialVariables = new Set(['ETCD_UNSUPPORTED_ARCH', 'ETCD_VERSION']);
 
 /** Returns the ETCD_* variables that match no flag. */
 export function unknownVariables(env: Environment, flags: readonly string[]): string[] {
-  const known = new Set(flags.map((name) => variableOf(name, envPrefix)));
-  return Object.keys(ownVariables(env)).filter(
+  const known = new Set(flags.map((name) => envVariableName(name, envPrefix)));
+  return Object.keys(etcdVariables(env)).filter(
     (variable) => !known.has(variable) && !specialVariables.has(variable),
   );
 }
@@ -62,7 +62,7 @@ const sections: Readonly<Record<string, (key: string) => string>> = {
  * Converts a config file to command line arguments. As in etcd, a numeric duration is in
  * nanoseconds, and keys that are not flags are ignored. Those keys are returned in `unknown`.
  */
-export function wordsOfFile(
+export function readConfigFileArgs(
   path: string,
   flags: {
     readonly isKnown: (name: string) => boolean;
@@ -75,7 +75,7 @@ export function wordsOfFile(
     const name = currentName(key);
     if (value === null || value === undefined) return;
     if (!flags.isKnown(name)) unknown.push(key);
-    else words.push(`--${name}=${textOf(name, value, flags.isDuration(name))}`);
+    else words.push(`--${name}=${formatFlagValue(name, value, flags.isDuration(name))}`);
   };
   for (const [key, value] of Object.entries(readYaml(path))) {
     const nameOf = Object.hasOwn(sections, key) ? sections[key] : undefined;
@@ -88,7 +88,7 @@ export function wordsOfFile(
   return { words, unknown };
 }
 
-function textOf(name: string, value: Json, isDuration: boolean): string {
+function formatFlagValue(name: string, value: Json, isDuration: boolean): string {
   if (Array.isArray(value)) return value.map(String).join(',');
   if (typeof value === 'number') return isDuration ? `${value}ns` : String(value);
   if (typeof value === 'string' || typeof value === 'boolean') return String(value);

@@ -1,5 +1,5 @@
 // Maps cluster events to etcd's log lines. Events that etcd does not log use our own message.
-import { clusterWords } from '../../apiserver/server/raft-event-messages.js';
+import { formatClusterEvent } from '../../apiserver/server/raft-event-messages.js';
 import type { ClusterEvent, ClusterIdentity, MemberInfo } from '../../store/index.js';
 import type { LogFields } from './log.js';
 import type { LogLevel } from './settings.js';
@@ -14,47 +14,50 @@ export function clusterLogLine(
   event: ClusterEvent,
   { memberId, clusterId }: ClusterIdentity,
 ): ClusterLogLine {
-  const own = memberId.toString(16);
+  const localId = memberId.toString(16);
   const line = (msg: string, fields: LogFields, level: LogLevel = 'info'): ClusterLogLine => ({
     level,
     msg,
     fields,
   });
-  const ofCluster = { 'cluster-id': clusterId.toString(16), 'local-member-id': own };
+  const clusterFields = { 'cluster-id': clusterId.toString(16), 'local-member-id': localId };
   switch (event.type) {
     case 'waiting':
     case 'no-majority': {
       const unreachable = event.unreachable.map(
         ({ name, peerUrls }) => `${name}=${peerUrls.join()}`,
       );
-      return line(clusterWords(event), { 'unreachable-members': unreachable }, 'warn');
+      return line(formatClusterEvent(event), { 'unreachable-members': unreachable }, 'warn');
     }
     case 'elected':
     case 'leader-lost': {
       const { leader, term, type } = event;
       const verb = type === 'elected' ? 'elected' : 'lost';
       const fields = { 'leader-name': leader.name };
-      return line(`raft.node: ${own} ${verb} leader ${idOf(leader)} at term ${term}`, fields);
+      return line(`raft.node: ${localId} ${verb} leader ${hexId(leader)} at term ${term}`, fields);
     }
     case 'snapshot-sent':
     case 'snapshot-received':
     case 'snapshot-failed':
-      return snapshotLine(event, own);
+      return snapshotLine(event, localId);
     case 'member-added':
       return line('added member', {
-        ...ofCluster,
-        'added-peer-id': idOf(event.member),
+        ...clusterFields,
+        'added-peer-id': hexId(event.member),
         'added-peer-peer-urls': event.member.peerUrls,
         'added-peer-is-learner': event.member.isLearner,
       });
     case 'member-removed':
       return line('removed member', {
-        ...ofCluster,
-        'removed-remote-peer-id': idOf(event.member),
+        ...clusterFields,
+        'removed-remote-peer-id': hexId(event.member),
         'removed-remote-peer-urls': event.member.peerUrls,
       });
     case 'member-promoted':
-      return line('promote member', { ...ofCluster, 'promoted-member-id': idOf(event.member) });
+      return line('promote member', {
+        ...clusterFields,
+        'promoted-member-id': hexId(event.member),
+      });
     case 'compacted':
       return line('finished scheduled compaction', { 'compact-revision': event.revision });
   }
@@ -62,9 +65,9 @@ export function clusterLogLine(
 
 type SnapshotEvent = Extract<ClusterEvent, { readonly type: `snapshot-${string}` }>;
 
-function snapshotLine(event: SnapshotEvent, own: string): ClusterLogLine {
-  const other = idOf(event.other);
-  const from = { 'local-member-id': own, 'remote-snapshot-sender-id': other };
+function snapshotLine(event: SnapshotEvent, localId: string): ClusterLogLine {
+  const other = hexId(event.other);
+  const from = { 'local-member-id': localId, 'remote-snapshot-sender-id': other };
   switch (event.type) {
     case 'snapshot-sent': {
       const { index, bytes } = event;
@@ -84,4 +87,4 @@ function snapshotLine(event: SnapshotEvent, own: string): ClusterLogLine {
   }
 }
 
-const idOf = ({ id }: MemberInfo): string => id.toString(16);
+const hexId = ({ id }: MemberInfo): string => id.toString(16);

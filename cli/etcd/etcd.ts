@@ -11,26 +11,26 @@ import {
   openMember,
   startEtcdApi,
   systemClock,
-  watchTurns,
+  monitorEventLoopStalls,
   type Member,
 } from '../../store/index.js';
 import { describeFailure } from '../output/error-message.js';
-import { endOnSurprise, stopInTime, untilTold } from '../process/signals.js';
-import { tellStartOver } from '../process/startup-complete.js';
+import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
+import { markStartupComplete } from '../process/startup-complete.js';
 import { clusterLogLine } from './cluster-log.js';
 import { EtcdLog } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
 import { versionText } from './version.js';
 
 const caller = 'cli/etcd.ts';
-const plainLog: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
+const defaultLogSettings: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
 
 export async function etcd(argv: readonly string[]): Promise<number> {
   let settings: EtcdSettings | undefined;
   try {
     settings = readSettings(argv, process.env);
   } catch (error) {
-    return refuse(error);
+    return reportFlagError(error);
   }
   if (settings === undefined) {
     process.stdout.write(versionText());
@@ -40,7 +40,7 @@ export async function etcd(argv: readonly string[]): Promise<number> {
   try {
     return await run(settings, log);
   } catch (error) {
-    log.write('fatal', caller, 'failed to start etcd', { error: wordsOf(error) });
+    log.write('fatal', caller, 'failed to start etcd', { error: formatError(error) });
     return 1;
   } finally {
     log.close();
@@ -50,31 +50,33 @@ export async function etcd(argv: readonly string[]): Promise<number> {
 /**
  * Logs a flag error as etcd does. Returns exit code 2 for a parse error and 1 for invalid settings.
  */
-function refuse(error: unknown): number {
+function reportFlagError(error: unknown): number {
   if (!(error instanceof UsageError)) throw error;
-  const log = new EtcdLog(plainLog, () => systemClock.now());
+  const log = new EtcdLog(defaultLogSettings, () => systemClock.now());
   log.write('warn', caller, 'failed to verify flags', { error: error.message });
   return error instanceof FlagError ? 2 : 1;
 }
 
 async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
-  endOnSurprise(
-    (error, origin) => endFatally(log, 'unexpected failure', error, { origin }),
+  exitOnUncaughtError(
+    (error, origin) => exitFatally(log, 'unexpected failure', error, { origin }),
     (warning) => {
-      log.write('warn', caller, 'Node.js runtime warning', { error: wordsOf(warning) });
+      log.write('warn', caller, 'Node.js runtime warning', { error: formatError(warning) });
     },
   );
   for (const { message, fields } of settings.warnings) log.write('warn', caller, message, fields);
-  tellStart(settings, log);
+  logStart(settings, log);
   const stopping = new AbortController();
-  const told = untilTold({ parent: false, stdin: false }).then((signal) => {
-    const name = signal === 'SIGINT' ? 'interrupt' : 'terminated';
-    log.write('info', caller, 'received signal; shutting down', { signal: name });
-    stopping.abort();
-  });
+  const shutdownRequested = waitForShutdownSignal({ parent: false, stdin: false }).then(
+    (signal) => {
+      const name = signal === 'SIGINT' ? 'interrupt' : 'terminated';
+      log.write('info', caller, 'received signal; shutting down', { signal: name });
+      stopping.abort();
+    },
+  );
   let node: Member;
   try {
-    node = await openNode(settings, log, stopping.signal);
+    node = await openEtcdMember(settings, log, stopping.signal);
   } catch (error) {
     if (stopping.signal.aborted) return 0;
     throw error;
@@ -86,24 +88,24 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
     await node.close();
     throw error;
   }
-  watchTurns(systemClock, ({ heldMs, cpuMs }) => {
-    const figures = { took: `${heldMs.toFixed()}ms`, cpu: `${cpuMs.toFixed()}ms` };
-    log.write('warn', caller, 'event loop blocked', figures);
+  monitorEventLoopStalls(systemClock, ({ heldMs, cpuMs }) => {
+    const timings = { took: `${heldMs.toFixed()}ms`, cpu: `${cpuMs.toFixed()}ms` };
+    log.write('warn', caller, 'event loop blocked', timings);
   });
   const removed = node.removed.then(() => {
     log.write('warn', caller, 'the member has been permanently removed from the cluster');
   });
-  await Promise.race([told, removed]);
-  await stopInTime(async () => {
-    log.write('info', caller, 'closing etcd server', placeOf(settings));
+  await Promise.race([shutdownRequested, removed]);
+  await stopWithTimeout(async () => {
+    log.write('info', caller, 'closing etcd server', memberLogFields(settings));
     await api.close();
     await node.close();
-    log.write('info', caller, 'closed etcd server', placeOf(settings));
+    log.write('info', caller, 'closed etcd server', memberLogFields(settings));
   });
   return 0;
 }
 
-async function openNode(
+async function openEtcdMember(
   {
     member,
     dataDir,
@@ -120,7 +122,7 @@ async function openNode(
     member,
     dataDir,
     systemClock,
-    tellRejected(log, 'rejected connection on peer endpoint'),
+    rejectionLogger(log, 'rejected connection on peer endpoint'),
   );
   return openMember({
     ...memberOptions(member, dataDir),
@@ -139,9 +141,9 @@ async function openNode(
       const { level, msg, fields } = clusterLogLine(event, self);
       log.write(level, caller, msg, fields);
     },
-    onFatal: (error) => endFatally(log, 'the store failed', error),
+    onFatal: (error) => exitFatally(log, 'the store failed', error),
     onSnapshotFailed: (error) => {
-      log.write('error', caller, 'scheduled snapshot failed', { error: wordsOf(error) });
+      log.write('error', caller, 'scheduled snapshot failed', { error: formatError(error) });
     },
   });
 }
@@ -153,7 +155,7 @@ async function serveClients(
 ): Promise<{ close(): Promise<void> }> {
   const { member, api } = settings;
   const tls = await readListenerTls({
-    whose: 'client',
+    listenerType: 'client',
     files: member.clients.tls,
     listenUrls: [...member.clients.listenUrls, ...member.clients.metricsUrls, ...api.httpUrls],
     directory: join(settings.dataDir, 'fixtures', 'client'),
@@ -162,35 +164,35 @@ async function serveClients(
     listenClientUrls: member.clients.listenUrls,
     listenMetricsUrls: member.clients.metricsUrls,
     listenHttpUrls: api.httpUrls,
-    rejected: tellRejected(log, 'rejected connection on client endpoint'),
+    rejected: rejectionLogger(log, 'rejected connection on client endpoint'),
     ...(tls && { tls: tlsMaterial(tls) }),
     electionMs: member.electionMs,
     maxRequestBytes: member.maxRequestBytes,
-    concurrentStreamsMax: api.streamsMax,
+    maxConcurrentStreams: api.maxStreams,
     watchProgressIntervalMs: api.watchProgressMs,
     hasGateway: api.hasGateway,
     hostWhitelist: api.hostWhitelist,
     random: Math.random,
     report: (error) => {
-      log.write('error', caller, 'request failed unexpectedly', { error: wordsOf(error) });
+      log.write('error', caller, 'request failed unexpectedly', { error: formatError(error) });
     },
   });
-  tellReady(settings, node, log);
+  logReady(settings, node, log);
   const traffic = api.httpUrls.length === 0 ? 'grpc+http' : 'grpc';
-  for (const url of server.urls) tellServing(url, traffic, log);
-  for (const url of server.httpUrls) tellServing(url, 'http', log);
-  tellStartOver();
+  for (const url of server.urls) logServing(url, traffic, log);
+  for (const url of server.httpUrls) logServing(url, 'http', log);
+  markStartupComplete();
   return server;
 }
 
-const tellRejected =
+const rejectionLogger =
   (log: EtcdLog, message: string) =>
-  (from: string, why: string): void => {
-    log.write('warn', caller, message, { 'remote-addr': from, error: why });
+  (from: string, reason: string): void => {
+    log.write('warn', caller, message, { 'remote-addr': from, error: reason });
   };
 
 /** Logs the readiness lines that harnesses for the various etcd releases wait for. */
-function tellReady({ member }: EtcdSettings, node: Member, log: EtcdLog): void {
+function logReady({ member }: EtcdSettings, node: Member, log: EtcdLog): void {
   const { memberId, clusterId } = node.header();
   log.write('info', caller, 'published local member to cluster through raft', {
     'local-member-id': memberId.toString(16),
@@ -201,10 +203,10 @@ function tellReady({ member }: EtcdSettings, node: Member, log: EtcdLog): void {
   log.write('info', caller, 'ready to serve client requests');
 }
 
-function tellStart(settings: EtcdSettings, log: EtcdLog): void {
+function logStart(settings: EtcdSettings, log: EtcdLog): void {
   const { member } = settings;
   log.write('info', caller, 'starting an etcd server', {
-    ...placeOf(settings),
+    ...memberLogFields(settings),
     'heartbeat-interval': `${member.heartbeatMs}ms`,
     'election-timeout': `${member.electionMs}ms`,
     'snapshot-count': member.snapshotEntries,
@@ -220,7 +222,7 @@ function tellStart(settings: EtcdSettings, log: EtcdLog): void {
   });
 }
 
-function tellServing(url: string, traffic: string, log: EtcdLog): void {
+function logServing(url: string, traffic: string, log: EtcdLog): void {
   const [, address = ''] = url.split('://', 2);
   const fields = { traffic, address };
   if (isSecure(url)) log.write('info', caller, 'serving client traffic securely', fields);
@@ -230,7 +232,7 @@ function tellServing(url: string, traffic: string, log: EtcdLog): void {
   }
 }
 
-const placeOf = ({
+const memberLogFields = ({
   member,
   dataDir,
 }: EtcdSettings): Record<string, string | readonly string[]> => ({
@@ -241,19 +243,19 @@ const placeOf = ({
 });
 
 /** Exits without cleanup. Acknowledged writes are already on disk, and more I/O could do harm. */
-function endFatally(
+function exitFatally(
   log: EtcdLog,
   message: string,
   error: unknown,
   fields: Record<string, string> = {},
 ): never {
   const stack = error instanceof Error ? error.stack : undefined;
-  log.write('fatal', caller, message, { ...fields, error: wordsOf(error), stack });
+  log.write('fatal', caller, message, { ...fields, error: formatError(error), stack });
   process.exit(1);
 }
 
 /** Formats an error. EADDRINUSE uses Go's wording, because test harnesses match on it. */
-function wordsOf(error: unknown): string {
+function formatError(error: unknown): string {
   const { code, address, port } = error as NodeJS.ErrnoException & {
     address?: string;
     port?: number;

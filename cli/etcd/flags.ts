@@ -10,13 +10,13 @@ import {
   oneOf,
 } from '../../apiserver/flags/parser/value-parsers.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../apiserver/flags/store-flags.js';
-import { bindUrls, someBindUrls } from '../../apiserver/flags/parser/url-parsers.js';
+import { bindUrls, nonEmptyBindUrls } from '../../apiserver/flags/parser/url-parsers.js';
 import { tlsFlags } from './tls-flags.js';
 
 const hourMs = 3_600_000;
 const yearMs = 8760 * hourMs;
 
-export const usedFlags = {
+export const supportedFlags = {
   'data-dir': {
     value: 'DIR',
     fallback: undefined,
@@ -34,7 +34,7 @@ export const usedFlags = {
     ...clusterFlags['listen-peer-urls'],
     fallback: 'http://localhost:2380',
     help: 'URLs to listen on for peer traffic.',
-    parse: someBindUrls,
+    parse: nonEmptyBindUrls,
   },
   'initial-advertise-peer-urls': {
     ...clusterFlags['initial-advertise-peer-urls'],
@@ -63,7 +63,7 @@ export const usedFlags = {
     ...etcdApiFlags['listen-client-urls'],
     fallback: 'http://localhost:2379',
     help: 'URLs to listen on for client traffic.',
-    parse: someBindUrls,
+    parse: nonEmptyBindUrls,
   },
   'advertise-client-urls': {
     ...etcdApiFlags['advertise-client-urls'],

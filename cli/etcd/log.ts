@@ -26,7 +26,7 @@ export class EtcdLog {
   /** `caller` fills the field in which zap reports file:line. */
   write(level: LogLevel, caller: string, msg: string, fields: LogFields = {}): void {
     if (levels.indexOf(level) < levels.indexOf(this.#settings.level)) return;
-    const ts = timeText(this.#now());
+    const ts = formatTimestamp(this.#now());
     const line =
       this.#settings.format === 'json'
         ? JSON.stringify({ level, ts, caller, msg, ...fields })
@@ -40,7 +40,8 @@ export class EtcdLog {
 }
 
 /** Pads the clock's milliseconds to the microsecond precision that zap writes. */
-const timeText = (nowMs: number): string => new Date(nowMs).toISOString().replace('Z', '000Z');
+const formatTimestamp = (nowMs: number): string =>
+  new Date(nowMs).toISOString().replace('Z', '000Z');
 
 /** Writes synchronously, so that the last line before an exit is not lost. */
 function writeLine(file: number, line: string): void {

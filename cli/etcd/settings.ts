@@ -1,23 +1,23 @@
 // Builds the settings of `frontdesk etcd` from flags, environment variables or a config file, and
 // validates them as etcd does.
 import {
-  must,
+  requireFlag,
   parseArguments,
   UsageError,
-  variableOf,
+  envVariableName,
   type FlagValues,
 } from '../../apiserver/flags/parser/parse.js';
 import { checkTls, memberConfig, type MemberConfig } from '../../apiserver/flags/member-config.js';
 import {
   envPrefix,
-  normalWords,
-  ownVariables,
+  normalizeArgs,
+  etcdVariables,
   unknownVariables,
-  wordsOfFile,
+  readConfigFileArgs,
   type Environment,
 } from './arguments.js';
-import { usedFlags } from './flags.js';
-import { isWithoutEffect, otherFlags } from './unsupported-flags.js';
+import { supportedFlags } from './flags.js';
+import { isIgnoredFlag, unsupportedFlags } from './unsupported-flags.js';
 import { withTlsLimits } from './tls-flags.js';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal';
@@ -42,7 +42,7 @@ export interface EtcdSettings {
 
 export interface ApiSettings {
   readonly watchProgressMs: number;
-  readonly streamsMax: number;
+  readonly maxStreams: number;
   readonly hasGateway: boolean;
   readonly hostWhitelist: readonly string[];
   /** URLs that serve everything except gRPC. If empty, the client URLs serve both. */
@@ -64,39 +64,42 @@ export interface Warning {
 /** A flag that cannot be parsed. etcd exits with 2 for these, and with 1 for conflicting values. */
 export class FlagError extends UsageError {}
 
-type Values = FlagValues<typeof usedFlags>;
+type Values = FlagValues<typeof supportedFlags>;
 
-export const allFlags = { ...usedFlags, ...otherFlags };
+export const allFlags = { ...supportedFlags, ...unsupportedFlags };
 
 /** Returns undefined for --version. Throws FlagError or UsageError. */
 export function readSettings(argv: readonly string[], env: Environment): EtcdSettings | undefined {
-  const own = ownVariables(env);
-  const words = normalWords(argv);
-  const given = parse(words, own);
-  if (given['version'] === true) return undefined;
-  const path = given['config-file'];
+  const variables = etcdVariables(env);
+  const words = normalizeArgs(argv);
+  const values = parse(words, variables);
+  if (values['version'] === true) return undefined;
+  const path = values['config-file'];
   if (path === undefined) {
-    const isSet = (name: string): boolean => own[variable(name)] !== undefined || isIn(words, name);
-    return settingsOf(given, isSet, warningsOf(env, own, words));
+    const isSet = (name: string): boolean =>
+      variables[variable(name)] !== undefined || hasFlag(words, name);
+    return buildSettings(values, isSet, collectWarnings(env, variables, words));
   }
-  const file = wordsOfFile(path, { isKnown, isDuration });
+  const file = readConfigFileArgs(path, { isKnown, isDuration });
   const unknown = file.unknown.map((key) => warning('unrecognized key in the file', { key, path }));
-  return settingsOf(parse(file.words, {}), (name) => isIn(file.words, name), [
+  return buildSettings(parse(file.words, {}), (name) => hasFlag(file.words, name), [
     ...unknown,
-    ...ineffective(file.words),
+    ...ignoredFlagWarnings(file.words),
   ]);
 }
 
-const variable = (name: string): string => variableOf(name, envPrefix);
-const isIn = (words: readonly string[], name: string): boolean =>
+const variable = (name: string): string => envVariableName(name, envPrefix);
+const hasFlag = (words: readonly string[], name: string): boolean =>
   words.some((word) => word === `--${name}` || word.startsWith(`--${name}=`));
 const isKnown = (name: string): boolean => Object.hasOwn(allFlags, name);
 const isDuration = (name: string): boolean =>
-  Object.entries(allFlags).some(([own, { value }]) => own === name && value === 'DURATION');
+  Object.entries(allFlags).some(
+    ([variables, { value }]) => variables === name && value === 'DURATION',
+  );
 
-function parse(words: readonly string[], own: Environment): Values {
+function parse(words: readonly string[], variables: Environment): Values {
   try {
-    const { flags, words: rest } = parseArguments(allFlags, words, own, envPrefix);
+    const { flags, positionals: rest } = parseArguments(allFlags, words, variables, envPrefix);
     const [word] = rest;
     if (word !== undefined) throw new UsageError(`${JSON.stringify(word)} is not a valid flag`);
     // The parsed table includes every supported flag with its type.
@@ -109,9 +112,13 @@ function parse(words: readonly string[], own: Environment): Values {
   }
 }
 
-function warningsOf(env: Environment, own: Environment, words: readonly string[]): Warning[] {
+function collectWarnings(
+  env: Environment,
+  variables: Environment,
+  words: readonly string[],
+): Warning[] {
   const shadowed = Object.keys(allFlags).filter(
-    (name) => own[variable(name)] !== undefined && isIn(words, name),
+    (name) => variables[variable(name)] !== undefined && hasFlag(words, name),
   );
   return [
     ...unknownVariables(env, Object.keys(allFlags)).map((name) =>
@@ -124,27 +131,27 @@ function warningsOf(env: Environment, own: Environment, words: readonly string[]
         'environment-variable': variable(name),
       }),
     ),
-    ...ineffective(words),
-    ...Object.keys(own)
+    ...ignoredFlagWarnings(words),
+    ...Object.keys(variables)
       .map((name) => name.slice(envPrefix.length).toLowerCase().replaceAll('_', '-'))
-      .filter((name) => isWithoutEffect(name) && !isIn(words, name))
+      .filter((name) => isIgnoredFlag(name) && !hasFlag(words, name))
       .map((flag) => warning('flag is accepted and not used', { flag })),
   ];
 }
 
-const ineffective = (words: readonly string[]): Warning[] =>
-  Object.keys(otherFlags)
-    .filter((name) => isWithoutEffect(name) && isIn(words, name))
+const ignoredFlagWarnings = (words: readonly string[]): Warning[] =>
+  Object.keys(unsupportedFlags)
+    .filter((name) => isIgnoredFlag(name) && hasFlag(words, name))
     .map((flag) => warning('flag is accepted and not used', { flag }));
 
 const warning = (message: string, fields: Warning['fields']): Warning => ({ message, fields });
 
-function settingsOf(
+function buildSettings(
   values: Values,
   isSet: (name: string) => boolean,
   warnings: readonly Warning[],
 ): EtcdSettings {
-  const name = must(values, 'name');
+  const name = requireFlag(values, 'name');
   if (isSet('listen-client-urls') && !isSet('advertise-client-urls')) {
     throw new UsageError(
       '--advertise-client-urls is required when --listen-client-urls is set explicitly',
@@ -153,37 +160,37 @@ function settingsOf(
   const member = withTlsLimits(memberConfig(values), values);
   const api = apiSettings(values);
   checkTls('client', api.httpUrls, member.clients.tls);
-  const twice = member.clients.listenUrls.find((url) => api.httpUrls.includes(url));
-  if (twice !== undefined)
+  const duplicateUrl = member.clients.listenUrls.find((url) => api.httpUrls.includes(url));
+  if (duplicateUrl !== undefined)
     throw new UsageError(
-      `cannot bind both --listen-client-urls and --listen-client-http-urls on the same url ${twice}`,
+      `cannot bind both --listen-client-urls and --listen-client-http-urls on the same url ${duplicateUrl}`,
     );
   return {
     dataDir: values['data-dir'] ?? `${name}.etcd`,
     member,
-    strictReconfigCheck: must(values, 'strict-reconfig-check'),
-    initialTickAdvance: must(values, 'initial-election-tick-advance'),
-    waitsForDisk: !must(values, 'unsafe-no-fsync'),
-    forceNewCluster: must(values, 'force-new-cluster'),
+    strictReconfigCheck: requireFlag(values, 'strict-reconfig-check'),
+    initialTickAdvance: requireFlag(values, 'initial-election-tick-advance'),
+    waitsForDisk: !requireFlag(values, 'unsafe-no-fsync'),
+    forceNewCluster: requireFlag(values, 'force-new-cluster'),
     api,
     auth: {
-      token: must(values, 'auth-token'),
-      bcryptCost: must(values, 'bcrypt-cost'),
-      ttlSeconds: must(values, 'auth-token-ttl'),
+      token: requireFlag(values, 'auth-token'),
+      bcryptCost: requireFlag(values, 'bcrypt-cost'),
+      ttlSeconds: requireFlag(values, 'auth-token-ttl'),
     },
     log: {
-      level: must(values, 'log-level'),
-      outputs: must(values, 'log-outputs').map((to) => (to === 'default' ? 'stderr' : to)),
-      format: must(values, 'log-format'),
+      level: requireFlag(values, 'log-level'),
+      outputs: requireFlag(values, 'log-outputs').map((to) => (to === 'default' ? 'stderr' : to)),
+      format: requireFlag(values, 'log-format'),
     },
     warnings,
   };
 }
 
 const apiSettings = (values: Values): ApiSettings => ({
-  watchProgressMs: must(values, 'watch-progress-notify-interval'),
-  streamsMax: must(values, 'max-concurrent-streams'),
-  hasGateway: must(values, 'enable-grpc-gateway'),
-  hostWhitelist: must(values, 'host-whitelist'),
+  watchProgressMs: requireFlag(values, 'watch-progress-notify-interval'),
+  maxStreams: requireFlag(values, 'max-concurrent-streams'),
+  hasGateway: requireFlag(values, 'enable-grpc-gateway'),
+  hostWhitelist: requireFlag(values, 'host-whitelist'),
   httpUrls: values['listen-client-http-urls'] ?? [],
 });

@@ -3,7 +3,7 @@
 import type { SecureVersion } from 'node:tls';
 import { cipherSuites } from '../../apiserver/flags/cipher-suites.js';
 import {
-  must,
+  requireFlag,
   UsageError,
   type FlagTable,
   type FlagValues,
@@ -11,30 +11,30 @@ import {
 import { list, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
 import type { MemberConfig, TlsLimits } from '../../apiserver/flags/member-config.js';
 
-const fileRow = (help: string) => ({
+const fileFlag = (help: string) => ({
   value: 'FILE',
   fallback: undefined,
   help,
   parse: (text: string): string | undefined => (text === '' ? undefined : text),
 });
-const listRow = (value: string, help: string) => ({ value, fallback: '', help, parse: list });
+const listFlag = (value: string, help: string) => ({ value, fallback: '', help, parse: list });
 
 export const tlsFlags = {
-  'peer-client-cert-file': fileRow(
+  'peer-client-cert-file': fileFlag(
     'Client certificate for outgoing peer connections. Defaults to --peer-cert-file.',
   ),
-  'peer-client-key-file': fileRow('Private key for --peer-client-cert-file.'),
-  'client-crl-file': fileRow('Revocation list (CRL) for client certificates. Reloaded on change.'),
-  'peer-crl-file': fileRow('Revocation list (CRL) for peer certificates. Reloaded on change.'),
-  'client-cert-allowed-hostname': listRow(
+  'peer-client-key-file': fileFlag('Private key for --peer-client-cert-file.'),
+  'client-crl-file': fileFlag('Revocation list (CRL) for client certificates. Reloaded on change.'),
+  'peer-crl-file': fileFlag('Revocation list (CRL) for peer certificates. Reloaded on change.'),
+  'client-cert-allowed-hostname': listFlag(
     'HOSTS',
     'Accept only client certificates that are valid for one of these hosts.',
   ),
-  'peer-cert-allowed-cn': listRow(
+  'peer-cert-allowed-cn': listFlag(
     'NAMES',
     'Accept only peer certificates with one of these common names.',
   ),
-  'peer-cert-allowed-hostname': listRow(
+  'peer-cert-allowed-hostname': listFlag(
     'HOSTS',
     'Accept only peer certificates that are valid for one of these hosts.',
   ),
@@ -67,25 +67,25 @@ const versions: Readonly<Record<string, SecureVersion>> = {
 
 /** Adds the TLS restrictions to `member`. Throws a UsageError with etcd's message on a conflict. */
 export function withTlsLimits(member: MemberConfig, values: Values): MemberConfig {
-  const minVersion = versions[must(values, 'tls-min-version')] ?? 'TLSv1.2';
-  const maxVersion = versions[must(values, 'tls-max-version')];
-  const ciphers = must(values, 'cipher-suites');
+  const minVersion = versions[requireFlag(values, 'tls-min-version')] ?? 'TLSv1.2';
+  const maxVersion = versions[requireFlag(values, 'tls-max-version')];
+  const ciphers = requireFlag(values, 'cipher-suites');
   if (maxVersion !== undefined && minVersion > maxVersion)
     throw new UsageError('min version (TLS1.3) is greater than max version (TLS1.2)');
   if (minVersion === 'TLSv1.3' && ciphers.length > 0)
     throw new UsageError('cipher suites cannot be configured when only TLS1.3 is enabled');
-  const ofAll = { ciphers, minVersion, maxVersion };
+  const shared = { ciphers, minVersion, maxVersion };
   const clients: TlsLimits = {
-    ...ofAll,
+    ...shared,
     crlFile: values['client-crl-file'],
     allowedNames: [],
-    allowedHosts: must(values, 'client-cert-allowed-hostname'),
+    allowedHosts: requireFlag(values, 'client-cert-allowed-hostname'),
   };
   const peers: TlsLimits = {
-    ...ofAll,
+    ...shared,
     crlFile: values['peer-crl-file'],
-    allowedNames: must(values, 'peer-cert-allowed-cn'),
-    allowedHosts: must(values, 'peer-cert-allowed-hostname'),
+    allowedNames: requireFlag(values, 'peer-cert-allowed-cn'),
+    allowedHosts: requireFlag(values, 'peer-cert-allowed-hostname'),
   };
   if (peers.allowedNames.length > 0 && peers.allowedHosts.length > 0)
     throw new UsageError(

@@ -1,10 +1,10 @@
 // The etcd 3.6 flags that frontdesk does not implement, and the flag names of etcd 3.5. Harmless
 // flags are ignored. Discovery flags are rejected, because ignoring them would mislead the user.
 import type { Flag, FlagTable } from '../../apiserver/flags/parser/parse.js';
-import { refused, unused } from '../ignored-flags.js';
+import { rejectedFlag, ignoredFlag } from '../ignored-flags.js';
 
 /** Maps each ignored flag to its value placeholder in --help. '' marks a boolean flag. */
-const withoutEffect: Readonly<Record<string, string>> = {
+const ignoredFlags: Readonly<Record<string, string>> = {
   'wal-dir': 'DIR',
   'max-snapshots': 'COUNT',
   'max-wals': 'COUNT',
@@ -49,14 +49,14 @@ const withoutEffect: Readonly<Record<string, string>> = {
   'feature-gates': 'LIST',
 };
 
-const unusedHelp: Readonly<Record<string, string>> = {
+const ignoredFlagHelp: Readonly<Record<string, string>> = {
   'wal-dir': 'Accepted and not used. The WAL is always in --data-dir.',
   'pre-vote': 'Accepted and not used. Pre-vote is always enabled.',
   cors: 'Accepted and not used. Cross-origin pages cannot read responses.',
 };
 
 /** Flags that are rejected, because a deployment that sets them depends on them. */
-const missing: Readonly<Record<string, string>> = {
+const rejectedFlags: Readonly<Record<string, string>> = {
   discovery: 'URL',
   'discovery-endpoints': 'URLS',
   'discovery-token': 'TOKEN',
@@ -65,11 +65,11 @@ const missing: Readonly<Record<string, string>> = {
   'discovery-proxy': 'URL',
 };
 
-const rowsOf = (
+const defineFlags = (
   names: Readonly<Record<string, string>>,
-  row: (value: string, name: string) => Flag<string>,
+  define: (value: string, name: string) => Flag<string>,
 ): Record<string, Flag<string>> =>
-  Object.fromEntries(Object.entries(names).map(([name, value]) => [name, row(value, name)]));
+  Object.fromEntries(Object.entries(names).map(([name, value]) => [name, define(value, name)]));
 
 /** Flags that have the prefix `experimental-` in etcd 3.5. */
 const renamed = [
@@ -104,20 +104,24 @@ const becameGates = {
   'experimental-stop-grpc-service-on-defrag': '',
 };
 
-const former = 'experimental-';
+const experimentalPrefix = 'experimental-';
 
 /** Maps a 3.5 name such as experimental-max-learners to its 3.6 name. Other names are unchanged. */
 export function currentName(name: string): string {
-  const bare = name.startsWith(former) ? name.slice(former.length) : '';
+  const bare = name.startsWith(experimentalPrefix) ? name.slice(experimentalPrefix.length) : '';
   return renamed.includes(bare) ? bare : name;
 }
 
-export const formerNames: readonly string[] = renamed.map((name) => `${former}${name}`);
+export const legacyFlagNames: readonly string[] = renamed.map(
+  (name) => `${experimentalPrefix}${name}`,
+);
 
-export const otherFlags: FlagTable = {
-  ...rowsOf({ ...withoutEffect, ...becameGates }, (value, name) => unused(value, unusedHelp[name])),
-  ...rowsOf(missing, (value) => refused(value)),
+export const unsupportedFlags: FlagTable = {
+  ...defineFlags({ ...ignoredFlags, ...becameGates }, (value, name) =>
+    ignoredFlag(value, ignoredFlagHelp[name]),
+  ),
+  ...defineFlags(rejectedFlags, (value) => rejectedFlag(value)),
 };
 
-export const isWithoutEffect = (name: string): boolean =>
-  Object.hasOwn(withoutEffect, name) || Object.hasOwn(becameGates, name);
+export const isIgnoredFlag = (name: string): boolean =>
+  Object.hasOwn(ignoredFlags, name) || Object.hasOwn(becameGates, name);

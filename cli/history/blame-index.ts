@@ -2,96 +2,96 @@
 // the object's changes from the oldest. An unchanged value keeps its entry.
 import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
 import {
-  claimsBelow,
-  claimsOn,
-  founderOf,
-  ownerOf,
-  type Claim,
+  childOwners,
+  fieldOwners,
+  earliestOwner,
+  latestOwner,
+  type FieldOwner,
   type KubernetesObject,
 } from './managers.js';
 
-export interface Mark {
+export interface BlameEntry {
   readonly revision: number;
   /** The revision is only an upper bound, because older changes have been compacted. */
-  readonly isBound: boolean;
+  readonly isUpperBound: boolean;
   readonly time: string | undefined;
   readonly manager: string;
 }
 
-export interface Marked {
-  readonly mark: Mark;
+export interface BlameNode {
+  readonly mark: BlameEntry;
   /** The entries of the nested fields or list items, keyed as in the field diff. */
-  readonly members: ReadonlyMap<string, Marked>;
+  readonly members: ReadonlyMap<string, BlameNode>;
 }
 
-const none: ReadonlyMap<string, Marked> = new Map();
+const none: ReadonlyMap<string, BlameNode> = new Map();
 
 /**
  * Builds the tree for an object that predates the retained history. managedFields supply the
  * manager and an upper bound for the time.
  */
-export const marksOfFirst = (object: KubernetesObject, revision: number): Marked =>
-  markAll(object, claimsOn(object), (claims) => {
-    const owner = ownerOf(claims);
-    return { revision, isBound: true, time: owner?.time, manager: owner?.manager ?? '' };
+export const initialBlame = (object: KubernetesObject, revision: number): BlameNode =>
+  blameAll(object, fieldOwners(object), (owners) => {
+    const owner = latestOwner(owners);
+    return { revision, isUpperBound: true, time: owner?.time, manager: owner?.manager ?? '' };
   });
 
-export interface Written {
+export interface WriteInfo {
   readonly revision: number;
   readonly time: string | undefined;
   readonly managers: readonly string[];
 }
 
-export function marksAfter(
-  marked: Marked | undefined,
+export function updateBlame(
+  node: BlameNode | undefined,
   before: KubernetesObject | undefined,
   after: KubernetesObject,
-  { revision, time, managers }: Written,
-): Marked {
-  const make = (claims: readonly Claim[]): Mark => {
-    const manager = ownerOf(claims)?.manager ?? managers.join(',');
-    return { revision, isBound: false, time, manager };
+  { revision, time, managers }: WriteInfo,
+): BlameNode {
+  const make = (owners: readonly FieldOwner[]): BlameEntry => {
+    const manager = latestOwner(owners)?.manager ?? managers.join(',');
+    return { revision, isUpperBound: false, time, manager };
   };
-  const claims = claimsOn(after);
-  if (marked === undefined) return markAll(after, claims, make);
-  return markChanged(marked, before, after, claims, make);
+  const owners = fieldOwners(after);
+  if (node === undefined) return blameAll(after, owners, make);
+  return blameChanged(node, before, after, owners, make);
 }
 
-type MakeMark = (claims: readonly Claim[]) => Mark;
+type CreateEntry = (owners: readonly FieldOwner[]) => BlameEntry;
 
-function markAll(value: unknown, claims: readonly Claim[], make: MakeMark): Marked {
+function blameAll(value: unknown, owners: readonly FieldOwner[], make: CreateEntry): BlameNode {
   const found = membersOf(value);
-  if (found === undefined) return { mark: make(claims), members: none };
-  const members = new Map<string, Marked>();
+  if (found === undefined) return { mark: make(owners), members: none };
+  const members = new Map<string, BlameNode>();
   for (const [name, member] of found.values) {
-    const own = claimsBelow(claims, name, member, found.isList);
-    members.set(name, markAll(member, own, make));
+    const own = childOwners(owners, name, member, found.isList);
+    members.set(name, blameAll(member, own, make));
   }
-  return { mark: make(members.size > 0 ? founderOf(claims) : claims), members };
+  return { mark: make(members.size > 0 ? earliestOwner(owners) : owners), members };
 }
 
-function markChanged(
-  marked: Marked,
+function blameChanged(
+  node: BlameNode,
   before: unknown,
   after: unknown,
-  claims: readonly Claim[],
-  make: MakeMark,
-): Marked {
+  owners: readonly FieldOwner[],
+  make: CreateEntry,
+): BlameNode {
   const old = membersOf(before);
   const found = membersOf(after);
-  if (old === undefined && found === undefined && before === after) return marked;
+  if (old === undefined && found === undefined && before === after) return node;
   if (old === undefined || found === undefined || old.isList !== found.isList)
-    return markAll(after, claims, make);
-  const members = new Map<string, Marked>();
+    return blameAll(after, owners, make);
+  const members = new Map<string, BlameNode>();
   for (const [name, member] of found.values) {
-    const own = claimsBelow(claims, name, member, found.isList);
-    const known = marked.members.get(name);
+    const own = childOwners(owners, name, member, found.isList);
+    const known = node.members.get(name);
     members.set(
       name,
       known === undefined
-        ? markAll(member, own, make)
-        : markChanged(known, old.values.get(name), member, own, make),
+        ? blameAll(member, own, make)
+        : blameChanged(known, old.values.get(name), member, own, make),
     );
   }
-  return { mark: marked.mark, members };
+  return { mark: node.mark, members };
 }

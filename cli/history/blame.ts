@@ -2,38 +2,38 @@
 import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import { fitted } from '../commands/inspect-format.js';
-import { paint } from '../output/colors.js';
-import { shownName } from '../client/rest-mapper.js';
-import { readWantedObject } from '../client/resource-args.js';
-import { changesOf } from './changes.js';
+import { fitToLine } from '../commands/inspect-format.js';
+import { colorize } from '../output/colors.js';
+import { formatObjectName } from '../client/rest-mapper.js';
+import { parseObjectArgs } from '../client/resource-args.js';
+import { readChanges } from './changes.js';
 import { localTime } from './local-time.js';
 import type { KubernetesObject } from './managers.js';
-import { marksAfter, marksOfFirst, type Mark, type Marked } from './blame-index.js';
+import { updateBlame, initialBlame, type BlameEntry, type BlameNode } from './blame-index.js';
 
 export async function blame(argv: readonly string[]): Promise<number> {
-  const wanted = await readWantedObject('blame', argv);
+  const args = await parseObjectArgs('blame', argv);
   let object: KubernetesObject | undefined;
-  let marked: Marked | undefined;
-  let goneAt = 0;
-  const begin = (first: { oldest: number; object: KubernetesObject | undefined }): void => {
+  let node: BlameNode | undefined;
+  let deletedAtRevision = 0;
+  const onStart = (first: { oldest: number; object: KubernetesObject | undefined }): void => {
     object = first.object;
-    marked = object && marksOfFirst(object, Number(object.metadata?.resourceVersion));
+    node = object && initialBlame(object, Number(object.metadata?.resourceVersion));
   };
-  for await (const change of changesOf(wanted, begin)) {
+  for await (const change of readChanges(args, onStart)) {
     const { revision, before, after } = change;
-    marked = after && marksAfter(marked, before, after, change);
+    node = after && updateBlame(node, before, after, change);
     object = after;
-    goneAt = revision;
+    deletedAtRevision = revision;
   }
-  wanted.client.close();
-  if (object === undefined || marked === undefined) {
-    const name = shownName(wanted.resource, wanted.name);
-    const then = goneAt - 1;
-    const advice = `was deleted in revision ${goneAt}; eval "$(frontdesk at ${then})" shows the state before that`;
-    throw new Error(goneAt === 0 ? `there is no ${name}` : `${name} ${advice}`);
+  args.client.close();
+  if (object === undefined || node === undefined) {
+    const name = formatObjectName(args.resource, args.name);
+    const then = deletedAtRevision - 1;
+    const advice = `was deleted in revision ${deletedAtRevision}; eval "$(frontdesk at ${then})" shows the state before that`;
+    throw new Error(deletedAtRevision === 0 ? `there is no ${name}` : `${name} ${advice}`);
   }
-  process.stdout.write(blamed(object, marked));
+  process.stdout.write(formatBlame(object, node));
   return 0;
 }
 
@@ -41,28 +41,28 @@ const dateLength = '2026-12-23'.length;
 
 interface Line {
   readonly text: string;
-  readonly mark: Mark;
+  readonly mark: BlameEntry;
 }
 
 /**
  * Formats the annotated object. managedFields are omitted, because the annotations derive from
  * them.
  */
-export function blamed(object: KubernetesObject, marked: Marked): string {
+export function formatBlame(object: KubernetesObject, node: BlameNode): string {
   const print: Print = (value) => stringifyYaml(toJson(value)).trimEnd().split('\n');
   const metadata = Object.entries(object.metadata ?? {}).filter(
     ([name]) => name !== 'managedFields',
   );
-  const shown = { ...object, metadata: Object.fromEntries(metadata) };
-  const lines = [...linesOf(shown, marked, print)];
-  const heads = headsOf(
+  const printed = { ...object, metadata: Object.fromEntries(metadata) };
+  const lines = [...yamlLines(printed, node, print)];
+  const prefixes = formatPrefixes(
     lines.map(({ mark }) => mark),
     new Date(),
   );
   return lines
     .map(({ text }, at) => {
-      const head = heads[at] ?? '';
-      return `${paint('quiet', head)}  ${fitted(text, head.length + 2)}\n`;
+      const prefix = prefixes[at] ?? '';
+      return `${colorize('quiet', prefix)}  ${fitToLine(text, prefix.length + 2)}\n`;
     })
     .join('');
 }
@@ -70,11 +70,13 @@ export function blamed(object: KubernetesObject, marked: Marked): string {
 /**
  * Formats aligned prefixes such as `12  14:05:59  kubectl-set`. Dates are omitted if all are today.
  */
-function headsOf(marks: readonly Mark[], now: Date): readonly string[] {
+function formatPrefixes(marks: readonly BlameEntry[], now: Date): readonly string[] {
   const today = localTime(now.toISOString()).slice(0, dateLength);
   const times = marks.map(({ time }) => localTime(time));
   const isToday = times.every((time) => time.trim() === '' || time.startsWith(today));
-  const revisions = marks.map(({ isBound, revision }) => `${isBound ? '≤' : ''}${revision}`);
+  const revisions = marks.map(
+    ({ isUpperBound, revision }) => `${isUpperBound ? '≤' : ''}${revision}`,
+  );
   const managers = marks.map(({ manager }) => (manager === '' ? '-' : manager));
   const widest = (texts: readonly string[]): number =>
     texts.reduce((width, text) => Math.max(width, text.length), 0);
@@ -88,18 +90,18 @@ function headsOf(marks: readonly Mark[], now: Date): readonly string[] {
 type Print = (value: unknown) => readonly string[];
 
 /** Yields the lines in kubectl's YAML style: keys are sorted and lists are not indented. */
-function* linesOf(value: unknown, { members }: Marked, print: Print): Generator<Line> {
+function* yamlLines(value: unknown, { members }: BlameNode, print: Print): Generator<Line> {
   const found = membersOf(value);
   if (found === undefined) return;
   const names = [...found.values.keys()];
   for (const name of found.isList ? names : names.sort()) {
     const member = found.values.get(name);
-    const marked = members.get(name);
-    if (member === undefined || marked === undefined) continue;
+    const node = members.get(name);
+    if (member === undefined || node === undefined) continue;
     const inner = membersOf(member);
     if (inner === undefined || inner.values.size === 0) {
       for (const text of print(found.isList ? [member] : { [name]: member }))
-        yield { text, mark: marked.mark };
+        yield { text, mark: node.mark };
       continue;
     }
     if (!found.isList) {
@@ -107,14 +109,14 @@ function* linesOf(value: unknown, { members }: Marked, print: Print): Generator<
         text: print({ [name]: 0 })
           .join('')
           .slice(0, -2),
-        mark: marked.mark,
+        mark: node.mark,
       };
     }
     const isDeeper = !found.isList && !inner.isList;
-    let head = found.isList ? '- ' : isDeeper ? '  ' : '';
-    for (const { text, mark } of linesOf(member, marked, print)) {
-      yield { text: head + text, mark };
-      if (found.isList) head = '  ';
+    let prefix = found.isList ? '- ' : isDeeper ? '  ' : '';
+    for (const { text, mark } of yamlLines(member, node, print)) {
+      yield { text: prefix + text, mark };
+      if (found.isList) prefix = '  ';
     }
   }
 }

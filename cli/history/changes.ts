@@ -1,8 +1,8 @@
 // Reads an object's history from /inspect/v1/changes: first the state at the oldest retained
 // revision, then each change with the object before and after it.
-import { parseOwnJson } from '../../apiserver/apimachinery/json/json.js';
-import { pathOf } from '../client/rest-mapper.js';
-import type { WantedObject } from '../client/resource-args.js';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
+import { resourcePath } from '../client/rest-mapper.js';
+import type { ObjectArgs } from '../client/resource-args.js';
 import { writersOf, type KubernetesObject } from './managers.js';
 
 export interface Change {
@@ -19,7 +19,7 @@ export interface Change {
   readonly after: KubernetesObject | undefined;
 }
 
-export interface Beginning {
+export interface HistoryStart {
   /** The oldest retained revision. Earlier ones have been compacted. */
   readonly oldest: number;
   /** The object at that revision. */
@@ -45,25 +45,25 @@ interface Line {
 /**
  * Yields the changes, oldest first. Calls `onStart` with the initial state before the first one.
  */
-export async function* changesOf(
-  { client, resource, namespace, name }: WantedObject,
-  begin: (beginning: Beginning) => void,
+export async function* readChanges(
+  { client, resource, namespace, name }: ObjectArgs,
+  onStart: (start: HistoryStart) => void,
 ): AsyncGenerator<Change> {
-  const query = new URLSearchParams({ of: pathOf(resource, namespace, name) });
+  const query = new URLSearchParams({ of: resourcePath(resource, namespace, name) });
   let before: KubernetesObject | undefined;
   for await (const text of client.lines({ path: `/inspect/v1/changes?${query.toString()}` })) {
-    const line = parseOwnJson(text) as Line; // Safe because our own endpoint produces these lines.
+    const line = parseTrustedJson(text) as Line; // Safe because our own endpoint produces these lines.
     if (line.ended === true) return;
     if (line.failure !== undefined) throw new Error(line.failure);
     const { type, revision = 0, oldest = 0, object: after } = line;
-    if (type === undefined) begin({ oldest, object: after });
-    else yield changeOf(line, revision, before, after);
+    if (type === undefined) onStart({ oldest, object: after });
+    else yield toChange(line, revision, before, after);
     before = after;
   }
   throw new Error('the history was compacted while it was read, or the server stopped: try again');
 }
 
-function changeOf(
+function toChange(
   { user, at }: Line,
   revision: number,
   before: KubernetesObject | undefined,

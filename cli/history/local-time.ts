@@ -1,4 +1,4 @@
-const two = (number: number): string => String(number).padStart(2, '0');
+const padTwoDigits = (number: number): string => String(number).padStart(2, '0');
 
 /**
  * Formats a time as `2026-12-23 14:05:59` in the local time zone, or as spaces if it is unknown.
@@ -6,6 +6,8 @@ const two = (number: number): string => String(number).padStart(2, '0');
 export function localTime(time: string | undefined): string {
   const at = new Date(time ?? '');
   if (Number.isNaN(at.getTime())) return ' '.repeat(19);
-  const date = [at.getFullYear(), two(at.getMonth() + 1), two(at.getDate())].join('-');
-  return `${date} ${[at.getHours(), at.getMinutes(), at.getSeconds()].map(two).join(':')}`;
+  const date = [at.getFullYear(), padTwoDigits(at.getMonth() + 1), padTwoDigits(at.getDate())].join(
+    '-',
+  );
+  return `${date} ${[at.getHours(), at.getMinutes(), at.getSeconds()].map(padTwoDigits).join(':')}`;
 }

@@ -2,89 +2,91 @@
 // author and changed fields.
 import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.js';
 import { describeField } from '../output/field-diff.js';
-import { fitted } from '../commands/inspect-format.js';
-import { paint } from '../output/colors.js';
+import { fitToLine } from '../commands/inspect-format.js';
+import { colorize } from '../output/colors.js';
 import { printable } from '../output/sanitize.js';
-import { shownName } from '../client/rest-mapper.js';
-import { readWantedObject } from '../client/resource-args.js';
-import { changesOf, type Beginning, type Change } from './changes.js';
+import { formatObjectName } from '../client/rest-mapper.js';
+import { parseObjectArgs } from '../client/resource-args.js';
+import { readChanges, type HistoryStart, type Change } from './changes.js';
 import { lastWriterOf, type KubernetesObject } from './managers.js';
 import { localTime } from './local-time.js';
 
-const fieldsMax = 100;
+const maxFields = 100;
 
 export async function log(argv: readonly string[]): Promise<number> {
-  const wanted = await readWantedObject('log', argv);
-  const { client, resource, name, flags } = wanted;
+  const args = await parseObjectArgs('log', argv);
+  const { client, resource, name, flags } = args;
   const { limit: count = Infinity } = flags;
-  let beginning: Beginning = { oldest: 1, object: undefined };
+  let historyStart: HistoryStart = { oldest: 1, object: undefined };
   // Only the formatted text is retained, because objects can be large.
   let texts: string[] = [];
   let total = 0;
-  for await (const change of changesOf(wanted, (told) => (beginning = told))) {
+  for await (const change of readChanges(args, (start) => (historyStart = start))) {
     total++;
-    texts.push(textOf(change));
+    texts.push(formatLogEntry(change));
     if (texts.length >= 2 * count) texts = texts.slice(-count);
   }
   client.close();
-  const first = beginningText(beginning);
-  if (total === 0 && beginning.object === undefined)
+  const first = formatHistoryStart(historyStart);
+  if (total === 0 && historyStart.object === undefined)
     throw new Error(
-      `there is no ${shownName(resource, name)}, and was none since revision ${beginning.oldest}`,
+      `there is no ${formatObjectName(resource, name)}, and was none since revision ${historyStart.oldest}`,
     );
   const all = [...(first === undefined || total >= count ? [] : [first]), ...texts.slice(-count)];
   process.stdout.write((flags.reverse === true ? all : all.reverse()).join('\n'));
   return 0;
 }
 
-const colours = {
+const colors = {
   created: 'create',
   updated: 'update',
   'marked for deletion': 'delete',
   deleted: 'delete',
 } as const;
 
-export function textOf(change: Change): string {
+export function formatLogEntry(change: Change): string {
   const { revision, verb, time, user, managers, before, after } = change;
   const by = user === undefined ? '' : ` by ${printable(user)}`;
-  const head = `revision ${revision}  ${localTime(time)}  ${paint(colours[verb], verb)}${by}${withPrograms(managers)}\n`;
-  if (before === undefined || after === undefined) return head;
-  const fields = meaningful(changedFields(bare(before), bare(after), fieldsMax));
+  const heading = `revision ${revision}  ${localTime(time)}  ${colorize(colors[verb], verb)}${by}${formatManagers(managers)}\n`;
+  if (before === undefined || after === undefined) return heading;
+  const fields = withoutBookkeeping(
+    changedFields(withoutWriteMetadata(before), withoutWriteMetadata(after), maxFields),
+  );
   const isSecret = after.kind === 'Secret';
-  const lines = fields.map((field) => describeField(isSecret ? hidden(field) : field));
-  return head + lines.map((line) => `    ${fitted(line, 4)}\n`).join('');
+  const lines = fields.map((field) => describeField(isSecret ? redact(field) : field));
+  return heading + lines.map((line) => `    ${fitToLine(line, 4)}\n`).join('');
 }
 
-const withPrograms = (managers: readonly string[]): string =>
+const formatManagers = (managers: readonly string[]): string =>
   managers.length === 0 ? '' : ` with ${printable(managers.join(', '))}`;
 
 /** Describes the object at the start of the history. Returns undefined if it did not exist then. */
-function beginningText({ oldest, object }: Beginning): string | undefined {
+function formatHistoryStart({ oldest, object }: HistoryStart): string | undefined {
   if (object === undefined) return undefined;
   const revision = object.metadata?.resourceVersion ?? '';
   const { managers, time } = lastWriterOf(object);
-  return `revision ${revision}  ${localTime(time)}  last changed${withPrograms(managers)}\n    history before revision ${oldest} is compacted\n`;
+  return `revision ${revision}  ${localTime(time)}  last changed${formatManagers(managers)}\n    history before revision ${oldest} is compacted\n`;
 }
 
 /** Drops managedFields and resourceVersion, which the entry's heading already reflects. */
-function bare(object: KubernetesObject): object {
+function withoutWriteMetadata(object: KubernetesObject): object {
   const { metadata, ...rest } = object;
-  const kept = { ...metadata, managedFields: undefined, resourceVersion: undefined };
-  return { ...rest, metadata: kept };
+  const retained = { ...metadata, managedFields: undefined, resourceVersion: undefined };
+  return { ...rest, metadata: retained };
 }
 
 /** Fields that change as a side effect. They are shown only if nothing else changed. */
 const bookkeeping =
   /^metadata\.generation$|^metadata\.annotations(?:\["kubectl\.kubernetes\.io\/last-applied-configuration"\])?$/;
 
-function meaningful(fields: readonly ChangedField[]): readonly ChangedField[] {
+function withoutBookkeeping(fields: readonly ChangedField[]): readonly ChangedField[] {
   const rest = fields.filter(({ path }) => !bookkeeping.test(path));
   return rest.length > 0 ? rest : fields;
 }
 
 /** Redacts Secret values, because others may see the terminal. */
-const hidden = (field: ChangedField): ChangedField => {
+const redact = (field: ChangedField): ChangedField => {
   if (!/^(?:data|stringData|metadata\.annotations)\b/.test(field.path)) return field;
-  const veil = (value: unknown): unknown => (value === undefined ? undefined : '***');
-  return { path: field.path, before: veil(field.before), after: veil(field.after) };
+  const mask = (value: unknown): unknown => (value === undefined ? undefined : '***');
+  return { path: field.path, before: mask(field.before), after: mask(field.after) };
 };

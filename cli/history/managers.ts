@@ -2,7 +2,7 @@
 // resolution of one second, so two writes by one manager within a second may leave the entry
 // unchanged.
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
-import { compareText } from '../../apiserver/apimachinery/utf8-compare.js';
+import { compareUtf8 } from '../../apiserver/apimachinery/utf8-compare.js';
 
 const secondLength = '2026-01-02T03:04:05'.length;
 
@@ -34,7 +34,7 @@ const entriesOf = (object: KubernetesObject | undefined): readonly ManagedEntry[
 const idOf = ({ manager, operation, subresource, time }: ManagedEntry): string =>
   JSON.stringify([manager, operation, subresource, time]);
 
-const newestOf = (entries: readonly ManagedEntry[]): string | undefined =>
+const latestTime = (entries: readonly ManagedEntry[]): string | undefined =>
   entries
     .flatMap(({ time }) => time ?? [])
     .sort()
@@ -62,24 +62,24 @@ export function writersOf(
   const writers = written.length > 0 || second === undefined ? written : sameSecond;
   return {
     managers: [...new Set(writers.map(({ manager = '' }) => manager))],
-    time: newestOf(writers),
+    time: latestTime(writers),
   };
 }
 
 /** Returns the managers with the most recent managedFields entry. */
 export function lastWriterOf(object: KubernetesObject): Writers {
-  const time = newestOf(entriesOf(object));
+  const time = latestTime(entriesOf(object));
   return time === undefined ? { managers: [], time } : writersOf(object, object, time);
 }
 
 /** The fields that one manager owns within a value. */
-export interface Claim {
+export interface FieldOwner {
   readonly manager: string;
   readonly time: string;
   readonly fields: Fields;
 }
 
-export const claimsOn = (object: KubernetesObject): readonly Claim[] =>
+export const fieldOwners = (object: KubernetesObject): readonly FieldOwner[] =>
   entriesOf(object).map(({ manager = '', time = '', fieldsV1 = {} }) => ({
     manager,
     time,
@@ -87,16 +87,16 @@ export const claimsOn = (object: KubernetesObject): readonly Claim[] =>
   }));
 
 /** Narrows the owners of a value to those of one of its fields or list items. */
-export function claimsBelow(
-  claims: readonly Claim[],
+export function childOwners(
+  owners: readonly FieldOwner[],
   name: string,
   value: unknown,
   isItem: boolean,
-): readonly Claim[] {
-  return claims.flatMap((claim) => {
-    if (Object.keys(claim.fields).length === 0) return [claim];
-    const fields = isItem ? itemFields(claim.fields, value) : claim.fields[`f:${name}`];
-    return fields === undefined ? [] : [{ ...claim, fields }];
+): readonly FieldOwner[] {
+  return owners.flatMap((owner) => {
+    if (Object.keys(owner.fields).length === 0) return [owner];
+    const fields = isItem ? itemFields(owner.fields, value) : owner.fields[`f:${name}`];
+    return fields === undefined ? [] : [{ ...owner, fields }];
   });
 }
 
@@ -115,9 +115,9 @@ const hasKeys = (item: unknown, keys: unknown): boolean => {
 };
 
 /** Returns the owner that wrote most recently. */
-export const ownerOf = (claims: readonly Claim[]): Claim | undefined =>
-  [...claims].sort((a, b) => compareText(a.time, b.time)).at(-1);
+export const latestOwner = (owners: readonly FieldOwner[]): FieldOwner | undefined =>
+  [...owners].sort((a, b) => compareUtf8(a.time, b.time)).at(-1);
 
 /** Returns the earliest owner, which is taken to have created the enclosing map or list. */
-export const founderOf = (claims: readonly Claim[]): readonly Claim[] =>
-  [...claims].sort((a, b) => compareText(a.time, b.time)).slice(0, 1);
+export const earliestOwner = (owners: readonly FieldOwner[]): readonly FieldOwner[] =>
+  [...owners].sort((a, b) => compareUtf8(a.time, b.time)).slice(0, 1);

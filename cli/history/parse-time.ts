@@ -1,9 +1,9 @@
 // Parses the argument of `frontdesk at`: a revision (1234), an age (10m, 1h30m), a time of day
 // (14:30, 14:30:05), a full date and time, or `now`.
-import { goDuration } from '../../apiserver/apimachinery/duration.js';
+import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 
-export type Moment =
+export type PointInTime =
   | { readonly type: 'now' }
   | { readonly type: 'revision'; readonly revision: number }
   | { readonly type: 'time'; readonly time: Date };
@@ -11,10 +11,10 @@ export type Moment =
 const dayMs = 24 * 3_600_000;
 
 /** Throws a UsageError if the text has none of the accepted formats. */
-export function readMoment(text: string, now: Date): Moment {
+export function parsePointInTime(text: string, now: Date): PointInTime {
   if (text === 'now') return { type: 'now' };
   if (/^[1-9]\d{0,14}$/.test(text)) return { type: 'revision', revision: Number(text) };
-  const time = agoOf(text, now) ?? clockTimeOf(text, now) ?? dateOf(text);
+  const time = parseAge(text, now) ?? parseTimeOfDay(text, now) ?? parseDate(text);
   if (time === undefined)
     throw new UsageError(
       'specify a point in time: a revision (kubectl shows it as resourceVersion), 10m, 14:30, or now',
@@ -22,13 +22,13 @@ export function readMoment(text: string, now: Date): Moment {
   return { type: 'time', time };
 }
 
-function agoOf(text: string, now: Date): Date | undefined {
-  const ago = goDuration(text);
+function parseAge(text: string, now: Date): Date | undefined {
+  const ago = parseGoDuration(text);
   return ago === undefined || ago <= 0 ? undefined : new Date(now.getTime() - ago);
 }
 
 /** Parses a local time of day. A time that is still in the future today refers to yesterday. */
-function clockTimeOf(text: string, now: Date): Date | undefined {
+function parseTimeOfDay(text: string, now: Date): Date | undefined {
   const [, hours, minutes, seconds = '0'] =
     /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text) ?? [];
   if (hours === undefined) return undefined;
@@ -37,7 +37,7 @@ function clockTimeOf(text: string, now: Date): Date | undefined {
   return time > now ? new Date(time.getTime() - dayMs) : time;
 }
 
-function dateOf(text: string): Date | undefined {
+function parseDate(text: string): Date | undefined {
   const time = new Date(text);
   return /^\d{4}-\d\d-\d\d/.test(text) && !Number.isNaN(time.getTime()) ? time : undefined;
 }

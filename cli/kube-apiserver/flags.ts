@@ -1,7 +1,7 @@
 // The flags of `frontdesk kube-apiserver`. The implemented ones are shared with `serve`, and
 // unsupported-flags.ts has the rest.
 import {
-  configOfProcess,
+  buildProcessConfig,
   flags,
   UsageError,
   type Config,
@@ -15,12 +15,12 @@ import {
 } from '../../apiserver/flags/parser/parse.js';
 import { processFlags } from '../../apiserver/flags/process-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../apiserver/flags/store-flags.js';
-import { otherFlags } from './unsupported-flags.js';
+import { unsupportedFlags } from './unsupported-flags.js';
 
 /**
  * Flags of `serve` that kube-apiserver lacks: store, data directory, console and webhook routing.
  */
-const ownNames = new Set([
+const frontdeskOnlyFlags = new Set([
   ...Object.keys({ ...storeFlags, ...clusterFlags, ...etcdApiFlags, ...processFlags }),
   ...['data-dir', 'in-memory', 'kubeconfig', 'storage-layout', 'max-connections'],
   'webhook-service-url',
@@ -30,9 +30,9 @@ const ownNames = new Set([
 const asSwitch = (flag: Flag<unknown>): Flag<unknown> =>
   flag.value === 'BOOL' ? { ...flag, value: '' } : flag;
 
-const known: FlagTable = Object.fromEntries(
+const sharedFlags: FlagTable = Object.fromEntries(
   Object.entries<Flag<unknown>>(flags)
-    .filter(([name]) => !ownNames.has(name))
+    .filter(([name]) => !frontdeskOnlyFlags.has(name))
     .map(([name, flag]) => [name, asSwitch(flag)]),
 );
 
@@ -40,29 +40,29 @@ const known: FlagTable = Object.fromEntries(
  * The controllers that run inside kube-apiserver. The others belong to kube-controller-manager, and
  * test suites do not expect the objects that they create.
  */
-const ownControllers = 'compactor,event-cleaner,flowschema-status-controller';
+const defaultControllers = 'compactor,event-cleaner,flowschema-status-controller';
 
 export const kubeApiserverFlags: FlagTable = {
-  ...otherFlags,
-  ...known,
-  controllers: { ...flags.controllers, fallback: ownControllers },
+  ...unsupportedFlags,
+  ...sharedFlags,
+  controllers: { ...flags.controllers, fallback: defaultControllers },
   'tracing-config-file': processFlags['tracing-config-file'],
 };
 
 /** Throws a UsageError, with kube-apiserver's message where that is short. */
 export function readConfig(argv: readonly string[]): Config & ProcessConfig {
-  const { flags: given, words } = parseArguments(kubeApiserverFlags, argv);
-  if (words.length > 0)
+  const { flags: provided, positionals } = parseArguments(kubeApiserverFlags, argv);
+  if (positionals.length > 0)
     throw new UsageError(
-      `"kube-apiserver" does not take any arguments, got ${JSON.stringify(words)}`,
+      `"kube-apiserver" does not take any arguments, got ${JSON.stringify(positionals)}`,
     );
-  const own = valuesOf(flags, new Map(fallbacks));
-  const config = configOfProcess({ ...own, ...given });
+  const defaultValues = valuesOf(flags, new Map(defaults));
+  const config = buildProcessConfig({ ...defaultValues, ...provided });
   if (config.etcd === undefined) throw new UsageError('--etcd-servers must be specified');
   return config;
 }
 
 /** The defaults of `serve` without --data-dir, so that files are written only where a flag says. */
-const fallbacks = Object.entries(flags).flatMap(([name, { fallback }]): [string, string][] =>
+const defaults = Object.entries(flags).flatMap(([name, { fallback }]): [string, string][] =>
   fallback === undefined || name === 'data-dir' ? [] : [[name, fallback]],
 );

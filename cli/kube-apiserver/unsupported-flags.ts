@@ -2,15 +2,15 @@
 // those that affect security or expected behavior are rejected. An implemented flag of the same
 // name overrides its entry here.
 import type { Flag, FlagTable } from '../../apiserver/flags/parser/parse.js';
-import { onlyOf, refused, unused } from '../ignored-flags.js';
+import { restrictedFlag, rejectedFlag, ignoredFlag } from '../ignored-flags.js';
 
-const idleSwitches = `
+const ignoredSwitches = `
   shutdown-send-retry-after enable-garbage-collector watch-cache permit-address-sharing permit-port-sharing
   audit-log-batch-throttle-enable audit-log-truncate-enabled audit-webhook-batch-throttle-enable
   audit-webhook-truncate-enabled contention-profiling profiling service-account-lookup log-json-split-stream
   log-text-split-stream aggregator-reject-forwarding-redirect enable-aggregator-routing enable-logs-handler`;
 
-const idle = `
+const ignoredValueFlags = `
   advertise-address external-hostname goaway-chance livez-grace-period shutdown-delay-duration
   shutdown-watch-termination-grace-period storage-initialization-timeout delete-collection-workers
   lease-reuse-duration-seconds storage-backend storage-media-type watch-cache-sizes audit-log-batch-buffer-size
@@ -27,29 +27,29 @@ const idle = `
   kubernetes-service-node-port max-connection-bytes-per-sec peer-advertise-ip peer-advertise-port peer-ca-file
   proxy-client-cert-file proxy-client-key-file`;
 
-const missingSwitches = `
+const rejectedSwitches = `
   emulation-forward-compatible runtime-config-emulation-forward-compatible`;
 
-const missing = `
+const rejectedValueFlags = `
   cors-allowed-origins emulated-version strict-transport-security-directives etcd-servers-overrides
   tls-cipher-suites tls-sni-cert-key audit-webhook-config-file egress-selector-config-file
   admission-control service-account-signing-endpoint tls-curve-preferences min-compatibility-version`;
 
-const rowsOf = (names: string, row: Flag<string>): FlagTable =>
+const defineFlags = (names: string, definition: Flag<string>): FlagTable =>
   Object.fromEntries(
     names
       .trim()
       .split(/\s+/)
-      .map((name) => [name, row]),
+      .map((name) => [name, definition]),
   );
 
-export const otherFlags: FlagTable = {
-  v: { ...unused('LEVEL'), letter: 'v' },
-  ...rowsOf(idleSwitches, unused('')),
-  ...rowsOf(idle, unused('VALUE')),
-  ...rowsOf(missingSwitches, refused('')),
-  ...rowsOf(missing, refused('VALUE')),
+export const unsupportedFlags: FlagTable = {
+  v: { ...ignoredFlag('LEVEL'), letter: 'v' },
+  ...defineFlags(ignoredSwitches, ignoredFlag('')),
+  ...defineFlags(ignoredValueFlags, ignoredFlag('VALUE')),
+  ...defineFlags(rejectedSwitches, rejectedFlag('')),
+  ...defineFlags(rejectedValueFlags, rejectedFlag('VALUE')),
   // blocking-strict would have to fail requests whose audit event cannot be written.
-  'audit-log-mode': onlyOf('batch', 'blocking'),
-  'tls-min-version': onlyOf('VersionTLS10', 'VersionTLS11', 'VersionTLS12'),
+  'audit-log-mode': restrictedFlag('batch', 'blocking'),
+  'tls-min-version': restrictedFlag('VersionTLS10', 'VersionTLS11', 'VersionTLS12'),
 };

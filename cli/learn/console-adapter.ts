@@ -1,32 +1,36 @@
 // Connects the console to the member processes: their event streams and process control.
 import type { MemberLink } from '../../apiserver/console/member-link.js';
-import { OrderRefused } from '../../apiserver/console/control-commands.js';
-import type { Processes } from '../../apiserver/console/processes.js';
+import { ConsoleRequestError } from '../../apiserver/console/control-commands.js';
+import type { MemberProcesses } from '../../apiserver/console/processes.js';
 import type { KeyValueStore } from '../../store/index.js';
 import type { MemberProcess } from './member-process.js';
 import { restoreAll } from './restore.js';
 
 /** @param onLeader Called whenever a member reports that it is the leader. */
-export const linksOf = (
+export const createMemberLinks = (
   members: readonly MemberProcess[],
-  leads: (name: string) => void,
+  onLeader: (name: string) => void,
 ): readonly MemberLink[] =>
   members.map((member) => ({
     name: member.name,
     order: (order) => {
       member.order(order);
     },
-    follow: (tell) =>
-      member.follow((facts) => {
-        for (const fact of facts)
-          if (fact.type === 'pulse' && fact.role === 'leads') leads(fact.member);
-        tell(facts);
+    follow: (onEvents) =>
+      member.follow((events) => {
+        for (const event of events)
+          if (event.type === 'pulse' && event.role === 'leads') onLeader(event.member);
+        onEvents(events);
       }),
   }));
 
-export function processesOf(members: readonly MemberProcess[], store: KeyValueStore): Processes {
+export function createProcessControl(
+  members: readonly MemberProcess[],
+  store: KeyValueStore,
+): MemberProcesses {
   let isRestoring = false;
-  const busy = (): OrderRefused => new OrderRefused('a restore is in progress; try again shortly');
+  const busy = (): ConsoleRequestError =>
+    new ConsoleRequestError('a restore is in progress; try again shortly');
   /** Throws during a restore, when a starting member would open the old store or none at all. */
   const find = (name: string): MemberProcess | undefined => {
     if (isRestoring) throw busy();

@@ -6,40 +6,47 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ConsoleServer } from '../../apiserver/console/console-server.js';
 import { UsageError } from '../../apiserver/flags/config.js';
-import { must, parseArguments } from '../../apiserver/flags/parser/parse.js';
-import { connectEtcd, makeFolder, systemClock, type KeyValueStore } from '../../store/index.js';
-import { stopInTime, untilTold } from '../process/signals.js';
+import { requireFlag, parseArguments } from '../../apiserver/flags/parser/parse.js';
+import {
+  connectEtcd,
+  ensureDirectory,
+  systemClock,
+  type KeyValueStore,
+} from '../../store/index.js';
+import { stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { learnFlags } from './flags.js';
-import { linksOf, processesOf } from './console-adapter.js';
+import { createMemberLinks, createProcessControl } from './console-adapter.js';
 import { freePorts } from './free-ports.js';
-import { Front } from './tcp-proxy.js';
-import { MemberProcess, type MemberPlaces } from './member-process.js';
-import { giveOrders, tellWhereThePageIs } from './control-commands.js';
+import { TcpProxy } from './tcp-proxy.js';
+import { MemberProcess, type MemberAddresses } from './member-process.js';
+import { runControlCommand, writeConsoleAddress } from './control-commands.js';
 
 const connectMaxMs = 60_000;
 const historyCheckMs = 10_000;
 
 export async function learn(argv: readonly string[]): Promise<number> {
-  const { flags, words } = parseArguments(learnFlags, argv, process.env);
-  if (words.length > 0) return giveOrders(words);
-  const told = untilTold({ parent: false, stdin: false });
+  const { flags, positionals } = parseArguments(learnFlags, argv, process.env);
+  if (positionals.length > 0) return runControlCommand(positionals);
+  const shutdownRequested = waitForShutdownSignal({ parent: false, stdin: false });
   // SIGHUP means that the terminal was closed.
   process.once('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
-  const kept = flags['data-dir'];
-  const folder =
-    kept === undefined ? await mkdtemp(join(tmpdir(), 'frontdesk-learn-')) : resolve(kept);
-  const closes: (() => Promise<void> | void)[] = [];
-  if (kept === undefined) closes.push(() => rm(folder, { recursive: true, force: true }));
+  const dataDirFlag = flags['data-dir'];
+  const dir =
+    dataDirFlag === undefined
+      ? await mkdtemp(join(tmpdir(), 'frontdesk-learn-'))
+      : resolve(dataDirFlag);
+  const cleanups: (() => Promise<void> | void)[] = [];
+  if (dataDirFlag === undefined) cleanups.push(() => rm(dir, { recursive: true, force: true }));
   try {
-    const starting = open(folder, Number(must(flags, 'members')), flags, closes);
-    const text = await Promise.race([starting, told]);
+    const starting = startLearnCluster(dir, Number(requireFlag(flags, 'members')), flags, cleanups);
+    const text = await Promise.race([starting, shutdownRequested]);
     if (text !== 'SIGINT' && text !== 'SIGTERM') {
       process.stdout.write(text);
-      await told;
+      await shutdownRequested;
     }
   } finally {
-    await stopInTime(async () => {
-      for (const close of closes.reverse()) await close();
+    await stopWithTimeout(async () => {
+      for (const close of cleanups.reverse()) await close();
     });
   }
   return 0;
@@ -51,57 +58,57 @@ type Flags = ReturnType<typeof parseArguments<typeof learnFlags>>['flags'];
  * Starts the cluster and resolves to the instructions to print. Each started component is added to
  * `cleanups`, even if a later step fails.
  */
-async function open(
-  folder: string,
+async function startLearnCluster(
+  dir: string,
   count: number,
   flags: Flags,
-  closes: (() => Promise<void> | void)[],
+  cleanups: (() => Promise<void> | void)[],
 ): Promise<string> {
-  makeFolder(folder, 0o777);
-  let page: ConsoleServer | undefined = undefined;
-  const members = await membersIn(folder, count, (member, state) => {
-    page?.tell({ type: 'state', at: systemClock.now(), member, state });
+  ensureDirectory(dir, 0o777);
+  let consoleServer: ConsoleServer | undefined = undefined;
+  const members = await createMembers(dir, count, (member, state) => {
+    consoleServer?.publish({ type: 'state', at: systemClock.now(), member, state });
   });
-  closes.push(async () => {
+  cleanups.push(async () => {
     await Promise.all(members.map((member) => member.stop()));
   });
-  endWithThisProcess(members, flags['data-dir'] === undefined ? folder : undefined);
+  cleanUpOnExit(members, flags['data-dir'] === undefined ? dir : undefined);
   await Promise.all(members.map((member) => member.start()));
   const endpoints = members.map(({ places }) => places.clientUrl);
   const store = await connectEtcd({ endpoints, connectMaxMs });
-  closes.push(() => store.close());
+  cleanups.push(() => store.close());
   let leader = '';
-  const { securePort, clientPort } = await openFronts(members, () => leader, closes);
-  const kubeconfig = await writeKubeconfig(folder, members, securePort);
-  page = await ConsoleServer.listen({
-    port: must(flags, 'console-port'),
+  const { securePort, clientPort } = await startProxies(members, () => leader, cleanups);
+  const kubeconfig = await writeKubeconfig(dir, members, securePort);
+  consoleServer = await ConsoleServer.listen({
+    port: requireFlag(flags, 'console-port'),
     store,
     keyRoot: '/registry',
-    links: linksOf(members, (name) => {
+    links: createMemberLinks(members, (name) => {
       leader = name;
     }),
     clock: systemClock,
     mayControl: true,
-    processes: processesOf(members, store),
-    remembers: true,
+    processes: createProcessControl(members, store),
+    alwaysRecord: true,
     kubeconfigPath: kubeconfig,
   });
   const { link, cookie, close } = {
-    link: page.newLink(),
-    cookie: page.newCookie(),
-    close: page.close.bind(page),
+    link: consoleServer.newLink(),
+    cookie: consoleServer.newCookie(),
+    close: consoleServer.close.bind(consoleServer),
   };
-  closes.push(close);
-  closes.push(keepHistoryWithin(store, must(flags, 'history-bytes')));
-  await tellWhereThePageIs(folder, { url: new URL('/', link).href, cookie });
-  return textFor(link, { kubeconfig, clientPort }, count);
+  cleanups.push(close);
+  cleanups.push(limitHistorySize(store, requireFlag(flags, 'history-bytes')));
+  await writeConsoleAddress(dir, { url: new URL('/', link).href, cookie });
+  return formatInstructions(link, { kubeconfig, clientPort }, count);
 }
 
 /** Also cleans up when the graceful shutdown is cut short, as by a second Ctrl-C. */
-function endWithThisProcess(members: readonly MemberProcess[], folder: string | undefined): void {
+function cleanUpOnExit(members: readonly MemberProcess[], dir: string | undefined): void {
   process.once('exit', () => {
     for (const member of members) member.kill();
-    if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+    if (dir !== undefined) rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
   });
 }
 
@@ -109,21 +116,21 @@ function endWithThisProcess(members: readonly MemberProcess[], folder: string | 
  * Starts one proxy for the Kubernetes API and one for the etcd API, so that clients keep working
  * when a member is killed.
  */
-async function openFronts(
+async function startProxies(
   members: readonly MemberProcess[],
   leader: () => string,
-  closes: (() => void)[],
+  cleanups: (() => void)[],
 ): Promise<{ readonly securePort: number; readonly clientPort: number }> {
-  const toLeader = async (portOf: (places: MemberPlaces) => number): Promise<number> => {
-    const front = await Front.listen(() => {
+  const toLeader = async (portOf: (places: MemberAddresses) => number): Promise<number> => {
+    const proxy = await TcpProxy.listen(() => {
       const running = members.filter(({ state }) => state === 'runs');
       const chosen = running.find(({ name }) => name === leader()) ?? running[0];
       return chosen && portOf(chosen.places);
     });
-    closes.push(() => {
-      front.close();
+    cleanups.push(() => {
+      proxy.close();
     });
-    return front.port;
+    return proxy.port;
   };
   return {
     securePort: await toLeader((places) => places.securePort),
@@ -131,14 +138,14 @@ async function openFronts(
   };
 }
 
-interface ForTerminal {
+interface ClientAccess {
   readonly kubeconfig: string;
   /** The port of the etcd API. */
   readonly clientPort: number;
 }
 
-const textFor = (link: string, forTerminal: ForTerminal, count: number): string => {
-  const { kubeconfig, clientPort } = forTerminal;
+const formatInstructions = (link: string, access: ClientAccess, count: number): string => {
+  const { kubeconfig, clientPort } = access;
   const members = count === 1 ? 'One member runs' : `${count} members run`;
   return [
     `${members} on this machine. Open the console:`,
@@ -159,60 +166,63 @@ const aliasFor = (program: string): readonly string[] =>
 /**
  * Names, directories and addresses are stable across restarts, because they identify the members.
  */
-async function membersIn(
-  folder: string,
+async function createMembers(
+  dir: string,
   count: number,
-  changed: (name: string, state: MemberProcess['state']) => void,
+  onStateChange: (name: string, state: MemberProcess['state']) => void,
 ): Promise<readonly MemberProcess[]> {
-  const places = await placesIn(folder, count);
+  const places = await loadMemberAddresses(dir, count);
   const initialCluster = places.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
   const [, program = ''] = process.argv;
   return places.map(
-    (place) =>
+    (address) =>
       new MemberProcess(
-        place,
+        address,
         [
           program,
           'serve',
-          `--name=${place.name}`,
-          `--data-dir=${place.dataDir}`,
-          `--secure-port=${place.securePort}`,
-          `--listen-client-urls=${place.clientUrl}`,
+          `--name=${address.name}`,
+          `--data-dir=${address.dataDir}`,
+          `--secure-port=${address.securePort}`,
+          `--listen-client-urls=${address.clientUrl}`,
           // A single member needs no peer URLs.
           ...(count === 1
             ? []
-            : [`--listen-peer-urls=${place.peerUrl}`, `--initial-cluster=${initialCluster}`]),
+            : [`--listen-peer-urls=${address.peerUrl}`, `--initial-cluster=${initialCluster}`]),
           // The console browses the history, so `learn` compacts by size instead of by time.
           '--etcd-compaction-interval=0',
           '--ready-format=json',
           '--exit-with-parent',
         ],
         (state) => {
-          changed(place.name, state);
+          onStateChange(address.name, state);
         },
       ),
   );
 }
 
-async function placesIn(folder: string, count: number): Promise<readonly MemberPlaces[]> {
-  const file = join(folder, 'members.json');
+async function loadMemberAddresses(
+  dir: string,
+  count: number,
+): Promise<readonly MemberAddresses[]> {
+  const file = join(dir, 'members.json');
   const known = await readFile(file, 'utf8').catch(() => undefined);
   if (known !== undefined) {
     // Safe because this function wrote the file.
-    const places = JSON.parse(known) as readonly MemberPlaces[];
+    const places = JSON.parse(known) as readonly MemberAddresses[];
     if (places.length !== count)
       throw new UsageError(
-        `${folder} holds a cluster of ${places.length}: --members=${places.length}`,
+        `${dir} holds a cluster of ${places.length}: --members=${places.length}`,
       );
-    return places.map((place) => ({ ...place, dataDir: join(folder, place.name) }));
+    return places.map((address) => ({ ...address, dataDir: join(dir, address.name) }));
   }
   const ports = await freePorts(3 * count);
-  const places = Array.from({ length: count }, (_, at): MemberPlaces => {
+  const places = Array.from({ length: count }, (_, at): MemberAddresses => {
     const [securePort = 0, peerPort = 0, clientPort = 0] = ports.slice(3 * at, 3 * at + 3);
     const name = `member-${at + 1}`;
     return {
       name,
-      dataDir: join(folder, name),
+      dataDir: join(dir, name),
       securePort,
       peerUrl: `http://127.0.0.1:${peerPort}`,
       clientUrl: `http://127.0.0.1:${clientPort}`,
@@ -224,39 +234,39 @@ async function placesIn(folder: string, count: number): Promise<readonly MemberP
 
 /** Copies the first member's kubeconfig and points it at the proxy. */
 async function writeKubeconfig(
-  folder: string,
+  dir: string,
   members: readonly MemberProcess[],
   port: number,
 ): Promise<string> {
   const [first] = members;
   if (first === undefined) throw new Error('there is no member');
   const text = await readFile(join(first.places.dataDir, 'kubeconfig'), 'utf8');
-  const path = join(folder, 'kubeconfig');
+  const path = join(dir, 'kubeconfig');
   const own = `127.0.0.1:${first.places.securePort}`;
   await writeFile(path, text.replaceAll(own, `127.0.0.1:${port}`), { mode: 0o600 });
   return path;
 }
 
 /** The number of revisions that is always retained, regardless of object size. */
-const revisionsMin = 1_000;
+const minRevisions = 1_000;
 
 /** Compacts the older half of the revisions when the store exceeds `maxBytes`. */
-function keepHistoryWithin(store: KeyValueStore, bytesMax: number): () => void {
+function limitHistorySize(store: KeyValueStore, maxBytes: number): () => void {
   let cancel = (): void => undefined;
   const check = async (): Promise<void> => {
     const { sizeBytes, inUseBytes = sizeBytes, revision, compactRevision } = await store.status();
-    if (inUseBytes <= bytesMax || revision - compactRevision < 2 * revisionsMin) return;
+    if (inUseBytes <= maxBytes || revision - compactRevision < 2 * minRevisions) return;
     await store.compact(Math.floor((Math.max(1, compactRevision) + revision) / 2));
   };
-  const again = (): void => {
+  const scheduleCheck = (): void => {
     cancel = systemClock.after(historyCheckMs, () => {
       // Errors are ignored: without a leader, the history does not grow.
       check()
         .catch(() => undefined)
-        .finally(again);
+        .finally(scheduleCheck);
     });
   };
-  again();
+  scheduleCheck();
   return () => {
     cancel();
   };

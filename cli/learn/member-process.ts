@@ -2,13 +2,13 @@
 // reports its events over the IPC channel.
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import type { MemberLink, MemberOrder } from '../../apiserver/console/member-link.js';
-import type { Fact } from '../../apiserver/console/events.js';
+import type { MemberLink, MemberControlCommand } from '../../apiserver/console/member-link.js';
+import type { ConsoleEvent } from '../../apiserver/console/events.js';
 import type { FromMember, ToMember } from '../process/ipc.js';
 
-export type MemberState = Extract<Fact, { type: 'state' }>['state'];
+export type MemberState = Extract<ConsoleEvent, { type: 'state' }>['state'];
 
-export interface MemberPlaces {
+export interface MemberAddresses {
   readonly name: string;
   readonly dataDir: string;
   readonly securePort: number;
@@ -16,35 +16,35 @@ export interface MemberPlaces {
   readonly clientUrl: string;
 }
 
-const stopMaxMs = 3_000;
+const stopTimeoutMs = 3_000;
 /** Characters of stderr to retain. The last lines explain why a process exited. */
-const logTailMax = 4_000;
-const earlyFactsMax = 1_000;
+const maxLogTailLength = 4_000;
+const maxBufferedEvents = 1_000;
 
 export class MemberProcess implements MemberLink {
-  readonly places: MemberPlaces;
+  readonly places: MemberAddresses;
   readonly #argv: readonly string[];
-  readonly #changed: (state: MemberState) => void;
+  readonly #onStateChange: (state: MemberState) => void;
   #child: ChildProcess | undefined;
-  #tell: ((facts: readonly Fact[]) => void) | undefined;
+  #onEvents: ((facts: readonly ConsoleEvent[]) => void) | undefined;
   /**
    * Events received before the console subscribed. They are buffered because some, such as the
    * leader's identity, are sent only once.
    */
-  #early: Fact[] = [];
+  #bufferedEvents: ConsoleEvent[] = [];
   #state: MemberState = 'gone';
   #log = '';
   /** Active fault commands, which are sent again to a restarted process. */
-  readonly #standing = new Map<MemberOrder['type'], MemberOrder>();
+  readonly #activeFaults = new Map<MemberControlCommand['type'], MemberControlCommand>();
 
   constructor(
-    places: MemberPlaces,
+    places: MemberAddresses,
     argv: readonly string[],
-    changed: (state: MemberState) => void,
+    onStateChange: (state: MemberState) => void,
   ) {
     this.places = places;
     this.#argv = argv;
-    this.#changed = changed;
+    this.#onStateChange = onStateChange;
   }
 
   get name(): string {
@@ -65,7 +65,7 @@ export class MemberProcess implements MemberLink {
   async start(): Promise<void> {
     if (this.#state === 'paused') {
       this.#child?.kill('SIGCONT');
-      this.#become('runs');
+      this.#setState('runs');
       return;
     }
     if (this.#child !== undefined) return;
@@ -73,17 +73,20 @@ export class MemberProcess implements MemberLink {
     const child = fork(program, argv, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     this.#child = child;
     this.#log = '';
-    this.#become('starts');
+    this.#setState('starts');
     child.on('message', (message: FromMember) => {
-      if (this.#tell) this.#tell(message.facts);
-      else this.#early = [...this.#early, ...message.facts].slice(-earlyFactsMax);
+      if (this.#onEvents) this.#onEvents(message.facts);
+      else
+        this.#bufferedEvents = [...this.#bufferedEvents, ...message.facts].slice(
+          -maxBufferedEvents,
+        );
     });
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.#log = (this.#log + text).slice(-logTailMax);
+      this.#log = (this.#log + text).slice(-maxLogTailLength);
     });
-    const ended = once(child, 'exit').then(() => {
+    const exited = once(child, 'exit').then(() => {
       this.#child = undefined;
-      this.#become('gone');
+      this.#setState('gone');
     });
     const ready = new Promise<'ready'>((resolve) => {
       child.stdout?.once('data', () => {
@@ -91,13 +94,13 @@ export class MemberProcess implements MemberLink {
       });
     });
     child.stdout?.resume();
-    if ((await Promise.race([ready, ended])) !== 'ready')
+    if ((await Promise.race([ready, exited])) !== 'ready')
       throw new Error(
         `${this.name} exited during startup: ${this.#log.trim().split('\n').at(-1) ?? ''}`,
       );
     this.#send({ type: 'follow' });
-    for (const order of this.#standing.values()) this.#send({ type: 'order', order });
-    this.#become('runs');
+    for (const order of this.#activeFaults.values()) this.#send({ type: 'order', order });
+    this.#setState('runs');
   }
 
   /** Simulates a crash: the process gets no chance to clean up. */
@@ -110,32 +113,32 @@ export class MemberProcess implements MemberLink {
     if (this.#state !== 'runs') return;
     if (process.platform === 'win32') throw new Error('Windows cannot pause a process');
     this.#child?.kill('SIGSTOP');
-    this.#become('paused');
+    this.#setState('paused');
   }
 
   async stop(): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;
-    const ended = once(child, 'exit');
+    const exited = once(child, 'exit');
     child.kill('SIGTERM');
     // A stopped process handles SIGTERM only after SIGCONT, which Windows does not have.
     if (this.#state === 'paused') child.kill('SIGCONT');
-    const killer = setTimeout(() => child.kill('SIGKILL'), stopMaxMs);
-    await ended;
-    clearTimeout(killer);
+    const killTimer = setTimeout(() => child.kill('SIGKILL'), stopTimeoutMs);
+    await exited;
+    clearTimeout(killTimer);
   }
 
-  follow(tell: (facts: readonly Fact[]) => void): () => void {
-    this.#tell = tell;
-    tell(this.#early);
-    this.#early = [];
+  follow(onEvents: (facts: readonly ConsoleEvent[]) => void): () => void {
+    this.#onEvents = onEvents;
+    onEvents(this.#bufferedEvents);
+    this.#bufferedEvents = [];
     return () => {
-      this.#tell = undefined;
+      this.#onEvents = undefined;
     };
   }
 
-  order(order: MemberOrder): void {
-    if (order.type === 'cut' || order.type === 'slow') this.#standing.set(order.type, order);
+  order(order: MemberControlCommand): void {
+    if (order.type === 'cut' || order.type === 'slow') this.#activeFaults.set(order.type, order);
     this.#send({ type: 'order', order });
   }
 
@@ -144,9 +147,9 @@ export class MemberProcess implements MemberLink {
     if (this.#child?.connected === true) this.#child.send(message, () => undefined);
   }
 
-  #become(state: MemberState): void {
+  #setState(state: MemberState): void {
     if (state === this.#state) return;
     this.#state = state;
-    this.#changed(state);
+    this.#onStateChange(state);
   }
 }

@@ -2,7 +2,7 @@
 // existing kubeconfigs keep working. docs/backup-restore.md has the manual steps.
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Restored } from '../../apiserver/console/processes.js';
+import type { RestoreResult } from '../../apiserver/console/processes.js';
 import {
   restoreBackup,
   statusOfBackup,
@@ -12,24 +12,24 @@ import {
 import type { MemberProcess } from './member-process.js';
 
 /** New revisions start beyond all issued ones, so that no client sees a revision number reused. */
-const revisionsSkipped = 1000;
+const revisionMargin = 1000;
 
 /** Resolves when `store`, a client of these members, serves reads again. */
 export async function restoreAll(
   members: readonly MemberProcess[],
   store: KeyValueStore,
   file: string,
-): Promise<Restored> {
+): Promise<RestoreResult> {
   const saved = await statusOfBackup(file);
   const { revision } = await store.status();
-  const bumpRevision = Math.max(0, revision - saved.revision) + revisionsSkipped;
+  const bumpRevision = Math.max(0, revision - saved.revision) + revisionMargin;
   const initialCluster = members.map(({ name, places }) => ({ name, peerUrls: [places.peerUrl] }));
   try {
     // Restore into staging directories first, so that an invalid snapshot stops no member.
     for (const member of members) {
-      await rm(madeFor(member), { recursive: true, force: true });
+      await rm(stagingDir(member), { recursive: true, force: true });
       await restoreBackup({
-        ...{ file, name: member.name, dataDir: madeFor(member), initialCluster, bumpRevision },
+        ...{ file, name: member.name, dataDir: stagingDir(member), initialCluster, bumpRevision },
         clusterToken: 'etcd-cluster',
         skipHashCheck: false,
       });
@@ -38,10 +38,10 @@ export async function restoreAll(
     for (const member of members) {
       const old = join(member.places.dataDir, 'member');
       await rm(old, { recursive: true, force: true });
-      await rename(join(madeFor(member), 'member'), old);
+      await rename(join(stagingDir(member), 'member'), old);
     }
   } finally {
-    for (const member of members) await rm(madeFor(member), { recursive: true, force: true });
+    for (const member of members) await rm(stagingDir(member), { recursive: true, force: true });
   }
   const at = systemClock.now();
   await Promise.all(members.map((member) => member.start()));
@@ -50,4 +50,4 @@ export async function restoreAll(
   return { revision: saved.revision + bumpRevision, at };
 }
 
-const madeFor = ({ places }: MemberProcess): string => `${places.dataDir}.restored`;
+const stagingDir = ({ places }: MemberProcess): string => `${places.dataDir}.restored`;

@@ -3,9 +3,9 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
-export class Front {
+export class TcpProxy {
   readonly #server: Server;
-  readonly #open = new Set<Socket>();
+  readonly #sockets = new Set<Socket>();
 
   private constructor(choose: () => number | undefined) {
     this.#server = createServer((client) => {
@@ -14,18 +14,18 @@ export class Front {
         client.destroy();
         return;
       }
-      this.#join(client, connect(port, '127.0.0.1'));
+      this.#pipeBothWays(client, connect(port, '127.0.0.1'));
     });
   }
 
   /**
    * @param choose Returns the backend port for a new connection, or undefined if no member runs.
    */
-  static async listen(choose: () => number | undefined): Promise<Front> {
-    const front = new Front(choose);
-    front.#server.listen(0, '127.0.0.1');
-    await once(front.#server, 'listening');
-    return front;
+  static async listen(choose: () => number | undefined): Promise<TcpProxy> {
+    const proxy = new TcpProxy(choose);
+    proxy.#server.listen(0, '127.0.0.1');
+    await once(proxy.#server, 'listening');
+    return proxy;
   }
 
   get port(): number {
@@ -34,19 +34,19 @@ export class Front {
 
   close(): void {
     this.#server.close();
-    for (const socket of this.#open) socket.destroy();
+    for (const socket of this.#sockets) socket.destroy();
   }
 
-  #join(client: Socket, member: Socket): void {
+  #pipeBothWays(client: Socket, member: Socket): void {
     for (const [socket, other] of [
       [client, member],
       [member, client],
     ] as const) {
-      this.#open.add(socket);
+      this.#sockets.add(socket);
       socket.setNoDelay(true);
       socket.on('error', () => undefined);
       socket.on('close', () => {
-        this.#open.delete(socket);
+        this.#sockets.delete(socket);
         other.destroy();
       });
       socket.pipe(other);

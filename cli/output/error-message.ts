@@ -1,5 +1,5 @@
 // Turns an error into one line for the user, without a stack trace, and an exit code.
-import { DataFolderError } from '../../store/index.js';
+import { DataDirError } from '../../store/index.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 
 export interface Failure {
@@ -9,7 +9,7 @@ export interface Failure {
 
 export function describeFailure(error: unknown): Failure {
   if (error instanceof UsageError) return { line: error.message, code: 2 };
-  if (error instanceof DataFolderError) return { line: error.message, code: 1 };
+  if (error instanceof DataDirError) return { line: error.message, code: 1 };
   if (!(error instanceof Error)) return { line: oneLine(String(error)), code: 1 };
   return { line: oneLine(systemFailure(error) ?? error.message), code: 1 };
 }
@@ -21,16 +21,16 @@ function systemFailure(error: Error): string | undefined {
     address?: string;
     port?: number;
   };
-  const place = `${address ?? ''}:${port ?? ''}`;
+  const hostPort = `${address ?? ''}:${port ?? ''}`;
   switch (code) {
     case 'EADDRINUSE':
-      return `${place} is in use by another program; choose another with --secure-port`;
+      return `${hostPort} is in use by another program; choose another with --secure-port`;
     case 'EADDRNOTAVAIL':
       return `this machine has no address ${address ?? ''}; choose another with --bind-address`;
     case 'EACCES':
     case 'EPERM':
     case 'EROFS':
-      if (syscall === 'listen' || syscall === 'bind') return `not allowed to listen on ${place}`;
+      if (syscall === 'listen' || syscall === 'bind') return `not allowed to listen on ${hostPort}`;
       // Without a path, the system's own message is best, because it names the failed call.
       return path === undefined ? undefined : `no permission for ${path}`;
     case 'ENOENT':
@@ -46,7 +46,7 @@ function systemFailure(error: Error): string | undefined {
     case 'CERT_SIGNATURE_FAILURE':
       return "the server's certificate is not signed by the kubeconfig's CA; is it another server's kubeconfig?";
     case 'ECONNREFUSED':
-      return `connection refused by ${place}; is frontdesk running?`;
+      return `connection refused by ${hostPort}; is frontdesk running?`;
     default:
       return undefined;
   }

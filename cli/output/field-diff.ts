@@ -2,15 +2,15 @@
 import type { ChangedField } from '../../apiserver/apimachinery/json/diff.js';
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
 
-const valueMax = 60;
+const maxValueLength = 60;
 
 export function describeField({ path, before, after }: ChangedField): string {
-  if (before === undefined) return `+${path}: ${short(after)}`;
+  if (before === undefined) return `+${path}: ${abbreviate(after)}`;
   if (after === undefined) return `-${path}`;
-  return `${path}: ${short(before)} → ${short(after)}`;
+  return `${path}: ${abbreviate(before)} → ${abbreviate(after)}`;
 }
 
-function short(value: unknown): string {
+function abbreviate(value: unknown): string {
   const text = stringifyJson(toJson(value));
-  return text.length <= valueMax ? text : `${text.slice(0, valueMax - 1)}…`;
+  return text.length <= maxValueLength ? text : `${text.slice(0, maxValueLength - 1)}…`;
 }

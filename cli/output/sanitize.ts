@@ -5,8 +5,8 @@
  * ESC, as kubectl does. A C1 character becomes its two-character ESC sequence.
  */
 export const printable = (text: string): string =>
-  text.replace(/\p{Cc}/gu, (order) => {
-    const code = order.charCodeAt(0);
+  text.replace(/\p{Cc}/gu, (control) => {
+    const code = control.charCodeAt(0);
     return code < 0x80
       ? `^${String.fromCharCode(code ^ 0x40)}`
       : `^[${String.fromCharCode(code - 0x40)}`;

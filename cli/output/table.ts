@@ -39,19 +39,19 @@ export class TablePrinter {
   print(table: Table, event = ''): string {
     const isFirst = this.#columns.length === 0;
     if (isFirst) this.#columns = table.columnDefinitions;
-    const shown = this.#columns
+    const visible = this.#columns
       .map((column, index) => ({ ...column, index }))
       .filter(({ priority }) => priority === 0 || this.#options.wide);
     const { events, namespaces } = this.#options;
     const heading = [
       ...(events ? ['EVENT'] : []),
       ...(namespaces ? ['NAMESPACE'] : []),
-      ...shown.map(({ name }) => name.toUpperCase()),
+      ...visible.map(({ name }) => name.toUpperCase()),
     ];
     const rows = table.rows.map(({ cells, object }) => [
       ...(events ? [event] : []),
       ...(namespaces ? [object?.metadata?.namespace ?? ''] : []),
-      ...shown.map(({ index }) => cellText(cells[index])),
+      ...visible.map(({ index }) => cellText(cells[index])),
     ]);
     if (isFirst && this.#options.grows) this.#widths.push(...heading.map(growingWidth));
     return this.#inColumns(isFirst ? [heading, ...rows] : rows);

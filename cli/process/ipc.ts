@@ -1,20 +1,20 @@
 // The IPC protocol between `frontdesk learn` and its members. A server that was started with an IPC
 // channel streams console events to its parent and accepts control commands from it.
-import type { MemberLink, MemberOrder } from '../../apiserver/console/member-link.js';
-import type { Fact } from '../../apiserver/console/events.js';
+import type { MemberLink, MemberControlCommand } from '../../apiserver/console/member-link.js';
+import type { ConsoleEvent } from '../../apiserver/console/events.js';
 
 export type ToMember =
-  { readonly type: 'follow' } | { readonly type: 'order'; readonly order: MemberOrder };
-export type FromMember = { readonly type: 'facts'; readonly facts: readonly Fact[] };
+  { readonly type: 'follow' } | { readonly type: 'order'; readonly order: MemberControlCommand };
+export type FromMember = { readonly type: 'facts'; readonly facts: readonly ConsoleEvent[] };
 
 /** Limits unsent event batches. If the parent stops reading, events are dropped to bound memory. */
-const unsentMax = 500;
+const maxUnsentBatches = 500;
 
-export function tellParent(link: MemberLink): void {
+export function connectToParent(link: MemberLink): void {
   let unsent = 0;
-  let isFollowed = false;
-  const tell = (facts: readonly Fact[]): void => {
-    if (!process.connected || unsent > unsentMax) return;
+  let isSubscribed = false;
+  const sendEvents = (facts: readonly ConsoleEvent[]): void => {
+    if (!process.connected || unsent > maxUnsentBatches) return;
     unsent++;
     const message: FromMember = { type: 'facts', facts };
     process.send?.(message, undefined, {}, () => {
@@ -23,9 +23,9 @@ export function tellParent(link: MemberLink): void {
   };
   process.on('message', (message: Partial<ToMember>) => {
     if (message.type === 'order' && message.order) link.order(message.order);
-    if (message.type !== 'follow' || isFollowed) return;
-    isFollowed = true;
-    link.follow(tell);
+    if (message.type !== 'follow' || isSubscribed) return;
+    isSubscribed = true;
+    link.follow(sendEvents);
   });
   // The channel must not keep the process alive.
   process.channel?.unref();

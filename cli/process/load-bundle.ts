@@ -12,38 +12,38 @@ export interface Program {
 }
 
 /** The cache is saved this long after startup, so that it covers the code of the first requests. */
-const keepAfterMs = 1_000;
+const saveDelayMs = 1_000;
 
 /** @param command Selects the cache file, because each command runs different code at startup. */
-export function compiledProgram(command: string): Program | undefined {
+export function loadBundle(command: string): Program | undefined {
   const file = fileURLToPath(new URL('../commonjs/all.js', import.meta.url));
   // Without a bundle, the caller falls back to the individual modules.
   if (!existsSync(file)) return undefined;
   const { NODE_COMPILE_CACHE: chosen = '', NODE_DISABLE_COMPILE_CACHE: isOff = '' } = process.env;
-  const folder = chosen === '' ? join(dirname(file), '..', 'compiled') : chosen;
+  const cacheDir = chosen === '' ? join(dirname(file), '..', 'compiled') : chosen;
   const name = `frontdesk-${command}-${process.version}-${process.arch}`;
-  const { exports, keep } = runScript(file, isOff === '' ? join(folder, name) : undefined);
+  const { exports, keep } = runScript(file, isOff === '' ? join(cacheDir, name) : undefined);
   // Safe because scripts/build-cjs.mjs gives the bundle this export.
   const { program } = exports as { program: Program };
   if (keep) {
     void program.startOver.then(() => {
-      keepLater(keep);
+      scheduleSave(keep);
     });
   }
   return program;
 }
 
 /** Saves after a delay or on exit, because test servers may never live as long as the delay. */
-function keepLater(keep: () => void): void {
-  const keepOnce = (): void => {
+function scheduleSave(keep: () => void): void {
+  const saveOnce = (): void => {
     clearTimeout(timer);
-    process.off('exit', keepOnce);
+    process.off('exit', saveOnce);
     try {
       keep();
     } catch {
       // An unwritable cache directory only makes the next startup slower.
     }
   };
-  const timer = setTimeout(keepOnce, keepAfterMs).unref();
-  process.on('exit', keepOnce);
+  const timer = setTimeout(saveOnce, saveDelayMs).unref();
+  process.on('exit', saveOnce);
 }

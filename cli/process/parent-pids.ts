@@ -13,28 +13,28 @@ interface Process {
 /**
  * Matches wrapper command lines. A shell without arguments is interactive, so it is not a wrapper.
  */
-const goBetween =
+const wrapperPattern =
   /^-?(?:\S*\/)?(?:(?:ba|da|a|k|z|fi)?sh\s+\S|(?:npm|npx|pnpm|yarn|bunx?|sudo|timeout)(?:\s|$))|^\S*node\s+\S*(?:npm|npx|yarn)\S*(?:\s|$)/;
 
-const chainMax = 16;
+const maxChainLength = 16;
 const isLinux = existsSync('/proc/self/stat');
 
 /** Returns the PIDs to monitor, starting with the parent. */
-export function starters(parent: number = process.ppid): number[] {
+export function findAncestorPids(parent: number = process.ppid): number[] {
   const chain = [parent];
   let at = parent;
-  while (at > 1 && chain.length < chainMax && goBetween.test(commandOf(at))) {
-    at = lookUp(at)?.parent ?? 0;
+  while (at > 1 && chain.length < maxChainLength && wrapperPattern.test(readCommandLine(at))) {
+    at = readProcess(at)?.parent ?? 0;
     if (at > 0) chain.push(at);
   }
   return chain;
 }
 
 /** Whether every process in a chain from `findAncestorPids` is still running. */
-export function areAllThere(chain: readonly number[]): boolean {
+export function areAllRunning(chain: readonly number[]): boolean {
   // An orphaned process is reparented.
   if (process.ppid !== chain[0]) return false;
-  return chain.every((pid) => (isLinux ? lookUp(pid)?.isZombie === false : isRunning(pid)));
+  return chain.every((pid) => (isLinux ? readProcess(pid)?.isZombie === false : isRunning(pid)));
 }
 
 function isRunning(pid: number): boolean {
@@ -47,7 +47,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-function lookUp(pid: number): Process | undefined {
+function readProcess(pid: number): Process | undefined {
   if (!isLinux) {
     const parent = Number(ps(pid, 'ppid='));
     return parent > 0 ? { parent, isZombie: false } : undefined;
@@ -62,7 +62,7 @@ function lookUp(pid: number): Process | undefined {
   }
 }
 
-function commandOf(pid: number): string {
+function readCommandLine(pid: number): string {
   if (!isLinux) return ps(pid, 'command=');
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
@@ -72,7 +72,9 @@ function commandOf(pid: number): string {
 }
 
 /** Returns '' where ps is unavailable (Windows), in which case only the parent is monitored. */
-function ps(pid: number, what: string): string {
-  const { status, stdout } = spawnSync('ps', ['-o', what, '-p', String(pid)], { encoding: 'utf8' });
+function ps(pid: number, column: string): string {
+  const { status, stdout } = spawnSync('ps', ['-o', column, '-p', String(pid)], {
+    encoding: 'utf8',
+  });
   return status === 0 ? stdout.trim() : '';
 }

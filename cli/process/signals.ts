@@ -1,15 +1,15 @@
 // Shutdown triggers of a server process, and the handling of uncaught errors.
 import { Socket } from 'node:net';
 import { UsageError, type ExitWith } from '../../apiserver/flags/config.js';
-import { areAllThere, starters } from './parent-pids.js';
+import { areAllRunning, findAncestorPids } from './parent-pids.js';
 
 /**
  * npm forwards the Ctrl-C that the terminal also sends directly. Signals this close count as one.
  */
-const sameWishMs = 500;
+const duplicateSignalWindowMs = 500;
 const parentCheckMs = 500;
 /** A graceful shutdown that takes longer ends in a forced exit. */
-const stopMaxMs = 5000;
+const shutdownTimeoutMs = 5000;
 
 export type RuntimeWarning = Error & { readonly code?: string };
 
@@ -17,31 +17,35 @@ export type RuntimeWarning = Error & { readonly code?: string };
  * Resolves to the signal name on SIGINT or SIGTERM, and to SIGTERM when a monitored parent exits or
  * stdin closes. A second signal exits immediately.
  */
-export function untilTold({ parent, stdin }: ExitWith): Promise<NodeJS.Signals> {
-  const pipe = stdin ? pipeOfStarter() : undefined;
+export function waitForShutdownSignal({ parent, stdin }: ExitWith): Promise<NodeJS.Signals> {
+  const pipe = stdin ? openStdinPipe() : undefined;
   return new Promise((resolve) => {
-    let toldAtMs: number | undefined;
+    let firstSignalAtMs: number | undefined;
     const stop = (signal: NodeJS.Signals): void => {
-      if (toldAtMs !== undefined && performance.now() - toldAtMs > sameWishMs) process.exit(1);
-      toldAtMs ??= performance.now();
+      if (
+        firstSignalAtMs !== undefined &&
+        performance.now() - firstSignalAtMs > duplicateSignalWindowMs
+      )
+        process.exit(1);
+      firstSignalAtMs ??= performance.now();
       resolve(signal);
     };
     process.on('SIGINT', stop);
     process.on('SIGTERM', stop);
-    const leftAlone = (): void => {
+    const onParentExit = (): void => {
       resolve('SIGTERM');
     };
-    if (parent) onceOrphaned(leftAlone);
-    pipe?.once('close', leftAlone);
+    if (parent) onceOrphaned(onParentExit);
+    pipe?.once('close', onParentExit);
   });
 }
 
-function onceOrphaned(then: () => void): void {
-  const chain = starters();
+function onceOrphaned(onOrphaned: () => void): void {
+  const chain = findAncestorPids();
   const watcher = setInterval(() => {
-    if (areAllThere(chain)) return;
+    if (areAllRunning(chain)) return;
     clearInterval(watcher);
-    then();
+    onOrphaned();
   }, parentCheckMs);
   watcher.unref();
 }
@@ -50,7 +54,7 @@ function onceOrphaned(then: () => void): void {
  * Returns stdin, which the OS closes when its last writer exits for any reason. It must be a pipe:
  * a background job, for example, reads /dev/null and would see EOF immediately.
  */
-function pipeOfStarter(): Socket {
+function openStdinPipe(): Socket {
   const { stdin } = process;
   if (!(stdin instanceof Socket) || stdin.isTTY) {
     throw new UsageError('--exit-with-stdin needs a pipe as standard input');
@@ -62,10 +66,10 @@ function pipeOfStarter(): Socket {
 }
 
 /** Runs the shutdown steps, and exits with code 1 if they time out. */
-export async function stopInTime(stop: () => Promise<void>): Promise<void> {
-  const killer = setTimeout(() => process.exit(1), stopMaxMs);
+export async function stopWithTimeout(stop: () => Promise<void>): Promise<void> {
+  const killTimer = setTimeout(() => process.exit(1), shutdownTimeoutMs);
   await stop();
-  clearTimeout(killer);
+  clearTimeout(killTimer);
 }
 
 /**
@@ -73,11 +77,11 @@ export async function stopInTime(stop: () => Promise<void>): Promise<void> {
  * exiting is safe because acknowledged writes are on disk. Errors from a closed stdout or stderr
  * are ignored.
  */
-export function endOnSurprise(
-  end: (error: unknown, origin: string) => never,
+export function exitOnUncaughtError(
+  exit: (error: unknown, origin: string) => never,
   warn: (warning: RuntimeWarning) => void,
 ): void {
-  process.on('uncaughtException', (error, origin) => end(error, origin));
+  process.on('uncaughtException', (error, origin) => exit(error, origin));
   // Node.js prints warnings as plain text, which would corrupt the JSON log on stderr.
   process.removeAllListeners('warning');
   process.on('warning', warn);

@@ -1,10 +1,10 @@
 // Signals that server startup is complete. load-bundle.ts waits for this to save the code cache.
-let tell = (): void => undefined;
+let resolveStartup = (): void => undefined;
 
 export const startOver = new Promise<void>((resolve) => {
-  tell = resolve;
+  resolveStartup = resolve;
 });
 
-export const tellStartOver = (): void => {
-  tell();
+export const markStartupComplete = (): void => {
+  resolveStartup();
 };

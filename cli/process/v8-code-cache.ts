@@ -37,29 +37,29 @@ const headerBytes = 8;
 /**
  * @param cachePath The cache file. It is ignored if it is missing or another user could write it.
  */
-export function runScript(file: string, kept: string | undefined): ScriptRun {
+export function runScript(file: string, cachePath: string | undefined): ScriptRun {
   const bytes = readFileSync(file);
   const checksum = crc32(bytes);
   // esbuild emits ASCII, which decodes faster as Latin-1, but does not escape regular expressions.
   const text = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const source = `(function(exports,require,module,__filename,__dirname){${text}\n})`;
-  const cachedData = kept === undefined ? undefined : read(kept, checksum, file);
+  const cachedData = cachePath === undefined ? undefined : readCache(cachePath, checksum, file);
   const script = new Script(source, { filename: file, cachedData });
   // Safe because `source` evaluates to the wrapper function.
-  const run = script.runInThisContext() as (...given: readonly unknown[]) => void;
+  const run = script.runInThisContext() as (...args: readonly unknown[]) => void;
   const module = { exports: {} };
   run(module.exports, createRequire(file), module, file, dirname(file));
   // V8 rejects cached data from another version or with other flags.
-  const isKept = cachedData !== undefined && script.cachedDataRejected === false;
-  if (kept === undefined || isKept) return module;
+  const isCacheValid = cachedData !== undefined && script.cachedDataRejected === false;
+  if (cachePath === undefined || isCacheValid) return module;
   const keep = (): void => {
-    write(kept, checksum, script.createCachedData());
+    writeCache(cachePath, checksum, script.createCachedData());
   };
   return { exports: module.exports, keep };
 }
 
-function read(path: string, checksum: number, script: string): Buffer | undefined {
-  const bytes = readOwn(path, script);
+function readCache(path: string, checksum: number, script: string): Buffer | undefined {
+  const bytes = readTrusted(path, script);
   if (bytes === undefined || bytes.length < headerBytes || bytes.readUInt32LE(0) !== checksum)
     return undefined;
   const data = bytes.subarray(headerBytes);
@@ -71,16 +71,17 @@ function read(path: string, checksum: number, script: string): Buffer | undefine
  * may be shared, like /tmp. It must belong to the current user, root or the script's owner, and not
  * be writable by others. Windows has no such ownership.
  */
-function readOwn(path: string, script: string): Buffer | undefined {
+function readTrusted(path: string, script: string): Buffer | undefined {
   let file: number | undefined;
   try {
     // Without O_NONBLOCK, a FIFO planted at this path would block the open.
     file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const { uid, mode } = fstatSync(file);
-    const me = process.getuid?.();
-    const isOwn = me === undefined || [me, 0, statSync(script).uid].includes(uid);
-    const isOthers = me !== undefined && (mode & 0o022) !== 0;
-    return isOwn && !isOthers ? readFileSync(file) : undefined;
+    const currentUid = process.getuid?.();
+    const hasTrustedOwner =
+      currentUid === undefined || [currentUid, 0, statSync(script).uid].includes(uid);
+    const isWritableByOthers = currentUid !== undefined && (mode & 0o022) !== 0;
+    return hasTrustedOwner && !isWritableByOthers ? readFileSync(file) : undefined;
   } catch {
     // The file is missing or unreadable.
     return undefined;
@@ -90,18 +91,18 @@ function readOwn(path: string, script: string): Buffer | undefined {
 }
 
 /** Concurrent processes each write their own temporary file, and the last rename wins. */
-function write(path: string, checksum: number, data: Buffer): void {
+function writeCache(path: string, checksum: number, data: Buffer): void {
   const header = Buffer.alloc(headerBytes);
   header.writeUInt32LE(checksum, 0);
   header.writeUInt32LE(crc32(data), 4);
-  const draft = `${path}.${process.pid}`;
+  const tempPath = `${path}.${process.pid}`;
   mkdirSync(dirname(path), { recursive: true });
   try {
-    writeFileSync(draft, Buffer.concat([header, data]), { mode: 0o644, flag: 'wx' });
-    renameSync(draft, path);
+    writeFileSync(tempPath, Buffer.concat([header, data]), { mode: 0o644, flag: 'wx' });
+    renameSync(tempPath, path);
   } catch (error) {
     // Otherwise each start on a full disk would leave a temporary file behind.
-    rmSync(draft, { force: true });
+    rmSync(tempPath, { force: true });
     throw error;
   }
 }

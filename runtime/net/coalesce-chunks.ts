@@ -8,52 +8,52 @@ import { setImmediate } from 'node:timers';
  * This many chunks per event loop iteration pass through directly. Ordinary requests have no more,
  * and deferring them would make them slower.
  */
-const asTheyComeMax = 8;
+const maxDirectChunks = 8;
 
 /** A burst of this many chunks is queued, and one such burst is flushed per iteration. */
-const atOnceMax = 500;
+const maxBurstChunks = 500;
 
 /** Patches `stream.push` to merge chunks that arrive together and to throttle large bursts. */
-export function joinChunks(stream: Readable): void {
+export function coalesceChunks(stream: Readable): void {
   const push = stream.push.bind(stream);
-  let arrived: Buffer[] = [];
+  let pending: Buffer[] = [];
   /** The number of chunks in `pending` before merging. */
   let count = 0;
   let passed = { turn: -1, count: 0 };
-  const pass = (): void => {
-    const [first] = arrived;
+  const flush = (): void => {
+    const [first] = pending;
     if (first === undefined) return;
-    const all = arrived.length === 1 ? first : Buffer.concat(arrived);
-    arrived = [];
+    const all = pending.length === 1 ? first : Buffer.concat(pending);
+    pending = [];
     count = 0;
     push(all);
   };
-  const passLater = (): void => {
-    if (count < atOnceMax) pass();
-    else inTurn(pass);
+  const scheduleFlush = (): void => {
+    if (count < maxBurstChunks) flush();
+    else runOnePerIteration(flush);
   };
   stream.push = (chunk: Buffer | '' | null): boolean => {
     if (chunk === '') return push(''); // An empty push means that no data is available yet.
     if (chunk === null) {
-      pass();
+      flush();
       return push(null);
     }
     const now = turn();
     if (passed.turn !== now) passed = { turn: now, count: 0 };
-    if (count === 0 && passed.count < asTheyComeMax) {
+    if (count === 0 && passed.count < maxDirectChunks) {
       passed.count++;
       return push(chunk);
     }
     // Data already read from the socket is pushed despite backpressure, up to 10,000 chunks of
     // about 200 bytes each. Merging them here bounds memory until the flush.
-    if (arrived.push(chunk) === atOnceMax) arrived = [Buffer.concat(arrived)];
+    if (pending.push(chunk) === maxBurstChunks) pending = [Buffer.concat(pending)];
     // process.nextTick would be too early, because each chunk arrives in its own tick.
-    if (++count === 1) setImmediate(passLater);
-    return stream.readableLength < stream.readableHighWaterMark && count < atOnceMax;
+    if (++count === 1) setImmediate(scheduleFlush);
+    return stream.readableLength < stream.readableHighWaterMark && count < maxBurstChunks;
   };
 }
 
-let turns = 0;
+let iterationCount = 0;
 let isCounting = false;
 
 /** Returns a counter that identifies the current event loop iteration. */
@@ -62,16 +62,16 @@ function turn(): number {
     isCounting = true;
     setImmediate(() => {
       isCounting = false;
-      turns++;
+      iterationCount++;
     });
   }
-  return turns;
+  return iterationCount;
 }
 
 const waiting: (() => void)[] = [];
 
 /** Queues a task. One queued task runs per event loop iteration. */
-export function inTurn(task: () => void): void {
+export function runOnePerIteration(task: () => void): void {
   if (waiting.push(task) === 1) setImmediate(runFirst);
 }
 

@@ -9,96 +9,101 @@ import type { Server, Socket } from 'node:net';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import type { Clock } from '../clock.js';
 
-export const greetersMax = 4;
+export const maxHandshakesPerAddress = 4;
 /**
  * After this time, a handshake yields its slot to waiting ones, because many distant clients may
  * share an address. It is paused until it is scheduled again, and times out after 10 s.
  */
-export const patienceMs = 5;
+export const handshakeSlotMs = 5;
 /** Limits what a client may send during the handshake. It fits a dozen typical certificates. */
-export const greetingBytesMax = 16 * 1024;
+export const maxHandshakeBytes = 16 * 1024;
 
 /** The number of certificates that incurs no penalty: a leaf and a few CAs. */
-export const usualCertificates = 4;
+export const freeCertificates = 4;
 /**
  * The delay per additional certificate: ten times the cost of verifying the most expensive kind.
  */
-export const restMs = 40;
+export const penaltyPerCertificateMs = 40;
 /** A lower bound on the size of a certificate that is expensive to verify. */
-const certificateBytesMin = 400;
+const minCertificateBytes = 400;
 /** A handshake up to this size cannot incur a penalty, so its certificates are not counted. */
-const usualBytes = 2 * 1024;
+const freeHandshakeBytes = 2 * 1024;
 
 type Client = Pick<Socket, 'remoteAddress' | 'remotePort'>;
 
 const keyOf = ({ remoteAddress = '', remotePort = 0 }: Client): string =>
   `${remoteAddress} ${remotePort}`;
 
-interface Greeter {
+interface ActiveHandshake {
   readonly socket: Socket;
   readonly sinceMs: number;
 }
 
 interface Network {
   /** Handshakes in progress by address and port, oldest first. */
-  readonly greeters: Map<string, Greeter>;
-  restsUntilMs: number;
+  readonly handshakes: Map<string, ActiveHandshake>;
+  blockedUntilMs: number;
 }
 
-export class Greeters {
+export class HandshakeLimiter {
   readonly #clock: Clock;
   readonly #networks = new Map<string, Network>();
-  readonly #onRoom: () => void;
-  readonly #onLate: (socket: Socket) => void;
+  readonly #onCapacity: () => void;
+  readonly #onSlow: (socket: Socket) => void;
   /** The penalty already charged per socket, because a handshake can be paused several times. */
-  readonly #restedMs = new WeakMap<Socket, number>();
+  readonly #chargedMs = new WeakMap<Socket, number>();
 
   /**
    * @param onCapacity Called when a waiting handshake may be able to start.
    * @param onSlow Must pause the socket until it is added again.
    */
-  constructor(server: Server, clock: Clock, onRoom: () => void, onLate: (socket: Socket) => void) {
+  constructor(
+    server: Server,
+    clock: Clock,
+    onCapacity: () => void,
+    onSlow: (socket: Socket) => void,
+  ) {
     this.#clock = clock;
-    this.#onRoom = onRoom;
-    this.#onLate = onLate;
+    this.#onCapacity = onCapacity;
+    this.#onSlow = onSlow;
     server.on('secureConnection', (socket: TLSSocket) => {
       // The byte count may include the first request, so count the actual certificates.
-      this.#end(socket, () => countOf(socket.getPeerCertificate(true)));
+      this.#release(socket, () => chainLength(socket.getPeerCertificate(true)));
     });
     server.on('tlsClientError', ({ code }: NodeJS.ErrnoException, socket: TLSSocket) => {
-      if (code === 'ERR_SSL_HTTP_REQUEST') this.#end(socket, () => 0);
+      if (code === 'ERR_SSL_HTTP_REQUEST') this.#release(socket, () => 0);
     });
   }
 
   /**
    * Whether another handshake from this network may start. Evicts slow and oversized ones first.
    */
-  hasRoom(network: string): boolean {
-    const known = this.#networks.get(network);
-    if (known === undefined) return true;
+  hasCapacity(network: string): boolean {
+    const state = this.#networks.get(network);
+    if (state === undefined) return true;
     const nowMs = this.#clock.monotonic();
-    for (const { socket, sinceMs } of known.greeters.values()) {
-      const saysTooMuch = socket.bytesRead > greetingBytesMax;
-      if (nowMs - sinceMs < patienceMs && !saysTooMuch) continue;
-      this.#end(socket);
+    for (const { socket, sinceMs } of state.handshakes.values()) {
+      const isOversized = socket.bytesRead > maxHandshakeBytes;
+      if (nowMs - sinceMs < handshakeSlotMs && !isOversized) continue;
+      this.#release(socket);
       // A client may send its certificates and then stall.
-      if (saysTooMuch) socket.destroy();
-      else this.#onLate(socket);
+      if (isOversized) socket.destroy();
+      else this.#onSlow(socket);
     }
-    return known.greeters.size < greetersMax && nowMs >= known.restsUntilMs;
+    return state.handshakes.size < maxHandshakesPerAddress && nowMs >= state.blockedUntilMs;
   }
 
   add(socket: Socket): void {
     const { remoteAddress, remotePort } = socket;
     const client = { remoteAddress, remotePort };
     const network = networkOf(remoteAddress);
-    const known = this.#networks.get(network) ?? { greeters: new Map(), restsUntilMs: 0 };
-    this.#networks.set(network, known);
-    known.greeters.set(keyOf(client), { socket, sinceMs: this.#clock.monotonic() });
-    if (this.#restedMs.has(socket)) return;
-    this.#restedMs.set(socket, 0);
+    const state = this.#networks.get(network) ?? { handshakes: new Map(), blockedUntilMs: 0 };
+    this.#networks.set(network, state);
+    state.handshakes.set(keyOf(client), { socket, sinceMs: this.#clock.monotonic() });
+    if (this.#chargedMs.has(socket)) return;
+    this.#chargedMs.set(socket, 0);
     socket.once('close', () => {
-      this.#end(client);
+      this.#release(client);
     });
   }
 
@@ -106,32 +111,32 @@ export class Greeters {
    * Releases the slot and charges the penalty. `certificates` counts the presented chain. Without
    * it, the count is estimated from the bytes read.
    */
-  #end(client: Client, certificates?: () => number): void {
+  #release(client: Client, certificates?: () => number): void {
     const network = networkOf(client.remoteAddress);
-    const known = this.#networks.get(network);
-    const greeter = known?.greeters.get(keyOf(client));
-    if (known === undefined || greeter === undefined) return;
-    known.greeters.delete(keyOf(client));
-    const moreBytes = greeter.socket.bytesRead - usualBytes;
+    const state = this.#networks.get(network);
+    const handshake = state?.handshakes.get(keyOf(client));
+    if (state === undefined || handshake === undefined) return;
+    state.handshakes.delete(keyOf(client));
+    const moreBytes = handshake.socket.bytesRead - freeHandshakeBytes;
     if (moreBytes > 0) {
-      const count = certificates?.() ?? usualCertificates + moreBytes / certificateBytesMin;
-      const from = Math.max(known.restsUntilMs, this.#clock.monotonic());
-      const restedMs = this.#restedMs.get(greeter.socket) ?? 0;
-      const allMs = Math.max(restedMs, restMs * (count - usualCertificates));
-      known.restsUntilMs = from + (allMs - restedMs);
-      this.#restedMs.set(greeter.socket, allMs);
+      const count = certificates?.() ?? freeCertificates + moreBytes / minCertificateBytes;
+      const from = Math.max(state.blockedUntilMs, this.#clock.monotonic());
+      const chargedMs = this.#chargedMs.get(handshake.socket) ?? 0;
+      const totalMs = Math.max(chargedMs, penaltyPerCertificateMs * (count - freeCertificates));
+      state.blockedUntilMs = from + (totalMs - chargedMs);
+      this.#chargedMs.set(handshake.socket, totalMs);
     }
-    if (known.greeters.size === 0) this.#forget(network, known);
-    this.#onRoom();
+    if (state.handshakes.size === 0) this.#removeIfIdle(network, state);
+    this.#onCapacity();
   }
 
-  #forget(network: string, known: Network): void {
-    const leftMs = known.restsUntilMs - this.#clock.monotonic();
-    const isIdle = known.greeters.size === 0 && this.#networks.get(network) === known;
+  #removeIfIdle(network: string, state: Network): void {
+    const leftMs = state.blockedUntilMs - this.#clock.monotonic();
+    const isIdle = state.handshakes.size === 0 && this.#networks.get(network) === state;
     if (leftMs <= 0 && isIdle) this.#networks.delete(network);
     else if (isIdle) {
       this.#clock.after(leftMs, () => {
-        this.#forget(network, known);
+        this.#removeIfIdle(network, state);
       });
     }
   }
@@ -146,7 +151,7 @@ export function networkOf(address = ''): string {
 }
 
 /** Returns the chain length. Node.js uses `{}` for no certificate, and a root is its own issuer. */
-function countOf(first: Partial<DetailedPeerCertificate>): number {
+function chainLength(first: Partial<DetailedPeerCertificate>): number {
   let count = 0;
   for (let at: typeof first | undefined = first; at?.raw !== undefined;) {
     count++;

@@ -7,75 +7,75 @@
 import type { Server, Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../clock.js';
-import { Greeters, networkOf } from './handshake-per-address-limit.js';
+import { HandshakeLimiter, networkOf } from './handshake-per-address-limit.js';
 
 /** Up to 12 ms in total. The limit is low because a store write takes several iterations. */
-export const perTurnMax = 3;
+export const maxHandshakesPerIteration = 3;
 /** The polling interval while every queued handshake is blocked by its per-address limit. */
-export const lookAgainMs = 5;
+export const retryIntervalMs = 5;
 /**
  * By this time most clients have given up, which cannot be detected on a socket that is not read.
  */
-export const lineMaxMs = 60_000;
+export const queueTimeoutMs = 60_000;
 
 /** Limits buffering per queued socket. No client sends more before the server's first response. */
-export const firstWordsMax = 8 * 1024;
+export const maxClientHelloBytes = 8 * 1024;
 
 /** Destroys a queued socket that sent too much, or whose client has left and needs no handshake. */
-function cutOff(this: Socket): void {
+function destroyIfInvalid(this: Socket): void {
   // Safe because every Readable has this internal field.
   const { ended } = (this as unknown as { _readableState: { ended: boolean } })._readableState;
-  if (ended || this.readableLength > firstWordsMax) this.destroy();
+  if (ended || this.readableLength > maxClientHelloBytes) this.destroy();
 }
 
-export class Handshakes {
+export class HandshakeQueue {
   readonly #clock: Clock;
-  readonly #silentMaxMs: number;
+  readonly #idleTimeoutMs: number;
   /**
    * Calls Node.js's own connection listener, which wraps the socket in TLS and starts the
    * handshake.
    */
-  readonly #begin: (socket: Socket) => void;
-  readonly #greeters: Greeters;
+  readonly #startHandshake: (socket: Socket) => void;
+  readonly #limiter: HandshakeLimiter;
   /** Handshakes that have started but are paused until they are scheduled again. */
-  readonly #stopped = new WeakSet<Socket>();
+  readonly #paused = new WeakSet<Socket>();
   /** Every waiting socket, with the function that cancels its timeout. */
   readonly #waiting = new Map<Socket, () => void>();
   /**
    * Sockets that have sent data, by address, in round-robin order. Paused handshakes have separate
    * queues. Behind hundreds of new ones, each would time out before it was resumed.
    */
-  readonly #lines = new Map<string, Line>();
+  readonly #queues = new Map<string, AddressQueue>();
   #isScheduled = false;
-  #looksAgain = false;
+  #isRetryScheduled = false;
   /** Whether a connection arrived since the last iteration. */
-  #hasComeOne = false;
+  #hasNewConnection = false;
   /**
    * The monotonic time at which the last iteration started handshakes, or undefined if it did not.
    */
-  #begunAtMs: number | undefined;
-  #restsUntilMs = 0;
+  #batchStartedAtMs: number | undefined;
+  #backoffUntilMs = 0;
 
   /**
    * `server` must have no connections yet. A client that is silent for `idleTimeoutMs` is dropped.
    */
-  constructor(server: Server, clock: Clock, silentMaxMs: number) {
+  constructor(server: Server, clock: Clock, idleTimeoutMs: number) {
     this.#clock = clock;
-    this.#silentMaxMs = silentMaxMs;
-    const onRoom = (): void => {
-      if (this.#lines.size > 0) this.#schedule();
+    this.#idleTimeoutMs = idleTimeoutMs;
+    const onCapacity = (): void => {
+      if (this.#queues.size > 0) this.#schedule();
     };
-    this.#greeters = new Greeters(server, clock, onRoom, (socket) => {
-      this.#stop(socket);
+    this.#limiter = new HandshakeLimiter(server, clock, onCapacity, (socket) => {
+      this.#pause(socket);
     });
     const listeners = server.listeners('connection');
     server.removeAllListeners('connection');
-    this.#begin = (socket) => {
+    this.#startHandshake = (socket) => {
       for (const listener of listeners) listener.call(server, socket);
     };
     server.on('connection', (socket: Socket) => {
-      this.#hasComeOne = true;
-      this.#await(socket);
+      this.#hasNewConnection = true;
+      this.#awaitFirstBytes(socket);
     });
   }
 
@@ -91,21 +91,21 @@ export class Handshakes {
   /**
    * Queues the socket once its first bytes arrive. They stay buffered for the TLS layer to read.
    */
-  #await(socket: Socket): void {
+  #awaitFirstBytes(socket: Socket): void {
     const address = networkOf(socket.remoteAddress);
-    this.#cutAfter(socket, this.#silentMaxMs);
+    this.#setTimeout(socket, this.#idleTimeoutMs);
     // A client disconnect is not a server error.
     socket.on('error', () => socket.destroy());
     socket.once('close', () => {
-      this.#leave(socket, address);
+      this.#dequeue(socket, address);
     });
     socket.once('readable', () => {
       // EOF also triggers 'readable'.
       if (socket.readableLength === 0) socket.destroy();
-      cutOff.call(socket);
+      destroyIfInvalid.call(socket);
       if (socket.destroyed) return;
-      socket.on('readable', cutOff);
-      this.#enter(socket, address);
+      socket.on('readable', destroyIfInvalid);
+      this.#enqueue(socket, address);
     });
   }
 
@@ -113,41 +113,41 @@ export class Handshakes {
    * Pauses a slow handshake. Otherwise dozens of stalled clients could all send their certificates
    * at once and block the event loop for ten seconds.
    */
-  #stop(socket: Socket): void {
+  #pause(socket: Socket): void {
     if (socket.destroyed) return;
     handleOf(socket)?.readStop?.();
-    this.#stopped.add(socket);
-    this.#enter(socket, networkOf(socket.remoteAddress));
+    this.#paused.add(socket);
+    this.#enqueue(socket, networkOf(socket.remoteAddress));
   }
 
-  #cutAfter(socket: Socket, ms: number): void {
+  #setTimeout(socket: Socket, ms: number): void {
     this.#waiting.get(socket)?.();
     const cancel = this.#clock.after(ms, () => socket.destroy());
     this.#waiting.set(socket, cancel);
   }
 
-  #enter(socket: Socket, address: string): void {
-    this.#cutAfter(socket, lineMaxMs);
+  #enqueue(socket: Socket, address: string): void {
+    this.#setTimeout(socket, queueTimeoutMs);
     const key = this.#keyOf(socket, address);
-    const line = this.#lines.get(key);
-    if (line === undefined) this.#lines.set(key, { address, sockets: new Set([socket]) });
-    else line.sockets.add(socket);
+    const queue = this.#queues.get(key);
+    if (queue === undefined) this.#queues.set(key, { address, sockets: new Set([socket]) });
+    else queue.sockets.add(socket);
     this.#schedule();
   }
 
   /**
    * Dequeues a socket that starts or closes. Otherwise a blocked address would retain its buffers.
    */
-  #leave(socket: Socket, address: string): void {
+  #dequeue(socket: Socket, address: string): void {
     this.#waiting.get(socket)?.();
     this.#waiting.delete(socket);
     const key = this.#keyOf(socket, address);
-    const sockets = this.#lines.get(key)?.sockets;
-    if (sockets?.delete(socket) === true && sockets.size === 0) this.#lines.delete(key);
+    const sockets = this.#queues.get(key)?.sockets;
+    if (sockets?.delete(socket) === true && sockets.size === 0) this.#queues.delete(key);
   }
 
   #keyOf(socket: Socket, address: string): string {
-    return this.#stopped.has(socket) ? `${address} again` : address;
+    return this.#paused.has(socket) ? `${address} again` : address;
   }
 
   #schedule(): void {
@@ -155,7 +155,7 @@ export class Handshakes {
     this.#isScheduled = true;
     setImmediate(() => {
       this.#isScheduled = false;
-      this.#turn();
+      this.#runBatch();
     });
   }
 
@@ -163,50 +163,56 @@ export class Handshakes {
    * Starts the next batch. TLS does its work after this returns, so the next call measures its
    * duration.
    */
-  #turn(): void {
+  #runBatch(): void {
     const nowMs = this.#clock.monotonic();
-    if (this.#begunAtMs !== undefined) this.#restsUntilMs = 2 * nowMs - this.#begunAtMs;
-    this.#begunAtMs = undefined;
-    const rests = this.#hasComeOne && nowMs < this.#restsUntilMs;
-    this.#hasComeOne = false;
+    if (this.#batchStartedAtMs !== undefined)
+      this.#backoffUntilMs = 2 * nowMs - this.#batchStartedAtMs;
+    this.#batchStartedAtMs = undefined;
+    const isBackingOff = this.#hasNewConnection && nowMs < this.#backoffUntilMs;
+    this.#hasNewConnection = false;
     let isBlocked = false;
-    for (let begun = 0; !rests && !isBlocked && begun < perTurnMax; begun++) {
+    for (
+      let started = 0;
+      !isBackingOff && !isBlocked && started < maxHandshakesPerIteration;
+      started++
+    ) {
       const socket = this.#next();
       isBlocked = socket === undefined;
       if (socket === undefined || socket.destroyed) continue;
-      this.#begunAtMs = nowMs;
-      this.#greeters.add(socket);
-      socket.off('readable', cutOff);
-      if (this.#stopped.delete(socket)) handleOf(socket)?.readStart?.();
-      else this.#begin(socket);
+      this.#batchStartedAtMs = nowMs;
+      this.#limiter.add(socket);
+      socket.off('readable', destroyIfInvalid);
+      if (this.#paused.delete(socket)) handleOf(socket)?.readStart?.();
+      else this.#startHandshake(socket);
     }
-    if (this.#begunAtMs !== undefined || (this.#lines.size > 0 && !isBlocked)) this.#schedule();
-    else if (this.#lines.size > 0) this.#lookAgain();
+    if (this.#batchStartedAtMs !== undefined || (this.#queues.size > 0 && !isBlocked))
+      this.#schedule();
+    else if (this.#queues.size > 0) this.#scheduleRetry();
   }
 
-  #lookAgain(): void {
-    if (this.#looksAgain) return;
-    this.#looksAgain = true;
-    this.#clock.after(lookAgainMs, () => {
-      this.#looksAgain = false;
+  #scheduleRetry(): void {
+    if (this.#isRetryScheduled) return;
+    this.#isRetryScheduled = true;
+    this.#clock.after(retryIntervalMs, () => {
+      this.#isRetryScheduled = false;
       this.#schedule();
     });
   }
 
   #next(): Socket | undefined {
-    for (const [key, line] of this.#lines) {
-      if (!this.#greeters.hasRoom(line.address)) continue;
-      const [socket] = line.sockets;
-      if (socket !== undefined) this.#leave(socket, line.address);
-      this.#lines.delete(key);
-      if (line.sockets.size > 0) this.#lines.set(key, line);
+    for (const [key, queue] of this.#queues) {
+      if (!this.#limiter.hasCapacity(queue.address)) continue;
+      const [socket] = queue.sockets;
+      if (socket !== undefined) this.#dequeue(socket, queue.address);
+      this.#queues.delete(key);
+      if (queue.sockets.size > 0) this.#queues.set(key, queue);
       return socket;
     }
     return undefined;
   }
 }
 
-interface Line {
+interface AddressQueue {
   readonly address: string;
   readonly sockets: Set<Socket>;
 }

@@ -9,27 +9,32 @@ import {
 } from 'node:http';
 import type { Server as HttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
-import { allKept, Backlog, type AllKept, type Owed } from './pipelining-buffer.js';
-import { joinChunks } from './coalesce-chunks.js';
-import { limitKeyChanges } from './tls-key-update-limit.js';
-import { Turnstile } from '../scheduler/request-gate.js';
+import {
+  sharedBufferBudget,
+  PipeliningBuffer,
+  type BufferBudget,
+  type QueuedResponses,
+} from './pipelining-buffer.js';
+import { coalesceChunks } from './coalesce-chunks.js';
+import { limitKeyUpdates } from './tls-key-update-limit.js';
+import { RequestGate } from '../scheduler/request-gate.js';
 
 /**
  * Limits queued responses on a plaintext connection, where Node.js keeps reading without bound
  * while none is written. TLS connections are limited by their PipeliningBuffer.
  */
-const owedMax = 1_000;
+const maxQueuedResponses = 1_000;
 
-interface Connection extends Owed {
-  backlog?: Backlog;
+interface Connection extends QueuedResponses {
+  backlog?: PipeliningBuffer;
   /** The last request asked for a protocol upgrade and is being parsed again as a plain request. */
-  isReadAnew?: boolean;
+  isReparsed?: boolean;
 }
 
 /** Whether a response is in progress on the socket. */
-export const isOwed = (socket: Socket): boolean => answerOn(socket) !== undefined;
+export const hasActiveResponse = (socket: Socket): boolean => activeResponse(socket) !== undefined;
 
-const answerOn = (socket: Socket): ServerResponse | undefined =>
+const activeResponse = (socket: Socket): ServerResponse | undefined =>
   // Safe because this internal field is treated as optional.
   (socket as { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined;
 
@@ -38,7 +43,7 @@ const answerOn = (socket: Socket): ServerResponse | undefined =>
  * timeout only on a listening server, so this one emits 'listening' and must be closed. Bodies have
  * no timeout, because they can be request streams.
  */
-export function givenServer(listener: RequestListener, headersMs = 10_000): HttpServer {
+export function createUnboundHttpServer(listener: RequestListener, headersMs = 10_000): HttpServer {
   const timeouts = { headersTimeout: headersMs, requestTimeout: 0 };
   const options = { ...timeouts, connectionsCheckingInterval: headersMs / 2 };
   const server = withPipelining(createServer(options, listener));
@@ -49,43 +54,43 @@ export function givenServer(listener: RequestListener, headersMs = 10_000): Http
 /** Adds the protections to `server`, which must have no connections yet, and returns it. */
 export function withPipelining<Server extends HttpServer | HttpsServer>(
   server: Server,
-  kept = allKept,
+  budget = sharedBufferBudget,
 ): Server {
   // Safe because both server classes emit these events. Only their overloads differ.
   const events = server as HttpServer;
-  const turnstile = new Turnstile();
-  const owed = new WeakMap<Socket, Connection>();
-  const owedTo = (socket: Socket): Connection => {
-    let known = owed.get(socket);
-    if (known === undefined) {
-      known = { answers: new Set(), bodyBytesLeft: 0 };
-      owed.set(socket, known);
-      closeWithConnection(known.answers, socket);
+  const gate = new RequestGate();
+  const connections = new WeakMap<Socket, Connection>();
+  const connectionFor = (socket: Socket): Connection => {
+    let state = connections.get(socket);
+    if (state === undefined) {
+      state = { responses: new Set(), bodyBytesLeft: 0 };
+      connections.set(socket, state);
+      closeWithConnection(state.responses, socket);
     }
-    return known;
+    return state;
   };
   events.on('setSecureContext' in server ? 'secureConnection' : 'connection', (socket: Socket) => {
-    if ('encrypted' in socket) joinRecords(socket, owedTo(socket), turnstile, kept);
+    if ('encrypted' in socket) bufferTlsRecords(socket, connectionFor(socket), gate, budget);
   });
-  if ('setSecureContext' in server) limitKeyChanges(server);
+  if ('setSecureContext' in server) limitKeyUpdates(server);
   /** A request that waits for "100 Continue" is emitted twice. */
   const seen = new WeakSet<IncomingMessage>();
-  const see = (request: IncomingMessage, response: ServerResponse): void => {
+  const trackRequest = (request: IncomingMessage, response: ServerResponse): void => {
     if (request.headers.expect !== undefined) {
       if (seen.has(request)) return;
       seen.add(request);
     }
-    if (request.headers['transfer-encoding'] !== undefined) joinAllChunks(request, response);
+    if (request.headers['transfer-encoding'] !== undefined) coalesceRequestBody(request, response);
     // The active response owns the socket, and Node.js notifies it. Only queued ones need tracking.
     if (response.socket === null) {
-      const connection = owedTo(request.socket);
+      const connection = connectionFor(request.socket);
       queue(response, connection, request.socket);
-      if (connection.isReadAnew === true) follow(response, request.socket);
+      if (connection.isReparsed === true) assignSocketWhenFree(response, request.socket);
     }
   };
-  events.on('request', see);
+  events.on('request', trackRequest);
   events.on('checkContinue', (request, response) => {
-    see(request, response);
+    trackRequest(request, response);
     const begin = (): void => {
       response.writeContinue();
       events.emit('request', request, response);
@@ -105,27 +110,27 @@ export function withPipelining<Server extends HttpServer | HttpsServer>(
  * the parser but still feeds it decrypted data ("Parse Error: Paused"), which closed the
  * connection. The socket now buffers that data.
  */
-function joinRecords(
+function bufferTlsRecords(
   socket: Socket,
   connection: Connection,
-  turnstile: Turnstile,
-  kept: AllKept,
+  gate: RequestGate,
+  budget: BufferBudget,
 ): void {
   socket.on('data', () => undefined);
   // Earlier bytes bypassed the stream, so its pending read would never finish. An empty push ends
   // it.
   socket.push('');
-  if (connection.backlog !== undefined) connection.isReadAnew = true;
-  connection.backlog ??= new Backlog(socket, connection, turnstile, kept);
-  joinChunks(socket);
+  if (connection.backlog !== undefined) connection.isReparsed = true;
+  connection.backlog ??= new PipeliningBuffer(socket, connection, gate, budget);
+  coalesceChunks(socket);
 }
 
 /**
  * Also starts reading the body. Otherwise Node.js would discard it chunk by chunk after the
  * response, bypassing `coalesceChunks`.
  */
-function joinAllChunks(request: IncomingMessage, response: ServerResponse): void {
-  joinChunks(request);
+function coalesceRequestBody(request: IncomingMessage, response: ServerResponse): void {
+  coalesceChunks(request);
   request.read(0);
   response.once('finish', () => request.resume());
 }
@@ -133,24 +138,24 @@ function joinAllChunks(request: IncomingMessage, response: ServerResponse): void
 /** Emits 'close' on queued responses when the connection closes, which Node.js does not do. */
 function closeWithConnection(answers: ReadonlySet<ServerResponse>, socket: Socket): void {
   socket.once('close', () => {
-    for (const answer of answers) {
-      if (answer.socket !== null) continue;
-      answer.destroy();
-      answer.emit('close');
+    for (const response of answers) {
+      if (response.socket !== null) continue;
+      response.destroy();
+      response.emit('close');
     }
   });
 }
 
 function queue(response: ServerResponse, connection: Connection, socket: Socket): void {
-  const { answers, backlog } = connection;
-  answers.add(response);
+  const { responses, backlog } = connection;
+  responses.add(response);
   connection.last = response;
-  countBody(response, connection);
-  if (answers.size > owedMax) socket.destroy();
+  trackBodyBytes(response, connection);
+  if (responses.size > maxQueuedResponses) socket.destroy();
   response.once('close', () => {
-    answers.delete(response);
+    responses.delete(response);
     if (connection.last === response) delete connection.last;
-    backlog?.goOn();
+    backlog?.scheduleFlush();
   });
 }
 
@@ -158,12 +163,12 @@ function queue(response: ServerResponse, connection: Connection, socket: Socket)
  * Assigns the socket once earlier responses finish. After the connection is parsed again, Node.js
  * no longer knows that this response is queued behind them.
  */
-function follow(response: ServerResponse, socket: Socket): void {
+function assignSocketWhenFree(response: ServerResponse, socket: Socket): void {
   if (socket.destroyed) return;
-  const before = answerOn(socket);
+  const before = activeResponse(socket);
   if (before !== undefined) {
     before.once('close', () => {
-      follow(response, socket);
+      assignSocketWhenFree(response, socket);
     });
     return;
   }
@@ -172,7 +177,7 @@ function follow(response: ServerResponse, socket: Socket): void {
   response.assignSocket(socket);
 }
 
-function countBody(response: ServerResponse, connection: Connection): void {
+function trackBodyBytes(response: ServerResponse, connection: Connection): void {
   const { req } = response;
   connection.bodyBytesLeft = Number(req.headers['content-length'] ?? Infinity);
   if (connection.bodyBytesLeft === Infinity) return;

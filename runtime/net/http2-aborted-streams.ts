@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import type { Http2Server, ServerHttp2Stream } from 'node:http2';
 
 /** Wraps the stream listeners of `server`, which must have no connections yet, and returns it. */
-export function withoutGone(server: Http2Server): Http2Server {
+export function ignoreAbortedStreams(server: Http2Server): Http2Server {
   const listeners = server.listeners('stream');
   assert(listeners.length > 0, 'the server has a stream listener');
   server.removeAllListeners('stream');

@@ -10,10 +10,10 @@ import {
   type Server as TlsServer,
   type TLSSocket,
 } from 'node:tls';
-import { askWhenSilent } from './tcp-keepalive.js';
+import { enableTcpKeepalive } from './tcp-keepalive.js';
 import { systemClock } from '../clock.js';
-import { Handshakes } from './handshake-queue.js';
-import { limitKeyChanges } from './tls-key-update-limit.js';
+import { HandshakeQueue } from './handshake-queue.js';
+import { limitKeyUpdates } from './tls-key-update-limit.js';
 import { serverTlsOptions, trustIntermediateCas } from './tls-options.js';
 
 /** TLS restrictions beyond chain validation, for both incoming and outgoing connections. */
@@ -38,7 +38,7 @@ export interface ListenerTls extends TlsRules {
   readonly clientCertAuth: boolean;
 }
 
-export interface ListenParts {
+export interface ListenOptions {
   /** Required for https and unixs URLs. */
   readonly tls?: ListenerTls;
   /** ALPN protocols, in order of preference. */
@@ -46,16 +46,16 @@ export interface ListenParts {
   /** The TLS handshake timeout. Defaults to 10 s. */
   readonly handshakeMs?: number;
   /** The connection limit per listen address. Excess connections are dropped immediately. */
-  readonly connectionsMax?: number;
+  readonly maxConnections?: number;
   readonly serve: (socket: Socket | TLSSocket) => void;
   readonly opened?: () => void;
   readonly closed?: () => void;
   readonly dropped?: () => void;
   /** Called when a TLS client is rejected. `from` is its host:port. */
-  readonly rejected?: (from: string, why: string) => void;
+  readonly rejected?: (from: string, reason: string) => void;
 }
 
-export interface Listening {
+export interface Listeners {
   /** The listen URLs, with port 0 replaced by the assigned port. */
   readonly urls: readonly string[];
   /** Stops accepting connections. */
@@ -65,38 +65,41 @@ export interface Listening {
 }
 
 /** How long a client may stay connected without sending its first byte. */
-export const firstBytesMs = 120_000;
+export const firstByteTimeoutMs = 120_000;
 /** The OS silently truncates longer paths (sun_path). */
-const socketPathBytesMax = 107;
+const maxSocketPathBytes = 107;
 
 /**
  * Opens a listener for each address. On failure, none stays open.
  * @throws TypeError for an unsupported URL, or a system error such as EADDRINUSE.
  */
-export async function listenTo(urls: readonly string[], parts: ListenParts): Promise<Listening> {
+export async function listenTo(
+  urls: readonly string[],
+  options: ListenOptions,
+): Promise<Listeners> {
   const sockets = new Set<Socket>();
-  const take = (socket: Socket): void => {
+  const track = (socket: Socket): void => {
     sockets.add(socket);
-    askWhenSilent(socket);
-    parts.opened?.();
+    enableTcpKeepalive(socket);
+    options.opened?.();
     socket.once('close', () => {
       sockets.delete(socket);
-      parts.closed?.();
+      options.closed?.();
     });
     socket.on('error', () => undefined); // The client disconnected, and 'close' follows.
   };
-  const secure = parts.tls && tlsServer(parts.tls, parts);
+  const secure = options.tls && tlsServer(options.tls, options);
   const servers = new Map<string, Server>();
   const stop = () => Promise.all([...servers.values()].map(closed)).then(() => undefined);
   try {
-    for (const target of targetsOf(urls)) {
-      const accept = acceptor(target, secure, parts.serve);
+    for (const target of groupByAddress(urls)) {
+      const accept = acceptor(target, secure, options.serve);
       const server = createServer({ noDelay: true }, (socket) => {
-        take(socket);
+        track(socket);
         accept(socket);
       });
-      if (parts.connectionsMax !== undefined) server.maxConnections = parts.connectionsMax;
-      server.on('drop', () => parts.dropped?.());
+      if (options.maxConnections !== undefined) server.maxConnections = options.maxConnections;
+      server.on('drop', () => options.dropped?.());
       await bind(server, target);
       for (const url of target.urls) servers.set(url, server);
     }
@@ -105,7 +108,7 @@ export async function listenTo(urls: readonly string[], parts: ListenParts): Pro
     throw error;
   }
   return {
-    urls: urls.map((url) => urlOf(url, servers.get(url))),
+    urls: urls.map((url) => boundUrl(url, servers.get(url))),
     stop,
     destroy() {
       for (const socket of sockets) socket.destroy();
@@ -127,25 +130,25 @@ function acceptor(
 }
 
 /** The first byte of a TLS handshake record. */
-const handshake = 0x16;
+const tlsHandshakeByte = 0x16;
 
 const byFirstByte =
   (encrypted: Accept, plain: Accept): Accept =>
   (socket) => {
-    socket.setTimeout(firstBytesMs, () => socket.destroy());
+    socket.setTimeout(firstByteTimeoutMs, () => socket.destroy());
     socket.once('readable', () => {
       const chunk: unknown = socket.read();
       if (!Buffer.isBuffer(chunk)) return; // The socket is closing.
       socket.setTimeout(0);
       socket.unshift(chunk);
-      if (chunk[0] === handshake) encrypted(socket);
+      if (chunk[0] === tlsHandshakeByte) encrypted(socket);
       else plain(socket);
     });
   };
 
 /** Creates a TLS server that is handed its connections and never listens itself. */
-function tlsServer(tls: ListenerTls, parts: ListenParts): TlsServer {
-  const { protocols, serve, rejected, handshakeMs = 10_000 } = parts;
+function tlsServer(tls: ListenerTls, options: ListenOptions): TlsServer {
+  const { protocols, serve, rejected, handshakeMs = 10_000 } = options;
   const { trustedCa, refusal } = tls;
   const server = createTlsServer({
     ...serverTlsOptions({ ...tls, ca: trustedCa }),
@@ -155,27 +158,27 @@ function tlsServer(tls: ListenerTls, parts: ListenParts): TlsServer {
     ALPNProtocols: [...protocols],
   });
   if (trustedCa !== undefined) trustIntermediateCas(server);
-  limitKeyChanges(server);
-  new Handshakes(server, systemClock, firstBytesMs);
+  limitKeyUpdates(server);
+  new HandshakeQueue(server, systemClock, firstByteTimeoutMs);
   server.on('tlsClientError', (error, socket) => {
-    rejected?.(remoteOf(socket), error.message);
+    rejected?.(formatRemoteAddress(socket), error.message);
     socket.destroy(); // Node.js does not close the socket after a handshake timeout.
   });
   server.on('secureConnection', (socket) => {
     socket.on('error', () => undefined);
     const certificate = refusal && socket.getPeerX509Certificate();
-    const why = certificate && refusal(certificate);
-    if (why === undefined) {
+    const reason = certificate && refusal(certificate);
+    if (reason === undefined) {
       serve(socket);
       return;
     }
-    rejected?.(remoteOf(socket), why);
+    rejected?.(formatRemoteAddress(socket), reason);
     socket.destroy();
   });
   return server;
 }
 
-const remoteOf = ({ remoteAddress = '', remotePort = 0 }: Socket): string =>
+const formatRemoteAddress = ({ remoteAddress = '', remotePort = 0 }: Socket): string =>
   remoteAddress.includes(':')
     ? `[${remoteAddress}]:${remotePort}`
     : `${remoteAddress}:${remotePort}`;
@@ -190,7 +193,7 @@ interface Target {
   readonly port?: number;
 }
 
-function targetsOf(urls: readonly string[]): Target[] {
+function groupByAddress(urls: readonly string[]): Target[] {
   const byAddress = new Map<string, Target>();
   for (const url of urls) {
     const [scheme = '', address = ''] = url.split('://', 2);
@@ -198,7 +201,7 @@ function targetsOf(urls: readonly string[]): Target[] {
     const isTls = scheme === 'https' || scheme === 'unixs';
     const other = byAddress.get(key);
     byAddress.set(key, {
-      ...placeOf(url),
+      ...parseListenAddress(url),
       urls: [...(other?.urls ?? []), url],
       isTls: isTls || other?.isTls === true,
       isPlain: !isTls || other?.isPlain === true,
@@ -207,11 +210,11 @@ function targetsOf(urls: readonly string[]): Target[] {
   return [...byAddress.values()];
 }
 
-function placeOf(url: string): Pick<Target, 'path' | 'host' | 'port'> {
+function parseListenAddress(url: string): Pick<Target, 'path' | 'host' | 'port'> {
   const path = /^unixs?:\/\/(.+)$/.exec(url)?.[1];
   if (path !== undefined) {
-    if (Buffer.byteLength(path) > socketPathBytesMax)
-      throw new TypeError(`${url}: the path of a socket has at most ${socketPathBytesMax} bytes`);
+    if (Buffer.byteLength(path) > maxSocketPathBytes)
+      throw new TypeError(`${url}: the path of a socket has at most ${maxSocketPathBytes} bytes`);
     return { path };
   }
   const { protocol, hostname, port, pathname } = new URL(url);
@@ -241,7 +244,7 @@ const closed = (server: Server): Promise<void> =>
     });
   });
 
-function urlOf(url: string, server: Server | undefined): string {
+function boundUrl(url: string, server: Server | undefined): string {
   const address = server?.address();
   if (typeof address !== 'object' || address === null) return url;
   const { protocol, hostname } = new URL(url);

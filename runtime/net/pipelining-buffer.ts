@@ -6,11 +6,15 @@
 // earlier requests have their responses.
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { perTurnMax, usualBytes, type Turnstile } from '../scheduler/request-gate.js';
+import {
+  maxRequestsPerIteration,
+  typicalRequestBytes,
+  type RequestGate,
+} from '../scheduler/request-gate.js';
 
 /** The responses of one connection that are queued behind the active one. */
-export interface Owed {
-  readonly answers: Set<ServerResponse>;
+export interface QueuedResponses {
+  readonly responses: Set<ServerResponse>;
   /** The response to the most recent request. */
   last?: ServerResponse;
   /** Bytes of that request's body that are not parsed yet, or Infinity if its length is unknown. */
@@ -21,46 +25,46 @@ export interface Owed {
  * No new request is parsed while this many responses are queued, though one slice may overshoot. A
  * request that has started is always completed, because Node.js would otherwise time it out.
  */
-const owedMax = 8;
+const maxQueuedResponses = 8;
 /** The maximum number of requests in one slice. */
-const pieceRequestsMax = 8;
+const maxRequestsPerSlice = 8;
 
 /**
  * Limits the slices passed before yielding, because a body can make them as short as four bytes.
  */
-const piecesMax = 16;
+const maxSlicesPerFlush = 16;
 
 /** Reading pauses at this size. Below it, reading continues so that a disconnect is noticed. */
-const keptBytesMax = 64 * 1024;
+const maxBufferedBytes = 64 * 1024;
 
 /**
  * The only sequence common to all that the parser accepts as a request (even `GET / RTSP/1.1`). A
  * body that contains it is merely split into more slices.
  */
-const headEnd = '\r\n\r\n';
+const headerTerminator = '\r\n\r\n';
 /** The length of the shortest header block without its terminator: `GET / HTTP/1.1\r\nHost:`. */
-const headBytesMin = 21;
+const minHeaderBytes = 21;
 
-const nothing = Buffer.alloc(0);
+const emptyBuffer = Buffer.alloc(0);
 
 /**
  * Limits the total bytes buffered across connections. Above the limit, the connection that has been
  * buffering longest is destroyed, because well-behaved clients buffer only briefly.
  */
-export class AllKept {
-  readonly #bytesMax: number;
+export class BufferBudget {
+  readonly #maxBytes: number;
   readonly #bySocket = new Map<Socket, number>();
   #bytes = 0;
 
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
   set(socket: Socket, bytes: number): void {
     this.#bytes += bytes - (this.#bySocket.get(socket) ?? 0);
     if (bytes > 0) this.#bySocket.set(socket, bytes);
     else this.#bySocket.delete(socket);
-    if (this.#bytes <= this.#bytesMax) return;
+    if (this.#bytes <= this.#maxBytes) return;
     const [first] = this.#bySocket.keys();
     if (first === undefined) return;
     this.set(first, 0);
@@ -69,108 +73,120 @@ export class AllKept {
 }
 
 /** The budget shared by all servers in the process. */
-export const allKept = new AllKept(64 * 1024 * 1024);
+export const sharedBufferBudget = new BufferBudget(64 * 1024 * 1024);
 
-export class Backlog {
+export class PipeliningBuffer {
   readonly #socket: Socket;
-  readonly #owed: Owed;
-  readonly #turnstile: Turnstile;
-  readonly #all: AllKept;
+  readonly #queued: QueuedResponses;
+  readonly #gate: RequestGate;
+  readonly #budget: BufferBudget;
   readonly #push: Socket['push'];
-  #kept: Buffer = nothing;
+  #buffered: Buffer = emptyBuffer;
   /** Whether a flush is scheduled or running. */
-  #isInLine = false;
+  #isFlushPending = false;
 
   /** `socket` must not have been read from yet. */
-  constructor(socket: Socket, owed: Owed, turnstile: Turnstile, all: AllKept) {
+  constructor(socket: Socket, queued: QueuedResponses, gate: RequestGate, budget: BufferBudget) {
     this.#socket = socket;
-    this.#owed = owed;
-    this.#turnstile = turnstile;
-    this.#all = all;
+    this.#queued = queued;
+    this.#gate = gate;
+    this.#budget = budget;
     this.#push = socket.push.bind(socket);
     const read = socket._read.bind(socket);
-    socket.push = (chunk: Buffer | '' | null) => this.#take(chunk);
+    socket.push = (chunk: Buffer | '' | null) => this.#onChunk(chunk);
     socket._read = (size) => {
-      if (this.#kept.length < keptBytesMax) read(size);
+      if (this.#buffered.length < maxBufferedBytes) read(size);
     };
     socket.once('close', () => {
-      this.#keep(nothing);
+      this.#setBuffered(emptyBuffer);
     });
-    const goOn = (): void => {
-      this.goOn();
+    const scheduleFlush = (): void => {
+      this.scheduleFlush();
     };
     socket.on('data', () => {
       // Deferred, so that every 'data' listener receives this chunk before the next one.
-      if (this.#kept.length > 0 && !this.#isInLine) process.nextTick(goOn);
+      if (this.#buffered.length > 0 && !this.#isFlushPending) process.nextTick(scheduleFlush);
     });
   }
 
   /** Schedules a flush if possible. Called when a response finishes or data is consumed. */
-  goOn(): void {
-    if (this.#kept.length === 0 || this.#isInLine || !this.#mayPass) return;
-    this.#isInLine = true;
-    this.#turnstile.enter(this.#socket, (usualBytes * perTurnMax) / pieceRequestsMax, () => {
-      for (let count = 0; count < piecesMax && this.#kept.length > 0 && this.#mayPass; count++)
-        this.#push(this.#nextPiece());
-      this.#isInLine = false;
-      this.goOn();
-    });
+  scheduleFlush(): void {
+    if (this.#buffered.length === 0 || this.#isFlushPending || !this.#canFlush) return;
+    this.#isFlushPending = true;
+    this.#gate.enter(
+      this.#socket,
+      (typicalRequestBytes * maxRequestsPerIteration) / maxRequestsPerSlice,
+      () => {
+        for (
+          let count = 0;
+          count < maxSlicesPerFlush && this.#buffered.length > 0 && this.#canFlush;
+          count++
+        )
+          this.#push(this.#nextSlice());
+        this.#isFlushPending = false;
+        this.scheduleFlush();
+      },
+    );
   }
 
-  get #mayPass(): boolean {
-    const { answers, last } = this.#owed;
-    const mayBegin = answers.size < owedMax || last?.req.complete === false;
+  get #canFlush(): boolean {
+    const { responses, last } = this.#queued;
+    const mayBegin = responses.size < maxQueuedResponses || last?.req.complete === false;
     return mayBegin && this.#socket.readableLength === 0;
   }
 
-  get #pieceEnd(): number {
-    const { answers, bodyBytesLeft } = this.#owed;
-    if (answers.size < owedMax) return endOfHeads(this.#kept, pieceRequestsMax);
+  get #sliceEnd(): number {
+    const { responses, bodyBytesLeft } = this.#queued;
+    if (responses.size < maxQueuedResponses)
+      return endOfHeaderBlocks(this.#buffered, maxRequestsPerSlice);
     // A chunked body ends with the same sequence as a header block.
-    return bodyBytesLeft < Infinity ? Math.max(1, bodyBytesLeft) : endOfHeads(this.#kept, 1);
+    return bodyBytesLeft < Infinity
+      ? Math.max(1, bodyBytesLeft)
+      : endOfHeaderBlocks(this.#buffered, 1);
   }
 
-  #take(chunk: Buffer | '' | null): boolean {
+  #onChunk(chunk: Buffer | '' | null): boolean {
     // The client disconnected, so its buffered requests are discarded.
-    if (chunk === null) this.#keep(nothing);
+    if (chunk === null) this.#setBuffered(emptyBuffer);
     if (chunk === null || chunk === '') return this.#push(chunk);
-    const isFirst = this.#kept.length === 0;
-    if (isFirst && this.#owed.answers.size === 0 && isUsual(chunk)) return this.#push(chunk);
-    this.#keep(isFirst ? chunk : Buffer.concat([this.#kept, chunk]));
-    this.goOn();
-    return this.#kept.length < keptBytesMax;
+    const isFirst = this.#buffered.length === 0;
+    if (isFirst && this.#queued.responses.size === 0 && isSingleRequest(chunk))
+      return this.#push(chunk);
+    this.#setBuffered(isFirst ? chunk : Buffer.concat([this.#buffered, chunk]));
+    this.scheduleFlush();
+    return this.#buffered.length < maxBufferedBytes;
   }
 
-  #keep(bytes: Buffer): void {
-    if (bytes.length !== this.#kept.length) this.#all.set(this.#socket, bytes.length);
-    this.#kept = bytes;
+  #setBuffered(bytes: Buffer): void {
+    if (bytes.length !== this.#buffered.length) this.#budget.set(this.#socket, bytes.length);
+    this.#buffered = bytes;
   }
 
-  #nextPiece(): Buffer {
-    const kept = this.#kept;
-    const end = this.#pieceEnd;
+  #nextSlice(): Buffer {
+    const buffered = this.#buffered;
+    const end = this.#sliceEnd;
     // Shrink the buffer before the slice is pushed, so that the socket resumes reading.
-    this.#keep(end < kept.length ? kept.subarray(end) : nothing);
-    return kept.subarray(0, end);
+    this.#setBuffered(end < buffered.length ? buffered.subarray(end) : emptyBuffer);
+    return buffered.subarray(0, end);
   }
 }
 
 /** Whether the bytes hold at most one request. A chunked body may end with a second terminator. */
-function isUsual(bytes: Buffer): boolean {
-  const end = bytes.indexOf(headEnd, endOfHeads(bytes, 1));
-  return end < 0 || end + headEnd.length === bytes.length;
+function isSingleRequest(bytes: Buffer): boolean {
+  const end = bytes.indexOf(headerTerminator, endOfHeaderBlocks(bytes, 1));
+  return end < 0 || end + headerTerminator.length === bytes.length;
 }
 
 /**
  * Returns the offset after up to `maxCount` header blocks, or the length if there is none.
  * Splitting inside a header block would leave the parser waiting until the header timeout.
  */
-function endOfHeads(bytes: Buffer, heads: number): number {
+function endOfHeaderBlocks(bytes: Buffer, maxCount: number): number {
   let end = 0;
-  for (let count = 0; count < heads; count++) {
-    const next = bytes.indexOf(headEnd, count === 0 ? 0 : end + headBytesMin);
+  for (let count = 0; count < maxCount; count++) {
+    const next = bytes.indexOf(headerTerminator, count === 0 ? 0 : end + minHeaderBytes);
     if (next < 0) break;
-    end = next + headEnd.length;
+    end = next + headerTerminator.length;
   }
   return end === 0 ? bytes.length : end;
 }

@@ -3,18 +3,18 @@
 // routers, some of which drop idle ones after four minutes.
 import type { Socket } from 'node:net';
 
-const silentMs = 120_000;
+const idleMs = 120_000;
 /**
  * The interval and count apply from Node.js 26.4. Older versions send ten probes, one second apart.
  */
-const askAgainMs = 15_000;
-const asksMax = 8;
+const probeIntervalMs = 15_000;
+const maxProbes = 8;
 
-interface Asking {
-  setKeepAlive(isOn: boolean, silentMs: number, askAgainMs: number, asksMax: number): unknown;
+interface KeepAliveSocket {
+  setKeepAlive(isOn: boolean, idleMs: number, probeIntervalMs: number, maxProbes: number): unknown;
 }
 
-export function askWhenSilent(socket: Socket): void {
+export function enableTcpKeepalive(socket: Socket): void {
   // Safe because older versions ignore the extra arguments, which our type definitions lack.
-  (socket as Asking).setKeepAlive(true, silentMs, askAgainMs, asksMax);
+  (socket as KeepAliveSocket).setKeepAlive(true, idleMs, probeIntervalMs, maxProbes);
 }

@@ -9,17 +9,17 @@ const curves = 'X25519:P-256:P-384:P-521';
  * The first list that OpenSSL supports is used. The post-quantum group needs OpenSSL 3.5, and FIPS
  * builds lack some curves.
  */
-const lists = [`X25519MLKEM768:${curves}`, curves, 'P-256:P-384:P-521'];
+const candidates = [`X25519MLKEM768:${curves}`, curves, 'P-256:P-384:P-521'];
 
-let known: string | undefined;
+let selected: string | undefined;
 
 /** Returns the value for the `ecdhCurve` option. */
-export function keyExchange(): string {
-  known ??= lists.find(isKnown) ?? 'auto';
-  return known;
+export function keyExchangeGroups(): string {
+  selected ??= candidates.find(isSupported) ?? 'auto';
+  return selected;
 }
 
-function isKnown(ecdhCurve: string): boolean {
+function isSupported(ecdhCurve: string): boolean {
   try {
     createSecureContext({ ecdhCurve });
     return true;

@@ -4,15 +4,15 @@ import { setImmediate } from 'node:timers';
 import type { Server, TLSSocket } from 'node:tls';
 
 /** A handshake derives five keys, and TLS needs new ones only after hundreds of gigabytes. */
-const keysMax = 200;
+const maxKeys = 200;
 
 /** Destroys connections that derive `maxKeys` keys. `server` must have no connections yet. */
-export function limitKeyChanges(server: Server): void {
-  const made = new WeakMap<TLSSocket, number>();
+export function limitKeyUpdates(server: Server): void {
+  const keyCounts = new WeakMap<TLSSocket, number>();
   server.on('keylog', (_, socket) => {
-    const keys = (made.get(socket) ?? 0) + 1;
-    made.set(socket, keys);
-    if (keys !== keysMax) return;
+    const keys = (keyCounts.get(socket) ?? 0) + 1;
+    keyCounts.set(socket, keys);
+    if (keys !== maxKeys) return;
     // Stop reading, or another 500 KB would be processed in this iteration. The cast is safe
     // because the internal field is treated as optional.
     const { _handle: handle } = socket as { _handle?: { readStop?(): void } | null };

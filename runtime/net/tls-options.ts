@@ -6,7 +6,7 @@
 import { constants } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { SecureContextOptions, SecureVersion, Server } from 'node:tls';
-import { keyExchange } from './tls-groups.js';
+import { keyExchangeGroups } from './tls-groups.js';
 
 type Pem = string | Uint8Array;
 
@@ -41,7 +41,7 @@ export function clientTlsOptions(settings: TlsSettings): SecureContextOptions {
 /** Returns options for a TLS server. Call `trustIntermediateCas` after applying them. */
 export const serverTlsOptions = (settings: TlsSettings): SecureContextOptions => ({
   ...clientTlsOptions(settings),
-  ecdhCurve: keyExchange(),
+  ecdhCurve: keyExchangeGroups(),
   // A resumed session lacks the intermediate CAs that the client presented, and authentication
   // and revocation checks need them.
   secureOptions: constants.SSL_OP_NO_TICKET,

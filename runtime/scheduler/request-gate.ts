@@ -8,63 +8,63 @@
 import { setImmediate } from 'node:timers';
 
 /** This many typical requests take about 10 ms. */
-export const perTurnMax = 64;
-export const usualBytes = 2 * 1024;
+export const maxRequestsPerIteration = 64;
+export const typicalRequestBytes = 2 * 1024;
 
 /** Ordinary requests have smaller headers than this. */
-const shortBytes = 2 * usualBytes;
+const maxShortRequestBytes = 2 * typicalRequestBytes;
 
-interface Waiting {
+interface QueuedRequest {
   readonly bytes: number;
   readonly begin: () => void;
 }
 
-export class Turnstile {
+export class RequestGate {
   /** Queues by connection, in round-robin order, split by the size of each one's next request. */
-  readonly #short = new Map<object, Waiting[]>();
-  readonly #long = new Map<object, Waiting[]>();
-  #begun = 0;
+  readonly #short = new Map<object, QueuedRequest[]>();
+  readonly #long = new Map<object, QueuedRequest[]>();
+  #started = 0;
 
   /**
    * Runs `begin` now or in a later iteration, preserving the order within a connection. `bytes` is
    * the size of the request's headers. Returns whether `begin` ran immediately.
    */
   enter(connection: object, bytes: number, begin: () => void): boolean {
-    if (this.#begun >= perTurnMax) {
-      const line = this.#short.get(connection) ?? this.#long.get(connection);
-      if (line === undefined) this.#stand(connection, [{ bytes, begin }]);
-      else line.push({ bytes, begin });
+    if (this.#started >= maxRequestsPerIteration) {
+      const queue = this.#short.get(connection) ?? this.#long.get(connection);
+      if (queue === undefined) this.#enqueue(connection, [{ bytes, begin }]);
+      else queue.push({ bytes, begin });
       return false;
     }
-    if (this.#begun === 0) {
+    if (this.#started === 0) {
       setImmediate(() => {
-        this.#turn();
+        this.#runBatch();
       });
     }
-    this.#begun += Math.max(1, bytes / usualBytes);
+    this.#started += Math.max(1, bytes / typicalRequestBytes);
     begin();
     return true;
   }
 
   /** Puts a connection at the back of the round-robin order. */
-  #stand(connection: object, line: Waiting[]): void {
-    const [first] = line;
+  #enqueue(connection: object, queue: QueuedRequest[]): void {
+    const [first] = queue;
     if (first === undefined) return;
-    (first.bytes > shortBytes ? this.#long : this.#short).set(connection, line);
+    (first.bytes > maxShortRequestBytes ? this.#long : this.#short).set(connection, queue);
   }
 
-  #turn(): void {
-    this.#begun = 0;
-    while (this.#begun < perTurnMax) {
+  #runBatch(): void {
+    this.#started = 0;
+    while (this.#started < maxRequestsPerIteration) {
       const takesShort =
-        this.#begun < perTurnMax / 2 ? this.#short.size > 0 : this.#long.size === 0;
-      const lines = takesShort ? this.#short : this.#long;
-      const [next] = lines;
+        this.#started < maxRequestsPerIteration / 2 ? this.#short.size > 0 : this.#long.size === 0;
+      const queues = takesShort ? this.#short : this.#long;
+      const [next] = queues;
       if (next === undefined) return;
-      const [connection, line] = next;
-      const first = line.shift();
-      lines.delete(connection);
-      this.#stand(connection, line);
+      const [connection, queue] = next;
+      const first = queue.shift();
+      queues.delete(connection);
+      this.#enqueue(connection, queue);
       if (first !== undefined) this.enter(connection, first.bytes, first.begin);
     }
   }

@@ -1,55 +1,55 @@
 // Runs long synchronous tasks one at a time. Each is followed by a pause several times as long,
 // which caps their share of the event loop. Owners are served round-robin, so that one owner's
 // backlog does not delay the others.
-import { pause, type Clock } from '../clock.js';
-import { laterTurn } from './yield.js';
+import { sleep, type Clock } from '../clock.js';
+import { yieldToEventLoop } from './yield.js';
 
-const restPerWork = 4;
+const idleToWorkRatio = 4;
 
-type Piece = () => void;
+type Task = () => void;
 
-export class RestingLine {
+export class ThrottledQueue {
   readonly #clock: Clock;
   /** Tasks by owner, in round-robin order. */
-  readonly #waiting = new Map<string, Piece[]>();
-  #isAtWork = false;
+  readonly #waiting = new Map<string, Task[]>();
+  #isRunning = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Runs `work` in its own event loop iteration. `work` must not throw. */
-  run(owner: string, work: Piece): Promise<void> {
+  run(owner: string, work: Task): Promise<void> {
     return new Promise((resolve) => {
-      const pieces = this.#waiting.get(owner) ?? [];
-      this.#waiting.set(owner, pieces);
-      pieces.push(() => {
+      const tasks = this.#waiting.get(owner) ?? [];
+      this.#waiting.set(owner, tasks);
+      tasks.push(() => {
         work();
         resolve();
       });
-      if (!this.#isAtWork) void this.#goOn();
+      if (!this.#isRunning) void this.#drain();
     });
   }
 
-  async #goOn(): Promise<void> {
-    this.#isAtWork = true;
-    for (let piece = this.#next(); piece !== undefined; piece = this.#next()) {
-      await laterTurn();
+  async #drain(): Promise<void> {
+    this.#isRunning = true;
+    for (let task = this.#next(); task !== undefined; task = this.#next()) {
+      await yieldToEventLoop();
       const since = this.#clock.monotonic();
-      piece();
+      task();
       const tookMs = this.#clock.monotonic() - since;
-      if (tookMs > 0) await pause(this.#clock, tookMs * restPerWork);
+      if (tookMs > 0) await sleep(this.#clock, tookMs * idleToWorkRatio);
     }
-    this.#isAtWork = false;
+    this.#isRunning = false;
   }
 
-  #next(): Piece | undefined {
+  #next(): Task | undefined {
     const [first] = this.#waiting;
     if (first === undefined) return undefined;
-    const [owner, pieces] = first;
-    const piece = pieces.shift();
+    const [owner, tasks] = first;
+    const task = tasks.shift();
     this.#waiting.delete(owner);
-    if (pieces.length > 0) this.#waiting.set(owner, pieces);
-    return piece;
+    if (tasks.length > 0) this.#waiting.set(owner, tasks);
+    return task;
   }
 }

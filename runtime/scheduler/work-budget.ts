@@ -3,13 +3,13 @@
 
 import { setImmediate } from 'node:timers';
 
-const stepsMax = 500;
-const bytesMax = 1 << 20;
+const maxSteps = 500;
+const maxBytes = 1 << 20;
 
 /**
  * A budget of steps and bytes per event loop iteration. Callers that share it resume in FIFO order.
  */
-export class Slices {
+export class WorkBudget {
   #steps = 0;
   #bytes = 0;
   readonly #waiting: (() => void)[] = [];
@@ -38,7 +38,7 @@ export class Slices {
   }
 
   get #isFull(): boolean {
-    return this.#steps >= stepsMax || this.#bytes >= bytesMax;
+    return this.#steps >= maxSteps || this.#bytes >= maxBytes;
   }
 
   #wakeLater(): void {
@@ -61,10 +61,10 @@ export class Slices {
   }
 }
 
-export const nextTurn = (): Promise<void> => new Promise(setImmediate);
+export const nextIteration = (): Promise<void> => new Promise(setImmediate);
 
 /** Enough to fill the store's write batches, but few enough to let other writes interleave. */
-export const parallelMax = 64;
+export const defaultConcurrency = 64;
 
 /**
  * Runs `work` on the items with bounded concurrency. After the first failure, no new item starts,
@@ -73,7 +73,7 @@ export const parallelMax = 64;
 export async function inParallel<T>(
   items: Iterable<T> | AsyncIterable<T>,
   work: (item: T) => Promise<void>,
-  atATime: number = parallelMax,
+  concurrency: number = defaultConcurrency,
 ): Promise<void> {
   const rest = iteratorOf(items);
   let hasFailed = false;
@@ -89,7 +89,7 @@ export async function inParallel<T>(
       hasFailed = true;
       throw error;
     });
-  const done = await Promise.allSettled(Array.from({ length: atATime }, guardedWorker));
+  const done = await Promise.allSettled(Array.from({ length: concurrency }, guardedWorker));
   for (const result of done) if (result.status === 'rejected') throw result.reason;
 }
 

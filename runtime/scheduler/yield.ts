@@ -6,35 +6,35 @@
 import { setImmediate } from 'node:timers';
 
 /** A pass over more bytes than this gets its own event loop iteration. */
-export const largeBytes = 64 * 1024;
+export const largeObjectBytes = 64 * 1024;
 
-interface Waiting {
+interface Waiter {
   readonly bytes: number;
-  readonly go: () => void;
+  readonly resume: () => void;
 }
-const waiting: Waiting[] = [];
+const waiting: Waiter[] = [];
 
 /** Resolves in a later event loop iteration. `bytes` is the size of the work that follows. */
-export const laterTurn = (bytes = largeBytes): Promise<void> =>
-  new Promise((go) => {
-    if (waiting.push({ bytes, go }) === 1) setImmediate(skipTurn);
+export const yieldToEventLoop = (bytes = largeObjectBytes): Promise<void> =>
+  new Promise((resume) => {
+    if (waiting.push({ bytes, resume }) === 1) setImmediate(skipIteration);
   });
 
 /** An immediate scheduled during the poll phase runs in the same iteration, so two are needed. */
-const skipTurn = (): void => {
-  setImmediate(giveTurn);
+const skipIteration = (): void => {
+  setImmediate(resumeWaiters);
 };
 
-function giveTurn(): void {
-  filled = 0;
+function resumeWaiters(): void {
+  usedFraction = 0;
   let bytes = 0;
   for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
     bytes += next.bytes;
-    if (bytes > largeBytes && bytes > next.bytes) break;
+    if (bytes > largeObjectBytes && bytes > next.bytes) break;
     waiting.shift();
-    next.go();
+    next.resume();
   }
-  if (waiting.length > 0) setImmediate(giveTurn);
+  if (waiting.length > 0) setImmediate(resumeWaiters);
 }
 
 let sharedBytes = 0;
@@ -44,42 +44,45 @@ let sharedBytes = 0;
  * iteration's total exceeds `largeObjectBytes`. Large objects are exempt, because they yield
  * separately.
  */
-export function shareTurn(bytes: number): Promise<void> | undefined {
-  if (bytes === 0 || bytes > largeBytes) return undefined;
-  if (sharedBytes === 0) setImmediate(endSharing);
+export function yieldIfOverBudget(bytes: number): Promise<void> | undefined {
+  if (bytes === 0 || bytes > largeObjectBytes) return undefined;
+  if (sharedBytes === 0) setImmediate(resetSharedBytes);
   sharedBytes += bytes;
-  return sharedBytes > largeBytes ? laterTurn(bytes) : undefined;
+  return sharedBytes > largeObjectBytes ? yieldToEventLoop(bytes) : undefined;
 }
 
-const endSharing = (): void => {
+const resetSharedBytes = (): void => {
   sharedBytes = 0;
 };
 
 /** The fraction of the current iteration's budget that has been used. */
-let filled = 0;
+let usedFraction = 0;
 
 /** Charges a fraction of this iteration's budget. Returns true if the budget is exhausted. */
-export function fillTurn(part: number): boolean {
-  if (filled === 0) setImmediate(emptyTurn);
-  filled += part;
-  return filled > 1;
+export function chargeIteration(fraction: number): boolean {
+  if (usedFraction === 0) setImmediate(resetUsedFraction);
+  usedFraction += fraction;
+  return usedFraction > 1;
 }
 
-const emptyTurn = (): void => {
-  filled = 0;
+const resetUsedFraction = (): void => {
+  usedFraction = 0;
 };
 
 /** Incremental work. A step may yield a promise to wait for instead of the next iteration. */
-export type WaitingSteps<T> = Generator<Promise<void> | undefined, T, undefined>;
+export type AsyncIncremental<T> = Generator<Promise<void> | undefined, T, undefined>;
 
 /** Runs each step in its own iteration. Rejects with the signal's reason if the signal aborts. */
-export async function inLaterTurns<T>(steps: WaitingSteps<T>, signal?: AbortSignal): Promise<T> {
+export async function runIncrementally<T>(
+  steps: AsyncIncremental<T>,
+  signal?: AbortSignal,
+): Promise<T> {
   for (;;) {
     signal?.throwIfAborted();
     const step = steps.next();
     if (step.done === true) return step.value;
-    if (step.value === undefined) fillTurn(1);
-    await (step.value ?? laterTurn());
+    if (step.value === undefined) chargeIteration(1);
+    await (step.value ?? yieldToEventLoop());
   }
 }
 
@@ -87,11 +90,11 @@ export async function inLaterTurns<T>(steps: WaitingSteps<T>, signal?: AbortSign
  * Runs the first step synchronously, since it is usually the only one. `waiter.signal` aborts the
  * rest.
  */
-export function nowOrInLaterTurns<T>(
-  steps: WaitingSteps<T>,
+export function runNowOrIncrementally<T>(
+  steps: AsyncIncremental<T>,
   waiter?: { readonly signal: AbortSignal },
 ): T | Promise<T> {
   const first = steps.next();
   if (first.done === true) return first.value;
-  return (first.value ?? laterTurn()).then(() => inLaterTurns(steps, waiter?.signal));
+  return (first.value ?? yieldToEventLoop()).then(() => runIncrementally(steps, waiter?.signal));
 }

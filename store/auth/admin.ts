@@ -6,12 +6,12 @@ import type { Revision } from '../kv.js';
 import type { AuthAdmin, Caller, KeyPermission } from '../member-api.js';
 import type { AuthStore } from './auth-store.js';
 import type { AuthChange, AuthCommand, AuthResult } from './command.js';
-import { callerOfJwt, signToken } from './jwt-tokens.js';
-import { hashPassword, isBcryptHash, isPassword } from './passwords.js';
-import { drawTokenLetters, tokenIndex } from './simple-tokens.js';
+import { verifyJwtCaller, signToken } from './jwt-tokens.js';
+import { hashPassword, isBcryptHash, verifyPassword } from './passwords.js';
+import { generateTokenLetters, tokenIndex } from './simple-tokens.js';
 import type { TokenOption } from './token-option.js';
 
-export interface AuthAdminParts {
+export interface AuthAdminDeps {
   /** Returns the current AuthStore. Installing a snapshot from the leader replaces it. */
   readonly auth: () => AuthStore;
   /** Resolves when the command has been applied, or rejects with the command's error. */
@@ -30,21 +30,21 @@ export interface AuthAdminParts {
  * Limits running and queued bcrypt operations, which are CPU-bound. Further requests fail with
  * 'too-many-requests'.
  */
-const passwordsPendingMax = 64;
+const maxPendingPasswordOps = 64;
 /** Limits how often a login is retried because users or roles changed during the password check. */
-const loginTriesMax = 10;
+const maxLoginAttempts = 10;
 
 export class MemberAuth implements AuthAdmin {
-  readonly #parts: AuthAdminParts;
-  #passwordsPending = 0;
-  #passwordTurn: Promise<unknown> = Promise.resolve();
+  readonly #deps: AuthAdminDeps;
+  #pendingPasswordOps = 0;
+  #passwordQueue: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: AuthAdminParts) {
-    this.#parts = parts;
+  constructor(deps: AuthAdminDeps) {
+    this.#deps = deps;
   }
 
   get isEnabled(): boolean {
-    return this.#parts.auth().isEnabled;
+    return this.#deps.auth().isEnabled;
   }
 
   async status(
@@ -64,27 +64,27 @@ export class MemberAuth implements AuthAdmin {
   }
 
   async authenticate(name: string, password: string): Promise<string> {
-    await this.#parts.confirmRead();
-    for (let tries = 0; tries < loginTriesMax; tries++) {
+    await this.#deps.confirmRead();
+    for (let attempt = 0; attempt < maxLoginAttempts; attempt++) {
       const authRevision = await this.#checkPassword(name, password);
-      const token = await this.#tokenFor(name, authRevision);
+      const token = await this.#issueToken(name, authRevision);
       if (token !== undefined) return token;
     }
     throw new StoreError('auth-old-revision');
   }
 
   async callerOf(token: string): Promise<Caller | undefined> {
-    const { tokens, clock } = this.#parts;
+    const { tokens, clock } = this.#deps;
     if (!this.isEnabled) return undefined;
-    if (tokens.type === 'jwt') return callerOfJwt(tokens, clock, token);
-    let user = this.#parts.auth().userOfToken(token);
+    if (tokens.type === 'jwt') return verifyJwtCaller(tokens, clock, token);
+    let user = this.#deps.auth().userOfToken(token);
     const index = tokenIndex(token);
-    if (user === undefined && index !== undefined && index > this.#parts.appliedIndex()) {
+    if (user === undefined && index !== undefined && index > this.#deps.appliedIndex()) {
       // The token may have been issued by a member that is ahead of this one.
-      await this.#parts.confirmRead();
-      user = this.#parts.auth().userOfToken(token);
+      await this.#deps.confirmRead();
+      user = this.#deps.auth().userOfToken(token);
     }
-    const auth = this.#parts.auth();
+    const auth = this.#deps.auth();
     if (!auth.isEnabled) return undefined;
     if (user === undefined) throw new StoreError('invalid-auth-token');
     return { user, authRevision: auth.revision };
@@ -185,42 +185,42 @@ export class MemberAuth implements AuthAdmin {
   }
 
   async #read(): Promise<AuthStore> {
-    await this.#parts.confirmRead();
-    return this.#parts.auth();
+    await this.#deps.confirmRead();
+    return this.#deps.auth();
   }
 
   async #change(change: AuthChange, caller: Caller | undefined): Promise<Revision> {
     if (change.action === 'add-user') checkNameLength(change.user);
     if (change.action === 'add-role') checkNameLength(change.role);
     const command = { type: 'auth', change, ...(caller && { caller }) } as const;
-    return (await this.#parts.propose(command)).revision;
+    return (await this.#deps.propose(command)).revision;
   }
 
   /** Verifies the password and returns the auth revision at which it was valid. */
   async #checkPassword(name: string, password: string): Promise<number> {
-    const auth = this.#parts.auth();
+    const auth = this.#deps.auth();
     if (!auth.isEnabled) throw new StoreError('auth-not-enabled');
     const user = auth.user(name);
     if (!user) throw new StoreError('auth-failed');
     if (user.options?.noPassword) throw new StoreError('no-password-user');
     const { revision } = auth;
-    if (!(await this.#inTurn(() => isPassword(password, user.password))))
+    if (!(await this.#enqueuePasswordOp(() => verifyPassword(password, user.password))))
       throw new StoreError('auth-failed');
     return revision;
   }
 
   /** Returns undefined if users or roles have changed since the password was verified. */
-  async #tokenFor(user: string, authRevision: number): Promise<string | undefined> {
-    const { tokens, clock, randomBelow } = this.#parts;
+  async #issueToken(user: string, authRevision: number): Promise<string | undefined> {
+    const { tokens, clock, randomBelow } = this.#deps;
     if (tokens.type === 'jwt') {
       // This detects changes applied locally. Any others make the token stale on first use.
-      if (this.#parts.auth().revision !== authRevision) return undefined;
+      if (this.#deps.auth().revision !== authRevision) return undefined;
       return signToken(tokens, clock, user, authRevision);
     }
-    const tokenLetters = drawTokenLetters(randomBelow);
+    const tokenLetters = generateTokenLetters(randomBelow);
     const change = { action: 'authenticate', user, authRevision, tokenLetters } as const;
     try {
-      return (await this.#parts.propose({ type: 'auth', change })).token;
+      return (await this.#deps.propose({ type: 'auth', change })).token;
     } catch (error) {
       if (error instanceof StoreError && error.code === 'auth-old-revision') return undefined;
       throw error;
@@ -236,7 +236,7 @@ export class MemberAuth implements AuthAdmin {
     hashedPassword: string | undefined,
   ): Promise<Uint8Array | undefined> {
     if (password !== undefined) {
-      return this.#inTurn(() => hashPassword(password, this.#parts.bcryptCost));
+      return this.#enqueuePasswordOp(() => hashPassword(password, this.#deps.bcryptCost));
     }
     if (hashedPassword === undefined) return undefined;
     const hashed = Buffer.from(hashedPassword, 'base64');
@@ -245,19 +245,20 @@ export class MemberAuth implements AuthAdmin {
   }
 
   /** Runs bcrypt operations one at a time, because two at once would each take twice as long. */
-  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#passwordsPending >= passwordsPendingMax) throw new StoreError('too-many-requests');
-    this.#passwordsPending++;
-    const before = this.#passwordTurn;
+  async #enqueuePasswordOp<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#pendingPasswordOps >= maxPendingPasswordOps)
+      throw new StoreError('too-many-requests');
+    this.#pendingPasswordOps++;
+    const before = this.#passwordQueue;
     const done = (async () => {
       await before;
       return work();
     })();
-    this.#passwordTurn = done.catch(() => undefined);
+    this.#passwordQueue = done.catch(() => undefined);
     try {
       return await done;
     } finally {
-      this.#passwordsPending--;
+      this.#pendingPasswordOps--;
     }
   }
 }

@@ -4,46 +4,46 @@ import assert from 'node:assert/strict';
 import { StoreError } from '../errors.js';
 import type { KeyRange } from '../kv.js';
 import type { KeyPermission } from '../member-api.js';
-import { compareNames, hasRootRole, rootName, type Accounts } from './users-and-roles.js';
+import { compareNames, hasRootRole, rootName, type UsersAndRoles } from './users-and-roles.js';
 import type { AuthChange } from './command.js';
 
-export type AccountChange = Exclude<AuthChange, { readonly action: 'authenticate' }>;
+export type UserOrRoleChange = Exclude<AuthChange, { readonly action: 'authenticate' }>;
 
 const noPassword = new Uint8Array(0);
 
 /** @throws StoreError if the change is rejected. */
-export function changeAccounts(accounts: Accounts, change: AccountChange): void {
-  const hasChanged = run(accounts, change);
-  if (hasChanged && change.action !== 'enable') accounts.raiseRevision();
+export function applyAuthChange(registry: UsersAndRoles, change: UserOrRoleChange): void {
+  const hasChanged = applyAction(registry, change);
+  if (hasChanged && change.action !== 'enable') registry.incrementRevision();
 }
 
 /** Returns false if the change is a no-op. */
-function run(accounts: Accounts, change: AccountChange): boolean {
+function applyAction(registry: UsersAndRoles, change: UserOrRoleChange): boolean {
   switch (change.action) {
     case 'enable':
-      return enable(accounts);
+      return enable(registry);
     case 'disable':
-      if (!accounts.isEnabled) return false;
-      accounts.setEnabled(false);
+      if (!registry.isEnabled) return false;
+      registry.setEnabled(false);
       return true;
     case 'add-user':
-      return addUser(accounts, change.user, change.password);
+      return addUser(registry, change.user, change.password);
     case 'delete-user':
-      return deleteUser(accounts, change.user);
+      return deleteUser(registry, change.user);
     case 'change-password':
-      return changePassword(accounts, change.user, change.password);
+      return changePassword(registry, change.user, change.password);
     case 'grant-role':
-      return grantRole(accounts, change.user, change.role);
+      return grantRole(registry, change.user, change.role);
     case 'revoke-role':
-      return revokeRole(accounts, change.user, change.role);
+      return revokeRole(registry, change.user, change.role);
     case 'add-role':
-      return addRole(accounts, change.role);
+      return addRole(registry, change.role);
     case 'delete-role':
-      return deleteRole(accounts, change.role);
+      return deleteRole(registry, change.role);
     case 'grant-permission':
-      return grantPermission(accounts, change.role, change.permission);
+      return grantPermission(registry, change.role, change.permission);
     case 'revoke-permission':
-      return revokePermission(accounts, change.role, change);
+      return revokePermission(registry, change.role, change);
     default:
       // A log entry written by a newer version may contain an unknown action.
       change satisfies never;
@@ -51,77 +51,81 @@ function run(accounts: Accounts, change: AccountChange): boolean {
   }
 }
 
-function enable(accounts: Accounts): boolean {
-  if (accounts.isEnabled) return false;
-  const root = accounts.user(rootName);
+function enable(registry: UsersAndRoles): boolean {
+  if (registry.isEnabled) return false;
+  const root = registry.user(rootName);
   if (!root) throw new StoreError('root-user-missing');
   if (!hasRootRole(root)) throw new StoreError('root-role-missing');
-  accounts.setEnabled(true);
+  registry.setEnabled(true);
   return true;
 }
 
-function addUser(accounts: Accounts, name: string, password: Uint8Array | undefined): boolean {
+function addUser(registry: UsersAndRoles, name: string, password: Uint8Array | undefined): boolean {
   if (name === '') throw new StoreError('user-empty');
-  if (accounts.user(name)) throw new StoreError('user-exists');
+  if (registry.user(name)) throw new StoreError('user-exists');
   const options = { noPassword: password === undefined };
-  accounts.putUser({ name, password: password ?? noPassword, roles: [], options });
+  registry.putUser({ name, password: password ?? noPassword, roles: [], options });
   return true;
 }
 
-function deleteUser(accounts: Accounts, name: string): boolean {
-  if (accounts.isEnabled && name === rootName) throw new StoreError('invalid-auth-management');
-  accounts.knownUser(name);
-  accounts.removeUser(name);
+function deleteUser(registry: UsersAndRoles, name: string): boolean {
+  if (registry.isEnabled && name === rootName) throw new StoreError('invalid-auth-management');
+  registry.requireUser(name);
+  registry.removeUser(name);
   return true;
 }
 
 /** A user created with `noPassword` remains without a password. */
-function changePassword(accounts: Accounts, name: string, password: Uint8Array): boolean {
-  const user = accounts.knownUser(name);
-  accounts.putUser({ ...user, password: user.options?.noPassword ? noPassword : password });
+function changePassword(registry: UsersAndRoles, name: string, password: Uint8Array): boolean {
+  const user = registry.requireUser(name);
+  registry.putUser({ ...user, password: user.options?.noPassword ? noPassword : password });
   return true;
 }
 
 /** The root role can be granted even if it was never created. */
-function grantRole(accounts: Accounts, name: string, role: string): boolean {
-  const user = accounts.knownUser(name);
-  if (role !== rootName) accounts.knownRole(role);
+function grantRole(registry: UsersAndRoles, name: string, role: string): boolean {
+  const user = registry.requireUser(name);
+  if (role !== rootName) registry.requireRole(role);
   if (user.roles.includes(role)) return false;
-  accounts.putUser({ ...user, roles: [...user.roles, role].sort(compareNames) });
+  registry.putUser({ ...user, roles: [...user.roles, role].sort(compareNames) });
   return true;
 }
 
-function revokeRole(accounts: Accounts, name: string, role: string): boolean {
-  if (accounts.isEnabled && name === rootName && role === rootName)
+function revokeRole(registry: UsersAndRoles, name: string, role: string): boolean {
+  if (registry.isEnabled && name === rootName && role === rootName)
     throw new StoreError('invalid-auth-management');
-  const user = accounts.knownUser(name);
+  const user = registry.requireUser(name);
   if (!user.roles.includes(role)) throw new StoreError('role-not-granted');
-  accounts.putUser({ ...user, roles: user.roles.filter((other) => other !== role) });
+  registry.putUser({ ...user, roles: user.roles.filter((other) => other !== role) });
   return true;
 }
 
-function addRole(accounts: Accounts, name: string): boolean {
+function addRole(registry: UsersAndRoles, name: string): boolean {
   if (name === '') throw new StoreError('role-empty');
-  if (accounts.role(name)) throw new StoreError('role-exists');
-  accounts.putRole(name, []);
+  if (registry.role(name)) throw new StoreError('role-exists');
+  registry.putRole(name, []);
   return true;
 }
 
-function deleteRole(accounts: Accounts, name: string): boolean {
-  if (accounts.isEnabled && name === rootName) throw new StoreError('invalid-auth-management');
-  accounts.knownRole(name);
-  accounts.removeRole(name);
-  for (const userName of accounts.userNames()) {
-    const user = accounts.knownUser(userName);
+function deleteRole(registry: UsersAndRoles, name: string): boolean {
+  if (registry.isEnabled && name === rootName) throw new StoreError('invalid-auth-management');
+  registry.requireRole(name);
+  registry.removeRole(name);
+  for (const userName of registry.userNames()) {
+    const user = registry.requireUser(userName);
     if (!user.roles.includes(name)) continue;
-    accounts.putUser({ ...user, roles: user.roles.filter((other) => other !== name) });
+    registry.putUser({ ...user, roles: user.roles.filter((other) => other !== name) });
   }
   return true;
 }
 
-function grantPermission(accounts: Accounts, role: string, permission: KeyPermission): boolean {
+function grantPermission(
+  registry: UsersAndRoles,
+  role: string,
+  permission: KeyPermission,
+): boolean {
   if (!isValidRange(permission)) throw new StoreError('invalid-auth-management');
-  const permissions = accounts.knownRole(role);
+  const permissions = registry.requireRole(role);
   const { type, key, end } = permission;
   const granted = { type, key, ...(end && end.length > 0 && { end }) };
   const at = permissions.findIndex((other) => isSameRange(other, permission));
@@ -130,15 +134,15 @@ function grantPermission(accounts: Accounts, role: string, permission: KeyPermis
     at >= 0
       ? permissions.with(at, granted)
       : [...permissions, granted].sort((a, b) => Buffer.compare(a.key, b.key));
-  accounts.putRole(role, changed);
+  registry.putRole(role, changed);
   return true;
 }
 
-function revokePermission(accounts: Accounts, role: string, range: KeyRange): boolean {
-  const permissions = accounts.knownRole(role);
+function revokePermission(registry: UsersAndRoles, role: string, range: KeyRange): boolean {
+  const permissions = registry.requireRole(role);
   const rest = permissions.filter((permission) => !isSameRange(permission, range));
   if (rest.length === permissions.length) throw new StoreError('permission-not-granted');
-  accounts.putRole(role, rest);
+  registry.putRole(role, rest);
   return true;
 }
 

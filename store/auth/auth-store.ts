@@ -4,13 +4,13 @@
 import { StoreError } from '../errors.js';
 import type { KeyRange } from '../kv.js';
 import type { Caller, KeyPermission } from '../member-api.js';
-import type { Tables } from '../backend/backend.js';
+import type { Backend } from '../backend/backend.js';
 import type { WriteBuffer } from '../backend/write-buffer.js';
-import { changeAccounts, type AccountChange } from './apply-auth-change.js';
-import { Accounts, hasRootRole, rootName } from './users-and-roles.js';
+import { applyAuthChange, type UserOrRoleChange } from './apply-auth-change.js';
+import { UsersAndRoles, hasRootRole, rootName } from './users-and-roles.js';
 import type { AuthChange, AuthResult } from './command.js';
 import { isAllowed, mergePermissions, type Access, type MergedPermissions } from './permissions.js';
-import type { UserRow } from './codec.js';
+import type { StoredUser } from './codec.js';
 import type { SimpleTokens } from './simple-tokens.js';
 
 /** The permission that etcd reports for the root role, regardless of what is stored. */
@@ -21,40 +21,40 @@ const rootPermission: KeyPermission = {
 };
 
 export class AuthStore {
-  readonly #accounts: Accounts;
+  readonly #usersAndRoles: UsersAndRoles;
   readonly #tokens: SimpleTokens;
   /** Caches merged permissions by user name. It is cleared on every change. */
-  readonly #merged = new Map<string, MergedPermissions>();
+  readonly #permissionCache = new Map<string, MergedPermissions>();
 
-  constructor(tables: Tables, buffer: WriteBuffer, tokens: SimpleTokens) {
-    this.#accounts = new Accounts(tables, buffer);
+  constructor(backend: Backend, buffer: WriteBuffer, tokens: SimpleTokens) {
+    this.#usersAndRoles = new UsersAndRoles(backend, buffer);
     this.#tokens = tokens;
   }
 
   get isEnabled(): boolean {
-    return this.#accounts.isEnabled;
+    return this.#usersAndRoles.isEnabled;
   }
 
   /** The auth revision. It starts at 1 and increases with every change except `enable`. */
   get revision(): number {
-    return this.#accounts.revision;
+    return this.#usersAndRoles.revision;
   }
 
-  user(name: string): UserRow | undefined {
-    return this.#accounts.user(name);
+  user(name: string): StoredUser | undefined {
+    return this.#usersAndRoles.user(name);
   }
 
   userNames(): readonly string[] {
-    return this.#accounts.userNames();
+    return this.#usersAndRoles.userNames();
   }
 
   roleNames(): readonly string[] {
-    return this.#accounts.roleNames();
+    return this.#usersAndRoles.roleNames();
   }
 
   /** @throws StoreError 'role-not-found', also for the root role if it was never created. */
   rolePermissions(role: string): readonly KeyPermission[] {
-    const permissions = this.#accounts.knownRole(role);
+    const permissions = this.#usersAndRoles.requireRole(role);
     return role === rootName ? [rootPermission] : permissions;
   }
 
@@ -70,7 +70,7 @@ export class AuthStore {
   checkAdmin(caller: Caller | undefined): void {
     if (caller === undefined || !this.isEnabled) return;
     if (caller.user === '') throw new StoreError('user-empty');
-    if (!hasRootRole(this.#accounts.knownUser(caller.user)))
+    if (!hasRootRole(this.#usersAndRoles.requireUser(caller.user)))
       throw new StoreError('permission-denied');
   }
 
@@ -79,12 +79,12 @@ export class AuthStore {
    * @throws StoreError 'user-empty', 'auth-old-revision' or 'permission-denied'.
    */
   checkLogin(caller: Caller | undefined): void {
-    this.#loginOf(caller);
+    this.#resolveUser(caller);
   }
 
   /** Requires permission on the whole range. Throws the same errors as `checkLogin`. */
   checkAccess(caller: Caller | undefined, access: Access, range: KeyRange): void {
-    const user = this.#loginOf(caller);
+    const user = this.#resolveUser(caller);
     if (user === undefined || hasRootRole(user)) return;
     if (!isAllowed(this.#permissionsOf(user), access, range))
       throw new StoreError('permission-denied');
@@ -100,43 +100,43 @@ export class AuthStore {
       return { type: 'auth', token: this.#login(change, index) };
     }
     this.checkAdmin(caller);
-    changeAccounts(this.#accounts, change);
-    this.#merged.clear();
-    this.#dropTokens(change);
+    applyAuthChange(this.#usersAndRoles, change);
+    this.#permissionCache.clear();
+    this.#invalidateTokens(change);
     return { type: 'auth' };
   }
 
   #login(change: AuthChange & { readonly action: 'authenticate' }, index: number): string {
     if (!this.isEnabled) throw new StoreError('auth-not-enabled');
-    const user = this.#accounts.user(change.user);
+    const user = this.#usersAndRoles.user(change.user);
     if (!user || user.options?.noPassword) throw new StoreError('auth-failed');
     if (change.authRevision !== this.revision) throw new StoreError('auth-old-revision');
     return this.#tokens.assign(change.user, change.tokenLetters, index);
   }
 
-  #dropTokens(change: AccountChange): void {
+  #invalidateTokens(change: UserOrRoleChange): void {
     if (change.action === 'disable') this.#tokens.clear();
     else if (change.action === 'delete-user' || change.action === 'change-password')
       this.#tokens.dropUser(change.user);
   }
 
   /** Returns the caller's user, or undefined if the caller is trusted or auth is disabled. */
-  #loginOf(caller: Caller | undefined): UserRow | undefined {
+  #resolveUser(caller: Caller | undefined): StoredUser | undefined {
     if (caller === undefined || !this.isEnabled) return undefined;
     if (caller.user === '') throw new StoreError('user-empty');
     if (caller.authRevision !== 0 && caller.authRevision < this.revision)
       throw new StoreError('auth-old-revision');
-    const user = this.#accounts.user(caller.user);
+    const user = this.#usersAndRoles.user(caller.user);
     if (!user) throw new StoreError('permission-denied');
     return user;
   }
 
-  #permissionsOf(user: UserRow): MergedPermissions {
-    let merged = this.#merged.get(user.name);
+  #permissionsOf(user: StoredUser): MergedPermissions {
+    let merged = this.#permissionCache.get(user.name);
     if (!merged) {
       // In data from old etcd versions, a user can refer to a deleted role.
-      merged = mergePermissions(user.roles.flatMap((role) => this.#accounts.role(role) ?? []));
-      this.#merged.set(user.name, merged);
+      merged = mergePermissions(user.roles.flatMap((role) => this.#usersAndRoles.role(role) ?? []));
+      this.#permissionCache.set(user.name, merged);
     }
     return merged;
   }

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import type { KeyPermission } from '../member-api.js';
 
-export interface UserRow {
+export interface StoredUser {
   readonly name: string;
   /** A bcrypt hash. If it is empty, no password matches. */
   readonly password: Uint8Array;
@@ -14,7 +14,7 @@ export interface UserRow {
   readonly options?: { readonly noPassword: boolean };
 }
 
-export interface RoleRow {
+export interface StoredRole {
   readonly name: string;
   /** Sorted by key. */
   readonly permissions: readonly KeyPermission[];
@@ -27,8 +27,11 @@ const roleTag = { name: 0x0a, permission: 0x12 } as const;
 const permissionTag = { type: 0x08, key: 0x12, end: 0x1a } as const;
 const permissionTypes = ['read', 'write', 'readwrite'] as const;
 
-export function encodeUser({ name, password, roles, options }: UserRow): Uint8Array {
-  const parts = [field(userTag.name, Buffer.from(name)), field(userTag.password, password)];
+export function encodeUser({ name, password, roles, options }: StoredUser): Uint8Array {
+  const parts = [
+    encodeField(userTag.name, Buffer.from(name)),
+    encodeField(userTag.password, password),
+  ];
   for (const role of roles) parts.push(lengthDelimited(userTag.role, Buffer.from(role)));
   if (options) {
     const flag = options.noPassword ? [optionsTag.noPassword, 1] : [];
@@ -37,16 +40,16 @@ export function encodeUser({ name, password, roles, options }: UserRow): Uint8Ar
   return Buffer.concat(parts);
 }
 
-export function decodeUser(bytes: Uint8Array): UserRow {
+export function decodeUser(bytes: Uint8Array): StoredUser {
   let name = '';
   let password: Uint8Array = new Uint8Array(0);
   const roles: string[] = [];
-  let options: UserRow['options'];
+  let options: StoredUser['options'];
   readFields(bytes, (tag, value) => {
-    if (tag === userTag.name) name = textOf(value);
-    else if (tag === userTag.password) password = Uint8Array.from(bytesOf(value));
-    else if (tag === userTag.role) roles.push(textOf(value));
-    else if (tag === userTag.options) options = decodeOptions(bytesOf(value));
+    if (tag === userTag.name) name = asString(value);
+    else if (tag === userTag.password) password = Uint8Array.from(asBytes(value));
+    else if (tag === userTag.role) roles.push(asString(value));
+    else if (tag === userTag.options) options = decodeOptions(asBytes(value));
     else assert.fail('unknown field in a User row');
   });
   return { name, password, roles, ...(options && { options }) };
@@ -61,26 +64,26 @@ function decodeOptions(bytes: Uint8Array): { noPassword: boolean } {
   return { noPassword };
 }
 
-export function encodeRole({ name, permissions }: RoleRow): Uint8Array {
-  const parts = [field(roleTag.name, Buffer.from(name))];
+export function encodeRole({ name, permissions }: StoredRole): Uint8Array {
+  const parts = [encodeField(roleTag.name, Buffer.from(name))];
   for (const { type, key, end } of permissions) {
     const number = permissionTypes.indexOf(type);
     const inner = [
       Uint8Array.from(number === 0 ? [] : [permissionTag.type, number]),
-      field(permissionTag.key, key),
-      field(permissionTag.end, end ?? new Uint8Array(0)),
+      encodeField(permissionTag.key, key),
+      encodeField(permissionTag.end, end ?? new Uint8Array(0)),
     ];
     parts.push(lengthDelimited(roleTag.permission, Buffer.concat(inner)));
   }
   return Buffer.concat(parts);
 }
 
-export function decodeRole(bytes: Uint8Array): RoleRow {
+export function decodeRole(bytes: Uint8Array): StoredRole {
   let name = '';
   const permissions: KeyPermission[] = [];
   readFields(bytes, (tag, value) => {
-    if (tag === roleTag.name) name = textOf(value);
-    else if (tag === roleTag.permission) permissions.push(decodePermission(bytesOf(value)));
+    if (tag === roleTag.name) name = asString(value);
+    else if (tag === roleTag.permission) permissions.push(decodePermission(asBytes(value)));
     else assert.fail('unknown field in a Role row');
   });
   return { name, permissions };
@@ -92,8 +95,8 @@ function decodePermission(bytes: Uint8Array): KeyPermission {
   let end: Uint8Array | undefined;
   readFields(bytes, (tag, value) => {
     if (tag === permissionTag.type) type = permissionTypes[Number(value)];
-    else if (tag === permissionTag.key) key = Uint8Array.from(bytesOf(value));
-    else if (tag === permissionTag.end) end = Uint8Array.from(bytesOf(value));
+    else if (tag === permissionTag.key) key = Uint8Array.from(asBytes(value));
+    else if (tag === permissionTag.end) end = Uint8Array.from(asBytes(value));
     else assert.fail('unknown field in a Permission');
   });
   assert(type, 'unknown type of a Permission');
@@ -101,48 +104,48 @@ function decodePermission(bytes: Uint8Array): KeyPermission {
 }
 
 /** Encodes a length-delimited field, or nothing if it is empty. */
-function field(tag: number, bytes: Uint8Array): Uint8Array {
+function encodeField(tag: number, bytes: Uint8Array): Uint8Array {
   return bytes.length === 0 ? bytes : lengthDelimited(tag, bytes);
 }
 
 function lengthDelimited(tag: number, bytes: Uint8Array): Uint8Array {
-  const head = [tag];
+  const header = [tag];
   let rest = bytes.length;
-  for (; rest >= 0x80; rest >>>= 7) head.push((rest & 0x7f) | 0x80);
-  head.push(rest);
-  return Buffer.concat([Uint8Array.from(head), bytes]);
+  for (; rest >= 0x80; rest >>>= 7) header.push((rest & 0x7f) | 0x80);
+  header.push(rest);
+  return Buffer.concat([Uint8Array.from(header), bytes]);
 }
 
 /** Calls `visit` for each protobuf field. All integers in these messages are below 2^31. */
 function readFields(bytes: Uint8Array, visit: (tag: number, value: number | Uint8Array) => void) {
-  let at = 0;
+  let offset = 0;
   const varint = (): number => {
     let value = 0;
     for (let shift = 0; ; shift += 7) {
-      const byte = bytes[at++];
+      const byte = bytes[offset++];
       assert(byte !== undefined && shift < 35, 'row ends early');
       value += (byte & 0x7f) * 2 ** shift;
       if (byte < 0x80) return value;
     }
   };
-  while (at < bytes.length) {
+  while (offset < bytes.length) {
     const tag = varint();
     const number = varint();
     if ((tag & 7) === 0) {
       visit(tag, number);
       continue;
     }
-    assert((tag & 7) === 2 && at + number <= bytes.length, 'row ends early');
-    visit(tag, bytes.subarray(at, at + number));
-    at += number;
+    assert((tag & 7) === 2 && offset + number <= bytes.length, 'row ends early');
+    visit(tag, bytes.subarray(offset, offset + number));
+    offset += number;
   }
 }
 
-function bytesOf(value: number | Uint8Array): Uint8Array {
+function asBytes(value: number | Uint8Array): Uint8Array {
   assert(typeof value !== 'number', 'bytes expected in a row');
   return value;
 }
 
-function textOf(value: number | Uint8Array): string {
-  return Buffer.from(bytesOf(value)).toString();
+function asString(value: number | Uint8Array): string {
+  return Buffer.from(asBytes(value)).toString();
 }

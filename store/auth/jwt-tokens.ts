@@ -22,7 +22,11 @@ export async function signToken(
 }
 
 /** @throws StoreError 'invalid-auth-token'. */
-export async function callerOfJwt(option: JwtOption, clock: Clock, token: string): Promise<Caller> {
+export async function verifyJwtCaller(
+  option: JwtOption,
+  clock: Clock,
+  token: string,
+): Promise<Caller> {
   try {
     const { payload } = await jwtVerify(token, option.verifyKey, {
       algorithms: [option.algorithm],

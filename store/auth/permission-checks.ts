@@ -6,54 +6,62 @@
 // failure. An operation without a caller is trusted.
 import type { DeleteOp, Op, PutOp, RangeQuery, Txn } from '../kv.js';
 import type { Caller } from '../member-api.js';
-import { keyBytes } from '../backend/sorted-map.js';
+import { stringToKey } from '../backend/sorted-map.js';
 import type { AuthStore } from './auth-store.js';
 
 /** Returns a lease's keys as latin1 strings (see sorted-map.ts), or none if it does not exist. */
 export type LeaseKeys = (lease: bigint) => readonly string[];
 
-export interface AccessParts {
+export interface PermissionCheckDeps {
   readonly auth: AuthStore;
   readonly keysOfLease: LeaseKeys;
 }
 
-export function checkRange({ auth }: AccessParts, caller: Caller | undefined, query: RangeQuery) {
+export function checkRange(
+  { auth }: PermissionCheckDeps,
+  caller: Caller | undefined,
+  query: RangeQuery,
+) {
   auth.checkAccess(caller, 'read', query);
 }
 
 /** Checks both branches, regardless of which one would run, including nested transactions. */
-export function checkTxnAccess(parts: AccessParts, caller: Caller | undefined, txn: Txn): void {
-  if (caller === undefined || !parts.auth.isEnabled) return;
+export function checkTxnAccess(
+  deps: PermissionCheckDeps,
+  caller: Caller | undefined,
+  txn: Txn,
+): void {
+  if (caller === undefined || !deps.auth.isEnabled) return;
   // An empty transaction touches no key, but still requires an authenticated user.
-  parts.auth.checkLogin(caller);
-  for (const compare of txn.compare) parts.auth.checkAccess(caller, 'read', compare);
-  for (const op of txn.success) checkOp(parts, caller, op);
-  for (const op of txn.failure) checkOp(parts, caller, op);
+  deps.auth.checkLogin(caller);
+  for (const compare of txn.compare) deps.auth.checkAccess(caller, 'read', compare);
+  for (const op of txn.success) checkOp(deps, caller, op);
+  for (const op of txn.failure) checkOp(deps, caller, op);
 }
 
-function checkOp(parts: AccessParts, caller: Caller, op: Op): void {
+function checkOp(deps: PermissionCheckDeps, caller: Caller, op: Op): void {
   switch (op.type) {
     case 'range':
-      checkRange(parts, caller, op);
+      checkRange(deps, caller, op);
       return;
     case 'put':
-      checkPut(parts, caller, op);
+      checkPut(deps, caller, op);
       return;
     case 'delete':
-      checkDelete(parts, caller, op);
+      checkDelete(deps, caller, op);
       return;
     case 'txn':
-      checkTxnAccess(parts, caller, op.txn);
+      checkTxnAccess(deps, caller, op.txn);
   }
 }
 
-function checkPut(parts: AccessParts, caller: Caller, { key, lease, prevKv }: PutOp): void {
-  parts.auth.checkAccess(caller, 'write', { key });
-  if (lease !== undefined && lease !== 0n) checkLeaseWrite(parts, caller, lease);
-  if (prevKv) parts.auth.checkAccess(caller, 'read', { key });
+function checkPut(deps: PermissionCheckDeps, caller: Caller, { key, lease, prevKv }: PutOp): void {
+  deps.auth.checkAccess(caller, 'write', { key });
+  if (lease !== undefined && lease !== 0n) checkLeaseWrite(deps, caller, lease);
+  if (prevKv) deps.auth.checkAccess(caller, 'read', { key });
 }
 
-function checkDelete({ auth }: AccessParts, caller: Caller, op: DeleteOp): void {
+function checkDelete({ auth }: PermissionCheckDeps, caller: Caller, op: DeleteOp): void {
   auth.checkAccess(caller, 'write', op);
   if (op.prevKv) auth.checkAccess(caller, 'read', op);
 }
@@ -63,29 +71,29 @@ function checkDelete({ auth }: AccessParts, caller: Caller, op: DeleteOp): void 
  * keys, because they are deleted with the lease.
  */
 export function checkLeaseWrite(
-  parts: AccessParts,
+  deps: PermissionCheckDeps,
   caller: Caller | undefined,
   lease: bigint,
 ): void {
-  checkLeaseKeys(parts, caller, lease, 'write');
+  checkLeaseKeys(deps, caller, lease, 'write');
 }
 
 /** Listing a lease's keys requires read permission on all of them. */
 export function checkLeaseRead(
-  parts: AccessParts,
+  deps: PermissionCheckDeps,
   caller: Caller | undefined,
   lease: bigint,
 ): void {
-  checkLeaseKeys(parts, caller, lease, 'read');
+  checkLeaseKeys(deps, caller, lease, 'read');
 }
 
 function checkLeaseKeys(
-  { auth, keysOfLease }: AccessParts,
+  { auth, keysOfLease }: PermissionCheckDeps,
   caller: Caller | undefined,
   lease: bigint,
   access: 'read' | 'write',
 ): void {
   if (caller === undefined || !auth.isEnabled) return;
   auth.checkLogin(caller);
-  for (const key of keysOfLease(lease)) auth.checkAccess(caller, access, { key: keyBytes(key) });
+  for (const key of keysOfLease(lease)) auth.checkAccess(caller, access, { key: stringToKey(key) });
 }

@@ -2,22 +2,22 @@
 // overlap nor touch, so a request is allowed exactly when a single range contains all of it.
 import type { KeyRange } from '../kv.js';
 import type { KeyPermission } from '../member-api.js';
-import { compareText, textRange, type TextRange } from '../backend/sorted-map.js';
+import { compareKeys, toStringRange, type StringRange } from '../backend/sorted-map.js';
 
 export type Access = 'read' | 'write';
 
 export interface MergedPermissions {
-  readonly read: readonly TextRange[];
-  readonly write: readonly TextRange[];
+  readonly read: readonly StringRange[];
+  readonly write: readonly StringRange[];
 }
 
 export function mergePermissions(permissions: readonly KeyPermission[]): MergedPermissions {
-  const rangesFor = (access: Access): readonly TextRange[] =>
+  const rangesFor = (access: Access): readonly StringRange[] =>
     mergeRanges(
       permissions
         // Old etcd versions stored permissions with an empty key. They grant nothing.
         .filter(({ type, key }) => key.length > 0 && (type === access || type === 'readwrite'))
-        .map(({ key, end }) => textRange(key, end)),
+        .map(({ key, end }) => toStringRange(key, end)),
     );
   return { read: rangesFor('read'), write: rangesFor('write') };
 }
@@ -28,7 +28,7 @@ export function isAllowed(
   access: Access,
   range: KeyRange,
 ): boolean {
-  const { start, end } = textRange(range.key, range.end);
+  const { start, end } = toStringRange(range.key, range.end);
   if (end !== undefined && end <= start) return false;
   const ranges = permissions[access];
   let low = 0;
@@ -44,9 +44,9 @@ export function isAllowed(
   return last.end === undefined || (end !== undefined && end <= last.end);
 }
 
-function mergeRanges(ranges: readonly TextRange[]): readonly TextRange[] {
-  const merged: TextRange[] = [];
-  for (const range of ranges.toSorted((a, b) => compareText(a.start, b.start))) {
+function mergeRanges(ranges: readonly StringRange[]): readonly StringRange[] {
+  const merged: StringRange[] = [];
+  for (const range of ranges.toSorted((a, b) => compareKeys(a.start, b.start))) {
     if (range.end !== undefined && range.end <= range.start) continue;
     const last = merged.at(-1);
     if (last === undefined || (last.end !== undefined && last.end < range.start)) {

@@ -4,11 +4,11 @@
 import type { Clock } from '../../runtime/clock.js';
 
 /** The default of etcd's --auth-token-ttl. */
-export const simpleTokenTtlMsDefault = 300_000;
+export const defaultSimpleTokenTtlMs = 300_000;
 const tokenLettersLength = 16;
 const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 /** Beyond this limit, the least recently used token is evicted and its user must log in again. */
-const tokensMax = 100_000;
+const maxTokens = 100_000;
 
 interface Session {
   readonly user: string;
@@ -35,7 +35,7 @@ export class SimpleTokens {
     this.#dropExpired();
     const token = `${tokenLetters}.${index}`;
     this.#sessions.set(token, { user, expiresAtMs: this.#clock.monotonic() + this.#ttlMs });
-    if (this.#sessions.size > tokensMax) {
+    if (this.#sessions.size > maxTokens) {
       for (const oldest of this.#sessions.keys()) {
         this.#sessions.delete(oldest);
         break;
@@ -76,10 +76,11 @@ export class SimpleTokens {
 }
 
 /** `randomBelow` must be cryptographically secure, because the letters are the token's secret. */
-export function drawTokenLetters(randomBelow: (bound: number) => number): string {
-  let text = '';
-  for (let i = 0; i < tokenLettersLength; i++) text += letters.charAt(randomBelow(letters.length));
-  return text;
+export function generateTokenLetters(randomBelow: (bound: number) => number): string {
+  let prefix = '';
+  for (let i = 0; i < tokenLettersLength; i++)
+    prefix += letters.charAt(randomBelow(letters.length));
+  return prefix;
 }
 
 /** Returns the log index in a simple token, or undefined if the token is malformed. */

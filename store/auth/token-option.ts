@@ -14,7 +14,7 @@ export interface JwtOption {
 
 export type TokenOption = { readonly type: 'simple' } | JwtOption;
 
-const jwtTtlMsDefault = 5 * 60_000;
+const defaultJwtTtlMs = 5 * 60_000;
 const keyTypes: Readonly<Record<string, string>> = {
   RS256: 'rsa',
   RS384: 'rsa',
@@ -36,15 +36,15 @@ const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h
  * Parses the flag value and reads the key files synchronously.
  * @throws Error if the value or the keys are invalid.
  */
-export function parseTokenOption(text: string): TokenOption {
-  const [type, ...pairs] = text.split(',');
-  if (type !== 'simple' && type !== 'jwt') throw wrong(`unknown kind of token: ${type ?? ''}`);
+export function parseTokenOption(input: string): TokenOption {
+  const [type, ...pairs] = input.split(',');
+  if (type !== 'simple' && type !== 'jwt') throw flagError(`unknown kind of token: ${type ?? ''}`);
   const values = new Map<string, string>();
   for (const pair of pairs) {
     const [name = '', value, ...more] = pair.split('=');
     if (value === undefined || more.length > 0)
-      throw wrong(`${pair} is not of the form name=value`);
-    if (values.has(name)) throw wrong(`${name} is given twice`);
+      throw flagError(`${pair} is not of the form name=value`);
+    if (values.has(name)) throw flagError(`${name} is given twice`);
     values.set(name, value);
   }
   // etcd ignores any settings that follow `simple`.
@@ -54,14 +54,14 @@ export function parseTokenOption(text: string): TokenOption {
 function parseJwt(values: ReadonlyMap<string, string>): JwtOption {
   for (const name of values.keys()) {
     if (!['sign-method', 'pub-key', 'priv-key', 'ttl'].includes(name))
-      throw wrong(`unknown setting ${name}`);
+      throw flagError(`unknown setting ${name}`);
   }
   const algorithm = values.get('sign-method') ?? '';
   const keyType = keyTypes[algorithm];
-  if (keyType === undefined) throw wrong(`unknown sign-method ${algorithm}`);
+  if (keyType === undefined) throw flagError(`unknown sign-method ${algorithm}`);
   const ttl = values.get('ttl');
   const keys = readKeys(keyType, values.get('pub-key'), values.get('priv-key'));
-  return { type: 'jwt', algorithm, ...keys, ttlMs: ttl ? parseSpan(ttl) : jwtTtlMsDefault };
+  return { type: 'jwt', algorithm, ...keys, ttlMs: ttl ? parseTtl(ttl) : defaultJwtTtlMs };
 }
 
 function readKeys(
@@ -70,30 +70,32 @@ function readKeys(
   privateFile: string | undefined,
 ): { readonly signKey?: KeyObject; readonly verifyKey: KeyObject } {
   if (keyType === 'secret') {
-    if (!privateFile) throw wrong('priv-key is missing');
+    if (!privateFile) throw flagError('priv-key is missing');
     const secret = createSecretKey(readFileSync(privateFile));
     return { signKey: secret, verifyKey: secret };
   }
   const signKey = privateFile ? createPrivateKey(readFileSync(privateFile)) : undefined;
-  const given = publicFile ? createPublicKey(readFileSync(publicFile)) : undefined;
-  const own = signKey && createPublicKey(signKey);
-  const verifyKey = given ?? own;
-  if (!verifyKey) throw wrong('pub-key and priv-key are missing');
-  if (given && own && !given.equals(own)) throw wrong('pub-key and priv-key do not match');
-  if (verifyKey.asymmetricKeyType !== keyType) throw wrong('the keys do not match the sign-method');
+  const providedKey = publicFile ? createPublicKey(readFileSync(publicFile)) : undefined;
+  const derivedKey = signKey && createPublicKey(signKey);
+  const verifyKey = providedKey ?? derivedKey;
+  if (!verifyKey) throw flagError('pub-key and priv-key are missing');
+  if (providedKey && derivedKey && !providedKey.equals(derivedKey))
+    throw flagError('pub-key and priv-key do not match');
+  if (verifyKey.asymmetricKeyType !== keyType)
+    throw flagError('the keys do not match the sign-method');
   return { ...(signKey && { signKey }), verifyKey };
 }
 
 /** Parses a Go duration, such as 5m, 1h30m or 500ms, into milliseconds. */
-function parseSpan(text: string): number {
-  if (!/^(\d+(ms|s|m|h))+$/.test(text)) throw wrong(`ttl ${text} is not a valid duration`);
-  let spanMs = 0;
-  for (const [, number, unit] of text.matchAll(/(\d+)(ms|s|m|h)/g))
-    spanMs += Number(number) * (unitMs[unit ?? ''] ?? 0);
-  if (spanMs <= 0) throw wrong(`ttl ${text} is not a valid duration`);
-  return spanMs;
+function parseTtl(input: string): number {
+  if (!/^(\d+(ms|s|m|h))+$/.test(input)) throw flagError(`ttl ${input} is not a valid duration`);
+  let ttlMs = 0;
+  for (const [, number, unit] of input.matchAll(/(\d+)(ms|s|m|h)/g))
+    ttlMs += Number(number) * (unitMs[unit ?? ''] ?? 0);
+  if (ttlMs <= 0) throw flagError(`ttl ${input} is not a valid duration`);
+  return ttlMs;
 }
 
-function wrong(what: string): Error {
-  return new Error(`--auth-token: ${what}`);
+function flagError(message: string): Error {
+  return new Error(`--auth-token: ${message}`);
 }

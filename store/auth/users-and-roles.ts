@@ -2,34 +2,34 @@
 // etcd's three auth buckets. Changes are validated by applyAuthChange, not here.
 import { StoreError } from '../errors.js';
 import type { KeyPermission } from '../member-api.js';
-import { counterBytes, readCounter } from '../backend/counter.js';
-import type { Tables } from '../backend/backend.js';
+import { encodeCounter, readCounter } from '../backend/counter.js';
+import type { Backend } from '../backend/backend.js';
 import type { WriteBuffer } from '../backend/write-buffer.js';
-import { decodeRole, decodeUser, encodeRole, encodeUser, type UserRow } from './codec.js';
+import { decodeRole, decodeUser, encodeRole, encodeUser, type StoredUser } from './codec.js';
 
 /** The name of both the superuser and the superuser role. */
 export const rootName = 'root';
 const enabledKey = Buffer.from('authEnabled');
 const revisionKey = Buffer.from('authRevision');
 
-export class Accounts {
+export class UsersAndRoles {
   readonly #buffer: WriteBuffer;
-  readonly #users = new Map<string, UserRow>();
+  readonly #users = new Map<string, StoredUser>();
   readonly #roles = new Map<string, readonly KeyPermission[]>();
   #isEnabled: boolean;
   #revision: number;
 
-  constructor(tables: Tables, buffer: WriteBuffer) {
+  constructor(backend: Backend, buffer: WriteBuffer) {
     this.#buffer = buffer;
-    this.#isEnabled = tables.get('auth', enabledKey)?.[0] === 1;
-    const revision = tables.get('auth', revisionKey);
+    this.#isEnabled = backend.get('auth', enabledKey)?.[0] === 1;
+    const revision = backend.get('auth', revisionKey);
     // A new store has no stored revision, and an old etcd may have stored zero.
     this.#revision = revision === undefined ? 1 : Math.max(1, readCounter(revision));
-    for (const { value } of tables.scan('authUsers')) {
+    for (const { value } of backend.scan('authUsers')) {
       const user = decodeUser(value);
       this.#users.set(user.name, user);
     }
-    for (const { value } of tables.scan('authRoles')) {
+    for (const { value } of backend.scan('authRoles')) {
       const { name, permissions } = decodeRole(value);
       this.#roles.set(name, permissions);
     }
@@ -43,12 +43,12 @@ export class Accounts {
     return this.#revision;
   }
 
-  user(name: string): UserRow | undefined {
+  user(name: string): StoredUser | undefined {
     return this.#users.get(name);
   }
 
   /** @throws StoreError 'user-not-found'. */
-  knownUser(name: string): UserRow {
+  requireUser(name: string): StoredUser {
     const user = this.#users.get(name);
     if (!user) throw new StoreError('user-not-found');
     return user;
@@ -59,7 +59,7 @@ export class Accounts {
   }
 
   /** @throws StoreError 'role-not-found'. */
-  knownRole(name: string): readonly KeyPermission[] {
+  requireRole(name: string): readonly KeyPermission[] {
     const permissions = this.#roles.get(name);
     if (!permissions) throw new StoreError('role-not-found');
     return permissions;
@@ -79,12 +79,12 @@ export class Accounts {
     this.#buffer.put('auth', enabledKey, Uint8Array.of(isEnabled ? 1 : 0));
   }
 
-  raiseRevision(): void {
+  incrementRevision(): void {
     this.#revision++;
-    this.#buffer.put('auth', revisionKey, counterBytes(this.#revision));
+    this.#buffer.put('auth', revisionKey, encodeCounter(this.#revision));
   }
 
-  putUser(user: UserRow): void {
+  putUser(user: StoredUser): void {
     this.#users.set(user.name, user);
     this.#buffer.put('authUsers', Buffer.from(user.name), encodeUser(user));
   }
@@ -105,7 +105,7 @@ export class Accounts {
   }
 }
 
-export function hasRootRole(user: UserRow): boolean {
+export function hasRootRole(user: StoredUser): boolean {
   return user.roles.includes(rootName);
 }
 

@@ -1,9 +1,9 @@
 // The storage backend interface and its in-memory implementation. A backend is a set of sorted byte
 // maps, named after etcd's buckets, that change only through atomic commits. When commit()
 // resolves, all of its writes are on disk. After a crash, either all or none of them are.
-import { keyBytes, keyText, sortedMap, type SortedMap } from './sorted-map.js';
+import { stringToKey, keyToString, sortedMap, type SortedMap } from './sorted-map.js';
 
-export const tableNames = [
+export const bucketNames = [
   'key',
   'meta',
   'lease',
@@ -15,16 +15,16 @@ export const tableNames = [
   'authUsers',
   'authRoles',
 ] as const;
-export type TableName = (typeof tableNames)[number];
+export type BucketName = (typeof bucketNames)[number];
 
-export interface TableWrite {
-  readonly table: TableName;
+export interface BackendWrite {
+  readonly table: BucketName;
   readonly key: Uint8Array;
   /** If absent, the key is deleted. */
   readonly value?: Uint8Array;
 }
 
-export interface TableRow {
+export interface BucketEntry {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
@@ -33,24 +33,24 @@ export interface TableRow {
  * A consistent read-only view as of one commit. It must be closed, because the file cannot reuse
  * its pages and keeps growing until then.
  */
-export interface TablesView {
-  get(table: TableName, key: Uint8Array): Uint8Array | undefined;
+export interface BackendView {
+  get(table: BucketName, key: Uint8Array): Uint8Array | undefined;
   /** Iterates over the entries with key >= start, in ascending order. */
-  scan(table: TableName, start?: Uint8Array): Iterable<TableRow>;
+  scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
   close(): void;
 }
 
-export interface Tables {
+export interface Backend {
   /** True if nothing is persisted, so commits are cheap and may run immediately. */
   readonly volatile: boolean;
-  get(table: TableName, key: Uint8Array): Uint8Array | undefined;
+  get(table: BucketName, key: Uint8Array): Uint8Array | undefined;
   /**
    * Iterates over the entries with key >= start. The bucket must not change during the iteration.
    */
-  scan(table: TableName, start?: Uint8Array): Iterable<TableRow>;
-  commit(writes: readonly TableWrite[]): Promise<void>;
+  scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
+  commit(writes: readonly BackendWrite[]): Promise<void>;
   /** Returns a view as of the latest finished commit. */
-  view(): TablesView;
+  view(): BackendView;
   /** Returns the size on disk or in memory, including free pages. */
   fileBytes(): number;
   /** Returns the size of the pages that hold data. */
@@ -60,43 +60,43 @@ export interface Tables {
   close(): Promise<void>;
 }
 
-function byName<T>(make: (name: TableName) => T): Readonly<Record<TableName, T>> {
+function byName<T>(make: (name: BucketName) => T): Readonly<Record<BucketName, T>> {
   // Safe because there is an entry for every bucket name.
-  return Object.fromEntries(tableNames.map((name) => [name, make(name)])) as Record<TableName, T>;
+  return Object.fromEntries(bucketNames.map((name) => [name, make(name)])) as Record<BucketName, T>;
 }
 
 /** Returns an in-memory backend, for tests and --in-memory. */
-export function memoryTables(): Tables {
-  return new MemoryTables();
+export function memoryBackend(): Backend {
+  return new MemoryBackend();
 }
 
-class MemoryTables implements Tables {
+class MemoryBackend implements Backend {
   readonly volatile = true;
   readonly #maps = byName(() => sortedMap<Uint8Array>());
   #bytes = 0;
 
-  get(table: TableName, key: Uint8Array): Uint8Array | undefined {
-    return this.#maps[table].get(keyText(key));
+  get(table: BucketName, key: Uint8Array): Uint8Array | undefined {
+    return this.#maps[table].get(keyToString(key));
   }
 
-  scan(table: TableName, start?: Uint8Array): Iterable<TableRow> {
-    return rowsOf(this.#maps[table], start);
+  scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
+    return iterateEntries(this.#maps[table], start);
   }
 
-  view(): TablesView {
-    return viewOf((name) => this.#maps[name]);
+  view(): BackendView {
+    return createMapView((name) => this.#maps[name]);
   }
 
-  commit(writes: readonly TableWrite[]): Promise<void> {
+  commit(writes: readonly BackendWrite[]): Promise<void> {
     for (const { table, key, value } of writes) {
       const map = this.#maps[table];
-      const text = keyText(key);
-      const old = map.get(text);
-      if (old !== undefined) this.#bytes -= text.length + old.length;
-      if (value === undefined) map.delete(text);
+      const mapKey = keyToString(key);
+      const old = map.get(mapKey);
+      if (old !== undefined) this.#bytes -= mapKey.length + old.length;
+      if (value === undefined) map.delete(mapKey);
       else {
-        map.set(text, value);
-        this.#bytes += text.length + value.length;
+        map.set(mapKey, value);
+        this.#bytes += mapKey.length + value.length;
       }
     }
     return Promise.resolve();
@@ -120,17 +120,20 @@ class MemoryTables implements Tables {
 }
 
 /** Returns a view of buckets that are held in sorted maps. */
-export function viewOf(mapOf: (name: TableName) => SortedMap<Uint8Array>): TablesView {
+export function createMapView(getMap: (name: BucketName) => SortedMap<Uint8Array>): BackendView {
   // Clones are copy-on-write.
-  const maps = byName((name) => mapOf(name).clone());
+  const maps = byName((name) => getMap(name).clone());
   return {
-    get: (table, key) => maps[table].get(keyText(key)),
-    scan: (table, start) => rowsOf(maps[table], start),
+    get: (table, key) => maps[table].get(keyToString(key)),
+    scan: (table, start) => iterateEntries(maps[table], start),
     close: () => undefined,
   };
 }
 
-function* rowsOf(map: SortedMap<Uint8Array>, start: Uint8Array | undefined): Iterable<TableRow> {
-  for (const [key, value] of map.entries(start && keyText(start)))
-    yield { key: keyBytes(key), value };
+function* iterateEntries(
+  map: SortedMap<Uint8Array>,
+  start: Uint8Array | undefined,
+): Iterable<BucketEntry> {
+  for (const [key, value] of map.entries(start && keyToString(start)))
+    yield { key: stringToKey(key), value };
 }

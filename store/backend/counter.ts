@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 const two32 = 0x1_0000_0000;
 
 /** Encodes a counter, such as the consistent index or the term in the `meta` bucket. */
-export function counterBytes(value: number): Uint8Array {
+export function encodeCounter(value: number): Uint8Array {
   const bytes = Buffer.allocUnsafe(8);
   bytes.writeUInt32BE(Math.floor(value / two32), 0);
   bytes.writeUInt32BE(value % two32, 4);

@@ -5,14 +5,14 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';
 import { lmdbOpener, type LmdbFile } from './lmdb-file.js';
-import { checkTablesFile } from './file-check.js';
+import { checkBackendFile } from './file-check.js';
 import {
-  tableNames,
-  type TableName,
-  type TableRow,
-  type Tables,
-  type TablesView,
-  type TableWrite,
+  bucketNames,
+  type BucketName,
+  type BucketEntry,
+  type Backend,
+  type BackendView,
+  type BackendWrite,
 } from './backend.js';
 
 export interface LmdbOptions {
@@ -24,24 +24,27 @@ export interface LmdbOptions {
 }
 
 /** Opens or creates the database in `dir`. The caller must hold the data directory's lock. */
-export async function openLmdbTables(dir: string, options: LmdbOptions = {}): Promise<LmdbTables> {
+export async function openLmdbBackend(
+  dir: string,
+  options: LmdbOptions = {},
+): Promise<LmdbBackend> {
   const files = options.files ?? nodeFileSteps;
   if (!fs.existsSync(dir)) fs.mkdirSync(dir, { recursive: true, mode: 0o700 });
   // An interrupted defragmentation leaves its copy behind.
   files.remove(join(dir, copyName));
   files.remove(join(dir, `${copyName}-lock`));
   const path = new DatabaseFiles(dir, files).prepare();
-  checkTablesFile(path);
+  checkBackendFile(path);
   const { waitsForDisk = true, isTemporary = false } = options;
-  const open = await lmdbOpener(tableNames, { waitsForDisk, isTemporary });
+  const open = await lmdbOpener(bucketNames, { waitsForDisk, isTemporary });
   const file = open(path);
   await file.created();
-  return new LmdbTables(dir, file, open, files);
+  return new LmdbBackend(dir, file, open, files);
 }
 
 const copyName = 'db.defrag';
 
-export class LmdbTables implements Tables {
+export class LmdbBackend implements Backend {
   readonly volatile = false;
   readonly #dir: string;
   readonly #open: (path: string) => LmdbFile;
@@ -62,19 +65,19 @@ export class LmdbTables implements Tables {
     this.#databaseFiles = new DatabaseFiles(dir, files);
   }
 
-  get(table: TableName, key: Uint8Array): Uint8Array | undefined {
+  get(table: BucketName, key: Uint8Array): Uint8Array | undefined {
     return this.#file.get(table, key);
   }
 
-  scan(table: TableName, start?: Uint8Array): Iterable<TableRow> {
+  scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
     return this.#file.scan(table, start);
   }
 
-  commit(writes: readonly TableWrite[]): Promise<void> {
+  commit(writes: readonly BackendWrite[]): Promise<void> {
     return this.#enqueue(() => this.#file.commit(writes));
   }
 
-  view(): TablesView {
+  view(): BackendView {
     return this.#file.view();
   }
 

@@ -82,8 +82,8 @@ const lockFileBytes = 12_288;
  * Allocating the blocks first turns that into an ordinary ENOSPC error.
  */
 function reserveLockFile(path: string): void {
-  const isThere = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
-  if (!isThere) writeFileSync(path, Buffer.alloc(lockFileBytes), { mode: 0o600 });
+  const exists = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
+  if (!exists) writeFileSync(path, Buffer.alloc(lockFileBytes), { mode: 0o600 });
 }
 
 export class LmdbFile {
@@ -211,8 +211,8 @@ export class LmdbFile {
   /** Returns the size of the pages that hold data. */
   bytesInUse(): number {
     const { free, pageSize } = readStats(this.#root);
-    let pages = headPages + pagesOf(free) + pagesOf(readStats(this.#root));
-    for (const table of this.#tables.values()) pages += pagesOf(readStats(table));
+    let pages = metaPages + countPages(free) + countPages(readStats(this.#root));
+    for (const table of this.#tables.values()) pages += countPages(readStats(table));
     return pages * pageSize;
   }
 
@@ -252,7 +252,7 @@ async function awaitCommit(
 // Safe because put() accepts these options, although lmdb declares them only for putSync().
 const append = { append: true } as unknown as number;
 
-const headPages = 2;
+const metaPages = 2;
 
 interface TreeStats {
   readonly pageSize: number;
@@ -267,5 +267,5 @@ function readStats(database: Table): TreeStats & { readonly free: TreeStats } {
   return database.getStats() as TreeStats & { readonly free: TreeStats };
 }
 
-const pagesOf = ({ treeBranchPageCount, treeLeafPageCount, overflowPages }: TreeStats): number =>
+const countPages = ({ treeBranchPageCount, treeLeafPageCount, overflowPages }: TreeStats): number =>
   treeBranchPageCount + treeLeafPageCount + overflowPages;

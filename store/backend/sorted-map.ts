@@ -5,44 +5,44 @@ import sortedBtree from 'sorted-btree';
 export type SortedMap<V> = InstanceType<typeof sortedBtree.default<string, V>>;
 
 export function sortedMap<V>(): SortedMap<V> {
-  return new sortedBtree.default<string, V>(undefined, compareText, nodeKeysMax);
+  return new sortedBtree.default<string, V>(undefined, compareKeys, maxNodeKeys);
 }
 
 /** Of the sizes from 16 to 256, 64 was fastest for inserts and lookups of 100,000 registry keys. */
-const nodeKeysMax = 64;
+const maxNodeKeys = 64;
 
-export function compareText(a: string, b: string): number {
+export function compareKeys(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-export function keyText(bytes: Uint8Array): string {
+export function keyToString(bytes: Uint8Array): string {
   // Most keys are Buffers already; wrapping another Uint8Array costs more than the conversion.
   if (Buffer.isBuffer(bytes)) return bytes.toString('latin1');
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
 }
 
-export function keyBytes(text: string): Uint8Array {
-  return Buffer.from(text, 'latin1');
+export function stringToKey(key: string): Uint8Array {
+  return Buffer.from(key, 'latin1');
 }
 
 /** The keys k with start <= k < end. An undefined `end` is unbounded. */
-export interface TextRange {
+export interface StringRange {
   readonly start: string;
   readonly end: string | undefined;
 }
 
 /** Converts an etcd key range. No end means `key` alone, and a single zero byte means unbounded. */
-export function textRange(key: Uint8Array, end: Uint8Array | undefined): TextRange {
-  const start = keyText(key);
+export function toStringRange(key: Uint8Array, end: Uint8Array | undefined): StringRange {
+  const start = keyToString(key);
   // The smallest string above `start` ends the range that contains only `start`.
   if (end === undefined || end.length === 0) return { start, end: `${start}\0` };
-  return { start, end: end.length === 1 && end[0] === 0 ? undefined : keyText(end) };
+  return { start, end: end.length === 1 && end[0] === 0 ? undefined : keyToString(end) };
 }
 
-export function isSingleKey({ start, end }: TextRange): boolean {
+export function isSingleKey({ start, end }: StringRange): boolean {
   return end?.length === start.length + 1 && end.endsWith('\0') && end.startsWith(start);
 }
 
-export function inRange(range: TextRange, key: string): boolean {
+export function inRange(range: StringRange, key: string): boolean {
   return key >= range.start && (range.end === undefined || key < range.end);
 }

@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import type { Clock } from '../../runtime/clock.js';
 import { commitFailure } from './commit-failure.js';
-import { counterBytes } from './counter.js';
-import { commitInParts } from './chunked-commit.js';
-import type { TableName, Tables, TableWrite } from './backend.js';
+import { encodeCounter } from './counter.js';
+import { commitInChunks } from './chunked-commit.js';
+import type { BucketName, Backend, BackendWrite } from './backend.js';
 
 export interface AppliedMark {
   readonly index: number;
@@ -17,30 +17,30 @@ export interface AppliedMark {
 
 export interface FlushLimits {
   readonly intervalMs: number;
-  readonly opsMax: number;
+  readonly maxOps: number;
   /** Commits with more writes than this are split into chunks. See chunked-commit.ts. */
-  readonly partOpsMax: number;
+  readonly maxChunkOps: number;
 }
 
-export const flushLimitsDefault: FlushLimits = {
+export const defaultFlushLimits: FlushLimits = {
   intervalMs: 100,
-  opsMax: 2_000,
-  partOpsMax: 5_000,
+  maxOps: 2_000,
+  maxChunkOps: 5_000,
 };
 
 export const indexKey = Buffer.from('consistent_index');
 export const termKey = Buffer.from('term');
 
 export class WriteBuffer {
-  readonly #tables: Tables;
+  readonly #backend: Backend;
   readonly #clock: Clock;
   readonly #limits: FlushLimits;
   readonly #onCommit: (mark: AppliedMark, seconds: number) => void;
-  #writes: TableWrite[] = [];
+  #writes: BackendWrite[] = [];
   /** The number of buffered writes that belong to fully applied entries and can be committed. */
-  #wholeCount = 0;
+  #committableCount = 0;
   #isEntryOpen = false;
-  #wholeWaiters: (() => void)[] = [];
+  #entryEndWaiters: (() => void)[] = [];
   #waitingBytes = 0;
   #inFlightBytes = 0;
   #applied: AppliedMark;
@@ -51,12 +51,12 @@ export class WriteBuffer {
   #failure: { readonly error: unknown } | undefined;
 
   constructor(
-    tables: Tables,
+    backend: Backend,
     clock: Clock,
     limits: FlushLimits,
     start: { mark: AppliedMark; onCommit: (mark: AppliedMark, seconds: number) => void },
   ) {
-    this.#tables = tables;
+    this.#backend = backend;
     this.#clock = clock;
     this.#limits = limits;
     this.#applied = start.mark;
@@ -84,19 +84,19 @@ export class WriteBuffer {
 
   /** Starts a log entry. None of its writes are committed until mark() is called. */
   begin(): void {
-    this.#wholeCount = this.#writes.length;
+    this.#committableCount = this.#writes.length;
     this.#isEntryOpen = true;
   }
 
-  put(table: TableName, key: Uint8Array, value: Uint8Array): void {
+  put(table: BucketName, key: Uint8Array, value: Uint8Array): void {
     this.write({ table, key, value });
   }
 
-  remove(table: TableName, key: Uint8Array): void {
+  remove(table: BucketName, key: Uint8Array): void {
     this.write({ table, key });
   }
 
-  write(row: TableWrite): void {
+  write(row: BackendWrite): void {
     this.#writes.push(row);
     this.#waitingBytes += sizeOf(row);
   }
@@ -109,7 +109,7 @@ export class WriteBuffer {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
     this.#writes = [];
-    this.#wholeCount = 0;
+    this.#committableCount = 0;
     this.#waitingBytes = 0;
     this.#endEntry();
   }
@@ -117,19 +117,19 @@ export class WriteBuffer {
   /** Discards the writes of a partially applied entry, if there is one. */
   dropOpen(): void {
     if (!this.#isEntryOpen) return;
-    this.#writes.length = this.#wholeCount;
+    this.#writes.length = this.#committableCount;
     this.#endEntry();
   }
 
   /** Resolves when no entry is partially applied. */
-  whole(): Promise<void> {
+  whenEntryApplied(): Promise<void> {
     if (!this.#isEntryOpen) return Promise.resolve();
-    return new Promise((resolve) => this.#wholeWaiters.push(resolve));
+    return new Promise((resolve) => this.#entryEndWaiters.push(resolve));
   }
 
   #endEntry(): void {
     this.#isEntryOpen = false;
-    for (const resolve of this.#wholeWaiters.splice(0)) resolve();
+    for (const resolve of this.#entryEndWaiters.splice(0)) resolve();
   }
 
   /** Resolves when no commit is in progress. */
@@ -142,7 +142,7 @@ export class WriteBuffer {
     this.throwIfFailed();
     this.#applied = applied;
     this.#endEntry();
-    this.#wholeCount = this.#writes.length;
+    this.#committableCount = this.#writes.length;
     this.#schedule();
   }
 
@@ -152,7 +152,7 @@ export class WriteBuffer {
 
   /** Schedules a commit for writes that background work, such as compaction, has buffered. */
   touch(): void {
-    if (!this.#isEntryOpen) this.#wholeCount = this.#writes.length;
+    if (!this.#isEntryOpen) this.#committableCount = this.#writes.length;
     this.#schedule();
   }
 
@@ -175,12 +175,12 @@ export class WriteBuffer {
   }
 
   get #isDirty(): boolean {
-    return this.#wholeCount > 0 || this.#applied !== this.#committed;
+    return this.#committableCount > 0 || this.#applied !== this.#committed;
   }
 
   #schedule(): void {
     if (this.#inFlight || this.#isAbandoned) return;
-    if (this.#wholeCount >= this.#limits.opsMax) void this.#commit();
+    if (this.#committableCount >= this.#limits.maxOps) void this.#commit();
     else
       this.#cancelTimer ??= this.#clock.after(this.#limits.intervalMs, () => {
         this.#cancelTimer = undefined;
@@ -188,13 +188,13 @@ export class WriteBuffer {
       });
   }
 
-  #takeWhole(): TableWrite[] {
+  #takeCommittable(): BackendWrite[] {
     const writes = this.#writes;
     this.#inFlightBytes = this.#waitingBytes;
     this.#waitingBytes = 0;
-    const rest = writes.splice(this.#wholeCount);
+    const rest = writes.splice(this.#committableCount);
     this.#writes = rest;
-    this.#wholeCount = 0;
+    this.#committableCount = 0;
     for (const row of rest) this.#waitingBytes += sizeOf(row);
     this.#inFlightBytes -= this.#waitingBytes;
     return writes;
@@ -205,15 +205,15 @@ export class WriteBuffer {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
     const mark = this.#applied;
-    const writes = this.#takeWhole();
+    const writes = this.#takeCommittable();
     writes.push(
-      { table: 'meta', key: indexKey, value: counterBytes(mark.index) },
-      { table: 'meta', key: termKey, value: counterBytes(mark.term) },
+      { table: 'meta', key: indexKey, value: encodeCounter(mark.index) },
+      { table: 'meta', key: termKey, value: encodeCounter(mark.term) },
     );
     const startedMs = this.#clock.monotonic();
-    const { partOpsMax } = this.#limits;
+    const { maxChunkOps } = this.#limits;
     const { revision } = this.#committed;
-    this.#inFlight = commitInParts(this.#tables, writes, revision, partOpsMax).then(
+    this.#inFlight = commitInChunks(this.#backend, writes, revision, maxChunkOps).then(
       () => {
         this.#inFlight = undefined;
         this.#inFlightBytes = 0;
@@ -230,4 +230,4 @@ export class WriteBuffer {
   }
 }
 
-const sizeOf = ({ key, value }: TableWrite): number => key.length + (value?.length ?? 0);
+const sizeOf = ({ key, value }: BackendWrite): number => key.length + (value?.length ?? 0);

@@ -1,29 +1,29 @@
 // Creates a directory atomically: populates a temporary sibling, fsyncs it and renames it.
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { lockDataFolder } from '../data-dir.js';
+import { lockDataDir } from '../data-dir.js';
 import { syncPath } from '../../runtime/sync-path.js';
-import { BackupRefused } from './errors.js';
+import { BackupRejectedError } from './errors.js';
 
 /**
  * @param populate receives the path of the temporary directory.
  * @throws BackupRejectedError if `dir` exists and is not empty. Also throws if another process is
  * creating it.
  */
-export async function makeWholeFolder<T>(
-  folder: string,
-  fill: (temporary: string) => Promise<T>,
+export async function createDirectoryAtomically<T>(
+  dir: string,
+  populate: (temporary: string) => Promise<T>,
 ): Promise<T> {
-  const target = resolve(folder);
-  requireNothing(target);
+  const target = resolve(dir);
+  requireAbsentOrEmpty(target);
   const temporary = `${target}.restore`;
-  const unlock = await lockDataFolder(temporary);
+  const unlock = await lockDataDir(temporary);
   try {
-    emptyFolder(temporary);
-    const result = await fill(temporary);
+    clearDir(temporary);
+    const result = await populate(temporary);
     unlock();
     syncTree(temporary);
-    requireNothing(target);
+    requireAbsentOrEmpty(target);
     // Windows cannot rename over a directory, even an empty one.
     if (fs.existsSync(target)) fs.rmdirSync(target);
     fs.renameSync(temporary, target);
@@ -37,21 +37,21 @@ export async function makeWholeFolder<T>(
   }
 }
 
-function requireNothing(folder: string): void {
-  if (fs.existsSync(folder) && !isEmptyFolder(folder))
-    throw new BackupRefused(
-      `${folder} exists and is not empty: a restore creates a new data directory`,
+function requireAbsentOrEmpty(dir: string): void {
+  if (fs.existsSync(dir) && !isEmptyDir(dir))
+    throw new BackupRejectedError(
+      `${dir} exists and is not empty: a restore creates a new data directory`,
     );
 }
 
-function isEmptyFolder(path: string): boolean {
+function isEmptyDir(path: string): boolean {
   return fs.statSync(path).isDirectory() && fs.readdirSync(path).length === 0;
 }
 
 /** Removes everything that an earlier attempt left behind, except the lock. */
-function emptyFolder(folder: string): void {
-  for (const name of fs.readdirSync(folder)) {
-    if (!name.startsWith('lock')) fs.rmSync(join(folder, name), { recursive: true });
+function clearDir(dir: string): void {
+  for (const name of fs.readdirSync(dir)) {
+    if (!name.startsWith('lock')) fs.rmSync(join(dir, name), { recursive: true });
   }
 }
 

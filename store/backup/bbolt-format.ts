@@ -3,12 +3,12 @@
 // root bucket points to the root of each tree.
 import { Buffer } from 'node:buffer';
 
-export const pageBytesDefault = 4096;
+export const defaultPageBytes = 4096;
 export const pageHeaderBytes = 16;
 /** The size of both a branch element and a leaf element. */
 export const elementBytes = 16;
 export const bucketHeaderBytes = 16;
-export const keyBytesMax = 32_768;
+export const maxBboltKeyBytes = 32_768;
 
 export const pageFlag = { branch: 1, leaf: 2, meta: 4, freelist: 0x10 } as const;
 /** Marks a leaf element whose value is a bucket. */
@@ -16,9 +16,9 @@ export const bucketFlag = 1;
 
 const magic = 0xed0cdaed;
 const version = 2;
-const checkedFrom = pageHeaderBytes;
-const checkedTo = checkedFrom + 56;
-export const metaPageBytes = checkedTo + 8;
+const checksumStart = pageHeaderBytes;
+const checksumEnd = checksumStart + 56;
+export const metaPageBytes = checksumEnd + 8;
 
 export interface Meta {
   readonly pageBytes: number;
@@ -39,7 +39,7 @@ export interface PageHeader {
 
 export function readPageHeader(page: Buffer): PageHeader {
   return {
-    id: readNumber(page, 0),
+    id: readUint64(page, 0),
     flags: page.readUInt16LE(8),
     count: page.readUInt16LE(10),
     overflow: page.readUInt32LE(12),
@@ -61,17 +61,17 @@ export function readMeta(page: Buffer): Meta | string {
   if (page.readUInt32LE(16) !== magic) return 'invalid bbolt magic number';
   if (page.readUInt32LE(20) !== version)
     return `unsupported bbolt version ${page.readUInt32LE(20)}`;
-  if (page.readBigUInt64LE(checkedTo) !== fnv1a64(page.subarray(checkedFrom, checkedTo)))
+  if (page.readBigUInt64LE(checksumEnd) !== fnv1a64(page.subarray(checksumStart, checksumEnd)))
     return 'meta page checksum mismatch';
   const pageBytes = page.readUInt32LE(24);
   if (pageBytes < 512 || pageBytes > 1 << 24 || (pageBytes & (pageBytes - 1)) !== 0)
     return `invalid page size ${pageBytes}`;
   return {
     pageBytes,
-    rootPage: readNumber(page, 32),
-    freelistPage: readNumber(page, 48),
-    pageCount: readNumber(page, 56),
-    transaction: readNumber(page, 64),
+    rootPage: readUint64(page, 32),
+    freelistPage: readUint64(page, 48),
+    pageCount: readUint64(page, 56),
+    transaction: readUint64(page, 64),
   };
 }
 
@@ -86,13 +86,13 @@ export function encodeMetaPage(id: number, meta: Meta): Buffer {
   page.writeBigUInt64LE(BigInt(meta.freelistPage), 48);
   page.writeBigUInt64LE(BigInt(meta.pageCount), 56);
   page.writeBigUInt64LE(BigInt(meta.transaction), 64);
-  page.writeBigUInt64LE(fnv1a64(page.subarray(checkedFrom, checkedTo)), checkedTo);
+  page.writeBigUInt64LE(fnv1a64(page.subarray(checksumStart, checksumEnd)), checksumEnd);
   return page;
 }
 
 /** Values above 2^53 lose precision, but remain too large to pass any bounds check. */
-export function readNumber(bytes: Buffer, at: number): number {
-  return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 0x1_0000_0000;
+export function readUint64(bytes: Buffer, offset: number): number {
+  return bytes.readUInt32LE(offset) + bytes.readUInt32LE(offset + 4) * 0x1_0000_0000;
 }
 
 function fnv1a64(bytes: Uint8Array): bigint {

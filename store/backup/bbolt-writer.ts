@@ -7,23 +7,23 @@
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers';
-import type { TableRow } from '../backend/backend.js';
+import type { BucketEntry } from '../backend/backend.js';
 import {
   bucketFlag,
   bucketHeaderBytes,
   elementBytes,
   encodeMetaPage,
-  keyBytesMax,
-  pageBytesDefault,
+  maxBboltKeyBytes,
+  defaultPageBytes,
   pageFlag,
   pageHeaderBytes,
   writePageHeader,
 } from './bbolt-format.js';
 
-export interface BucketRows {
+export interface BucketSource {
   readonly name: string;
   /** Must yield the same entries, in ascending key order, on every call. */
-  readonly rows: () => Iterable<TableRow>;
+  readonly rows: () => Iterable<BucketEntry>;
 }
 
 export interface FilePlan {
@@ -54,12 +54,12 @@ const bytesPerStep = 2 ** 20;
 
 /** First pass: computes the file's layout and size. `buckets` must be sorted by name. */
 export async function planFile(
-  buckets: readonly BucketRows[],
-  pageBytes = pageBytesDefault,
+  buckets: readonly BucketSource[],
+  pageBytes = defaultPageBytes,
 ): Promise<FilePlan> {
   let last: Page | undefined;
   let stepBytes = 0;
-  for (const page of pagesOf(buckets, pageBytes)) {
+  for (const page of buildPages(buckets, pageBytes)) {
     last = page;
     stepBytes += page.span * pageBytes;
     if (stepBytes < bytesPerStep) continue;
@@ -73,20 +73,20 @@ export async function planFile(
 
 /** Second pass over the same entries: yields the file in chunks of about 1 MiB. */
 export async function* encodeFile(
-  buckets: readonly BucketRows[],
+  buckets: readonly BucketSource[],
   plan: FilePlan,
-  pageBytes = pageBytesDefault,
+  pageBytes = defaultPageBytes,
 ): AsyncGenerator<Uint8Array, undefined> {
   const { pageCount, rootPage } = plan;
-  const head = (id: number, transaction: number): Buffer =>
+  const metaPage = (id: number, transaction: number): Buffer =>
     encodeMetaPage(id, { pageBytes, rootPage, freelistPage, pageCount, transaction });
-  const free = Buffer.alloc(pageBytes);
-  writePageHeader(free, { id: freelistPage, flags: pageFlag.freelist, count: 0, overflow: 0 });
+  const freelist = Buffer.alloc(pageBytes);
+  writePageHeader(freelist, { id: freelistPage, flags: pageFlag.freelist, count: 0, overflow: 0 });
   // The next transaction has an odd ID and overwrites page 1, so that must be the older meta page.
-  let chunk: Buffer[] = [head(0, 2), head(1, 1), free];
+  let chunk: Buffer[] = [metaPage(0, 2), metaPage(1, 1), freelist];
   let chunkBytes = 0;
   let last: Page | undefined;
-  for (const page of pagesOf(buckets, pageBytes)) {
+  for (const page of buildPages(buckets, pageBytes)) {
     last = page;
     chunk.push(encodePage(page, pageBytes));
     chunkBytes += page.span * pageBytes;
@@ -107,10 +107,13 @@ export async function* encodeFile(
 /**
  * Yields every page after the freelist in ID order. The last one is the root of the root bucket.
  */
-function* pagesOf(buckets: readonly BucketRows[], pageBytes: number): Generator<Page, undefined> {
+function* buildPages(
+  buckets: readonly BucketSource[],
+  pageBytes: number,
+): Generator<Page, undefined> {
   let next = firstPage;
-  const numbered = function* (
-    tree: Generator<Unnumbered, number, number>,
+  const assignIds = function* (
+    tree: Generator<PageWithoutId, number, number>,
   ): Generator<Page, number> {
     for (let step = tree.next(0); ;) {
       if (step.done === true) return step.value;
@@ -122,16 +125,16 @@ function* pagesOf(buckets: readonly BucketRows[], pageBytes: number): Generator<
   };
   const roots: Entry[] = [];
   for (const { name, rows } of buckets) {
-    const root = yield* numbered(treeOf(leafEntries(rows()), pageBytes));
+    const root = yield* assignIds(buildTree(leafEntries(rows()), pageBytes));
     const value = Buffer.alloc(bucketHeaderBytes);
     value.writeBigUInt64LE(BigInt(root));
     roots.push({ key: Buffer.from(name), value, isBucket: true });
   }
-  yield* numbered(treeOf(roots, pageBytes));
+  yield* assignIds(buildTree(roots, pageBytes));
   return undefined;
 }
 
-type Unnumbered = Omit<Page, 'id'>;
+type PageWithoutId = Omit<Page, 'id'>;
 
 interface Level {
   entries: Entry[];
@@ -142,7 +145,10 @@ interface Level {
  * Yields a tree's pages, children before parents, and returns the root's ID. The caller passes each
  * page's assigned ID back through `next()`.
  */
-function* treeOf(leaf: Iterable<Entry>, pageBytes: number): Generator<Unnumbered, number, number> {
+function* buildTree(
+  leaf: Iterable<Entry>,
+  pageBytes: number,
+): Generator<PageWithoutId, number, number> {
   const levels: Level[] = [newLevel()];
   for (const entry of leaf) yield* add(levels, 0, entry, pageBytes);
   for (let depth = 0; ; depth++) {
@@ -158,7 +164,7 @@ function* add(
   depth: number,
   entry: Entry,
   pageBytes: number,
-): Generator<Unnumbered, void, number> {
+): Generator<PageWithoutId, void, number> {
   const level = (levels[depth] ??= newLevel());
   const bytes = entryBytes(entry);
   // Every branch needs two children: bbolt asserts it, and with keys as large as a page the tree
@@ -180,7 +186,7 @@ function* closePage(
   levels: readonly Level[],
   depth: number,
   pageBytes: number,
-): Generator<Unnumbered, { id: number; first: Entry | undefined }, number> {
+): Generator<PageWithoutId, { id: number; first: Entry | undefined }, number> {
   const level = levels[depth];
   assert(level, 'the level exists');
   const { entries, bytes } = level;
@@ -196,9 +202,12 @@ function entryBytes(entry: Entry): number {
   return elementBytes + entry.key.length + ('child' in entry ? 0 : entry.value.length);
 }
 
-function* leafEntries(rows: Iterable<TableRow>): Generator<Entry> {
+function* leafEntries(rows: Iterable<BucketEntry>): Generator<Entry> {
   for (const { key, value } of rows) {
-    assert(key.length > 0 && key.length <= keyBytesMax, 'bbolt takes keys of 1 to 32768 bytes');
+    assert(
+      key.length > 0 && key.length <= maxBboltKeyBytes,
+      'bbolt takes keys of 1 to 32768 bytes',
+    );
     yield { key, value, isBucket: false };
   }
 }

@@ -1,6 +1,6 @@
 // Random access to a file or an in-memory buffer.
 import fs from 'node:fs';
-import { BackupDamaged } from './errors.js';
+import { BackupDamagedError } from './errors.js';
 
 export interface ByteSource {
   /** Used in error messages. */
@@ -19,7 +19,7 @@ export function openFile(path: string): ByteSource {
   const stat = fs.fstatSync(file);
   if (!stat.isFile()) {
     fs.closeSync(file);
-    throw new BackupDamaged(path, 'it is not a file');
+    throw new BackupDamagedError(path, 'it is not a file');
   }
   const { size: sizeBytes } = stat;
   return {
@@ -30,7 +30,8 @@ export function openFile(path: string): ByteSource {
       const bytes = Buffer.allocUnsafeSlow(length);
       for (let filled = 0; filled < length;) {
         const count = fs.readSync(file, bytes, filled, length - filled, offset + filled);
-        if (count === 0) throw new BackupDamaged(path, 'unexpected end of file', offset + filled);
+        if (count === 0)
+          throw new BackupDamagedError(path, 'unexpected end of file', offset + filled);
         filled += count;
       }
       return bytes;
@@ -41,21 +42,21 @@ export function openFile(path: string): ByteSource {
   };
 }
 
-export function sourceOf(bytes: Uint8Array, path = 'backup'): ByteSource {
-  const whole = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+export function bufferSource(bytes: Uint8Array, path = 'backup'): ByteSource {
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   return {
     path,
-    sizeBytes: whole.length,
+    sizeBytes: buffer.length,
     read(offset, length) {
-      checkRange(path, whole.length, offset, length);
-      return whole.subarray(offset, offset + length);
+      checkRange(path, buffer.length, offset, length);
+      return buffer.subarray(offset, offset + length);
     },
     close: () => undefined,
   };
 }
 
 /** Returns a view of the first `sizeBytes` bytes of `source`. */
-export function headOf(source: ByteSource, sizeBytes: number): ByteSource {
+export function truncateSource(source: ByteSource, sizeBytes: number): ByteSource {
   return {
     path: source.path,
     sizeBytes,
@@ -71,5 +72,9 @@ export function headOf(source: ByteSource, sizeBytes: number): ByteSource {
 
 function checkRange(path: string, sizeBytes: number, offset: number, length: number): void {
   if (offset < 0 || length < 0 || offset + length > sizeBytes)
-    throw new BackupDamaged(path, `unexpected end of file while reading ${length} bytes`, offset);
+    throw new BackupDamagedError(
+      path,
+      `unexpected end of file while reading ${length} bytes`,
+      offset,
+    );
 }

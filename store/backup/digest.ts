@@ -3,41 +3,41 @@
 // directory has none.
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers';
-import { headOf, type ByteSource } from './byte-source.js';
-import { BackupDamaged, BackupRefused } from './errors.js';
+import { truncateSource, type ByteSource } from './byte-source.js';
+import { BackupDamagedError, BackupRejectedError } from './errors.js';
 
 export const digestBytes = 32;
-const pageBytesMin = 512;
+const minPageBytes = 512;
 const chunkBytes = 1 << 20;
 
 export function hasDigest(source: ByteSource): boolean {
-  return source.sizeBytes % pageBytesMin === digestBytes;
+  return source.sizeBytes % minPageBytes === digestBytes;
 }
 
 /** Returns the database without the trailing digest. */
-export function bodyOf(source: ByteSource): ByteSource {
-  return hasDigest(source) ? headOf(source, source.sizeBytes - digestBytes) : source;
+export function withoutDigest(source: ByteSource): ByteSource {
+  return hasDigest(source) ? truncateSource(source, source.sizeBytes - digestBytes) : source;
 }
 
 /** @throws BackupRejectedError if there is no digest, or BackupDamagedError on a mismatch. */
 export async function checkDigest(source: ByteSource): Promise<void> {
   if (!hasDigest(source)) {
-    throw new BackupRefused(
+    throw new BackupRejectedError(
       `${source.path} has no SHA-256 at its end: if it is the db file of a data directory and is complete, use --skip-hash-check`,
     );
   }
   const hash = createHash('sha256');
   const size = source.sizeBytes - digestBytes;
-  for (let at = 0; at < size; at += chunkBytes) {
-    hash.update(source.read(at, Math.min(chunkBytes, size - at)));
+  for (let offset = 0; offset < size; offset += chunkBytes) {
+    hash.update(source.read(offset, Math.min(chunkBytes, size - offset)));
     await new Promise(setImmediate);
   }
   const actual = hash.digest();
-  const told = source.read(size, digestBytes);
-  if (!actual.equals(told)) {
-    throw new BackupDamaged(
+  const expected = source.read(size, digestBytes);
+  if (!actual.equals(expected)) {
+    throw new BackupDamagedError(
       source.path,
-      `its SHA-256 is ${actual.toString('hex')}, but ${told.toString('hex')} was written at its end`,
+      `its SHA-256 is ${actual.toString('hex')}, but ${expected.toString('hex')} was written at its end`,
     );
   }
 }

@@ -1,24 +1,24 @@
 // Copies the buckets of a bbolt file into a member's backend, except for the original cluster's
 // membership and Raft log position. Entries are committed in batches, so memory use does not depend
 // on the file size.
-import { memberRow } from '../state/members.js';
-import { rowKey } from '../state/mvcc/revision.js';
+import { memberWrite } from '../state/members.js';
+import { encodeRevisionKey } from '../state/mvcc/revision.js';
 import type { MemberInfo } from '../member-api.js';
-import { confStateRow } from '../consensus/conf-state.js';
-import { counterBytes } from '../backend/counter.js';
+import { confStateWrite } from '../consensus/conf-state.js';
+import { encodeCounter } from '../backend/counter.js';
 import {
-  tableNames,
-  type TableName,
-  type Tables,
-  type TableWrite,
+  bucketNames,
+  type BucketName,
+  type Backend,
+  type BackendWrite,
 } from '../backend/backend.js';
 import type { BboltFile } from './bbolt-reader.js';
-import { checkRow } from './validate-entry.js';
-import { BackupDamaged } from './errors.js';
+import { validateEntry } from './validate-entry.js';
+import { BackupDamagedError } from './errors.js';
 import { membershipOf } from './members-bucket.js';
-import { metaKey, revisionOf } from './meta-bucket.js';
+import { metaKey, revisionImpliedBy } from './meta-bucket.js';
 
-export interface FillOptions {
+export interface ImportBucketsOptions {
   /** The index of the log entry that the imported state corresponds to. */
   readonly index: number;
   readonly term: number;
@@ -32,53 +32,57 @@ export interface FillOptions {
   readonly bumpRevision: number;
 }
 
-export interface Filled {
+export interface ImportBucketsResult {
   readonly revision: number;
   /** Buckets that etcd 3.6 does not have. They were not imported. */
   readonly unknownBuckets: readonly string[];
 }
 
-const batchRowsMax = 10_000;
-const batchBytesMax = 8 << 20;
+const maxBatchEntries = 10_000;
+const maxBatchBytes = 8 << 20;
 
 /**
  * Imports `file` into an empty backend.
  * @throws BackupDamagedError or an I/O error.
  */
-export async function fillTables(
-  tables: Tables,
+export async function importBuckets(
+  backend: Backend,
   file: BboltFile,
   path: string,
-  options: FillOptions,
-): Promise<Filled> {
+  options: ImportBucketsOptions,
+): Promise<ImportBucketsResult> {
   if (!file.bucketNames.includes('key'))
-    throw new BackupDamaged(path, 'it has no bucket "key": it is not an etcd database');
+    throw new BackupDamagedError(path, 'it has no bucket "key": it is not an etcd database');
   let revision = 1;
-  let batch: TableWrite[] = [];
+  let batch: BackendWrite[] = [];
   let bytes = 0;
-  for (const table of tableNames) {
+  for (const table of bucketNames) {
     for (const { key, value } of file.rows(table) ?? []) {
-      checkRow(path, table, { key, value });
-      revision = Math.max(revision, revisionOf(table, { key, value }));
-      if (isOfOldCluster(table, key, options)) continue;
+      validateEntry(path, table, { key, value });
+      revision = Math.max(revision, revisionImpliedBy(table, { key, value }));
+      if (belongsToOldCluster(table, key, options)) continue;
       batch.push({ table, key, value });
       bytes += key.length + value.length;
-      if (batch.length < batchRowsMax && bytes < batchBytesMax) continue;
-      await tables.commit(batch);
+      if (batch.length < maxBatchEntries && bytes < maxBatchBytes) continue;
+      await backend.commit(batch);
       batch = [];
       bytes = 0;
     }
   }
   if (options.bumpRevision > 0) {
     revision += options.bumpRevision;
-    batch.push(...bumpRows(revision));
+    batch.push(...revisionBumpWrites(revision));
   }
-  await tables.commit([...batch, ...ownRows(options)]);
-  const isKnown = (name: string): boolean => tableNames.some((table) => table === name);
+  await backend.commit([...batch, ...newClusterWrites(options)]);
+  const isKnown = (name: string): boolean => bucketNames.some((table) => table === name);
   return { revision, unknownBuckets: file.bucketNames.filter((name) => !isKnown(name)) };
 }
 
-function isOfOldCluster(table: TableName, key: Uint8Array, options: FillOptions): boolean {
+function belongsToOldCluster(
+  table: BucketName,
+  key: Uint8Array,
+  options: ImportBucketsOptions,
+): boolean {
   if (table === 'members') return true;
   if (table === 'members_removed') return !options.keepsRemoved;
   if (table !== 'meta') return false;
@@ -90,19 +94,19 @@ function isOfOldCluster(table: TableName, key: Uint8Array, options: FillOptions)
  * Bumps the revision as etcd does: writes an empty entry at the new revision and schedules a
  * compaction up to it, which runs at startup.
  */
-function bumpRows(revision: number): readonly TableWrite[] {
-  const mark = rowKey(revision, 0);
+function revisionBumpWrites(revision: number): readonly BackendWrite[] {
+  const revisionKey = encodeRevisionKey(revision, 0);
   return [
-    { table: 'key', key: mark, value: new Uint8Array(0) },
-    { table: 'meta', key: metaKey.scheduled, value: mark },
+    { table: 'key', key: revisionKey, value: new Uint8Array(0) },
+    { table: 'meta', key: metaKey.scheduled, value: revisionKey },
   ];
 }
 
-function ownRows({ index, term, members }: FillOptions): readonly TableWrite[] {
+function newClusterWrites({ index, term, members }: ImportBucketsOptions): readonly BackendWrite[] {
   return [
-    { table: 'meta', key: metaKey.index, value: counterBytes(index) },
-    { table: 'meta', key: metaKey.term, value: counterBytes(term) },
-    confStateRow(membershipOf(members)),
-    ...members.map(memberRow),
+    { table: 'meta', key: metaKey.index, value: encodeCounter(index) },
+    { table: 'meta', key: metaKey.term, value: encodeCounter(term) },
+    confStateWrite(membershipOf(members)),
+    ...members.map(memberWrite),
   ];
 }

@@ -4,10 +4,10 @@ import { Buffer } from 'node:buffer';
 import { decodeMember } from '../state/members.js';
 import type { MemberInfo } from '../member-api.js';
 import type { Membership } from '../consensus/raft/message.js';
-import type { TableRow } from '../backend/backend.js';
+import type { BucketEntry } from '../backend/backend.js';
 
 /** Decodes an entry of the `members` bucket. Throws if it is invalid. */
-export function readMemberRow({ key, value }: TableRow): MemberInfo {
+export function readMemberEntry({ key, value }: BucketEntry): MemberInfo {
   const hex = Buffer.from(key).toString('latin1');
   if (!/^[0-9a-f]{1,16}$/.test(hex))
     throw new Error(`${JSON.stringify(hex)} is not a valid member ID`);
@@ -17,9 +17,13 @@ export function readMemberRow({ key, value }: TableRow): MemberInfo {
 /** Decodes a member from etcd's JSON encoding. Throws if it is invalid. */
 export function readMember(id: bigint, json: Uint8Array): MemberInfo {
   const member = decodeMember(id, json);
-  const isText = (value: unknown): boolean => typeof value === 'string';
-  const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every(isText);
-  if (!isTexts(member.peerUrls) || !isTexts(member.clientUrls) || !isText(member.name))
+  const isString = (value: unknown): boolean => typeof value === 'string';
+  const isStringArray = (value: unknown): boolean => Array.isArray(value) && value.every(isString);
+  if (
+    !isStringArray(member.peerUrls) ||
+    !isStringArray(member.clientUrls) ||
+    !isString(member.name)
+  )
     throw new Error(`the entry for member ${id.toString(16)} is invalid`);
   return member;
 }

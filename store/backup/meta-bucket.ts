@@ -1,7 +1,7 @@
 // The keys of etcd's `meta` bucket, and a helper that derives the store revision from entries.
 import { Buffer } from 'node:buffer';
-import { parseRowKey } from '../state/mvcc/revision.js';
-import type { TableName, TableRow } from '../backend/backend.js';
+import { parseRevisionKey } from '../state/mvcc/revision.js';
+import type { BucketName, BucketEntry } from '../backend/backend.js';
 import { indexKey, termKey } from '../backend/write-buffer.js';
 
 export const metaKey = {
@@ -20,9 +20,10 @@ export const storageVersion = '3.6.0';
  * Returns a lower bound on the store revision, or 0 if the entry implies none. Compaction markers
  * count, because the key entries of a compacted revision may have been removed.
  */
-export function revisionOf(table: TableName, { key, value }: TableRow): number {
-  if (table === 'key') return parseRowKey(key).main;
+export function revisionImpliedBy(table: BucketName, { key, value }: BucketEntry): number {
+  if (table === 'key') return parseRevisionKey(key).main;
   const { scheduled, finished } = metaKey;
-  const isMark = table === 'meta' && [scheduled, finished].some((name) => name.compare(key) === 0);
-  return isMark ? parseRowKey(value).main : 0;
+  const isCompactionMarker =
+    table === 'meta' && [scheduled, finished].some((name) => name.compare(key) === 0);
+  return isCompactionMarker ? parseRevisionKey(value).main : 0;
 }

@@ -4,19 +4,23 @@
 // and the log starts after it.
 import { join } from 'node:path';
 import type { MemberInfo } from '../member-api.js';
-import { clusterIdOf, memberIdOf } from '../consensus/identity.js';
-import { openLmdbTables } from '../backend/lmdb-backend.js';
+import { computeClusterId, computeMemberId } from '../consensus/identity.js';
+import { openLmdbBackend } from '../backend/lmdb-backend.js';
 import { nodeDisk } from '../consensus/wal/disk.js';
-import { RaftLog } from '../consensus/wal/wal.js';
+import { Wal } from '../consensus/wal/wal.js';
 import type { LogIdentity } from '../consensus/wal/record.js';
 import type { HardState } from '../consensus/raft/message.js';
 import { openBbolt } from './bbolt-reader.js';
 import { openFile } from './byte-source.js';
-import { BackupRefused } from './errors.js';
-import { bodyOf, checkDigest } from './digest.js';
-import { fillTables, type Filled, type FillOptions } from './import-buckets.js';
+import { BackupRejectedError } from './errors.js';
+import { withoutDigest, checkDigest } from './digest.js';
+import {
+  importBuckets,
+  type ImportBucketsResult,
+  type ImportBucketsOptions,
+} from './import-buckets.js';
 import { membershipOf } from './members-bucket.js';
-import { makeWholeFolder } from './atomic-directory.js';
+import { createDirectoryAtomically } from './atomic-directory.js';
 
 export interface RestoreOptions {
   readonly file: string;
@@ -35,85 +39,92 @@ export interface RestoreOptions {
   readonly bumpRevision: number;
 }
 
-export interface Restored extends Filled, LogIdentity {
+export interface RestoreResult extends ImportBucketsResult, LogIdentity {
   readonly members: readonly MemberInfo[];
 }
 
 /** The log position of a newly bootstrapped member. */
-const founded = { index: 1, term: 1 } as const;
+const bootstrapPosition = { index: 1, term: 1 } as const;
 
 /**
  * Restores a snapshot file. A failed restore leaves nothing behind.
  * @throws BackupRejectedError, BackupDamagedError, a data directory lock error or an I/O error.
  */
-export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
+export async function restoreBackup(options: RestoreOptions): Promise<RestoreResult> {
   const { file, dataDir, name, skipHashCheck, bumpRevision } = options;
-  const members = membersOf(options);
-  const own = members.find((member) => member.name === name);
-  if (!own) throw new BackupRefused(`there is no member ${name} in the initial cluster`);
-  const identity = { memberId: own.id, clusterId: clusterIdOf(members.map(({ id }) => id)) };
+  const members = buildInitialMembers(options);
+  const localMember = members.find((member) => member.name === name);
+  if (!localMember)
+    throw new BackupRejectedError(`there is no member ${name} in the initial cluster`);
+  const identity = {
+    memberId: localMember.id,
+    clusterId: computeClusterId(members.map(({ id }) => id)),
+  };
   const source = openFile(file);
   try {
     if (!skipHashCheck) await checkDigest(source);
-    const filled = await makeWholeFolder(dataDir, (folder) =>
-      fillMemberFolder(join(folder, 'member'), {
-        source: bodyOf(source),
+    const imported = await createDirectoryAtomically(dataDir, (dir) =>
+      populateMemberDir(join(dir, 'member'), {
+        source: withoutDigest(source),
         identity,
-        hardState: { term: founded.term, vote: 0n, commit: founded.index },
-        tables: { ...founded, members, keepsRemoved: false, bumpRevision },
+        hardState: { term: bootstrapPosition.term, vote: 0n, commit: bootstrapPosition.index },
+        tables: { ...bootstrapPosition, members, keepsRemoved: false, bumpRevision },
       }),
     );
-    return { ...filled, ...identity, members };
+    return { ...imported, ...identity, members };
   } finally {
     source.close();
   }
 }
 
-export interface MemberFolder {
+export interface MemberDirOptions {
   readonly source: ReturnType<typeof openFile>;
   readonly identity: LogIdentity;
   readonly hardState: HardState;
-  readonly tables: FillOptions;
+  readonly tables: ImportBucketsOptions;
 }
 
 /**
  * Populates `snap/db` and initializes the WAL in `wal/`. The files are fsynced, but the caller must
  * fsync the directories.
  */
-export async function fillMemberFolder(
-  folder: string,
-  { source, identity, hardState, tables: options }: MemberFolder,
-): Promise<Filled> {
+export async function populateMemberDir(
+  dir: string,
+  { source, identity, hardState, tables: options }: MemberDirOptions,
+): Promise<ImportBucketsResult> {
   const file = openBbolt(source);
-  const tables = await openLmdbTables(join(folder, 'snap'));
-  let filled: Filled;
+  const tables = await openLmdbBackend(join(dir, 'snap'));
+  let imported: ImportBucketsResult;
   try {
-    filled = await fillTables(tables, file, source.path, options);
+    imported = await importBuckets(tables, file, source.path, options);
   } finally {
     await tables.close();
   }
   const { index, term, members } = options;
   const start = { index, term, membership: membershipOf(members) };
-  const log = new RaftLog(nodeDisk(join(folder, 'wal')), { identity, start });
+  const log = new Wal(nodeDisk(join(dir, 'wal')), { identity, start });
   try {
     await log.save({ hardState, entries: [] });
   } finally {
     log.close();
   }
-  return filled;
+  return imported;
 }
 
-function membersOf({ initialCluster, clusterToken }: RestoreOptions): readonly MemberInfo[] {
+function buildInitialMembers({
+  initialCluster,
+  clusterToken,
+}: RestoreOptions): readonly MemberInfo[] {
   const members = initialCluster.map(({ name, peerUrls }) => ({
-    id: memberIdOf(peerUrls, clusterToken),
+    id: computeMemberId(peerUrls, clusterToken),
     name,
     peerUrls: [...peerUrls].sort(),
     clientUrls: [],
     isLearner: false,
   }));
   if (new Set(members.map(({ id }) => id)).size < members.length)
-    throw new BackupRefused('two members of the initial cluster have the same peer URLs');
+    throw new BackupRejectedError('two members of the initial cluster have the same peer URLs');
   if (new Set(members.map(({ name }) => name)).size < members.length)
-    throw new BackupRefused('two members of the initial cluster have the same name');
+    throw new BackupRejectedError('two members of the initial cluster have the same name');
   return members;
 }

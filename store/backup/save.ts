@@ -7,10 +7,10 @@ import { dirname } from 'node:path';
 import type { NodeSnapshot } from '../member-api.js';
 import { syncPath } from '../../runtime/sync-path.js';
 import { openFile } from './byte-source.js';
-import { BackupDamaged } from './errors.js';
+import { BackupDamagedError } from './errors.js';
 import { checkDigest } from './digest.js';
 
-export interface Saved {
+export interface SaveResult {
   /** The file size, including the digest. */
   readonly sizeBytes: number;
 }
@@ -18,8 +18,8 @@ export interface Saved {
 export const partSuffix = '.part';
 
 /** @throws BackupDamagedError if the snapshot is truncated, or an I/O error. */
-export async function saveSnapshot(path: string, snapshot: NodeSnapshot): Promise<Saved> {
-  return writeWhole(path, async (write) => {
+export async function saveSnapshot(path: string, snapshot: NodeSnapshot): Promise<SaveResult> {
+  return writeAtomically(path, async (write) => {
     const hash = createHash('sha256');
     let bytes = 0;
     for await (const chunk of snapshot.chunks) {
@@ -28,7 +28,7 @@ export async function saveSnapshot(path: string, snapshot: NodeSnapshot): Promis
       await write(chunk);
     }
     if (bytes !== snapshot.sizeBytes)
-      throw new BackupDamaged(path, `it has ${bytes} bytes, expected ${snapshot.sizeBytes}`);
+      throw new BackupDamagedError(path, `it has ${bytes} bytes, expected ${snapshot.sizeBytes}`);
     await write(hash.digest());
   });
 }
@@ -38,22 +38,25 @@ export async function saveSnapshot(path: string, snapshot: NodeSnapshot): Promis
  * @throws BackupRejectedError or BackupDamagedError if the digest is missing or wrong, or an I/O
  * error.
  */
-export async function saveStream(path: string, chunks: AsyncIterable<Uint8Array>): Promise<Saved> {
-  return writeWhole(path, async (write) => {
+export async function saveStream(
+  path: string,
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<SaveResult> {
+  return writeAtomically(path, async (write) => {
     for await (const chunk of chunks) await write(chunk);
   });
 }
 
-async function writeWhole(
+async function writeAtomically(
   path: string,
-  fill: (write: (bytes: Uint8Array) => Promise<void>) => Promise<void>,
-): Promise<Saved> {
+  produce: (write: (bytes: Uint8Array) => Promise<void>) => Promise<void>,
+): Promise<SaveResult> {
   const part = `${path}${partSuffix}`;
   let sizeBytes = 0;
   try {
     const file = await open(part, 'w', 0o600);
     try {
-      await fill(async (bytes) => {
+      await produce(async (bytes) => {
         await writeAll(file, bytes);
         sizeBytes += bytes.length;
       });
@@ -61,7 +64,7 @@ async function writeWhole(
     } finally {
       await file.close();
     }
-    await checkSaved(part);
+    await verifySavedFile(part);
     await rename(part, path);
   } catch (error) {
     await rm(part, { force: true });
@@ -77,7 +80,7 @@ async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
 }
 
 /** Verifies the digest by reading the file back. */
-async function checkSaved(path: string): Promise<void> {
+async function verifySavedFile(path: string): Promise<void> {
   const source = openFile(path);
   try {
     await checkDigest(source);

@@ -4,7 +4,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.js';
-import { makeFolder } from '../data-dir.js';
+import { ensureDirectory } from '../data-dir.js';
 import type { NodeSnapshot } from '../member-api.js';
 import { partSuffix, saveSnapshot } from './save.js';
 
@@ -15,7 +15,7 @@ export interface SnapshotSchedule {
   readonly retention: number;
 }
 
-export interface ScheduleParts {
+export interface SnapshotScheduleDeps {
   readonly clock: Clock;
   readonly snapshot: () => Promise<NodeSnapshot>;
   readonly onSaved?: (saved: SavedSnapshot) => void;
@@ -46,20 +46,20 @@ export interface ScheduledSnapshots {
   stop(): Promise<void>;
 }
 
-const retryMsMax = 60_000;
+const maxRetryDelayMs = 60_000;
 
 export function startSnapshotSchedule(
   schedule: SnapshotSchedule,
-  parts: ScheduleParts,
+  deps: SnapshotScheduleDeps,
 ): ScheduledSnapshots {
-  const runner = new Runner(schedule, parts);
-  runner.start();
-  return runner;
+  const scheduler = new SnapshotScheduler(schedule, deps);
+  scheduler.start();
+  return scheduler;
 }
 
-class Runner implements ScheduledSnapshots {
+class SnapshotScheduler implements ScheduledSnapshots {
   readonly #schedule: SnapshotSchedule;
-  readonly #parts: ScheduleParts;
+  readonly #deps: SnapshotScheduleDeps;
   #status: ScheduleStatus = {
     lastSuccessMs: undefined,
     lastRevision: undefined,
@@ -70,21 +70,21 @@ class Runner implements ScheduledSnapshots {
   #running: Promise<void> | undefined;
   #isStopped = false;
 
-  constructor(schedule: SnapshotSchedule, parts: ScheduleParts) {
+  constructor(schedule: SnapshotSchedule, deps: SnapshotScheduleDeps) {
     this.#schedule = schedule;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   start(): void {
     const { folder, intervalMs } = this.#schedule;
-    const newest = snapshotsIn(folder).at(-1);
+    const newest = listSnapshots(folder).at(-1);
     if (newest) {
       const { timeMs, revision } = newest;
       this.#status = { ...this.#status, lastSuccessMs: timeMs, lastRevision: revision };
     }
-    const sinceMs = newest ? this.#parts.clock.now() - newest.timeMs : intervalMs;
+    const sinceMs = newest ? this.#deps.clock.now() - newest.timeMs : intervalMs;
     // Cap the delay at one interval, in case the wall clock was set back.
-    this.#wait(Math.min(intervalMs, Math.max(0, intervalMs - sinceMs)));
+    this.#scheduleNext(Math.min(intervalMs, Math.max(0, intervalMs - sinceMs)));
   }
 
   status(): ScheduleStatus {
@@ -93,7 +93,7 @@ class Runner implements ScheduledSnapshots {
 
   run(): Promise<void> {
     this.#cancel();
-    this.#running ??= this.#take().finally(() => {
+    this.#running ??= this.#takeSnapshot().finally(() => {
       this.#running = undefined;
     });
     return this.#running;
@@ -105,39 +105,39 @@ class Runner implements ScheduledSnapshots {
     await this.#running;
   }
 
-  #wait(delayMs: number): void {
+  #scheduleNext(delayMs: number): void {
     if (this.#isStopped) return;
-    this.#cancel = this.#parts.clock.after(delayMs, () => void this.run());
+    this.#cancel = this.#deps.clock.after(delayMs, () => void this.run());
   }
 
-  async #take(): Promise<void> {
+  async #takeSnapshot(): Promise<void> {
     const { intervalMs } = this.#schedule;
     try {
       const saved = await this.#save();
       this.#status = {
         ...this.#status,
-        lastSuccessMs: this.#parts.clock.now(),
+        lastSuccessMs: this.#deps.clock.now(),
         lastRevision: saved.revision,
         lastSizeBytes: saved.sizeBytes,
       };
-      this.#parts.onSaved?.(saved);
+      this.#deps.onSaved?.(saved);
       this.#prune();
-      this.#wait(intervalMs);
+      this.#scheduleNext(intervalMs);
     } catch (error) {
       this.#status = { ...this.#status, failures: this.#status.failures + 1 };
-      this.#parts.onFailed?.(error);
-      this.#wait(Math.min(intervalMs, retryMsMax));
+      this.#deps.onFailed?.(error);
+      this.#scheduleNext(Math.min(intervalMs, maxRetryDelayMs));
     }
   }
 
   async #save(): Promise<SavedSnapshot> {
     const { folder } = this.#schedule;
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const startMs = clock.monotonic();
-    makeFolder(folder);
-    const snapshot = await this.#parts.snapshot();
+    ensureDirectory(folder);
+    const snapshot = await this.#deps.snapshot();
     const { revision } = snapshot;
-    const path = join(folder, nameOf(clock.now(), revision));
+    const path = join(folder, formatName(clock.now(), revision));
     const { sizeBytes } = await saveSnapshot(path, snapshot);
     return { path, revision, sizeBytes, durationMs: clock.monotonic() - startMs };
   }
@@ -145,11 +145,11 @@ class Runner implements ScheduledSnapshots {
   /** Deletes old snapshots and partial files left by a crash. Other files are not touched. */
   #prune(): void {
     const { folder, retention } = this.#schedule;
-    const old = snapshotsIn(folder).slice(0, -retention);
+    const old = listSnapshots(folder).slice(0, -retention);
     for (const { name } of old) rmSync(join(folder, name), { force: true });
     for (const name of readdirSync(folder)) {
-      const isHalf = name.endsWith(partSuffix) && parseName(name.slice(0, -partSuffix.length));
-      if (isHalf) rmSync(join(folder, name), { force: true });
+      const isPartial = name.endsWith(partSuffix) && parseName(name.slice(0, -partSuffix.length));
+      if (isPartial) rmSync(join(folder, name), { force: true });
     }
   }
 }
@@ -161,16 +161,16 @@ interface SnapshotName {
 }
 
 /** Names such as `snapshot-20261122T101500.250Z-r42.db` sort chronologically. */
-function nameOf(timeMs: number, revision: number): string {
+function formatName(timeMs: number, revision: number): string {
   return `snapshot-${new Date(timeMs).toISOString().replace(/[-:]/g, '')}-r${revision}.db`;
 }
 
 function parseName(name: string): SnapshotName | undefined {
-  const parts = /^snapshot-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z-r(\d{1,15})\.db$/.exec(
+  const match = /^snapshot-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z-r(\d{1,15})\.db$/.exec(
     name,
   );
-  if (!parts) return undefined;
-  const [, year, month, day, hour, minute, second, revision] = parts;
+  if (!match) return undefined;
+  const [, year, month, day, hour, minute, second, revision] = match;
   const timeMs = Date.parse(
     `${year ?? ''}-${month ?? ''}-${day ?? ''}T${hour ?? ''}:${minute ?? ''}:${second ?? ''}Z`,
   );
@@ -178,10 +178,10 @@ function parseName(name: string): SnapshotName | undefined {
 }
 
 /** Lists the snapshots in a directory, oldest first. */
-function snapshotsIn(folder: string): readonly SnapshotName[] {
+function listSnapshots(dir: string): readonly SnapshotName[] {
   let names: readonly string[];
   try {
-    names = readdirSync(folder);
+    names = readdirSync(dir);
   } catch {
     return []; // If the directory is unreadable, the next save reports the error.
   }

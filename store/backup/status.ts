@@ -2,14 +2,14 @@
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers';
 import { crc32c } from '../backend/crc32c.js';
-import { keyText } from '../backend/sorted-map.js';
-import type { TableRow } from '../backend/backend.js';
-import { parseRowKey } from '../state/mvcc/revision.js';
+import { keyToString } from '../backend/sorted-map.js';
+import type { BucketEntry } from '../backend/backend.js';
+import { parseRevisionKey } from '../state/mvcc/revision.js';
 import { decodeKeyValue } from '../state/codec.js';
 import { openBbolt, type BboltFile } from './bbolt-reader.js';
 import { openFile } from './byte-source.js';
-import { BackupDamaged } from './errors.js';
-import { bodyOf } from './digest.js';
+import { BackupDamagedError } from './errors.js';
+import { withoutDigest } from './digest.js';
 import { metaKey } from './meta-bucket.js';
 
 export interface BackupStatus {
@@ -28,16 +28,16 @@ export interface BackupStatus {
   readonly version: string;
 }
 
-const rowsPerStep = 10_000;
+const entriesPerYield = 10_000;
 
 /**
  * Reads the whole file. The digest is not verified here; a restore does that.
  * @throws BackupDamagedError if the file is corrupt.
  */
-export async function statusOfBackup(path: string): Promise<BackupStatus> {
+export async function readBackupStatus(path: string): Promise<BackupStatus> {
   const source = openFile(path);
   try {
-    return await summarize(openBbolt(bodyOf(source)), path);
+    return await summarize(openBbolt(withoutDigest(source)), path);
   } finally {
     source.close();
   }
@@ -53,32 +53,32 @@ async function summarize(file: BboltFile, path: string): Promise<BackupStatus> {
     hash = crc32c(hash, Buffer.from(name, 'latin1'));
     for (const row of file.rows(name) ?? []) {
       hash = crc32c(crc32c(hash, row.key), row.value);
-      if (name === 'key') revision = countRow(keys, row, path);
+      if (name === 'key') revision = trackKey(keys, row, path);
       if (name === 'meta') meta.set(Buffer.from(row.key).toString('latin1'), row.value);
-      if (++rowCount % rowsPerStep === 0) await new Promise(setImmediate);
+      if (++rowCount % entriesPerYield === 0) await new Promise(setImmediate);
     }
   }
   const totalBytes = file.meta.pageCount * file.meta.pageBytes;
-  return { hash, revision, totalKeys: keys.size, totalBytes, version: versionOf(meta) };
+  return { hash, revision, totalKeys: keys.size, totalBytes, version: detectVersion(meta) };
 }
 
 /** Updates the set of live keys and returns the entry's revision. */
-function countRow(keys: Set<string>, { key, value }: TableRow, path: string): number {
+function trackKey(keys: Set<string>, { key, value }: BucketEntry, path: string): number {
   try {
-    const { main, tombstone } = parseRowKey(key);
-    const name = keyText(decodeKeyValue(value).key);
+    const { main, tombstone } = parseRevisionKey(key);
+    const name = keyToString(decodeKeyValue(value).key);
     if (tombstone) keys.delete(name);
     // --bump-revision writes an entry without a key.
     else if (name !== '') keys.add(name);
     return main;
   } catch (error) {
-    throw new BackupDamaged(path, `an entry of bucket key is invalid: ${String(error)}`);
+    throw new BackupDamagedError(path, `an entry of bucket key is invalid: ${String(error)}`);
   }
 }
 
-function versionOf(meta: ReadonlyMap<string, Uint8Array>): string {
-  const of = (key: Buffer): Uint8Array | undefined => meta.get(key.toString('latin1'));
-  const told = of(metaKey.storageVersion);
-  if (told) return Buffer.from(told).toString();
-  return of(metaKey.confState) && of(metaKey.term) ? '3.5.0' : '';
+function detectVersion(meta: ReadonlyMap<string, Uint8Array>): string {
+  const getMeta = (key: Buffer): Uint8Array | undefined => meta.get(key.toString('latin1'));
+  const storedVersion = getMeta(metaKey.storageVersion);
+  if (storedVersion) return Buffer.from(storedVersion).toString();
+  return getMeta(metaKey.confState) && getMeta(metaKey.term) ? '3.5.0' : '';
 }

@@ -2,27 +2,27 @@
 // contain garbage, which should be rejected before a member starts from it.
 import { decodeRole, decodeUser } from '../auth/codec.js';
 import { readCounter } from '../backend/counter.js';
-import { parseRowKey } from '../state/mvcc/revision.js';
+import { parseRevisionKey } from '../state/mvcc/revision.js';
 import { decodeAlarm, decodeKeyValue, decodeLease } from '../state/codec.js';
-import type { TableName, TableRow } from '../backend/backend.js';
-import { BackupDamaged } from './errors.js';
-import { readMemberRow } from './members-bucket.js';
+import type { BucketName, BucketEntry } from '../backend/backend.js';
+import { BackupDamagedError } from './errors.js';
+import { readMemberEntry } from './members-bucket.js';
 import { metaKey } from './meta-bucket.js';
 
 /** @throws BackupDamagedError if the entry cannot be decoded. */
-export function checkRow(path: string, table: TableName, row: TableRow): void {
+export function validateEntry(path: string, bucket: BucketName, entry: BucketEntry): void {
   try {
-    checks[table]?.(row);
+    validators[bucket]?.(entry);
   } catch (error) {
-    const key = Buffer.from(row.key).toString('hex');
-    const why = error instanceof Error ? error.message : String(error);
-    throw new BackupDamaged(path, `entry ${key} of bucket ${table} is invalid: ${why}`);
+    const key = Buffer.from(entry.key).toString('hex');
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new BackupDamagedError(path, `entry ${key} of bucket ${bucket} is invalid: ${reason}`);
   }
 }
 
-const checks: Partial<Record<TableName, (row: TableRow) => void>> = {
+const validators: Partial<Record<BucketName, (entry: BucketEntry) => void>> = {
   key({ key, value }) {
-    const { tombstone } = parseRowKey(key);
+    const { tombstone } = parseRevisionKey(key);
     const kv = decodeKeyValue(value);
     // --bump-revision writes an entry with an empty value.
     if (value.length > 0 && kv.key.length === 0) throw new Error('it has no key');
@@ -37,9 +37,9 @@ const checks: Partial<Record<TableName, (row: TableRow) => void>> = {
   meta({ key, value }) {
     const is = (name: Buffer): boolean => name.compare(key) === 0;
     if (is(metaKey.index) || is(metaKey.term)) readCounter(value);
-    if (is(metaKey.scheduled) || is(metaKey.finished)) parseRowKey(value);
+    if (is(metaKey.scheduled) || is(metaKey.finished)) parseRevisionKey(value);
   },
-  members: (row) => void readMemberRow(row),
+  members: (entry) => void readMemberEntry(entry),
   authUsers: ({ value }) => void decodeUser(value),
   authRoles: ({ value }) => void decodeRole(value),
 };

@@ -6,30 +6,30 @@ import { decodeRole, decodeUser } from '../auth/codec.js';
 import type { NodeSnapshot } from '../member-api.js';
 import { isShortenedKey, storedKey } from '../backend/stored-key.js';
 import {
-  tableNames,
-  type TableName,
-  type TableRow,
-  type TablesView,
+  bucketNames,
+  type BucketName,
+  type BucketEntry,
+  type BackendView,
 } from '../backend/backend.js';
-import { encodeFile, planFile, type BucketRows, type FilePlan } from './bbolt-writer.js';
-import { keyBytesMax } from './bbolt-format.js';
-import { confStateRow } from '../consensus/conf-state.js';
-import { membershipOf, readMemberRow } from './members-bucket.js';
-import { metaKey, revisionOf, storageVersion } from './meta-bucket.js';
+import { encodeFile, planFile, type BucketSource, type FilePlan } from './bbolt-writer.js';
+import { maxBboltKeyBytes } from './bbolt-format.js';
+import { confStateWrite } from '../consensus/conf-state.js';
+import { membershipOf, readMemberEntry } from './members-bucket.js';
+import { metaKey, revisionImpliedBy, storageVersion } from './meta-bucket.js';
 
 /**
  * Takes ownership of `view` and closes it when the stream ends, is canceled or fails. The backup
  * holds the state as of the log entry that `consistent_index` names.
  */
-export async function writeBackup(view: TablesView): Promise<NodeSnapshot> {
+export async function writeBackup(view: BackendView): Promise<NodeSnapshot> {
   try {
     const seen = { revision: 1 };
-    const buckets = bucketsOf(view);
-    const plan = await planFile(buckets.map((bucket) => watched(bucket, seen)));
+    const buckets = collectBuckets(view);
+    const plan = await planFile(buckets.map((bucket) => trackRevision(bucket, seen)));
     return {
       sizeBytes: plan.sizeBytes,
       revision: seen.revision,
-      chunks: { [Symbol.asyncIterator]: () => chunksOf(view, buckets, plan) },
+      chunks: { [Symbol.asyncIterator]: () => streamChunks(view, buckets, plan) },
     };
   } catch (error) {
     view.close();
@@ -41,9 +41,9 @@ export async function writeBackup(view: TablesView): Promise<NodeSnapshot> {
  * Wraps the generator by hand, because one that never started would not run its `finally` block and
  * would leak the view.
  */
-function chunksOf(
-  view: TablesView,
-  buckets: readonly BucketRows[],
+function streamChunks(
+  view: BackendView,
+  buckets: readonly BucketSource[],
   plan: FilePlan,
 ): AsyncIterator<Uint8Array, undefined> {
   const chunks = encodeFile(buckets, plan);
@@ -66,34 +66,34 @@ function chunksOf(
   };
 }
 
-function bucketsOf(view: TablesView): readonly BucketRows[] {
-  const rewritten: Partial<Record<TableName, readonly TableRow[]>> = {
-    meta: metaRows(view),
+function collectBuckets(view: BackendView): readonly BucketSource[] {
+  const rewritten: Partial<Record<BucketName, readonly BucketEntry[]>> = {
+    meta: metaEntries(view),
     authUsers: withFullNames(view.scan('authUsers'), decodeUser),
     authRoles: withFullNames(view.scan('authRoles'), decodeRole),
   };
-  return [...tableNames]
+  return [...bucketNames]
     .sort()
     .map((name) => ({ name, rows: () => rewritten[name] ?? view.scan(name) }));
 }
 
 /** Restores the keys that LMDB shortened, because etcd looks users and roles up by full name. */
 function withFullNames(
-  rows: Iterable<TableRow>,
+  rows: Iterable<BucketEntry>,
   decode: (value: Uint8Array) => { readonly name: string },
-): readonly TableRow[] {
+): readonly BucketEntry[] {
   return Array.from(rows, ({ key, value }) => {
     const name = isShortenedKey(key) ? Buffer.from(decode(value).name) : key;
     // A name that is too long even for bbolt stays shortened, and only frontdesk can look it up.
-    return { key: name.length > keyBytesMax ? storedKey(name) : name, value };
+    return { key: name.length > maxBboltKeyBytes ? storedKey(name) : name, value };
   }).sort((a, b) => Buffer.compare(a.key, b.key));
 }
 
-function metaRows(view: TablesView): readonly TableRow[] {
-  const rows = new Map<string, TableRow>();
-  const members = [...view.scan('members')].map(readMemberRow);
+function metaEntries(view: BackendView): readonly BucketEntry[] {
+  const rows = new Map<string, BucketEntry>();
+  const members = [...view.scan('members')].map(readMemberEntry);
   if (members.length > 0) {
-    const { key, value } = confStateRow(membershipOf(members));
+    const { key, value } = confStateWrite(membershipOf(members));
     set(rows, key, value ?? noBytes);
   }
   set(rows, metaKey.storageVersion, Buffer.from(storageVersion));
@@ -101,20 +101,20 @@ function metaRows(view: TablesView): readonly TableRow[] {
   return [...rows.values()].sort((a, b) => Buffer.compare(a.key, b.key));
 }
 
-function set(rows: Map<string, TableRow>, key: Uint8Array, value: Uint8Array): void {
+function set(rows: Map<string, BucketEntry>, key: Uint8Array, value: Uint8Array): void {
   rows.set(Buffer.from(key).toString('latin1'), { key, value });
 }
 
 const noBytes = new Uint8Array(0);
 
 /** Records the highest revision of any key entry or compaction marker in `seen`. */
-function watched({ name, rows }: BucketRows, seen: { revision: number }): BucketRows {
+function trackRevision({ name, rows }: BucketSource, seen: { revision: number }): BucketSource {
   if (name !== 'key' && name !== 'meta') return { name, rows };
   return {
     name,
     *rows() {
       for (const row of rows()) {
-        seen.revision = Math.max(seen.revision, revisionOf(name, row));
+        seen.revision = Math.max(seen.revision, revisionImpliedBy(name, row));
         yield row;
       }
     },

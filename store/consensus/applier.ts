@@ -6,17 +6,17 @@
 // wait for it, while the Raft core keeps running.
 import assert from 'node:assert/strict';
 import type { StateMachine } from '../state/state-machine.js';
-import type { Defer, Steps } from '../state/incremental.js';
+import type { Defer, Incremental } from '../state/incremental.js';
 import { decodeConfChange } from './raft/membership.js';
 import type { Entry, Membership } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
-import type { TableWrite } from '../backend/backend.js';
+import type { BackendWrite } from '../backend/backend.js';
 import type { Tracer } from '../trace.js';
 import type { ConfChanges } from './conf-changes.js';
-import { confStateRow } from './conf-state.js';
+import { confStateWrite } from './conf-state.js';
 import type { Proposals } from './proposals.js';
 
-export interface ApplierParts {
+export interface ApplierDeps {
   readonly machine: StateMachine;
   readonly proposals: Proposals;
   readonly confChanges: ConfChanges;
@@ -27,28 +27,28 @@ export interface ApplierParts {
   readonly defer: Defer;
   readonly trace?: Tracer;
   /** Returns the driver, which is notified when a deferred apply makes progress or fails. */
-  readonly driver: () => { applied(): void; fail(error: unknown): void };
+  readonly driver: () => { onApplied(): void; fail(error: unknown): void };
 }
 
-interface KnownMembership {
+interface IndexedMembership {
   readonly index: number;
   readonly membership: Membership;
 }
 
 export class Applier {
-  readonly #parts: ApplierParts;
+  readonly #deps: ApplierDeps;
   /** Sorted by index. The membership at an index is that of the last element at or below it. */
-  #memberships: KnownMembership[];
+  #memberships: IndexedMembership[];
   #appliedIndex: number;
   #seenIndex: number;
   /** Batches to apply. The first one stays in the queue until its last entry is applied. */
-  #waiting: (readonly Entry[])[] = [];
-  #running: Steps<void> | undefined;
+  #queue: (readonly Entry[])[] = [];
+  #running: Incremental<void> | undefined;
 
-  constructor(parts: ApplierParts, start: KnownMembership) {
-    this.#parts = parts;
+  constructor(deps: ApplierDeps, start: IndexedMembership) {
+    this.#deps = deps;
     this.#memberships = [start];
-    this.#appliedIndex = Math.max(parts.machine.appliedIndex, start.index);
+    this.#appliedIndex = Math.max(deps.machine.appliedIndex, start.index);
     this.#seenIndex = start.index;
   }
 
@@ -70,30 +70,30 @@ export class Applier {
    */
   apply(entries: readonly Entry[]): void {
     if (entries.length === 0) return;
-    this.#waiting.push(entries);
+    this.#queue.push(entries);
     if (this.#running) return;
-    this.#running = this.#applyWaiting();
-    this.#goOn(this.#running);
+    this.#running = this.#applyQueue();
+    this.#step(this.#running);
   }
 
   /** Discards the entries that have not been applied yet. */
   stop(): void {
     this.#running = undefined;
-    this.#waiting = [];
+    this.#queue = [];
   }
 
   /** Runs one step. An error in the first step is thrown; later errors are passed to the driver. */
-  #goOn(steps: Steps<void>): void {
+  #step(steps: Incremental<void>): void {
     if (steps.next().done) {
       this.#running = undefined;
       return;
     }
-    const { defer, driver } = this.#parts;
+    const { defer, driver } = this.#deps;
     defer(() => {
       if (this.#running !== steps) return;
       try {
-        this.#goOn(steps);
-        driver().applied();
+        this.#step(steps);
+        driver().onApplied();
       } catch (error) {
         this.stop();
         driver().fail(error);
@@ -101,54 +101,54 @@ export class Applier {
     });
   }
 
-  *#applyWaiting(): Steps<void> {
-    for (let [entries] = this.#waiting; entries; [entries] = this.#waiting) {
+  *#applyQueue(): Incremental<void> {
+    for (let [entries] = this.#queue; entries; [entries] = this.#queue) {
       for (const entry of entries) yield* this.#applyEntry(entry);
-      this.#waiting.shift();
+      this.#queue.shift();
     }
   }
 
-  *#applyEntry(entry: Entry): Steps<void> {
-    const { machine, proposals, confChanges } = this.#parts;
+  *#applyEntry(entry: Entry): Incremental<void> {
+    const { machine, proposals, confChanges } = this.#deps;
     this.#seenIndex = entry.index;
     const isNew = entry.index > this.#appliedIndex;
     if (isNew)
       assert.equal(entry.index, this.#appliedIndex + 1, 'entries are applied without gaps');
     // At startup, the membership is rebuilt from the WAL's snapshot record, so configuration
     // changes are replayed even if the backend already contains them.
-    const changed = entry.type === 'conf-change' ? this.#change(entry, isNew) : undefined;
+    const changed = entry.type === 'conf-change' ? this.#applyConfChange(entry, isNew) : undefined;
     if (!isNew) return;
     if (entry.type === 'normal' && entry.data.length > 0) {
-      const commands = proposals.commandsOf(entry.data);
+      const commands = proposals.getCommands(entry.data);
       const results = yield* machine.applySteps(entry.index, entry.term, commands);
       proposals.settle(entry.data, results);
-      if (results.some(({ type }) => type === 'member')) this.#parts.onMembers();
+      if (results.some(({ type }) => type === 'member')) this.#deps.onMembers();
     } else {
       machine.apply(entry.index, entry.term, [], changed?.rows);
     }
     this.#appliedIndex = entry.index;
-    this.#parts.trace?.mark?.('entered', { index: entry.index, revision: machine.revision });
-    proposals.reachedTerm(entry.term);
-    confChanges.applied(entry, changed?.membership);
+    this.#deps.trace?.mark?.('entered', { index: entry.index, revision: machine.revision });
+    proposals.onTermApplied(entry.term);
+    confChanges.onApplied(entry, changed?.membership);
   }
 
   /** Stops writing to the backend because a snapshot is about to replace the unapplied entries. */
-  overtaken(): void {
-    const left = this.#waiting.flat().filter((entry) => entry.index > this.#seenIndex);
+  abortForSnapshot(): void {
+    const remaining = this.#queue.flat().filter((entry) => entry.index > this.#seenIndex);
     this.stop();
     // The Raft core expects applyConfChange for every change that it emitted. It knows that the
     // snapshot already contains these.
-    for (const { type, data } of left)
-      if (type === 'conf-change') this.#parts.raft.applyConfChange(decodeConfChange(data));
+    for (const { type, data } of remaining)
+      if (type === 'conf-change') this.#deps.raft.applyConfChange(decodeConfChange(data));
   }
 
   /** Records that a snapshot has replaced everything up to `index`. */
-  installed(index: number, membership: Membership): void {
+  onSnapshotInstalled(index: number, membership: Membership): void {
     this.#memberships = [{ index, membership }];
     this.#appliedIndex = index;
     this.#seenIndex = index;
-    this.#parts.proposals.skipped();
-    this.#parts.onMembers();
+    this.#deps.proposals.onSnapshotInstalled();
+    this.#deps.onMembers();
   }
 
   membershipAt(index: number): Membership {
@@ -163,18 +163,18 @@ export class Applier {
     if (from > 0) this.#memberships = this.#memberships.slice(from);
   }
 
-  #change(
+  #applyConfChange(
     entry: Entry,
     isNew: boolean,
-  ): { readonly membership: Membership; readonly rows: readonly TableWrite[] } {
-    const { raft, machine, onMembers } = this.#parts;
+  ): { readonly membership: Membership; readonly rows: readonly BackendWrite[] } {
+    const { raft, machine, onMembers } = this.#deps;
     const change = decodeConfChange(entry.data);
     const membership = raft.applyConfChange(change);
     this.#memberships.push({ index: entry.index, membership });
     const rows = isNew
       ? [
-          ...machine.members.changed(change.member, membership, change.context),
-          confStateRow(membership),
+          ...machine.members.applyConfChange(change.member, membership, change.context),
+          confStateWrite(membership),
         ]
       : [];
     onMembers();

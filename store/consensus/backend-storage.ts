@@ -1,33 +1,33 @@
 // Locates a member's backend and replaces it with snapshots from the leader. There is always one
 // current backend, and at most one sealed backend: a complete, durable snapshot that is named by
 // its log index. The WAL decides which one is used after a crash; see snapshot/receiver.ts.
-import { memoryTables, type Tables } from '../backend/backend.js';
+import { memoryBackend, type Backend } from '../backend/backend.js';
 
-export interface TablesHome {
+export interface BackendStorage {
   /** Opens the current backend, which is initially empty. */
-  open(): Promise<Tables>;
+  open(): Promise<Backend>;
   /** Creates an empty staging backend, discarding any earlier staged or sealed one. */
-  stage(): Promise<Tables>;
+  stage(): Promise<Backend>;
   /** Closes the staging backend and atomically makes it the sealed one. */
   seal(index: number): Promise<void>;
   /** Returns the log index of the sealed backend, if there is one. */
   sealedIndex(): number | undefined;
   /** Durably makes the sealed backend current, and opens it. The caller closes the old one. */
-  adopt(): Promise<Tables>;
+  adopt(): Promise<Backend>;
   /** Deletes any staged or sealed backend. */
   discard(): Promise<void>;
 }
 
 /** Returns in-memory storage whose current backend is `initial`. */
-export function memoryTablesHome(first: Tables = memoryTables()): TablesHome {
-  let current = first;
-  let staged: Tables | undefined;
+export function memoryBackendStorage(initial: Backend = memoryBackend()): BackendStorage {
+  let current = initial;
+  let staged: Backend | undefined;
   let sealedIndex: number | undefined;
   return {
     open: () => Promise.resolve(current),
     stage() {
       sealedIndex = undefined;
-      staged = memoryTables();
+      staged = memoryBackend();
       return Promise.resolve(staged);
     },
     seal(index) {

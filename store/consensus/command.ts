@@ -10,7 +10,7 @@
 // The nonce is chosen at startup, so that entries replayed from an earlier run never match a
 // pending proposal.
 import { Buffer } from 'node:buffer';
-import { NewerCommand, type Command } from '../state/command.js';
+import { UnsupportedCommandError, type Command } from '../state/command.js';
 import { packr } from './msgpack.js';
 
 export interface BatchId {
@@ -18,8 +18,8 @@ export interface BatchId {
   readonly sequence: number;
 }
 
-const headBytes = 16;
-const versionAt = 15;
+const headerBytes = 16;
+const versionOffset = 15;
 const version = 0;
 
 export function encodeCommand(command: Command): Uint8Array {
@@ -27,19 +27,19 @@ export function encodeCommand(command: Command): Uint8Array {
 }
 
 export function encodeBatch(id: BatchId, commands: readonly Uint8Array[]): Uint8Array {
-  let length = headBytes;
+  let length = headerBytes;
   for (const command of commands) length += 4 + command.length;
   // Avoid Node's buffer pool, because the in-memory log retains the entry for a long time.
   const bytes = Buffer.allocUnsafeSlow(length);
   bytes.writeDoubleLE(id.nonce, 0);
   bytes.writeUInt32LE(id.sequence, 8);
   bytes.writeUIntLE(commands.length, 12, 3);
-  bytes[versionAt] = version;
-  let at = headBytes;
+  bytes[versionOffset] = version;
+  let offset = headerBytes;
   for (const command of commands) {
-    bytes.writeUInt32LE(command.length, at);
-    bytes.set(command, at + 4);
-    at += 4 + command.length;
+    bytes.writeUInt32LE(command.length, offset);
+    bytes.set(command, offset + 4);
+    offset += 4 + command.length;
   }
   return bytes;
 }
@@ -54,16 +54,17 @@ export function decodeBatchId(data: Uint8Array): BatchId {
 
 export function decodeCommands(data: Uint8Array): Command[] {
   const bytes = view(data);
-  const writtenBy = bytes[versionAt] ?? version;
-  if (writtenBy > version) throw new NewerCommand(`commands of version ${writtenBy}`);
+  const batchVersion = bytes[versionOffset] ?? version;
+  if (batchVersion > version)
+    throw new UnsupportedCommandError(`commands of version ${batchVersion}`);
   const count = bytes.readUIntLE(12, 3);
   const commands: Command[] = [];
-  let at = headBytes;
+  let offset = headerBytes;
   for (let i = 0; i < count; i++) {
-    const length = bytes.readUInt32LE(at);
+    const length = bytes.readUInt32LE(offset);
     // Safe because encodeCommand wrote these bytes and the WAL checksum protects them.
-    commands.push(packr.unpack(bytes.subarray(at + 4, at + 4 + length)) as Command);
-    at += 4 + length;
+    commands.push(packr.unpack(bytes.subarray(offset + 4, offset + 4 + length)) as Command);
+    offset += 4 + length;
   }
   return commands;
 }

@@ -11,14 +11,14 @@ interface Waiter {
   readonly reject: (error: StoreError) => void;
 }
 
-interface Proposed extends Waiter {
+interface ProposedChange extends Waiter {
   readonly term: number;
 }
 
 export class ConfChanges {
   readonly #timeoutMs: number;
-  #new: Waiter[] = [];
-  readonly #proposed = new Map<number, Proposed>();
+  #queued: Waiter[] = [];
+  readonly #proposed = new Map<number, ProposedChange>();
   #isClosed = false;
 
   constructor(timeoutMs: number) {
@@ -28,13 +28,13 @@ export class ConfChanges {
   add(change: ConfChange, nowMs: number): Promise<Membership> {
     if (this.#isClosed) return Promise.reject(new StoreError('stopped'));
     return new Promise((resolve, reject) => {
-      this.#new.push({ change, deadlineMs: nowMs + this.#timeoutMs, resolve, reject });
+      this.#queued.push({ change, deadlineMs: nowMs + this.#timeoutMs, resolve, reject });
     });
   }
 
   propose(raft: Raft): void {
-    const waiters = this.#new;
-    this.#new = [];
+    const waiters = this.#queued;
+    this.#queued = [];
     for (const waiter of waiters) {
       const outcome = raft.proposeConfChange(waiter.change);
       if (outcome === 'accepted')
@@ -45,7 +45,7 @@ export class ConfChanges {
   }
 
   /** `membership` is the resulting membership if the entry was a configuration change. */
-  applied(entry: Entry, membership: Membership | undefined): void {
+  onApplied(entry: Entry, membership: Membership | undefined): void {
     const waiter = this.#proposed.get(entry.index);
     if (!waiter) return;
     this.#proposed.delete(entry.index);
@@ -66,9 +66,9 @@ export class ConfChanges {
 
   close(): void {
     this.#isClosed = true;
-    for (const waiter of [...this.#new, ...this.#proposed.values()])
+    for (const waiter of [...this.#queued, ...this.#proposed.values()])
       waiter.reject(new StoreError('stopped'));
-    this.#new = [];
+    this.#queued = [];
     this.#proposed.clear();
   }
 }

@@ -6,9 +6,9 @@ import assert from 'node:assert/strict';
 import type { Clock } from '../../runtime/clock.js';
 import { noMember, type MemberId, type Ready } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
-import { explainFatal } from './fatal-errors.js';
-import type { Insides } from './replica-components.js';
-import type { Arrival } from './snapshot/receiver.js';
+import { explainFatalError } from './fatal-errors.js';
+import type { ReplicaComponents } from './replica-components.js';
+import type { ReceivedSnapshot } from './snapshot/receiver.js';
 
 export interface DriverOptions {
   readonly clock: Clock;
@@ -21,21 +21,21 @@ export interface DriverOptions {
 }
 
 export class Driver {
-  readonly #inside: Insides;
+  readonly #components: ReplicaComponents;
   readonly #options: DriverOptions;
   #scheduled = false;
   #running: Promise<void> | undefined;
-  #again = false;
+  #isRerunNeeded = false;
   #stopped = false;
-  #isBroken = false;
+  #hasFailed = false;
   /** When the WAL write in progress started, or undefined if there is none. */
   #savingSinceMs: number | undefined;
   #isSendingUrgent = false;
   #cancelTick: () => void = () => undefined;
   #leader: MemberId = noMember;
 
-  constructor(inside: Insides, options: DriverOptions) {
-    this.#inside = inside;
+  constructor(components: ReplicaComponents, options: DriverOptions) {
+    this.#components = components;
     this.#options = options;
   }
 
@@ -55,10 +55,10 @@ export class Driver {
    * invariant violation stops the member. Timers and transports would otherwise swallow the error
    * and leave the member hanging.
    */
-  tell(act: (raft: Raft) => void): void {
+  withRaft(action: (raft: Raft) => void): void {
     if (this.#stopped) return;
     try {
-      act(this.#inside.raft);
+      action(this.#components.raft);
     } catch (error) {
       this.fail(error);
       return;
@@ -67,16 +67,16 @@ export class Driver {
   }
 
   /** Called when entries were applied outside the Ready loop. */
-  applied(): void {
+  onApplied(): void {
     if (this.#stopped) return;
-    this.#release();
+    this.#releaseApplied();
     this.wake();
   }
 
   /** Schedules the Ready loop, because the core or a request queue has changed. */
   wake(): void {
     if (this.#running) {
-      this.#again = true;
+      this.#isRerunNeeded = true;
       this.#sendUrgent();
       return;
     }
@@ -90,15 +90,15 @@ export class Driver {
         this.wake();
         return;
       }
-      this.#running = this.#rounds()
+      this.#running = this.#processReadies()
         .catch((error: unknown) => {
           this.fail(error);
         })
         .finally(() => {
           this.#running = undefined;
           // wake() may have been called after the loop's last iteration.
-          if (!this.#again) return;
-          this.#again = false;
+          if (!this.#isRerunNeeded) return;
+          this.#isRerunNeeded = false;
           this.wake();
         });
     });
@@ -115,16 +115,16 @@ export class Driver {
    * Stops the member after a disk failure or an invariant violation. Nothing more is acknowledged.
    */
   fail(error: unknown): void {
-    if (this.#isBroken) return;
-    this.#isBroken = true;
+    if (this.#hasFailed) return;
+    this.#hasFailed = true;
     this.#stopped = true;
     this.#cancelTick();
-    this.#options.fatal(explainFatal(error));
+    this.#options.fatal(explainFatalError(error));
     this.#rejectAll();
   }
 
   #rejectAll(): void {
-    const { applier, proposals, reads, confChanges, snapshots } = this.#inside;
+    const { applier, proposals, reads, confChanges, snapshots } = this.#components;
     applier.stop();
     proposals.close();
     reads.close();
@@ -133,12 +133,12 @@ export class Driver {
   }
 
   #tick(): void {
-    const { proposals, reads, confChanges, machine } = this.#inside;
+    const { proposals, reads, confChanges, machine } = this.#components;
     const nowMs = this.#options.clock.monotonic();
     proposals.tick();
     reads.tick(nowMs);
     confChanges.tick(nowMs);
-    this.tell((raft) => {
+    this.withRaft((raft) => {
       // Applying an entry also reports a failed commit, but an idle member applies none.
       machine.throwIfFailed();
       raft.tick();
@@ -151,7 +151,7 @@ export class Driver {
    * because a leader with a hung disk would block all writes.
    */
   #sendUrgent(): void {
-    const { raft, outbox } = this.#inside;
+    const { raft, outbox } = this.#components;
     const { clock, defer, electionMs } = this.#options;
     const sinceMs = this.#savingSinceMs;
     if (sinceMs === undefined || this.#isSendingUrgent || !raft.hasUrgent) return;
@@ -163,22 +163,22 @@ export class Driver {
     });
   }
 
-  async #rounds(): Promise<void> {
-    const { raft, log, logKeeper, outbox, reads, snapshots, marks } = this.#inside;
+  async #processReadies(): Promise<void> {
+    const { raft, log, walRetention, outbox, reads, snapshots, entryTracer } = this.#components;
     const { clock } = this.#options;
     for (;;) {
-      const arrival = snapshots.take();
-      if (arrival) raft.step(arrival.message);
+      const snapshot = snapshots.take();
+      if (snapshot) raft.step(snapshot.message);
       this.#propose();
-      reads.ask(clock.monotonic(), (id) => {
+      reads.submit(clock.monotonic(), (id) => {
         raft.requestRead(id);
       });
       const ready = raft.takeReady();
-      if (arrival && !ready?.save?.snapshot) snapshots.refuse(arrival);
+      if (snapshot && !ready?.save?.snapshot) snapshots.reject(snapshot);
       if (!ready) return;
-      if (ready.state) this.#noteState();
+      if (ready.state) this.#onStateChange();
       outbox.send(ready.send);
-      if (ready.save) marks.logged(ready.save.entries);
+      if (ready.save) entryTracer.logged(ready.save.entries);
       const saving = ready.save ? log.save(ready.save) : undefined;
       // The promise is awaited below. This prevents an unhandled rejection if applying throws
       // first.
@@ -190,22 +190,22 @@ export class Driver {
         this.#savingSinceMs = undefined;
       }
       // A message may have violated an invariant during the write, so acknowledge nothing more.
-      if (this.#isBroken) return;
-      if (ready.save) marks.saved(ready.save.entries);
-      if (ready.save?.snapshot) await this.#install(arrival);
+      if (this.#hasFailed) return;
+      if (ready.save) entryTracer.saved(ready.save.entries);
+      if (ready.save?.snapshot) await this.#install(snapshot);
       raft.saved(ready);
       outbox.send(ready.sendAfterSave);
-      logKeeper.compact();
+      walRetention.compact();
     }
   }
 
   #propose(): void {
-    const { raft, proposals, confChanges, outbox } = this.#inside;
+    const { raft, proposals, confChanges, outbox } = this.#components;
     if (raft.role === 'leader') proposals.drain(raft.term, (payload) => raft.propose(payload));
     else if (raft.leader !== noMember) {
       const { leader, term } = raft;
-      proposals.drainTo(
-        outbox.keepsTerm(leader) ? term : Infinity,
+      proposals.forwardQueued(
+        outbox.supportsTermCheck(leader) ? term : Infinity,
         (payload) => outbox.forward(leader, payload, term),
         () => {
           this.wake();
@@ -215,38 +215,38 @@ export class Driver {
     confChanges.propose(raft);
   }
 
-  #noteState(): void {
-    const { raft, proposals, reads, leadership } = this.#inside;
+  #onStateChange(): void {
+    const { raft, proposals, reads, leadership } = this.#components;
     if (raft.leader !== this.#leader) {
       this.#leader = raft.leader;
       proposals.leaderChanged();
       if (raft.leader !== noMember) reads.leaderChanged();
     }
-    leadership.noteState();
+    leadership.onStateChange();
   }
 
   #advance(ready: Ready): void {
-    const { applier, reads, marks } = this.#inside;
-    marks.committed(ready.apply);
+    const { applier, reads, entryTracer } = this.#components;
+    entryTracer.committed(ready.apply);
     applier.apply(ready.apply);
     for (const read of ready.reads) reads.confirm(read);
     // Reads in `droppedReads` found no leader. LinearizableReads retries them on a timer.
-    this.#release();
+    this.#releaseApplied();
   }
 
-  #release(): void {
-    const { applier, reads, leadership } = this.#inside;
+  #releaseApplied(): void {
+    const { applier, reads, leadership } = this.#components;
     reads.release(applier.appliedIndex);
-    leadership.noteApplied();
+    leadership.onApplied();
   }
 
-  async #install(arrival: Arrival | undefined): Promise<void> {
-    assert(arrival, 'Raft restores a snapshot only after its data was received');
-    const { applier, snapshots } = this.#inside;
-    applier.overtaken();
-    await snapshots.install(arrival);
-    const { index, membership } = arrival.message.snapshot;
-    applier.installed(index, membership);
-    this.#release();
+  async #install(snapshot: ReceivedSnapshot | undefined): Promise<void> {
+    assert(snapshot, 'Raft restores a snapshot only after its data was received');
+    const { applier, snapshots } = this.#components;
+    applier.abortForSnapshot();
+    await snapshots.install(snapshot);
+    const { index, membership } = snapshot.message.snapshot;
+    applier.onSnapshotInstalled(index, membership);
+    this.#releaseApplied();
   }
 }

@@ -3,12 +3,12 @@ import type { Tracer } from '../trace.js';
 import type { Proposals } from './proposals.js';
 import type { Entry, MemberId, Message } from './raft/message.js';
 
-export class EntryMarks {
+export class EntryTracer {
   readonly #trace: Tracer;
   readonly #self: MemberId;
-  readonly #proposals: Pick<Proposals, 'requestsOf'>;
+  readonly #proposals: Pick<Proposals, 'getRequestIds'>;
 
-  constructor(trace: Tracer, self: MemberId, proposals: Pick<Proposals, 'requestsOf'>) {
+  constructor(trace: Tracer, self: MemberId, proposals: Pick<Proposals, 'getRequestIds'>) {
     this.#trace = trace;
     this.#self = self;
     this.#proposals = proposals;
@@ -18,7 +18,7 @@ export class EntryMarks {
     const { mark } = this.#trace;
     if (mark === undefined) return;
     for (const { index, term, type, data } of entries) {
-      const ids = type === 'normal' && data.length > 0 ? this.#proposals.requestsOf(data) : [];
+      const ids = type === 'normal' && data.length > 0 ? this.#proposals.getRequestIds(data) : [];
       mark('logged', { index, term, bytes: data.length, ids });
     }
   }
@@ -29,7 +29,7 @@ export class EntryMarks {
   }
 
   /** Records that a follower has persisted entries, based on its append response. */
-  heard(message: Message): void {
+  onMessage(message: Message): void {
     if (message.type !== 'append-reply' || message.rejected) return;
     this.#trace.mark?.('saved', { index: message.index, member: message.from });
   }

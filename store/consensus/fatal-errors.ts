@@ -1,6 +1,6 @@
 // Turns fatal consensus errors into one-line messages that tell the operator what happened and how
 // to recover.
-import { NewerCommand } from '../state/command.js';
+import { UnsupportedCommandError } from '../state/command.js';
 import { CommittedEntryMissing, CommittedEntryReplaced } from './raft/log.js';
 import type { MemberId } from './raft/message.js';
 
@@ -8,16 +8,16 @@ import type { MemberId } from './raft/message.js';
  * Rewrites an error that stops the member. Operational errors lose their stack trace. Assertion
  * failures are bugs, so they are attached as `cause`.
  */
-export function explainFatal(error: unknown): unknown {
-  if (error instanceof NewerCommand) return plain(error.message);
+export function explainFatalError(error: unknown): unknown {
+  if (error instanceof UnsupportedCommandError) return errorWithoutStack(error.message);
   if (error instanceof CommittedEntryMissing) {
-    return plain(
+    return errorWithoutStack(
       `${error.message}: the data directory is missing entries that this member already acknowledged (stale copy or deleted files). ` +
         'Remove this member from the cluster, empty its data directory and add it again',
     );
   }
   if (error instanceof CommittedEntryReplaced) {
-    return plain(
+    return errorWithoutStack(
       `${error.message}: most members have lost data, and this one has writes that the cluster lacks. ` +
         'Keep a copy of its data directory, then remove it from the cluster, empty the directory and add it again',
     );
@@ -33,14 +33,14 @@ export function explainFatal(error: unknown): unknown {
 /**
  * A voter cannot rejoin without its data, because it has lost its votes and acknowledged entries.
  */
-export function dataLost(member: MemberId): Error {
-  return plain(
+export function dataLostError(member: MemberId): Error {
+  return errorWithoutStack(
     `member ${member.toString(16)} has already been bootstrapped, and lost its data: ` +
       'remove it from the cluster, empty its data directory and add it again',
   );
 }
 
-function plain(message: string): Error {
+function errorWithoutStack(message: string): Error {
   const error = new Error(message);
   error.stack = message;
   return error;

@@ -5,23 +5,23 @@
 // of them may have been acknowledged.
 import { changeMembership, decodeConfChange, encodeConfChange } from './raft/membership.js';
 import type { ConfChange, Entry, Membership } from './raft/message.js';
-import type { RaftLog } from './wal/wal.js';
+import type { Wal } from './wal/wal.js';
 
 /** Does nothing if this member is already the only one. Throws if the WAL has no membership. */
-export async function stayAlone(log: RaftLog): Promise<void> {
-  const own = log.identity.memberId;
+export async function forceNewCluster(log: Wal): Promise<void> {
+  const ownId = log.identity.memberId;
   const membership = lastMembership(log);
   if (membership.voters.length + membership.learners.length === 0)
     throw new Error(
       '--force-new-cluster: this member has joined a cluster but has not received its membership yet',
     );
-  const none = new Uint8Array(0);
+  const noContext = new Uint8Array(0);
   const changes: ConfChange[] = [...membership.voters, ...membership.learners]
-    .filter((id) => id !== own)
-    .map((member) => ({ type: 'remove', member, context: none }));
+    .filter((id) => id !== ownId)
+    .map((member) => ({ type: 'remove', member, context: noContext }));
   // Make this member a voter first, because the last voter cannot be removed.
-  changes.unshift({ type: 'add-voter', member: own, context: none });
-  if (changes.length === 1 && membership.voters.includes(own)) return;
+  changes.unshift({ type: 'add-voter', member: ownId, context: noContext });
+  if (changes.length === 1 && membership.voters.includes(ownId)) return;
   const { term, vote } = log.hardState;
   const first = log.lastIndex + 1;
   const entries = changes.map((change, i): Entry => ({
@@ -34,7 +34,7 @@ export async function stayAlone(log: RaftLog): Promise<void> {
 }
 
 /** Returns the membership as of the last log entry. */
-function lastMembership(log: RaftLog): Membership {
+function lastMembership(log: Wal): Membership {
   return log
     .entries(log.firstIndex, log.lastIndex + 1, Infinity)
     .filter(({ type }) => type === 'conf-change')

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { MemberId } from './raft/message.js';
 
-const firstEightBytes = (parts: readonly (string | Uint8Array)[]): bigint => {
+const sha1Prefix = (parts: readonly (string | Uint8Array)[]): bigint => {
   const hash = createHash('sha1');
   for (const part of parts) hash.update(part);
   return hash.digest().readBigUInt64BE(0);
@@ -13,18 +13,18 @@ const firstEightBytes = (parts: readonly (string | Uint8Array)[]): bigint => {
  * @param addedAtSeconds the Unix time at which a member joins an existing cluster. It gives a
  * re-added member a new ID.
  */
-export function memberIdOf(
+export function computeMemberId(
   peerUrls: readonly string[],
   clusterToken: string,
   addedAtSeconds?: number,
 ): MemberId {
   const parts = [[...peerUrls].sort().join(''), clusterToken];
-  return firstEightBytes(addedAtSeconds === undefined ? parts : [...parts, String(addedAtSeconds)]);
+  return sha1Prefix(addedAtSeconds === undefined ? parts : [...parts, String(addedAtSeconds)]);
 }
 
-export function clusterIdOf(members: readonly MemberId[]): bigint {
+export function computeClusterId(members: readonly MemberId[]): bigint {
   const sorted = [...members].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
-  return firstEightBytes(
+  return sha1Prefix(
     sorted.map((id) => {
       const bytes = new Uint8Array(8);
       new DataView(bytes.buffer).setBigUint64(0, id);

@@ -4,38 +4,38 @@
 import type { Clock } from '../../runtime/clock.js';
 import type { MemberId, Membership } from './raft/message.js';
 
-export interface EarlyElectionParts {
+export interface InitialTickAdvanceDeps {
   readonly replica: { readonly hasLeader: boolean; readonly membership: Membership };
   /** Advances the election timer by this many ticks. */
   readonly advance: (ticks: number) => void;
-  readonly isReached: (member: MemberId) => boolean;
+  readonly isReachable: (member: MemberId) => boolean;
   readonly clock: Clock;
   readonly heartbeatMs: number;
   readonly electionMs: number;
 }
 
-const looksMax = 50;
+const maxPolls = 50;
 const ticksLeft = 2;
 
 /**
  * Advances the election timer once a quorum is reachable, giving up after `maxPolls` heartbeat
  * intervals. Returns a function that cancels it.
  */
-export function hastenFirstElection(parts: EarlyElectionParts): () => void {
-  const { replica, advance, isReached, clock, heartbeatMs, electionMs } = parts;
+export function advanceInitialElectionTicks(deps: InitialTickAdvanceDeps): () => void {
+  const { replica, advance, isReachable, clock, heartbeatMs, electionMs } = deps;
   let cancel: () => void = () => undefined;
-  const look = (looksLeft: number): void => {
+  const poll = (pollsLeft: number): void => {
     const { voters } = replica.membership;
-    if (replica.hasLeader || looksLeft === 0) return;
-    if (voters.filter(isReached).length > voters.length / 2) {
+    if (replica.hasLeader || pollsLeft === 0) return;
+    if (voters.filter(isReachable).length > voters.length / 2) {
       advance(Math.round(electionMs / heartbeatMs) - ticksLeft);
       return;
     }
     cancel = clock.after(heartbeatMs, () => {
-      look(looksLeft - 1);
+      poll(pollsLeft - 1);
     });
   };
-  look(looksMax);
+  poll(maxPolls);
   return () => {
     cancel();
   };

@@ -9,8 +9,8 @@ export class Leadership {
   readonly #appliedIndex: () => number;
   readonly #clock: Clock;
   /** The index that this member must apply before it acts as leader in the current term. */
-  #leadsFrom = Infinity;
-  #leadsInTerm = 0;
+  #termStartIndex = Infinity;
+  #leaderTerm = 0;
   #wasLeading = false;
   readonly #listeners = new Set<() => void>();
 
@@ -29,7 +29,7 @@ export class Leadership {
    * includes every previously acknowledged write.
    */
   get isLeading(): boolean {
-    return this.isLeader && this.#appliedIndex() >= this.#leadsFrom;
+    return this.isLeader && this.#appliedIndex() >= this.#termStartIndex;
   }
 
   /** 0n if no leader is known. */
@@ -42,20 +42,20 @@ export class Leadership {
   }
 
   /** Called when the role, leader or term changes in the Raft core. */
-  noteState(): void {
+  onStateChange(): void {
     const { term, lastIndex } = this.#raft;
     if (!this.isLeader) {
-      this.#leadsFrom = Infinity;
-    } else if (this.#leadsInTerm !== term) {
+      this.#termStartIndex = Infinity;
+    } else if (this.#leaderTerm !== term) {
       // A new leader must first commit its no-op entry (Raft §8), which is at or before lastIndex.
-      this.#leadsInTerm = term;
-      this.#leadsFrom = lastIndex;
+      this.#leaderTerm = term;
+      this.#termStartIndex = lastIndex;
     }
-    this.#tell();
+    this.#notify();
   }
 
-  noteApplied(): void {
-    if (this.isLeading !== this.#wasLeading) this.#tell();
+  onApplied(): void {
+    if (this.isLeading !== this.#wasLeading) this.#notify();
   }
 
   /**
@@ -73,8 +73,8 @@ export class Leadership {
    * Resolves once `predicate` holds, checking it on every change.
    * @throws StoreError 'timeout'.
    */
-  until(isTrue: () => boolean, timeoutMs: number): Promise<void> {
-    if (isTrue()) return Promise.resolve();
+  until(predicate: () => boolean, timeoutMs: number): Promise<void> {
+    if (predicate()) return Promise.resolve();
     return new Promise((resolve, reject) => {
       const end = (settle: () => void): void => {
         stopListening();
@@ -82,7 +82,7 @@ export class Leadership {
         settle();
       };
       const stopListening = this.onChange(() => {
-        if (isTrue()) end(resolve);
+        if (predicate()) end(resolve);
       });
       const cancel = this.#clock.after(timeoutMs, () => {
         end(() => {
@@ -92,7 +92,7 @@ export class Leadership {
     });
   }
 
-  #tell(): void {
+  #notify(): void {
     this.#wasLeading = this.isLeading;
     for (const listener of this.#listeners) listener();
   }

@@ -15,7 +15,7 @@ export interface ReplicaLimits {
   readonly timeoutBaseMs: number;
 }
 
-export const limitsDefault: ReplicaLimits = {
+export const defaultReplicaLimits: ReplicaLimits = {
   trailingEntries: 5_000,
   trailingBytes: 8 << 20,
   compactEveryEntries: 1_000,
@@ -24,22 +24,24 @@ export const limitsDefault: ReplicaLimits = {
   timeoutBaseMs: 5_000,
 };
 
-export const timeoutMsOf = (electionMs: number, baseMs = limitsDefault.timeoutBaseMs): number =>
-  baseMs + 2 * electionMs;
+export const computeRequestTimeoutMs = (
+  electionMs: number,
+  baseMs = defaultReplicaLimits.timeoutBaseMs,
+): number => baseMs + 2 * electionMs;
 
 export const batchLimits: Omit<ProposalLimits, 'maxRequestBytes' | 'timeoutMs'> = {
-  batchBytesMax: 1 << 20,
-  batchCommandsMax: 1024,
-  pendingMax: 100_000,
-  pendingBytesMax: 256 << 20,
-  forwardsMax: 32,
+  maxBatchBytes: 1 << 20,
+  maxBatchCommands: 1024,
+  maxPending: 100_000,
+  maxPendingBytes: 256 << 20,
+  maxInflightForwards: 32,
 };
 
 export const raftLimits: Pick<
   RaftConfig,
-  'appendBytesMax' | 'inflightMessagesMax' | 'uncommittedBytesMax'
+  'maxAppendBytes' | 'maxInflightMessages' | 'maxUncommittedBytes'
 > = {
-  appendBytesMax: 512 << 10,
-  inflightMessagesMax: 512,
-  uncommittedBytesMax: 64 << 20,
+  maxAppendBytes: 512 << 10,
+  maxInflightMessages: 512,
+  maxUncommittedBytes: 64 << 20,
 };

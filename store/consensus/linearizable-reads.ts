@@ -11,10 +11,10 @@ interface Waiter {
   readonly reject: (error: StoreError) => void;
 }
 
-interface Question {
+interface ReadIndexRequest {
   readonly waiters: readonly Waiter[];
   /** When to retry. A request that the Raft core dropped also waits until then. */
-  readonly againMs: number;
+  readonly retryAtMs: number;
 }
 
 interface Confirmed {
@@ -22,15 +22,15 @@ interface Confirmed {
   readonly waiters: readonly Waiter[];
 }
 
-const againAfterMs = 500;
-const waitersMax = 100_000;
+const retryIntervalMs = 500;
+const maxWaiters = 100_000;
 
-export class Reads {
+export class LinearizableReads {
   readonly #timeoutMs: number;
   #nextId = 1n;
   #count = 0;
-  #new: Waiter[] = [];
-  readonly #asked = new Map<bigint, Question>();
+  #queued: Waiter[] = [];
+  readonly #inflight = new Map<bigint, ReadIndexRequest>();
   #confirmed: Confirmed[] = [];
   #isClosed = false;
 
@@ -45,34 +45,34 @@ export class Reads {
   /** @throws StoreError 'timeout', 'leader-changed', 'too-many-requests' or 'stopped'. */
   add(nowMs: number): Promise<void> {
     if (this.#isClosed) return Promise.reject(new StoreError('stopped'));
-    if (this.#count >= waitersMax) return Promise.reject(new StoreError('too-many-requests'));
+    if (this.#count >= maxWaiters) return Promise.reject(new StoreError('too-many-requests'));
     this.#count++;
     return new Promise((resolve, reject) => {
-      this.#new.push({ deadlineMs: nowMs + this.#timeoutMs, resolve, reject });
+      this.#queued.push({ deadlineMs: nowMs + this.#timeoutMs, resolve, reject });
     });
   }
 
   /** Submits all new reads to the Raft core as one ReadIndex request. */
-  ask(nowMs: number, requestRead: (id: bigint) => void): void {
-    if (this.#new.length === 0) return;
-    const waiters = this.#new;
-    this.#new = [];
+  submit(nowMs: number, requestRead: (id: bigint) => void): void {
+    if (this.#queued.length === 0) return;
+    const waiters = this.#queued;
+    this.#queued = [];
     const id = this.#nextId++;
-    this.#asked.set(id, { waiters, againMs: nowMs + againAfterMs });
+    this.#inflight.set(id, { waiters, retryAtMs: nowMs + retryIntervalMs });
     requestRead(id);
   }
 
   confirm({ id, index }: ReadState): void {
-    const question = this.#asked.get(id);
+    const request = this.#inflight.get(id);
     // The request has been retried under another ID.
-    if (!question) return;
-    this.#asked.delete(id);
-    this.#confirmed.push({ index, waiters: question.waiters });
+    if (!request) return;
+    this.#inflight.delete(id);
+    this.#confirmed.push({ index, waiters: request.waiters });
   }
 
   leaderChanged(): void {
-    for (const { waiters } of this.#asked.values()) this.#reject(waiters, 'leader-changed');
-    this.#asked.clear();
+    for (const { waiters } of this.#inflight.values()) this.#reject(waiters, 'leader-changed');
+    this.#inflight.clear();
   }
 
   release(appliedIndex: number): void {
@@ -88,11 +88,11 @@ export class Reads {
 
   /** Expires reads that are past their deadline and requeues requests that are due for a retry. */
   tick(nowMs: number): void {
-    this.#new = this.#expire(this.#new, nowMs);
-    for (const [id, question] of this.#asked) {
-      if (question.againMs > nowMs) continue;
-      this.#asked.delete(id);
-      this.#new.push(...this.#expire(question.waiters, nowMs));
+    this.#queued = this.#expire(this.#queued, nowMs);
+    for (const [id, request] of this.#inflight) {
+      if (request.retryAtMs > nowMs) continue;
+      this.#inflight.delete(id);
+      this.#queued.push(...this.#expire(request.waiters, nowMs));
     }
     if (this.#confirmed.length === 0) return;
     this.#confirmed = this.#confirmed.map(({ index, waiters }) => ({
@@ -103,17 +103,17 @@ export class Reads {
 
   close(): void {
     this.#isClosed = true;
-    const waiting = [...this.#asked.values(), ...this.#confirmed, { waiters: this.#new }];
-    this.#asked.clear();
+    const waiting = [...this.#inflight.values(), ...this.#confirmed, { waiters: this.#queued }];
+    this.#inflight.clear();
     this.#confirmed = [];
-    this.#new = [];
+    this.#queued = [];
     for (const { waiters } of waiting) this.#reject(waiters, 'stopped');
   }
 
   #expire(waiters: readonly Waiter[], nowMs: number): Waiter[] {
-    const late = waiters.filter(({ deadlineMs }) => deadlineMs <= nowMs);
-    if (late.length === 0) return [...waiters];
-    this.#reject(late, 'timeout');
+    const expired = waiters.filter(({ deadlineMs }) => deadlineMs <= nowMs);
+    if (expired.length === 0) return [...waiters];
+    this.#reject(expired, 'timeout');
     return waiters.filter(({ deadlineMs }) => deadlineMs > nowMs);
   }
 

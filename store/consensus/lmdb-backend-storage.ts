@@ -4,34 +4,35 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseFiles } from '../backend/database-files.js';
-import { openLmdbTables, type LmdbOptions, type LmdbTables } from '../backend/lmdb-backend.js';
+import { openLmdbBackend, type LmdbOptions, type LmdbBackend } from '../backend/lmdb-backend.js';
 import { syncPath } from '../../runtime/sync-path.js';
-import type { TablesHome } from './backend-storage.js';
+import type { BackendStorage } from './backend-storage.js';
 
 const fileName = 'db';
 const stagingName = 'incoming';
 const sealedPattern = /^db\.snapshot-([0-9a-f]{16})$/;
 
-export function lmdbTablesHome(folder: string, options: LmdbOptions = {}): TablesHome {
-  let current: LmdbTables | undefined;
-  let staged: LmdbTables | undefined;
-  const staging = join(folder, stagingName);
-  const sealed = (): string | undefined => namesIn(folder).find((name) => sealedPattern.test(name));
+export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): BackendStorage {
+  let current: LmdbBackend | undefined;
+  let staged: LmdbBackend | undefined;
+  const staging = join(dir, stagingName);
+  const findSealed = (): string | undefined =>
+    listDir(dir).find((name) => sealedPattern.test(name));
   const discard = async (): Promise<void> => {
     await staged?.close();
     staged = undefined;
     fs.rmSync(staging, { recursive: true, force: true });
-    for (const name of namesIn(folder))
-      if (sealedPattern.test(name)) fs.rmSync(join(folder, name), { force: true });
+    for (const name of listDir(dir))
+      if (sealedPattern.test(name)) fs.rmSync(join(dir, name), { force: true });
   };
   return {
     async open() {
-      current = await openLmdbTables(folder, options);
+      current = await openLmdbBackend(dir, options);
       return current;
     },
     async stage() {
       await discard();
-      staged = await openLmdbTables(staging, options);
+      staged = await openLmdbBackend(staging, options);
       return staged;
     },
     async seal(index) {
@@ -39,25 +40,25 @@ export function lmdbTablesHome(folder: string, options: LmdbOptions = {}): Table
       await staged?.close();
       staged = undefined;
       const name = `db.snapshot-${index.toString(16).padStart(16, '0')}`;
-      fs.renameSync(join(staging, fileName), join(folder, name));
-      syncPath(folder);
+      fs.renameSync(join(staging, fileName), join(dir, name));
+      syncPath(dir);
       fs.rmSync(staging, { recursive: true, force: true });
     },
     sealedIndex() {
-      const hex = sealedPattern.exec(sealed() ?? '')?.[1];
+      const hex = sealedPattern.exec(findSealed() ?? '')?.[1];
       return hex === undefined ? undefined : parseInt(hex, 16);
     },
     async adopt() {
-      const name = sealed();
+      const name = findSealed();
       if (name === undefined) throw new Error('there is no sealed snapshot to adopt');
       await current?.retire();
-      const files = new DatabaseFiles(folder, options.files);
-      files.finishReplace(files.replace(join(folder, name)));
-      current = await openLmdbTables(folder, options);
+      const files = new DatabaseFiles(dir, options.files);
+      files.finishReplace(files.replace(join(dir, name)));
+      current = await openLmdbBackend(dir, options);
       return current;
     },
     discard,
   };
 }
 
-const namesIn = (folder: string): string[] => (fs.existsSync(folder) ? fs.readdirSync(folder) : []);
+const listDir = (dir: string): string[] => (fs.existsSync(dir) ? fs.readdirSync(dir) : []);

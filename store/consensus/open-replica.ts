@@ -1,39 +1,39 @@
 // Opens a Replica: replays the WAL, opens the matching backend and starts the Raft core from both.
 import { StateMachine } from '../state/state-machine.js';
 import { readApplied } from '../state/state.js';
-import { counterBytes } from '../backend/counter.js';
-import type { Tables } from '../backend/backend.js';
+import { encodeCounter } from '../backend/counter.js';
+import type { Backend } from '../backend/backend.js';
 import { indexKey, termKey } from '../backend/write-buffer.js';
-import { confStateRow } from './conf-state.js';
+import { confStateWrite } from './conf-state.js';
 import { raftLimits } from './limits.js';
-import { RaftLog } from './wal/wal.js';
-import type { ReplicaOptions, ReplicaParts, ReplicaStart } from './replica-deps.js';
+import { Wal } from './wal/wal.js';
+import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from './replica-deps.js';
 import type { SnapshotMark } from './raft/message.js';
 import { Raft } from './raft/raft.js';
 import { Replica } from './replica.js';
-import { openTables } from './snapshot/receiver.js';
-import { stayAlone } from './force-new-cluster.js';
+import { openBackend } from './snapshot/receiver.js';
+import { forceNewCluster } from './force-new-cluster.js';
 
-const foundingMark = { index: 1, term: 1 } as const;
+const bootstrapMark = { index: 1, term: 1 } as const;
 
 /** @throws if the WAL or the backend is corrupt or incomplete, or on an I/O error. */
 export async function openReplica(
-  parts: ReplicaParts,
+  deps: ReplicaDeps,
   options: ReplicaOptions,
   start: ReplicaStart,
 ): Promise<Replica> {
-  const log = new RaftLog(parts.disk, { identity: start.identity, start: markOf(start) });
+  const log = new Wal(deps.disk, { identity: start.identity, start: initialMark(start) });
   try {
-    const tables = await openTables(parts.tables, log.snapshot());
+    const backend = await openBackend(deps.tables, log.snapshot());
     try {
-      if (log.isNew) await begin(log, tables, start);
-      else if (options.forceNewCluster === true) await stayAlone(log);
-      const { clock, defer, random } = parts;
-      const machine = await StateMachine.load(tables, { ...options.machine, clock, defer });
+      if (log.isNew) await initialize(log, backend, start);
+      else if (options.forceNewCluster === true) await forceNewCluster(log);
+      const { clock, defer, random } = deps;
+      const machine = await StateMachine.load(backend, { ...options.machine, clock, defer });
       const raft = startRaft(log, machine.appliedIndex, options, random);
-      return new Replica(parts, options, { log, machine, raft });
+      return new Replica(deps, options, { log, machine, raft });
     } catch (error) {
-      await tables.close();
+      await backend.close();
       throw error;
     }
   } catch (error) {
@@ -42,36 +42,36 @@ export async function openReplica(
   }
 }
 
-const markOf = (start: ReplicaStart): SnapshotMark =>
+const initialMark = (start: ReplicaStart): SnapshotMark =>
   start.type === 'found'
-    ? { ...foundingMark, membership: { voters: start.voters, learners: [] } }
+    ? { ...bootstrapMark, membership: { voters: start.voters, learners: [] } }
     : { index: 0, term: 0, membership: { voters: [], learners: [] } };
 
 /**
  * Initializes a new member. The backend is written first, because the existence of the WAL marks
  * the member as initialized.
  */
-async function begin(log: RaftLog, tables: Tables, start: ReplicaStart): Promise<void> {
+async function initialize(log: Wal, backend: Backend, start: ReplicaStart): Promise<void> {
   const { index, term, membership } = log.snapshot();
   // If the backend already has data, it was restored from a backup.
-  if (start.type === 'found' && readApplied(tables).index === 0) {
-    await tables.commit([
+  if (start.type === 'found' && readApplied(backend).index === 0) {
+    await backend.commit([
       ...start.rows,
-      confStateRow(membership),
-      { table: 'meta', key: indexKey, value: counterBytes(index) },
-      { table: 'meta', key: termKey, value: counterBytes(term) },
+      confStateWrite(membership),
+      { table: 'meta', key: indexKey, value: encodeCounter(index) },
+      { table: 'meta', key: termKey, value: encodeCounter(term) },
     ]);
   }
   await log.save({ hardState: { term, vote: 0n, commit: index }, entries: [] });
 }
 
 function startRaft(
-  log: RaftLog,
+  log: Wal,
   appliedIndex: number,
   { electionMs, heartbeatMs }: ReplicaOptions,
   random: () => number,
 ): Raft {
-  checkTogether(appliedIndex, log);
+  checkBackendMatchesWal(appliedIndex, log);
   const { index, membership } = log.snapshot();
   const raft = new Raft(
     {
@@ -98,7 +98,7 @@ function startRaft(
  * Checks that the backend and the WAL match. A mismatch cannot come from a crash, only from missing
  * files.
  */
-function checkTogether(applied: number, log: RaftLog): void {
+function checkBackendMatchesWal(applied: number, log: Wal): void {
   if (applied > log.lastIndex) {
     throw new Error(
       `the database is at entry ${applied} but the write-ahead log ends at ${log.lastIndex}: log files are missing`,

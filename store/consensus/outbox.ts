@@ -6,19 +6,19 @@ import type { MemberId, Message } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { Applier } from './applier.js';
-import type { LogKeeper } from './wal-retention.js';
+import type { WalRetention } from './wal-retention.js';
 import { SnapshotRetries } from './snapshot/retries.js';
 import { snapshotChunks } from './snapshot/stream.js';
 import type { ForwardOutcome, SnapshotMessage, Transport } from './transport.js';
 
-export interface OutboxParts {
+export interface OutboxDeps {
   readonly transport: Transport;
   readonly machine: StateMachine;
   readonly applier: Applier;
-  readonly logKeeper: LogKeeper;
+  readonly walRetention: WalRetention;
   readonly clock: Clock;
   readonly chunkBytes: number;
-  readonly driver: () => { tell(act: (raft: Raft) => void): void };
+  readonly driver: () => { withRaft(action: (raft: Raft) => void): void };
   readonly fatal: (error: unknown) => void;
 }
 
@@ -26,16 +26,16 @@ export interface OutboxParts {
 const catchUpMs = 10_000;
 
 export class Outbox {
-  readonly #parts: OutboxParts;
+  readonly #deps: OutboxDeps;
   readonly #retries = new SnapshotRetries();
 
-  constructor(parts: OutboxParts) {
-    this.#parts = parts;
+  constructor(deps: OutboxDeps) {
+    this.#deps = deps;
   }
 
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;
-    const { transport } = this.#parts;
+    const { transport } = this.#deps;
     if (messages.every((message) => message.type !== 'snapshot')) {
       transport.send(messages);
       return;
@@ -45,25 +45,25 @@ export class Outbox {
   }
 
   forward(leader: MemberId, payload: Uint8Array, term: number): Promise<ForwardOutcome> {
-    return this.#parts.transport.forward(leader, payload, term);
+    return this.#deps.transport.forward(leader, payload, term);
   }
 
-  keepsTerm(member: MemberId): boolean {
-    return this.#parts.transport.keepsTerm(member);
+  supportsTermCheck(member: MemberId): boolean {
+    return this.#deps.transport.supportsTermCheck(member);
   }
 
   #sendSnapshot(message: SnapshotMessage): void {
-    const { machine, applier, logKeeper, transport, chunkBytes, clock, fatal } = this.#parts;
+    const { machine, applier, walRetention, transport, chunkBytes, clock, fatal } = this.#deps;
     const view = machine.view();
     const { index, term } = readApplied(view);
     const snapshot = { index, term, membership: applier.membershipAt(index) };
-    const release = logKeeper.hold(index);
+    const release = walRetention.hold(index);
     transport
       .sendSnapshot({ ...message, snapshot }, snapshotChunks(view, chunkBytes))
       .then(
         () => {
           clock.after(catchUpMs, release);
-          this.#retries.arrived(message.to);
+          this.#retries.succeeded(message.to);
           this.#report(message.to);
         },
         () => {
@@ -80,7 +80,7 @@ export class Outbox {
   }
 
   #report(to: MemberId): void {
-    this.#parts.driver().tell((raft) => {
+    this.#deps.driver().withRaft((raft) => {
       raft.reportSnapshot(to);
     });
   }

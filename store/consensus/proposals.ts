@@ -8,8 +8,8 @@
 // will. Otherwise, the caller gets a timeout and the outcome is unknown.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
-import { doneFor } from '../kv.js';
-import type { Obstacles } from '../fault-injection.js';
+import { requestIdKey } from '../kv.js';
+import type { FaultInjector } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
 import type { Command, CommandResult } from '../state/state-machine.js';
 import { decodeBatchId, decodeCommands, encodeBatch, encodeCommand } from './command.js';
@@ -18,14 +18,14 @@ import type { ForwardOutcome } from './transport.js';
 export interface ProposalLimits {
   /** The maximum size of an encoded request (etcd's --max-request-bytes). */
   readonly maxRequestBytes: number;
-  readonly batchBytesMax: number;
-  readonly batchCommandsMax: number;
+  readonly maxBatchBytes: number;
+  readonly maxBatchCommands: number;
   /** Limits the requests waiting to be applied. Further ones fail with 'too-many-requests'. */
-  readonly pendingMax: number;
+  readonly maxPending: number;
   /** Limits the total size of pending requests. A single request is always accepted. */
-  readonly pendingBytesMax: number;
+  readonly maxPendingBytes: number;
   /** Limits the batches in flight to the leader. Other commands wait and form larger batches. */
-  readonly forwardsMax: number;
+  readonly maxInflightForwards: number;
   readonly timeoutMs: number;
 }
 
@@ -45,25 +45,25 @@ interface Batch {
   readonly waiters: readonly Waiter[];
   readonly deadlineMs: number;
   /** The value of #leaderEpoch when the batch was submitted. */
-  readonly leadership: number;
+  readonly leaderEpoch: number;
   /** The only term in which the batch can appear in the log, or Infinity if that is unknown. */
   readonly term: number;
 }
 
 /** A batch times out as a whole, so its commands' deadlines may differ by at most this much. */
-const waitSpreadMaxMs = 500;
+const maxDeadlineSpreadMs = 500;
 
 /** A 'reset' command carries the store's entire initial contents. */
-const resetBytesMax = 32 << 20;
+const maxResetBytes = 32 << 20;
 const noBytes = new Uint8Array(0);
 
-interface ProposalParts {
+interface ProposalDeps {
   /**
    * True if peers or a restart will read the log. Otherwise a 'reset' command is passed to the
    * state machine without being encoded, and has no size limit.
    */
   readonly isLogRead?: boolean;
-  readonly obstacles?: Obstacles | undefined;
+  readonly obstacles?: FaultInjector | undefined;
 }
 
 export class Proposals {
@@ -72,16 +72,16 @@ export class Proposals {
   readonly #nonce: number;
   readonly #trace: Tracer;
   readonly #isLogRead: boolean;
-  readonly #obstacles: Obstacles | undefined;
+  readonly #faults: FaultInjector | undefined;
   #sequence = 0;
   #queue: Waiter[] = [];
   readonly #proposed = new Map<number, Batch>();
   #pending = 0;
   #pendingBytes = 0;
   #forwards = 0;
-  #reachedTerm = 0;
+  #appliedTerm = 0;
   /** Counts the leader changes that this member has seen. */
-  #leaderships = 0;
+  #leaderEpoch = 0;
   #closed: StoreError | undefined;
 
   constructor(
@@ -89,11 +89,11 @@ export class Proposals {
     clock: Clock,
     random: () => number,
     trace: Tracer = {},
-    { isLogRead = true, obstacles }: ProposalParts = {},
+    { isLogRead = true, obstacles }: ProposalDeps = {},
   ) {
     this.#limits = limits;
-    this.#clock = obstacles?.patience ?? clock;
-    this.#obstacles = obstacles;
+    this.#clock = obstacles?.requestClock ?? clock;
+    this.#faults = obstacles;
     this.#nonce = random();
     this.#trace = trace;
     this.#isLogRead = isLogRead;
@@ -111,22 +111,22 @@ export class Proposals {
   add(command: Command, term?: number): Promise<CommandResult> {
     if (this.#closed) return Promise.reject(this.#closed);
     const isReset = command.type === 'reset';
-    const isHandedOn = isReset && !this.#isLogRead;
-    const bytes = isHandedOn ? noBytes : encodeCommand(command);
+    const isUnencoded = isReset && !this.#isLogRead;
+    const bytes = isUnencoded ? noBytes : encodeCommand(command);
     const { maxRequestBytes } = this.#limits;
-    if (bytes.length > (isReset ? resetBytesMax : maxRequestBytes)) {
+    if (bytes.length > (isReset ? maxResetBytes : maxRequestBytes)) {
       return Promise.reject(new StoreError('request-too-large'));
     }
-    const { pendingMax, pendingBytesMax } = this.#limits;
-    const isFull = this.#pendingBytes + bytes.length > pendingBytesMax && this.#pending > 0;
-    if (isFull || this.#pending >= pendingMax) {
+    const { maxPending, maxPendingBytes } = this.#limits;
+    const isFull = this.#pendingBytes + bytes.length > maxPendingBytes && this.#pending > 0;
+    if (isFull || this.#pending >= maxPending) {
       return Promise.reject(new StoreError('too-many-requests'));
     }
     this.#pending++;
     this.#pendingBytes += bytes.length;
     // An unencoded command exists only in its waiter, so the waiter must never time out.
-    const deadlineMs = isHandedOn ? Infinity : this.#clock.monotonic() + this.#limits.timeoutMs;
-    const request = command.type === 'txn' ? command.txn[doneFor] : undefined;
+    const deadlineMs = isUnencoded ? Infinity : this.#clock.monotonic() + this.#limits.timeoutMs;
+    const request = command.type === 'txn' ? command.txn[requestIdKey] : undefined;
     if (request !== undefined) {
       this.#trace.mark?.('proposed', { id: request, command: command.type });
     }
@@ -141,7 +141,7 @@ export class Proposals {
     propose: (payload: Uint8Array) => 'accepted' | 'not-leader' | 'backlog-full',
   ): void {
     this.#rejectOtherTerms(term);
-    this.#handOver(({ sequence, payload, waiters }) => {
+    this.#submitBatches(({ sequence, payload, waiters }) => {
       const outcome = propose(payload);
       if (outcome === 'accepted') this.#track(sequence, waiters, term);
       else if (outcome === 'backlog-full') this.#reject(waiters, 'too-many-requests');
@@ -153,21 +153,21 @@ export class Proposals {
    * On a follower, forwards the queue to the leader. Calls `wake` when more can be forwarded.
    * @param term the only term in which the leader accepts the batches, or Infinity for any term.
    */
-  drainTo(
+  forwardQueued(
     term: number,
     forward: (payload: Uint8Array) => Promise<ForwardOutcome>,
     wake: () => void,
   ): void {
     this.#rejectOtherTerms(undefined);
-    this.#handOver(({ sequence, payload, waiters }) => {
-      if (this.#forwards >= this.#limits.forwardsMax) return false;
+    this.#submitBatches(({ sequence, payload, waiters }) => {
+      if (this.#forwards >= this.#limits.maxInflightForwards) return false;
       this.#forwards++;
       this.#track(sequence, waiters, term);
-      const leadership = this.#leaderships;
+      const leaderEpoch = this.#leaderEpoch;
       const finish = (outcome: ForwardOutcome | undefined): void => {
         // The count is reset on a leader change, because calls to a dead leader can hang.
-        if (leadership === this.#leaderships) this.#forwards--;
-        if (outcome !== undefined) this.#forwarded(sequence, outcome);
+        if (leaderEpoch === this.#leaderEpoch) this.#forwards--;
+        if (outcome !== undefined) this.#onForwardOutcome(sequence, outcome);
         if (this.#queue.length > 0 && outcome === 'accepted') wake();
       };
       forward(payload).then(finish, () => {
@@ -178,7 +178,7 @@ export class Proposals {
   }
 
   leaderChanged(): void {
-    this.#leaderships++;
+    this.#leaderEpoch++;
     this.#forwards = 0;
   }
 
@@ -186,9 +186,9 @@ export class Proposals {
    * Called after an entry of `term` is applied. Batches submitted in an earlier term that have not
    * appeared are lost, so they are queued again for the new leader.
    */
-  reachedTerm(term: number): void {
-    if (term <= this.#reachedTerm) return;
-    this.#reachedTerm = term;
+  onTermApplied(term: number): void {
+    if (term <= this.#appliedTerm) return;
+    this.#appliedTerm = term;
     const lost: Waiter[] = [];
     for (const [sequence, batch] of this.#proposed) {
       if (batch.term >= term) continue;
@@ -202,7 +202,7 @@ export class Proposals {
    * Called when a snapshot replaced entries. They may have included pending batches, which
    * therefore must not be resent.
    */
-  skipped(): void {
+  onSnapshotInstalled(): void {
     for (const [sequence, batch] of this.#proposed)
       this.#proposed.set(sequence, { ...batch, term: Infinity });
   }
@@ -211,35 +211,35 @@ export class Proposals {
   tick(): void {
     const nowMs = this.#clock.monotonic();
     if (this.#queue.some(({ deadlineMs }) => deadlineMs <= nowMs)) {
-      const late = this.#queue.filter(({ deadlineMs }) => deadlineMs <= nowMs);
+      const expired = this.#queue.filter(({ deadlineMs }) => deadlineMs <= nowMs);
       this.#queue = this.#queue.filter(({ deadlineMs }) => deadlineMs > nowMs);
-      this.#reject(late, 'timeout');
+      this.#reject(expired, 'timeout');
     }
-    for (const [sequence, { waiters, deadlineMs, leadership }] of this.#proposed) {
+    for (const [sequence, { waiters, deadlineMs, leaderEpoch }] of this.#proposed) {
       if (deadlineMs > nowMs) continue;
       this.#proposed.delete(sequence);
-      this.#reject(waiters, leadership === this.#leaderships ? 'timeout' : 'timeout-leader-lost');
+      this.#reject(waiters, leaderEpoch === this.#leaderEpoch ? 'timeout' : 'timeout-leader-lost');
     }
   }
 
   /** Returns an entry's commands, reusing the original objects if this process proposed it. */
-  commandsOf(data: Uint8Array): readonly Command[] {
-    const batch = this.#own(data);
+  getCommands(data: Uint8Array): readonly Command[] {
+    const batch = this.#findOwnBatch(data);
     return batch ? batch.waiters.map((waiter) => waiter.command) : decodeCommands(data);
   }
 
   /** Returns the request IDs of an entry that this process proposed, for tracing. */
-  requestsOf(data: Uint8Array): readonly string[] {
-    const requests = this.#own(data)?.waiters.map(({ request }) => request) ?? [];
+  getRequestIds(data: Uint8Array): readonly string[] {
+    const requests = this.#findOwnBatch(data)?.waiters.map(({ request }) => request) ?? [];
     return requests.filter((request) => request !== undefined);
   }
 
   /** Resolves or rejects the waiters of an applied entry. */
   settle(data: Uint8Array, results: readonly CommandResult[]): void {
-    const batch = this.#own(data);
+    const batch = this.#findOwnBatch(data);
     if (!batch) return;
     this.#proposed.delete(decodeBatchId(data).sequence);
-    this.#settled(batch.waiters);
+    this.#releasePending(batch.waiters);
     batch.waiters.forEach((waiter, at) => {
       const result = results[at];
       if (result === undefined) waiter.reject(new StoreError('stopped'));
@@ -265,14 +265,14 @@ export class Proposals {
     this.#trace.mark?.('applied', { id: request, revision });
   }
 
-  #own(data: Uint8Array): Batch | undefined {
+  #findOwnBatch(data: Uint8Array): Batch | undefined {
     const id = decodeBatchId(data);
     return id.nonce === this.#nonce ? this.#proposed.get(id.sequence) : undefined;
   }
 
   /** Calls `submit` with successive batches until it returns false. That batch stays queued. */
-  #handOver(
-    take: (batch: {
+  #submitBatches(
+    submit: (batch: {
       readonly sequence: number;
       readonly payload: Uint8Array;
       readonly waiters: readonly Waiter[];
@@ -280,30 +280,30 @@ export class Proposals {
   ): void {
     let from = 0;
     while (from < this.#queue.length) {
-      const waiters = this.#cut(from);
+      const waiters = this.#nextBatch(from);
       if (waiters.length === 0) break;
       const sequence = this.#sequence++ >>> 0;
       const payload = encodeBatch(
         { nonce: this.#nonce, sequence },
         waiters.map((waiter) => waiter.bytes),
       );
-      if (!take({ sequence, payload, waiters })) break;
+      if (!submit({ sequence, payload, waiters })) break;
       from += waiters.length;
     }
     if (from > 0) this.#queue = this.#queue.slice(from);
   }
 
-  #cut(from: number): Waiter[] {
+  #nextBatch(from: number): Waiter[] {
     const waiters: Waiter[] = [];
     let bytes = 0;
     for (let at = from; at < this.#queue.length; at++) {
       const waiter = this.#queue[at];
-      if (!waiter || waiters.length >= this.#limits.batchCommandsMax) break;
-      if (this.#obstacles?.staysQueued(waiter.request) === true) break;
+      if (!waiter || waiters.length >= this.#limits.maxBatchCommands) break;
+      if (this.#faults?.staysQueued(waiter.request) === true) break;
       const spreadMs = waiter.deadlineMs - (waiters[0] ?? waiter).deadlineMs;
-      if (Math.abs(spreadMs) > waitSpreadMaxMs) break;
+      if (Math.abs(spreadMs) > maxDeadlineSpreadMs) break;
       bytes += waiter.bytes.length;
-      if (bytes > this.#limits.batchBytesMax && waiters.length > 0) break;
+      if (bytes > this.#limits.maxBatchBytes && waiters.length > 0) break;
       waiters.push(waiter);
     }
     return waiters;
@@ -311,11 +311,11 @@ export class Proposals {
 
   #track(sequence: number, waiters: readonly Waiter[], term: number): void {
     const deadlineMs = Math.min(...waiters.map((waiter) => waiter.deadlineMs));
-    this.#proposed.set(sequence, { waiters, deadlineMs, leadership: this.#leaderships, term });
+    this.#proposed.set(sequence, { waiters, deadlineMs, leaderEpoch: this.#leaderEpoch, term });
   }
 
   /** Handles the leader's response. An accepted batch, like one with no response, stays pending. */
-  #forwarded(sequence: number, outcome: ForwardOutcome): void {
+  #onForwardOutcome(sequence: number, outcome: ForwardOutcome): void {
     const batch = this.#proposed.get(sequence);
     if (!batch || outcome === 'accepted') return;
     this.#proposed.delete(sequence);
@@ -334,11 +334,11 @@ export class Proposals {
   }
 
   #reject(waiters: readonly Waiter[], code: StoreErrorCode): void {
-    this.#settled(waiters);
+    this.#releasePending(waiters);
     for (const waiter of waiters) waiter.reject(new StoreError(code));
   }
 
-  #settled(waiters: readonly Waiter[]): void {
+  #releasePending(waiters: readonly Waiter[]): void {
     this.#pending -= waiters.length;
     for (const { bytes } of waiters) this.#pendingBytes -= bytes.length;
   }

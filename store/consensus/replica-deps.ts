@@ -2,20 +2,20 @@
 import type { Clock } from '../../runtime/clock.js';
 import type { StateMachineOptions } from '../state/state-machine.js';
 import type { MemberId } from './raft/message.js';
-import type { TableWrite } from '../backend/backend.js';
-import type { LogDisk } from './wal/disk.js';
+import type { BackendWrite } from '../backend/backend.js';
+import type { WalDisk } from './wal/disk.js';
 import type { LogIdentity } from './wal/record.js';
 import type { ReplicaLimits } from './limits.js';
 import type { PeerReply, PeerRequest } from './peer-request.js';
-import type { TablesHome } from './backend-storage.js';
+import type { BackendStorage } from './backend-storage.js';
 import type { Transport } from './transport.js';
-import type { Obstacles } from '../fault-injection.js';
+import type { FaultInjector } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
 
-export interface ReplicaParts {
+export interface ReplicaDeps {
   /** The disk that holds the WAL. If undefined, the log is kept only in memory. */
-  readonly disk: LogDisk | undefined;
-  readonly tables: TablesHome;
+  readonly disk: WalDisk | undefined;
+  readonly tables: BackendStorage;
   readonly transport: Transport;
   readonly clock: Clock;
   /** Returns a uniformly distributed number in [0, 1). */
@@ -25,14 +25,17 @@ export interface ReplicaParts {
   /** Called on a disk failure or an invariant violation. The process must then exit. */
   readonly fatal: (error: unknown) => void;
   readonly trace?: Tracer;
-  readonly obstacles?: Obstacles;
+  readonly obstacles?: FaultInjector;
 }
 
 /**
  * Handles a request from a peer. `from` is undefined if the sender has no member ID yet.
  * @throws StoreError, which is passed back to the sender.
  */
-export type AnswerPeer = (request: PeerRequest, from: MemberId | undefined) => Promise<PeerReply>;
+export type PeerRequestHandler = (
+  request: PeerRequest,
+  from: MemberId | undefined,
+) => Promise<PeerReply>;
 
 export interface ReplicaOptions {
   readonly heartbeatMs: number;
@@ -53,7 +56,7 @@ export type ReplicaStart =
       readonly type: 'found';
       readonly identity: LogIdentity;
       readonly voters: readonly MemberId[];
-      readonly rows: readonly TableWrite[];
+      readonly rows: readonly BackendWrite[];
     }
   /** Joins a running cluster. The membership is unknown until the leader's snapshot arrives. */
   | { readonly type: 'join'; readonly identity: LogIdentity };

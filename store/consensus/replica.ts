@@ -6,13 +6,17 @@ import type { MemberInfo } from '../member-api.js';
 import type { Command, CommandResult } from '../state/command.js';
 import { hasStarted } from '../state/members.js';
 import type { StateMachine } from '../state/state-machine.js';
-import { dataLost } from './fatal-errors.js';
+import { dataLostError } from './fatal-errors.js';
 import { Driver } from './driver.js';
-import { hastenFirstElection } from './initial-tick-advance.js';
-import { joinInsides, type Insides, type OpenedState } from './replica-components.js';
-import { timeoutMsOf } from './limits.js';
+import { advanceInitialElectionTicks } from './initial-tick-advance.js';
+import {
+  createReplicaComponents,
+  type ReplicaComponents,
+  type OpenedState,
+} from './replica-components.js';
+import { computeRequestTimeoutMs } from './limits.js';
 import type { LogIdentity } from './wal/record.js';
-import type { AnswerPeer, ReplicaOptions, ReplicaParts } from './replica-deps.js';
+import type { PeerRequestHandler, ReplicaOptions, ReplicaDeps } from './replica-deps.js';
 import type { ConfChange, MemberId, Membership, Role } from './raft/message.js';
 import type { MemberProgress } from './raft/raft.js';
 import type { ForwardOutcome, TransportHandlers } from './transport.js';
@@ -28,43 +32,43 @@ export class Replica {
    * Resolves when this member has been removed and is not the leader. The process should then stop.
    */
   readonly removed: Promise<void>;
-  readonly #parts: ReplicaParts;
+  readonly #deps: ReplicaDeps;
   readonly #options: ReplicaOptions;
-  readonly #inside: Insides;
+  readonly #components: ReplicaComponents;
   readonly #driver: Driver;
   readonly #timeoutMs: number;
-  #told: readonly MemberInfo[] = [];
-  #noteRemoved: () => void = () => undefined;
-  #endHaste: () => void = () => undefined;
+  #seedMembers: readonly MemberInfo[] = [];
+  #resolveRemoved: () => void = () => undefined;
+  #cancelTickAdvance: () => void = () => undefined;
   /** True if this member has been in the membership at any time since the process started. */
   #wasMember = false;
   #stopped: Promise<void> | undefined;
 
-  constructor(parts: ReplicaParts, options: ReplicaOptions, opened: OpenedState) {
-    this.#parts = parts;
+  constructor(deps: ReplicaDeps, options: ReplicaOptions, opened: OpenedState) {
+    this.#deps = deps;
     this.#options = options;
     this.machine = opened.machine;
     this.identity = opened.log.identity;
     this.removed = new Promise((resolve) => {
-      this.#noteRemoved = resolve;
+      this.#resolveRemoved = resolve;
     });
-    this.#timeoutMs = timeoutMsOf(options.electionMs, options.limits?.timeoutBaseMs);
-    this.#inside = joinInsides(parts, options, opened, {
+    this.#timeoutMs = computeRequestTimeoutMs(options.electionMs, options.limits?.timeoutBaseMs);
+    this.#components = createReplicaComponents(deps, options, opened, {
       driver: () => this.#driver,
       onMembers: () => {
         this.refreshPeers();
       },
     });
-    this.#driver = new Driver(this.#inside, { ...options, ...parts });
+    this.#driver = new Driver(this.#components, { ...options, ...deps });
   }
 
   /**
    * Rejects if the transport cannot listen, or with 'stopped' if the replica is stopped meanwhile.
    * @param handleRequest handles requests from peers.
    */
-  async start(answer: AnswerPeer): Promise<void> {
-    const { transport, clock } = this.#parts;
-    await transport.start(this.identity, this.#handlers(answer));
+  async start(handleRequest: PeerRequestHandler): Promise<void> {
+    const { transport, clock } = this.#deps;
+    await transport.start(this.identity, this.#handlers(handleRequest));
     if (this.#stopped) throw new StoreError('stopped');
     this.refreshPeers();
     this.onStateChange(() => {
@@ -72,16 +76,16 @@ export class Replica {
     });
     this.#driver.start();
     if (!this.#options.initialTickAdvance) return;
-    this.#endHaste = hastenFirstElection({
+    this.#cancelTickAdvance = advanceInitialElectionTicks({
       ...this.#options,
       replica: this,
       clock,
       advance: (ticks) => {
-        this.#driver.tell((raft) => {
+        this.#driver.withRaft((raft) => {
           raft.advanceElection(ticks);
         });
       },
-      isReached: (id) => id === this.identity.memberId || transport.activeSince(id) !== undefined,
+      isReachable: (id) => id === this.identity.memberId || transport.activeSince(id) !== undefined,
     });
   }
 
@@ -92,17 +96,17 @@ export class Replica {
         await this.confirmRead();
         return;
       } catch (error) {
-        if (!isPassing(error)) throw error;
+        if (!isTransient(error)) throw error;
       }
     }
   }
 
   get role(): Role {
-    return this.#inside.raft.role;
+    return this.#components.raft.role;
   }
 
   get isLeader(): boolean {
-    return this.#inside.leadership.isLeader;
+    return this.#components.leadership.isLeader;
   }
 
   /**
@@ -110,51 +114,51 @@ export class Replica {
    * tasks can start then.
    */
   get isLeading(): boolean {
-    return this.#inside.leadership.isLeading;
+    return this.#components.leadership.isLeading;
   }
 
   get hasLeader(): boolean {
-    return this.#inside.leadership.hasLeader;
+    return this.#components.leadership.hasLeader;
   }
 
   /** 0n if no leader is known. */
   get leader(): MemberId {
-    return this.#inside.raft.leader;
+    return this.#components.raft.leader;
   }
 
   get term(): number {
-    return this.#inside.raft.term;
+    return this.#components.raft.term;
   }
 
   get commitIndex(): number {
-    return this.#inside.raft.commit;
+    return this.#components.raft.commit;
   }
 
   get lastIndex(): number {
-    return this.#inside.raft.lastIndex;
+    return this.#components.raft.lastIndex;
   }
 
   /**
    * The time since the last message from the leader, and the election timeout, in whole heartbeats.
    */
-  get patience(): { readonly heardMs: number; readonly timeoutMs: number } {
-    const { elapsedTicks, timeoutTicks } = this.#inside.raft.patience;
+  get electionTimer(): { readonly heardMs: number; readonly timeoutMs: number } {
+    const { elapsedTicks, timeoutTicks } = this.#components.raft.electionTimer;
     const { heartbeatMs } = this.#options;
     return { heardMs: elapsedTicks * heartbeatMs, timeoutMs: timeoutTicks * heartbeatMs };
   }
 
   get appliedIndex(): number {
-    return this.#inside.applier.appliedIndex;
+    return this.#components.applier.appliedIndex;
   }
 
   /** The first index in the log. A follower that needs earlier entries gets a snapshot. */
   get logFirstIndex(): number {
-    return this.#inside.log.firstIndex;
+    return this.#components.log.firstIndex;
   }
 
   /** The applied membership. It is empty on a joining member until the first snapshot arrives. */
   get membership(): Membership {
-    return this.#inside.raft.membership;
+    return this.#components.raft.membership;
   }
 
   get isLearner(): boolean {
@@ -165,7 +169,7 @@ export class Replica {
    * Returns the followers' replication progress, or an empty list unless this member is the leader.
    */
   progress(): readonly MemberProgress[] {
-    return this.#inside.raft.progress();
+    return this.#components.raft.progress();
   }
 
   /**
@@ -173,7 +177,7 @@ export class Replica {
    * unsubscribes.
    */
   onStateChange(listener: () => void): () => void {
-    return this.#inside.leadership.onChange(listener);
+    return this.#components.leadership.onChange(listener);
   }
 
   /**
@@ -183,7 +187,7 @@ export class Replica {
    * 'timeout-leader-lost', after which the command may still be applied.
    */
   propose(command: Command, term?: number): Promise<CommandResult> {
-    const result = this.#inside.proposals.add(command, term);
+    const result = this.#components.proposals.add(command, term);
     this.#driver.wake();
     return result;
   }
@@ -203,12 +207,12 @@ export class Replica {
   get canReadAtOnce(): boolean {
     const { voters } = this.membership;
     const isAlone = voters.length === 1 && voters[0] === this.identity.memberId;
-    return isAlone && this.isLeading && !this.#inside.reads.isClosed;
+    return isAlone && this.isLeading && !this.#components.reads.isClosed;
   }
 
   /** Like confirmRead. On the leader, it also proves leadership at some point after the call. */
   confirmReadByQuorum(): Promise<void> {
-    const confirmed = this.#inside.reads.add(this.#parts.clock.monotonic());
+    const confirmed = this.#components.reads.add(this.#deps.clock.monotonic());
     this.#driver.wake();
     return confirmed;
   }
@@ -219,7 +223,7 @@ export class Replica {
    * pending) if the change was not made; 'timeout' if it may still be applied.
    */
   proposeConfChange(change: ConfChange): Promise<Membership> {
-    const result = this.#inside.confChanges.add(change, this.#parts.clock.monotonic());
+    const result = this.#components.confChanges.add(change, this.#deps.clock.monotonic());
     this.#driver.wake();
     return result;
   }
@@ -233,38 +237,38 @@ export class Replica {
     if (target === this.identity.memberId) return Promise.resolve();
     if (!this.membership.voters.includes(target))
       return Promise.reject(new StoreError('bad-transferee'));
-    this.#driver.tell((raft) => {
+    this.#driver.withRaft((raft) => {
       raft.transferLeader(target);
     });
-    return this.#inside.leadership.until(() => this.leader === target, this.#timeoutMs);
+    return this.#components.leadership.until(() => this.leader === target, this.#timeoutMs);
   }
 
   /**
    * Sets the members learned from a peer, so that a joining member can respond to them before its
    * first snapshot.
    */
-  introduce(members: readonly MemberInfo[]): void {
-    this.#told = members;
+  setSeedMembers(members: readonly MemberInfo[]): void {
+    this.#seedMembers = members;
   }
 
   /** Passes the current member list to the transport. */
   refreshPeers(): void {
     const { members } = this.machine;
     const known = members.list();
-    const others = (known.length > 0 ? known : this.#told)
+    const others = (known.length > 0 ? known : this.#seedMembers)
       .filter(({ id }) => id !== this.identity.memberId)
       .map((member) => ({
         id: member.id,
         urls: member.peerUrls,
         isStarted: hasStarted(member),
       }));
-    this.#parts.transport.setPeers(others, members.removed);
+    this.#deps.transport.setPeers(others, members.removed);
     this.#checkRemoved();
   }
 
   /** Transfers leadership if another healthy voter exists, then stops. */
   async stop(): Promise<void> {
-    if (!this.#stopped) await this.#handOver();
+    if (!this.#stopped) await this.#transferBeforeStop();
     await this.halt();
   }
 
@@ -275,71 +279,72 @@ export class Replica {
   }
 
   async #halt(): Promise<void> {
-    this.#endHaste();
-    await this.#parts.transport.stop();
+    this.#cancelTickAdvance();
+    await this.#deps.transport.stop();
     await this.#driver.stop();
     try {
       await this.machine.close();
     } finally {
-      this.#inside.log.close();
+      this.#components.log.close();
     }
   }
 
   /**
    * Transfers leadership to the most up-to-date voter. If that fails, the others hold an election.
    */
-  async #handOver(): Promise<void> {
+  async #transferBeforeStop(): Promise<void> {
     const { voters } = this.membership;
     const healthy = this.progress()
       .filter(({ member, recentActive }) => recentActive && voters.includes(member))
       .sort((a, b) => b.match - a.match);
     const [best] = healthy;
     if (!best) return;
-    this.#driver.tell((raft) => {
+    this.#driver.withRaft((raft) => {
       raft.transferLeader(best.member);
     });
     const isDone = (): boolean => !this.isLeader && this.hasLeader;
-    await this.#inside.leadership
+    await this.#components.leadership
       .until(isDone, 2 * this.#options.electionMs)
       .catch(() => undefined);
   }
 
   #checkRemoved(): void {
-    const own = this.identity.memberId;
+    const ownId = this.identity.memberId;
     const { voters, learners } = this.membership;
-    const isMember = [...voters, ...learners].includes(own);
+    const isMember = [...voters, ...learners].includes(ownId);
     if (isMember) this.#wasMember = true;
     // Absence alone does not prove removal: a joining member's snapshot can predate its addition.
-    const isOut = this.machine.members.removed.includes(own) || (this.#wasMember && !isMember);
+    const isRemoved =
+      this.machine.members.removed.includes(ownId) || (this.#wasMember && !isMember);
     // A removed leader keeps leading until a voter takes over. See raft/leader.ts.
-    if (isOut && !this.isLeader) this.#noteRemoved();
+    if (isRemoved && !this.isLeader) this.#resolveRemoved();
   }
 
-  #handlers(answer: AnswerPeer): TransportHandlers {
-    const { snapshots, marks } = this.#inside;
+  #handlers(handleRequest: PeerRequestHandler): TransportHandlers {
+    const { snapshots, entryTracer } = this.#components;
     return {
       messages: (messages) => {
-        for (const message of messages) marks.heard(message);
-        this.#driver.tell((raft) => {
+        for (const message of messages) entryTracer.onMessage(message);
+        this.#driver.withRaft((raft) => {
           // Snapshot messages arrive with their data through the SnapshotReceiver.
           for (const message of messages) if (message.type !== 'snapshot') raft.step(message);
         });
       },
       forwarded: (payload, term) => this.takeForwarded(payload, term),
       snapshot: (message, chunks) => snapshots.receive(message, chunks),
-      ask: answer,
+      handleRequest,
       unreachable: (member) => {
-        this.#driver.tell((raft) => {
+        this.#driver.withRaft((raft) => {
           raft.reportUnreachable(member);
         });
       },
       removed: () => {
-        this.#noteRemoved();
+        this.#resolveRemoved();
       },
       // Initial members start at index 1. One that has published its name has a longer log.
       isEmpty: () => this.lastIndex <= 1,
       lostData: () => {
-        this.#driver.fail(dataLost(this.identity.memberId));
+        this.#driver.fail(dataLostError(this.identity.memberId));
       },
     };
   }
@@ -350,14 +355,14 @@ export class Replica {
    */
   takeForwarded(payload: Uint8Array, term: number | undefined): ForwardOutcome {
     let outcome: ForwardOutcome = 'not-leader';
-    this.#driver.tell((raft) => {
+    this.#driver.withRaft((raft) => {
       if (term === undefined || term === raft.term) outcome = raft.propose(payload);
     });
     return outcome;
   }
 }
 
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   return (
     error instanceof StoreError && (error.code === 'leader-changed' || error.code === 'timeout')
   );

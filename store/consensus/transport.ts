@@ -34,16 +34,16 @@ export interface Transport {
   /** Forwards a batch. If `supportsTermCheck(leader)`, the leader accepts it only in `term`. */
   forward(leader: MemberId, payload: Uint8Array, term: number): Promise<ForwardOutcome>;
   /** False if the member is not connected, or runs a build that accepts batches in any term. */
-  keepsTerm(member: MemberId): boolean;
+  supportsTermCheck(member: MemberId): boolean;
   /**
    * Resolves when the peer has installed the snapshot. Rejects on any failure, including an error
    * from `chunks`. Reads chunks with backpressure, and ends the iteration early on failure.
    */
   sendSnapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** @throws the peer's StoreError, or 'timeout' if it does not respond within `timeoutMs`. */
-  ask(member: MemberId, request: PeerRequest, timeoutMs: number): Promise<PeerReply>;
+  request(member: MemberId, request: PeerRequest, timeoutMs: number): Promise<PeerReply>;
   /** Like `request`, but addressed by URL. It works before start(), without a member ID. */
-  askUrl(url: string, request: PeerRequest, timeoutMs: number): Promise<PeerReply>;
+  requestUrl(url: string, request: PeerRequest, timeoutMs: number): Promise<PeerReply>;
   /**
    * Returns the monotonic time since which `member` has been reachable, or undefined if it is not.
    */
@@ -59,7 +59,7 @@ export interface TransportHandlers {
   /** Resolves when the snapshot is installed. Rejects if it is not needed, truncated or corrupt. */
   snapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Handles a peer request and may throw StoreError. `from` is undefined for `requestUrl`. */
-  ask(request: PeerRequest, from: MemberId | undefined): Promise<PeerReply>;
+  handleRequest(request: PeerRequest, from: MemberId | undefined): Promise<PeerReply>;
   /** Called when a message to `member` was lost. */
   unreachable(member: MemberId): void;
   /** Called when a peer reports that this member was removed from the cluster. */
@@ -76,10 +76,10 @@ export const noTransport: Transport = {
   setPeers: () => undefined,
   send: () => undefined,
   forward: () => Promise.resolve('not-sent'),
-  keepsTerm: () => false,
+  supportsTermCheck: () => false,
   sendSnapshot: () => Promise.reject(new Error('no transport')),
-  ask: () => Promise.reject(new Error('no transport')),
-  askUrl: () => Promise.reject(new Error('no transport')),
+  request: () => Promise.reject(new Error('no transport')),
+  requestUrl: () => Promise.reject(new Error('no transport')),
   activeSince: () => undefined,
   stop: () => Promise.resolve(),
 };

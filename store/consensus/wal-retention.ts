@@ -2,19 +2,19 @@
 // retained, as is a tail of older entries for slow followers. While a snapshot is being sent, the
 // entries after it are also retained, up to a limit, because the follower needs them next.
 import type { StateMachine } from '../state/state-machine.js';
-import type { RaftLog } from './wal/wal.js';
+import type { Wal } from './wal/wal.js';
 import type { Applier } from './applier.js';
 import type { ReplicaLimits } from './limits.js';
 
-export class LogKeeper {
-  readonly #log: RaftLog;
+export class WalRetention {
+  readonly #log: Wal;
   readonly #machine: StateMachine;
   readonly #applier: Applier;
   readonly #limits: ReplicaLimits;
   readonly #holds = new Set<{ readonly index: number }>();
-  #lookedAt = 0;
+  #lastCheckedIndex = 0;
 
-  constructor(log: RaftLog, machine: StateMachine, applier: Applier, limits: ReplicaLimits) {
+  constructor(log: Wal, machine: StateMachine, applier: Applier, limits: ReplicaLimits) {
     this.#log = log;
     this.#machine = machine;
     this.#applier = applier;
@@ -36,14 +36,14 @@ export class LogKeeper {
     const { trailingEntries, trailingBytes, compactEveryEntries, maxHeldBytes } = this.#limits;
     // Entries vary in size with their batch, so both count and bytes can trigger compaction.
     const isDue =
-      durableIndex >= this.#lookedAt + compactEveryEntries ||
-      (durableIndex > this.#lookedAt && this.#log.entriesBytes > 1.5 * trailingBytes);
+      durableIndex >= this.#lastCheckedIndex + compactEveryEntries ||
+      (durableIndex > this.#lastCheckedIndex && this.#log.entriesBytes > 1.5 * trailingBytes);
     if (!isDue) return;
-    this.#lookedAt = durableIndex;
-    const behindTail = this.#log.markWithTail(durableIndex, trailingEntries, trailingBytes);
+    this.#lastCheckedIndex = durableIndex;
+    const tailStart = this.#log.findCompactionIndex(durableIndex, trailingEntries, trailingBytes);
     const isHolding = this.#log.entriesBytes < maxHeldBytes;
     const held = isHolding ? [...this.#holds].map((hold) => hold.index) : [];
-    const index = Math.min(behindTail, ...held);
+    const index = Math.min(tailStart, ...held);
     if (index <= this.#log.snapshot().index) return;
     const membership = this.#applier.membershipAt(index);
     this.#log.compactTo({ index, term: this.#log.term(index), membership });

@@ -3,9 +3,9 @@
 import type { Revision } from '../kv.js';
 
 /** Reports whether the revision is still readable, that is, not compacted. */
-export type IsKept = (revision: Revision) => Promise<boolean>;
+export type RevisionProbe = (revision: Revision) => Promise<boolean>;
 
-export class CompactRevision {
+export class CompactRevisionFinder {
   #known: Revision = 0;
 
   note(revision: Revision): void {
@@ -13,18 +13,18 @@ export class CompactRevision {
   }
 
   /** `current` must be a readable revision. */
-  async find(current: Revision, isKept: IsKept): Promise<Revision> {
+  async find(current: Revision, isReadable: RevisionProbe): Promise<Revision> {
     // Revision 0 would read the latest state. A restored etcd may be behind the cached value.
     const from = Math.min(this.#known, current);
-    if (from === 0 ? current <= 1 || (await isKept(1)) : await isKept(from)) return from;
-    let gone = Math.max(1, from);
-    let kept = current;
-    while (kept - gone > 1) {
-      const middle = Math.floor((gone + kept) / 2);
-      if (await isKept(middle)) kept = middle;
-      else gone = middle;
+    if (from === 0 ? current <= 1 || (await isReadable(1)) : await isReadable(from)) return from;
+    let compacted = Math.max(1, from);
+    let readable = current;
+    while (readable - compacted > 1) {
+      const middle = Math.floor((compacted + readable) / 2);
+      if (await isReadable(middle)) readable = middle;
+      else compacted = middle;
     }
-    this.#known = kept;
-    return kept;
+    this.#known = readable;
+    return readable;
   }
 }

@@ -2,11 +2,11 @@
 import { systemClock, type Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { KeyValueStore } from '../kv.js';
-import { Caller } from './retrying-client.js';
+import { RetryingClient } from './retrying-client.js';
 import { Endpoint, type EtcdClientTls } from './endpoint.js';
 import { Endpoints } from './endpoints.js';
 import { EtcdStore } from './etcd-store.js';
-import { Token, type EtcdUser } from './token.js';
+import { AuthTokenCache, type EtcdUser } from './token.js';
 
 export type { EtcdClientTls } from './endpoint.js';
 export type { EtcdUser } from './token.js';
@@ -34,7 +34,7 @@ export interface EtcdClientOptions {
 
 const retryMs = 200;
 /** Errors that occur while etcd is starting or unreachable. */
-const passingCodes: readonly string[] = ['stopped', 'timeout', 'no-leader', 'leader-changed'];
+const transientCodes: readonly string[] = ['stopped', 'timeout', 'no-leader', 'leader-changed'];
 
 /**
  * Resolves when a server has responded.
@@ -46,26 +46,26 @@ export async function connectEtcd(options: EtcdClientOptions): Promise<KeyValueS
     options.endpoints.map((url) => new Endpoint(url, options.tls, clock)),
   );
   const closed = new AbortController();
-  const token = options.user && new Token(endpoints, options.user, clock, closed.signal);
+  const token = options.user && new AuthTokenCache(endpoints, options.user, clock, closed.signal);
   const limits = {
     requestMaxMs: options.requestMaxMs ?? 10_000,
     unreachableMaxMs: options.unreachableMaxMs ?? 2_500,
   };
-  const caller = new Caller(endpoints, token, clock, limits, closed);
-  const store = new EtcdStore(caller, clock, options.prefix);
+  const client = new RetryingClient(endpoints, token, clock, limits, closed);
+  const store = new EtcdStore(client, clock, options.prefix);
   const start = clock.monotonic();
   for (;;) {
     try {
       await store.status();
       return store;
     } catch (error) {
-      const isLate = clock.monotonic() - start >= (options.connectMaxMs ?? 10_000);
-      const isFinal = error instanceof StoreError && !passingCodes.includes(error.code);
-      if (isLate || isFinal || options.signal?.aborted === true) {
+      const isTimedOut = clock.monotonic() - start >= (options.connectMaxMs ?? 10_000);
+      const isFinal = error instanceof StoreError && !transientCodes.includes(error.code);
+      if (isTimedOut || isFinal || options.signal?.aborted === true) {
         await store.close();
         throw error;
       }
     }
-    await caller.pause(retryMs);
+    await client.pause(retryMs);
   }
 }

@@ -18,7 +18,7 @@ const keepaliveMs = 30_000;
 const keepaliveTimeoutMs = 10_000;
 const reconnectMs = { min: 100, max: 1_000 };
 /** How long a call waits for a pending connection. */
-const connectMaxMs = 2_000;
+const connectTimeoutMs = 2_000;
 
 export class Endpoint {
   readonly url: string;
@@ -55,7 +55,7 @@ export class Endpoint {
   /** Resolves to true once connecting has succeeded or failed, and to false after a timeout. */
   async settled(): Promise<boolean> {
     const channel = this.client.getChannel();
-    const deadline = this.#clock.now() + connectMaxMs;
+    const deadline = this.#clock.now() + connectTimeoutMs;
     for (;;) {
       const state = channel.getConnectivityState(true);
       if (state !== connectivityState.CONNECTING && state !== connectivityState.IDLE) return true;

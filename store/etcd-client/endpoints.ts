@@ -4,7 +4,7 @@ import type { Endpoint } from './endpoint.js';
 
 export class Endpoints {
   readonly all: readonly Endpoint[];
-  #turn = 0;
+  #index = 0;
 
   /** Throws a TypeError if `all` is empty. */
   constructor(all: readonly Endpoint[]) {
@@ -13,13 +13,13 @@ export class Endpoints {
   }
 
   get current(): Endpoint {
-    const endpoint = this.all[this.#turn % this.all.length];
+    const endpoint = this.all[this.#index % this.all.length];
     if (endpoint === undefined) throw new TypeError('no etcd endpoints');
     return endpoint;
   }
 
-  leave(failed: Endpoint): void {
-    if (this.current === failed) this.#turn = (this.#turn + 1) % this.all.length;
+  markFailed(failed: Endpoint): void {
+    if (this.current === failed) this.#index = (this.#index + 1) % this.all.length;
   }
 
   close(): void {

@@ -9,7 +9,7 @@ export interface Failure {
   /** False if the request certainly had no effect. */
   readonly mayHaveRun: boolean;
   /** True if a retry, preferably on another endpoint, may succeed. */
-  readonly isPassing: boolean;
+  readonly isTransient: boolean;
 }
 
 /** The fields of grpc-js's ServiceError that are used here. */
@@ -18,50 +18,50 @@ export interface CallStatus {
   readonly details: string;
 }
 
-const codesByText = new Map(storeErrorCodes.map((code) => [new StoreError(code).message, code]));
+const codesByMessage = new Map(storeErrorCodes.map((code) => [new StoreError(code).message, code]));
 
 /** The member lost quorum or is shutting down, so the request may still be applied. */
-const uncertain: readonly StoreErrorCode[] = [
+const indeterminateCodes: readonly StoreErrorCode[] = [
   'timeout',
   'timeout-leader-lost',
   'stopped',
   'leader-changed',
 ];
 /** The member rejected the request before processing it, and another member may accept it. */
-const refusedHere: readonly StoreErrorCode[] = ['no-leader', 'learner-unsupported'];
+const memberLocalCodes: readonly StoreErrorCode[] = ['no-leader', 'learner-unsupported'];
 
 /** Matches grpc-js messages for calls that were never sent. */
 const notSent =
   /^No connection established|Stream refused by server|Waiting for LB pick|waiting for name resolution|^Name resolution failed/;
 
-export function failureOf({ code, details }: CallStatus): Failure {
+export function classifyFailure({ code, details }: CallStatus): Failure {
   const cause = new Error(`gRPC status ${code}: ${details}`);
-  const known = codeOfText(details);
+  const known = errorCodeFromMessage(details);
   if (known !== undefined) {
-    const mayHaveRun = uncertain.includes(known);
+    const mayHaveRun = indeterminateCodes.includes(known);
     const error = new StoreError(known === 'timeout-leader-lost' ? 'timeout' : known, { cause });
-    return { error, mayHaveRun, isPassing: mayHaveRun || refusedHere.includes(known) };
+    return { error, mayHaveRun, isTransient: mayHaveRun || memberLocalCodes.includes(known) };
   }
   if (notSent.test(details)) {
-    return { error: new StoreError('stopped', { cause }), mayHaveRun: false, isPassing: true };
+    return { error: new StoreError('stopped', { cause }), mayHaveRun: false, isTransient: true };
   }
   const final = finalCode(code, details);
   if (final !== undefined) {
-    return { error: new StoreError(final, { cause }), mayHaveRun: false, isPassing: false };
+    return { error: new StoreError(final, { cause }), mayHaveRun: false, isTransient: false };
   }
   // The connection failed or the deadline passed.
-  const late = code === status.DEADLINE_EXCEEDED;
-  const error = new StoreError(late ? 'timeout' : 'stopped', { cause });
-  return { error, mayHaveRun: true, isPassing: true };
+  const isTimeout = code === status.DEADLINE_EXCEEDED;
+  const error = new StoreError(isTimeout ? 'timeout' : 'stopped', { cause });
+  return { error, mayHaveRun: true, isTransient: true };
 }
 
 /** Looks up the error code for a gRPC status message or a watch's cancel reason. */
-export function codeOfText(text: string): StoreErrorCode | undefined {
-  const known = codesByText.get(text);
+export function errorCodeFromMessage(text: string): StoreErrorCode | undefined {
+  const known = codesByMessage.get(text);
   if (known !== undefined) return known;
   // A cancel reason contains a status formatted by Go. Timeout messages can have a suffix.
   const description = /desc = (.*)$/s.exec(text)?.[1];
-  if (description !== undefined && description !== text) return codeOfText(description);
+  if (description !== undefined && description !== text) return errorCodeFromMessage(description);
   return text.startsWith('etcdserver: request timed out') ? 'timeout' : undefined;
 }
 

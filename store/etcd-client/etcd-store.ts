@@ -19,9 +19,9 @@ import type {
 import { methodType } from '../etcd-server/codec.js';
 import type { HeaderOnly, StatusResponse } from '../etcd-server/messages.js';
 import { rangeResult, revisionOf, txnResult } from './responses.js';
-import type { Answer } from './unary-call.js';
-import type { Caller } from './retrying-client.js';
-import { CompactRevision } from './compact-revision.js';
+import type { UnaryResult } from './unary-call.js';
+import type { RetryingClient } from './retrying-client.js';
+import { CompactRevisionFinder } from './compact-revision.js';
 import type { Endpoint } from './endpoint.js';
 import { isReadOnly, rangeRequest, txnRequest } from './requests.js';
 import { Watches } from './watches.js';
@@ -35,7 +35,7 @@ const methods = {
   revoke: methodType('etcdserverpb.Lease/LeaseRevoke'),
   status: methodType('etcdserverpb.Maintenance/Status'),
 };
-const statusMaxMs = 3_000;
+const statusTimeoutMs = 3_000;
 const firstKey = Uint8Array.of(0);
 
 type MemberStatus = HeaderOnly &
@@ -44,30 +44,30 @@ type MemberStatus = HeaderOnly &
   };
 
 export class EtcdStore implements KeyValueStore {
-  readonly #caller: Caller;
+  readonly #client: RetryingClient;
   readonly #watches: Watches;
   /** A key that the user may read. It need not exist. */
   readonly #probeKey: Uint8Array;
-  readonly #compactRevision = new CompactRevision();
+  readonly #compactRevision = new CompactRevisionFinder();
 
-  constructor(caller: Caller, clock: Clock, prefix?: string) {
-    this.#caller = caller;
-    this.#watches = new Watches(caller, clock, prefix);
+  constructor(client: RetryingClient, clock: Clock, prefix?: string) {
+    this.#client = client;
+    this.#watches = new Watches(client, clock, prefix);
     this.#probeKey = prefix === undefined ? firstKey : Buffer.from(prefix);
   }
 
   async range(query: RangeQuery): Promise<RangeResult> {
     const { seen } = this.#watches;
-    const answer = await this.#caller.call(methods.range, rangeRequest(query), 'reads');
-    if (query.linearizable !== false) this.#watches.checkLinearizable(revisionOf(answer), seen);
-    return rangeResult(answer, this.#noted(answer));
+    const reply = await this.#client.call(methods.range, rangeRequest(query), 'reads');
+    if (query.linearizable !== false) this.#watches.checkLinearizable(revisionOf(reply), seen);
+    return rangeResult(reply, this.#recordRevision(reply));
   }
 
   async txn(txn: Txn): Promise<TxnResult> {
     const effect = isReadOnly(txn) ? 'reads' : 'writes';
     if (effect === 'writes') await this.#watches.begun;
-    const answer = await this.#caller.call(methods.txn, txnRequest(txn), effect);
-    return txnResult(answer, this.#noted(answer));
+    const reply = await this.#client.call(methods.txn, txnRequest(txn), effect);
+    return txnResult(reply, this.#recordRevision(reply));
   }
 
   watch(query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchBatch> {
@@ -76,20 +76,22 @@ export class EtcdStore implements KeyValueStore {
 
   async compact(revision: Revision): Promise<Revision> {
     await this.#watches.begun;
-    const now = this.#noted(await this.#caller.call(methods.compact, { revision }, 'writes'));
+    const now = this.#recordRevision(
+      await this.#client.call(methods.compact, { revision }, 'writes'),
+    );
     this.#compactRevision.note(revision);
     return now;
   }
 
   async grantLease(ttlSeconds: number, id = 0n): Promise<GrantedLease> {
     const request = { TTL: ttlSeconds, ID: id };
-    const answer = await this.#caller.call(methods.grant, request, 'writes');
-    const { ID, TTL } = answer;
-    return { id: ID, ttlSeconds: TTL, grantedTtlSeconds: TTL, revision: revisionOf(answer) };
+    const reply = await this.#client.call(methods.grant, request, 'writes');
+    const { ID, TTL } = reply;
+    return { id: ID, ttlSeconds: TTL, grantedTtlSeconds: TTL, revision: revisionOf(reply) };
   }
 
   async keepLeaseAlive(id: bigint): Promise<Lease> {
-    const { TTL } = await this.#caller.call(methods.keepAlive, { ID: id }, 'reads');
+    const { TTL } = await this.#client.call(methods.keepAlive, { ID: id }, 'reads');
     // etcd reports a missing lease as a TTL of zero.
     if (TTL <= 0) throw new StoreError('lease-not-found');
     return { id, ttlSeconds: TTL, grantedTtlSeconds: TTL };
@@ -97,84 +99,84 @@ export class EtcdStore implements KeyValueStore {
 
   async revokeLease(id: bigint): Promise<Revision> {
     await this.#watches.begun;
-    return this.#noted(await this.#caller.call(methods.revoke, { ID: id }, 'writes'));
+    return this.#recordRevision(await this.#client.call(methods.revoke, { ID: id }, 'writes'));
   }
 
   /** Prefers an endpoint that has a leader, because a partitioned member's status is stale. */
   async status(): Promise<StoreStatus> {
-    const { endpoints } = this.#caller;
-    let leaderless: { endpoint: Endpoint; answer: MemberStatus } | undefined;
+    const { endpoints } = this.#client;
+    let leaderless: { endpoint: Endpoint; reply: MemberStatus } | undefined;
     let failure: StoreError | undefined;
     for (let tries = endpoints.all.length; tries > 0; tries--) {
       const endpoint = endpoints.current;
-      const answer = await this.#statusAt(endpoint);
-      if ('response' in answer) {
-        if (answer.response.hasLeader) return this.#statusOf(endpoint, answer.response);
-        leaderless ??= { endpoint, answer: answer.response };
-      } else failure = answer.failure.error;
-      endpoints.leave(endpoint);
+      const reply = await this.#statusAt(endpoint);
+      if ('response' in reply) {
+        if (reply.response.hasLeader) return this.#buildStatus(endpoint, reply.response);
+        leaderless ??= { endpoint, reply: reply.response };
+      } else failure = reply.failure.error;
+      endpoints.markFailed(endpoint);
     }
-    if (leaderless) return this.#statusOf(leaderless.endpoint, leaderless.answer);
+    if (leaderless) return this.#buildStatus(leaderless.endpoint, leaderless.reply);
     throw failure ?? new StoreError('stopped');
   }
 
   close(): Promise<void> {
     this.#watches.close();
-    this.#caller.close();
+    this.#client.close();
     return Promise.resolve();
   }
 
   /** Some etcd versions allow Maintenance/Status to root only. Other users get what reads show. */
-  async #statusAt(endpoint: Endpoint): Promise<Answer<MemberStatus>> {
-    const status = await this.#caller.callAt(endpoint, methods.status, {}, statusMaxMs);
+  async #statusAt(endpoint: Endpoint): Promise<UnaryResult<MemberStatus>> {
+    const status = await this.#client.callAt(endpoint, methods.status, {}, statusTimeoutMs);
     if ('response' in status)
       return { response: { ...status.response, hasLeader: status.response.leader !== 0n } };
     if (status.failure.error.code !== 'permission-denied') return status;
     const request = { key: this.#probeKey, count_only: true };
-    const read = await this.#caller.callAt(endpoint, methods.range, request, statusMaxMs);
+    const read = await this.#client.callAt(endpoint, methods.range, request, statusTimeoutMs);
     if ('failure' in read) return read;
     // A linearizable read succeeds only if the member has a leader.
     const unknown = { dbSize: 0, dbSizeInUse: 0, dbSizeQuota: 0, errors: [] };
     return { response: { ...read.response, ...unknown, hasLeader: true } };
   }
 
-  async #statusOf(endpoint: Endpoint, answer: MemberStatus): Promise<StoreStatus> {
-    const revision = this.#noted(answer);
+  async #buildStatus(endpoint: Endpoint, reply: MemberStatus): Promise<StoreStatus> {
+    const revision = this.#recordRevision(reply);
     return {
       revision,
       compactRevision: await this.#compactRevision.find(revision, (at) =>
-        this.#isKept(endpoint, at),
+        this.#isReadable(endpoint, at),
       ),
-      sizeBytes: answer.dbSize,
-      inUseBytes: answer.dbSizeInUse,
+      sizeBytes: reply.dbSize,
+      inUseBytes: reply.dbSizeInUse,
       // etcd reports the quota from 3.6 on.
-      quotaBytes: answer.dbSizeQuota,
-      hasLeader: answer.hasLeader,
+      quotaBytes: reply.dbSizeQuota,
+      hasLeader: reply.hasLeader,
       // This process is a client, not a member.
       isLeader: false,
-      alarms: alarmsOf(answer.errors),
+      alarms: parseAlarms(reply.errors),
     };
   }
 
   /** Uses a serializable read, so that it works without a leader. */
-  async #isKept(endpoint: Endpoint, revision: Revision): Promise<boolean> {
+  async #isReadable(endpoint: Endpoint, revision: Revision): Promise<boolean> {
     const request = { key: this.#probeKey, revision, serializable: true, count_only: true };
-    const answer = await this.#caller.callAt(endpoint, methods.range, request, statusMaxMs);
-    if ('response' in answer) return true;
-    const { error } = answer.failure;
+    const reply = await this.#client.callAt(endpoint, methods.range, request, statusTimeoutMs);
+    if ('response' in reply) return true;
+    const { error } = reply.failure;
     if (error.code === 'compacted') return false;
     throw error;
   }
 
-  #noted(answer: HeaderOnly): Revision {
-    const revision = revisionOf(answer);
+  #recordRevision(reply: HeaderOnly): Revision {
+    const revision = revisionOf(reply);
     this.#watches.noteRevision(revision);
     return revision;
   }
 }
 
 /** Parses status errors such as `memberID:1 alarm:NOSPACE`. */
-function alarmsOf(errors: readonly string[]): readonly AlarmType[] {
+function parseAlarms(errors: readonly string[]): readonly AlarmType[] {
   const has = (name: string): boolean => errors.some((error) => error.includes(`alarm:${name}`));
   return [
     ...(has('NOSPACE') ? (['nospace'] as const) : []),

@@ -11,7 +11,7 @@ import type { KeyRange, Revision, WatchBatch, WatchEvent, WatchQuery } from '../
 import { enums, type Event, type WatchCreateRequest } from '../etcd-server/messages.js';
 import { watchEvent } from './responses.js';
 import { BatchQueue } from './batch-queue.js';
-import { codeOfText } from './error-mapping.js';
+import { errorCodeFromMessage } from './error-mapping.js';
 import { rangeEndOf } from './requests.js';
 import { RevisionSplitter } from './revision-splitter.js';
 
@@ -82,11 +82,11 @@ export class RemoteWatch {
    * Builds the create request. If the server's progress responses are unreliable, a watch that
    * needs progress covers more keys than its query and takes its progress from their events.
    */
-  request(answersProgress: boolean): WatchCreateRequest {
+  request(hasReliableProgress: boolean): WatchCreateRequest {
     const { query } = this;
     const end = rangeEndOf(query);
     const { coverage } = this.#owner;
-    const isCovering = this.wantsProgress && !answersProgress && contains(coverage, query);
+    const isCovering = this.wantsProgress && !hasReliableProgress && contains(coverage, query);
     this.#covered = isCovering ? coverage : undefined;
     this.#expected = this.#last;
     const isResumed = this.#clusterId !== undefined && this.#next > 1;
@@ -116,16 +116,16 @@ export class RemoteWatch {
     this.#owner.created(this, revision);
   }
 
-  received(events: readonly Event[], goesOn: boolean): void {
+  received(events: readonly Event[], isFragment: boolean): void {
     const known = events.map(watchEvent).filter((event) => event !== undefined);
     let passed = 0;
-    for (const batch of this.#splitter.add(known, goesOn)) {
-      const wanted = this.#wanted(batch);
-      if (!this.#continuesHistory(wanted)) return;
+    for (const batch of this.#splitter.add(known, isFragment)) {
+      const filtered = this.#filterBatch(batch);
+      if (!this.#continuesHistory(filtered)) return;
       if (batch.revision < this.#next) continue;
       this.#next = batch.revision + 1;
-      this.#last = wanted;
-      if (wanted.events.length > 0) this.#queue.push(wanted);
+      this.#last = filtered;
+      if (filtered.events.length > 0) this.#queue.push(filtered);
       else passed = batch.revision;
     }
     if (passed + 1 === this.#next) this.#reportProgress(passed);
@@ -146,7 +146,7 @@ export class RemoteWatch {
 
   /** Called when the server cancels the watch. A compaction sets `compactRevision`. */
   canceled(compactRevision: Revision, reason: string): void {
-    const code = codeOfText(reason);
+    const code = errorCodeFromMessage(reason);
     if (compactRevision > 0) this.fail(new StoreError('compacted', { compactRevision }));
     else if (
       code === 'permission-denied' &&
@@ -216,7 +216,7 @@ export class RemoteWatch {
     if (this.wantsProgress && revision > 0) this.#queue.push({ revision, events: [] });
   }
 
-  #wanted(batch: WatchBatch): WatchBatch {
+  #filterBatch(batch: WatchBatch): WatchBatch {
     const { query } = this;
     if (!this.#covered && !isInverted(query)) return batch;
     return { ...batch, events: batch.events.filter((event) => matches(query, event)) };

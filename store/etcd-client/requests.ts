@@ -57,7 +57,7 @@ function checkSort(...numbers: readonly (number | undefined)[]): void {
 
 export function txnRequest({ compare, success, failure }: Txn): wire.TxnRequest {
   return {
-    compare: compare.map(compareOf),
+    compare: compare.map(toWireCompare),
     success: success.map(requestOp),
     failure: failure.map(requestOp),
   };
@@ -96,22 +96,22 @@ const deleteRequest = (op: DeleteOp): wire.DeleteRangeRequest => ({
   prev_kv: op.prevKv ?? false,
 });
 
-function compareOf(compare: Compare): wire.Compare {
-  const head = {
+function toWireCompare(compare: Compare): wire.Compare {
+  const common = {
     key: compare.key,
     range_end: rangeEndOf(compare),
     result: resultNumbers[compare.result],
   };
   switch (compare.target) {
     case 'version':
-      return { ...head, target: enums.CompareTarget.VERSION, version: compare.number };
+      return { ...common, target: enums.CompareTarget.VERSION, version: compare.number };
     case 'create':
-      return { ...head, target: enums.CompareTarget.CREATE, create_revision: compare.number };
+      return { ...common, target: enums.CompareTarget.CREATE, create_revision: compare.number };
     case 'mod':
-      return { ...head, target: enums.CompareTarget.MOD, mod_revision: compare.number };
+      return { ...common, target: enums.CompareTarget.MOD, mod_revision: compare.number };
     case 'lease':
-      return { ...head, target: enums.CompareTarget.LEASE, lease: compare.lease };
+      return { ...common, target: enums.CompareTarget.LEASE, lease: compare.lease };
     case 'value':
-      return { ...head, target: enums.CompareTarget.VALUE, value: compare.value };
+      return { ...common, target: enums.CompareTarget.VALUE, value: compare.value };
   }
 }

@@ -16,22 +16,22 @@ export function keyValueOf(kv: wire.KeyValue): KeyValue {
   };
 }
 
-export function rangeResult(answer: wire.RangeResponse, revision: Revision): RangeResult {
+export function rangeResult(message: wire.RangeResponse, revision: Revision): RangeResult {
   return {
     // Some etcd versions omit the header inside a txn.
-    revision: revisionOf(answer) || revision,
-    kvs: answer.kvs.map(keyValueOf),
-    more: answer.more,
-    count: answer.count,
+    revision: revisionOf(message) || revision,
+    kvs: message.kvs.map(keyValueOf),
+    more: message.more,
+    count: message.count,
   };
 }
 
 /** `revision` comes from the outermost txn, because a nested txn has an empty header. */
-export function txnResult(answer: wire.TxnResponse, revision: Revision): TxnResult {
+export function txnResult(message: wire.TxnResponse, revision: Revision): TxnResult {
   return {
     revision,
-    succeeded: answer.succeeded,
-    responses: answer.responses.map((response) => opResult(response, revision)),
+    succeeded: message.succeeded,
+    responses: message.responses.map((response) => opResult(response, revision)),
   };
 }
 

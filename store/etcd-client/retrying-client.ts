@@ -5,12 +5,12 @@ import { setMaxListeners } from 'node:events';
 import { Metadata } from '@grpc/grpc-js';
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
-import type { MethodType, Partially } from '../etcd-server/codec.js';
-import { ask, type Answer } from './unary-call.js';
+import type { MethodType, PartialMessage } from '../etcd-server/codec.js';
+import { callUnary, type UnaryResult } from './unary-call.js';
 import type { Endpoint } from './endpoint.js';
 import type { Endpoints } from './endpoints.js';
 import type { Failure } from './error-mapping.js';
-import type { Token } from './token.js';
+import type { AuthTokenCache } from './token.js';
 
 export interface CallLimits {
   /** The timeout of a call, including all retries. */
@@ -20,15 +20,15 @@ export interface CallLimits {
 }
 
 /** The delay after every endpoint has been tried once. */
-const pauseMs = 50;
+const retryDelayMs = 50;
 /** No attempt starts with less than this time left. */
-const spareMs = 20;
+const minAttemptMs = 20;
 
-export type Effect = 'reads' | 'writes';
+export type CallEffect = 'reads' | 'writes';
 
-export class Caller {
+export class RetryingClient {
   readonly endpoints: Endpoints;
-  readonly token: Token | undefined;
+  readonly token: AuthTokenCache | undefined;
   readonly #clock: Clock;
   readonly #limits: CallLimits;
   readonly #closed: AbortController;
@@ -37,7 +37,7 @@ export class Caller {
   /** `close` aborts the `closed` controller. */
   constructor(
     endpoints: Endpoints,
-    token: Token | undefined,
+    token: AuthTokenCache | undefined,
     clock: Clock,
     limits: CallLimits,
     closed: AbortController,
@@ -57,36 +57,37 @@ export class Caller {
 
   async call<Request, Response>(
     method: MethodType<Request, Response>,
-    request: Partially<Request>,
-    effect: Effect,
+    request: PartialMessage<Request>,
+    effect: CallEffect,
   ): Promise<Response> {
     const bytes = method.request.encode(request);
     const start = this.#clock.monotonic();
     let reachedAt = start;
-    let told: StoreError | undefined;
+    let serverError: StoreError | undefined;
     for (let attempt = 1; ; attempt++) {
       const endpoint = this.endpoints.current;
-      const left = this.#limits.requestMaxMs - (this.#clock.monotonic() - start);
+      const remainingMs = this.#limits.requestMaxMs - (this.#clock.monotonic() - start);
       // The first read attempt gets half of the time, so that another endpoint can still be tried.
-      const deadlineMs = effect === 'reads' && attempt === 1 ? left / 2 : left;
-      const answer = await this.#attempt(endpoint, method, bytes, deadlineMs);
-      if ('response' in answer) return answer.response;
-      const { failure } = answer;
+      const deadlineMs = effect === 'reads' && attempt === 1 ? remainingMs / 2 : remainingMs;
+      const result = await this.#attempt(endpoint, method, bytes, deadlineMs);
+      if ('response' in result) return result.response;
+      const { failure } = result;
       if (this.closed.aborted) throw new StoreError('stopped', { cause: failure.error });
-      if (await this.#tokenIsRenewed(failure, attempt)) continue;
-      if (failure.isPassing) this.endpoints.leave(endpoint);
-      if (!failure.isPassing || (failure.mayHaveRun && effect === 'writes')) {
+      if (await this.#resetRejectedToken(failure, attempt)) continue;
+      if (failure.isTransient) this.endpoints.markFailed(endpoint);
+      if (!failure.isTransient || (failure.mayHaveRun && effect === 'writes')) {
         throw finalError(failure, effect);
       }
       const now = this.#clock.monotonic();
       if (failure.mayHaveRun) {
-        told = failure.error;
+        serverError = failure.error;
         reachedAt = now;
       }
       // An error or timeout from a reachable server is more informative than a connection error.
-      const isOver = now - start >= this.#limits.requestMaxMs - spareMs;
-      if (isOver || now - reachedAt >= this.#limits.unreachableMaxMs) throw told ?? failure.error;
-      if (attempt % this.endpoints.all.length === 0) await this.pause(pauseMs);
+      const isTimedOut = now - start >= this.#limits.requestMaxMs - minAttemptMs;
+      if (isTimedOut || now - reachedAt >= this.#limits.unreachableMaxMs)
+        throw serverError ?? failure.error;
+      if (attempt % this.endpoints.all.length === 0) await this.pause(retryDelayMs);
     }
   }
 
@@ -94,9 +95,9 @@ export class Caller {
   callAt<Request, Response>(
     endpoint: Endpoint,
     method: MethodType<Request, Response>,
-    request: Partially<Request>,
+    request: PartialMessage<Request>,
     deadlineMs: number,
-  ): Promise<Answer<Response>> {
+  ): Promise<UnaryResult<Response>> {
     return this.#attempt(endpoint, method, method.request.encode(request), deadlineMs);
   }
 
@@ -132,34 +133,34 @@ export class Caller {
     method: MethodType<Request, Response>,
     bytes: Buffer,
     deadlineMs: number,
-  ): Promise<Answer<Response>> {
+  ): Promise<UnaryResult<Response>> {
     if (this.closed.aborted || !(await endpoint.settled())) {
       const cause = new Error(`no connection to ${endpoint.url} in time`);
       const error = new StoreError('stopped', { cause });
-      return { failure: { error, mayHaveRun: false, isPassing: true } };
+      return { failure: { error, mayHaveRun: false, isTransient: true } };
     }
     let metadata: Metadata;
     try {
       metadata = await this.metadata();
     } catch (error) {
       // Safe because the token cache throws only StoreErrors.
-      return { failure: { error: error as StoreError, mayHaveRun: false, isPassing: false } };
+      return { failure: { error: error as StoreError, mayHaveRun: false, isTransient: false } };
     }
     const deadline = this.#clock.now() + Math.max(1, deadlineMs);
-    return ask(endpoint, method, bytes, { metadata, deadline, signal: this.closed });
+    return callUnary(endpoint, method, bytes, { metadata, deadline, signal: this.closed });
   }
 
-  async #tokenIsRenewed({ error }: Failure, attempt: number): Promise<boolean> {
+  async #resetRejectedToken({ error }: Failure, attempt: number): Promise<boolean> {
     if (this.token === undefined || attempt > 2) return false;
     if (error.code !== 'invalid-auth-token' && error.code !== 'auth-old-revision') return false;
-    this.token.forget();
+    this.token.invalidate();
     await this.pause(0);
     return true;
   }
 }
 
 /** The KeyValueStore contract reports a write with an unknown outcome as `timeout`. */
-function finalError({ error, mayHaveRun }: Failure, effect: Effect): StoreError {
+function finalError({ error, mayHaveRun }: Failure, effect: CallEffect): StoreError {
   if (effect === 'reads' || !mayHaveRun || error.code === 'timeout') return error;
   return new StoreError('timeout', { cause: error });
 }

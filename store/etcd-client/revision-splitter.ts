@@ -8,16 +8,16 @@ export class RevisionSplitter {
   #revision = 0;
 
   /** `isFragment` means that another fragment of the same response follows. */
-  add(events: readonly WatchEvent[], goesOn: boolean): WatchBatch[] {
-    const whole: WatchBatch[] = [];
+  add(events: readonly WatchEvent[], isFragment: boolean): WatchBatch[] {
+    const batches: WatchBatch[] = [];
     for (const event of events) {
       const { modRevision } = event.kv;
-      if (modRevision !== this.#revision) this.#flush(whole);
+      if (modRevision !== this.#revision) this.#flush(batches);
       this.#revision = modRevision;
       this.#events.push(event);
     }
-    if (!goesOn) this.#flush(whole);
-    return whole;
+    if (!isFragment) this.#flush(batches);
+    return batches;
   }
 
   /** Drops buffered events when the stream ends. The resumed watch receives them again. */

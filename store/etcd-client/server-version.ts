@@ -2,7 +2,7 @@
 // progress response could overtake events (etcd #15220) or cover an unsynced watch (etcd #17507).
 
 /** Accepts versions such as `3.4.23` and `3.6.0-rc.1`. Returns false for any other format. */
-export function answersProgress(version: string): boolean {
+export function supportsReliableProgress(version: string): boolean {
   const match = /^(\d+)\.(\d+)\.(\d+)/.exec(version);
   if (!match) return false;
   const [major, minor, patch] = [Number(match[1]), Number(match[2]), Number(match[3])];

@@ -2,13 +2,13 @@
 // used, because the files of two members need not be byte-identical.
 import { Metadata } from '@grpc/grpc-js';
 import { systemClock } from '../../runtime/clock.js';
-import { UnreachedError } from '../errors.js';
+import { EtcdUnreachableError } from '../errors.js';
 import { methodType } from '../etcd-server/codec.js';
 import type { EtcdClientOptions } from './connect.js';
 import { Endpoint } from './endpoint.js';
 import { Endpoints } from './endpoints.js';
-import { failureOf, type CallStatus } from './error-mapping.js';
-import { Token } from './token.js';
+import { classifyFailure, type CallStatus } from './error-mapping.js';
+import { AuthTokenCache } from './token.js';
 
 const method = methodType('etcdserverpb.Maintenance/Snapshot');
 
@@ -23,7 +23,7 @@ export async function* fetchSnapshot(options: EtcdClientOptions): AsyncGenerator
   try {
     const metadata = new Metadata();
     if (options.user) {
-      const token = new Token(new Endpoints([endpoint]), options.user, clock);
+      const token = new AuthTokenCache(new Endpoints([endpoint]), options.user, clock);
       metadata.set('token', await token.value());
     }
     const call = endpoint.client.makeServerStreamRequest(
@@ -41,8 +41,10 @@ export async function* fetchSnapshot(options: EtcdClientOptions): AsyncGenerator
     }
   } catch (error) {
     if (!isCallStatus(error)) throw error;
-    const { error: told, mayHaveRun } = failureOf(error);
-    throw told.code === 'stopped' && !mayHaveRun ? new UnreachedError(url, told) : told;
+    const { error: storeError, mayHaveRun } = classifyFailure(error);
+    throw storeError.code === 'stopped' && !mayHaveRun
+      ? new EtcdUnreachableError(url, storeError)
+      : storeError;
   } finally {
     endpoint.close();
   }

@@ -3,7 +3,7 @@
 import { Metadata } from '@grpc/grpc-js';
 import type { Clock } from '../../runtime/clock.js';
 import { methodType } from '../etcd-server/codec.js';
-import { ask } from './unary-call.js';
+import { callUnary } from './unary-call.js';
 import type { Endpoints } from './endpoints.js';
 
 export interface EtcdUser {
@@ -12,9 +12,9 @@ export interface EtcdUser {
 }
 
 const authenticate = methodType('etcdserverpb.Auth/Authenticate');
-const authenticateMaxMs = 5_000;
+const authenticateTimeoutMs = 5_000;
 
-export class Token {
+export class AuthTokenCache {
   readonly #endpoints: Endpoints;
   readonly #user: EtcdUser;
   readonly #clock: Clock;
@@ -36,27 +36,27 @@ export class Token {
   /** @throws StoreError such as `auth-failed`, `auth-not-enabled` or `stopped`. */
   value(): Promise<string> {
     if (this.#value === undefined) {
-      const asked = this.#ask();
-      this.#value = asked;
-      asked.catch(() => {
-        if (this.#value === asked) this.#value = undefined;
+      const pending = this.#fetch();
+      this.#value = pending;
+      pending.catch(() => {
+        if (this.#value === pending) this.#value = undefined;
       });
     }
     return this.#value;
   }
 
-  forget(): void {
+  invalidate(): void {
     this.#value = undefined;
   }
 
-  async #ask(): Promise<string> {
+  async #fetch(): Promise<string> {
     const endpoint = this.#endpoints.current;
     const bytes = authenticate.request.encode(this.#user);
-    const deadline = this.#clock.now() + authenticateMaxMs;
-    const terms = { metadata: new Metadata(), deadline, signal: this.#signal };
-    const answer = await ask(endpoint, authenticate, bytes, terms);
-    if ('response' in answer) return answer.response.token;
-    if (answer.failure.isPassing) this.#endpoints.leave(endpoint);
-    throw answer.failure.error;
+    const deadline = this.#clock.now() + authenticateTimeoutMs;
+    const options = { metadata: new Metadata(), deadline, signal: this.#signal };
+    const result = await callUnary(endpoint, authenticate, bytes, options);
+    if ('response' in result) return result.response.token;
+    if (result.failure.isTransient) this.#endpoints.markFailed(endpoint);
+    throw result.failure.error;
   }
 }

@@ -8,11 +8,11 @@ import {
 } from '@grpc/grpc-js';
 import type { MethodType } from '../etcd-server/codec.js';
 import type { Endpoint } from './endpoint.js';
-import { failureOf, type CallStatus, type Failure } from './error-mapping.js';
+import { classifyFailure, type CallStatus, type Failure } from './error-mapping.js';
 
-export type Answer<Response> = { readonly response: Response } | { readonly failure: Failure };
+export type UnaryResult<Response> = { readonly response: Response } | { readonly failure: Failure };
 
-export interface Terms {
+export interface UnaryCallOptions {
   readonly metadata: Metadata;
   /** Milliseconds since the epoch. */
   readonly deadline: number;
@@ -20,25 +20,25 @@ export interface Terms {
   readonly signal: AbortSignal;
 }
 
-export function ask<Request, Response>(
+export function callUnary<Request, Response>(
   endpoint: Endpoint,
   method: MethodType<Request, Response>,
   bytes: Buffer,
-  terms: Terms,
-): Promise<Answer<Response>> {
-  const { signal } = terms;
+  options: UnaryCallOptions,
+): Promise<UnaryResult<Response>> {
+  const { signal } = options;
   return new Promise((resolve) => {
     const cancel = (): void => call?.cancel();
     const settle = (error: CallStatus | null, response?: Response): void => {
       signal.removeEventListener('abort', cancel);
       if (error === null && response !== undefined) resolve({ response });
-      else resolve({ failure: failureOf(error ?? noAnswer) });
+      else resolve({ failure: classifyFailure(error ?? noResponse) });
     };
     let call: { cancel(): void } | undefined;
     try {
-      const make = method.requestStream ? askStream : askOnce;
+      const make = method.requestStream ? startStream : startUnary;
       signal.addEventListener('abort', cancel);
-      call = make(endpoint, method, bytes, terms, settle);
+      call = make(endpoint, method, bytes, options, settle);
     } catch {
       // grpc-js throws when the client was closed.
       settle(notSent);
@@ -48,28 +48,28 @@ export function ask<Request, Response>(
 
 type Settle<Response> = (error: CallStatus | null, response?: Response) => void;
 
-function askOnce<Request, Response>(
+function startUnary<Request, Response>(
   { client }: Endpoint,
   { path, response }: MethodType<Request, Response>,
   bytes: Buffer,
-  { metadata, deadline }: Terms,
+  { metadata, deadline }: UnaryCallOptions,
   settle: Settle<Response>,
 ): ClientUnaryCall {
   const decode = (message: Buffer): Response => response.decode(message);
-  return client.makeUnaryRequest(path, asItIs, decode, bytes, metadata, { deadline }, settle);
+  return client.makeUnaryRequest(path, identity, decode, bytes, metadata, { deadline }, settle);
 }
 
-function askStream<Request, Response>(
+function startStream<Request, Response>(
   { client }: Endpoint,
   { path, response }: MethodType<Request, Response>,
   bytes: Buffer,
-  { metadata, deadline }: Terms,
+  { metadata, deadline }: UnaryCallOptions,
   settle: Settle<Response>,
 ): ClientDuplexStream<Buffer, Response> {
   const decode = (message: Buffer): Response => response.decode(message);
-  const call = client.makeBidiStreamRequest(path, asItIs, decode, metadata, { deadline });
-  call.once('data', (answer: Response) => {
-    settle(null, answer);
+  const call = client.makeBidiStreamRequest(path, identity, decode, metadata, { deadline });
+  call.once('data', (reply: Response) => {
+    settle(null, reply);
     call.cancel();
   });
   // The error that follows the cancel above is ignored, because the promise has already settled.
@@ -83,6 +83,9 @@ function askStream<Request, Response>(
   return call;
 }
 
-const asItIs = (message: Buffer): Buffer => message;
-const noAnswer: CallStatus = { code: status.INTERNAL, details: 'the response contains no message' };
+const identity = (message: Buffer): Buffer => message;
+const noResponse: CallStatus = {
+  code: status.INTERNAL,
+  details: 'the response contains no message',
+};
 const notSent: CallStatus = { code: status.UNAVAILABLE, details: 'No connection established' };

@@ -7,11 +7,16 @@ import type { Revision } from '../kv.js';
 import { methodType } from '../etcd-server/codec.js';
 import type { WatchRequest, WatchResponse } from '../etcd-server/messages.js';
 import { revisionOf } from './responses.js';
-import type { Caller } from './retrying-client.js';
+import type { RetryingClient } from './retrying-client.js';
 import type { Endpoint } from './endpoint.js';
-import { codeOfText, failureOf, type CallStatus, type Failure } from './error-mapping.js';
+import {
+  errorCodeFromMessage,
+  classifyFailure,
+  type CallStatus,
+  type Failure,
+} from './error-mapping.js';
 import type { RemoteWatch } from './remote-watch.js';
-import { answersProgress } from './server-version.js';
+import { supportsReliableProgress } from './server-version.js';
 
 export interface StreamOwner {
   /**
@@ -22,34 +27,34 @@ export interface StreamOwner {
 
 const method = methodType('etcdserverpb.Watch/Watch');
 const statusMethod = methodType('etcdserverpb.Maintenance/Status');
-const statusMaxMs = 5_000;
-const watchesMax = 100;
-const toNobody = -1n;
+const statusTimeoutMs = 5_000;
+const maxWatchesPerStream = 100;
+const broadcastWatchId = -1n;
 
-export const isTokenRefused = (code: StoreErrorCode | undefined): boolean =>
+export const isTokenRejected = (code: StoreErrorCode | undefined): boolean =>
   code === 'invalid-auth-token' || code === 'auth-old-revision';
 
 export class WatchStream {
   readonly endpoint: Endpoint;
   /** True if the watches on this stream need progress notifications. */
   readonly isProgress: boolean;
-  readonly #caller: Caller;
+  readonly #client: RetryingClient;
   readonly #owner: StreamOwner;
   #call: ClientDuplexStream<Buffer, WatchResponse> | undefined;
-  #answersProgress = false;
-  #isOver = false;
+  #hasReliableProgress = false;
+  #isClosed = false;
   /** Watches to create once the stream is open. */
   #waiting: RemoteWatch[] = [];
   /** Pending creates in response order. An entry is undefined if its watch has been removed. */
   #creating: (RemoteWatch | undefined)[] = [];
   readonly #byId = new Map<bigint, RemoteWatch>();
   readonly #ids = new Map<RemoteWatch, bigint>();
-  #unanswered = 0;
+  #pendingProgressRequests = 0;
   /** True once the stream's token has been rejected. Existing watches continue. */
   #isStale = false;
 
-  constructor(caller: Caller, endpoint: Endpoint, isProgress: boolean, owner: StreamOwner) {
-    this.#caller = caller;
+  constructor(client: RetryingClient, endpoint: Endpoint, isProgress: boolean, owner: StreamOwner) {
+    this.#client = client;
     this.endpoint = endpoint;
     this.isProgress = isProgress;
     this.#owner = owner;
@@ -62,13 +67,18 @@ export class WatchStream {
 
   /** Reports whether a watch is behind `revision` and can advance only through an event. */
   needsEvent(revision: Revision): boolean {
-    if (!this.isProgress || this.#answersProgress) return false;
+    if (!this.isProgress || this.#hasReliableProgress) return false;
     return [...this.#byId.values()].some((watch) => watch.next <= revision);
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     const count = this.#waiting.length + this.#creating.length + this.#byId.size;
-    return !this.#isOver && !this.#isStale && this.#unanswered === 0 && count < watchesMax;
+    return (
+      !this.#isClosed &&
+      !this.#isStale &&
+      this.#pendingProgressRequests === 0 &&
+      count < maxWatchesPerStream
+    );
   }
 
   add(watch: RemoteWatch): void {
@@ -82,7 +92,7 @@ export class WatchStream {
     const creating = this.#creating.indexOf(watch);
     const waiting = this.#waiting.indexOf(watch);
     if (id !== undefined) {
-      this.#forget(id, watch);
+      this.#untrack(id, watch);
       this.#send({ cancel_request: { watch_id: id } });
     } else if (creating >= 0) this.#creating[creating] = undefined;
     else if (waiting >= 0) this.#waiting.splice(waiting, 1);
@@ -95,24 +105,24 @@ export class WatchStream {
    * Requests progress if the server supports it and a watch is behind `revision`. Returns true if
    * the caller should check again later.
    */
-  askProgress(revision: Revision): boolean {
-    if (this.#isOver || !this.isProgress) return false;
+  requestProgress(revision: Revision): boolean {
+    if (this.#isClosed || !this.isProgress) return false;
     if (this.#call === undefined || this.#creating.length > 0) return true;
     const isBehind = (watch: RemoteWatch): boolean => watch.next <= revision;
-    if (!this.#answersProgress || ![...this.#byId.values()].some(isBehind)) return false;
-    this.#unanswered += 1;
+    if (!this.#hasReliableProgress || ![...this.#byId.values()].some(isBehind)) return false;
+    this.#pendingProgressRequests += 1;
     this.#send({ progress_request: {} });
     return true;
   }
 
   close(): void {
-    this.#isOver = true;
+    this.#isClosed = true;
     this.#call?.cancel();
   }
 
   async #open(): Promise<void> {
-    const failure = await this.#learnVersion();
-    if (this.#isOver) return;
+    const failure = await this.#checkVersion();
+    if (this.#isClosed) return;
     if (failure) {
       this.#fail(failure);
       return;
@@ -121,41 +131,41 @@ export class WatchStream {
     if (call === undefined) return;
     this.#call = call;
     call.on('data', (response: WatchResponse) => {
-      if (!this.#isOver) this.#receive(response);
+      if (!this.#isClosed) this.#receive(response);
     });
     call.on('error', (error) => {
       // Safe because grpc-js emits ServiceErrors.
-      this.#fail(failureOf(error as unknown as CallStatus));
+      this.#fail(classifyFailure(error as unknown as CallStatus));
     });
     call.on('end', () => {
-      this.#fail(failureOf({ code: status.UNAVAILABLE, details: 'the watch stream ended' }));
+      this.#fail(classifyFailure({ code: status.UNAVAILABLE, details: 'the watch stream ended' }));
     });
     for (const watch of this.#waiting.splice(0)) this.#create(watch);
   }
 
   /** Checks this endpoint's version, because members differ during a rolling upgrade. */
-  async #learnVersion(): Promise<Failure | undefined> {
+  async #checkVersion(): Promise<Failure | undefined> {
     if (!this.isProgress) {
       await this.endpoint.settled();
       return undefined;
     }
-    const answer = await this.#caller.callAt(this.endpoint, statusMethod, {}, statusMaxMs);
-    if ('failure' in answer) {
-      if (answer.failure.error.code !== 'permission-denied') return answer.failure;
+    const result = await this.#client.callAt(this.endpoint, statusMethod, {}, statusTimeoutMs);
+    if ('failure' in result) {
+      if (result.failure.error.code !== 'permission-denied') return result.failure;
       // Only 3.5.28 and later restrict the status to root, and their progress is reliable.
-      this.#answersProgress = true;
+      this.#hasReliableProgress = true;
       return undefined;
     }
-    this.#answersProgress = answersProgress(answer.response.version);
+    this.#hasReliableProgress = supportsReliableProgress(result.response.version);
     return undefined;
   }
 
   async #makeCall(): Promise<ClientDuplexStream<Buffer, WatchResponse> | undefined> {
     try {
-      const metadata = (await this.#caller.metadata()).clone();
+      const metadata = (await this.#client.metadata()).clone();
       // Makes a partitioned member end the stream instead of leaving it idle.
       metadata.set('hasleader', 'true');
-      if (this.#isOver || this.#caller.closed.aborted) return undefined;
+      if (this.#isClosed || this.#client.closed.aborted) return undefined;
       return this.endpoint.client.makeBidiStreamRequest(
         method.path,
         (message: Buffer) => message,
@@ -165,18 +175,18 @@ export class WatchStream {
     } catch (error) {
       // Safe because a failed token fetch throws a StoreError.
       const { details, code } = { details: (error as Error).message, code: status.UNKNOWN };
-      this.#fail(failureOf({ code, details }));
+      this.#fail(classifyFailure({ code, details }));
       return undefined;
     }
   }
 
   #create(watch: RemoteWatch): void {
     this.#creating.push(watch);
-    this.#send({ create_request: watch.request(this.#answersProgress) });
+    this.#send({ create_request: watch.request(this.#hasReliableProgress) });
   }
 
   #send(request: WatchRequest): void {
-    if (!this.#isOver) this.#call?.write(method.request.encode(request));
+    if (!this.#isClosed) this.#call?.write(method.request.encode(request));
   }
 
   #receive(response: WatchResponse): void {
@@ -185,16 +195,16 @@ export class WatchStream {
       this.#created(response);
       return;
     }
-    if (id === toNobody) {
+    if (id === broadcastWatchId) {
       // Responses cannot be matched to requests, so with several outstanding the count stays.
-      if (this.#unanswered === 1) this.#unanswered = 0;
+      if (this.#pendingProgressRequests === 1) this.#pendingProgressRequests = 0;
       for (const watch of this.#byId.values()) watch.mark(revisionOf(response));
       return;
     }
     const watch = this.#byId.get(id);
     if (watch === undefined) return;
     if (response.canceled) {
-      this.#forget(id, watch);
+      this.#untrack(id, watch);
       watch.detached();
       watch.canceled(response.compact_revision, response.cancel_reason);
     } else if (events.length > 0 || fragment) watch.received(events, fragment);
@@ -204,7 +214,7 @@ export class WatchStream {
   #created(response: WatchResponse): void {
     const watch = this.#creating.shift();
     const { watch_id: id, canceled } = response;
-    if (canceled) this.#refused(response, watch);
+    if (canceled) this.#onCreateRejected(response, watch);
     else if (watch === undefined) this.#send({ cancel_request: { watch_id: id } });
     else {
       this.#byId.set(id, watch);
@@ -213,15 +223,15 @@ export class WatchStream {
     }
   }
 
-  #refused(response: WatchResponse, watch: RemoteWatch | undefined): void {
-    if (isTokenRefused(codeOfText(response.cancel_reason))) {
+  #onCreateRejected(response: WatchResponse, watch: RemoteWatch | undefined): void {
+    if (isTokenRejected(errorCodeFromMessage(response.cancel_reason))) {
       this.#isStale = true;
-      this.#caller.token?.forget();
+      this.#client.token?.invalidate();
     }
     watch?.canceled(response.compact_revision, response.cancel_reason);
   }
 
-  #forget(id: bigint, watch: RemoteWatch): void {
+  #untrack(id: bigint, watch: RemoteWatch): void {
     this.#byId.delete(id);
     this.#ids.delete(watch);
   }
@@ -232,7 +242,7 @@ export class WatchStream {
   }
 
   #fail(failure: Failure): void {
-    if (this.#isOver) return;
+    if (this.#isClosed) return;
     this.close();
     const watches = this.#watches();
     for (const watch of watches) watch.detached();

@@ -13,21 +13,21 @@ import {
   type WatchQuery,
 } from '../kv.js';
 import { revisionOf } from './responses.js';
-import type { Caller } from './retrying-client.js';
+import type { RetryingClient } from './retrying-client.js';
 import type { Failure } from './error-mapping.js';
 import { RemoteWatch, type WatchOwner } from './remote-watch.js';
-import { isTokenRefused, WatchStream, type StreamOwner } from './watch-stream.js';
+import { isTokenRejected, WatchStream, type StreamOwner } from './watch-stream.js';
 
 const rangeMethod = methodType('etcdserverpb.KV/Range');
 const putMethod = methodType('etcdserverpb.KV/Put');
 const allKeys: KeyRange = { key: unbounded, end: unbounded };
 const retryMs = { min: 50, max: 1_000 };
 /** Events usually arrive within this time, which makes a progress request unnecessary. */
-const askAfterMs = 5;
-const askAgainMs = 100;
+const progressDelayMs = 5;
+const progressRetryMs = 100;
 
 export class Watches implements WatchOwner, StreamOwner {
-  readonly #caller: Caller;
+  readonly #client: RetryingClient;
   readonly #clock: Clock;
   readonly #streams = new Set<WatchStream>();
   readonly #all = new Set<RemoteWatch>();
@@ -39,27 +39,27 @@ export class Watches implements WatchOwner, StreamOwner {
   #cancelRetry: (() => void) | undefined;
   /** The highest revision that etcd has reported. */
   #seen: Revision = 0;
-  #cancelAsk: (() => void) | undefined;
+  #cancelProgressTimer: (() => void) | undefined;
   readonly #prefix: string | undefined;
   #coverage = allKeys;
   /** The revision that the last write of the progress key reached, or Infinity during a write. */
   #progressWrittenAt: Revision = 0;
 
-  constructor(caller: Caller, clock: Clock, prefix?: string) {
+  constructor(client: RetryingClient, clock: Clock, prefix?: string) {
     this.#prefix = prefix;
-    this.#caller = caller;
+    this.#client = client;
     this.#clock = clock;
   }
 
   open(query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchBatch> {
     const watch = new RemoteWatch(query, signal, this);
-    if (this.#caller.closed.aborted) watch.fail(new StoreError('stopped'));
+    if (this.#client.closed.aborted) watch.fail(new StoreError('stopped'));
     // Some etcd versions would treat a negative revision as the start of history.
     else if (watch.next < 0) watch.fail(new StoreError('compacted'));
     else if (!signal.aborted) {
       this.#all.add(watch);
       if (watch.next === 0) this.#begin(watch);
-      this.#place(watch);
+      this.#assignToStream(watch);
     }
     return watch.batches();
   }
@@ -83,7 +83,7 @@ export class Watches implements WatchOwner, StreamOwner {
   noteRevision(revision: Revision): void {
     if (revision <= this.#seen) return;
     this.#seen = revision;
-    this.#askSoon(askAfterMs);
+    this.#scheduleProgressRequest(progressDelayMs);
   }
 
   created(watch: RemoteWatch, revision: Revision): void {
@@ -91,7 +91,8 @@ export class Watches implements WatchOwner, StreamOwner {
     this.#failures = 0;
     this.#hasBegun(watch);
     this.#seen = Math.max(this.#seen, revision);
-    if (watch.wantsProgress && watch.next <= this.#seen) this.#askSoon(askAfterMs);
+    if (watch.wantsProgress && watch.next <= this.#seen)
+      this.#scheduleProgressRequest(progressDelayMs);
     if (revision < known) void this.#checkForRestore(watch, known);
   }
 
@@ -122,7 +123,7 @@ export class Watches implements WatchOwner, StreamOwner {
     }
     for (const stream of this.#streams) {
       if (!stream.remove(watch)) continue;
-      this.#dropIfSpare(stream);
+      this.#closeIfSpare(stream);
       return;
     }
   }
@@ -138,12 +139,12 @@ export class Watches implements WatchOwner, StreamOwner {
   failed(stream: WatchStream, failure: Failure, watches: readonly RemoteWatch[]): void {
     this.#streams.delete(stream);
     const { code } = failure.error;
-    if (isTokenRefused(code)) this.#caller.token?.forget();
-    else if (!failure.isPassing && !passingCodes.includes(code)) {
+    if (isTokenRejected(code)) this.#client.token?.invalidate();
+    else if (!failure.isTransient && !resumableCodes.includes(code)) {
       for (const watch of watches) watch.fail(failure.error);
       return;
     }
-    this.#caller.endpoints.leave(stream.endpoint);
+    this.#client.endpoints.markFailed(stream.endpoint);
     this.#failures += 1;
     for (const watch of watches) {
       // Writes that wait for the watch to start must not block on an unreachable etcd.
@@ -155,7 +156,7 @@ export class Watches implements WatchOwner, StreamOwner {
 
   close(): void {
     this.#cancelRetry?.();
-    this.#cancelAsk?.();
+    this.#cancelProgressTimer?.();
     for (const watch of [...this.#all]) watch.fail(new StoreError('stopped'));
     for (const stream of this.#streams) stream.close();
     this.#streams.clear();
@@ -164,10 +165,10 @@ export class Watches implements WatchOwner, StreamOwner {
   /** A member behind `known` may only be lagging. A linearizable read tells for certain. */
   async #checkForRestore(watch: RemoteWatch, known: Revision): Promise<void> {
     const request = { key: watch.query.key, count_only: true };
-    const response = await this.#caller.call(rangeMethod, request, 'reads').catch(() => undefined);
+    const response = await this.#client.call(rangeMethod, request, 'reads').catch(() => undefined);
     if (!this.#all.has(watch)) return;
     if (response === undefined) {
-      await this.#caller.pause(retryMs.max);
+      await this.#client.pause(retryMs.max);
       void this.#checkForRestore(watch, known);
     } else if (revisionOf(response) < known) this.diverged();
   }
@@ -180,12 +181,12 @@ export class Watches implements WatchOwner, StreamOwner {
     const seenBefore = this.#seen;
     this.#progressWrittenAt = Infinity;
     const request = { key: Buffer.from(`${this.#prefix ?? ''}.watches/progress`) };
-    const response = await this.#caller.call(putMethod, request, 'writes').catch(() => undefined);
+    const response = await this.#client.call(putMethod, request, 'writes').catch(() => undefined);
     if (response !== undefined) this.checkLinearizable(revisionOf(response), seenBefore);
     this.#progressWrittenAt = response === undefined ? 0 : revisionOf(response);
     // A later revision may have been reported during the write. A failed write is retried.
-    if (this.#progressWrittenAt < this.#seen && !this.#caller.closed.aborted)
-      this.#askSoon(response === undefined ? retryMs.max : askAfterMs);
+    if (this.#progressWrittenAt < this.#seen && !this.#client.closed.aborted)
+      this.#scheduleProgressRequest(response === undefined ? retryMs.max : progressDelayMs);
   }
 
   #begin(watch: RemoteWatch): void {
@@ -204,48 +205,49 @@ export class Watches implements WatchOwner, StreamOwner {
     this.#beginning.delete(watch);
   }
 
-  #place(watch: RemoteWatch): void {
+  #assignToStream(watch: RemoteWatch): void {
     const isProgress = watch.wantsProgress;
     for (const stream of this.#streams) {
-      if (stream.isProgress !== isProgress || !stream.hasRoom) continue;
+      if (stream.isProgress !== isProgress || !stream.hasCapacity) continue;
       stream.add(watch);
       return;
     }
-    const { current } = this.#caller.endpoints;
-    const stream = new WatchStream(this.#caller, current, isProgress, this);
+    const { current } = this.#client.endpoints;
+    const stream = new WatchStream(this.#client, current, isProgress, this);
     this.#streams.add(stream);
     stream.add(watch);
   }
 
   /** One empty stream of each type is kept for the next watch. */
-  #dropIfSpare(stream: WatchStream): void {
+  #closeIfSpare(stream: WatchStream): void {
     if (!stream.isEmpty) return;
     const others = [...this.#streams].filter(
-      (other) => other !== stream && other.isProgress === stream.isProgress && other.hasRoom,
+      (other) => other !== stream && other.isProgress === stream.isProgress && other.hasCapacity,
     );
-    if (others.length === 0 && stream.hasRoom) return;
+    if (others.length === 0 && stream.hasCapacity) return;
     this.#streams.delete(stream);
     stream.close();
   }
 
   #retrySoon(): void {
-    if (this.#cancelRetry || this.#caller.closed.aborted) return;
+    if (this.#cancelRetry || this.#client.closed.aborted) return;
     const delayMs = Math.min(retryMs.max, retryMs.min * 2 ** this.#failures);
     this.#cancelRetry = this.#clock.after(this.#failures === 0 ? 0 : delayMs, () => {
       this.#cancelRetry = undefined;
       const unassigned = [...this.#unassigned];
       this.#unassigned.clear();
-      for (const watch of unassigned) if (!watch.isOver) this.#place(watch);
+      for (const watch of unassigned) if (!watch.isOver) this.#assignToStream(watch);
     });
   }
 
-  #askSoon(delayMs: number): void {
-    if (this.#cancelAsk) return;
-    this.#cancelAsk = this.#clock.after(delayMs, () => {
-      this.#cancelAsk = undefined;
-      let isUnsure = false;
-      for (const stream of this.#streams) isUnsure = stream.askProgress(this.#seen) || isUnsure;
-      if (isUnsure) this.#askSoon(askAgainMs);
+  #scheduleProgressRequest(delayMs: number): void {
+    if (this.#cancelProgressTimer) return;
+    this.#cancelProgressTimer = this.#clock.after(delayMs, () => {
+      this.#cancelProgressTimer = undefined;
+      let needsRetry = false;
+      for (const stream of this.#streams)
+        needsRetry = stream.requestProgress(this.#seen) || needsRetry;
+      if (needsRetry) this.#scheduleProgressRequest(progressRetryMs);
       if (this.#coverage === allKeys || this.#progressWrittenAt >= this.#seen) return;
       if ([...this.#streams].some((stream) => stream.needsEvent(this.#seen)))
         void this.#writeProgressKey();
@@ -254,4 +256,4 @@ export class Watches implements WatchOwner, StreamOwner {
 }
 
 /** These errors end a stream, but its watches can resume on another. */
-const passingCodes: readonly string[] = ['watch-overflow', 'too-many-requests'];
+const resumableCodes: readonly string[] = ['watch-overflow', 'too-many-requests'];

@@ -1,34 +1,36 @@
 // Resolves the etcd user behind a gRPC or gateway call.
 import { StoreError } from '../errors.js';
-import type { Caller, StoreNode } from '../member-api.js';
-import type { Call, Served } from './handler-types.js';
+import type { Caller, MemberApi } from '../member-api.js';
+import type { Call, MethodHandler } from './handler-types.js';
 
 /** An unauthenticated caller. It differs from an absent caller, which is trusted. */
-export const nobody: Caller = { user: '', authRevision: 0 };
+export const anonymousCaller: Caller = { user: '', authRevision: 0 };
 
 /**
  * Resolves a token to a caller. It returns the anonymous caller even while auth is disabled on this
  * member, because auth may be enabled by the time that the write is applied.
  * @throws StoreError `invalid-auth-token`.
  */
-export async function callerOf(node: StoreNode, token: string | undefined): Promise<Caller> {
-  return token === undefined ? nobody : ((await node.auth.callerOf(token)) ?? nobody);
+export async function resolveCaller(node: MemberApi, token: string | undefined): Promise<Caller> {
+  return token === undefined
+    ? anonymousCaller
+    : ((await node.auth.callerOf(token)) ?? anonymousCaller);
 }
 
 /** The maximum number of attempts while users or roles keep changing. */
-const triesMax = 5;
+const maxAttempts = 5;
 
 /**
  * Retries a unary call that fails with `auth-old-revision` because users or roles changed between
  * the token check and the apply, as etcd does. A token that embeds its own auth revision stays
  * rejected.
  */
-export function againWithFreshCaller(served: Served): Served {
-  if (served.type !== 'unary') return served;
-  const handle: typeof served.handle = async (request, call) => {
-    for (let tries = 1; ; tries++) {
+export function retryOnOldAuthRevision(handler: MethodHandler): MethodHandler {
+  if (handler.type !== 'unary') return handler;
+  const handle: typeof handler.handle = async (request, call) => {
+    for (let attempt = 1; ; attempt++) {
       let used: Caller | undefined;
-      const noting: Call = {
+      const recordingCall: Call = {
         // The signal is lazy, because creating one adds about 10% to the cost of a call.
         get signal() {
           return call.signal;
@@ -45,16 +47,17 @@ export function againWithFreshCaller(served: Served): Served {
         },
       };
       try {
-        return await served.handle(request, noting);
+        return await handler.handle(request, recordingCall);
       } catch (error) {
         const isOld = error instanceof StoreError && error.code === 'auth-old-revision';
-        if (!isOld || tries === triesMax || !(await isNewer(call, used))) throw error;
+        if (!isOld || attempt === maxAttempts || !(await hasNewerAuthRevision(call, used)))
+          throw error;
       }
     }
   };
-  return { ...served, handle };
+  return { ...handler, handle };
 }
 
-async function isNewer(call: Call, used: Caller | undefined): Promise<boolean> {
+async function hasNewerAuthRevision(call: Call, used: Caller | undefined): Promise<boolean> {
   return used !== undefined && (await call.caller()).authRevision > used.authRevision;
 }

@@ -5,31 +5,41 @@
 // Enums are numbers, and unknown values are preserved. Unknown fields are skipped.
 import assert from 'node:assert/strict';
 import type { Messages, Methods } from './messages.js';
-import { schema, type FieldRow, type MessageRow, type MethodRow } from './schema.js';
+import {
+  schema,
+  type ProtoFieldDescriptor,
+  type ProtoMessageDescriptor,
+  type RpcMethodDescriptor,
+} from './schema.js';
 import { WireReader, WireWriter, wireTypes } from './wire.js';
 
-type Plain = Uint8Array | string | number | bigint | boolean | undefined;
-type PartOf<T> = T extends Plain ? T : Partially<T>;
+type Scalar = Uint8Array | string | number | bigint | boolean | undefined;
+type PartialValue<T> = T extends Scalar ? T : PartialMessage<T>;
 
 /** A deeply partial message. */
-export type Partially<T> = {
-  readonly [K in keyof T]?: T[K] extends readonly (infer U)[] ? readonly PartOf<U>[] : PartOf<T[K]>;
+export type PartialMessage<T> = {
+  readonly [K in keyof T]?: T[K] extends readonly (infer U)[]
+    ? readonly PartialValue<U>[]
+    : PartialValue<T[K]>;
 };
 
 export interface MessageType<T> {
   readonly name: string;
-  readonly fields: readonly FieldRow[];
-  encode(message: Partially<T>): Buffer;
+  readonly fields: readonly ProtoFieldDescriptor[];
+  encode(message: PartialMessage<T>): Buffer;
   /** Bytes fields are views into `bytes`. Throws a WireError for malformed input. */
   decode(bytes: Uint8Array): T;
 }
 
-export interface MethodType<Request, Response> extends Omit<MethodRow, 'request' | 'response'> {
+export interface MethodType<Request, Response> extends Omit<
+  RpcMethodDescriptor,
+  'request' | 'response'
+> {
   readonly request: MessageType<Request>;
   readonly response: MessageType<Response>;
 }
 
-type Value = Plain | Struct | readonly (Plain | Struct)[];
+type Value = Scalar | Struct | readonly (Scalar | Struct)[];
 interface Struct {
   [field: string]: Value;
 }
@@ -72,10 +82,10 @@ export function methodType<Path extends keyof Methods>(
 
 /** Returns a codec for a message name that is only known at run time, as in the JSON gateway. */
 export function untypedMessage(name: string): MessageType<unknown> {
-  const coder = coderOf(name);
+  const coder = getCoder(name);
   return {
     name,
-    fields: rowOf(name).fields,
+    fields: getMessageSchema(name).fields,
     encode(message) {
       try {
         writeMessage(writer, coder, message);
@@ -88,7 +98,7 @@ export function untypedMessage(name: string): MessageType<unknown> {
   };
 }
 
-function rowOf(name: string): MessageRow {
+function getMessageSchema(name: string): ProtoMessageDescriptor {
   const row = schema.messages.get(name);
   assert(row, `unknown message ${name}`);
   return row;
@@ -97,7 +107,7 @@ function rowOf(name: string): MessageRow {
 /**
  * Builds a coder on first use. It is cached before its fields, because messages can be recursive.
  */
-function coderOf(name: string): Coder {
+function getCoder(name: string): Coder {
   const known = coders.get(name);
   if (known) return known;
   const byTag = new Map<number, FieldCoder>();
@@ -106,7 +116,7 @@ function coderOf(name: string): Coder {
   const lists: string[] = [];
   const coder: Coder = { byTag, backwards, empty, lists };
   coders.set(name, coder);
-  for (const field of rowOf(name).fields) {
+  for (const field of getMessageSchema(name).fields) {
     const plain = plainCoders(field);
     const value = field.isRepeated ? listCoder(field, plain) : singleCoder(field, plain);
     backwards.unshift(value);
@@ -123,17 +133,18 @@ function coderOf(name: string): Coder {
 interface PlainCoder {
   readonly wireType: number;
   /** The default value, which is omitted on the wire. Undefined if the type has none. */
-  readonly zero: Plain;
-  readonly read: (reader: WireReader) => Plain | Struct;
+  readonly zero: Scalar;
+  readonly read: (reader: WireReader) => Scalar | Struct;
   readonly write: (writer: WireWriter, value: Value) => void;
 }
 
 const noBytes: Uint8Array = new Uint8Array(0);
 
-function plainCoders(field: FieldRow): PlainCoder {
+function plainCoders(field: ProtoFieldDescriptor): PlainCoder {
   const { kind } = field;
   const unsigned = kind === 'uint64';
-  const text = (value: Value): string => (typeof value === 'string' ? value : wrong(field, value));
+  const text = (value: Value): string =>
+    typeof value === 'string' ? value : throwTypeMismatch(field, value);
   switch (kind) {
     case 'message':
       return messageCoder(field.type);
@@ -143,7 +154,7 @@ function plainCoders(field: FieldRow): PlainCoder {
         zero: noBytes,
         read: (reader) => reader.raw(),
         write(to, value) {
-          if (!(value instanceof Uint8Array)) wrong(field, value);
+          if (!(value instanceof Uint8Array)) throwTypeMismatch(field, value);
           to.raw(value);
           to.varint(value.length);
         },
@@ -182,24 +193,24 @@ function plainCoders(field: FieldRow): PlainCoder {
   }
 }
 
-function identityCoder(field: FieldRow, unsigned: boolean): PlainCoder {
+function identityCoder(field: ProtoFieldDescriptor, unsigned: boolean): PlainCoder {
   return {
     wireType: wireTypes.varint,
     zero: 0n,
     read: (reader) => (unsigned ? BigInt.asUintN(64, reader.bigint()) : reader.bigint()),
     write(to, value) {
-      to.bigint(typeof value === 'bigint' ? value : wrong(field, value));
+      to.bigint(typeof value === 'bigint' ? value : throwTypeMismatch(field, value));
     },
   };
 }
 
-function counterCoder(field: FieldRow, unsigned: boolean): PlainCoder {
+function counterCoder(field: ProtoFieldDescriptor, unsigned: boolean): PlainCoder {
   return {
     wireType: wireTypes.varint,
     zero: 0,
     read: (reader) => (unsigned ? reader.varint() : reader.int64()),
     write(to, value) {
-      to.int64(typeof value === 'number' ? value : wrong(field, value));
+      to.int64(typeof value === 'number' ? value : throwTypeMismatch(field, value));
     },
   };
 }
@@ -210,12 +221,12 @@ function messageCoder(type: string): PlainCoder {
     wireType: wireTypes.bytes,
     zero: undefined,
     read(reader) {
-      coder ??= coderOf(type);
+      coder ??= getCoder(type);
       const length = reader.varint();
-      return reader.within(length, (inner) => readMessage(inner, (coder ??= coderOf(type))));
+      return reader.within(length, (inner) => readMessage(inner, (coder ??= getCoder(type))));
     },
     write(to, value) {
-      coder ??= coderOf(type);
+      coder ??= getCoder(type);
       const before = to.length;
       writeMessage(to, coder, value as Struct); // Safe because the field is typed as a message.
       to.varint(to.length - before);
@@ -223,7 +234,10 @@ function messageCoder(type: string): PlainCoder {
   };
 }
 
-function singleCoder({ name, number, isOneof }: FieldRow, plain: PlainCoder): FieldCoder {
+function singleCoder(
+  { name, number, isOneof }: ProtoFieldDescriptor,
+  plain: PlainCoder,
+): FieldCoder {
   const tag = number * 8 + plain.wireType;
   const { zero } = plain;
   const isZero = (value: Value): boolean =>
@@ -241,7 +255,7 @@ function singleCoder({ name, number, isOneof }: FieldRow, plain: PlainCoder): Fi
   };
 }
 
-function listCoder(field: FieldRow, plain: PlainCoder): FieldCoder {
+function listCoder(field: ProtoFieldDescriptor, plain: PlainCoder): FieldCoder {
   const { name, number } = field;
   const packed = plain.wireType === wireTypes.varint;
   const tag = number * 8 + (packed ? wireTypes.bytes : plain.wireType);
@@ -265,7 +279,7 @@ function listCoder(field: FieldRow, plain: PlainCoder): FieldCoder {
   };
 }
 
-function packedReader(field: FieldRow, plain: PlainCoder): FieldCoder {
+function packedReader(field: ProtoFieldDescriptor, plain: PlainCoder): FieldCoder {
   return {
     name: field.name,
     read(reader, into) {
@@ -277,8 +291,8 @@ function packedReader(field: FieldRow, plain: PlainCoder): FieldCoder {
   };
 }
 
-function listIn(into: Struct, name: string): (Plain | Struct)[] {
-  return into[name] as (Plain | Struct)[]; // Safe because readMessage initializes every list.
+function listIn(into: Struct, name: string): (Scalar | Struct)[] {
+  return into[name] as (Scalar | Struct)[]; // Safe because readMessage initializes every list.
 }
 
 function readMessage(reader: WireReader, coder: Coder): Struct {
@@ -300,6 +314,6 @@ function writeMessage(to: WireWriter, coder: Coder, message: Struct): void {
   }
 }
 
-function wrong(field: FieldRow, value: unknown): never {
+function throwTypeMismatch(field: ProtoFieldDescriptor, value: unknown): never {
   throw new TypeError(`${field.name}: ${field.kind} expected, not ${typeof value}`);
 }

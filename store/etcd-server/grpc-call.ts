@@ -2,9 +2,9 @@
 // and the caller is resolved on demand.
 import type { Metadata, ServerUnaryCall } from '@grpc/grpc-js';
 import { StoreError } from '../errors.js';
-import type { Caller, StoreNode } from '../member-api.js';
+import type { Caller, MemberApi } from '../member-api.js';
 import { CallError, statusCode, type Call } from './handler-types.js';
-import { callerOf, nobody } from './caller-identity.js';
+import { resolveCaller, anonymousCaller } from './caller-identity.js';
 import type { RangeRequest } from './messages.js';
 import { WireError } from './wire.js';
 
@@ -15,7 +15,7 @@ export type RawCall = Pick<
 > & { once(event: 'cancelled', listener: () => void): unknown };
 
 /** Takes the place of a request that could not be decoded. */
-export class Unreadable {
+export class InvalidRequest {
   readonly error: CallError;
 
   constructor(error: CallError) {
@@ -25,19 +25,19 @@ export class Unreadable {
 
 export class GrpcCall implements Call {
   readonly #raw: RawCall;
-  readonly #node: StoreNode;
-  readonly #takesCommonName: boolean;
+  readonly #node: MemberApi;
+  readonly #usesCommonName: boolean;
   #abort: AbortController | undefined;
 
   /** If `usesCommonName` is true, the CN of a verified client certificate is the user. */
-  constructor(raw: RawCall, node: StoreNode, takesCommonName: boolean) {
+  constructor(raw: RawCall, node: MemberApi, usesCommonName: boolean) {
     this.#raw = raw;
     this.#node = node;
-    this.#takesCommonName = takesCommonName;
+    this.#usesCommonName = usesCommonName;
   }
 
   get needsLeader(): boolean {
-    return text(this.#raw.metadata, 'hasleader') === 'true';
+    return getMetadataString(this.#raw.metadata, 'hasleader') === 'true';
   }
 
   get isOver(): boolean {
@@ -58,14 +58,15 @@ export class GrpcCall implements Call {
 
   async caller(): Promise<Caller> {
     const { metadata } = this.#raw;
-    const token = text(metadata, 'token') ?? text(metadata, 'authorization');
-    if (token !== undefined) return callerOf(this.#node, token.replace(/^Bearer /, ''));
+    const token =
+      getMetadataString(metadata, 'token') ?? getMetadataString(metadata, 'authorization');
+    if (token !== undefined) return resolveCaller(this.#node, token.replace(/^Bearer /, ''));
     const name = this.#commonName();
-    return name === undefined ? nobody : { user: name, authRevision: 0 };
+    return name === undefined ? anonymousCaller : { user: name, authRevision: 0 };
   }
 
   #commonName(): string | undefined {
-    if (!this.#takesCommonName) return undefined;
+    if (!this.#usesCommonName) return undefined;
     const name: unknown = this.#raw.getAuthContext().sslPeerCertificate?.subject.CN;
     return typeof name === 'string' ? name : undefined;
   }
@@ -80,29 +81,31 @@ const rangePath = '/etcdserverpb.KV/Range';
  * undefined.
  */
 export function checkCall(
-  node: StoreNode,
+  node: MemberApi,
   path: string,
   metadata: Metadata,
   request: unknown,
 ): StoreError | undefined {
-  if (node.isLearner && !isForLearners(path, request)) return new StoreError('learner-unsupported');
-  if (text(metadata, 'hasleader') === 'true' && !node.hasLeader) return new StoreError('no-leader');
+  if (node.isLearner && !isAllowedOnLearner(path, request))
+    return new StoreError('learner-unsupported');
+  if (getMetadataString(metadata, 'hasleader') === 'true' && !node.hasLeader)
+    return new StoreError('no-leader');
   return undefined;
 }
 
-function isForLearners(path: string, request: unknown): boolean {
+function isAllowedOnLearner(path: string, request: unknown): boolean {
   if (path === statusPath || path === snapshotPath) return true;
   // Safe because the path is KV/Range.
   return path === rangePath && (request as RangeRequest).serializable;
 }
 
-function text(metadata: Metadata, key: string): string | undefined {
+function getMetadataString(metadata: Metadata, key: string): string | undefined {
   const [value] = metadata.get(key);
   return typeof value === 'string' ? value : undefined;
 }
 
 /** Converts an error to a gRPC status. Unexpected errors are passed to `report`. */
-export function statusOf(
+export function toGrpcStatus(
   error: unknown,
   report: (error: unknown) => void,
 ): { readonly code: number; readonly details: string } {
@@ -118,17 +121,17 @@ export function statusOf(
 export function readRequest(
   type: { decode(bytes: Uint8Array): unknown },
   bytes: Buffer,
-  bytesMax: number,
+  maxBytes: number,
 ): unknown {
-  if (bytes.length > bytesMax) {
-    const what = `grpc: received message larger than max (${bytes.length} vs. ${bytesMax})`;
-    return new Unreadable(new CallError(statusCode.resourceExhausted, what));
+  if (bytes.length > maxBytes) {
+    const message = `grpc: received message larger than max (${bytes.length} vs. ${maxBytes})`;
+    return new InvalidRequest(new CallError(statusCode.resourceExhausted, message));
   }
   try {
     return type.decode(bytes);
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
-    const what = `grpc: failed to unmarshal the received message: ${error.message}`;
-    return new Unreadable(new CallError(statusCode.internal, what));
+    const message = `grpc: failed to unmarshal the received message: ${error.message}`;
+    return new InvalidRequest(new CallError(statusCode.internal, message));
   }
 }

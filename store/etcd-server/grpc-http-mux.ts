@@ -4,18 +4,18 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, createServer, type Http2Server, type IncomingHttpHeaders } from 'node:http2';
 import type { Server } from '@grpc/grpc-js';
-import { http2ServersOf, withoutGone } from '../../runtime/net/http2-aborted-streams.js';
-import { joinChunks } from '../../runtime/net/coalesce-chunks.js';
-import { StreamTurns } from './stream-gate.js';
-import { cutUnread } from './slow-reader-timeout.js';
+import { http2ServersOf, ignoreAbortedStreams } from '../../runtime/net/http2-aborted-streams.js';
+import { coalesceChunks } from '../../runtime/net/coalesce-chunks.js';
+import { StreamGate } from './stream-gate.js';
+import { abortOnSlowReader } from './slow-reader-timeout.js';
 
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /**
  * Creates an HTTP/2 server for non-gRPC requests, which is handed connections or single streams.
  */
-export const plainHttp2 = (handler: HttpHandler): Http2Server =>
-  withoutGone(
+export const createPlainHttp2Server = (handler: HttpHandler): Http2Server =>
+  ignoreAbortedStreams(
     createServer((request, response) => {
       // Safe because the handlers use only Node's HTTP/1 compatibility API.
       handler(request as unknown as IncomingMessage, response as unknown as ServerResponse);
@@ -23,19 +23,19 @@ export const plainHttp2 = (handler: HttpHandler): Http2Server =>
   );
 
 /** Routes the non-gRPC streams of `grpc` to `plain`. `unreadMs` is the slow reader timeout. */
-export function splitStreams(grpc: Server, plain: Http2Server, unreadMs: number): void {
-  const turns = new StreamTurns();
+export function routeStreams(grpc: Server, plain: Http2Server, unreadMs: number): void {
+  const gate = new StreamGate();
   for (const server of http2ServersOf(grpc)) {
-    const listeners = withoutGone(server).listeners('stream');
+    const listeners = ignoreAbortedStreams(server).listeners('stream');
     server.removeAllListeners('stream');
     server.on('stream', (stream, headers, ...more: unknown[]) => {
-      joinChunks(stream);
-      turns.enter(stream, () => {
+      coalesceChunks(stream);
+      gate.enter(stream, () => {
         if (!isGrpc(headers)) {
           plain.emit('stream', stream, headers, ...more);
           return;
         }
-        cutUnread(stream, unreadMs, () => {
+        abortOnSlowReader(stream, unreadMs, () => {
           stream.close(constants.NGHTTP2_CANCEL);
         });
         for (const listener of listeners) listener.call(server, stream, headers, ...more);

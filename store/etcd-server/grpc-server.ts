@@ -10,27 +10,32 @@ import type {
 } from '@grpc/grpc-js';
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
-import type { StoreNode } from '../member-api.js';
-import { statusCode, type Incoming, type Outgoing, type Served } from './handler-types.js';
-import { checkCall, GrpcCall, readRequest, statusOf, Unreadable } from './grpc-call.js';
+import type { MemberApi } from '../member-api.js';
+import {
+  statusCode,
+  type StreamListener,
+  type ResponseStream,
+  type MethodHandler,
+} from './handler-types.js';
+import { checkCall, GrpcCall, readRequest, toGrpcStatus, InvalidRequest } from './grpc-call.js';
 import { LeaderGuard } from './require-leader.js';
 import { countHandled, type EtcdMetrics } from './metrics.js';
-import { schema, type MethodRow } from './schema.js';
-import { splitStreams } from './grpc-http-mux.js';
+import { schema, type RpcMethodDescriptor } from './schema.js';
+import { routeStreams } from './grpc-http-mux.js';
 
 export interface GrpcOptions {
-  readonly node: StoreNode;
+  readonly node: MemberApi;
   readonly clock: Clock;
   readonly metrics: EtcdMetrics;
   readonly electionMs: number;
   /** The maximum size of a gRPC message, which is the request limit plus 512 KiB. */
-  readonly receiveBytesMax: number;
+  readonly maxReceiveBytes: number;
   /** The maximum number of concurrent streams per connection. */
-  readonly streamsMax: number;
+  readonly maxStreams: number;
   /** A stream is canceled if the client reads nothing of a response for this long. */
   readonly unreadMs: number;
   /** If true, the CN of the client certificate is the user. */
-  readonly takesCommonName: boolean;
+  readonly usesCommonName: boolean;
   /** Serves requests that are not gRPC. */
   readonly plain: Http2Server;
   /** Called with unexpected errors. */
@@ -41,12 +46,12 @@ export interface GrpcOptions {
  * Above this multiple of the limit, grpc-js rejects a message without reading it. Smaller oversized
  * messages get etcd's error message.
  */
-const hardBytesFactor = 4;
+const hardLimitFactor = 4;
 /** The server pings after two idle hours and expects an acknowledgment within 20 s. */
 const keepaliveTimeMs = 2 * 60 * 60 * 1000;
 const keepaliveTimeoutMs = 20_000;
 /** Only one message of this size is buffered per stream. grpc-js would buffer 16 of any size. */
-const longBytes = 64 * 1024;
+const largeMessageBytes = 64 * 1024;
 
 type Send = sendUnaryData<unknown>;
 type Stream = ServerDuplexStream<unknown, unknown>;
@@ -59,22 +64,23 @@ export class GrpcServer {
   /** One callback per open stream, which ends that stream. */
   readonly #open = new Set<(error: StoreError) => void>();
 
-  constructor(served: readonly Served[], options: GrpcOptions) {
+  constructor(handlers: readonly MethodHandler[], options: GrpcOptions) {
     this.#options = options;
     this.#guard = new LeaderGuard(options.node, options.clock, options.electionMs);
     this.#server = new Server({
-      'grpc.max_receive_message_length': options.receiveBytesMax * hardBytesFactor,
+      'grpc.max_receive_message_length': options.maxReceiveBytes * hardLimitFactor,
       'grpc.max_send_message_length': -1,
-      'grpc.max_concurrent_streams': options.streamsMax,
+      'grpc.max_concurrent_streams': options.maxStreams,
       'grpc.keepalive_time_ms': keepaliveTimeMs,
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
       'grpc.enable_channelz': 0,
     });
-    const paths = new Set(served.map(({ method }) => method.path));
-    for (const row of served) this.#register(row);
-    for (const row of schema.methods.values()) if (!paths.has(row.path)) this.#registerUnknown(row);
+    const paths = new Set(handlers.map(({ method }) => method.path));
+    for (const entry of handlers) this.#register(entry);
+    for (const entry of schema.methods.values())
+      if (!paths.has(entry.path)) this.#registerUnknown(entry);
     const injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
-    splitStreams(this.#server, options.plain, options.unreadMs);
+    routeStreams(this.#server, options.plain, options.unreadMs);
     this.#inject = (socket) => {
       injector.injectConnection(socket);
     };
@@ -101,12 +107,12 @@ export class GrpcServer {
     this.#server.forceShutdown();
   }
 
-  #register(row: Served): void {
-    const { method } = row;
-    const { metrics, receiveBytesMax } = this.#options;
+  #register(entry: MethodHandler): void {
+    const { method } = entry;
+    const { metrics, maxReceiveBytes } = this.#options;
     const decode = (bytes: Buffer): unknown => {
       metrics.receivedBytes += bytes.length;
-      return readRequest(method.request, bytes, receiveBytesMax);
+      return readRequest(method.request, bytes, maxReceiveBytes);
     };
     const encode = (message: unknown): Buffer => {
       const bytes = Buffer.isBuffer(message)
@@ -116,67 +122,67 @@ export class GrpcServer {
       metrics.sentBytes += bytes.length;
       return bytes;
     };
-    if (row.type === 'unary') {
-      this.#server.register(method.path, this.#unary(row), encode, decode, 'unary');
+    if (entry.type === 'unary') {
+      this.#server.register(method.path, this.#unary(entry), encode, decode, 'unary');
     } else if (method.requestStream) {
       const bidi = (raw: Stream): void => {
-        this.#runBidi(row, raw);
+        this.#runBidi(entry, raw);
       };
       this.#server.register(method.path, bidi, encode, decode, 'bidi');
     } else {
       const serverStream = (raw: ServerWritableStream<unknown, unknown>): void => {
-        this.#runServerStream(row, raw);
+        this.#runServerStream(entry, raw);
       };
       this.#server.register(method.path, serverStream, encode, decode, 'serverStream');
     }
   }
 
   /** Responds with the message that clients match on when they probe for newer methods. */
-  #registerUnknown({ path, name, service }: MethodRow): void {
+  #registerUnknown({ path, name, service }: RpcMethodDescriptor): void {
     const none = (): Buffer => Buffer.alloc(0);
     const details = `unknown method ${name} for service ${service}`;
-    const answer = (_: unknown, send: Send): void => {
+    const reply = (_: unknown, send: Send): void => {
       send({ code: grpcStatus.UNIMPLEMENTED, details });
     };
-    this.#server.register(path, answer, none, none, 'unary');
+    this.#server.register(path, reply, none, none, 'unary');
   }
 
-  #unary(row: Served & { type: 'unary' }) {
-    const { node, metrics, takesCommonName, report } = this.#options;
-    const { path } = row.method;
-    const counts = metrics.of(row.method);
+  #unary(entry: MethodHandler & { type: 'unary' }) {
+    const { node, metrics, usesCommonName, report } = this.#options;
+    const { path } = entry.method;
+    const counts = metrics.of(entry.method);
     return (raw: ServerUnaryCall<unknown, unknown>, send: Send): void => {
       counts.started++;
       counts.received++;
       const fail = (error: unknown): void => {
-        const status = statusOf(error, report);
+        const status = toGrpcStatus(error, report);
         countHandled(counts, status.code);
         send(status);
       };
       const { request, metadata } = raw;
-      if (request instanceof Unreadable) {
+      if (request instanceof InvalidRequest) {
         fail(request.error);
         return;
       }
-      const refusal = checkCall(node, path, metadata, request);
-      if (refusal) {
-        fail(refusal);
+      const rejection = checkCall(node, path, metadata, request);
+      if (rejection) {
+        fail(rejection);
         return;
       }
-      row.handle(request, new GrpcCall(raw, node, takesCommonName)).then((answer) => {
+      entry.handle(request, new GrpcCall(raw, node, usesCommonName)).then((reply) => {
         counts.sent++;
         countHandled(counts, statusCode.ok);
-        send(null, answer);
+        send(null, reply);
       }, fail);
     };
   }
 
-  #runBidi(row: Served & { type: 'stream' }, raw: Stream): void {
-    const stream = this.#openStream(row, raw);
+  #runBidi(entry: MethodHandler & { type: 'stream' }, raw: Stream): void {
+    const stream = this.#openStream(entry, raw);
     if (!stream) return;
     const { incoming, fail, count } = stream;
     raw.on('data', (request: unknown) => {
-      if (request instanceof Unreadable) {
+      if (request instanceof InvalidRequest) {
         fail(request.error);
         return;
       }
@@ -197,14 +203,14 @@ export class GrpcServer {
   }
 
   #runServerStream(
-    row: Served & { type: 'stream' },
+    entry: MethodHandler & { type: 'stream' },
     raw: ServerWritableStream<unknown, unknown>,
   ): void {
-    const stream = this.#openStream(row, raw);
+    const stream = this.#openStream(entry, raw);
     if (!stream) return;
     const { incoming, fail, count } = stream;
     const { request } = raw;
-    if (request instanceof Unreadable) {
+    if (request instanceof InvalidRequest) {
       fail(request.error);
       return;
     }
@@ -215,53 +221,54 @@ export class GrpcServer {
 
   /** Connects a stream to its handler. Returns undefined if the call was rejected. */
   #openStream(
-    row: Served & { type: 'stream' },
+    entry: MethodHandler & { type: 'stream' },
     raw: Stream | ServerWritableStream<unknown, unknown>,
   ): OpenStream | undefined {
-    const { node, metrics, takesCommonName, report } = this.#options;
-    const counts = metrics.of(row.method);
+    const { node, metrics, usesCommonName, report } = this.#options;
+    const counts = metrics.of(entry.method);
     counts.started++;
     let isEnded = false;
     const end = (error?: unknown): void => {
       if (isEnded) return;
       isEnded = true;
-      const status = error === undefined ? undefined : statusOf(error, report);
+      const status = error === undefined ? undefined : toGrpcStatus(error, report);
       countHandled(counts, status?.code ?? statusCode.ok);
       if (status) raw.emit('error', status);
       else raw.end();
     };
-    const refusal = checkCall(node, row.method.path, raw.metadata, undefined);
-    if (refusal) {
-      end(refusal);
+    const rejection = checkCall(node, entry.method.path, raw.metadata, undefined);
+    if (rejection) {
+      end(rejection);
       return undefined;
     }
-    let longOnes = 0;
+    let pendingLargeWrites = 0;
     const drained = (): void => {
-      if (longOnes === 0 && !isEnded) incoming.drained();
+      if (pendingLargeWrites === 0 && !isEnded) incoming.drained();
     };
-    const out: Outgoing<unknown> = {
+    const out: ResponseStream<unknown> = {
       send(message) {
         if (isEnded) return true;
         counts.sent++;
-        if (!Buffer.isBuffer(message) || message.length < longBytes) return raw.write(message);
-        longOnes++;
+        if (!Buffer.isBuffer(message) || message.length < largeMessageBytes)
+          return raw.write(message);
+        pendingLargeWrites++;
         raw.write(message, () => {
-          longOnes--;
+          pendingLargeWrites--;
           drained();
         });
         return false;
       },
       end,
     };
-    const call = new GrpcCall(raw, node, takesCommonName);
-    const incoming = row.handle(call, out);
-    const leave = call.needsLeader ? this.#guard.add(end) : () => undefined;
+    const call = new GrpcCall(raw, node, usesCommonName);
+    const incoming = entry.handle(call, out);
+    const unregister = call.needsLeader ? this.#guard.add(end) : () => undefined;
     this.#open.add(end);
     raw.on('drain', drained);
     const close = onlyOnce(() => {
       if (!isEnded) countHandled(counts, statusCode.cancelled);
       isEnded = true;
-      leave();
+      unregister();
       this.#open.delete(end);
       incoming.closed();
     });
@@ -271,7 +278,7 @@ export class GrpcServer {
 }
 
 interface OpenStream {
-  readonly incoming: Incoming<unknown>;
+  readonly incoming: StreamListener<unknown>;
   readonly fail: (error: unknown) => void;
   /** Counts a received message. */
   readonly count: () => void;

@@ -1,7 +1,7 @@
 // The transport-independent interface between etcd method handlers and gRPC or the JSON gateway. A
 // handler throws a StoreError or a CallError, and the transport converts it to a status.
 import type { Caller } from '../member-api.js';
-import { methodType, type MethodType, type Partially } from './codec.js';
+import { methodType, type MethodType, type PartialMessage } from './codec.js';
 import type { Methods } from './messages.js';
 
 /** The gRPC status codes that this server uses. */
@@ -40,18 +40,18 @@ export interface Call {
 }
 
 /** The response side of a stream. */
-export interface Outgoing<Answer> {
+export interface ResponseStream<Response> {
   /**
    * Sends a message or its encoding. If it returns false, wait for `drained`. It does nothing after
    * `end`.
    */
-  send(message: Partially<Answer> | Buffer): boolean;
+  send(message: PartialMessage<Response> | Buffer): boolean;
   /** Ends the stream. The status is OK if there is no error. */
   end(error?: unknown): void;
 }
 
 /** The callbacks that the transport invokes on a stream handler. */
-export interface Incoming<Request> {
+export interface StreamListener<Request> {
   /**
    * Handles a message. The next is delivered when the promise resolves. A rejection ends the
    * stream.
@@ -68,18 +68,18 @@ export interface Incoming<Request> {
 /**
  * Returns the response, or its encoding if it is too large to encode in one event-loop iteration.
  */
-export type UnaryHandler<Request, Answer> = (
+export type UnaryHandler<Request, Response> = (
   request: Request,
   call: Call,
-) => Promise<Partially<Answer> | Buffer>;
+) => Promise<PartialMessage<Response> | Buffer>;
 
-export type StreamHandler<Request, Answer> = (
+export type StreamHandler<Request, Response> = (
   call: Call,
-  out: Outgoing<Answer>,
-) => Incoming<Request>;
+  out: ResponseStream<Response>,
+) => StreamListener<Request>;
 
 /** A method and its handler. A server-streaming method is a stream that receives one message. */
-export type Served =
+export type MethodHandler =
   | {
       readonly type: 'unary';
       readonly method: MethodType<unknown, unknown>;
@@ -94,16 +94,16 @@ export type Served =
 export function unary<Path extends keyof Methods>(
   path: Path,
   handle: UnaryHandler<Methods[Path][0], Methods[Path][1]>,
-): Served {
+): MethodHandler {
   const method = methodType(path);
   // Safe because the transport passes each handler only requests decoded by its own method.
-  return { type: 'unary', method, handle } as unknown as Served;
+  return { type: 'unary', method, handle } as unknown as MethodHandler;
 }
 
 export function stream<Path extends keyof Methods>(
   path: Path,
   handle: StreamHandler<Methods[Path][0], Methods[Path][1]>,
-): Served {
+): MethodHandler {
   const method = methodType(path);
-  return { type: 'stream', method, handle } as unknown as Served; // Safe as in `unary`.
+  return { type: 'stream', method, handle } as unknown as MethodHandler; // Safe as in `unary`.
 }

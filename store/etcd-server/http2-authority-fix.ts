@@ -7,29 +7,34 @@ import type { Clock } from '../../runtime/clock.js';
 
 export const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
-const frameHeadBytes = 9;
+const frameHeaderBytes = 9;
 const frameType = { headers: 1, settings: 4, ping: 6 } as const;
 const flag = { ack: 1, padded: 8, priority: 0x20 } as const;
 /** An empty SETTINGS frame. Clients wait for the server's settings before their first request. */
-const noSettings = Buffer.from([0, 0, 0, frameType.settings, 0, 0, 0, 0, 0]);
+const emptySettings = Buffer.from([0, 0, 0, frameType.settings, 0, 0, 0, 0, 0]);
 /** A connection that sends no request for this long is handed over unchanged. */
 const idleMs = 5_000;
 /** Before it receives our settings, a client may send 64 KiB of bodies plus request headers. */
-const bytesMax = 256 * 1024;
+const maxBufferedBytes = 256 * 1024;
 
 /**
  * Calls `ready` when the connection can be handed over, with the bytes read so far unshifted.
  * Destroys connections that are not HTTP/2. `seen` holds the bytes that the caller has already
  * read.
  */
-export function greet(socket: Duplex, seen: Buffer, clock: Clock, ready: () => void): void {
-  const greeting = new Greeting(seen);
+export function prepareHttp2Connection(
+  socket: Duplex,
+  seen: Buffer,
+  clock: Clock,
+  ready: () => void,
+): void {
+  const frames = new InitialFrames(seen);
   let isIdle = false;
   let isWritten = false;
-  const look = (): void => {
-    for (let chunk = read(socket); chunk; chunk = read(socket)) greeting.add(chunk);
-    const { first, ack, bytes } = greeting;
-    const isLate = isIdle || bytes.length > bytesMax;
+  const onProgress = (): void => {
+    for (let chunk = read(socket); chunk; chunk = read(socket)) frames.add(chunk);
+    const { first, ack, bytes } = frames;
+    const isLate = isIdle || bytes.length > maxBufferedBytes;
     if (first === undefined && !isLate) return;
     // Node did not send the empty SETTINGS frame, so it must not see the ACK.
     if (ack === undefined) {
@@ -40,20 +45,20 @@ export function greet(socket: Duplex, seen: Buffer, clock: Clock, ready: () => v
     // because over TLS a concurrent write by Node's HTTP/2 crashes the process.
     if (!isWritten || socket.destroyed) return;
     cancel();
-    socket.off('readable', look);
-    if (first?.type === frameType.headers) mendAuthority(bytes.subarray(first.from, first.to));
+    socket.off('readable', onProgress);
+    if (first?.type === frameType.headers) fixAuthority(bytes.subarray(first.from, first.to));
     socket.unshift(Buffer.concat([bytes.subarray(0, ack.from), bytes.subarray(ack.to)]));
     ready();
   };
   const cancel = clock.after(idleMs, () => {
     isIdle = true;
-    look();
+    onProgress();
   });
   socket.once('close', cancel);
-  socket.on('readable', look);
-  socket.write(noSettings, () => {
+  socket.on('readable', onProgress);
+  socket.write(emptySettings, () => {
     isWritten = true;
-    look();
+    onProgress();
   });
 }
 
@@ -66,8 +71,8 @@ interface Frame {
 /**
  * Buffers and scans a client's first frames. The cost is linear even if they arrive byte by byte.
  */
-class Greeting {
-  #room = Buffer.alloc(0);
+class InitialFrames {
+  #buffer = Buffer.alloc(0);
   #length = 0;
   /** The offset of the first incomplete frame. */
   #next = preface.length;
@@ -81,26 +86,26 @@ class Greeting {
   }
 
   get bytes(): Buffer {
-    return this.#room.subarray(0, this.#length);
+    return this.#buffer.subarray(0, this.#length);
   }
 
   add(chunk: Buffer): void {
     const length = this.#length + chunk.length;
-    if (length > this.#room.length) {
-      const room = Buffer.alloc(2 * length);
-      room.set(this.bytes);
-      this.#room = room;
+    if (length > this.#buffer.length) {
+      const grown = Buffer.alloc(2 * length);
+      grown.set(this.bytes);
+      this.#buffer = grown;
     }
-    this.#room.set(chunk, this.#length);
+    this.#buffer.set(chunk, this.#length);
     this.#length = length;
-    this.#look();
+    this.#scan();
   }
 
-  #look(): void {
+  #scan(): void {
     const { bytes } = this;
-    while (this.#next + frameHeadBytes <= bytes.length) {
+    while (this.#next + frameHeaderBytes <= bytes.length) {
       const from = this.#next;
-      const to = from + frameHeadBytes + bytes.readUIntBE(from, 3);
+      const to = from + frameHeaderBytes + bytes.readUIntBE(from, 3);
       if (to > bytes.length) return;
       this.#next = to;
       const type = bytes.readUInt8(from + 3);
@@ -112,12 +117,12 @@ class Greeting {
 }
 
 /** Modifies a HEADERS frame in place. */
-function mendAuthority(frame: Buffer): void {
+function fixAuthority(frame: Buffer): void {
   const flags = frame[4] ?? 0;
-  let at = frameHeadBytes;
+  let at = frameHeaderBytes;
   if (flags & flag.padded) at += 1;
   if (flags & flag.priority) at += 5;
-  const value = authorityIn(frame.subarray(at));
+  const value = findAuthority(frame.subarray(at));
   if (!value) return;
   if (!value.isHuffman) {
     const scheme = /^https?:\/\//.exec(value.bytes.toString('latin1'))?.[0];
@@ -154,7 +159,7 @@ function writeBits(bytes: Buffer, from: number, bits: string): void {
   }
 }
 
-interface HeaderText {
+interface HpackString {
   readonly isHuffman: boolean;
   readonly bytes: Buffer;
 }
@@ -162,8 +167,8 @@ interface HeaderText {
 const authorityIndex = 1;
 
 /** Finds the literal `:authority` value in a header block (RFC 7541 §6), if there is one. */
-function authorityIn(block: Buffer): HeaderText | undefined {
-  const reader = new BlockReader(block);
+function findAuthority(block: Buffer): HpackString | undefined {
+  const reader = new HpackReader(block);
   while (!reader.isDone) {
     const first = reader.peek();
     if (first & 0x80) {
@@ -180,7 +185,7 @@ function authorityIn(block: Buffer): HeaderText | undefined {
   return undefined;
 }
 
-class BlockReader {
+class HpackReader {
   readonly #bytes: Buffer;
   #at = 0;
 
@@ -208,7 +213,7 @@ class BlockReader {
     return value;
   }
 
-  text(): HeaderText {
+  text(): HpackString {
     const isHuffman = (this.peek() & 0x80) !== 0;
     const length = this.integer(7);
     const bytes = this.#bytes.subarray(this.#at, this.#at + length);

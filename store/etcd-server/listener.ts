@@ -2,12 +2,12 @@
 import type { Socket } from 'node:net';
 import { systemClock, type Clock } from '../../runtime/clock.js';
 import {
-  firstBytesMs,
+  firstByteTimeoutMs,
   listenTo,
   type ListenerTls,
-  type Listening,
+  type Listeners,
 } from '../../runtime/net/listen.js';
-import { greet, preface, read } from './http2-authority-fix.js';
+import { prepareHttp2Connection, preface, read } from './http2-authority-fix.js';
 import type { EtcdMetrics } from './metrics.js';
 
 export interface ListenerOptions {
@@ -18,29 +18,29 @@ export interface ListenerOptions {
   /**
    * The connection limit per listen address. Excess connections are closed at once. Default 10,000.
    */
-  readonly connectionsMax?: number;
+  readonly maxConnections?: number;
   /** Called with the remote address and the reason when a TLS client is rejected. */
-  readonly rejected?: (from: string, why: string) => void;
+  readonly rejected?: (from: string, reason: string) => void;
   readonly http1: (socket: Socket) => void;
   readonly http2: (socket: Socket) => void;
 }
 
-const connectionsMaxDefault = 10_000;
+const defaultMaxConnections = 10_000;
 
 /** @throws TypeError for an invalid URL, or a system error such as EADDRINUSE. */
-export function listen(urls: readonly string[], options: ListenerOptions): Promise<Listening> {
-  const { tls, metrics, connectionsMax = connectionsMaxDefault, rejected } = options;
+export function listen(urls: readonly string[], options: ListenerOptions): Promise<Listeners> {
+  const { tls, metrics, maxConnections = defaultMaxConnections, rejected } = options;
   return listenTo(urls, {
     ...(tls && { tls }),
     ...(rejected && { rejected }),
-    connectionsMax,
+    maxConnections,
     protocols: ['h2', 'http/1.1'],
     opened: () => metrics.connections++,
     closed: () => metrics.connections--,
     dropped: () => metrics.refusedConnections++,
     serve(socket) {
       const protocol = 'alpnProtocol' in socket ? socket.alpnProtocol : false;
-      if (protocol === 'h2') greetThenServe(socket, Buffer.alloc(0), options);
+      if (protocol === 'h2') serveHttp2(socket, Buffer.alloc(0), options);
       else if (protocol === 'http/1.1') options.http1(socket);
       else sniff(socket, options);
     },
@@ -51,33 +51,33 @@ export function listen(urls: readonly string[], options: ListenerOptions): Promi
 function sniff(socket: Socket, options: ListenerOptions): void {
   let seen: Buffer = Buffer.alloc(0);
   const { clock = systemClock } = options;
-  const cancel = clock.after(firstBytesMs, () => {
+  const cancel = clock.after(firstByteTimeoutMs, () => {
     socket.destroy();
   });
-  const look = (): void => {
+  const onReadable = (): void => {
     for (let chunk = read(socket); chunk; chunk = read(socket)) seen = Buffer.concat([seen, chunk]);
     const length = Math.min(seen.length, preface.length);
     const isHttp2 = seen.subarray(0, length).equals(preface.subarray(0, length));
     if (isHttp2 && length < preface.length) return;
     cancel();
-    socket.off('readable', look);
+    socket.off('readable', onReadable);
     if (isHttp2) {
-      greetThenServe(socket, seen, options);
+      serveHttp2(socket, seen, options);
       return;
     }
     socket.unshift(seen);
     options.http1(socket);
   };
-  socket.on('readable', look);
+  socket.on('readable', onReadable);
   socket.once('close', cancel);
 }
 
-const greetThenServe = (
+const serveHttp2 = (
   socket: Socket,
   seen: Buffer,
   { clock = systemClock, http2 }: ListenerOptions,
 ): void => {
-  greet(socket, seen, clock, () => {
+  prepareHttp2Connection(socket, seen, clock, () => {
     http2(socket);
   });
 };

@@ -46,8 +46,8 @@ type Message<Fields> = { readonly [Name in Present<Fields>]: ValueOf<Fields[Name
 /** Message types by fully qualified name. */
 export type Messages = { readonly [Name in keyof Table]: Message<Table[Name]> };
 
-type Ends = typeof methods;
-type End<Type> = Type extends `stream ${infer Name}`
+type MethodTable = typeof methods;
+type MethodMessage<Type> = Type extends `stream ${infer Name}`
   ? Messages[FullName<Name>]
   : Type extends string
     ? Messages[FullName<Type>]
@@ -55,7 +55,10 @@ type End<Type> = Type extends `stream ${infer Name}`
 
 /** Request and response types by method path. */
 export type Methods = {
-  readonly [Path in keyof Ends]: readonly [End<Ends[Path][0]>, End<Ends[Path][1]>];
+  readonly [Path in keyof MethodTable]: readonly [
+    MethodMessage<MethodTable[Path][0]>,
+    MethodMessage<MethodTable[Path][1]>,
+  ];
 };
 
 // Aliases for the messages that other modules refer to by name.

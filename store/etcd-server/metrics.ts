@@ -1,5 +1,5 @@
 // Counters and gauges for client traffic, under etcd's metric names.
-import type { MethodRow } from './schema.js';
+import type { RpcMethodDescriptor } from './schema.js';
 
 /** One Prometheus sample. */
 export interface Sample {
@@ -10,7 +10,10 @@ export interface Sample {
   readonly value: number;
 }
 
-type Method = Pick<MethodRow, 'service' | 'name' | 'path' | 'requestStream' | 'responseStream'>;
+type Method = Pick<
+  RpcMethodDescriptor,
+  'service' | 'name' | 'path' | 'requestStream' | 'responseStream'
+>;
 
 /** The counters of one gRPC method. */
 interface MethodCounts {
@@ -54,37 +57,42 @@ export class EtcdMetrics {
   }
 
   #totals(): Sample[] {
-    const line = (name: string, type: Sample['type'], help: string, value: number): Sample => ({
+    const sample = (name: string, type: Sample['type'], help: string, value: number): Sample => ({
       ...{ name, type, help, value },
       labels: {},
     });
     return [
-      line(
+      sample(
         'etcd_network_client_grpc_received_bytes_total',
         'counter',
         'The total number of bytes received from grpc clients.',
         this.receivedBytes,
       ),
-      line(
+      sample(
         'etcd_network_client_grpc_sent_bytes_total',
         'counter',
         'The total number of bytes sent to grpc clients.',
         this.sentBytes,
       ),
-      line('etcd_debugging_mvcc_watcher_total', 'gauge', 'Total number of watchers.', this.watches),
-      line(
+      sample(
+        'etcd_debugging_mvcc_watcher_total',
+        'gauge',
+        'Total number of watchers.',
+        this.watches,
+      ),
+      sample(
         'etcd_debugging_mvcc_watch_stream_total',
         'gauge',
         'Total number of watch streams.',
         this.watchStreams,
       ),
-      line(
+      sample(
         'etcd_debugging_mvcc_slow_watcher_total',
         'gauge',
         'Total number of unsynced slow watchers.',
         this.slowWatchStreams,
       ),
-      line(
+      sample(
         'etcd_debugging_mvcc_events_total',
         'counter',
         'Total number of events sent by this member.',
@@ -105,18 +113,18 @@ function methodSamples({ method, started, received, sent, handled }: MethodCount
     grpc_service: method.service,
     grpc_method: method.name,
   };
-  const line = (name: string, help: string, value: number): Sample => ({
+  const sample = (name: string, help: string, value: number): Sample => ({
     ...{ name, help, labels, value },
     type: 'counter',
   });
   return [
-    line('grpc_server_started_total', 'Total number of RPCs started on the server.', started),
-    line(
+    sample('grpc_server_started_total', 'Total number of RPCs started on the server.', started),
+    sample(
       'grpc_server_msg_received_total',
       'Total number of RPC stream messages received on the server.',
       received,
     ),
-    line(
+    sample(
       'grpc_server_msg_sent_total',
       'Total number of gRPC stream messages sent by the server.',
       sent,

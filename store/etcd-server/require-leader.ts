@@ -2,38 +2,38 @@
 // so that their clients fail over to another member.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
-import type { StoreNode } from '../member-api.js';
+import type { MemberApi } from '../member-api.js';
 
 export class LeaderGuard {
   readonly #streams = new Set<(error: StoreError) => void>();
   readonly #stopListening: () => void;
-  #cancelCut: (() => void) | undefined;
+  #cancelTimer: (() => void) | undefined;
 
-  constructor(node: StoreNode, clock: Clock, electionMs: number) {
+  constructor(node: MemberApi, clock: Clock, electionMs: number) {
     this.#stopListening = node.onLeaderChange(() => {
-      this.#cancelCut?.();
-      this.#cancelCut = node.hasLeader
+      this.#cancelTimer?.();
+      this.#cancelTimer = node.hasLeader
         ? undefined
         : clock.after(3 * electionMs, () => {
-            if (!node.hasLeader) this.#cutAll();
+            if (!node.hasLeader) this.#endAll();
           });
     });
   }
 
   /** Registers a stream and returns a function that unregisters it. */
-  add(cut: (error: StoreError) => void): () => void {
-    this.#streams.add(cut);
+  add(endStream: (error: StoreError) => void): () => void {
+    this.#streams.add(endStream);
     return () => {
-      this.#streams.delete(cut);
+      this.#streams.delete(endStream);
     };
   }
 
   close(): void {
     this.#stopListening();
-    this.#cancelCut?.();
+    this.#cancelTimer?.();
   }
 
-  #cutAll(): void {
-    for (const cut of [...this.#streams]) cut(new StoreError('no-leader'));
+  #endAll(): void {
+    for (const endStream of [...this.#streams]) endStream(new StoreError('no-leader'));
   }
 }

@@ -4,7 +4,7 @@ import * as rpc from './rpc.js';
 
 export type ScalarKind = 'int32' | 'uint32' | 'int64' | 'uint64' | 'bool' | 'string' | 'bytes';
 
-export interface FieldRow {
+export interface ProtoFieldDescriptor {
   readonly name: string;
   readonly number: number;
   readonly kind: ScalarKind | 'enum' | 'message';
@@ -17,14 +17,14 @@ export interface FieldRow {
   readonly isIdentity: boolean;
 }
 
-export interface MessageRow {
+export interface ProtoMessageDescriptor {
   /** For example, `etcdserverpb.PutRequest`. */
   readonly name: string;
   /** In ascending field number order, which is the order on the wire. */
-  readonly fields: readonly FieldRow[];
+  readonly fields: readonly ProtoFieldDescriptor[];
 }
 
-export interface MethodRow {
+export interface RpcMethodDescriptor {
   readonly service: string;
   readonly name: string;
   /** For example, `/etcdserverpb.KV/Put`. */
@@ -36,11 +36,11 @@ export interface MethodRow {
 }
 
 export interface Schema {
-  readonly messages: ReadonlyMap<string, MessageRow>;
+  readonly messages: ReadonlyMap<string, ProtoMessageDescriptor>;
   /** Maps each enum name to its values. */
   readonly enums: ReadonlyMap<string, Readonly<Record<string, number>>>;
   /** Keyed by method path. */
-  readonly methods: ReadonlyMap<string, MethodRow>;
+  readonly methods: ReadonlyMap<string, RpcMethodDescriptor>;
 }
 
 const scalars: readonly string[] = [
@@ -54,42 +54,45 @@ const scalars: readonly string[] = [
 ];
 const identities: Readonly<Record<string, ScalarKind>> = { id: 'int64', uid: 'uint64' };
 const enums = new Map<string, Readonly<Record<string, number>>>(Object.entries(rpc.enums));
-const fullNames = new Map(Object.keys(rpc.messages).map((name) => [shortOf(name), name]));
+const fullNames = new Map(Object.keys(rpc.messages).map((name) => [shortName(name), name]));
 
 export const schema: Schema = {
   enums,
   messages: new Map(
     Object.entries(rpc.messages).map(([name, fields]) => {
-      const rows = Object.entries<string>(fields).map(([field, text]) => fieldOf(field, text));
+      const rows = Object.entries<string>(fields).map(([field, text]) => parseField(field, text));
       return [name, { name, fields: rows }];
     }),
   ),
   methods: new Map(
     Object.entries(rpc.methods).map(([name, ends]) => {
-      const row = methodOf(name, ends);
-      return [row.path, row];
+      const descriptor = parseMethod(name, ends);
+      return [descriptor.path, descriptor];
     }),
   ),
 };
 
-function fieldOf(name: string, text: string): FieldRow {
+function parseField(name: string, text: string): ProtoFieldDescriptor {
   const [, type = '', mark, number] = /^(\w+)(\[\]|\?)? (\d+)$/.exec(text) ?? [];
   const identity = identities[type];
-  const row = {
+  const descriptor = {
     name,
     number: Number(number),
     isRepeated: mark === '[]',
     isOneof: mark === '?',
     isIdentity: identity !== undefined,
   };
-  if (identity !== undefined) return { ...row, kind: identity, type: '' };
-  if (isScalar(type)) return { ...row, kind: type, type: '' };
+  if (identity !== undefined) return { ...descriptor, kind: identity, type: '' };
+  if (isScalar(type)) return { ...descriptor, kind: type, type: '' };
   return enums.has(type)
-    ? { ...row, kind: 'enum', type }
-    : { ...row, kind: 'message', type: fullNameOf(type) };
+    ? { ...descriptor, kind: 'enum', type }
+    : { ...descriptor, kind: 'message', type: fullNameOf(type) };
 }
 
-function methodOf(fullName: string, [request, response]: readonly [string, string]): MethodRow {
+function parseMethod(
+  fullName: string,
+  [request, response]: readonly [string, string],
+): RpcMethodDescriptor {
   const [service = '', name = ''] = fullName.split('/');
   return {
     service,
@@ -108,7 +111,7 @@ function fullNameOf(name: string): string {
   return full;
 }
 
-function shortOf(name: string): string {
+function shortName(name: string): string {
   return name.slice(name.lastIndexOf('.') + 1);
 }
 

@@ -2,11 +2,11 @@
 // ports.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { systemClock } from '../../runtime/clock.js';
-import { givenServer } from '../../runtime/net/http1-pipelining.js';
-import type { Listening } from '../../runtime/net/listen.js';
-import type { StoreNode } from '../member-api.js';
-import type { Served } from './handler-types.js';
-import { againWithFreshCaller } from './caller-identity.js';
+import { createUnboundHttpServer } from '../../runtime/net/http1-pipelining.js';
+import type { Listeners } from '../../runtime/net/listen.js';
+import type { MemberApi } from '../member-api.js';
+import type { MethodHandler } from './handler-types.js';
+import { retryOnOldAuthRevision } from './caller-identity.js';
 import { GrpcServer } from './grpc-server.js';
 import { listen, type ListenerOptions } from './listener.js';
 import { EtcdMetrics } from './metrics.js';
@@ -17,19 +17,19 @@ import { kvService } from './services/kv-service.js';
 import { leaseService } from './services/lease-service.js';
 import { maintenanceService } from './services/maintenance-service.js';
 import { watchService } from './services/watch-service.js';
-import { plainHttp2, type HttpHandler } from './grpc-http-mux.js';
-import { unreadMsDefault } from './slow-reader-timeout.js';
+import { createPlainHttp2Server, type HttpHandler } from './grpc-http-mux.js';
+import { defaultSlowReaderTimeoutMs } from './slow-reader-timeout.js';
 
 export interface EtcdServerOptions extends Pick<
   ListenerOptions,
-  'tls' | 'rejected' | 'clock' | 'connectionsMax'
+  'tls' | 'rejected' | 'clock' | 'maxConnections'
 > {
   /** etcd's --listen-client-urls (http, https or unix). Port 0 selects a free port. */
   readonly listenClientUrls: readonly string[];
   /** Serves non-gRPC requests over HTTP/1 and HTTP/2. The default responds with 404. */
   readonly http?: HttpHandler;
   /** Additional methods, such as the election and lock services. */
-  readonly more?: readonly Served[];
+  readonly more?: readonly MethodHandler[];
   /**
    * The election timeout. `hasleader` streams end after three timeouts without a leader. Default
    * 1000.
@@ -38,7 +38,7 @@ export interface EtcdServerOptions extends Pick<
   /** etcd's --max-request-bytes. A gRPC message may be 512 KiB larger. Default 1.5 MiB. */
   readonly maxRequestBytes?: number;
   /** etcd's --max-concurrent-streams, per connection. Default 2^32 - 1. */
-  readonly concurrentStreamsMax?: number;
+  readonly maxConcurrentStreams?: number;
   /** etcd's --watch-progress-notify-interval. Default 10 minutes, at least 100 ms. */
   readonly watchProgressIntervalMs?: number;
   /**
@@ -59,29 +59,29 @@ export interface EtcdServer {
   readonly urls: readonly string[];
   readonly metrics: EtcdMetrics;
   /** All method handlers, for use by other transports. */
-  readonly served: readonly Served[];
+  readonly served: readonly MethodHandler[];
   /** Ends streams with `stopped` and gives running calls `graceMs` (default 1 s). Never rejects. */
   close(graceMs?: number): Promise<void>;
 }
 
-const progressIntervalMsMin = 100;
+const minProgressIntervalMs = 100;
 const overheadBytes = 512 * 1024;
 
 /** Returns the handlers of etcd's core services and of `options.more`. */
 export function etcdServices(
-  node: StoreNode,
+  node: MemberApi,
   options: EtcdServerOptions,
   metrics: EtcdMetrics,
-): readonly Served[] {
+): readonly MethodHandler[] {
   const watchOptions = {
     clock: options.clock ?? systemClock,
     random: options.random,
     metrics,
     progressIntervalMs: Math.max(
-      progressIntervalMsMin,
+      minProgressIntervalMs,
       options.watchProgressIntervalMs ?? 10 * 60_000,
     ),
-    maxRequestBytes: requestBytesMaxOf(options),
+    maxRequestBytes: getMaxRequestBytes(options),
   };
   return [
     ...kvService(node),
@@ -92,12 +92,12 @@ export function etcdServices(
     ...authService(node),
     ...healthService(),
     ...(options.more ?? []),
-  ].map(againWithFreshCaller);
+  ].map(retryOnOldAuthRevision);
 }
 
 /** Starts the server. If a listener fails, it closes everything and rethrows the error. */
 export async function startEtcdServer(
-  node: StoreNode,
+  node: MemberApi,
   options: EtcdServerOptions,
 ): Promise<EtcdServer> {
   const metrics = options.metrics ?? new EtcdMetrics();
@@ -109,15 +109,15 @@ export async function startEtcdServer(
     clock,
     metrics,
     electionMs: options.electionMs ?? 1000,
-    receiveBytesMax: requestBytesMaxOf(options) + overheadBytes,
-    streamsMax: options.concurrentStreamsMax ?? 2 ** 32 - 1,
-    unreadMs: options.unreadMs ?? unreadMsDefault,
-    takesCommonName: options.tls?.clientCertAuth ?? false,
-    plain: plainHttp2(http),
+    maxReceiveBytes: getMaxRequestBytes(options) + overheadBytes,
+    maxStreams: options.maxConcurrentStreams ?? 2 ** 32 - 1,
+    unreadMs: options.unreadMs ?? defaultSlowReaderTimeoutMs,
+    usesCommonName: options.tls?.clientCertAuth ?? false,
+    plain: createPlainHttp2Server(http),
     report: options.report ?? (() => undefined),
   });
-  const http1 = givenServer(http);
-  let listening: Listening;
+  const http1 = createUnboundHttpServer(http);
+  let listening: Listeners;
   try {
     listening = await listen(options.listenClientUrls, {
       ...options,
@@ -142,7 +142,7 @@ export async function startEtcdServer(
   return { urls: listening.urls, metrics, served, close };
 }
 
-export function requestBytesMaxOf({
+export function getMaxRequestBytes({
   maxRequestBytes,
 }: Pick<EtcdServerOptions, 'maxRequestBytes'>): number {
   return maxRequestBytes ?? 1.5 * 2 ** 20;

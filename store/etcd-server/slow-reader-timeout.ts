@@ -5,19 +5,23 @@
  * Node may take twice this long to detect the timeout. The kernel buffers megabytes for a slow
  * client and accepts more only after a third has been read, which is once a minute at 20 KB/s.
  */
-export const unreadMsDefault = 60_000;
+export const defaultSlowReaderTimeoutMs = 60_000;
 
 /** An HTTP/2 stream, or an HTTP/1 or HTTP/2 response. */
-interface Answer {
+interface TimedWritable {
   readonly writableLength: number;
   setTimeout(afterMs: number): unknown;
   on(event: 'timeout', listener: () => void): unknown;
 }
 
-export function cutUnread(answer: Answer, afterMs: number, cut: () => void): void {
-  answer.setTimeout(afterMs);
+export function abortOnSlowReader(
+  response: TimedWritable,
+  afterMs: number,
+  abort: () => void,
+): void {
+  response.setTimeout(afterMs);
   // A listener passed to setTimeout would fire only once, and a watch goes idle many times.
-  answer.on('timeout', () => {
-    if (answer.writableLength > 0) cut();
+  response.on('timeout', () => {
+    if (response.writableLength > 0) abort();
   });
 }

@@ -2,8 +2,8 @@
 // thousand requests, which would block the event loop. A connection is not read while it has queued
 // requests.
 import type { Http2Session, ServerHttp2Stream } from 'node:http2';
-import { inTurn } from '../../runtime/net/coalesce-chunks.js';
-import { Turnstile } from '../../runtime/scheduler/request-gate.js';
+import { runOnePerIteration } from '../../runtime/net/coalesce-chunks.js';
+import { RequestGate } from '../../runtime/scheduler/request-gate.js';
 
 /** The native handle of a socket that Node's HTTP/2 reads directly. */
 interface Handle {
@@ -11,8 +11,8 @@ interface Handle {
   readStart?(): void;
 }
 
-export class StreamTurns {
-  readonly #turnstile = new Turnstile();
+export class StreamGate {
+  readonly #gate = new RequestGate();
   /** The number of queued streams per session. */
   readonly #waiting = new Map<Http2Session, number>();
 
@@ -23,22 +23,22 @@ export class StreamTurns {
     const { session } = stream;
     if (session === undefined) return;
     let hasWaited = false;
-    const hasBegun = this.#turnstile.enter(session, 0, () => {
-      if (hasWaited) this.#leave(session);
+    const hasBegun = this.#gate.enter(session, 0, () => {
+      if (hasWaited) this.#dequeue(session);
       if (!stream.destroyed && !stream.closed) begin();
     });
     if (hasBegun) return;
     hasWaited = true;
-    this.#wait(session);
+    this.#enqueue(session);
   }
 
-  #wait(session: Http2Session): void {
+  #enqueue(session: Http2Session): void {
     this.#waiting.set(session, (this.#waiting.get(session) ?? 0) + 1);
     // Stop reading on every call, because Node may have resumed on its own.
     handleOf(session)?.readStop?.();
   }
 
-  #leave(session: Http2Session): void {
+  #dequeue(session: Http2Session): void {
     const left = (this.#waiting.get(session) ?? 1) - 1;
     if (left > 0) {
       this.#waiting.set(session, left);
@@ -46,7 +46,7 @@ export class StreamTurns {
     }
     this.#waiting.delete(session);
     // Resumptions are spread out, because the first reads of many sessions would block the loop.
-    inTurn(() => {
+    runOnePerIteration(() => {
       if (!this.#waiting.has(session)) handleOf(session)?.readStart?.();
     });
   }

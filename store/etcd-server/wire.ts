@@ -7,52 +7,52 @@ export const wireTypes = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as cons
 
 /** The bytes are not a valid encoding of the message. */
 export class WireError extends Error {
-  constructor(what: string) {
-    super(`proto: ${what}`);
+  constructor(message: string) {
+    super(`proto: ${message}`);
     this.name = 'WireError';
   }
 }
 
 const two32 = 0x1_0000_0000;
 /** A larger buffer is not reused for the next message. */
-const keptBytesMax = 4 * 2 ** 20;
+const maxRetainedBytes = 4 * 2 ** 20;
 /** Shorter values are copied byte by byte, which is faster than calling `set`. */
 const shortBytes = 32;
 
 export class WireWriter {
   #buffer = Buffer.allocUnsafeSlow(2 ** 14);
   /** The written bytes run from this offset to the end of the buffer. */
-  #at = this.#buffer.length;
+  #offset = this.#buffer.length;
 
   /** The number of bytes written so far. */
   get length(): number {
-    return this.#buffer.length - this.#at;
+    return this.#buffer.length - this.#offset;
   }
 
   /** Returns a copy of the output, after `headerBytes` of free space, and empties the writer. */
-  take(headBytes = 0): Buffer {
-    const out = Buffer.allocUnsafe(headBytes + this.length);
-    this.#buffer.copy(out, headBytes, this.#at);
-    if (this.#buffer.length > keptBytesMax) this.#buffer = Buffer.allocUnsafeSlow(2 ** 14);
-    this.#at = this.#buffer.length;
+  take(headerBytes = 0): Buffer {
+    const out = Buffer.allocUnsafe(headerBytes + this.length);
+    this.#buffer.copy(out, headerBytes, this.#offset);
+    if (this.#buffer.length > maxRetainedBytes) this.#buffer = Buffer.allocUnsafeSlow(2 ** 14);
+    this.#offset = this.#buffer.length;
     return out;
   }
 
   /** Discards the output of a failed encoding. */
   reset(): void {
-    this.#at = this.#buffer.length;
+    this.#offset = this.#buffer.length;
   }
 
   /** `value` must be a non-negative integer. */
   varint(value: number): void {
     if (value < 0x80) {
-      if (this.#at < 1) this.#grow(1);
-      this.#buffer[--this.#at] = value;
+      if (this.#offset < 1) this.#grow(1);
+      this.#buffer[--this.#offset] = value;
       return;
     }
     const size = sizeOfVarint(value);
-    if (this.#at < size) this.#grow(size);
-    let at = (this.#at -= size);
+    if (this.#offset < size) this.#grow(size);
+    let at = (this.#offset -= size);
     let rest = value;
     for (; rest >= two32 / 2; rest = Math.floor(rest / 0x80))
       this.#buffer[at++] = (rest % 0x80) | 0x80;
@@ -75,11 +75,11 @@ export class WireWriter {
       this.varint(high * two32 + low);
       return;
     }
-    if (this.#at < 10) this.#grow(10);
+    if (this.#offset < 10) this.#grow(10);
     // Seven bits per byte, lowest first. Four bytes come from `low`, the fifth from both halves.
     let rest = high >>> 3;
     const size = 5 + sizeOfVarint(rest);
-    let at = (this.#at -= size);
+    let at = (this.#offset -= size);
     for (let shift = 0; shift < 28; shift += 7)
       this.#buffer[at++] = ((low >>> shift) & 0x7f) | 0x80;
     this.#buffer[at++] = (low >>> 28) | ((high & 7) << 4) | 0x80;
@@ -88,25 +88,25 @@ export class WireWriter {
   }
 
   raw(bytes: Uint8Array): void {
-    if (this.#at < bytes.length) this.#grow(bytes.length);
-    const at = (this.#at -= bytes.length);
+    if (this.#offset < bytes.length) this.#grow(bytes.length);
+    const at = (this.#offset -= bytes.length);
     if (bytes.length > shortBytes) this.#buffer.set(bytes, at);
     else for (let i = 0; i < bytes.length; i++) this.#buffer[at + i] = bytes[i] ?? 0;
   }
 
   text(value: string): void {
     const size = Buffer.byteLength(value);
-    if (this.#at < size) this.#grow(size);
-    this.#at -= size;
-    this.#buffer.write(value, this.#at);
+    if (this.#offset < size) this.#grow(size);
+    this.#offset -= size;
+    this.#buffer.write(value, this.#offset);
   }
 
   #grow(extra: number): void {
     const used = this.length;
     const bigger = Buffer.allocUnsafeSlow(Math.max(this.#buffer.length * 2, used + extra));
-    this.#buffer.copy(bigger, bigger.length - used, this.#at);
+    this.#buffer.copy(bigger, bigger.length - used, this.#offset);
     this.#buffer = bigger;
-    this.#at = bigger.length - used;
+    this.#offset = bigger.length - used;
   }
 }
 

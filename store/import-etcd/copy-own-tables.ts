@@ -5,9 +5,9 @@ import fs from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { BackupRefused } from '../backup/errors.js';
-import { openLmdbTables } from '../backend/lmdb-backend.js';
-import type { Tables } from '../backend/backend.js';
+import { BackupRejectedError } from '../backup/errors.js';
+import { openLmdbBackend } from '../backend/lmdb-backend.js';
+import type { Backend } from '../backend/backend.js';
 
 /**
  * The copy is removed when the process exits, and at once where open files can be removed.
@@ -18,13 +18,13 @@ export async function copyOwnTables(
   member: string,
   database: string,
   warn: (message: string) => void,
-): Promise<Tables> {
+): Promise<Backend> {
   const dataDir = resolve(member, '..');
   // A running server listens on its lock socket, and one that stops cleanly removes it.
   const locks = fs.readdirSync(dataDir).filter((name) => /^lock-[0-9a-f]{16}$/.test(name));
   for (const name of locks)
     if (await isListening(dataDir, name))
-      throw new BackupRefused(`${dataDir} is in use by a running frontdesk: stop it first`);
+      throw new BackupRejectedError(`${dataDir} is in use by a running frontdesk: stop it first`);
   if (locks.length > 0) warn('frontdesk did not stop cleanly: its last writes may not be shown');
   const copy = fs.mkdtempSync(join(tmpdir(), 'frontdesk-open-'));
   const remove = (): void => {
@@ -37,7 +37,7 @@ export async function copyOwnTables(
   try {
     fs.copyFileSync(database, join(copy, 'db'), fs.constants.COPYFILE_FICLONE);
     fs.chmodSync(join(copy, 'db'), 0o600);
-    return await openLmdbTables(copy, { waitsForDisk: false, isTemporary: true });
+    return await openLmdbBackend(copy, { waitsForDisk: false, isTemporary: true });
   } finally {
     remove();
     if (fs.existsSync(copy)) process.once('exit', remove);

@@ -9,12 +9,12 @@ import { readCounter } from '../backend/counter.js';
 import type { LogIdentity } from '../consensus/wal/record.js';
 import { openBbolt } from '../backup/bbolt-reader.js';
 import type { ByteSource } from '../backup/byte-source.js';
-import { BackupDamaged, BackupRefused } from '../backup/errors.js';
+import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { readEtcdLog, type EtcdEntry, type EtcdLog } from './etcd-wal.js';
 import { newestSnapMark } from './etcd-snap-file.js';
-import { readMember, readMemberRow } from '../backup/members-bucket.js';
+import { readMember, readMemberEntry } from '../backup/members-bucket.js';
 import { metaKey } from '../backup/meta-bucket.js';
-import { fieldMap, fieldsOf, numberOf } from './proto-fields.js';
+import { fieldMap, readProtoFields, getNumberField } from './proto-fields.js';
 
 export interface EtcdMember {
   readonly identity: LogIdentity;
@@ -29,31 +29,31 @@ export interface EtcdMember {
  * @param database Its snap/db file.
  * @throws BackupRefused or BackupDamaged.
  */
-export function membersOfEtcd(folder: string, database: ByteSource): EtcdMember {
+export function readEtcdMember(dir: string, database: ByteSource): EtcdMember {
   const { applied, rows } = readDatabase(database);
-  const isKept = ({ index, type }: EtcdEntry): boolean => type !== 'normal' || index > applied;
-  const log = readEtcdLog(join(folder, 'wal'), isKept);
+  const isRelevant = ({ index, type }: EtcdEntry): boolean => type !== 'normal' || index > applied;
+  const log = readEtcdLog(join(dir, 'wal'), isRelevant);
   const { clusterId, memberId, lastIndex, lastTerm } = log;
-  requireApplied(folder, log, applied);
-  const base = newestSnapMark(join(folder, 'snap'), log.marks);
+  requireApplied(dir, log, applied);
+  const base = newestSnapMark(join(dir, 'snap'), log.marks);
   const changes = log.entries.filter(({ type }) => type !== 'normal').map(readChange);
   const members = new Membership(rows, base?.membership ?? { voters: [], learners: [] });
   for (const change of changes) members.apply(change, change.index > (base?.index ?? 0));
-  requireCommitted(folder, log, applied, members.voterCount);
+  requireCommitted(dir, log, applied, members.voterCount);
   return {
     identity: { clusterId, memberId },
     index: lastIndex,
     term: lastTerm,
     hardState: { ...log.hardState, commit: lastIndex },
-    members: members.list(folder),
+    members: members.list(dir),
   };
 }
 
 /** Counts the WAL entries that change data and are not in the database. Throws BackupDamaged. */
-export function countUnappliedWrites(folder: string, database: ByteSource): number {
+export function countUnappliedWrites(dir: string, database: ByteSource): number {
   const { applied } = readDatabase(database);
   const isUnapplied = (entry: EtcdEntry): boolean => entry.index > applied && changesData(entry);
-  return readEtcdLog(join(folder, 'wal'), isUnapplied).entries.length;
+  return readEtcdLog(join(dir, 'wal'), isUnapplied).entries.length;
 }
 
 function readDatabase(source: ByteSource): { applied: number; rows: readonly MemberInfo[] } {
@@ -63,10 +63,10 @@ function readDatabase(source: ByteSource): { applied: number; rows: readonly Mem
   try {
     for (const { key, value } of file.rows('meta') ?? [])
       if (metaKey.index.compare(key) === 0) applied = readCounter(value);
-    for (const row of file.rows('members') ?? []) rows.push(readMemberRow(row));
+    for (const row of file.rows('members') ?? []) rows.push(readMemberEntry(row));
   } catch (error) {
-    if (error instanceof BackupDamaged) throw error;
-    throw new BackupDamaged(source.path, String(error));
+    if (error instanceof BackupDamagedError) throw error;
+    throw new BackupDamagedError(source.path, String(error));
   }
   return { applied, rows };
 }
@@ -75,24 +75,24 @@ const advice =
   'take a snapshot of it while it runs (etcdctl snapshot save) and restore that, or stop it with SIGTERM';
 
 /** Every entry that changes data must have been applied to the database. */
-function requireApplied(folder: string, log: EtcdLog, applied: number): void {
+function requireApplied(dir: string, log: EtcdLog, applied: number): void {
   if (log.lastIndex < applied) {
-    throw new BackupRefused(
-      `the database of ${folder} holds entry ${applied} but its log ends at ${log.lastIndex}: log files are missing`,
+    throw new BackupRejectedError(
+      `the database of ${dir} holds entry ${applied} but its log ends at ${log.lastIndex}: log files are missing`,
     );
   }
-  const unseen = log.entries.filter((entry) => entry.index > applied && changesData(entry));
-  if (unseen.length === 0) return;
-  throw new BackupRefused(
-    `the WAL of ${folder} has ${unseen.length} writes that were not applied to its database: etcd was not shut down cleanly; ${advice}`,
+  const unapplied = log.entries.filter((entry) => entry.index > applied && changesData(entry));
+  if (unapplied.length === 0) return;
+  throw new BackupRejectedError(
+    `the WAL of ${dir} has ${unapplied.length} writes that were not applied to its database: etcd was not shut down cleanly; ${advice}`,
   );
 }
 
 /** In a cluster with several voters, one member cannot tell whether its WAL tail was committed. */
-function requireCommitted(folder: string, log: EtcdLog, applied: number, voters: number): void {
+function requireCommitted(dir: string, log: EtcdLog, applied: number, voters: number): void {
   if (voters === 1 || log.lastIndex <= Math.max(log.hardState.commit, applied)) return;
-  throw new BackupRefused(
-    `the log of ${folder} ends with entries that may not be committed; ${advice}`,
+  throw new BackupRejectedError(
+    `the log of ${dir} ends with entries that may not be committed; ${advice}`,
   );
 }
 
@@ -104,14 +104,14 @@ const neutralFields: readonly number[] = [1, 2, 100, 1300, 1301, 1302];
 
 function changesData({ type, data }: EtcdEntry): boolean {
   if (type !== 'normal' || data.length === 0) return false;
-  const fields = [...fieldsOf(data)];
+  const fields = [...readProtoFields(data)];
   // A v2 API request is not wrapped. Its fields 2 and 3 are the method and the path.
   const method = fields.find(({ number }) => number === 2)?.bytes?.toString('latin1') ?? '';
   if (/^[A-Z]{3,6}$/.test(method)) return false;
   return fields.some(({ number }) => !neutralFields.includes(number));
 }
 
-interface Change {
+interface ConfChange {
   readonly index: number;
   readonly type: number;
   readonly id: bigint;
@@ -121,13 +121,13 @@ interface Change {
 
 const changeType = { add: 0, remove: 1, update: 2, addLearner: 3 } as const;
 
-function readChange({ index, type, data }: EtcdEntry): Change {
+function readChange({ index, type, data }: EtcdEntry): ConfChange {
   if (type === 'conf-change-v2')
-    throw new BackupRefused(`entry ${index} changes several members at once`);
+    throw new BackupRejectedError(`entry ${index} changes several members at once`);
   const fields = fieldMap(data);
   return {
     index,
-    type: numberOf(fields, 2),
+    type: getNumberField(fields, 2),
     id: fields.get(3)?.value ?? 0n,
     context: fields.get(4)?.bytes,
   };
@@ -154,30 +154,30 @@ class Membership {
   }
 
   /** @param isNew True if the change is later than the base membership. */
-  apply({ type, id, context }: Change, isNew: boolean): void {
-    if (context && context.length > 0 && type !== changeType.remove) this.#learn(id, context);
+  apply({ type, id, context }: ConfChange, isNew: boolean): void {
+    if (context && context.length > 0 && type !== changeType.remove) this.#mergeMember(id, context);
     if (!isNew) return;
     if (type === changeType.add) this.#current.set(id, false);
     else if (type === changeType.addLearner) this.#current.set(id, true);
     else if (type === changeType.remove) this.#current.delete(id);
   }
 
-  list(folder: string): readonly MemberInfo[] {
+  list(dir: string): readonly MemberInfo[] {
     if (this.#current.size === 0)
-      throw new BackupRefused(`${folder} has no membership information`);
+      throw new BackupRejectedError(`${dir} has no membership information`);
     return [...this.#current].map(([id, isLearner]) => {
       const row = this.#known.get(id);
       if (!row || row.peerUrls.length === 0)
-        throw new BackupRefused(`${folder} has no peer URLs for member ${id.toString(16)}`);
+        throw new BackupRejectedError(`${dir} has no peer URLs for member ${id.toString(16)}`);
       return { ...row, isLearner };
     });
   }
 
   /** Takes only the peer URLs of a known member. The database has newer names and client URLs. */
-  #learn(id: bigint, context: Buffer): void {
-    const told = readMember(id, context);
+  #mergeMember(id: bigint, context: Buffer): void {
+    const fromChange = readMember(id, context);
     const known = this.#known.get(id);
-    const peerUrls = told.peerUrls.length > 0 ? told.peerUrls : (known?.peerUrls ?? []);
-    this.#known.set(id, { ...(known ?? told), peerUrls });
+    const peerUrls = fromChange.peerUrls.length > 0 ? fromChange.peerUrls : (known?.peerUrls ?? []);
+    this.#known.set(id, { ...(known ?? fromChange), peerUrls });
   }
 }

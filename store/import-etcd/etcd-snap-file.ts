@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
 import { crc32c } from '../backend/crc32c.js';
 import type { Membership } from '../consensus/raft/message.js';
-import { BackupDamaged } from '../backup/errors.js';
-import { fieldMap, fieldsOf, numberOf } from './proto-fields.js';
+import { BackupDamagedError } from '../backup/errors.js';
+import { fieldMap, readProtoFields, getNumberField } from './proto-fields.js';
 
 export interface EtcdSnapMark {
   readonly index: number;
@@ -18,21 +18,21 @@ export interface EtcdSnapMark {
  * has the complete history.
  */
 export function newestSnapMark(
-  folder: string,
+  dir: string,
   marks: readonly { readonly index: number; readonly term: number }[],
 ): EtcdSnapMark | undefined {
   const names = fs
-    .readdirSync(folder)
+    .readdirSync(dir)
     .filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/.test(name))
     .sort()
     .reverse();
   for (const name of names) {
-    const path = join(folder, name);
+    const path = join(dir, name);
     try {
       const mark = readSnapFile(fs.readFileSync(path));
       if (marks.some(({ index, term }) => index === mark.index && term === mark.term)) return mark;
     } catch (error) {
-      throw new BackupDamaged(path, error instanceof Error ? error.message : String(error));
+      throw new BackupDamagedError(path, error instanceof Error ? error.message : String(error));
     }
   }
   return undefined;
@@ -42,19 +42,19 @@ function readSnapFile(file: Buffer): EtcdSnapMark {
   const outer = fieldMap(file);
   const data = outer.get(2)?.bytes;
   if (!data) throw new Error('it is empty');
-  if (crc32c(0, data) !== numberOf(outer, 1)) throw new Error('checksum mismatch');
+  if (crc32c(0, data) !== getNumberField(outer, 1)) throw new Error('checksum mismatch');
   const metadata = fieldMap(fieldMap(data).get(2)?.bytes ?? Buffer.alloc(0));
   return {
-    index: numberOf(metadata, 2),
-    term: numberOf(metadata, 3),
-    membership: confStateOf(metadata.get(1)?.bytes ?? Buffer.alloc(0)),
+    index: getNumberField(metadata, 2),
+    term: getNumberField(metadata, 3),
+    membership: parseConfState(metadata.get(1)?.bytes ?? Buffer.alloc(0)),
   };
 }
 
-function confStateOf(message: Buffer): Membership {
+function parseConfState(message: Buffer): Membership {
   const voters: bigint[] = [];
   const learners: bigint[] = [];
-  for (const { number, value, bytes } of fieldsOf(message)) {
+  for (const { number, value, bytes } of readProtoFields(message)) {
     const ids = value === undefined ? packedNumbers(bytes ?? Buffer.alloc(0)) : [value];
     if (number === 1) voters.push(...ids);
     else if (number === 2) learners.push(...ids);
@@ -68,11 +68,11 @@ function packedNumbers(bytes: Buffer): bigint[] {
   // Decodes each varint by wrapping it as field 1 of a message.
   const numbers: bigint[] = [];
   let start = 0;
-  bytes.forEach((byte, at) => {
+  bytes.forEach((byte, offset) => {
     if (byte >= 0x80) return;
-    const message = Buffer.concat([Buffer.of(0x08), bytes.subarray(start, at + 1)]);
+    const message = Buffer.concat([Buffer.of(0x08), bytes.subarray(start, offset + 1)]);
     numbers.push(fieldMap(message).get(1)?.value ?? 0n);
-    start = at + 1;
+    start = offset + 1;
   });
   return numbers;
 }

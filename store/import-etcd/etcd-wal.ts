@@ -9,8 +9,8 @@ import { Buffer } from 'node:buffer';
 import type { HardState } from '../consensus/raft/message.js';
 import { crc32c } from '../backend/crc32c.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
-import { BackupDamaged } from '../backup/errors.js';
-import { fieldMap, numberOf } from './proto-fields.js';
+import { BackupDamagedError } from '../backup/errors.js';
+import { fieldMap, getNumberField } from './proto-fields.js';
 
 export interface EtcdLog {
   readonly memberId: bigint;
@@ -38,44 +38,44 @@ const entryTypes = ['normal', 'conf-change', 'conf-change-v2'] as const;
  * @param filter Selects the entries to return.
  * @throws BackupDamaged if the WAL is missing or corrupt.
  */
-export function readEtcdLog(folder: string, keeps: (entry: EtcdEntry) => boolean): EtcdLog {
+export function readEtcdLog(dir: string, filter: (entry: EtcdEntry) => boolean): EtcdLog {
   const names = fs
-    .readdirSync(folder)
+    .readdirSync(dir)
     .filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name))
     .sort();
-  if (names.length === 0) throw new BackupDamaged(folder, 'it contains no WAL files');
-  const reading = new Reading(keeps);
+  if (names.length === 0) throw new BackupDamagedError(dir, 'it contains no WAL files');
+  const reader = new WalReader(filter);
   names.forEach((name, at) => {
-    const source = openFile(join(folder, name));
+    const source = openFile(join(dir, name));
     try {
-      readFile(source, reading, at === names.length - 1);
+      readFile(source, reader, at === names.length - 1);
     } finally {
       source.close();
     }
   });
-  return reading.result(folder);
+  return reader.result(dir);
 }
 
-function readFile(source: ByteSource, reading: Reading, isLast: boolean): void {
+function readFile(source: ByteSource, reader: WalReader, isLast: boolean): void {
   let offset = 0;
   while (offset + 8 <= source.sizeBytes) {
-    const head = source.read(offset, 8);
-    if (head.readBigUInt64LE() === 0n) return;
-    const length = head.readUInt32LE() + head.readUIntLE(4, 3) * 0x1_0000_0000;
-    const padding = head[7] !== undefined && head[7] >= 0x80 ? head[7] & 7 : 0;
+    const header = source.read(offset, 8);
+    if (header.readBigUInt64LE() === 0n) return;
+    const length = header.readUInt32LE() + header.readUIntLE(4, 3) * 0x1_0000_0000;
+    const padding = header[7] !== undefined && header[7] >= 0x80 ? header[7] & 7 : 0;
     const end = offset + 8 + length + padding;
     if (end > source.sizeBytes) {
       if (isLast) return;
-      throw new BackupDamaged(source.path, 'truncated record', offset);
+      throw new BackupDamagedError(source.path, 'truncated record', offset);
     }
     const bytes = source.read(offset + 8, length);
     try {
-      reading.record(bytes);
+      reader.record(bytes);
     } catch (error) {
       // A torn write leaves zeroed sectors.
       if (isLast && hasZeroSector(bytes, offset + 8)) return;
-      const why = error instanceof Error ? error.message : String(error);
-      throw new BackupDamaged(source.path, why, offset);
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new BackupDamagedError(source.path, reason, offset);
     }
     offset = end;
   }
@@ -90,8 +90,8 @@ function hasZeroSector(bytes: Buffer, offset: number): boolean {
   return false;
 }
 
-class Reading {
-  readonly #keeps: (entry: EtcdEntry) => boolean;
+class WalReader {
+  readonly #filter: (entry: EtcdEntry) => boolean;
   readonly #marks: { index: number; term: number }[] = [];
   #entries: EtcdEntry[] = [];
   #identity: { memberId: bigint; clusterId: bigint } | undefined;
@@ -99,14 +99,14 @@ class Reading {
   #state: HardState = { term: 0, vote: 0n, commit: 0 };
   #crc = 0;
 
-  constructor(keeps: (entry: EtcdEntry) => boolean) {
-    this.#keeps = keeps;
+  constructor(filter: (entry: EtcdEntry) => boolean) {
+    this.#filter = filter;
   }
 
   record(bytes: Buffer): void {
     const fields = fieldMap(bytes);
-    const type = numberOf(fields, 1);
-    const crc = numberOf(fields, 2);
+    const type = getNumberField(fields, 1);
+    const crc = getNumberField(fields, 2);
     const data = fields.get(3)?.bytes ?? Buffer.alloc(0);
     if (type === recordType.crc) {
       if (this.#crc !== 0 && crc !== this.#crc)
@@ -116,12 +116,12 @@ class Reading {
     }
     const sum = crc32c(this.#crc, data);
     if (sum !== crc) throw new Error('record checksum mismatch');
-    this.#take(type, data);
+    this.#applyRecord(type, data);
     this.#crc = sum;
   }
 
-  result(folder: string): EtcdLog {
-    if (!this.#identity) throw new BackupDamaged(folder, 'the WAL has no metadata record');
+  result(dir: string): EtcdLog {
+    if (!this.#identity) throw new BackupDamagedError(dir, 'the WAL has no metadata record');
     const newest = this.#marks.at(-1);
     // A WAL can start with a snapshot from the leader and have no entries yet.
     const last = newest && newest.index > this.#last.index ? newest : this.#last;
@@ -135,7 +135,7 @@ class Reading {
     };
   }
 
-  #take(type: number, data: Buffer): void {
+  #applyRecord(type: number, data: Buffer): void {
     const fields = fieldMap(data);
     if (type === recordType.metadata) {
       this.#identity = {
@@ -144,19 +144,19 @@ class Reading {
       };
     } else if (type === recordType.state) {
       this.#state = {
-        term: numberOf(fields, 1),
+        term: getNumberField(fields, 1),
         vote: fields.get(2)?.value ?? 0n,
-        commit: numberOf(fields, 3),
+        commit: getNumberField(fields, 3),
       };
     } else if (type === recordType.snapshot) {
-      this.#marks.push({ index: numberOf(fields, 1), term: numberOf(fields, 2) });
+      this.#marks.push({ index: getNumberField(fields, 1), term: getNumberField(fields, 2) });
     } else if (type === recordType.entry) {
-      const entryType = entryTypes[numberOf(fields, 1)];
+      const entryType = entryTypes[getNumberField(fields, 1)];
       if (entryType === undefined) throw new Error('an entry of unknown type');
       const entry: EtcdEntry = {
         type: entryType,
-        term: numberOf(fields, 2),
-        index: numberOf(fields, 3),
+        term: getNumberField(fields, 2),
+        index: getNumberField(fields, 3),
         data: fields.get(4)?.bytes ?? Buffer.alloc(0),
       };
       this.#add(entry);
@@ -168,6 +168,6 @@ class Reading {
     if (entry.index <= this.#last.index)
       this.#entries = this.#entries.filter(({ index }) => index < entry.index);
     this.#last = { index: entry.index, term: entry.term };
-    if (this.#keeps(entry)) this.#entries.push({ ...entry, data: Buffer.from(entry.data) });
+    if (this.#filter(entry)) this.#entries.push({ ...entry, data: Buffer.from(entry.data) });
   }
 }

@@ -2,26 +2,26 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { ByteSource } from '../backup/byte-source.js';
-import { BackupRefused } from '../backup/errors.js';
+import { BackupRejectedError } from '../backup/errors.js';
 import {
-  memoryTables,
-  type TableName,
-  type TableRow,
-  type Tables,
-  type TablesView,
-  type TableWrite,
+  memoryBackend,
+  type BucketName,
+  type BucketEntry,
+  type Backend,
+  type BackendView,
+  type BackendWrite,
 } from '../backend/backend.js';
 
 const offsetBytes = 6;
 const lengthBytes = 4;
 
-export class FileTables implements Tables {
+export class FileTables implements Backend {
   readonly volatile = true;
   /** The rows given to `addKeyRow` must be read through this source, which notes their positions. */
   readonly source: ByteSource;
   readonly #file: ByteSource;
   readonly #opened: fs.Stats;
-  readonly #rows = memoryTables();
+  readonly #rows = memoryBackend();
   /** The file offset of each buffer that `source` returned. `openFile` never shares a buffer. */
   readonly #offsets = new WeakMap<ArrayBufferLike, number>();
   #isChecked = false;
@@ -39,7 +39,7 @@ export class FileTables implements Tables {
     };
   }
 
-  addKeyRow({ key, value }: TableRow): void {
+  addKeyRow({ key, value }: BucketEntry): void {
     const start = this.#offsets.get(value.buffer);
     assert(start !== undefined, 'the row was read from another source');
     const position = Buffer.allocUnsafe(offsetBytes + lengthBytes);
@@ -49,23 +49,23 @@ export class FileTables implements Tables {
     void this.#rows.commit([{ table: 'key', key, value: position }]);
   }
 
-  get(table: TableName, key: Uint8Array): Uint8Array | undefined {
+  get(table: BucketName, key: Uint8Array): Uint8Array | undefined {
     const value = this.#rows.get(table, key);
     return value && this.#resolve(table, value);
   }
 
-  *scan(table: TableName, start?: Uint8Array): Iterable<TableRow> {
+  *scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
     for (const { key, value } of this.#rows.scan(table, start))
       yield { key, value: this.#resolve(table, value) };
   }
 
-  commit(writes: readonly TableWrite[]): Promise<void> {
+  commit(writes: readonly BackendWrite[]): Promise<void> {
     assert(!writes.some(({ table }) => table === 'key'), 'the keys of a backup are read-only');
     return this.#rows.commit(writes);
   }
 
   /** The keys never change, so the tables are their own view. */
-  view(): TablesView {
+  view(): BackendView {
     return { get: this.get.bind(this), scan: this.scan.bind(this), close: () => undefined };
   }
 
@@ -86,7 +86,7 @@ export class FileTables implements Tables {
     return Promise.resolve();
   }
 
-  #resolve(table: TableName, value: Uint8Array): Uint8Array {
+  #resolve(table: BucketName, value: Uint8Array): Uint8Array {
     if (table !== 'key') return value;
     this.#requireUnchanged();
     const position = Buffer.from(value.buffer, value.byteOffset, value.length);
@@ -102,7 +102,7 @@ export class FileTables implements Tables {
     const { path } = this.#file;
     const now = fs.statSync(path, { throwIfNoEntry: false });
     if (now?.ino === this.#opened.ino && now.mtimeMs !== this.#opened.mtimeMs)
-      throw new BackupRefused(`${path} has changed since it was opened; open it again`);
+      throw new BackupRejectedError(`${path} has changed since it was opened; open it again`);
     this.#isChecked = true;
     void Promise.resolve().then(() => {
       this.#isChecked = false;

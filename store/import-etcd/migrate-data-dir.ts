@@ -6,14 +6,14 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import type { LogIdentity } from '../consensus/wal/record.js';
 import { openFile } from '../backup/byte-source.js';
-import { BackupRefused } from '../backup/errors.js';
-import { membersOfEtcd, type EtcdMember } from './etcd-member.js';
-import type { Filled } from '../backup/import-buckets.js';
+import { BackupRejectedError } from '../backup/errors.js';
+import { readEtcdMember, type EtcdMember } from './etcd-member.js';
+import type { ImportBucketsResult } from '../backup/import-buckets.js';
 import { syncTree } from '../backup/atomic-directory.js';
 import { syncPath } from '../../runtime/sync-path.js';
-import { fillMemberFolder } from '../backup/restore.js';
+import { populateMemberDir } from '../backup/restore.js';
 
-export interface Adopted extends Filled, LogIdentity {
+export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
   /** The directory that now holds etcd's original files. */
   readonly keptIn: string;
 }
@@ -23,7 +23,7 @@ export interface Adopted extends Filled, LogIdentity {
  * there was nothing to migrate.
  * @throws BackupRefused if etcd is running or has unapplied WAL entries, or BackupDamaged.
  */
-export async function adoptEtcdFolder(dataDir: string): Promise<Adopted | undefined> {
+export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataDir | undefined> {
   const member = join(dataDir, 'member');
   const next = join(dataDir, 'member.new');
   if (!fs.existsSync(member) && fs.existsSync(next)) {
@@ -38,12 +38,12 @@ export async function adoptEtcdFolder(dataDir: string): Promise<Adopted | undefi
   fs.rmSync(next, { recursive: true, force: true });
   const source = openFile(database);
   let etcd: EtcdMember;
-  let filled: Filled;
+  let filled: ImportBucketsResult;
   try {
-    etcd = membersOfEtcd(member, source);
+    etcd = readEtcdMember(member, source);
     const { identity, hardState, index, term, members } = etcd;
     const tables = { index, term, members, keepsRemoved: true, bumpRevision: 0 };
-    filled = await fillMemberFolder(next, { source, identity, hardState, tables });
+    filled = await populateMemberDir(next, { source, identity, hardState, tables });
   } catch (error) {
     fs.rmSync(next, { recursive: true, force: true });
     throw error;
@@ -81,9 +81,11 @@ export function requireUnused(path: string): void {
   if (!fs.existsSync(locks)) return;
   const inode = String(fs.statSync(path).ino);
   for (const line of fs.readFileSync(locks, 'utf8').split('\n')) {
-    const [, kind, , , pid, place = ''] = line.trim().split(/\s+/);
-    if (kind === 'FLOCK' && place.split(':')[2] === inode)
-      throw new BackupRefused(`${path} is in use by process ${pid ?? ''}: stop that etcd first`);
+    const [, kind, , , pid, fileId = ''] = line.trim().split(/\s+/);
+    if (kind === 'FLOCK' && fileId.split(':')[2] === inode)
+      throw new BackupRejectedError(
+        `${path} is in use by process ${pid ?? ''}: stop that etcd first`,
+      );
   }
 }
 

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { DatabaseFiles } from '../backend/database-files.js';
 import { openBbolt, type BboltFile } from '../backup/bbolt-reader.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
-import { checkRow } from '../backup/validate-entry.js';
-import { BackupDamaged, BackupRefused } from '../backup/errors.js';
-import { bodyOf, checkDigest, hasDigest } from '../backup/digest.js';
-import { metaKey, revisionOf } from '../backup/meta-bucket.js';
+import { validateEntry } from '../backup/validate-entry.js';
+import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
+import { withoutDigest, checkDigest, hasDigest } from '../backup/digest.js';
+import { metaKey, revisionImpliedBy } from '../backup/meta-bucket.js';
 import { systemClock } from '../../runtime/clock.js';
 import type { KeyValueStore } from '../kv.js';
 import { LocalStore } from '../state/local-store.js';
-import { rowKey } from '../state/mvcc/revision.js';
+import { encodeRevisionKey } from '../state/mvcc/revision.js';
 import { StateMachine } from '../state/state-machine.js';
-import type { Tables } from '../backend/backend.js';
+import type { Backend } from '../backend/backend.js';
 import { isBbolt, requireUnused } from './migrate-data-dir.js';
 import { copyOwnTables } from './copy-own-tables.js';
 import { countUnappliedWrites } from './etcd-member.js';
@@ -34,7 +34,7 @@ export interface OpenBackupOptions {
 export async function openBackup(options: OpenBackupOptions): Promise<KeyValueStore> {
   const { path, member } = findDatabase(options.path);
   const tables =
-    member !== undefined && hasMagic(headOf(path), 24, lmdbMagic)
+    member !== undefined && hasMagic(readHeader(path), 24, lmdbMagic)
       ? await copyOwnTables(member, path, options.onWarning)
       : await openEtcdTables(path, member, options);
   try {
@@ -50,13 +50,13 @@ async function openEtcdTables(
   path: string,
   member: string | undefined,
   options: OpenBackupOptions,
-): Promise<Tables> {
+): Promise<Backend> {
   requireBbolt(path);
   requireUnused(path);
   const source = openFile(path);
   try {
     if (source.sizeBytes % 512 !== 0 && !hasDigest(source) && !options.skipHashCheck)
-      throw new BackupDamaged(
+      throw new BackupDamagedError(
         path,
         `it is truncated: ${source.sizeBytes} bytes are not a whole number of pages`,
       );
@@ -66,7 +66,7 @@ async function openEtcdTables(
     const counted = withProgress(source, totalBytes, options.onProgress);
     if (checksDigest) await checkDigest(counted);
     const tables = new FileTables(counted);
-    await loadRows(tables, openBbolt(bodyOf(tables.source)), path);
+    await loadRows(tables, openBbolt(withoutDigest(tables.source)), path);
     if (member !== undefined) checkLog(member, source, options.onWarning);
     return tables;
   } catch (error) {
@@ -81,10 +81,10 @@ function findDatabase(path: string): { readonly path: string; readonly member?: 
     const database = new DatabaseFiles(join(member, 'snap')).current();
     if (fs.existsSync(database)) return { path: database, member };
   }
-  throw new BackupRefused(`${path} is not an etcd data directory: it has no member/snap/db`);
+  throw new BackupRejectedError(`${path} is not an etcd data directory: it has no member/snap/db`);
 }
 
-function headOf(path: string): Buffer {
+function readHeader(path: string): Buffer {
   const source = openFile(path);
   try {
     return source.read(0, Math.min(source.sizeBytes, 512));
@@ -93,8 +93,8 @@ function headOf(path: string): Buffer {
   }
 }
 
-const hasMagic = (head: Buffer, offset: number, magic: string): boolean =>
-  head.toString('hex', offset, offset + magic.length / 2) === magic;
+const hasMagic = (header: Buffer, offset: number, magic: string): boolean =>
+  header.toString('hex', offset, offset + magic.length / 2) === magic;
 
 const lmdbMagic = 'dec0efbe';
 
@@ -109,10 +109,10 @@ const otherFormats: readonly (readonly [offset: number, magic: string, advice: s
 
 function requireBbolt(path: string): void {
   if (isBbolt(path)) return;
-  const head = headOf(path);
-  const [, , advice = head.length === 0 ? 'it is empty' : 'it has no bbolt header'] =
-    otherFormats.find(([at, magic]) => hasMagic(head, at, magic)) ?? [];
-  throw new BackupRefused(`${path} is not an etcd snapshot: ${advice}`);
+  const header = readHeader(path);
+  const [, , advice = header.length === 0 ? 'it is empty' : 'it has no bbolt header'] =
+    otherFormats.find(([at, magic]) => hasMagic(header, at, magic)) ?? [];
+  throw new BackupRejectedError(`${path} is not an etcd snapshot: ${advice}`);
 }
 
 function withProgress(
@@ -135,19 +135,23 @@ function withProgress(
 async function loadRows(tables: FileTables, file: BboltFile, path: string): Promise<void> {
   const rows = file.rows('key');
   if (rows === undefined)
-    throw new BackupRefused(`${path} is a bbolt database, but not etcd's: it has no bucket "key"`);
+    throw new BackupRejectedError(
+      `${path} is a bbolt database, but not etcd's: it has no bucket "key"`,
+    );
   for (const row of rows) {
-    checkRow(path, 'key', row);
+    validateEntry(path, 'key', row);
     tables.addKeyRow(row);
   }
   let compacted = 0;
   for (const row of file.rows('meta') ?? []) {
-    checkRow(path, 'meta', row);
-    compacted = Math.max(compacted, revisionOf('meta', row));
+    validateEntry(path, 'meta', row);
+    compacted = Math.max(compacted, revisionImpliedBy('meta', row));
   }
   // An interrupted compaction is marked as finished, so that the store does not resume it.
   if (compacted > 0)
-    await tables.commit([{ table: 'meta', key: metaKey.finished, value: rowKey(compacted, 0) }]);
+    await tables.commit([
+      { table: 'meta', key: metaKey.finished, value: encodeRevisionKey(compacted, 0) },
+    ]);
 }
 
 /** The database is consistent without the WAL, so a problem with the WAL is only a warning. */

@@ -9,12 +9,12 @@ export interface ProtoField {
 }
 
 /** Throws if `message` is not valid protobuf. */
-export function* fieldsOf(message: Buffer): Generator<ProtoField> {
-  let at = 0;
+export function* readProtoFields(message: Buffer): Generator<ProtoField> {
+  let offset = 0;
   const varint = (): bigint => {
     let value = 0n;
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = message[at++];
+      const byte = message[offset++];
       if (byte === undefined) break;
       value |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return BigInt.asUintN(64, value);
@@ -22,11 +22,11 @@ export function* fieldsOf(message: Buffer): Generator<ProtoField> {
     throw new Error('truncated varint');
   };
   const take = (length: number): Buffer => {
-    if (at + length > message.length) throw new Error('truncated field');
-    at += length;
-    return message.subarray(at - length, at);
+    if (offset + length > message.length) throw new Error('truncated field');
+    offset += length;
+    return message.subarray(offset - length, offset);
   };
-  while (at < message.length) {
+  while (offset < message.length) {
     const tag = Number(varint());
     const number = Math.floor(tag / 8);
     if (number === 0) throw new Error('invalid field number 0');
@@ -41,8 +41,8 @@ export function* fieldsOf(message: Buffer): Generator<ProtoField> {
 
 /** Maps each field number to its last occurrence. */
 export function fieldMap(message: Buffer): ReadonlyMap<number, ProtoField> {
-  return new Map([...fieldsOf(message)].map((field) => [field.number, field]));
+  return new Map([...readProtoFields(message)].map((field) => [field.number, field]));
 }
 
-export const numberOf = (fields: ReadonlyMap<number, ProtoField>, number: number): number =>
+export const getNumberField = (fields: ReadonlyMap<number, ProtoField>, number: number): number =>
   Number(fields.get(number)?.value ?? 0n);

@@ -3,9 +3,9 @@
 // because IDs are derived from them. A joining member learns its ID from its peers. A member that
 // lost its data cannot return under its old ID, because it has lost its votes.
 import { StoreError } from '../errors.js';
-import { hasStarted, memberRow } from '../state/members.js';
+import { hasStarted, memberWrite } from '../state/members.js';
 import type { MemberInfo } from '../member-api.js';
-import { clusterIdOf, memberIdOf } from '../consensus/identity.js';
+import { computeClusterId, computeMemberId } from '../consensus/identity.js';
 import type { ReplicaStart } from '../consensus/replica-deps.js';
 import type { Transport } from '../consensus/transport.js';
 import type { MemberSettings } from './options.js';
@@ -23,20 +23,20 @@ export type BootstrapPlan = Required<
 >;
 
 /** The same as in etcd. A peer that does not complete the handshake times out much sooner. */
-const askTimeoutMs = 10_000;
+const requestTimeoutMs = 10_000;
 
 /**
  * Bootstraps a new cluster, after checking with any running peers that this member is new.
  * @throws BootstrapError
  */
-export async function foundCluster(
+export async function bootstrapNewCluster(
   plan: BootstrapPlan,
   transport: Transport,
 ): Promise<ReplicaStart> {
   checkPlan(plan);
   const members = [...plan.initialCluster].map(([name, urls]): MemberInfo => {
     const peerUrls = urls.toSorted();
-    const id = memberIdOf(peerUrls, plan.clusterToken);
+    const id = computeMemberId(peerUrls, plan.clusterToken);
     return { id, name, peerUrls, clientUrls: [], isLearner: false };
   });
   const voters = members.map(({ id }) => id).sort((a, b) => (a < b ? -1 : 1));
@@ -44,11 +44,11 @@ export async function foundCluster(
   if (!self) throw new BootstrapError(`there is no ${plan.name} in the initial cluster`);
   const others = members.filter((member) => member !== self);
   const known = await Promise.allSettled(
-    others.flatMap(({ peerUrls }) => peerUrls).map((url) => membersAt(transport, url)),
+    others.flatMap(({ peerUrls }) => peerUrls).map((url) => fetchMembers(transport, url)),
   );
-  for (const answer of known) {
-    if (answer.status === 'rejected') continue; // That peer has not started yet.
-    const own = answer.value.members.find(({ id }) => id === self.id);
+  for (const response of known) {
+    if (response.status === 'rejected') continue; // That peer has not started yet.
+    const own = response.value.members.find(({ id }) => id === self.id);
     if (own && hasStarted(own))
       throw new BootstrapError(
         `member ${self.id.toString(16)} has already been bootstrapped: remove it and add it again`,
@@ -56,9 +56,9 @@ export async function foundCluster(
   }
   return {
     type: 'found',
-    identity: { memberId: self.id, clusterId: clusterIdOf(voters) },
+    identity: { memberId: self.id, clusterId: computeClusterId(voters) },
     voters,
-    rows: members.map(memberRow),
+    rows: members.map(memberWrite),
   };
 }
 
@@ -71,7 +71,7 @@ export async function joinCluster(
   transport: Transport,
 ): Promise<{ readonly start: ReplicaStart; readonly members: readonly MemberInfo[] }> {
   checkPlan(plan);
-  const { clusterId, members } = await membersAmong(plan, transport);
+  const { clusterId, members } = await fetchMembersFromPeers(plan, transport);
   const self = matchMembers(plan, members);
   if (self.name !== '')
     throw new BootstrapError(
@@ -84,7 +84,7 @@ export async function joinCluster(
  * Returns the member list from the first peer that has one.
  * @throws BootstrapError if no peer does.
  */
-export async function membersAmong(
+export async function fetchMembersFromPeers(
   plan: BootstrapPlan,
   transport: Transport,
 ): Promise<{ readonly clusterId: bigint; readonly members: readonly MemberInfo[] }> {
@@ -94,9 +94,9 @@ export async function membersAmong(
   const reasons: string[] = [];
   for (const url of otherUrls) {
     try {
-      const answer = await membersAt(transport, url);
+      const response = await fetchMembers(transport, url);
       // A peer that is still joining has an empty member list.
-      if (answer.members.length > 0) return answer;
+      if (response.members.length > 0) return response;
     } catch (error) {
       reasons.push(`${url}: ${String(error)}`);
     }
@@ -107,20 +107,20 @@ export async function membersAmong(
 }
 
 /** Returns a placeholder start for a member that has a WAL, which determines its real identity. */
-export function resume(plan: BootstrapPlan): ReplicaStart {
-  const memberId = memberIdOf(plan.peerUrls, plan.clusterToken);
+export function resumeFromWal(plan: BootstrapPlan): ReplicaStart {
+  const memberId = computeMemberId(plan.peerUrls, plan.clusterToken);
   const voters = [memberId];
-  const identity = { memberId, clusterId: clusterIdOf(voters) };
+  const identity = { memberId, clusterId: computeClusterId(voters) };
   return { type: 'found', identity, voters, rows: [] };
 }
 
-async function membersAt(
+async function fetchMembers(
   transport: Transport,
   url: string,
 ): Promise<{ readonly clusterId: bigint; readonly members: readonly MemberInfo[] }> {
-  const answer = await transport.askUrl(url, { type: 'members' }, askTimeoutMs);
-  if (answer.type !== 'members') throw new StoreError('unhealthy');
-  return answer;
+  const response = await transport.requestUrl(url, { type: 'members' }, requestTimeoutMs);
+  if (response.type !== 'members') throw new StoreError('unhealthy');
+  return response;
 }
 
 /** Validates the flags in the same order as etcd. */
@@ -135,7 +135,7 @@ function checkPlan({ name, peerUrls, initialCluster }: BootstrapPlan): void {
     if (seen.has(url)) throw new BootstrapError(`${url} is in the initial cluster twice`);
     seen.add(url);
   }
-  if (!isSame(own, peerUrls))
+  if (!sameUrls(own, peerUrls))
     throw new BootstrapError(
       `the initial cluster has ${name}=${own.join(',')} but this member advertises ${peerUrls.join(',')}`,
     );
@@ -148,11 +148,11 @@ function matchMembers(plan: BootstrapPlan, members: readonly MemberInfo[]): Memb
       `member count is unequal: the initial cluster names ${plan.initialCluster.size}, the cluster has ${members.length}`,
     );
   for (const [name, urls] of plan.initialCluster)
-    if (!members.some((member) => isSame(member.peerUrls, urls)))
+    if (!members.some((member) => sameUrls(member.peerUrls, urls)))
       throw new BootstrapError(
         `the cluster has no member with the peer URLs of ${name}: ${urls.join(',')}`,
       );
-  const self = members.find((member) => isSame(member.peerUrls, plan.peerUrls));
+  const self = members.find((member) => sameUrls(member.peerUrls, plan.peerUrls));
   if (!self)
     throw new BootstrapError(
       `the cluster has no member at ${plan.peerUrls.join(',')}: add it first`,
@@ -160,7 +160,7 @@ function matchMembers(plan: BootstrapPlan, members: readonly MemberInfo[]): Memb
   return self;
 }
 
-function isSame(a: readonly string[], b: readonly string[]): boolean {
+function sameUrls(a: readonly string[], b: readonly string[]): boolean {
   const sorted = b.toSorted();
   return a.length === b.length && a.toSorted().every((url, i) => url === sorted[i]);
 }

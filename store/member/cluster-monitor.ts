@@ -6,51 +6,55 @@ import type { MemberId } from '../consensus/raft/message.js';
 import type { Replica } from '../consensus/replica.js';
 import type { Transport } from '../consensus/transport.js';
 import type { ClusterEvent } from './cluster-events.js';
-import type { FailedSnapshotNote, SnapshotNote, TransportObserver } from './observed-transport.js';
+import type {
+  FailedSnapshotTransfer,
+  SnapshotTransfer,
+  TransportObserver,
+} from './observed-transport.js';
 
-export interface ClusterLifeParts {
+export interface ClusterMonitorDeps {
   readonly replica: Replica;
   readonly transport: Transport;
   readonly clock: Clock;
-  readonly tell: (event: ClusterEvent) => void;
+  readonly onEvent: (event: ClusterEvent) => void;
 }
 
-const lookMs = 1_000;
+const checkIntervalMs = 1_000;
 /** An election that finishes within this time is not reported as an outage. */
-const leaderlessMs = 1_000;
+const leaderlessGraceMs = 1_000;
 
-export class ClusterLife implements TransportObserver {
-  readonly #parts: ClusterLifeParts;
+export class ClusterMonitor implements TransportObserver {
+  readonly #deps: ClusterMonitorDeps;
   /** Every member seen so far, so that removed members can still be named. */
   readonly #known = new Map<MemberId, MemberInfo>();
   #members: readonly MemberInfo[];
   #leader: { readonly id: MemberId; readonly term: number } | undefined;
   #leaderlessSinceMs: number;
   #hadLeader = false;
-  #toldUnreachable = '';
+  #reportedUnreachable = '';
   #compactedTo: number;
   #isReceiving = false;
   #cancel: () => void = () => undefined;
   #stopListening: () => void = () => undefined;
 
-  constructor(parts: ClusterLifeParts) {
-    const { machine } = parts.replica;
-    this.#parts = parts;
+  constructor(deps: ClusterMonitorDeps) {
+    const { machine } = deps.replica;
+    this.#deps = deps;
     this.#members = machine.members.list();
     this.#compactedTo = machine.compactRevision;
-    this.#leaderlessSinceMs = parts.clock.monotonic();
+    this.#leaderlessSinceMs = deps.clock.monotonic();
   }
 
   start(): void {
-    const { clock, replica } = this.#parts;
-    const again = (): void => {
-      this.#look();
-      this.#cancel = clock.after(lookMs, again);
+    const { clock, replica } = this.#deps;
+    const poll = (): void => {
+      this.#check();
+      this.#cancel = clock.after(checkIntervalMs, poll);
     };
     this.#stopListening = replica.onStateChange(() => {
-      this.#look();
+      this.#check();
     });
-    again();
+    poll();
   }
 
   stop(): void {
@@ -58,45 +62,45 @@ export class ClusterLife implements TransportObserver {
     this.#stopListening();
   }
 
-  noteMembers(): void {
-    this.#lookAtMembers();
+  onMembersChanged(): void {
+    this.#checkMembers();
   }
 
-  noteReceiving(isReceiving: boolean): void {
-    this.#look();
+  onReceiving(isReceiving: boolean): void {
+    this.#check();
     this.#isReceiving = isReceiving;
   }
 
-  noteSnapshot({ other, ...snapshot }: SnapshotNote | FailedSnapshotNote): void {
-    this.#parts.tell({ ...snapshot, other: this.#memberOf(other) });
+  onSnapshot({ other, ...snapshot }: SnapshotTransfer | FailedSnapshotTransfer): void {
+    this.#deps.onEvent({ ...snapshot, other: this.#getMember(other) });
   }
 
-  #look(): void {
-    this.#lookAtMembers();
-    this.#lookAtLeader();
-    this.#lookAtMajority();
-    this.#lookAtCompaction();
+  #check(): void {
+    this.#checkMembers();
+    this.#checkLeader();
+    this.#checkQuorum();
+    this.#checkCompaction();
   }
 
-  #lookAtMembers(): void {
+  #checkMembers(): void {
     const before = this.#members;
-    const now = this.#parts.replica.machine.members.list();
+    const now = this.#deps.replica.machine.members.list();
     this.#members = now;
     for (const member of now) this.#known.set(member.id, member);
     // A joining member's first member list does not mean that members were added.
     if (before.length === 0) return;
-    const { tell } = this.#parts;
+    const { onEvent } = this.#deps;
     for (const member of now) {
       const known = before.find(({ id }) => id === member.id);
-      if (!known) tell({ type: 'member-added', member });
-      else if (known.isLearner && !member.isLearner) tell({ type: 'member-promoted', member });
+      if (!known) onEvent({ type: 'member-added', member });
+      else if (known.isLearner && !member.isLearner) onEvent({ type: 'member-promoted', member });
     }
     for (const member of before)
-      if (!now.some(({ id }) => id === member.id)) tell({ type: 'member-removed', member });
+      if (!now.some(({ id }) => id === member.id)) onEvent({ type: 'member-removed', member });
   }
 
-  #lookAtLeader(): void {
-    const { replica, clock, tell } = this.#parts;
+  #checkLeader(): void {
+    const { replica, clock, onEvent } = this.#deps;
     const { leader: id, term } = replica;
     const before = this.#leader;
     // A joining member learns the leader's ID before it has the member list.
@@ -105,51 +109,51 @@ export class ClusterLife implements TransportObserver {
       if (before?.id === id && before.term === term) return;
       this.#leader = { id, term };
       this.#hadLeader = true;
-      this.#toldUnreachable = '';
-      tell({ type: 'elected', leader: this.#memberOf(id), term });
+      this.#reportedUnreachable = '';
+      onEvent({ type: 'elected', leader: this.#getMember(id), term });
     } else if (before) {
       this.#leader = undefined;
       this.#leaderlessSinceMs = clock.monotonic();
-      tell({ type: 'leader-lost', leader: this.#memberOf(before.id), term: before.term });
+      onEvent({ type: 'leader-lost', leader: this.#getMember(before.id), term: before.term });
     }
   }
 
-  #lookAtMajority(): void {
-    const { replica, transport, clock, tell } = this.#parts;
-    if (this.#leader || clock.monotonic() - this.#leaderlessSinceMs < leaderlessMs) return;
+  #checkQuorum(): void {
+    const { replica, transport, clock, onEvent } = this.#deps;
+    if (this.#leader || clock.monotonic() - this.#leaderlessSinceMs < leaderlessGraceMs) return;
     const { voters } = replica.membership;
-    const unreachable = unreachableOf(replica, transport);
-    const isMajorityThere = voters.length - unreachable.length > voters.length / 2;
-    const told = isMajorityThere ? '' : unreachable.join();
-    if (told === this.#toldUnreachable) return;
-    this.#toldUnreachable = told;
-    if (isMajorityThere) return;
-    tell({
+    const unreachable = findUnreachableVoters(replica, transport);
+    const hasQuorum = voters.length - unreachable.length > voters.length / 2;
+    const unreachableKey = hasQuorum ? '' : unreachable.join();
+    if (unreachableKey === this.#reportedUnreachable) return;
+    this.#reportedUnreachable = unreachableKey;
+    if (hasQuorum) return;
+    onEvent({
       type: this.#hadLeader ? 'no-majority' : 'waiting',
-      unreachable: unreachable.map((id) => this.#memberOf(id)),
+      unreachable: unreachable.map((id) => this.#getMember(id)),
     });
   }
 
-  #lookAtCompaction(): void {
-    const { machine } = this.#parts.replica;
+  #checkCompaction(): void {
+    const { machine } = this.#deps.replica;
     const revision = machine.compactRevision;
     if (revision <= this.#compactedTo) return;
     this.#compactedTo = revision;
     // The compaction came with a snapshot and was not performed here.
     if (this.#isReceiving) return;
     void machine.compactionDone().then(() => {
-      if (this.#compactedTo === revision) this.#parts.tell({ type: 'compacted', revision });
+      if (this.#compactedTo === revision) this.#deps.onEvent({ type: 'compacted', revision });
     });
   }
 
-  #memberOf(id: MemberId): MemberInfo {
+  #getMember(id: MemberId): MemberInfo {
     const nameless = { id, name: '', peerUrls: [], clientUrls: [], isLearner: false };
     return this.#known.get(id) ?? nameless;
   }
 }
 
 /** Returns the voters that are currently unreachable. */
-export function unreachableOf(replica: Replica, transport: Transport): readonly MemberId[] {
+export function findUnreachableVoters(replica: Replica, transport: Transport): readonly MemberId[] {
   return replica.membership.voters.filter(
     (id) => id !== replica.identity.memberId && transport.activeSince(id) === undefined,
   );

@@ -1,21 +1,21 @@
 // Implements etcd's Cluster API on one member. Membership changes are forwarded to the leader.
 import type { Caller, ClusterAdmin, MemberInfo } from '../member-api.js';
 import type { PeerReply, PeerRequest } from '../consensus/peer-request.js';
-import { checkedPeerUrls } from './peer-urls.js';
-import { refuseAsLearner, type MemberParts } from './member-deps.js';
+import { normalizePeerUrls } from './peer-urls.js';
+import { rejectIfLearner, type MemberDeps } from './member-deps.js';
 
 type MembersReply = PeerReply & { readonly type: 'members' };
 
 export class Cluster implements ClusterAdmin {
-  readonly #parts: MemberParts;
+  readonly #deps: MemberDeps;
 
-  constructor(parts: MemberParts) {
-    this.#parts = parts;
+  constructor(deps: MemberDeps) {
+    this.#deps = deps;
   }
 
   async members(linearizable: boolean, caller?: Caller): Promise<readonly MemberInfo[]> {
-    const { replica, machine } = this.#parts;
-    refuseAsLearner(this.#parts);
+    const { replica, machine } = this.#deps;
+    rejectIfLearner(this.#deps);
     if (linearizable) await replica.confirmRead();
     machine.auth.checkLogin(caller);
     return machine.members.list();
@@ -26,7 +26,7 @@ export class Cluster implements ClusterAdmin {
     isLearner: boolean,
     caller?: Caller,
   ): Promise<{ readonly member: MemberInfo; readonly members: readonly MemberInfo[] }> {
-    const urls = checkedPeerUrls(peerUrls);
+    const urls = normalizePeerUrls(peerUrls);
     const { members, added } = await this.#change(
       { type: 'member-add', peerUrls: urls, isLearner },
       caller,
@@ -45,7 +45,7 @@ export class Cluster implements ClusterAdmin {
     peerUrls: readonly string[],
     caller?: Caller,
   ): Promise<readonly MemberInfo[]> {
-    const urls = checkedPeerUrls(peerUrls);
+    const urls = normalizePeerUrls(peerUrls);
     return (await this.#change({ type: 'member-update', id, peerUrls: urls }, caller)).members;
   }
 
@@ -54,16 +54,16 @@ export class Cluster implements ClusterAdmin {
   }
 
   async moveLeader(target: bigint, caller?: Caller): Promise<void> {
-    const { replica, machine } = this.#parts;
-    refuseAsLearner(this.#parts);
+    const { replica, machine } = this.#deps;
+    rejectIfLearner(this.#deps);
     machine.auth.checkAdmin(caller);
     await replica.transferLeader(target);
   }
 
   async #change(request: PeerRequest, caller: Caller | undefined): Promise<MembersReply> {
-    refuseAsLearner(this.#parts);
-    this.#parts.machine.auth.checkAdmin(caller);
-    const reply = await this.#parts.askLeader(request);
+    rejectIfLearner(this.#deps);
+    this.#deps.machine.auth.checkAdmin(caller);
+    const reply = await this.#deps.forwardToLeader(request);
     if (reply.type !== 'members') throw new Error(`expected members, got ${reply.type}`);
     return reply;
   }

@@ -8,7 +8,7 @@ const failures: readonly StoreErrorCode[] = [
   ...(['timeout', 'timeout-leader-lost', 'stopped', 'too-many-requests', 'no-leader'] as const),
 ];
 
-export class MemberCounts {
+export class MemberCounters {
   readonly walSync = new Histogram(
     'etcd_disk_wal_fsync_duration_seconds',
     'The latency distributions of fsync called by WAL.',
@@ -35,7 +35,7 @@ export class MemberCounts {
     this.walSync.observe((this.#clock.monotonic() - startedMs) / 1000);
   }
 
-  async proposal<T>(propose: () => Promise<T>): Promise<T> {
+  async trackProposal<T>(propose: () => Promise<T>): Promise<T> {
     this.#pending++;
     try {
       return await propose();
@@ -48,7 +48,7 @@ export class MemberCounts {
   }
 
   /** Counts the election of a new leader, but not the loss of one. */
-  leaderIs(leader: bigint): void {
+  observeLeader(leader: bigint): void {
     if (leader === this.#leader || leader === 0n) return;
     this.#leader = leader;
     this.#leaderChanges++;

@@ -3,72 +3,78 @@
 import type { MemberId, Message } from '../consensus/raft/message.js';
 import type { Transport, TransportHandlers } from '../consensus/transport.js';
 import { StoreError } from '../errors.js';
-import type { Obstacles } from '../fault-injection.js';
+import type { FaultInjector } from '../fault-injection.js';
 
-export function obstructedTransport(transport: Transport, obstacles: Obstacles): Transport {
-  const unlessCut = <T>(call: () => Promise<T>): Promise<T> =>
-    obstacles.isCutOff ? Promise.reject(new StoreError('timeout')) : call();
+export function faultInjectingTransport(transport: Transport, faults: FaultInjector): Transport {
+  const unlessPartitioned = <T>(call: () => Promise<T>): Promise<T> =>
+    faults.isCutOff ? Promise.reject(new StoreError('timeout')) : call();
   let unreachable: (member: MemberId) => void = () => undefined;
   return {
     start(self, handlers) {
       unreachable = (member) => {
         handlers.unreachable(member);
       };
-      return transport.start(self, obstructedHandlers(handlers, obstacles));
+      return transport.start(self, faultInjectingHandlers(handlers, faults));
     },
     setPeers(peers, removed) {
       transport.setPeers(peers, removed);
     },
     send(messages) {
-      if (!obstacles.isCutOff) transport.send(messages);
+      if (!faults.isCutOff) transport.send(messages);
       else for (const to of new Set(messages.map((message) => message.to))) unreachable(to);
     },
     forward: (leader, payload, term) =>
-      obstacles.isCutOff ? Promise.resolve('not-sent') : transport.forward(leader, payload, term),
-    keepsTerm: (member) => transport.keepsTerm(member),
-    sendSnapshot: (message, chunks) => unlessCut(() => transport.sendSnapshot(message, chunks)),
-    ask: (member, request, timeoutMs) => unlessCut(() => transport.ask(member, request, timeoutMs)),
-    askUrl: (url, request, timeoutMs) => unlessCut(() => transport.askUrl(url, request, timeoutMs)),
-    activeSince: (member) => (obstacles.isCutOff ? undefined : transport.activeSince(member)),
+      faults.isCutOff ? Promise.resolve('not-sent') : transport.forward(leader, payload, term),
+    supportsTermCheck: (member) => transport.supportsTermCheck(member),
+    sendSnapshot: (message, chunks) =>
+      unlessPartitioned(() => transport.sendSnapshot(message, chunks)),
+    request: (member, request, timeoutMs) =>
+      unlessPartitioned(() => transport.request(member, request, timeoutMs)),
+    requestUrl: (url, request, timeoutMs) =>
+      unlessPartitioned(() => transport.requestUrl(url, request, timeoutMs)),
+    activeSince: (member) => (faults.isCutOff ? undefined : transport.activeSince(member)),
     stop: () => transport.stop(),
   };
 }
 
-function obstructedHandlers(handlers: TransportHandlers, obstacles: Obstacles): TransportHandlers {
+function faultInjectingHandlers(
+  handlers: TransportHandlers,
+  faults: FaultInjector,
+): TransportHandlers {
   /** The latest held acknowledgement of each follower, which supersedes its earlier ones. */
   const parked = new Map<MemberId, Message>();
-  obstacles.listen({
+  faults.listen({
     changed() {
-      if (obstacles.parksReplies || parked.size === 0) return;
+      if (faults.parksReplies || parked.size === 0) return;
       const messages = [...parked.values()];
       parked.clear();
       handlers.messages(messages);
     },
   });
-  const refuseWhenCut = (): void => {
-    if (obstacles.isCutOff) throw new StoreError('timeout');
+  const throwIfPartitioned = (): void => {
+    if (faults.isCutOff) throw new StoreError('timeout');
   };
   return {
     messages(messages) {
-      if (obstacles.isCutOff) return;
-      if (!obstacles.parksReplies) {
+      if (faults.isCutOff) return;
+      if (!faults.parksReplies) {
         handlers.messages(messages);
         return;
       }
-      const isAnswer = (message: Message): boolean =>
+      const isAck = (message: Message): boolean =>
         message.type === 'append-reply' && !message.rejected;
-      for (const message of messages) if (isAnswer(message)) parked.set(message.from, message);
-      handlers.messages(messages.filter((message) => !isAnswer(message)));
+      for (const message of messages) if (isAck(message)) parked.set(message.from, message);
+      handlers.messages(messages.filter((message) => !isAck(message)));
     },
     forwarded: (payload, term) =>
-      obstacles.isCutOff ? 'not-sent' : handlers.forwarded(payload, term),
+      faults.isCutOff ? 'not-sent' : handlers.forwarded(payload, term),
     async snapshot(message, chunks) {
-      refuseWhenCut();
+      throwIfPartitioned();
       await handlers.snapshot(message, chunks);
     },
-    async ask(request, from) {
-      refuseWhenCut();
-      return handlers.ask(request, from);
+    async handleRequest(request, from) {
+      throwIfPartitioned();
+      return handlers.handleRequest(request, from);
     },
     unreachable(member) {
       handlers.unreachable(member);

@@ -4,28 +4,28 @@ import { writeBackup } from '../backup/write-backup.js';
 import { StoreError } from '../errors.js';
 import type {
   Caller,
-  KeyHashAnswer,
+  HashKvResult,
   NodeAlarm,
   NodeMaintenance,
   NodeSnapshot,
   NodeStatus,
 } from '../member-api.js';
-import type { AlarmRow } from '../state/codec.js';
-import { refuseAsLearner, type MemberParts } from './member-deps.js';
+import type { AlarmMember } from '../state/codec.js';
+import { rejectIfLearner, type MemberDeps } from './member-deps.js';
 
 export class Maintenance implements NodeMaintenance {
-  readonly #parts: MemberParts;
+  readonly #deps: MemberDeps;
 
-  constructor(parts: MemberParts) {
-    this.#parts = parts;
+  constructor(deps: MemberDeps) {
+    this.#deps = deps;
   }
 
   // This is async so that a StoreError becomes a rejection, as the interface requires.
   // eslint-disable-next-line @typescript-eslint/require-await -- see above
   async status(caller?: Caller): Promise<NodeStatus> {
-    const { machine, replica, options } = this.#parts;
+    const { machine, replica, options } = this.#deps;
     machine.auth.checkLogin(caller);
-    const errors = machine.alarmRows.map(alarmText);
+    const errors = machine.alarmRows.map(formatAlarm);
     if (!replica.hasLeader) errors.unshift(new StoreError('no-leader').message);
     return {
       dbSizeBytes: machine.fileBytes,
@@ -42,11 +42,11 @@ export class Maintenance implements NodeMaintenance {
 
   /** A linearizable read, so it includes alarms that any member has acknowledged. */
   async alarms(caller?: Caller): Promise<readonly NodeAlarm[]> {
-    const { machine, replica } = this.#parts;
-    refuseAsLearner(this.#parts);
+    const { machine, replica } = this.#deps;
+    rejectIfLearner(this.#deps);
     await replica.confirmRead();
     machine.auth.checkLogin(caller);
-    return machine.alarmRows.map(alarmOf);
+    return machine.alarmRows.map(toMemberAlarm);
   }
 
   activateAlarm(alarm: NodeAlarm, caller?: Caller): Promise<readonly NodeAlarm[]> {
@@ -58,30 +58,30 @@ export class Maintenance implements NodeMaintenance {
   }
 
   async defragment(caller?: Caller): Promise<void> {
-    const { machine } = this.#parts;
-    refuseAsLearner(this.#parts);
+    const { machine } = this.#deps;
+    rejectIfLearner(this.#deps);
     machine.auth.checkAdmin(caller);
     await machine.defragment();
   }
 
   async hash(caller?: Caller): Promise<number> {
-    const { machine } = this.#parts;
-    refuseAsLearner(this.#parts);
+    const { machine } = this.#deps;
+    rejectIfLearner(this.#deps);
     machine.auth.checkAdmin(caller);
     return machine.hash();
   }
 
   /** As in etcd, this hashes the locally applied state without contacting a quorum. */
-  async hashKv(revision: number, caller?: Caller): Promise<KeyHashAnswer> {
-    const { machine } = this.#parts;
-    refuseAsLearner(this.#parts);
+  async hashKv(revision: number, caller?: Caller): Promise<HashKvResult> {
+    const { machine } = this.#deps;
+    rejectIfLearner(this.#deps);
     machine.auth.checkAdmin(caller);
     return machine.reader.hashKv(revision);
   }
 
   /** This is also allowed on a learner. */
   async snapshot(caller?: Caller): Promise<NodeSnapshot> {
-    const { machine, options } = this.#parts;
+    const { machine, options } = this.#deps;
     machine.auth.checkAdmin(caller);
     await machine.flush();
     options.trace?.mark?.('copied', { revision: machine.revision });
@@ -93,15 +93,15 @@ export class Maintenance implements NodeMaintenance {
     { memberId, alarm }: NodeAlarm,
     caller: Caller | undefined,
   ): Promise<readonly NodeAlarm[]> {
-    refuseAsLearner(this.#parts);
-    const by = caller ? { caller } : {};
-    const command = { type: 'alarm', action, alarm, member: memberId, ...by } as const;
-    return (await this.#parts.writer.write(command, 'alarm')).alarms.map(alarmOf);
+    rejectIfLearner(this.#deps);
+    const callerField = caller ? { caller } : {};
+    const command = { type: 'alarm', action, alarm, member: memberId, ...callerField } as const;
+    return (await this.#deps.proposer.write(command, 'alarm')).alarms.map(toMemberAlarm);
   }
 }
 
-const alarmOf = ({ member, alarm }: AlarmRow): NodeAlarm => ({ memberId: member, alarm });
+const toMemberAlarm = ({ member, alarm }: AlarmMember): NodeAlarm => ({ memberId: member, alarm });
 
 /** Formats an AlarmMember in protobuf text format, including the trailing space. */
-const alarmText = ({ member, alarm }: AlarmRow): string =>
+const formatAlarm = ({ member, alarm }: AlarmMember): string =>
   `memberID:${member.toString()} alarm:${alarm.toUpperCase()} `;

@@ -17,14 +17,14 @@ import type {
   WatchQuery,
 } from '../kv.js';
 import { checkRangeQuery, checkTxn, isReadOnly } from '../state/mvcc/txn-validation.js';
-import type { Caller, NodeStore, NodeWatch } from '../member-api.js';
-import { refuseAsLearner, type MemberParts } from './member-deps.js';
+import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.js';
+import { rejectIfLearner, type MemberDeps } from './member-deps.js';
 
-export class MemberStore implements NodeStore {
-  readonly #parts: MemberParts;
+export class MemberStore implements MemberKeyValueStore {
+  readonly #deps: MemberDeps;
   readonly #caller: Caller | undefined;
   /** Spread into each command to identify the caller. */
-  readonly #by: { readonly caller?: Caller };
+  readonly #callerField: { readonly caller?: Caller };
 
   readonly #close: () => Promise<void>;
 
@@ -32,15 +32,15 @@ export class MemberStore implements NodeStore {
    * @param caller if absent, permissions are not checked.
    * @param close a no-op by default, because a per-caller store must not close the member.
    */
-  constructor(parts: MemberParts, caller?: Caller, close = (): Promise<void> => Promise.resolve()) {
-    this.#parts = parts;
+  constructor(deps: MemberDeps, caller?: Caller, close = (): Promise<void> => Promise.resolve()) {
+    this.#deps = deps;
     this.#caller = caller;
     this.#close = close;
-    this.#by = caller ? { caller } : {};
+    this.#callerField = caller ? { caller } : {};
   }
 
   get currentRevision(): Revision | undefined {
-    const { machine, replica } = this.#parts;
+    const { machine, replica } = this.#deps;
     return this.#caller === undefined && replica.canReadAtOnce ? machine.revision : undefined;
   }
 
@@ -52,47 +52,48 @@ export class MemberStore implements NodeStore {
 
   async rangeTo(
     query: RangeQuery,
-    take: (kvs: readonly KeyValue[]) => void,
+    onKvs: (kvs: readonly KeyValue[]) => void,
     check?: () => void,
   ): Promise<Omit<RangeResult, 'kvs'>> {
     checkRangeQuery(query);
-    const { machine, replica } = this.#parts;
+    const { machine, replica } = this.#deps;
     if (query.linearizable !== false) {
-      refuseAsLearner(this.#parts);
+      rejectIfLearner(this.#deps);
       await replica.confirmRead();
     }
     // A single-key read is cheaper than waiting for the read budget.
-    const turn = query.end === undefined ? undefined : machine.reader.readingTurn;
-    if (turn) await turn;
+    const budgetAvailable =
+      query.end === undefined ? undefined : machine.reader.whenBudgetAvailable;
+    if (budgetAvailable) await budgetAvailable;
     check?.();
     machine.auth.checkAccess(this.#caller, 'read', query);
-    return machine.reader.rangeTo(query, take);
+    return machine.reader.rangeTo(query, onKvs);
   }
 
-  async txn(txn: Txn, tell?: (kvs: readonly KeyValue[]) => void): Promise<TxnResult> {
-    const { machine, replica, writer, options } = this.#parts;
-    refuseAsLearner(this.#parts);
+  async txn(txn: Txn, onKvs?: (kvs: readonly KeyValue[]) => void): Promise<TxnResult> {
+    const { machine, replica, proposer, options } = this.#deps;
+    rejectIfLearner(this.#deps);
     checkTxn(txn, options.maxTxnOps);
     if (!isReadOnly(txn))
-      return (await writer.write({ type: 'txn', txn, ...this.#by }, 'txn')).result;
+      return (await proposer.write({ type: 'txn', txn, ...this.#callerField }, 'txn')).result;
     if (!isSerializable(txn)) await replica.confirmRead();
     checkTxnAccess(machine.access, this.#caller, txn);
-    return machine.reader.readTxn(txn, tell);
+    return machine.reader.readTxn(txn, onKvs);
   }
 
   /** Permissions are checked once, here. A failed check throws synchronously. */
-  watch(query: WatchQuery, signal: AbortSignal): NodeWatch {
-    const { machine } = this.#parts;
-    refuseAsLearner(this.#parts);
+  watch(query: WatchQuery, signal: AbortSignal): PollableWatch {
+    const { machine } = this.#deps;
+    rejectIfLearner(this.#deps);
     machine.auth.checkAccess(this.#caller, 'read', query);
     return machine.watch(query, signal);
   }
 
   async compact(revision: Revision, physical = false): Promise<Revision> {
-    const { machine, writer } = this.#parts;
-    refuseAsLearner(this.#parts);
-    const command = { type: 'compact', revision, ...this.#by } as const;
-    const applied = await writer.write(command, 'compact');
+    const { machine, proposer } = this.#deps;
+    rejectIfLearner(this.#deps);
+    const command = { type: 'compact', revision, ...this.#callerField } as const;
+    const applied = await proposer.write(command, 'compact');
     if (physical) {
       await machine.compactionDone();
       await machine.flush();
@@ -101,47 +102,47 @@ export class MemberStore implements NodeStore {
   }
 
   async grantLease(ttlSeconds: number, id = 0n): Promise<GrantedLease> {
-    const { writer, options } = this.#parts;
+    const { proposer, options } = this.#deps;
     // A shorter lease would not survive an election.
-    const ttlSecondsMin = Math.ceil((options.electionMs * 1.5) / 1000);
-    refuseAsLearner(this.#parts);
-    const answer = await writer.write(
+    const minTtlSeconds = Math.ceil((options.electionMs * 1.5) / 1000);
+    rejectIfLearner(this.#deps);
+    const result = await proposer.write(
       {
         type: 'lease-grant',
         id: id === 0n ? this.#newLeaseId() : id,
-        ttlSeconds: Math.max(ttlSeconds, ttlSecondsMin),
-        ...this.#by,
+        ttlSeconds: Math.max(ttlSeconds, minTtlSeconds),
+        ...this.#callerField,
       },
       'lease',
     );
-    return { ...answer.lease, revision: answer.revision };
+    return { ...result.lease, revision: result.revision };
   }
 
   async keepLeaseAlive(id: bigint): Promise<Lease> {
-    const { machine, askLeader } = this.#parts;
+    const { machine, forwardToLeader } = this.#deps;
     await this.#prepareCheck();
     checkLeaseWrite(machine.access, this.#caller, id);
-    const reply = await askLeader({ type: 'lease-renew', id });
+    const reply = await forwardToLeader({ type: 'lease-renew', id });
     assert(reply.type === 'lease', 'expected a lease in the renewal reply');
     const { ttlSeconds, grantedTtlSeconds } = reply;
     return { id, ttlSeconds, grantedTtlSeconds };
   }
 
   async revokeLease(id: bigint): Promise<Revision> {
-    refuseAsLearner(this.#parts);
-    const command = { type: 'lease-revoke', id, ...this.#by } as const;
-    return (await this.#parts.writer.write(command, 'revoked')).revision;
+    rejectIfLearner(this.#deps);
+    const command = { type: 'lease-revoke', id, ...this.#callerField } as const;
+    return (await this.#deps.proposer.write(command, 'revoked')).revision;
   }
 
   async leaseTimeToLive(
     id: bigint,
     withKeys: boolean,
   ): Promise<(Lease & { readonly keys: readonly Uint8Array[] }) | undefined> {
-    const { machine, askLeader } = this.#parts;
+    const { machine, forwardToLeader } = this.#deps;
     await this.#prepareCheck();
     if (withKeys) checkLeaseRead(machine.access, this.#caller, id);
     else machine.auth.checkLogin(this.#caller);
-    const reply = await askLeader({ type: 'lease-time-to-live', id, withKeys });
+    const reply = await forwardToLeader({ type: 'lease-time-to-live', id, withKeys });
     if (reply.type === 'none') return undefined;
     assert(reply.type === 'lease', 'expected a lease in the time-to-live reply');
     const { ttlSeconds, grantedTtlSeconds, keys } = reply;
@@ -150,17 +151,17 @@ export class MemberStore implements NodeStore {
 
   /** The caller needs read permission on every key of every lease. */
   async leases(): Promise<readonly bigint[]> {
-    const { machine, askLeader } = this.#parts;
+    const { machine, forwardToLeader } = this.#deps;
     await this.#prepareCheck();
     machine.auth.checkLogin(this.#caller);
-    const reply = await askLeader({ type: 'lease-ids' });
+    const reply = await forwardToLeader({ type: 'lease-ids' });
     assert(reply.type === 'lease-ids', 'expected lease IDs in the reply');
     for (const id of reply.ids) checkLeaseRead(machine.access, this.#caller, id);
     return reply.ids;
   }
 
   status(): Promise<StoreStatus> {
-    const { machine, replica, options } = this.#parts;
+    const { machine, replica, options } = this.#deps;
     const { quotaBytes } = options;
     const { revision, compactRevision, sizeBytes, alarms } = machine.status();
     const { hasLeader, isLeader } = replica;
@@ -174,14 +175,14 @@ export class MemberStore implements NodeStore {
 
   /** Permissions are checked against the local state, so it must be up to date first. */
   async #prepareCheck(): Promise<void> {
-    const { machine, replica } = this.#parts;
-    refuseAsLearner(this.#parts);
+    const { machine, replica } = this.#deps;
+    rejectIfLearner(this.#deps);
     if (this.#caller && machine.auth.isEnabled) await replica.confirmRead();
   }
 
   /** Returns a random positive 63-bit ID, in the range that etcd uses. */
   #newLeaseId(): bigint {
-    const { random } = this.#parts;
+    const { random } = this.#deps;
     const part = (): bigint => BigInt(Math.floor(random() * 2 ** 31));
     return (part() << 32n) | (part() << 1n) | 1n;
   }

@@ -14,33 +14,33 @@ import type {
   MemberInfo,
   NodeHeader,
   NodeMaintenance,
-  NodePulse,
-  NodeStore,
-  StoreNode,
+  MemberRaftStatus,
+  MemberKeyValueStore,
+  MemberApi,
 } from '../member-api.js';
 import type { ResetRow } from '../state/command.js';
 import { Cluster } from './cluster.js';
-import { unreachableOf, type ClusterLife } from './cluster-monitor.js';
-import { askLeader } from './leader/forward-to-leader.js';
+import { findUnreachableVoters, type ClusterMonitor } from './cluster-monitor.js';
+import { forwardToLeader } from './leader/forward-to-leader.js';
 import { Leader } from './leader/leader.js';
 import { Maintenance } from './maintenance.js';
 import { openAuth } from './member-auth.js';
 import { MemberStore } from './member-store.js';
 import { memberMetrics } from './metrics.js';
-import type { MemberParts, SharedParts } from './member-deps.js';
-import { publish } from './publish-attributes.js';
+import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
+import { publishAttributes } from './publish-attributes.js';
 
-export class Member implements StoreNode {
+export class Member implements MemberApi {
   readonly name: string;
   /** Access to all data without permission checks. Closing it closes the member. */
-  readonly store: NodeStore;
+  readonly store: MemberKeyValueStore;
   readonly cluster: ClusterAdmin;
   readonly maintenance: NodeMaintenance;
   readonly auth: AuthAdmin;
   readonly removed: Promise<void>;
-  readonly #parts: MemberParts;
+  readonly #deps: MemberDeps;
   readonly #leader: Leader;
-  readonly #life: ClusterLife | undefined;
+  readonly #monitor: ClusterMonitor | undefined;
   readonly #release: () => void;
   #snapshots: ScheduledSnapshots | undefined;
   #closed: Promise<void> | undefined;
@@ -49,24 +49,25 @@ export class Member implements StoreNode {
    * @param monitor absent if cluster events are not needed.
    * @param release releases the data directory lock.
    */
-  constructor(shared: SharedParts, life: ClusterLife | undefined, release: () => void) {
+  constructor(shared: BaseMemberDeps, monitor: ClusterMonitor | undefined, release: () => void) {
     const leader = new Leader(shared);
-    const parts: MemberParts = {
+    const deps: MemberDeps = {
       ...shared,
-      askLeader: (request) => askLeader(shared, (asked) => leader.answer(asked), request),
+      forwardToLeader: (request) =>
+        forwardToLeader(shared, (localRequest) => leader.handleRequest(localRequest), request),
     };
-    this.#parts = parts;
+    this.#deps = deps;
     this.#leader = leader;
-    this.#life = life;
+    this.#monitor = monitor;
     this.#release = release;
-    this.name = parts.options.name;
-    this.removed = parts.replica.removed;
-    this.store = new MemberStore(parts, undefined, () => this.close());
-    this.cluster = new Cluster(parts);
-    this.maintenance = new Maintenance(parts);
-    this.auth = openAuth(parts);
+    this.name = deps.options.name;
+    this.removed = deps.replica.removed;
+    this.store = new MemberStore(deps, undefined, () => this.close());
+    this.cluster = new Cluster(deps);
+    this.maintenance = new Maintenance(deps);
+    this.auth = openAuth(deps);
     this.onLeaderChange((id) => {
-      parts.counts.leaderIs(id);
+      deps.counters.observeLeader(id);
     });
   }
 
@@ -75,84 +76,87 @@ export class Member implements StoreNode {
    * @throws StoreError 'stopped' if the member is closed meanwhile.
    */
   async start(): Promise<void> {
-    const { replica } = this.#parts;
+    const { replica } = this.#deps;
     await replica.start((request, from) => {
       // A sender without a member ID may only list the members.
       if (from === undefined && request.type !== 'members')
         return Promise.reject(new StoreError('permission-denied'));
-      return this.#leader.answer(request);
+      return this.#leader.handleRequest(request);
     });
     if (this.#closed) throw new StoreError('stopped');
     this.#leader.start();
-    this.#life?.start();
+    this.#monitor?.start();
     // A member that was removed while it was down never becomes ready, so `removed` also ends the
     // wait.
-    await Promise.race([replica.whenReady().then(() => publish(this.#parts)), this.removed]);
+    await Promise.race([
+      replica.whenReady().then(() => publishAttributes(this.#deps)),
+      this.removed,
+    ]);
     this.#scheduleSnapshots();
   }
 
   header(): NodeHeader {
-    const { machine, replica } = this.#parts;
+    const { machine, replica } = this.#deps;
     return { ...replica.identity, revision: machine.revision, raftTerm: replica.term };
   }
 
-  storeFor(caller?: Caller): NodeStore {
-    return caller ? new MemberStore(this.#parts, caller) : this.store;
+  storeFor(caller?: Caller): MemberKeyValueStore {
+    return caller ? new MemberStore(this.#deps, caller) : this.store;
   }
 
-  pulse(): NodePulse {
-    const { replica, machine } = this.#parts;
-    const { role, leader, term, lastIndex, commitIndex, appliedIndex, patience } = replica;
+  pulse(): MemberRaftStatus {
+    const { replica, machine } = this.#deps;
+    const { role, leader, term, lastIndex, commitIndex, appliedIndex, electionTimer } = replica;
     return {
       role: role === 'leader' || role === 'follower' ? role : 'candidate',
       ...{ leader, term, lastIndex, commitIndex, appliedIndex },
-      ...{ heardMs: patience.heardMs, patienceMs: patience.timeoutMs },
+      ...{ heardMs: electionTimer.heardMs, patienceMs: electionTimer.timeoutMs },
       compactRevision: machine.compactRevision,
     };
   }
 
   nameOf(member: bigint): string {
-    const known = this.#parts.machine.members.list().find(({ id }) => id === member);
+    const known = this.#deps.machine.members.list().find(({ id }) => id === member);
     return known === undefined || known.name === '' ? member.toString(16) : known.name;
   }
 
   get hasLeader(): boolean {
-    return this.#parts.replica.hasLeader;
+    return this.#deps.replica.hasLeader;
   }
 
   get isLeader(): boolean {
-    return this.#parts.replica.isLeader;
+    return this.#deps.replica.isLeader;
   }
 
   get isLearner(): boolean {
-    return this.#parts.replica.isLearner;
+    return this.#deps.replica.isLearner;
   }
 
   get maxTxnOps(): number {
-    return this.#parts.options.maxTxnOps;
+    return this.#deps.options.maxTxnOps;
   }
 
   get unreachable(): readonly MemberInfo[] {
-    const { replica, machine, transport } = this.#parts;
-    const ids = unreachableOf(replica, transport);
+    const { replica, machine, transport } = this.#deps;
+    const ids = findUnreachableVoters(replica, transport);
     return machine.members.list().filter(({ id }) => ids.includes(id));
   }
 
   metrics(): readonly MetricFamily[] {
-    const ofSnapshots = this.#snapshots ? scheduleMetrics(this.#snapshots.status()) : [];
-    return [...memberMetrics(this.#parts), ...ofSnapshots];
+    const snapshotMetrics = this.#snapshots ? scheduleMetrics(this.#snapshots.status()) : [];
+    return [...memberMetrics(this.#deps), ...snapshotMetrics];
   }
 
   onLeaderChange(listener: (leader: bigint) => void): () => void {
-    const { replica } = this.#parts;
+    const { replica } = this.#deps;
     return replica.onStateChange(() => {
       listener(replica.leader);
     });
   }
 
   /** Publishes client URLs that are known only after listening, instead of `options.clientUrls`. */
-  tellClientUrls(clientUrls: readonly string[]): Promise<void> {
-    return publish(this.#parts, clientUrls);
+  publishClientUrls(clientUrls: readonly string[]): Promise<void> {
+    return publishAttributes(this.#deps, clientUrls);
   }
 
   /**
@@ -163,10 +167,10 @@ export class Member implements StoreNode {
    * @throws StoreError 'request-too-large' above 32 MiB, unless the log is in memory.
    */
   async reset(rows: readonly ResetRow[] = []): Promise<Revision> {
-    const { replica, writer, machine, options } = this.#parts;
+    const { replica, proposer, machine, options } = this.#deps;
     const { voters, learners } = replica.membership;
     assert(voters.length + learners.length === 1, 'only a store of one member can be reset');
-    const { revision } = await writer.write({ type: 'reset', rows }, 'reset');
+    const { revision } = await proposer.write({ type: 'reset', rows }, 'reset');
     // The old data counts against the quota until it is compacted, so wait if there is much of it.
     if (options.quotaBytes > 0 && machine.sizeBytes > options.quotaBytes / 2)
       await machine.compactionDone();
@@ -179,7 +183,7 @@ export class Member implements StoreNode {
   }
 
   #scheduleSnapshots(): void {
-    const { options, clock } = this.#parts;
+    const { options, clock } = this.#deps;
     const { snapshots, onSnapshotFailed } = options;
     if (!snapshots || this.#closed) return;
     this.#snapshots = startSnapshotSchedule(snapshots, {
@@ -190,11 +194,11 @@ export class Member implements StoreNode {
   }
 
   async #shutDown(): Promise<void> {
-    this.#life?.stop();
+    this.#monitor?.stop();
     this.#leader.stop();
     try {
       await this.#snapshots?.stop();
-      await this.#parts.replica.stop();
+      await this.#deps.replica.stop();
     } finally {
       this.#release();
     }

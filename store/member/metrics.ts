@@ -1,12 +1,12 @@
 // A member's Prometheus metrics, under etcd's names. docs/etcd.md lists the ones that are missing.
 import { metric, type MetricFamily } from '../../runtime/metrics.js';
-import type { SharedParts } from './member-deps.js';
+import type { BaseMemberDeps } from './member-deps.js';
 
-export function memberMetrics(parts: SharedParts): readonly MetricFamily[] {
-  return [...serverMetrics(parts), ...dataMetrics(parts), ...parts.counts.families()];
+export function memberMetrics(deps: BaseMemberDeps): readonly MetricFamily[] {
+  return [...serverMetrics(deps), ...dataMetrics(deps), ...deps.counters.families()];
 }
 
-function serverMetrics({ replica, options }: SharedParts): readonly MetricFamily[] {
+function serverMetrics({ replica, options }: BaseMemberDeps): readonly MetricFamily[] {
   const gauge = (name: string, help: string, value: number | boolean): MetricFamily =>
     metric('gauge', `etcd_server_${name}`, help, Number(value));
   return [
@@ -50,7 +50,7 @@ function serverMetrics({ replica, options }: SharedParts): readonly MetricFamily
   ];
 }
 
-function dataMetrics({ machine }: SharedParts): readonly MetricFamily[] {
+function dataMetrics({ machine }: BaseMemberDeps): readonly MetricFamily[] {
   const status = machine.status();
   const gauge = (name: string, help: string, value: number): MetricFamily =>
     metric('gauge', `etcd_${name}`, help, value);

@@ -1,30 +1,30 @@
 // A Transport decorator that reports membership changes, completed snapshot transfers and snapshots
 // that could not be stored.
 import type { MemberId } from '../consensus/raft/message.js';
-import { SnapshotNotTaken } from '../consensus/snapshot/receiver.js';
+import { SnapshotRejectedError } from '../consensus/snapshot/receiver.js';
 import type { Transport } from '../consensus/transport.js';
 
-export interface SnapshotNote {
+export interface SnapshotTransfer {
   readonly type: 'snapshot-sent' | 'snapshot-received';
   readonly other: MemberId;
   readonly index: number;
   readonly bytes: number;
 }
 
-export interface FailedSnapshotNote {
+export interface FailedSnapshotTransfer {
   readonly type: 'snapshot-failed';
   readonly other: MemberId;
   readonly why: string;
 }
 
 export interface TransportObserver {
-  noteMembers(): void;
+  onMembersChanged(): void;
   /**
    * Called with true when a snapshot starts to arrive, and with false once it is installed or
    * fails.
    */
-  noteReceiving(isReceiving: boolean): void;
-  noteSnapshot(snapshot: SnapshotNote | FailedSnapshotNote): void;
+  onReceiving(isReceiving: boolean): void;
+  onSnapshot(snapshot: SnapshotTransfer | FailedSnapshotTransfer): void;
 }
 
 /** @param observer a getter, because the transport is created before its observer. */
@@ -38,20 +38,20 @@ export function observedTransport(
         ...handlers,
         async snapshot(message, chunks) {
           const counted = new CountedChunks(chunks);
-          observer()?.noteReceiving(true);
+          observer()?.onReceiving(true);
           try {
             await handlers.snapshot(message, counted);
           } catch (error) {
             const why = error instanceof Error ? error.message : String(error);
-            if (!(error instanceof SnapshotNotTaken))
-              observer()?.noteSnapshot({ type: 'snapshot-failed', other: message.from, why });
+            if (!(error instanceof SnapshotRejectedError))
+              observer()?.onSnapshot({ type: 'snapshot-failed', other: message.from, why });
             throw error;
           } finally {
-            observer()?.noteReceiving(false);
+            observer()?.onReceiving(false);
           }
           const { index } = message.snapshot;
           const { bytes } = counted;
-          observer()?.noteSnapshot({
+          observer()?.onSnapshot({
             type: 'snapshot-received',
             other: message.from,
             index,
@@ -64,19 +64,19 @@ export function observedTransport(
       await transport.sendSnapshot(message, counted);
       const { index } = message.snapshot;
       const { bytes } = counted;
-      observer()?.noteSnapshot({ type: 'snapshot-sent', other: message.to, index, bytes });
+      observer()?.onSnapshot({ type: 'snapshot-sent', other: message.to, index, bytes });
     },
     setPeers(peers, removed) {
       transport.setPeers(peers, removed);
-      observer()?.noteMembers();
+      observer()?.onMembersChanged();
     },
     send(messages) {
       transport.send(messages);
     },
     forward: (leader, payload, term) => transport.forward(leader, payload, term),
-    keepsTerm: (member) => transport.keepsTerm(member),
-    ask: (member, request, timeoutMs) => transport.ask(member, request, timeoutMs),
-    askUrl: (url, request, timeoutMs) => transport.askUrl(url, request, timeoutMs),
+    supportsTermCheck: (member) => transport.supportsTermCheck(member),
+    request: (member, request, timeoutMs) => transport.request(member, request, timeoutMs),
+    requestUrl: (url, request, timeoutMs) => transport.requestUrl(url, request, timeoutMs),
     activeSince: (member) => transport.activeSince(member),
     stop: () => transport.stop(),
   };

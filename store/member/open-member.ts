@@ -5,31 +5,31 @@ import { setMaxListeners } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers';
-import { pause, systemClock, type Clock } from '../../runtime/clock.js';
+import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
 import { nodeDisk } from '../consensus/wal/disk.js';
-import { lmdbTablesHome } from '../consensus/lmdb-backend-storage.js';
+import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
 import { openReplica } from '../consensus/open-replica.js';
-import type { ReplicaOptions, ReplicaParts, ReplicaStart } from '../consensus/replica-deps.js';
-import { memoryTablesHome } from '../consensus/backend-storage.js';
+import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from '../consensus/replica-deps.js';
+import { memoryBackendStorage } from '../consensus/backend-storage.js';
 import { noTransport, type Transport } from '../consensus/transport.js';
-import { lockDataFolder } from '../data-dir.js';
+import { lockDataDir } from '../data-dir.js';
 import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
 import {
-  foundCluster,
+  bootstrapNewCluster,
   joinCluster,
-  membersAmong,
-  resume,
+  fetchMembersFromPeers,
+  resumeFromWal,
   type BootstrapPlan,
 } from './bootstrap.js';
-import { ClusterLife } from './cluster-monitor.js';
+import { ClusterMonitor } from './cluster-monitor.js';
 import type { ClusterEvent } from './cluster-events.js';
-import { MemberCounts } from './counters.js';
+import { MemberCounters } from './counters.js';
 import { Member } from './member.js';
 import { observedTransport } from './observed-transport.js';
-import { obstructedTransport } from './fault-injecting-transport.js';
-import { settingsOf, type MemberOptions, type MemberSettings } from './options.js';
-import { Writer } from './proposer.js';
+import { faultInjectingTransport } from './fault-injecting-transport.js';
+import { resolveMemberSettings, type MemberOptions, type MemberSettings } from './options.js';
+import { Proposer } from './proposer.js';
 
 /**
  * Rejects if the data directory is not writable, in use or corrupt, if the cluster flags are
@@ -38,11 +38,11 @@ import { Writer } from './proposer.js';
  */
 export async function openMember(options: MemberOptions): Promise<Member> {
   const { dataDir, signal } = options;
-  const unlock = dataDir === undefined ? () => undefined : await lockDataFolder(dataDir);
+  const unlock = dataDir === undefined ? () => undefined : await lockDataDir(dataDir);
   try {
     if (dataDir !== undefined)
-      await (await import('../import-etcd/migrate-data-dir.js')).adoptEtcdFolder(dataDir);
-    const member = await buildMember(settingsOf(options), unlock);
+      await (await import('../import-etcd/migrate-data-dir.js')).migrateEtcdDataDir(dataDir);
+    const member = await buildMember(resolveMemberSettings(options), unlock);
     const stop = (): void => {
       void member.close();
     };
@@ -67,19 +67,21 @@ export async function openMember(options: MemberOptions): Promise<Member> {
 
 async function buildMember(options: MemberSettings, release: () => void): Promise<Member> {
   const { clock = systemClock, onClusterEvent, obstacles } = options;
-  const { transport: wire = noTransport } = options;
-  const given = obstacles ? obstructedTransport(wire, obstacles) : wire;
+  const { transport: network = noTransport } = options;
+  const baseTransport = obstacles ? faultInjectingTransport(network, obstacles) : network;
   // This is the only place that defaults the clock and randomness. Tests inject their own.
   // eslint-disable-next-line no-restricted-syntax -- composition of the store
   const { random = Math.random } = options;
-  let life: ClusterLife | undefined;
-  const transport = onClusterEvent ? observedTransport(given, () => life) : given;
-  const plan = planOf(options);
-  const { start, members } = await startOf(options, plan, transport);
-  const counts = new MemberCounts(clock);
+  let monitor: ClusterMonitor | undefined;
+  const transport = onClusterEvent
+    ? observedTransport(baseTransport, () => monitor)
+    : baseTransport;
+  const plan = toBootstrapPlan(options);
+  const { start, members } = await determineStart(options, plan, transport);
+  const counters = new MemberCounters(clock);
   const replica = await openReplica(
     {
-      ...storageOf(options, counts, clock),
+      ...createStorage(options, counters, clock),
       transport,
       clock,
       random,
@@ -88,67 +90,83 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
       ...(options.trace && { trace: options.trace }),
       ...(obstacles && { obstacles }),
     },
-    replicaOptionsOf(options, counts),
+    toReplicaOptions(options, counters),
     start,
   );
   try {
     // The member joined, but stopped before it received its first snapshot.
-    const isLost = replica.membership.voters.length === 0 && members.length === 0;
-    replica.introduce(isLost ? (await membersAmong(plan, transport)).members : members);
+    const needsMemberList = replica.membership.voters.length === 0 && members.length === 0;
+    replica.setSeedMembers(
+      needsMemberList ? (await fetchMembersFromPeers(plan, transport)).members : members,
+    );
     if (onClusterEvent) {
-      const tell = (event: ClusterEvent): void => {
+      const onEvent = (event: ClusterEvent): void => {
         onClusterEvent(event, replica.identity);
       };
-      life = new ClusterLife({ replica, transport, clock, tell });
+      monitor = new ClusterMonitor({ replica, transport, clock, onEvent });
     }
     const { machine } = replica;
-    const writer = new Writer(replica, counts, options);
-    const parts = { options, replica, machine, transport, writer, counts, clock, random };
-    return new Member(parts, life, release);
+    const writer = new Proposer(replica, counters, options);
+    const deps = {
+      options,
+      replica,
+      machine,
+      transport,
+      proposer: writer,
+      counters,
+      clock,
+      random,
+    };
+    return new Member(deps, monitor, release);
   } catch (error) {
     await replica.halt();
     throw error;
   }
 }
 
-function planOf({ name, peerUrls, clusterToken, initialCluster }: MemberSettings): BootstrapPlan {
+function toBootstrapPlan({
+  name,
+  peerUrls,
+  clusterToken,
+  initialCluster,
+}: MemberSettings): BootstrapPlan {
   const alone = new Map([[name, peerUrls]]);
   return { name, peerUrls, clusterToken, initialCluster: initialCluster ?? alone };
 }
 
-async function startOf(
+async function determineStart(
   { dataDir, initialClusterState }: MemberSettings,
   plan: BootstrapPlan,
   transport: Transport,
 ): Promise<{ readonly start: ReplicaStart; readonly members: readonly MemberInfo[] }> {
-  if (dataDir !== undefined && hasLog(logFolder(dataDir)))
-    return { start: resume(plan), members: [] };
+  if (dataDir !== undefined && hasWal(walDir(dataDir)))
+    return { start: resumeFromWal(plan), members: [] };
   return initialClusterState === 'existing'
     ? joinCluster(plan, transport)
-    : { start: await foundCluster(plan, transport), members: [] };
+    : { start: await bootstrapNewCluster(plan, transport), members: [] };
 }
 
-const logFolder = (dataDir: string): string => join(dataDir, 'member', 'wal');
+const walDir = (dataDir: string): string => join(dataDir, 'member', 'wal');
 
-const hasLog = (folder: string): boolean =>
-  existsSync(folder) && readdirSync(folder).some((name) => name.endsWith('.wal'));
+const hasWal = (dir: string): boolean =>
+  existsSync(dir) && readdirSync(dir).some((name) => name.endsWith('.wal'));
 
-function storageOf(
+function createStorage(
   { dataDir, obstacles, waitsForDisk }: MemberSettings,
-  counts: MemberCounts,
+  counters: MemberCounters,
   clock: Clock,
-): Pick<ReplicaParts, 'disk' | 'tables'> {
-  if (dataDir === undefined) return { disk: undefined, tables: memoryTablesHome() };
+): Pick<ReplicaDeps, 'disk' | 'tables'> {
+  if (dataDir === undefined) return { disk: undefined, tables: memoryBackendStorage() };
   return {
-    disk: nodeDisk(logFolder(dataDir), async (sync) => {
-      if (obstacles && obstacles.syncDelayMs > 0) await pause(clock, obstacles.syncDelayMs);
-      await counts.sync(waitsForDisk ? sync : () => Promise.resolve());
+    disk: nodeDisk(walDir(dataDir), async (sync) => {
+      if (obstacles && obstacles.syncDelayMs > 0) await sleep(clock, obstacles.syncDelayMs);
+      await counters.sync(waitsForDisk ? sync : () => Promise.resolve());
     }),
-    tables: lmdbTablesHome(join(dataDir, 'member', 'snap'), { waitsForDisk }),
+    tables: lmdbBackendStorage(join(dataDir, 'member', 'snap'), { waitsForDisk }),
   };
 }
 
-function replicaOptionsOf(options: MemberSettings, counts: MemberCounts): ReplicaOptions {
+function toReplicaOptions(options: MemberSettings, counters: MemberCounters): ReplicaOptions {
   const { heartbeatMs, electionMs, initialTickAdvance, maxRequestBytes } = options;
   const { signal, quotaBytes, authTokenTtlMs, snapshotEntries } = options;
   return {
@@ -158,7 +176,7 @@ function replicaOptionsOf(options: MemberSettings, counts: MemberCounts): Replic
     machine: {
       ...{ signal, quotaBytes },
       onCommit: (seconds) => {
-        counts.commit.observe(seconds);
+        counters.commit.observe(seconds);
       },
       ...(authTokenTtlMs !== undefined && { tokenTtlMs: authTokenTtlMs }),
     },

@@ -3,7 +3,7 @@ import type { SnapshotSchedule } from '../backup/schedule.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
 import type { Transport } from '../consensus/transport.js';
-import type { Obstacles } from '../fault-injection.js';
+import type { FaultInjector } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
 import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
 
@@ -84,7 +84,7 @@ export interface MemberOptions {
   /** Receives trace events as entries are replicated and applied. */
   readonly trace?: Tracer;
   /** Enables fault injection. */
-  readonly obstacles?: Obstacles;
+  readonly obstacles?: FaultInjector;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random?: () => number;
   /**
@@ -94,7 +94,7 @@ export interface MemberOptions {
   readonly onFatal: (error: unknown) => void;
 }
 
-const quotaBytesDefault = 2 * 2 ** 30;
+const defaultQuotaBytes = 2 * 2 ** 30;
 
 const defaults = {
   name: 'default',
@@ -121,10 +121,10 @@ export type MemberSettings = MemberOptions &
     readonly quotaBytes: number;
   };
 
-export function settingsOf(options: MemberOptions): MemberSettings {
-  return { ...defaults, ...options, quotaBytes: quotaOf(options.quotaBytes) };
+export function resolveMemberSettings(options: MemberOptions): MemberSettings {
+  return { ...defaults, ...options, quotaBytes: resolveQuota(options.quotaBytes) };
 }
 
-function quotaOf(bytes = 0): number {
-  return bytes === 0 ? quotaBytesDefault : Math.max(0, bytes);
+function resolveQuota(bytes = 0): number {
+  return bytes === 0 ? defaultQuotaBytes : Math.max(0, bytes);
 }

@@ -1,20 +1,20 @@
 // Validates peer URLs. They are sorted, because member IDs are derived from them.
 import { StoreError } from '../errors.js';
 
-const overTcp = /^https?:\/\/(?:\[[\da-f:.]+(?:%[^\]/]+)?\]|[^\s/?#@:[\]]+):(\d{1,5})\/?$/i;
-const overSocket = /^unixs?:\/\/./;
-const portMax = 65_535;
+const tcpUrlPattern = /^https?:\/\/(?:\[[\da-f:.]+(?:%[^\]/]+)?\]|[^\s/?#@:[\]]+):(\d{1,5})\/?$/i;
+const unixUrlPattern = /^unixs?:\/\/./;
+const maxPort = 65_535;
 
-export function isPeerUrl(text: string): boolean {
-  const [, port] = overTcp.exec(text) ?? [];
-  return port === undefined ? overSocket.test(text) : Number(port) <= portMax;
+export function isPeerUrl(url: string): boolean {
+  const [, port] = tcpUrlPattern.exec(url) ?? [];
+  return port === undefined ? unixUrlPattern.test(url) : Number(port) <= maxPort;
 }
 
 /**
  * Returns the URLs in sorted order.
  * @throws StoreError 'member-bad-urls' if the list is empty or a URL is invalid.
  */
-export function checkedPeerUrls(urls: readonly string[]): readonly string[] {
+export function normalizePeerUrls(urls: readonly string[]): readonly string[] {
   if (urls.length === 0 || !urls.every(isPeerUrl)) throw new StoreError('member-bad-urls');
   return [...urls].sort();
 }

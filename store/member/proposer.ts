@@ -2,12 +2,12 @@
 import type { Replica } from '../consensus/replica.js';
 import { StoreError } from '../errors.js';
 import type { Command, CommandResult } from '../state/command.js';
-import { costOf } from '../state/quota.js';
-import type { MemberCounts } from './counters.js';
+import { quotaCost } from '../state/quota.js';
+import type { MemberCounters } from './counters.js';
 import type { MemberSettings } from './options.js';
 
 /** The NOSPACE alarm is disarmed below this fraction of the quota, so that it does not flap. */
-const roomShare = 0.9;
+const disarmThreshold = 0.9;
 
 /**
  * For the same few entries, an LMDB file has 16 pages and etcd's has 5, because LMDB keeps replaced
@@ -17,16 +17,16 @@ const roomShare = 0.9;
 const spareBytes = 11 * 4_096;
 
 /** Limits the data that has been applied but not yet committed to the backend. */
-const pendingBytesMax = 256 * 2 ** 20;
+const maxPendingBytes = 256 * 2 ** 20;
 
-export class Writer {
+export class Proposer {
   readonly #replica: Replica;
-  readonly #counts: MemberCounts;
+  readonly #counters: MemberCounters;
   readonly #options: MemberSettings;
 
-  constructor(replica: Replica, counts: MemberCounts, options: MemberSettings) {
+  constructor(replica: Replica, counters: MemberCounters, options: MemberSettings) {
     this.#replica = replica;
-    this.#counts = counts;
+    this.#counters = counters;
     this.#options = options;
   }
 
@@ -39,23 +39,23 @@ export class Writer {
     command: Command,
     type: T,
   ): Promise<Extract<CommandResult, { readonly type: T }>> {
-    const cost = costOf(command);
-    if (cost > 0) await this.#makeSureOfRoom(cost);
-    const result = await this.#counts.proposal(() => this.#replica.propose(command));
+    const cost = quotaCost(command);
+    if (cost > 0) await this.#checkQuota(cost);
+    const result = await this.#counters.trackProposal(() => this.#replica.propose(command));
     if (result.type !== type) throw new Error(`expected a ${type} result, got ${result.type}`);
     // Safe because the type was just checked, and T cannot be narrowed.
     return result as Extract<CommandResult, { readonly type: T }>;
   }
 
-  async #makeSureOfRoom(cost: number): Promise<void> {
+  async #checkQuota(cost: number): Promise<void> {
     const { quotaBytes, autoDisarmNoSpace } = this.#options;
     const { machine, identity } = this.#replica;
     // Commits stall during a defragmentation, and a slow disk may never catch up.
-    if (machine.pendingBytes + cost > pendingBytesMax) throw new StoreError('too-many-requests');
+    if (machine.pendingBytes + cost > maxPendingBytes) throw new StoreError('too-many-requests');
     const usedBytes = autoDisarmNoSpace ? machine.sizeBytes : machine.fileBytes - spareBytes;
     const limitBytes = quotaBytes > 0 ? quotaBytes : Infinity;
     if (machine.hasAlarm('nospace')) {
-      if (!autoDisarmNoSpace || usedBytes + cost >= limitBytes * roomShare) return;
+      if (!autoDisarmNoSpace || usedBytes + cost >= limitBytes * disarmThreshold) return;
       for (const { member, alarm } of machine.alarmRows)
         if (alarm === 'nospace') await this.#setAlarm('deactivate', member);
       return;
@@ -67,6 +67,6 @@ export class Writer {
 
   async #setAlarm(action: 'activate' | 'deactivate', member: bigint): Promise<void> {
     const command = { type: 'alarm', action, alarm: 'nospace', member } as const;
-    await this.#counts.proposal(() => this.#replica.propose(command));
+    await this.#counters.trackProposal(() => this.#replica.propose(command));
   }
 }

@@ -1,12 +1,12 @@
 // Publishes a member's name and client URLs through the Raft log. As in etcd, a member counts as
 // started and ready only after that.
-import { pause } from '../../runtime/clock.js';
+import { sleep } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import { hasStarted } from '../state/members.js';
-import type { SharedParts } from './member-deps.js';
+import type { BaseMemberDeps } from './member-deps.js';
 
 /** Errors from an election or from overload, which are retried. */
-const passing: readonly StoreErrorCode[] = [
+const transientCodes: readonly StoreErrorCode[] = [
   'timeout',
   'timeout-leader-lost',
   'no-leader',
@@ -20,32 +20,32 @@ const retryMs = 100;
  * Resolves when the attributes are applied, or if this member has been removed.
  * @throws StoreError 'stopped'.
  */
-export async function publish(
-  { machine, replica, options, clock }: SharedParts,
+export async function publishAttributes(
+  { machine, replica, options, clock }: BaseMemberDeps,
   clientUrls = options.clientUrls,
 ): Promise<void> {
   const { name, peerUrls } = options;
   const { memberId: id } = replica.identity;
   // Like etcd, a multi-member cluster publishes at every start, because earlier versions did not
   // record that the member had started.
-  let isSaid = replica.membership.voters.length === 1;
+  let hasProposed = replica.membership.voters.length === 1;
   for (;;) {
     const known = machine.members.get(id);
-    const isTold =
-      isSaid &&
+    const isPublished =
+      hasProposed &&
       known?.name === name &&
       known.clientUrls.join() === clientUrls.join() &&
       hasStarted(known) &&
       machine.members.clusterVersion !== undefined;
-    if (isTold) return;
+    if (isPublished) return;
     try {
       await replica.propose({ type: 'member-publish', id, name, clientUrls, peerUrls });
-      isSaid = true;
+      hasProposed = true;
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       if (error.code === 'member-not-found') return;
-      if (!passing.includes(error.code)) throw error;
-      await pause(clock, retryMs);
+      if (!transientCodes.includes(error.code)) throw error;
+      await sleep(clock, retryMs);
     }
   }
 }

@@ -1,49 +1,49 @@
 // The alarms raised by members. They are persisted, and remain until they are deactivated.
 import type { AlarmType } from '../kv.js';
-import { decodeAlarm, encodeAlarm, type AlarmRow } from './codec.js';
-import type { Tables } from '../backend/backend.js';
+import { decodeAlarm, encodeAlarm, type AlarmMember } from './codec.js';
+import type { Backend } from '../backend/backend.js';
 import type { WriteBuffer } from '../backend/write-buffer.js';
 
 const noBytes = new Uint8Array(0);
 
 export class Alarms {
-  readonly #rows = new Map<string, AlarmRow>();
+  readonly #alarms = new Map<string, AlarmMember>();
   readonly #buffer: WriteBuffer;
 
-  constructor(tables: Tables, buffer: WriteBuffer) {
+  constructor(backend: Backend, buffer: WriteBuffer) {
     this.#buffer = buffer;
-    for (const { key } of tables.scan('alarm')) {
+    for (const { key } of backend.scan('alarm')) {
       const row = decodeAlarm(key);
-      this.#rows.set(nameOf(row), row);
+      this.#alarms.set(alarmKey(row), row);
     }
   }
 
-  list(): readonly AlarmRow[] {
-    return [...this.#rows.values()];
+  list(): readonly AlarmMember[] {
+    return [...this.#alarms.values()];
   }
 
   isActive(alarm: AlarmType): boolean {
-    if (this.#rows.size === 0) return false;
+    if (this.#alarms.size === 0) return false;
     return this.list().some((row) => row.alarm === alarm);
   }
 
   /** Returns the alarm, whether or not it was already active. */
-  activate(row: AlarmRow): readonly AlarmRow[] {
-    if (!this.#rows.has(nameOf(row))) {
-      this.#rows.set(nameOf(row), row);
+  activate(row: AlarmMember): readonly AlarmMember[] {
+    if (!this.#alarms.has(alarmKey(row))) {
+      this.#alarms.set(alarmKey(row), row);
       this.#buffer.put('alarm', encodeAlarm(row), noBytes);
     }
     return [row];
   }
 
   /** Returns the alarm if it was active, and otherwise an empty list. */
-  deactivate(row: AlarmRow): readonly AlarmRow[] {
-    if (!this.#rows.delete(nameOf(row))) return [];
+  deactivate(row: AlarmMember): readonly AlarmMember[] {
+    if (!this.#alarms.delete(alarmKey(row))) return [];
     this.#buffer.remove('alarm', encodeAlarm(row));
     return [row];
   }
 }
 
-function nameOf({ member, alarm }: AlarmRow): string {
+function alarmKey({ member, alarm }: AlarmMember): string {
   return `${member.toString()} ${alarm}`;
 }

@@ -5,7 +5,7 @@ import { StoreError } from '../errors.js';
 import { isLeaseId, unbounded, type KeyValue, type Txn } from '../kv.js';
 import { checkCommandAccess } from './command-permissions.js';
 import {
-  NewerCommand,
+  UnsupportedCommandError,
   type Command,
   type CommandResult,
   type PlainResult,
@@ -13,42 +13,48 @@ import {
 } from './command.js';
 import type { KeyEntry } from './mvcc/key-index.js';
 import type { Keyspace } from './mvcc/keyspace.js';
-import { forLive } from './mvcc/key-iterator.js';
-import { refusal } from './quota.js';
-import type { KeepsKeyValues } from './mvcc/range.js';
-import type { RowEvent } from './mvcc/recent-revisions.js';
+import { forEachLiveKey } from './mvcc/key-iterator.js';
+import { checkAlarms } from './quota.js';
+import type { KeyValuesFilter } from './mvcc/range.js';
+import type { KeyChange } from './mvcc/recent-revisions.js';
 import type { State } from './state.js';
-import { entryWork, sortInSteps, spend, type Spent, type Steps } from './incremental.js';
-import { compareText, keyBytes, keyText } from '../backend/sorted-map.js';
+import {
+  entryWork,
+  sortIncrementally,
+  chargeWork,
+  type WorkMeter,
+  type Incremental,
+} from './incremental.js';
+import { compareKeys, stringToKey, keyToString } from '../backend/sorted-map.js';
 import { checkTxn } from './mvcc/txn-validation.js';
 import { txnSteps, type TxnContext } from './mvcc/txn.js';
 import type { WatchHub } from './watch/watch-hub.js';
 
-export interface ApplyParts {
+export interface ApplyDeps {
   readonly state: State;
   readonly hub: WatchHub;
 }
 
 /** The index of the command's log entry, and the work done in the current slice. */
-interface Entry {
+interface EntryContext {
   readonly index: number;
-  readonly spent: Spent;
+  readonly meter: WorkMeter;
 }
 
 export function* applyCommand(
-  parts: ApplyParts,
+  deps: ApplyDeps,
   command: Command,
-  entry: Entry,
-): Steps<CommandResult> {
-  const { alarms, access, keyspace } = parts.state;
-  const refused = refusal(command, (alarm) => alarms.isActive(alarm));
-  if (refused) return { type: 'error', error: new StoreError(refused) };
+  entry: EntryContext,
+): Incremental<CommandResult> {
+  const { alarms, access, keyspace } = deps.state;
+  const errorCode = checkAlarms(command, (alarm) => alarms.isActive(alarm));
+  if (errorCode) return { type: 'error', error: new StoreError(errorCode) };
   try {
     checkCommandAccess(access, command);
-    if (command.type === 'txn') return yield* applyTxn(parts, command.txn, entry.spent);
-    if (command.type === 'lease-revoke') yield* revoke(parts, command.id, entry.spent);
-    if (command.type === 'reset') yield* reset(parts, command.rows, entry.spent);
-    return { ...run(parts, command, entry.index), revision: keyspace.revision };
+    if (command.type === 'txn') return yield* applyTxn(deps, command.txn, entry.meter);
+    if (command.type === 'lease-revoke') yield* revoke(deps, command.id, entry.meter);
+    if (command.type === 'reset') yield* reset(deps, command.rows, entry.meter);
+    return { ...applySimpleCommand(deps, command, entry.index), revision: keyspace.revision };
   } catch (error) {
     // Any other error is a bug and stops the process.
     if (error instanceof StoreError) return { type: 'error', error };
@@ -60,10 +66,14 @@ export function* applyCommand(
  * Limits what a write transaction may return, because every member reads it while later writes
  * wait.
  */
-const readBytesMax = 256 * 2 ** 20;
+const maxReadBytes = 256 * 2 ** 20;
 
 /** @param now returns the revision that the transaction treats as current. */
-export function txnContextOf(state: State, now: () => number, keeps?: KeepsKeyValues): TxnContext {
+export function createTxnContext(
+  state: State,
+  now: () => number,
+  keeps?: KeyValuesFilter,
+): TxnContext {
   return {
     now,
     keeps,
@@ -73,8 +83,8 @@ export function txnContextOf(state: State, now: () => number, keeps?: KeepsKeyVa
   };
 }
 
-function run(
-  { state }: ApplyParts,
+function applySimpleCommand(
+  { state }: ApplyDeps,
   command: Exclude<Command, { readonly type: 'txn' }>,
   index: number,
 ): PlainResult {
@@ -105,38 +115,38 @@ function run(
       return state.auth.apply(command.change, command.caller, index);
     default:
       command satisfies never;
-      throw new NewerCommand(`a command ${JSON.stringify((command as Command).type)}`);
+      throw new UnsupportedCommandError(`a command ${JSON.stringify((command as Command).type)}`);
   }
 }
 
-function* applyTxn(parts: ApplyParts, txn: Txn, spent: Spent): Steps<CommandResult> {
+function* applyTxn(deps: ApplyDeps, txn: Txn, meter: WorkMeter): Incremental<CommandResult> {
   checkTxn(txn);
-  const { state } = parts;
+  const { state } = deps;
   let readBytes = 0;
   const keeps = (kvs: readonly KeyValue[]): boolean => {
     for (const { value } of kvs) readBytes += value.length;
-    return readBytes <= readBytesMax;
+    return readBytes <= maxReadBytes;
   };
-  const context = txnContextOf(state, () => state.keyspace.openRevision, keeps);
-  const result = yield* txnSteps(context, txn, spent);
-  yield* seal(parts);
-  if (readBytes <= readBytesMax) return { type: 'txn', result };
-  const tooLong = { bytes: readBytes, bytesMax: readBytesMax };
+  const context = createTxnContext(state, () => state.keyspace.openRevision, keeps);
+  const result = yield* txnSteps(context, txn, meter);
+  yield* publishRevision(deps);
+  if (readBytes <= maxReadBytes) return { type: 'txn', result };
+  const tooLong = { bytes: readBytes, bytesMax: maxReadBytes };
   return { type: 'txn', result: { ...result, tooLong } };
 }
 
-function* revoke(parts: ApplyParts, id: bigint, spent: Spent): Steps<void> {
-  const { leases, keyspace } = parts.state;
+function* revoke(deps: ApplyDeps, id: bigint, meter: WorkMeter): Incremental<void> {
+  const { leases, keyspace } = deps.state;
   // Sort the keys, because each member may hold them in a different order.
-  const keys = yield* sortInSteps(leases.revoke(id), compareText);
-  yield* keyspace.deleteKeys(keys, spent);
-  yield* seal(parts);
+  const keys = yield* sortIncrementally(leases.revoke(id), compareKeys);
+  yield* keyspace.deleteKeys(keys, meter);
+  yield* publishRevision(deps);
 }
 
-function* seal({ state: { keyspace }, hub }: ApplyParts): Steps<void> {
+function* publishRevision({ state: { keyspace }, hub }: ApplyDeps): Incremental<void> {
   if (!keyspace.open) return;
   yield* hub.publish(keyspace.open, () => {
-    keyspace.seal();
+    keyspace.finalize();
   });
 }
 
@@ -146,32 +156,43 @@ function* seal({ state: { keyspace }, hub }: ApplyParts): Steps<void> {
  * revision follows and is compacted to in the same event-loop iteration, so no client can read the
  * reset revision or any earlier one. The NOSPACE alarm is disarmed.
  */
-function* reset({ state, hub }: ApplyParts, rows: readonly ResetRow[], spent: Spent): Steps<void> {
+function* reset(
+  { state, hub }: ApplyDeps,
+  rows: readonly ResetRow[],
+  meter: WorkMeter,
+): Incremental<void> {
   const { keyspace, leases, compaction, alarms } = state;
-  yield* leases.clear(spent, keyspace.sliceBudget);
-  const wanted = new Map(rows.map((row) => [keyText(row.key), row.value]));
-  const others: string[] = [];
+  yield* leases.clear(meter, keyspace.sliceBudget);
+  const desired = new Map(rows.map((row) => [keyToString(row.key), row.value]));
+  const obsolete: string[] = [];
   const compare = (entry: KeyEntry): number => {
-    const value = wanted.get(entry.key);
-    if (value === undefined || !isSame(keyspace, entry, value)) others.push(entry.key);
-    else wanted.delete(entry.key);
+    const value = desired.get(entry.key);
+    if (value === undefined || !isUnchanged(keyspace, entry, value)) obsolete.push(entry.key);
+    else desired.delete(entry.key);
     return entryWork(value?.length ?? 0);
   };
-  yield* forLive(keyspace, { key: unbounded, end: unbounded }, keyspace.revision, compare, spent);
-  yield* keyspace.deleteKeys(others, spent);
-  for (const [key, value] of wanted) {
-    keyspace.put(keyBytes(key), value, 0n);
-    yield* spend(spent, entryWork(value.length), keyspace.sliceBudget);
+  yield* forEachLiveKey(
+    keyspace,
+    { key: unbounded, end: unbounded },
+    keyspace.revision,
+    compare,
+    meter,
+  );
+  yield* keyspace.deleteKeys(obsolete, meter);
+  for (const [key, value] of desired) {
+    keyspace.put(stringToKey(key), value, 0n);
+    yield* chargeWork(meter, entryWork(value.length), keyspace.sliceBudget);
   }
-  const isTold = ({ key, event }: RowEvent): boolean => event.type === 'put' || !wanted.has(key);
-  const told = (keyspace.open?.rows ?? []).filter(isTold);
-  yield* hub.publish({ revision: keyspace.revision + 1, rows: told }, () => {
-    keyspace.seal();
-    keyspace.seal();
+  const isVisible = ({ key, event }: KeyChange): boolean =>
+    event.type === 'put' || !desired.has(key);
+  const visibleRows = (keyspace.open?.rows ?? []).filter(isVisible);
+  yield* hub.publish({ revision: keyspace.revision + 1, rows: visibleRows }, () => {
+    keyspace.finalize();
+    keyspace.finalize();
   });
-  compaction.beginAt(keyspace.revision);
+  compaction.scheduleAfterReset(keyspace.revision);
   for (const row of alarms.list()) if (row.alarm === 'nospace') alarms.deactivate(row);
 }
 
-const isSame = (keyspace: Keyspace, entry: KeyEntry, value: Uint8Array): boolean =>
+const isUnchanged = (keyspace: Keyspace, entry: KeyEntry, value: Uint8Array): boolean =>
   entry.lease === 0n && Buffer.compare(keyspace.read(entry).value, value) === 0;

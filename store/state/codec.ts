@@ -27,13 +27,13 @@ export function encodeKeyValue(kv: KeyValue): Uint8Array {
   // Avoid Node's buffer pool: the in-memory backend retains the value, which would pin a whole
   // slab.
   const out = Buffer.allocUnsafeSlow(size);
-  let at = writeBytes(out, 0, tag.key, key);
-  at = writeCounter(out, at, tag.create, createRevision);
-  at = writeCounter(out, at, tag.mod, modRevision);
-  at = writeCounter(out, at, tag.version, version);
-  at = writeBytes(out, at, tag.value, value);
-  if (lease !== 0n) at = writeInt64(out, at, tag.lease, lease);
-  assert(at === size, 'row size');
+  let offset = writeBytes(out, 0, tag.key, key);
+  offset = writeCounter(out, offset, tag.create, createRevision);
+  offset = writeCounter(out, offset, tag.mod, modRevision);
+  offset = writeCounter(out, offset, tag.version, version);
+  offset = writeBytes(out, offset, tag.value, value);
+  if (lease !== 0n) offset = writeInt64(out, offset, tag.lease, lease);
+  assert(offset === size, 'row size');
   return out;
 }
 
@@ -74,40 +74,40 @@ export function decodeKeyValue(bytes: Uint8Array): KeyValue {
 }
 
 /** Returns the key-value of a delete event, which has only a key and a revision. */
-export function tombstoneOf(key: Uint8Array, modRevision: number): KeyValue {
+export function tombstoneKeyValue(key: Uint8Array, modRevision: number): KeyValue {
   return { key, value: noBytes, createRevision: 0, modRevision, version: 0, lease: 0n };
 }
 
 /** Returns the protobuf tag and length that precede the key in a stored tombstone. */
-export function tombstoneHead(keyLength: number): Uint8Array {
-  const head = new Uint8Array(1 + sizeOfVarint(keyLength));
-  head[0] = tag.key;
-  writeVarint(head, 1, keyLength);
-  return head;
+export function tombstonePrefix(keyLength: number): Uint8Array {
+  const prefix = new Uint8Array(1 + sizeOfVarint(keyLength));
+  prefix[0] = tag.key;
+  writeVarint(prefix, 1, keyLength);
+  return prefix;
 }
 
-export interface LeaseRow {
+export interface LeaseRecord {
   readonly id: bigint;
   readonly ttlSeconds: number;
   /** The remaining TTL at the last checkpoint, or 0 if there is none. */
   readonly remainingSeconds: number;
 }
 
-export function leaseRowKey(id: bigint): Uint8Array {
+export function encodeLeaseKey(id: bigint): Uint8Array {
   const key = Buffer.allocUnsafe(8);
   key.writeBigInt64BE(id);
   return key;
 }
 
-export function encodeLease(row: LeaseRow): Uint8Array {
+export function encodeLease(row: LeaseRecord): Uint8Array {
   const out = Buffer.allocUnsafe(33);
-  let at = row.id === 0n ? 0 : writeInt64(out, 0, 0x08, row.id);
-  at = writeCounter(out, at, 0x10, row.ttlSeconds);
-  at = writeCounter(out, at, 0x18, row.remainingSeconds);
-  return out.subarray(0, at);
+  let offset = row.id === 0n ? 0 : writeInt64(out, 0, 0x08, row.id);
+  offset = writeCounter(out, offset, 0x10, row.ttlSeconds);
+  offset = writeCounter(out, offset, 0x18, row.remainingSeconds);
+  return out.subarray(0, offset);
 }
 
-export function decodeLease(bytes: Uint8Array): LeaseRow {
+export function decodeLease(bytes: Uint8Array): LeaseRecord {
   const reader = new FieldReader(bytes);
   let id = 0n;
   let ttlSeconds = 0;
@@ -122,7 +122,7 @@ export function decodeLease(bytes: Uint8Array): LeaseRow {
   return { id, ttlSeconds, remainingSeconds };
 }
 
-export interface AlarmRow {
+export interface AlarmMember {
   readonly member: bigint;
   readonly alarm: AlarmType;
 }
@@ -130,14 +130,14 @@ export interface AlarmRow {
 const alarmNumbers = { nospace: 1, corrupt: 2 } as const satisfies Record<AlarmType, number>;
 
 /** etcd stores an alarm as the bucket key, with an empty value. */
-export function encodeAlarm(row: AlarmRow): Uint8Array {
+export function encodeAlarm(row: AlarmMember): Uint8Array {
   const out = Buffer.allocUnsafe(13);
-  let at = row.member === 0n ? 0 : writeInt64(out, 0, 0x08, row.member);
-  at = writeCounter(out, at, 0x10, alarmNumbers[row.alarm]);
-  return out.subarray(0, at);
+  let offset = row.member === 0n ? 0 : writeInt64(out, 0, 0x08, row.member);
+  offset = writeCounter(out, offset, 0x10, alarmNumbers[row.alarm]);
+  return out.subarray(0, offset);
 }
 
-export function decodeAlarm(bytes: Uint8Array): AlarmRow {
+export function decodeAlarm(bytes: Uint8Array): AlarmMember {
   const reader = new FieldReader(bytes);
   let member = 0n;
   let number = 0;
@@ -172,53 +172,53 @@ function sizeOfInt64(value: bigint): number {
 }
 
 function writeVarint(out: Uint8Array, start: number, value: number): number {
-  let at = start;
+  let offset = start;
   let rest = value;
   while (rest >= 0x80) {
-    out[at++] = (rest % 0x80) | 0x80;
+    out[offset++] = (rest % 0x80) | 0x80;
     rest = Math.floor(rest / 0x80);
   }
-  out[at++] = rest;
-  return at;
+  out[offset++] = rest;
+  return offset;
 }
 
-function writeCounter(out: Uint8Array, at: number, field: number, value: number): number {
-  if (value === 0) return at;
-  out[at] = field;
-  return writeVarint(out, at + 1, value);
+function writeCounter(out: Uint8Array, offset: number, field: number, value: number): number {
+  if (value === 0) return offset;
+  out[offset] = field;
+  return writeVarint(out, offset + 1, value);
 }
 
 function writeBytes(out: Uint8Array, start: number, field: number, bytes: Uint8Array): number {
   if (bytes.length === 0) return start;
   out[start] = field;
-  const at = writeVarint(out, start + 1, bytes.length);
-  out.set(bytes, at);
-  return at + bytes.length;
+  const offset = writeVarint(out, start + 1, bytes.length);
+  out.set(bytes, offset);
+  return offset + bytes.length;
 }
 
 function writeInt64(out: Uint8Array, start: number, field: number, value: bigint): number {
-  let at = start;
-  out[at++] = field;
+  let offset = start;
+  out[offset++] = field;
   let rest = BigInt.asUintN(64, value);
-  for (; rest >= 0x80n; rest >>= 7n) out[at++] = Number(rest & 0x7fn) | 0x80;
-  out[at++] = Number(rest);
-  return at;
+  for (; rest >= 0x80n; rest >>= 7n) out[offset++] = Number(rest & 0x7fn) | 0x80;
+  out[offset++] = Number(rest);
+  return offset;
 }
 
 class FieldReader {
   readonly #bytes: Uint8Array;
-  #at = 0;
+  #offset = 0;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
   }
 
   get done(): boolean {
-    return this.#at >= this.#bytes.length;
+    return this.#offset >= this.#bytes.length;
   }
 
   byte(): number {
-    const byte = this.#bytes[this.#at++];
+    const byte = this.#bytes[this.#offset++];
     assert(byte !== undefined, 'row ends early');
     return byte;
   }
@@ -245,10 +245,10 @@ class FieldReader {
   }
 
   bytes(): Uint8Array {
-    const end = this.counter() + this.#at;
+    const end = this.counter() + this.#offset;
     assert(end <= this.#bytes.length, 'row ends early');
-    const slice = this.#bytes.subarray(this.#at, end);
-    this.#at = end;
+    const slice = this.#bytes.subarray(this.#offset, end);
+    this.#offset = end;
     return slice;
   }
 }

@@ -1,10 +1,14 @@
 // Checks a command's permissions at apply time, against the replicated state rather than the
 // proposer's possibly stale view.
-import { checkLeaseWrite, checkTxnAccess, type AccessParts } from '../auth/permission-checks.js';
+import {
+  checkLeaseWrite,
+  checkTxnAccess,
+  type PermissionCheckDeps,
+} from '../auth/permission-checks.js';
 import type { Command } from './command.js';
 
 /** Throws StoreError if the caller lacks permission. AuthStore checks auth commands itself. */
-export function checkCommandAccess(access: AccessParts, command: Command): void {
+export function checkCommandAccess(access: PermissionCheckDeps, command: Command): void {
   if (!('caller' in command)) return;
   const { auth } = access;
   switch (command.type) {

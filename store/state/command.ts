@@ -4,14 +4,14 @@ import type { AuthCommand, AuthResult } from '../auth/command.js';
 import type { StoreError } from '../errors.js';
 import type { Caller } from '../member-api.js';
 import type { MemberCommand } from './members.js';
-import type { AlarmRow } from './codec.js';
+import type { AlarmMember } from './codec.js';
 import type { AlarmType, Lease, Revision, Txn, TxnResult } from '../kv.js';
 
 /** The log contains a command that this version cannot apply. Skipping it would diverge. */
-export class NewerCommand extends Error {
-  constructor(what: string) {
+export class UnsupportedCommandError extends Error {
+  constructor(description: string) {
     super(
-      `the log holds ${what}, which this version does not know: start the member with the version that wrote it`,
+      `the log holds ${description}, which this version does not know: start the member with the version that wrote it`,
     );
     this.name = 'UnsupportedCommandError';
   }
@@ -20,18 +20,22 @@ export class NewerCommand extends Error {
 /**
  * If auth is enabled, the caller's permissions are checked at apply time. No caller means trusted.
  */
-interface ByCaller {
+interface WithCaller {
   readonly caller?: Caller;
 }
 
 export type Command =
-  | ({ readonly type: 'txn'; readonly txn: Txn } & ByCaller)
-  | ({ readonly type: 'compact'; readonly revision: Revision } & ByCaller)
+  | ({ readonly type: 'txn'; readonly txn: Txn } & WithCaller)
+  | ({ readonly type: 'compact'; readonly revision: Revision } & WithCaller)
   /**
    * The proposer picks a non-zero `id` and raises `ttlSeconds` to at least 1.5 election timeouts.
    */
-  | ({ readonly type: 'lease-grant'; readonly id: bigint; readonly ttlSeconds: number } & ByCaller)
-  | ({ readonly type: 'lease-revoke'; readonly id: bigint } & ByCaller)
+  | ({
+      readonly type: 'lease-grant';
+      readonly id: bigint;
+      readonly ttlSeconds: number;
+    } & WithCaller)
+  | ({ readonly type: 'lease-revoke'; readonly id: bigint } & WithCaller)
   /** A `remainingSeconds` of 0 clears the checkpoint after a renewal. */
   | { readonly type: 'lease-checkpoint'; readonly id: bigint; readonly remainingSeconds: number }
   | ({
@@ -39,7 +43,7 @@ export type Command =
       readonly action: 'activate' | 'deactivate';
       readonly alarm: AlarmType;
       readonly member: bigint;
-    } & ByCaller)
+    } & WithCaller)
   /** Replaces the keyspace with these keys, without leases or history. See apply.ts. */
   | { readonly type: 'reset'; readonly rows: readonly ResetRow[] }
   | MemberCommand
@@ -62,6 +66,6 @@ export type PlainResult =
   | { readonly type: 'revoked' }
   | { readonly type: 'reset' }
   /** The alarm that is now active or was cleared. Empty if there was nothing to clear. */
-  | { readonly type: 'alarm'; readonly alarms: readonly AlarmRow[] }
+  | { readonly type: 'alarm'; readonly alarms: readonly AlarmMember[] }
   | { readonly type: 'member' }
   | AuthResult;

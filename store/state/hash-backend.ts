@@ -3,22 +3,31 @@
 // compacts at its own pace.
 import { setImmediate } from 'node:timers';
 import { crc32c } from '../backend/crc32c.js';
-import { wholeView } from '../backend/chunked-commit.js';
-import { tableNames, type TableName, type Tables, type TablesView } from '../backend/backend.js';
+import { committedView } from '../backend/chunked-commit.js';
+import {
+  bucketNames,
+  type BucketName,
+  type Backend,
+  type BackendView,
+} from '../backend/backend.js';
 
 /** These `meta` keys change without any client-visible change. */
-const leftOut: ReadonlySet<string> = new Set(['consistent_index', 'term', 'storageVersion']);
+const ignoredMetaKeys: ReadonlySet<string> = new Set([
+  'consistent_index',
+  'term',
+  'storageVersion',
+]);
 const rowsPerStep = 1_000;
 const bytesPerStep = 2 ** 20;
 
 /** Hashes a consistent view incrementally. The caller must flush all writes first. */
-export async function hashTables(tables: Tables): Promise<number> {
-  const view = wholeView(tables.view());
+export async function hashBackend(backend: Backend): Promise<number> {
+  const view = committedView(backend.view());
   try {
     let hash = 0;
-    for (const table of tableNames.toSorted()) {
+    for (const table of bucketNames.toSorted()) {
       hash = crc32c(hash, Buffer.from(table));
-      hash = await hashRows(view, table, hash);
+      hash = await hashBucket(view, table, hash);
     }
     return hash;
   } finally {
@@ -26,7 +35,7 @@ export async function hashTables(tables: Tables): Promise<number> {
   }
 }
 
-async function hashRows(view: TablesView, table: TableName, start: number): Promise<number> {
+async function hashBucket(view: BackendView, table: BucketName, start: number): Promise<number> {
   let hash = start;
   let next: Uint8Array | undefined = new Uint8Array(0);
   while (next !== undefined) {
@@ -40,7 +49,7 @@ async function hashRows(view: TablesView, table: TableName, start: number): Prom
         break;
       }
       bytes += value.length;
-      if (table === 'meta' && leftOut.has(Buffer.from(key).toString('latin1'))) continue;
+      if (table === 'meta' && ignoredMetaKeys.has(Buffer.from(key).toString('latin1'))) continue;
       hash = crc32c(crc32c(hash, key), value);
     }
     if (next !== undefined) await new Promise(setImmediate);

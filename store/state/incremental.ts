@@ -3,7 +3,7 @@
 // slices are the same on every member and in every simulation run. One work unit is about one key
 // index visit (0.1 µs).
 
-export type Steps<T> = Generator<undefined, T, undefined>;
+export type Incremental<T> = Generator<undefined, T, undefined>;
 
 /** The work budget of one event-loop iteration, equivalent to a few milliseconds. */
 export const defaultSliceBudget = 30_000;
@@ -12,20 +12,20 @@ export const defaultSliceBudget = 30_000;
 export const entryWork = (valueBytes: number): number => 50 + valueBytes / 200;
 
 /** The work done in the current slice, shared by consecutive operations. */
-export interface Spent {
+export interface WorkMeter {
   work: number;
 }
 
 /** Adds `work` to the meter, and yields if that exhausts the budget. */
-export function* spend(spent: Spent, work: number, maxWork: number): Steps<void> {
-  spent.work += work;
-  if (spent.work < maxWork) return;
-  spent.work = 0;
+export function* chargeWork(meter: WorkMeter, work: number, maxWork: number): Incremental<void> {
+  meter.work += work;
+  if (meter.work < maxWork) return;
+  meter.work = 0;
   yield undefined;
 }
 
 /** Runs an operation to completion without yielding. */
-export function finish<T>(steps: Steps<T>): T {
+export function runToCompletion<T>(steps: Incremental<T>): T {
   for (;;) {
     const step = steps.next();
     if (step.done) return step.value;
@@ -36,7 +36,7 @@ export function finish<T>(steps: Steps<T>): T {
 export type Defer = (task: () => void) => void;
 
 /** Returns a scheduler that runs one task per event-loop iteration, in FIFO order. */
-export function oneATurn(defer: Defer): Defer {
+export function onePerIteration(defer: Defer): Defer {
   const tasks = new Set<() => void>();
   const next = (): void => {
     const [task] = tasks;
@@ -52,8 +52,8 @@ export function oneATurn(defer: Defer): Defer {
 }
 
 /** Runs one slice per event-loop iteration. `check` can throw to abort the operation. */
-export async function inTurns<T>(
-  steps: Steps<T>,
+export async function runInSlices<T>(
+  steps: Incremental<T>,
   defer: Defer,
   check: () => void = () => undefined,
 ): Promise<T> {
@@ -69,10 +69,10 @@ const runLength = 2_000;
 const mergeLength = 20_000;
 
 /** An incremental, stable merge sort that returns the same result as toSorted(). */
-export function* sortInSteps<T>(
+export function* sortIncrementally<T>(
   items: readonly T[],
   compare: (a: T, b: T) => number,
-): Steps<readonly T[]> {
+): Incremental<readonly T[]> {
   if (items.length <= runLength) return items.toSorted(compare);
   let runs: (readonly T[])[] = [];
   for (let from = 0; from < items.length; from += runLength) {
@@ -80,11 +80,11 @@ export function* sortInSteps<T>(
     yield undefined;
   }
   // The meter is shared, so that several short merges fit into one slice.
-  const spent = { work: 0 };
+  const meter = { work: 0 };
   while (runs.length > 1) {
     const merged: (readonly T[])[] = [];
     for (let at = 0; at < runs.length; at += 2)
-      merged.push(yield* merge(runs[at] ?? [], runs[at + 1] ?? [], compare, spent));
+      merged.push(yield* merge(runs[at] ?? [], runs[at + 1] ?? [], compare, meter));
     runs = merged;
   }
   return runs[0] ?? [];
@@ -94,8 +94,8 @@ function* merge<T>(
   left: readonly T[],
   right: readonly T[],
   compare: (a: T, b: T) => number,
-  spent: Spent,
-): Steps<readonly T[]> {
+  meter: WorkMeter,
+): Incremental<readonly T[]> {
   const merged: T[] = [];
   let [l, r] = [0, 0];
   while (l < left.length || r < right.length) {
@@ -104,8 +104,8 @@ function* merge<T>(
       // Safe because both indexes are in bounds here.
       (l < left.length && compare(left[l] as T, right[r] as T) <= 0);
     merged.push((takesLeft ? left[l++] : right[r++]) as T); // Safe for the same reason.
-    if (++spent.work < mergeLength) continue;
-    spent.work = 0;
+    if (++meter.work < mergeLength) continue;
+    meter.work = 0;
     yield undefined;
   }
   return merged;

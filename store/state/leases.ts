@@ -6,17 +6,17 @@ import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { Lease } from '../kv.js';
 import type { LeaseAttachments } from './mvcc/keyspace.js';
-import { encodeLease, leaseRowKey } from './codec.js';
-import { spend, type Spent, type Steps } from './incremental.js';
+import { encodeLease, encodeLeaseKey } from './codec.js';
+import { chargeWork, type WorkMeter, type Incremental } from './incremental.js';
 import type { StoredLease } from './mvcc/index-restore.js';
-import { compareText } from '../backend/sorted-map.js';
+import { compareKeys } from '../backend/sorted-map.js';
 import type { WriteBuffer } from '../backend/write-buffer.js';
 
-export const leaseTtlSecondsMax = 9_000_000_000;
+export const maxLeaseTtlSeconds = 9_000_000_000;
 /** The interval between checkpoints. Only leases with more time left than this are checkpointed. */
-export const leaseCheckpointMsDefault = 5 * 60_000;
-const checkpointsMax = 1_000;
-const expiredMax = 500;
+export const defaultLeaseCheckpointMs = 5 * 60_000;
+const maxCheckpoints = 1_000;
+const maxExpired = 500;
 /** The work units for removing one lease. See incremental.ts. */
 const revokeWork = 50;
 
@@ -80,12 +80,12 @@ export class Leases implements LeaseAttachments {
 
   grant(id: bigint, ttlSeconds: number): Lease {
     if (id === 0n) throw new StoreError('lease-not-found');
-    if (ttlSeconds > leaseTtlSecondsMax) throw new StoreError('lease-ttl-too-large');
+    if (ttlSeconds > maxLeaseTtlSeconds) throw new StoreError('lease-ttl-too-large');
     if (this.#states.has(id)) throw new StoreError('lease-exists');
     const state = newState(id, ttlSeconds, 0);
     this.#states.set(id, state);
     if (this.#isPrimary) this.#setDeadline(state, this.#clock.monotonic() + ttlSeconds * 1000);
-    this.#buffer.put('lease', leaseRowKey(id), encodeLease(state));
+    this.#buffer.put('lease', encodeLeaseKey(id), encodeLease(state));
     return { id, ttlSeconds, grantedTtlSeconds: ttlSeconds };
   }
 
@@ -97,15 +97,15 @@ export class Leases implements LeaseAttachments {
     const state = this.#states.get(id);
     if (!state) throw new StoreError('lease-not-found');
     this.#states.delete(id);
-    this.#buffer.remove('lease', leaseRowKey(id));
+    this.#buffer.remove('lease', encodeLeaseKey(id));
     return [...state.keys];
   }
 
   /** Removes all leases. The caller is responsible for their keys. */
-  *clear(spent: Spent, sliceBudget: number): Steps<void> {
+  *clear(meter: WorkMeter, sliceBudget: number): Incremental<void> {
     for (const id of this.#states.keys()) {
       this.revoke(id);
-      yield* spend(spent, revokeWork, sliceBudget);
+      yield* chargeWork(meter, revokeWork, sliceBudget);
     }
   }
 
@@ -115,7 +115,7 @@ export class Leases implements LeaseAttachments {
     // Earlier builds could propose a negative value, which could not be decoded after it is stored.
     state.remainingSeconds = remainingSeconds < 0 ? 1 : remainingSeconds;
     if (remainingSeconds === 0) state.isCheckpointing = false;
-    this.#buffer.put('lease', leaseRowKey(id), encodeLease(state));
+    this.#buffer.put('lease', encodeLeaseKey(id), encodeLease(state));
   }
 
   /**
@@ -172,7 +172,7 @@ export class Leases implements LeaseAttachments {
 
   /** Returns the lease's keys as sorted latin1 strings. */
   keysOf(id: bigint): readonly string[] {
-    return [...(this.#states.get(id)?.keys ?? [])].sort(compareText);
+    return [...(this.#states.get(id)?.keys ?? [])].sort(compareKeys);
   }
 
   /** Returns all leases, ordered by remaining TTL and then by ID. */
@@ -193,7 +193,7 @@ export class Leases implements LeaseAttachments {
     }
     this.#earliestDeadlineMs = earliest;
     found.sort((a, b) => a.deadlineMs - b.deadlineMs);
-    return found.slice(0, expiredMax).map(({ id }) => id);
+    return found.slice(0, maxExpired).map(({ id }) => id);
   }
 
   /** On the primary, returns the checkpoints that are due to be proposed. Each is returned once. */
@@ -201,14 +201,14 @@ export class Leases implements LeaseAttachments {
     if (!this.#isPrimary) return [];
     const due: LeaseCheckpoint[] = [];
     for (const state of this.#states.values()) {
-      if (due.length === checkpointsMax) break;
+      if (due.length === maxCheckpoints) break;
       if (state.checkpointAtMs > nowMs) continue;
       const leftMs = state.deadlineMs - nowMs;
       // An expired lease cannot be renewed and is about to be revoked.
       if (leftMs <= 0) continue;
-      const isWhole = leftMs >= state.ttlSeconds * 1000 - this.#checkpointMs / 2;
-      due.push({ id: state.id, remainingSeconds: isWhole ? 0 : Math.ceil(leftMs / 1000) });
-      if (!isWhole) state.isCheckpointing = true;
+      const isNearFullTtl = leftMs >= state.ttlSeconds * 1000 - this.#checkpointMs / 2;
+      due.push({ id: state.id, remainingSeconds: isNearFullTtl ? 0 : Math.ceil(leftMs / 1000) });
+      if (!isNearFullTtl) state.isCheckpointing = true;
       state.checkpointAtMs = this.#nextCheckpoint(nowMs, leftMs);
     }
     return due;

@@ -15,14 +15,14 @@ import type {
   WatchBatch,
   WatchQuery,
 } from '../kv.js';
-import { costOf } from './quota.js';
+import { quotaCost } from './quota.js';
 import type { Command, CommandResult, StateMachine } from './state-machine.js';
 import { checkTxn } from './mvcc/txn-validation.js';
 
 const expiryTickMs = 500;
 const maxTxnOps = 128;
 /** etcd's minimum TTL with its default election timeout of 1 s. */
-const leaseTtlSecondsMin = 2;
+const minLeaseTtlSeconds = 2;
 const member = 1n;
 
 export class LocalStore implements KeyValueStore {
@@ -63,7 +63,7 @@ export class LocalStore implements KeyValueStore {
 
   // eslint-disable-next-line @typescript-eslint/require-await -- as range
   async grantLease(ttlSeconds: number, id = 0n): Promise<GrantedLease> {
-    const ttl = Math.max(ttlSeconds, leaseTtlSecondsMin);
+    const ttl = Math.max(ttlSeconds, minLeaseTtlSeconds);
     const command = {
       type: 'lease-grant',
       id: id || this.#freeLeaseId(),
@@ -134,7 +134,7 @@ export class LocalStore implements KeyValueStore {
   }
 
   #checkQuota(command: Command): void {
-    const cost = costOf(command);
+    const cost = quotaCost(command);
     if (cost === 0) return;
     const { sizeBytes, quotaBytes, alarms } = this.machine.status();
     if (sizeBytes + cost < quotaBytes || alarms.includes('nospace')) return;

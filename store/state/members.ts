@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { StoreError } from '../errors.js';
 import type { Caller, MemberInfo } from '../member-api.js';
-import type { Tables, TableWrite } from '../backend/backend.js';
+import type { Backend, BackendWrite } from '../backend/backend.js';
 
 /** The cluster version reported to etcd's tools. */
 export const clusterVersion = '3.6.0';
@@ -41,13 +41,13 @@ export class Members {
   readonly #removed = new Set<bigint>();
   #clusterVersion: string | undefined;
 
-  constructor(tables: Pick<Tables, 'get' | 'scan'>) {
-    for (const { key, value } of tables.scan('members')) {
-      const member = decodeMember(idOf(key), value);
+  constructor(backend: Pick<Backend, 'get' | 'scan'>) {
+    for (const { key, value } of backend.scan('members')) {
+      const member = decodeMember(decodeMemberKey(key), value);
       this.#byId.set(member.id, member);
     }
-    for (const { key } of tables.scan('members_removed')) this.#removed.add(idOf(key));
-    const version = tables.get('cluster', versionKey);
+    for (const { key } of backend.scan('members_removed')) this.#removed.add(decodeMemberKey(key));
+    const version = backend.get('cluster', versionKey);
     this.#clusterVersion = version && Buffer.from(version).toString('utf8');
   }
 
@@ -74,24 +74,24 @@ export class Members {
    * Applies the addition, promotion or removal of `id`, as determined from the new membership
    * `ids`. `context` is the encoded member if it is new.
    */
-  changed(id: bigint, ids: MemberIds, told: Uint8Array): readonly TableWrite[] {
+  applyConfChange(id: bigint, ids: MemberIds, context: Uint8Array): readonly BackendWrite[] {
     const isLearner = ids.learners.includes(id);
     if (!isLearner && !ids.voters.includes(id)) return this.#remove(id);
-    const known = this.#byId.get(id) ?? decodeMember(id, told);
+    const known = this.#byId.get(id) ?? decodeMember(id, context);
     if (this.#byId.has(id) && known.isLearner === isLearner) return [];
     return this.#put({ ...known, isLearner });
   }
 
   /** @throws StoreError 'member-not-found' or 'peer-urls-exist'. */
-  run(command: MemberCommand): readonly TableWrite[] {
+  run(command: MemberCommand): readonly BackendWrite[] {
     const { id, peerUrls } = command;
     const member = this.#byId.get(id);
     if (command.type === 'member-publish') {
       if (!member && this.#byId.size > 0) throw new StoreError('member-not-found');
       const { name, clientUrls } = command;
       const known = member ?? { peerUrls, isLearner: false };
-      const told = { ...known, id, name, clientUrls };
-      const row = this.#put(clientUrls.length > 0 ? told : { ...told, isStarted: true });
+      const published = { ...known, id, name, clientUrls };
+      const row = this.#put(clientUrls.length > 0 ? published : { ...published, isStarted: true });
       return [...row, ...this.#setVersion()];
     }
     if (!member) throw new StoreError('member-not-found');
@@ -106,22 +106,22 @@ export class Members {
         throw new StoreError('peer-urls-exist');
   }
 
-  #put(member: MemberInfo): readonly TableWrite[] {
+  #put(member: MemberInfo): readonly BackendWrite[] {
     this.#byId.set(member.id, member);
-    return [memberRow(member)];
+    return [memberWrite(member)];
   }
 
-  #remove(id: bigint): readonly TableWrite[] {
+  #remove(id: bigint): readonly BackendWrite[] {
     this.#byId.delete(id);
     this.#removed.add(id);
-    const key = keyOf(id);
+    const key = encodeMemberKey(id);
     return [
       { table: 'members', key },
       { table: 'members_removed', key, value: Buffer.from('removed') },
     ];
   }
 
-  #setVersion(): readonly TableWrite[] {
+  #setVersion(): readonly BackendWrite[] {
     if (this.#clusterVersion === clusterVersion) return [];
     this.#clusterVersion = clusterVersion;
     return [{ table: 'cluster', key: versionKey, value: Buffer.from(clusterVersion) }];
@@ -139,8 +139,8 @@ export function hasStarted({ clientUrls, isStarted }: MemberInfo): boolean {
   return clientUrls.length > 0 || isStarted === true;
 }
 
-export function memberRow(member: MemberInfo): TableWrite {
-  return { table: 'members', key: keyOf(member.id), value: encodeMember(member) };
+export function memberWrite(member: MemberInfo): BackendWrite {
+  return { table: 'members', key: encodeMemberKey(member.id), value: encodeMember(member) };
 }
 
 /**
@@ -182,6 +182,7 @@ export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
   };
 }
 
-const keyOf = (id: bigint): Uint8Array => Buffer.from(id.toString(16));
+const encodeMemberKey = (id: bigint): Uint8Array => Buffer.from(id.toString(16));
 
-const idOf = (key: Uint8Array): bigint => BigInt(`0x${Buffer.from(key).toString('latin1')}`);
+const decodeMemberKey = (key: Uint8Array): bigint =>
+  BigInt(`0x${Buffer.from(key).toString('latin1')}`);

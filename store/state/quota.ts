@@ -8,7 +8,7 @@ const putOverheadBytes = 256;
 const leaseGrantBytes = 64;
 
 /** Returns the bytes that the command may add. A command that costs 0 is allowed under NOSPACE. */
-export function costOf(command: Command): number {
+export function quotaCost(command: Command): number {
   if (command.type === 'txn') return costOfTxn(command.txn);
   return command.type === 'lease-grant' ? leaseGrantBytes : 0;
 }
@@ -27,7 +27,7 @@ function costOfOps(ops: readonly Op[]): number {
 }
 
 /** As in etcd, these commands are allowed under any alarm. */
-const neverRefused: readonly Command['type'][] = [
+const alwaysAllowed: readonly Command['type'][] = [
   'alarm',
   'lease-checkpoint',
   'auth',
@@ -36,11 +36,11 @@ const neverRefused: readonly Command['type'][] = [
 ];
 
 /** Returns the error code if an active alarm rejects the command. */
-export function refusal(
+export function checkAlarms(
   command: Command,
   isActive: (alarm: AlarmType) => boolean,
 ): StoreErrorCode | undefined {
-  if (neverRefused.includes(command.type)) return undefined;
+  if (alwaysAllowed.includes(command.type)) return undefined;
   if (isActive('corrupt')) return 'corrupt';
-  return isActive('nospace') && costOf(command) > 0 ? 'no-space' : undefined;
+  return isActive('nospace') && quotaCost(command) > 0 ? 'no-space' : undefined;
 }

@@ -4,26 +4,26 @@
 // index, so after a crash the WAL replays exactly the missing entries.
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers';
-import type { AccessParts } from '../auth/permission-checks.js';
+import type { PermissionCheckDeps } from '../auth/permission-checks.js';
 import type { AuthStore } from '../auth/auth-store.js';
 import { StoreError } from '../errors.js';
 import type { AlarmType, WatchQuery } from '../kv.js';
 import { applyCommand } from './apply.js';
 import type { Command, CommandResult } from './command.js';
-import { hashTables } from './hash-backend.js';
+import { hashBackend } from './hash-backend.js';
 import type { Leases } from './leases.js';
 import type { Members } from './members.js';
-import { ReadTurns } from './mvcc/read-budget.js';
-import type { AlarmRow } from './codec.js';
-import { statusOf, type StateMachineStatus } from './status.js';
+import { ReadBudget } from './mvcc/read-budget.js';
+import type { AlarmMember } from './codec.js';
+import { collectStatus, type StateMachineStatus } from './status.js';
 import { loadState, getSliceBudget, type State, type StateOptions } from './state.js';
 import { StateReader } from './state-reader.js';
-import { finish, inTurns, type Steps } from './incremental.js';
-import { readStoredKeys, type StoredKeys } from './mvcc/index-restore.js';
-import { wholeRows, wholeView } from '../backend/chunked-commit.js';
-import type { Tables, TablesView, TableWrite } from '../backend/backend.js';
+import { runToCompletion, runInSlices, type Incremental } from './incremental.js';
+import { restoreIndex, type RestoredIndex } from './mvcc/index-restore.js';
+import { committedEntries, committedView } from '../backend/chunked-commit.js';
+import type { Backend, BackendView, BackendWrite } from '../backend/backend.js';
 import { WatchHub } from './watch/watch-hub.js';
-import { watcherLimitsDefault, type Watcher, type WatcherLimits } from './watch/watcher.js';
+import { defaultWatcherLimits, type Watcher, type WatcherLimits } from './watch/watcher.js';
 
 export type { Command, CommandResult } from './command.js';
 
@@ -33,7 +33,7 @@ export interface StateMachineOptions extends StateOptions {
   readonly watchers?: WatcherLimits & { readonly maxWatchers: number };
 }
 
-const watchersMaxDefault = 100_000;
+const defaultMaxWatchers = 100_000;
 
 export class StateMachine {
   readonly #options: StateMachineOptions;
@@ -43,30 +43,32 @@ export class StateMachine {
   #isClosed = false;
 
   /** Loads the state synchronously. Use it only for small backends. */
-  static open(tables: Tables, options: StateMachineOptions): StateMachine {
-    const stored = finish(readStoredKeys(wholeRows(tables), getSliceBudget(options)));
-    return new StateMachine(tables, options, stored);
+  static open(backend: Backend, options: StateMachineOptions): StateMachine {
+    const stored = runToCompletion(
+      restoreIndex(committedEntries(backend), getSliceBudget(options)),
+    );
+    return new StateMachine(backend, options, stored);
   }
 
   /**
    * Loads the state incrementally.
    * @throws StoreError 'stopped' if `options.signal` aborts first.
    */
-  static async load(tables: Tables, options: StateMachineOptions): Promise<StateMachine> {
+  static async load(backend: Backend, options: StateMachineOptions): Promise<StateMachine> {
     const { defer = setImmediate, signal } = options;
-    const steps = readStoredKeys(wholeRows(tables), getSliceBudget(options));
-    const stored = await inTurns(steps, defer, () => {
+    const steps = restoreIndex(committedEntries(backend), getSliceBudget(options));
+    const stored = await runInSlices(steps, defer, () => {
       if (signal?.aborted) throw new StoreError('stopped');
     });
-    return new StateMachine(tables, options, stored);
+    return new StateMachine(backend, options, stored);
   }
 
-  private constructor(tables: Tables, options: StateMachineOptions, stored: StoredKeys) {
+  private constructor(backend: Backend, options: StateMachineOptions, stored: RestoredIndex) {
     this.#options = options;
-    this.#state = loadState(tables, options, stored);
-    const turns = new ReadTurns(options.defer ?? setImmediate, getSliceBudget(options));
-    this.reader = new StateReader(() => this.#state, turns);
-    const limits = options.watchers ?? { ...watcherLimitsDefault, maxWatchers: watchersMaxDefault };
+    this.#state = loadState(backend, options, stored);
+    const readBudget = new ReadBudget(options.defer ?? setImmediate, getSliceBudget(options));
+    this.reader = new StateReader(() => this.#state, readBudget);
+    const limits = options.watchers ?? { ...defaultWatcherLimits, maxWatchers: defaultMaxWatchers };
     this.#hub = new WatchHub(this.#state, limits);
   }
 
@@ -86,7 +88,7 @@ export class StateMachine {
   }
 
   /** Used for permission checks, which must run in the same event-loop iteration as their read. */
-  get access(): AccessParts {
+  get access(): PermissionCheckDeps {
     return this.#state.access;
   }
 
@@ -115,9 +117,9 @@ export class StateMachine {
     index: number,
     term: number,
     commands: readonly Command[],
-    rows: readonly TableWrite[] = [],
+    rows: readonly BackendWrite[] = [],
   ): readonly CommandResult[] {
-    return finish(this.applySteps(index, term, commands, rows));
+    return runToCompletion(this.applySteps(index, term, commands, rows));
   }
 
   /**
@@ -128,18 +130,18 @@ export class StateMachine {
     index: number,
     term: number,
     commands: readonly Command[],
-    rows: readonly TableWrite[] = [],
-  ): Steps<readonly CommandResult[]> {
+    rows: readonly BackendWrite[] = [],
+  ): Incremental<readonly CommandResult[]> {
     assert(!this.#isClosed, 'apply after close');
     const { buffer } = this.#state;
     buffer.throwIfFailed();
     if (index <= this.appliedIndex) return [];
     buffer.begin();
     const results: CommandResult[] = [];
-    const spent = { work: 0 };
-    const parts = { state: this.#state, hub: this.#hub };
+    const meter = { work: 0 };
+    const deps = { state: this.#state, hub: this.#hub };
     for (const command of commands)
-      results.push(yield* applyCommand(parts, command, { index, spent }));
+      results.push(yield* applyCommand(deps, command, { index, meter }));
     for (const row of rows) buffer.write(row);
     buffer.mark({ index, term, revision: this.#state.keyspace.revision });
     return results;
@@ -152,7 +154,7 @@ export class StateMachine {
 
   /** The size of the backend file, including free pages. */
   get fileBytes(): number {
-    return this.#state.tables.fileBytes();
+    return this.#state.backend.fileBytes();
   }
 
   /** The size of the writes that are applied but not yet on disk. */
@@ -161,7 +163,7 @@ export class StateMachine {
   }
 
   bytesInUse(): number {
-    return this.#state.tables.bytesInUse();
+    return this.#state.backend.bytesInUse();
   }
 
   /**
@@ -169,14 +171,14 @@ export class StateMachine {
    */
   async defragment(): Promise<void> {
     await this.flush();
-    await this.#state.tables.defragment();
+    await this.#state.backend.defragment();
   }
 
   get compactRevision(): number {
     return this.#state.compaction.revision;
   }
 
-  get alarmRows(): readonly AlarmRow[] {
+  get alarmRows(): readonly AlarmMember[] {
     return this.#state.alarms.list();
   }
 
@@ -206,26 +208,30 @@ export class StateMachine {
   /** Computes etcd's Hash over all buckets of this member. */
   async hash(): Promise<number> {
     await this.flush();
-    return hashTables(this.#state.tables);
+    return hashBackend(this.#state.backend);
   }
 
   status(): StateMachineStatus {
-    return statusOf(this.#state, this.#options.quotaBytes, this.#hub.watcherCount);
+    return collectStatus(this.#state, this.#options.quotaBytes, this.#hub.watcherCount);
   }
 
   /** Returns a consistent view of the backend as of some log entry. Close it promptly. */
-  view(): TablesView {
-    return wholeView(this.#state.tables.view());
+  view(): BackendView {
+    return committedView(this.#state.backend.view());
   }
 
   /**
    * Builds the index that install() needs from a snapshot's backend, which must no longer change.
    */
-  readAhead(tables: Tables): Promise<StoredKeys> {
+  preloadIndex(backend: Backend): Promise<RestoredIndex> {
     const { defer = setImmediate } = this.#options;
-    return inTurns(readStoredKeys(wholeRows(tables), getSliceBudget(this.#options)), defer, () => {
-      if (this.#isClosed) throw new StoreError('stopped');
-    });
+    return runInSlices(
+      restoreIndex(committedEntries(backend), getSliceBudget(this.#options)),
+      defer,
+      () => {
+        if (this.#isClosed) throw new StoreError('stopped');
+      },
+    );
   }
 
   /**
@@ -233,16 +239,16 @@ export class StateMachine {
    * from it. Resolves when the old backend is closed, after its views and reads end.
    * @param stored the result of preloadIndex() for the same backend.
    */
-  install(tables: Tables, stored: StoredKeys): Promise<void> {
+  install(backend: Backend, stored: RestoredIndex): Promise<void> {
     assert(!this.#isClosed, 'install after close');
     const old = this.#state;
     old.compaction.stop();
     old.buffer.abandon();
-    const state = loadState(tables, this.#options, stored);
+    const state = loadState(backend, this.#options, stored);
     assert(state.buffer.applied.index > old.buffer.applied.index, 'the state never goes back');
     this.#state = state;
     this.#hub.install(state);
-    return Promise.all([old.buffer.idle(), old.reads.idle()]).then(() => old.tables.close());
+    return Promise.all([old.buffer.idle(), old.reads.idle()]).then(() => old.backend.close());
   }
 
   /** Ends all watches with 'stopped', flushes pending writes and closes the backend. */
@@ -257,7 +263,7 @@ export class StateMachine {
       await this.#state.reads.idle();
       await this.#state.buffer.close();
     } finally {
-      await this.#state.tables.close();
+      await this.#state.backend.close();
     }
   }
 }

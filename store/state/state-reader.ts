@@ -2,29 +2,29 @@
 // finish synchronously. Long ones run in slices under a shared ReadBudget while entries continue to
 // be applied.
 import type { KeyValue, RangeQuery, RangeResult, Txn, TxnResult } from '../kv.js';
-import { txnContextOf } from './apply.js';
-import { hashFlushed, type KeyHash } from './mvcc/hash-kv.js';
+import { createTxnContext } from './apply.js';
+import { computeHashKv, type KeyHash } from './mvcc/hash-kv.js';
 import {
   checkRevision,
   rangeSteps,
   runRange,
   type RangeSummary,
-  type TakeKeyValues,
+  type KeyValuesCallback,
 } from './mvcc/range.js';
-import type { ReadTurns } from './mvcc/read-budget.js';
+import type { ReadBudget } from './mvcc/read-budget.js';
 import type { State } from './state.js';
-import { inTurns, type Spent, type Steps } from './incremental.js';
+import { runInSlices, type WorkMeter, type Incremental } from './incremental.js';
 import { checkRangeQuery } from './mvcc/txn-validation.js';
 import { txnSteps } from './mvcc/txn.js';
 
 export class StateReader {
   readonly #state: () => State;
-  readonly #turns: ReadTurns;
+  readonly #budget: ReadBudget;
 
   /** @param state a getter, because installing a snapshot replaces the state. */
-  constructor(state: () => State, turns: ReadTurns) {
+  constructor(state: () => State, budget: ReadBudget) {
     this.#state = state;
-    this.#turns = turns;
+    this.#budget = budget;
   }
 
   /** Reads the locally applied state synchronously. Use it only for small ranges. */
@@ -37,16 +37,16 @@ export class StateReader {
    * Reads a range of any size, starting synchronously at the current revision. `onKvs` receives the
    * key-values as they are read, and may throw to abort the read.
    */
-  async rangeTo(query: RangeQuery, take: TakeKeyValues): Promise<RangeSummary> {
+  async rangeTo(query: RangeQuery, onKvs: KeyValuesCallback): Promise<RangeSummary> {
     this.#checkRange(query);
-    const spent = { work: 0 };
-    const steps = rangeSteps(this.#state().keyspace, query, this.#revision, take, spent);
-    return this.#read(steps, query.revision, spent);
+    const meter = { work: 0 };
+    const steps = rangeSteps(this.#state().keyspace, query, this.#revision, onKvs, meter);
+    return this.#read(steps, query.revision, meter);
   }
 
   /** Undefined if a long read may start now, or else a promise that resolves when it may. */
-  get readingTurn(): Promise<void> | undefined {
-    return this.#turns.next();
+  get whenBudgetAvailable(): Promise<void> | undefined {
+    return this.#budget.whenAvailable();
   }
 
   /**
@@ -54,23 +54,23 @@ export class StateReader {
    * read, and may throw to abort it.
    * @throws StoreError
    */
-  async readTxn(txn: Txn, tell?: TakeKeyValues): Promise<TxnResult> {
+  async readTxn(txn: Txn, onKvs?: KeyValuesCallback): Promise<TxnResult> {
     this.#state().reads.check();
     const revision = this.#revision;
     const oldest = [...txn.success, ...txn.failure].map((op) =>
       op.type === 'range' && op.revision ? op.revision : revision,
     );
-    const keeps = (kvs: readonly KeyValue[]): boolean => {
-      tell?.(kvs);
+    const shouldRetain = (kvs: readonly KeyValue[]): boolean => {
+      onKvs?.(kvs);
       return true;
     };
-    const spent = { work: 0 };
+    const meter = { work: 0 };
     const steps = txnSteps(
-      txnContextOf(this.#state(), () => revision, keeps),
+      createTxnContext(this.#state(), () => revision, shouldRetain),
       txn,
-      spent,
+      meter,
     );
-    return this.#read(steps, Math.min(...oldest, revision), spent);
+    return this.#read(steps, Math.min(...oldest, revision), meter);
   }
 
   #checkRange(query: RangeQuery): void {
@@ -79,16 +79,20 @@ export class StateReader {
     checkRevision(query.revision, this.#revision, this.#state().compaction.revision);
   }
 
-  async #read<T>(steps: Steps<T>, revision: number | undefined, spent: Spent): Promise<T> {
-    const first = this.#begin(steps, spent);
+  async #read<T>(
+    steps: Incremental<T>,
+    revision: number | undefined,
+    meter: WorkMeter,
+  ): Promise<T> {
+    const first = this.#begin(steps, meter);
     if (first.done) return first.value;
     const { reads } = this.#state();
     const end = reads.begin(revision || this.#revision);
     try {
-      const { defer } = this.#turns;
+      const { defer } = this.#budget;
       await new Promise<void>(defer);
       reads.check();
-      return await inTurns(steps, defer, () => {
+      return await runInSlices(steps, defer, () => {
         reads.check();
       });
     } finally {
@@ -96,15 +100,15 @@ export class StateReader {
     }
   }
 
-  #begin<T>(steps: Steps<T>, spent: Spent): IteratorResult<undefined, T> {
+  #begin<T>(steps: Incremental<T>, meter: WorkMeter): IteratorResult<undefined, T> {
     // Charge a full slice unless the read completes, including when the callback throws.
     let work = this.#state().keyspace.sliceBudget;
     try {
       const first = steps.next();
-      if (first.done) ({ work } = spent);
+      if (first.done) ({ work } = meter);
       return first;
     } finally {
-      this.#turns.use(work);
+      this.#budget.charge(work);
     }
   }
 
@@ -115,14 +119,14 @@ export class StateReader {
   async hashKv(revision = 0): Promise<KeyHash> {
     for (;;) {
       const state = this.#state();
-      const kept = revision > 0 ? await state.compaction.hashAt(revision) : undefined;
-      if (kept) return kept;
+      const cached = revision > 0 ? await state.compaction.hashAt(revision) : undefined;
+      if (cached) return cached;
       checkRevision(revision, this.#revision, state.compaction.revision);
       const at = revision > 0 ? revision : this.#revision;
       // Installing a snapshot also invalidates the hash.
       const compactRevision = (): number =>
         this.#state() === state ? state.compaction.revision : NaN;
-      const hash = await hashFlushed(state, at, compactRevision);
+      const hash = await computeHashKv(state, at, compactRevision);
       if (hash) return hash;
     }
   }

@@ -1,28 +1,28 @@
 // The in-memory state built from one backend, at startup and again whenever a snapshot replaces it.
 // The key index is loaded beforehand by mvcc/index-restore.ts.
-import type { AccessParts } from '../auth/permission-checks.js';
+import type { PermissionCheckDeps } from '../auth/permission-checks.js';
 import { AuthStore } from '../auth/auth-store.js';
-import { SimpleTokens, simpleTokenTtlMsDefault } from '../auth/simple-tokens.js';
+import { SimpleTokens, defaultSimpleTokenTtlMs } from '../auth/simple-tokens.js';
 import type { Clock } from '../../runtime/clock.js';
 import { Alarms } from './alarms.js';
 import {
   Compaction,
-  compactionPaceDefault,
+  defaultCompactionPace,
   readCompactionMarks,
   type CompactionPace,
 } from './mvcc/compaction.js';
-import { hashFlushed } from './mvcc/hash-kv.js';
+import { computeHashKv } from './mvcc/hash-kv.js';
 import { Keyspace } from './mvcc/keyspace.js';
-import { leaseCheckpointMsDefault, Leases } from './leases.js';
+import { defaultLeaseCheckpointMs, Leases } from './leases.js';
 import { Members } from './members.js';
-import { recentLimitsDefault, type RecentLimits } from './mvcc/recent-revisions.js';
-import { RunningReads } from './mvcc/active-reads.js';
+import { defaultRecentLimits, type RecentLimits } from './mvcc/recent-revisions.js';
+import { ActiveReads } from './mvcc/active-reads.js';
 import { defaultSliceBudget, type Defer } from './incremental.js';
-import type { StoredKeys } from './mvcc/index-restore.js';
+import type { RestoredIndex } from './mvcc/index-restore.js';
 import { readCounter } from '../backend/counter.js';
-import type { Tables, TablesView } from '../backend/backend.js';
+import type { Backend, BackendView } from '../backend/backend.js';
 import {
-  flushLimitsDefault,
+  defaultFlushLimits,
   indexKey,
   termKey,
   WriteBuffer,
@@ -51,25 +51,25 @@ export interface StateOptions {
 }
 
 export interface State {
-  readonly tables: Tables;
+  readonly backend: Backend;
   readonly buffer: WriteBuffer;
   readonly keyspace: Keyspace;
-  readonly reads: RunningReads;
+  readonly reads: ActiveReads;
   readonly leases: Leases;
   readonly alarms: Alarms;
   readonly members: Members;
   readonly auth: AuthStore;
-  readonly access: AccessParts;
+  readonly access: PermissionCheckDeps;
   readonly compaction: Compaction;
 }
 
 /** @param stored the result of restoreIndex() for the same backend. */
-export function loadState(tables: Tables, options: StateOptions, stored: StoredKeys): State {
+export function loadState(backend: Backend, options: StateOptions, stored: RestoredIndex): State {
   const { clock } = options;
-  const marks = readCompactionMarks(tables);
+  const marks = readCompactionMarks(backend);
   const revision = Math.max(stored.revision, marks.scheduled, marks.finished);
-  const buffer = new WriteBuffer(tables, clock, options.flush ?? flushLimitsDefault, {
-    mark: { ...readApplied(tables), revision },
+  const buffer = new WriteBuffer(backend, clock, options.flush ?? defaultFlushLimits, {
+    mark: { ...readApplied(backend), revision },
     onCommit: (mark, seconds) => {
       keyspace.recent.trim(mark.revision);
       options.onCommit?.(seconds);
@@ -79,24 +79,24 @@ export function loadState(tables: Tables, options: StateOptions, stored: StoredK
     stored.leases,
     buffer,
     clock,
-    options.leaseCheckpointMs ?? leaseCheckpointMsDefault,
+    options.leaseCheckpointMs ?? defaultLeaseCheckpointMs,
   );
   const keyspace = new Keyspace(
-    { tables, buffer, leases },
+    { backend, buffer, leases },
     { ...stored, revision },
-    { recent: options.recent ?? recentLimitsDefault, sliceBudget: getSliceBudget(options) },
+    { recent: options.recent ?? defaultRecentLimits, sliceBudget: getSliceBudget(options) },
   );
-  const reads = new RunningReads();
-  const tokens = new SimpleTokens(clock, options.tokenTtlMs ?? simpleTokenTtlMsDefault);
-  const auth = new AuthStore(tables, buffer, tokens);
+  const reads = new ActiveReads();
+  const tokens = new SimpleTokens(clock, options.tokenTtlMs ?? defaultSimpleTokenTtlMs);
+  const auth = new AuthStore(backend, buffer, tokens);
   return {
-    tables,
+    backend,
     buffer,
     keyspace,
     reads,
     leases,
-    alarms: new Alarms(tables, buffer),
-    members: new Members(tables),
+    alarms: new Alarms(backend, buffer),
+    members: new Members(backend),
     auth,
     access: { auth, keysOfLease: (id) => leases.keysOf(id) },
     compaction: new Compaction(
@@ -106,11 +106,11 @@ export function loadState(tables: Tables, options: StateOptions, stored: StoredK
         clock,
         reads,
         hash: (revision, compactRevision) =>
-          hashFlushed({ tables, buffer, keyspace, reads }, revision, compactRevision),
+          computeHashKv({ backend, buffer, keyspace, reads }, revision, compactRevision),
       },
       {
         marks,
-        pace: options.compaction ?? compactionPaceDefault,
+        pace: options.compaction ?? defaultCompactionPace,
       },
     ),
   };
@@ -120,9 +120,9 @@ export const getSliceBudget = ({ sliceBudget }: StateOptions): number =>
   sliceBudget ?? defaultSliceBudget;
 
 /** Returns the index and term of the last log entry in the backend, or zeros if there is none. */
-export function readApplied(tables: Pick<TablesView, 'get'>): { index: number; term: number } {
+export function readApplied(backend: Pick<BackendView, 'get'>): { index: number; term: number } {
   const read = (key: Uint8Array): number => {
-    const row = tables.get('meta', key);
+    const row = backend.get('meta', key);
     return row === undefined ? 0 : readCounter(row);
   };
   return { index: read(indexKey), term: read(termKey) };

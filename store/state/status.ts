@@ -1,10 +1,10 @@
 // Statistics of a state machine, for status responses and metrics.
 import type { StoreStatus } from '../kv.js';
-import type { AlarmRow } from './codec.js';
+import type { AlarmMember } from './codec.js';
 import type { State } from './state.js';
 
 export interface StateMachineStatus extends Omit<StoreStatus, 'hasLeader' | 'isLeader'> {
-  readonly alarmRows: readonly AlarmRow[];
+  readonly alarmRows: readonly AlarmMember[];
   /** The size of the backend file, including free pages. `sizeBytes` is the part in use. */
   readonly fileBytes: number;
   readonly keys: number;
@@ -18,8 +18,12 @@ export interface StateMachineStatus extends Omit<StoreStatus, 'hasLeader' | 'isL
 }
 
 /** @param quotaBytes only reported here; the proposer enforces it. */
-export function statusOf(state: State, quotaBytes: number, watchers: number): StateMachineStatus {
-  const { keyspace, tables, compaction, buffer, leases } = state;
+export function collectStatus(
+  state: State,
+  quotaBytes: number,
+  watchers: number,
+): StateMachineStatus {
+  const { keyspace, backend, compaction, buffer, leases } = state;
   const alarmRows = state.alarms.list();
   return {
     revision: keyspace.revision,
@@ -28,7 +32,7 @@ export function statusOf(state: State, quotaBytes: number, watchers: number): St
     quotaBytes,
     alarms: [...new Set(alarmRows.map(({ alarm }) => alarm))],
     alarmRows,
-    fileBytes: tables.fileBytes(),
+    fileBytes: backend.fileBytes(),
     keys: keyspace.index.liveCount,
     puts: keyspace.puts,
     deletes: keyspace.deletes,

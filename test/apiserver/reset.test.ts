@@ -14,20 +14,20 @@ import { freePorts } from '../support/free-ports.js';
 import {
   configMap,
   credentialsOf,
-  definition,
+  testCrd,
   group,
   namespaces,
   start,
   widgets,
 } from '../support/cluster-in-process.js';
 
-async function gone(client: LocalClient, ref: ObjectLike): Promise<void> {
-  const isThere = async (): Promise<boolean> =>
+async function waitForDeletion(client: LocalClient, ref: ObjectLike): Promise<void> {
+  const exists = async (): Promise<boolean> =>
     client.get(ref).then(
       () => true,
       () => false,
     );
-  while (await isThere()) await new Promise((resolve) => setImmediate(resolve));
+  while (await exists()) await new Promise((resolve) => setImmediate(resolve));
 }
 
 describe('reset', () => {
@@ -37,7 +37,7 @@ describe('reset', () => {
     const before = await admin.list(namespaces);
     await admin.create({ ...namespaces, metadata: { name: 'later' } });
     await admin.delete(configMap('settings'));
-    await admin.create(definition('gadgets', 'Gadget'));
+    await admin.create(testCrd('gadgets', 'Gadget'));
     await cluster.reset();
     const after = await admin.list(namespaces);
     expect(after.items.map(({ metadata }) => metadata.name)).toEqual(
@@ -67,7 +67,7 @@ describe('reset', () => {
     const other = { ...namespaces, metadata: { name: 'other' } };
     await admin.create(other);
     await admin.delete(other);
-    await gone(admin, other);
+    await waitForDeletion(admin, other);
     const fieldSelector = 'metadata.name!=kube-root-ca.crt';
     const inside = { apiVersion: 'v1', kind: 'ConfigMap', namespace: name };
     const configMaps = await admin.list(inside, { fieldSelector });
@@ -114,7 +114,7 @@ describe('reset', () => {
     await cluster.reset();
     await admin.create(owned('next'));
     await admin.delete(owner, { propagationPolicy: 'Foreground' });
-    await gone(admin, owner);
+    await waitForDeletion(admin, owner);
     await expect(admin.get(owned('next'))).rejects.toMatchObject({ code: 404 });
   });
 
@@ -131,15 +131,15 @@ describe('reset', () => {
 
   it('is rejected once stop is called, even while a request is in flight', async () => {
     const cluster = await start();
-    const atWork = request(`${cluster.url}/api/v1/namespaces`, {
+    const inFlight = request(`${cluster.url}/api/v1/namespaces`, {
       ...credentialsOf(cluster.kubeconfig),
       method: 'POST',
       headers: { Expect: '100-continue', 'Content-Length': 2 },
       rejectUnauthorized: false,
     });
-    atWork.flushHeaders();
-    await once(atWork, 'continue');
-    atWork.on('error', () => undefined);
+    inFlight.flushHeaders();
+    await once(inFlight, 'continue');
+    inFlight.on('error', () => undefined);
     const stopped = cluster.stop();
     await expect(cluster.reset()).rejects.toThrow('the cluster is stopped');
     await stopped;
@@ -151,9 +151,9 @@ describe('reset', () => {
     const cluster = await start({ listenClientUrls: [url] });
     const alarm = { action: 'ACTIVATE', alarm: 'CORRUPT', memberID: '1' };
     await fetch(`${url}/v3/maintenance/alarm`, { method: 'POST', body: JSON.stringify(alarm) });
-    const refused = await cluster.reset().catch((error: unknown) => error);
-    expect(refused).toBeInstanceOf(ClusterError);
-    expect(String(refused)).toContain('the cluster was not reset: etcdserver: corrupt cluster');
+    const resetError = await cluster.reset().catch((error: unknown) => error);
+    expect(resetError).toBeInstanceOf(ClusterError);
+    expect(String(resetError)).toContain('the cluster was not reset: etcdserver: corrupt cluster');
   });
 
   it('sends the resulting events to open watches and keeps them open', async () => {
@@ -168,19 +168,19 @@ describe('reset', () => {
     await admin.create(configMap('made'));
     const { metadata } = await admin.list(configMaps);
     const watch = admin.watch(configMaps, metadata)[Symbol.asyncIterator]();
-    const told: string[] = [];
+    const events: string[] = [];
     const next = async (): Promise<void> => {
       const { type, object } = (
         (await watch.next()) as IteratorYieldResult<WatchEvent<KubeObject>>
       ) // Safe because the watch stays open.
       .value;
-      told.push(`${type} ${object.metadata.name}`);
+      events.push(`${type} ${object.metadata.name}`);
     };
     const first = next();
     await cluster.reset();
     await first;
     for (let count = 1; count < 5; count++) await next();
-    expect(told.sort()).toEqual([
+    expect(events.sort()).toEqual([
       'ADDED deleted',
       'ADDED replaced',
       'DELETED made',
@@ -189,7 +189,7 @@ describe('reset', () => {
     ]);
     await admin.create(configMap('later'));
     await next();
-    expect(told.at(-1)).toBe('ADDED later');
+    expect(events.at(-1)).toBe('ADDED later');
   });
 
   it('keeps an existing informer connected and up to date', async () => {
@@ -202,20 +202,20 @@ describe('reset', () => {
     );
     const connected = jest.fn();
     informer.on('connect', connected);
-    const heard = (verb: 'add' | 'delete'): Promise<void> =>
+    const waitForEvent = (verb: 'add' | 'delete'): Promise<void> =>
       new Promise((resolve) => {
-        const hear = (): void => {
-          informer.off(verb, hear);
+        const listener = (): void => {
+          informer.off(verb, listener);
           resolve();
         };
-        informer.on(verb, hear);
+        informer.on(verb, listener);
       });
     await informer.start();
     for (let test = 0; test < 5; test++) {
-      const added = heard('add');
+      const added = waitForEvent('add');
       await cluster.client().create(configMap('made'));
       await added;
-      const deleted = heard('delete');
+      const deleted = waitForEvent('delete');
       await cluster.reset();
       await deleted;
     }

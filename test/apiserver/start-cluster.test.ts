@@ -20,16 +20,16 @@ import {
   widgets,
 } from '../support/cluster-in-process.js';
 
-let folder = '';
+let tempDir = '';
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-door-'));
-  await mkdir(join(folder, 'crd', 'bases'), { recursive: true });
-  await writeFile(join(folder, 'crd', 'bases', 'widgets.yaml'), JSON.stringify(widgets));
-  await writeFile(join(folder, 'crd', 'kustomization.yaml'), 'resources: [bases/widgets.yaml]\n');
-  await writeFile(join(folder, 'crd', 'patch.yaml'), '- { op: add, path: /spec/x, value: 1 }\n');
-  await writeFile(join(folder, 'objects.yaml'), objects);
+  tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-door-'));
+  await mkdir(join(tempDir, 'crd', 'bases'), { recursive: true });
+  await writeFile(join(tempDir, 'crd', 'bases', 'widgets.yaml'), JSON.stringify(widgets));
+  await writeFile(join(tempDir, 'crd', 'kustomization.yaml'), 'resources: [bases/widgets.yaml]\n');
+  await writeFile(join(tempDir, 'crd', 'patch.yaml'), '- { op: add, path: /spec/x, value: 1 }\n');
+  await writeFile(join(tempDir, 'objects.yaml'), objects);
 });
-afterAll(() => rm(folder, { recursive: true }));
+afterAll(() => rm(tempDir, { recursive: true }));
 
 const codeOf = (url: string, credentials: RequestOptions): Promise<number | undefined> =>
   new Promise((resolve, reject) => {
@@ -43,8 +43,8 @@ const codeOf = (url: string, credentials: RequestOptions): Promise<number | unde
 describe('startCluster', () => {
   it('loads CRDs and objects, including status, from files, directories and values', async () => {
     const cluster = await start({
-      crds: join(folder, 'crd'),
-      objects: [`${folder}/obj*.yaml`, configMap('settings')],
+      crds: join(tempDir, 'crd'),
+      objects: [`${tempDir}/obj*.yaml`, configMap('settings')],
     });
     const ref = { apiVersion: `${group}/v1`, kind: 'Widget', namespace: 'team', name: 'small' };
     expect(await cluster.client().get(ref)).toMatchObject({ status: { phase: 'Done' } });
@@ -84,8 +84,8 @@ describe('startCluster', () => {
   it('adds the groups that a user name implies', async () => {
     const cluster = await start();
     const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
-    const account = cluster.client('system:serviceaccount:team:builder');
-    expect(await account.create(review)).toMatchObject({
+    const serviceAccount = cluster.client('system:serviceaccount:team:builder');
+    expect(await serviceAccount.create(review)).toMatchObject({
       status: {
         userInfo: {
           groups: ['system:serviceaccounts', 'system:serviceaccounts:team', 'system:authenticated'],
@@ -98,8 +98,8 @@ describe('startCluster', () => {
     const { subject } = new X509Certificate(cert);
     expect(subject).toContain('O=system:serviceaccounts\n');
     expect(subject).toContain('O=system:serviceaccounts:team\n');
-    const nobody = cluster.client('system:anonymous');
-    await expect(nobody.list(namespaces)).rejects.toMatchObject({ code: 403 });
+    const anonymous = cluster.client('system:anonymous');
+    await expect(anonymous.list(namespaces)).rejects.toMatchObject({ code: 403 });
   });
 
   it('shares neither objects nor users with another cluster', async () => {
@@ -114,17 +114,17 @@ describe('startCluster', () => {
   it('accepts client certificates even if its clock or Date.now is faked', async () => {
     const inFortyYears = systemClock.now() + 40 * 365 * 24 * 3_600_000;
     const groups = ['system:masters'];
-    const lets = async (cluster: Cluster): Promise<unknown> => {
+    const getStatusCodes = async (cluster: Cluster): Promise<unknown> => {
       const users = [cluster.kubeconfig, await cluster.addUser({ name: 'bob', groups })];
       const codes = users.map((text) => codeOf(`${cluster.url}/api/v1/nodes`, credentialsOf(text)));
       return Promise.all(codes);
     };
     const clock = { ...systemClock, now: () => inFortyYears };
-    expect(await lets(await start({ clock }))).toEqual([200, 200]);
+    expect(await getStatusCodes(await start({ clock }))).toEqual([200, 200]);
     // As the fake timers of test frameworks do.
     const replaced = jest.spyOn(Date, 'now').mockReturnValue(inFortyYears);
     try {
-      expect(await lets(await start())).toEqual([200, 200]);
+      expect(await getStatusCodes(await start())).toEqual([200, 200]);
     } finally {
       replaced.mockRestore();
     }

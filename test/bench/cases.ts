@@ -3,7 +3,7 @@
 import { podOf, type Loader, type LoadResult } from './loader.js';
 import type { BenchServer } from './server.js';
 
-export interface Figure {
+export interface Measurement {
   readonly name: string;
   readonly value: string;
   readonly target: string;
@@ -22,11 +22,11 @@ const microseconds = (seconds: number): string => `${Math.round(seconds * 1e6)} 
 const mb = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 
 /** Measures create throughput as the median of several bursts. */
-export async function creates(server: BenchServer, mode: string, bursts = 5): Promise<Figure> {
-  let made = 0;
+export async function creates(server: BenchServer, mode: string, bursts = 5): Promise<Measurement> {
+  let created = 0;
   const burst = (count: number): Promise<LoadResult> => {
-    const from = made;
-    made += count;
+    const from = created;
+    created += count;
     return server.loader.run(64, count, (i) =>
       server.loader.send('POST', pods, podOf(`${mode}-${from + i}`)),
     );
@@ -35,10 +35,10 @@ export async function creates(server: BenchServer, mode: string, bursts = 5): Pr
   const results: LoadResult[] = [];
   for (let i = 0; i < bursts; i++) results.push(await burst(2000));
   const middle = median(results.map((result) => result.perSecond));
-  const shown = results.find((result) => result.perSecond === middle);
+  const medianResult = results.find((result) => result.perSecond === middle);
   return {
     name: `creates of a 2 KB Pod, ${mode}, 64 connections`,
-    value: shown ? rate(shown) : '-',
+    value: medianResult ? rate(medianResult) : '-',
     target: mode === 'durable' ? '>= 3,000/s' : '',
   };
 }
@@ -46,22 +46,22 @@ export async function creates(server: BenchServer, mode: string, bursts = 5): Pr
 /**
  * Measures a bare node:https server that echoes a 2 KB Pod, as a baseline for the other results.
  */
-export async function yardstick(loader: Loader): Promise<Figure> {
+export async function measureBaseline(loader: Loader): Promise<Measurement> {
   const body = podOf('yardstick');
   const results: LoadResult[] = [];
   for (let i = 0; i < 5; i++) {
     results.push(await loader.run(64, 5000, () => loader.send('POST', '/', body)));
   }
   const middle = median(results.map((result) => result.perSecond));
-  const shown = results.find((result) => result.perSecond === middle);
+  const medianResult = results.find((result) => result.perSecond === middle);
   return {
     name: 'yardstick: bare node:https, 2 KB echoed, 64 connections',
-    value: shown ? rate(shown) : '-',
+    value: medianResult ? rate(medianResult) : '-',
     target: '',
   };
 }
 
-export async function gets(server: BenchServer): Promise<Figure[]> {
+export async function gets(server: BenchServer): Promise<Measurement[]> {
   const perRun = 10_000;
   const one = (at: number): ReturnType<BenchServer['loader']['send']> =>
     server.loader.send('GET', `${pods}/in-memory-${at % 5000}`);
@@ -73,9 +73,13 @@ export async function gets(server: BenchServer): Promise<Figure[]> {
   }
   const each = (server.cpuSeconds() - cpu) / (results.length * perRun);
   const middle = median(results.map((result) => result.perSecond));
-  const shown = results.find((result) => result.perSecond === middle);
+  const medianResult = results.find((result) => result.perSecond === middle);
   return [
-    { name: 'gets, 64 connections', value: shown ? rate(shown) : '-', target: '>= 10,000/s' },
+    {
+      name: 'gets, 64 connections',
+      value: medianResult ? rate(medianResult) : '-',
+      target: '>= 10,000/s',
+    },
     { name: "one get: server's CPU time", value: microseconds(each), target: '<= 100 us' },
   ];
 }
@@ -83,7 +87,7 @@ export async function gets(server: BenchServer): Promise<Figure[]> {
 /**
  * Measures the server CPU time of a list in JSON, Table and protobuf form, and its client latency.
  */
-export async function lists(server: BenchServer): Promise<Figure[]> {
+export async function lists(server: BenchServer): Promise<Measurement[]> {
   const { body } = await server.loader.send('GET', pods);
   // Safe because the response is a PodList.
   const { items } = JSON.parse(body.toString()) as { items: unknown[] };
@@ -131,7 +135,7 @@ export async function fanOut(
   server: BenchServer,
   over: 'connections' | 'one connection' = 'connections',
   watchers = 1000,
-): Promise<Figure> {
+): Promise<Measurement> {
   const newline = 10;
   const isShared = over === 'one connection';
   let delivered = 0;
@@ -182,11 +186,11 @@ export async function fanOut(
 }
 
 /** Compares the median create latency at 1,000 stored objects with that at `top` objects. */
-export async function growth(server: BenchServer, top: number): Promise<Figure> {
-  let made = 0;
+export async function growth(server: BenchServer, top: number): Promise<Measurement> {
+  let created = 0;
   const fill = (count: number): Promise<LoadResult> => {
-    const from = made;
-    made += count;
+    const from = created;
+    created += count;
     return server.loader.run(64, count, (i) =>
       server.loader.send('POST', '/api/v1/namespaces/kube-public/pods', podOf(`grow-${from + i}`)),
     );
@@ -198,7 +202,7 @@ export async function growth(server: BenchServer, top: number): Promise<Figure> 
   };
   await fill(1000);
   const first = await sample();
-  while (made < top) await fill(Math.min(5000, top - made));
+  while (created < top) await fill(Math.min(5000, top - created));
   const last = await sample();
   return {
     name: `create, p50 at 64 connections: ${top} objects against 1,000`,

@@ -12,7 +12,7 @@ interface KubeconfigFile {
   }[];
 }
 
-export interface Answer {
+export interface LoaderResponse {
   readonly status: number;
   readonly body: Buffer;
 }
@@ -51,8 +51,8 @@ export class Loader {
     path: string,
     body?: string | Buffer,
     accept = 'application/json',
-    others: Readonly<Record<string, string>> = {},
-  ): Promise<Answer> {
+    extraHeaders: Readonly<Record<string, string>> = {},
+  ): Promise<LoaderResponse> {
     return new Promise((resolve, reject) => {
       const request = https.request(
         {
@@ -63,7 +63,7 @@ export class Loader {
           path,
           headers: {
             accept,
-            ...others,
+            ...extraHeaders,
             ...(body === undefined
               ? {}
               : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }),
@@ -122,7 +122,7 @@ export class Loader {
   async run(
     connections: number,
     count: number,
-    request: (i: number) => Promise<Answer>,
+    request: (i: number) => Promise<LoaderResponse>,
   ): Promise<LoadResult> {
     const times: number[] = [];
     let next = 0;

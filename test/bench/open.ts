@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { child } from '../../apiserver/kinds/validation/field-accessors.js';
+import { getObject } from '../../apiserver/kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
 import { realCluster, writeSnapshot } from '../support/etcd-snapshot.js';
@@ -16,7 +16,10 @@ function* pods(): Generator<[string, Uint8Array]> {
   // A recorded ReplicaSet supplies the spec and managed fields of a realistic size.
   const lists = realCluster.lists() as Record<string, KubeObject[]>;
   const owner = lists['/apis/apps/v1/replicasets']![0]!;
-  const pod = { ...lists['/api/v1/pods']!.at(-1), spec: child(owner, 'spec', 'template', 'spec')! };
+  const pod = {
+    ...lists['/api/v1/pods']!.at(-1),
+    spec: getObject(owner, 'spec', 'template', 'spec')!,
+  };
   const metadata = { ...owner.metadata, name: 'pod-0000000', namespace: 'ns-000' };
   const template = Buffer.from(
     bodyOf(encodeObject({ ...pod, apiVersion: 'v1', kind: 'Pod', metadata })!),

@@ -1,8 +1,8 @@
 // Measures RBAC overhead: creates by a user with one of 2,000 RoleBindings, compared with the same
 // creates under AlwaysAllow.
-import type { Figure } from './cases.js';
-import { compared, post, type Create } from './rules.js';
-import { benchFolder, startBenchServer, type BenchServer } from './server.js';
+import type { Measurement } from './cases.js';
+import { compareCreateCost, post, type Create } from './rules.js';
+import { createBenchDir, startBenchServer, type BenchServer } from './server.js';
 
 const group = 'rbac.authorization.k8s.io';
 
@@ -24,18 +24,24 @@ const createsOn =
     return server.loader.send('POST', path, JSON.stringify(object), undefined, user);
   };
 
-export async function roleCost(): Promise<Figure> {
-  const folders = [benchFolder(), benchFolder()] as const;
-  const [asked, free] = await Promise.all([
-    startBenchServer(folders[0], 'in-memory'),
-    startBenchServer(folders[1], 'in-memory', ['--authorization-mode=AlwaysAllow']),
+export async function roleCost(): Promise<Measurement> {
+  const dirs = [createBenchDir(), createBenchDir()] as const;
+  const [rbac, alwaysAllow] = await Promise.all([
+    startBenchServer(dirs[0], 'in-memory'),
+    startBenchServer(dirs[1], 'in-memory', ['--authorization-mode=AlwaysAllow']),
   ]);
   try {
-    await Promise.all([asked, free].map(bindUsers));
+    await Promise.all([rbac, alwaysAllow].map(bindUsers));
     const name = 'a role among 2,000 bindings';
-    return await compared(free, name, createsOn(free), createsOn(asked), asked);
+    return await compareCreateCost(
+      alwaysAllow,
+      name,
+      createsOn(alwaysAllow),
+      createsOn(rbac),
+      rbac,
+    );
   } finally {
-    await Promise.all([asked, free].map((server) => server.stop()));
-    for (const folder of folders) folder.remove();
+    await Promise.all([rbac, alwaysAllow].map((server) => server.stop()));
+    for (const dir of dirs) dir.remove();
   }
 }

@@ -1,11 +1,11 @@
 // Measures the cost of CEL rules, webhooks and admission policies. Creates with and without them
 // alternate on one server, so that both run under the same conditions.
 import { startWebhook } from '../support/webhook-server.js';
-import { median, type Figure } from './cases.js';
+import { median, type Measurement } from './cases.js';
 import type { BenchServer } from './server.js';
 
 const group = 'bench.example';
-const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const crdPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const admission = '/apis/admissionregistration.k8s.io/v1';
 
 const widgetSpec = {
@@ -28,7 +28,7 @@ const specRules = [
   'self.ports.map(p, p.port).isSorted()',
 ].map((rule) => ({ rule }));
 
-const definitionOf = (plural: string, kind: string, spec: object): object => ({
+const buildCrd = (plural: string, kind: string, spec: object): object => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: `${plural}.${group}` },
@@ -68,7 +68,7 @@ export async function post(server: BenchServer, path: string, object: object): P
 }
 
 /** Resolves once the CRD's resource is served. */
-async function served(server: BenchServer, plural: string): Promise<void> {
+async function waitUntilServed(server: BenchServer, plural: string): Promise<void> {
   for (;;) {
     const found = await server.loader
       .send('GET', `/apis/${group}/v1/namespaces/default/${plural}`)
@@ -89,25 +89,25 @@ interface Costs {
  * because later bursts see a larger store.
  * @param ruledServer The server that has the rule, if the rule applies to a whole server.
  */
-export async function compared(
+export async function compareCreateCost(
   server: BenchServer,
   name: string,
   plain: Create,
   ruled: Create,
   ruledServer = server,
-): Promise<Figure> {
+): Promise<Measurement> {
   const connections = 16;
   const perBurst = 1000;
   const rounds = 7;
-  let made = 0;
+  let created = 0;
   const burst = async (on: BenchServer, create: Create): Promise<number> => {
-    const from = made;
-    made += perBurst;
+    const from = created;
+    created += perBurst;
     const cpu = on.cpuSeconds();
     let next = from;
     await Promise.all(
       Array.from({ length: connections }, async () => {
-        while (next < made) await create(next++);
+        while (next < created) await create(next++);
       }),
     );
     return ((on.cpuSeconds() - cpu) * 1e6) / perBurst;
@@ -127,21 +127,21 @@ export async function compared(
     costs.push({ plain: (first + fourth) / 2, ruled: (second + third) / 2 });
   }
   const of = (read: (cost: Costs) => number): number => median(costs.map(read));
-  const figures = `${of(({ ruled }) => ruled).toFixed()} us against ${of(({ plain }) => plain).toFixed()} us`;
+  const summary = `${of(({ ruled }) => ruled).toFixed()} us against ${of(({ plain }) => plain).toFixed()} us`;
   return {
     name: `one create with ${name}: server's CPU time`,
-    value: `${figures} (${of((cost) => cost.ruled / cost.plain).toFixed(2)}x)`,
+    value: `${summary} (${of((cost) => cost.ruled / cost.plain).toFixed(2)}x)`,
     target: '',
   };
 }
 
 /** Measures ten CEL rules on a custom resource. */
-export async function celRules(server: BenchServer): Promise<Figure> {
-  await post(server, definitions, definitionOf('plains', 'Plain', widgetSchema));
+export async function celRules(server: BenchServer): Promise<Measurement> {
+  await post(server, crdPath, buildCrd('plains', 'Plain', widgetSchema));
   const ruledSchema = { ...widgetSchema, 'x-kubernetes-validations': specRules };
-  await post(server, definitions, definitionOf('ruleds', 'Ruled', ruledSchema));
+  await post(server, crdPath, buildCrd('ruleds', 'Ruled', ruledSchema));
   const creates = async (plural: string, kind: string): Promise<Create> => {
-    await served(server, plural);
+    await waitUntilServed(server, plural);
     return (i) =>
       post(server, `/apis/${group}/v1/namespaces/default/${plural}`, {
         apiVersion: `${group}/v1`,
@@ -151,7 +151,7 @@ export async function celRules(server: BenchServer): Promise<Figure> {
       });
   };
   const [plain, ruled] = [await creates('plains', 'Plain'), await creates('ruleds', 'Ruled')];
-  return compared(server, `${specRules.length} CEL rules`, plain, ruled);
+  return compareCreateCost(server, `${specRules.length} CEL rules`, plain, ruled);
 }
 
 const configMap = (i: number): object => ({
@@ -175,7 +175,7 @@ const configMapRules = [
 ];
 
 /** Measures an in-process validating webhook that allows every request. */
-export async function oneWebhook(server: BenchServer): Promise<Figure> {
+export async function oneWebhook(server: BenchServer): Promise<Measurement> {
   const hook = await startWebhook(() => ({ allowed: true }));
   try {
     await post(server, `${admission}/validatingwebhookconfigurations`, {
@@ -193,7 +193,7 @@ export async function oneWebhook(server: BenchServer): Promise<Figure> {
         },
       ],
     });
-    return await compared(
+    return await compareCreateCost(
       server,
       'a webhook',
       createsIn(server, 'default'),
@@ -205,7 +205,7 @@ export async function oneWebhook(server: BenchServer): Promise<Figure> {
 }
 
 /** Measures a ValidatingAdmissionPolicy with one expression. */
-export async function onePolicy(server: BenchServer): Promise<Figure> {
+export async function onePolicy(server: BenchServer): Promise<Measurement> {
   await post(server, `${admission}/validatingadmissionpolicies`, {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingAdmissionPolicy',
@@ -225,7 +225,7 @@ export async function onePolicy(server: BenchServer): Promise<Figure> {
       matchResources: { namespaceSelector: onlyIn('kube-node-lease') },
     },
   });
-  return compared(
+  return compareCreateCost(
     server,
     'a policy',
     createsIn(server, 'kube-system'),
@@ -234,7 +234,7 @@ export async function onePolicy(server: BenchServer): Promise<Figure> {
 }
 
 /** Measures the memory used by CRDs as large as those of real operators, each with one object. */
-export async function definitionMemory(server: BenchServer, count = 100): Promise<Figure> {
+export async function crdMemory(server: BenchServer, count = 100): Promise<Measurement> {
   const description = 'What this field is for, in about as many words as a real definition has. ';
   const field = (i: number): object => ({
     type: 'object',
@@ -248,12 +248,12 @@ export async function definitionMemory(server: BenchServer, count = 100): Promis
     type: 'object',
     properties: Object.fromEntries(Array.from({ length: 80 }, (_, i) => [`field${i}`, field(i)])),
   };
-  const bytes = JSON.stringify(definitionOf('larges', 'Large', schema)).length;
+  const bytes = JSON.stringify(buildCrd('larges', 'Large', schema)).length;
   const before = server.rssBytes();
   for (let i = 0; i < count; i++) {
     const plural = `larges${i}`;
-    await post(server, definitions, definitionOf(plural, `Large${i}`, schema));
-    await served(server, plural);
+    await post(server, crdPath, buildCrd(plural, `Large${i}`, schema));
+    await waitUntilServed(server, plural);
     await post(server, `/apis/${group}/v1/namespaces/default/${plural}`, {
       apiVersion: `${group}/v1`,
       kind: `Large${i}`,

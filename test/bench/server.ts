@@ -20,12 +20,12 @@ export interface BenchServer {
   stop(): Promise<void>;
 }
 
-export interface BenchFolder {
+export interface BenchDir {
   readonly path: string;
   remove(): void;
 }
 
-export function benchFolder(): BenchFolder {
+export function createBenchDir(): BenchDir {
   const path = fs.mkdtempSync(join(tmpdir(), 'frontdesk-bench-'));
   return {
     path,
@@ -36,18 +36,18 @@ export function benchFolder(): BenchFolder {
 }
 
 export async function startBenchServer(
-  folder: BenchFolder,
+  dir: BenchDir,
   mode: 'in-memory' | 'durable',
-  more: readonly string[] = [],
+  extraFlags: readonly string[] = [],
 ): Promise<BenchServer> {
-  const kubeconfig = join(folder.path, `kubeconfig-${mode}`);
+  const kubeconfig = join(dir.path, `kubeconfig-${mode}`);
   const flags = [
-    `--data-dir=${join(folder.path, 'data')}`,
+    `--data-dir=${join(dir.path, 'data')}`,
     `--kubeconfig=${kubeconfig}`,
     // Only clients that negotiate HTTP/2 use it; all other requests stay on HTTP/1.1.
     '--disable-http2-serving=false',
     '--http2-max-streams-per-connection=1000',
-    ...more,
+    ...extraFlags,
   ];
   if (mode === 'in-memory') flags.push('--in-memory');
   const started = performance.now();
@@ -93,13 +93,11 @@ async function readyUrl(child: ChildProcess): Promise<string> {
 /**
  * Starts a bare node:https echo server with the certificates that a durable server left in `dir`.
  */
-export async function startEcho(
-  folder: BenchFolder,
-): Promise<{ readonly loader: Loader; stop(): void }> {
+export async function startEcho(dir: BenchDir): Promise<{ readonly loader: Loader; stop(): void }> {
   const echo = fileURLToPath(new URL('./echo.js', import.meta.url));
-  const pki = join(folder.path, 'data', 'pki');
+  const pki = join(dir.path, 'data', 'pki');
   const child = spawn(process.execPath, [echo, pki], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const loader = new Loader(await readyUrl(child), join(folder.path, 'kubeconfig-durable'));
+  const loader = new Loader(await readyUrl(child), join(dir.path, 'kubeconfig-durable'));
   return {
     loader,
     stop: () => {

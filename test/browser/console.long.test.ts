@@ -48,17 +48,17 @@ describeWithBrowser('the console', (executablePath) => {
     expect(errors).toEqual([]);
   });
 
-  const says = (text: string | RegExp): Promise<void> =>
+  const waitForHeading = (text: string | RegExp): Promise<void> =>
     page.getByRole('heading', { level: 1 }).filter({ hasText: text }).waitFor();
   const create = (name: string) =>
     kubectl.run(['create', 'configmap', name, '--from-literal=greeting=hello']);
   /** Locates the row of a key or a member. */
-  const named = (name: string | RegExp): Locator =>
+  const findRow = (name: string | RegExp): Locator =>
     page.locator('#score .pick').filter({ hasText: name }).first();
 
   it('shows the registry and the leader', async () => {
-    await says('This is all that a cluster remembers.');
-    await named(/member-\d\s+leads/).waitFor();
+    await waitForHeading('This is all that a cluster remembers.');
+    await findRow(/member-\d\s+leads/).waitFor();
   });
 
   it('holds a write at a breakpoint until the viewer releases it', async () => {
@@ -69,12 +69,12 @@ describeWithBrowser('the console', (executablePath) => {
     await other.goto(new URL('/', learn.link).href);
     await other.getByText('holds the next write').waitFor();
     await other.close();
-    let isOver = false;
+    let isDone = false;
     const created = create('held').finally(() => {
-      isOver = true;
+      isDone = true;
     });
-    await says('Held before the transaction.');
-    expect(isOver).toBe(false);
+    await waitForHeading('Held before the transaction.');
+    expect(isDone).toBe(false);
     await page.getByRole('button', { name: 'Let it go', exact: true }).click();
     expect(await created).toMatchObject({ code: 0, stdout: 'configmap/held created\n' });
   });
@@ -82,7 +82,7 @@ describeWithBrowser('the console', (executablePath) => {
   it('shows an earlier revision and returns to the live view', async () => {
     await create('later');
     await page.getByRole('button', { name: 'Live' }).click();
-    await named('later').waitFor();
+    await findRow('later').waitFor();
     await page.keyboard.press('/');
     await page.keyboard.type('configmaps/');
     await page.getByRole('button', { name: 'As a table' }).click();
@@ -91,10 +91,10 @@ describeWithBrowser('the console', (executablePath) => {
     await page.getByText('There was nothing yet.').waitFor();
     await page.keyboard.press('Escape');
     await page.keyboard.press('Escape');
-    await says(/^The registry at revision \d+\.$/);
-    await named('later').waitFor({ state: 'detached' });
+    await waitForHeading(/^The registry at revision \d+\.$/);
+    await findRow('later').waitFor({ state: 'detached' });
     await page.getByRole('button', { name: 'Live' }).click();
-    await named('later').click();
+    await findRow('later').click();
     await page.getByText('apiVersion: v1').waitFor();
     await page.getByRole('button', { name: 'Close' }).click();
     // Return to the live view for the next test.
@@ -103,30 +103,33 @@ describeWithBrowser('the console', (executablePath) => {
   });
 
   it('kills the leader, shows the new leader, and restarts the killed member', async () => {
-    const text = await named(/member-\d\s+leads/).textContent();
+    const text = await findRow(/member-\d\s+leads/).textContent();
     const leader = /member-\d/.exec(text ?? '')?.[0] ?? '';
     await page.getByRole('button', { name: `kill: ${leader}` }).click();
-    await named(new RegExp(`${leader}\\s+gone`)).waitFor();
-    await named(/member-\d\s+leads/).waitFor();
+    await findRow(new RegExp(`${leader}\\s+gone`)).waitFor();
+    await findRow(/member-\d\s+leads/).waitFor();
     expect(await create('without-it')).toMatchObject({ code: 0 });
     await page.getByRole('button', { name: `start again: ${leader}` }).click();
-    await named(new RegExp(`${leader}\\s+follows`)).waitFor();
+    await findRow(new RegExp(`${leader}\\s+follows`)).waitFor();
   }, 45_000);
 
   it('rejects requests with no valid token or with a foreign Host or Origin', async () => {
     const { host, port } = new URL(learn.link);
-    const asks = (path: string, headers: Record<string, string>): Promise<number | undefined> =>
+    const getStatus = (
+      path: string,
+      headers: Record<string, string>,
+    ): Promise<number | undefined> =>
       new Promise((resolve, reject) => {
-        request({ host: '127.0.0.1', port, path, headers }, (answer) => {
-          answer.resume();
-          resolve(answer.statusCode);
+        request({ host: '127.0.0.1', port, path, headers }, (response) => {
+          response.resume();
+          resolve(response.statusCode);
         })
           .on('error', reject)
           .end();
       });
-    expect(await asks('/keys', { host })).toBe(401);
-    expect(await asks('/?token=0123456789', { host })).toBe(401);
-    expect(await asks('/keys', { host: 'example.com' })).toBe(421);
-    expect(await asks('/keys', { host, origin: 'http://example.com' })).toBe(403);
+    expect(await getStatus('/keys', { host })).toBe(401);
+    expect(await getStatus('/?token=0123456789', { host })).toBe(401);
+    expect(await getStatus('/keys', { host: 'example.com' })).toBe(421);
+    expect(await getStatus('/keys', { host, origin: 'http://example.com' })).toBe(403);
   });
 });

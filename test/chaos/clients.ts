@@ -2,7 +2,7 @@
 // watcher per member that must see every revision exactly once and in order, across reconnects.
 import { prefixEnd, type KeyValueStore, type RangeResult } from '../../store/index.js';
 import type { Random } from '../simulation/random.js';
-import type { Answer, History, Request } from './history.js';
+import type { Reply, History, Request } from './history.js';
 
 const encode = (text: string): Uint8Array => Buffer.from(text);
 const decode = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -19,7 +19,7 @@ export interface Progress {
 /** Sends requests one at a time until `stopped` aborts. */
 export async function runClient(
   name: string,
-  parts: {
+  deps: {
     readonly stores: readonly KeyValueStore[];
     readonly history: History;
     readonly random: Random;
@@ -27,13 +27,13 @@ export async function runClient(
     readonly stopped: AbortSignal;
   },
 ): Promise<void> {
-  const { stores, history, random, progress, stopped } = parts;
+  const { stores, history, random, progress, stopped } = deps;
   for (let count = 0; !stopped.aborted; count++) {
     const store = stores[random.integer(stores.length)];
     if (store === undefined) return;
     const key = `${prefix}${random.integer(keyCount)}`;
     const request = await nextRequest(store, key, `${name}-${count}`, random);
-    const answered = await history.record(key, request, () => ask(store, key, request));
+    const answered = await history.record(key, request, () => execute(store, key, request));
     if (answered && request.type !== 'get') {
       progress.lastWriteMs = performance.now();
       progress.onWrite();
@@ -60,7 +60,7 @@ async function nextRequest(
   }
 }
 
-async function ask(store: KeyValueStore, name: string, request: Request): Promise<Answer> {
+async function execute(store: KeyValueStore, name: string, request: Request): Promise<Reply> {
   const key = encode(name);
   switch (request.type) {
     case 'get': {
@@ -125,7 +125,7 @@ export class Watcher {
       try {
         const query = { key, end: prefixEnd(key), startRevision: Math.max(1, this.#last + 1) };
         for await (const { revision, events } of this.#store.watch(query, this.#stopped)) {
-          if (events.length > 0) this.#take(revision, events.map(eventText).join('\n'));
+          if (events.length > 0) this.#record(revision, events.map(eventText).join('\n'));
         }
       } catch {
         // The member disconnected. Resume after the last complete revision.
@@ -135,7 +135,7 @@ export class Watcher {
     }
   }
 
-  #take(revision: number, text: string): void {
+  #record(revision: number, text: string): void {
     if (revision <= this.#last) {
       this.faults.push(`${this.#name}: revision ${revision} came after ${this.#last}`);
     }

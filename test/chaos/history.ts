@@ -9,7 +9,7 @@ export type Request =
   | { readonly type: 'delete' }
   | { readonly type: 'swap'; readonly expected: string; readonly value: string };
 
-export type Answer = {
+export type Reply = {
   /** The revision of a write, or for a get the key's mod revision (0 if the key is missing). */
   readonly revision: number;
   readonly value: string;
@@ -29,7 +29,7 @@ export interface AcknowledgedWrite {
 }
 
 export class History {
-  readonly #byKey = new Map<string, Operation<Request, Answer>[]>();
+  readonly #byKey = new Map<string, Operation<Request, Reply>[]>();
   #clock = 0;
   #answered = 0;
   #unknown = 0;
@@ -37,11 +37,11 @@ export class History {
   /**
    * Records `send` as one operation. After an error it may have taken effect, or may do so later.
    */
-  async record(key: string, request: Request, ask: () => Promise<Answer>): Promise<boolean> {
+  async record(key: string, request: Request, send: () => Promise<Reply>): Promise<boolean> {
     const calledAt = this.#clock++;
-    let answer: Answer | undefined;
+    let answer: Reply | undefined;
     try {
-      answer = await ask();
+      answer = await send();
       this.#answered++;
     } catch {
       this.#unknown++;
@@ -70,21 +70,21 @@ export class History {
 
   /** Returns one line for each key whose history is not linearizable. */
   violations(): string[] {
-    const found: string[] = [];
+    const lines: string[] = [];
     for (const [key, operations] of this.#byKey) {
       const verdict = checkLinearizability(register, operations);
       if (verdict.outcome === 'linearizable') continue;
       const at = verdict.outcome === 'not-linearizable' ? operations[verdict.stuckAt] : undefined;
-      found.push(`${key}: ${verdict.outcome} ${JSON.stringify(at)}`);
+      lines.push(`${key}: ${verdict.outcome} ${JSON.stringify(at)}`);
     }
-    return found;
+    return lines;
   }
 }
 
 const register = {
   initial: { value: '', revision: 0 } as Register,
   isEqual: (a: Register, b: Register): boolean => a.value === b.value && a.revision === b.revision,
-  step(state: Register, request: Request, answer: Answer | undefined): Register | undefined {
+  step(state: Register, request: Request, answer: Reply | undefined): Register | undefined {
     const revision = answer?.revision ?? 0;
     // A write must have a higher revision than the value that it replaces.
     const isOlder = revision !== 0 && revision <= state.revision;

@@ -9,12 +9,12 @@ import { runClient, Watcher, type Progress } from './clients.js';
 import { nextFault } from './faults.js';
 import { History } from './history.js';
 import { Members } from './members.js';
-import { verdictOf } from './verdict.js';
+import { findViolations } from './verdict.js';
 
 const clientCount = 6;
 /** Much longer than any election. A cluster with a quorum must accept a write within this time. */
-const recoveryMaxMs = 30_000;
-const statusMaxMs = 1_000;
+const recoveryTimeoutMs = 30_000;
+const statusTimeoutMs = 1_000;
 
 const { values } = parseArgs({
   options: {
@@ -25,14 +25,14 @@ const { values } = parseArgs({
 });
 const seed = Number(values.seed ?? Date.now() % 2 ** 31);
 const random = new Random(seed);
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 const faults: string[] = [];
 const members = await Members.start(Number(values.members), (member, log) => {
   faults.push(`m${member + 1} exited unexpectedly: ${log.slice(-1500)}`);
 });
-say(`chaos: ${members.size} members, ${values.seconds} s, seed ${seed}`);
+print(`chaos: ${members.size} members, ${values.seconds} s, seed ${seed}`);
 const stores = await Promise.all(
   members.endpoints.map((endpoint) =>
     connectEtcd({ endpoints: [endpoint], connectMaxMs: 30_000, requestMaxMs: 3_000 }),
@@ -44,17 +44,17 @@ const progress: Progress = { lastWriteMs: 0, onWrite: () => undefined };
 const watchers = stores.map((store, member) => new Watcher(`m${member + 1}`, store, stop.signal));
 const watching = watchers.map((watcher) => watcher.run());
 const clientStop = new AbortController();
-const parts = { stores, history, progress, stopped: clientStop.signal };
+const deps = { stores, history, progress, stopped: clientStop.signal };
 const clients = Array.from({ length: clientCount }, (_, i) =>
-  runClient(`c${i}`, { ...parts, random: random.fork() }),
+  runClient(`c${i}`, { ...deps, random: random.fork() }),
 );
 
 try {
-  await untilWrite();
+  await waitForWrite();
   const endAt = performance.now() + Number(values.seconds) * 1000;
   let count = 0;
   while (performance.now() < endAt && faults.length === 0) {
-    await suffer(++count);
+    await injectFault(++count);
   }
   clientStop.abort();
   await Promise.all(clients);
@@ -68,23 +68,23 @@ try {
 
 const { answered, unknown } = history.counts;
 const resumes = watchers.reduce((sum, watcher) => sum + watcher.resumes, 0);
-say(
+print(
   `${answered} operations answered, ${unknown} without an answer, ${history.acknowledgedPuts().length} acknowledged puts; ` +
     `revision ${watchers[0]?.last ?? 0}; ${resumes} watches resumed`,
 );
-faults.push(...verdictOf(history, watchers));
-for (const fault of faults) say(`FAILED: ${fault}`);
+faults.push(...findViolations(history, watchers));
+for (const fault of faults) print(`FAILED: ${fault}`);
 if (faults.length > 0)
   members.endpoints.forEach((_, i) => {
-    say(`--- m${i + 1}\n${members.logOf(i).slice(-3000)}`);
+    print(`--- m${i + 1}\n${members.logOf(i).slice(-3000)}`);
   });
-say(faults.length === 0 ? 'chaos: nothing lost, nothing out of order' : `replay: --seed=${seed}`);
+print(faults.length === 0 ? 'chaos: nothing lost, nothing out of order' : `replay: --seed=${seed}`);
 await Promise.allSettled([...watching, ...stores.map((store) => store.close())]);
 await members.close();
 process.exit(faults.length === 0 ? 0 : 1);
 
-async function suffer(count: number): Promise<void> {
-  const leader = await leaderOf(members.endpoints);
+async function injectFault(count: number): Promise<void> {
+  const leader = await findLeader(members.endpoints);
   const fault = nextFault(members, leader, random);
   const began = performance.now();
   await fault.begin();
@@ -94,9 +94,9 @@ async function suffer(count: number): Promise<void> {
   const during = progress.lastWriteMs > broken ? 'writes went on' : 'no writes';
   const ended = performance.now();
   await fault.end();
-  await untilWrite();
+  await waitForWrite();
   const recovered = performance.now();
-  say(
+  print(
     `${count}. ${fault.name}: ${Math.round(ended - began)} ms, ${during}; ` +
       `next write ${Math.round(recovered - ended)} ms after its end`,
   );
@@ -104,11 +104,11 @@ async function suffer(count: number): Promise<void> {
 }
 
 /** Resolves at the next acknowledged write. */
-function untilWrite(): Promise<void> {
+function waitForWrite(): Promise<void> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
-      reject(new Error(`no write was acknowledged for ${recoveryMaxMs} ms`));
-    }, recoveryMaxMs);
+      reject(new Error(`no write was acknowledged for ${recoveryTimeoutMs} ms`));
+    }, recoveryTimeoutMs);
     progress.onWrite = () => {
       clearTimeout(timer);
       progress.onWrite = () => undefined;
@@ -118,14 +118,14 @@ function untilWrite(): Promise<void> {
 }
 
 /** Returns the index of the member that reports itself as leader, or 0 if none does. */
-async function leaderOf(endpoints: readonly string[]): Promise<number> {
+async function findLeader(endpoints: readonly string[]): Promise<number> {
   const leads = await Promise.all(
     endpoints.map(async (endpoint) => {
       const loader = new EtcdLoader([endpoint], 1);
       try {
-        const status = loader.ask('etcdserverpb.Maintenance/Status', {});
-        const answer = await Promise.race([status, pause(statusMaxMs)]);
-        return answer !== undefined && answer.leader === answer.header?.member_id;
+        const status = loader.call('etcdserverpb.Maintenance/Status', {});
+        const response = await Promise.race([status, pause(statusTimeoutMs)]);
+        return response !== undefined && response.leader === response.header?.member_id;
       } catch {
         return false; // The member is down.
       } finally {
@@ -143,7 +143,7 @@ async function finish(): Promise<void> {
     members.resume(member);
     members.launch(member);
   }
-  const deadline = performance.now() + recoveryMaxMs;
+  const deadline = performance.now() + recoveryTimeoutMs;
   for (;;) {
     const revisions = await Promise.allSettled(
       stores.map(async (store) => (await store.range({ key: Buffer.from('end') })).revision),

@@ -9,15 +9,15 @@ import { EtcdLoader } from '../bench/etcd/loader.js';
 import { PeerLinks } from './peer-links.js';
 import { freePorts } from '../support/free-ports.js';
 
-const logBytesKept = 20_000;
+const maxLogBytes = 20_000;
 /** Attempts are 500 ms apart. */
-const changeTries = 60;
+const maxChangeAttempts = 60;
 
 export class Members {
   readonly size: number;
   readonly links: PeerLinks;
   readonly endpoints: readonly string[];
-  readonly #folder: string;
+  readonly #dir: string;
   readonly #peerPorts: readonly number[];
   readonly #running: (ChildProcess | undefined)[];
   readonly #logs: string[];
@@ -28,16 +28,16 @@ export class Members {
   readonly #onDeath: (member: number, log: string) => void;
 
   private constructor(
-    places: { folder: string; endpoints: readonly string[]; peerPorts: readonly number[] },
+    layout: { dir: string; endpoints: readonly string[]; peerPorts: readonly number[] },
     links: (pidOf: (member: number) => number | undefined) => PeerLinks,
     onDeath: (member: number, log: string) => void,
   ) {
-    this.size = places.endpoints.length;
-    this.endpoints = places.endpoints;
-    this.#folder = places.folder;
-    this.#peerPorts = places.peerPorts;
-    this.#running = places.endpoints.map(() => undefined);
-    this.#logs = places.endpoints.map(() => '');
+    this.size = layout.endpoints.length;
+    this.endpoints = layout.endpoints;
+    this.#dir = layout.dir;
+    this.#peerPorts = layout.peerPorts;
+    this.#running = layout.endpoints.map(() => undefined);
+    this.#logs = layout.endpoints.map(() => '');
     this.links = links((member) => this.#running[member]?.pid);
     this.#onDeath = onDeath;
   }
@@ -47,13 +47,13 @@ export class Members {
     size: number,
     onDeath: (member: number, log: string) => void,
   ): Promise<Members> {
-    const folder = await mkdtemp(join(tmpdir(), 'frontdesk-chaos-'));
+    const dir = await mkdtemp(join(tmpdir(), 'frontdesk-chaos-'));
     const ports = await freePorts(2 * size);
     const peerPorts = ports.slice(size);
     const running: { members?: Members } = {};
     const links = await PeerLinks.open(peerPorts, (member) => running.members?.pidOf(member));
     const endpoints = ports.slice(0, size).map((port) => `http://127.0.0.1:${port}`);
-    const members = new Members({ folder, endpoints, peerPorts }, () => links, onDeath);
+    const members = new Members({ dir, endpoints, peerPorts }, () => links, onDeath);
     running.members = members;
     for (let member = 0; member < size; member++) members.launch(member);
     return members;
@@ -74,15 +74,15 @@ export class Members {
 
   launch(member: number): void {
     if (this.#running[member]) return;
-    const [command = '', ...words] = frontdeskEtcd;
+    const [command = '', ...args] = frontdeskEtcd;
     const cluster = this.endpoints.map((_, i) => `m${i + 1}=${this.links.urlOf(i)}`).join(',');
     const endpoint = this.endpoints[member] ?? '';
     const child = spawn(
       command,
       [
-        ...words,
+        ...args,
         `--name=m${member + 1}`,
-        `--data-dir=${join(this.#folder, `m${member + 1}`)}`,
+        `--data-dir=${join(this.#dir, `m${member + 1}`)}`,
         `--listen-client-urls=${endpoint}`,
         `--advertise-client-urls=${endpoint}`,
         `--listen-peer-urls=http://127.0.0.1:${this.#peerPorts[member] ?? 0}`,
@@ -95,7 +95,7 @@ export class Members {
     );
     this.#running[member] = child;
     child.stderr.on('data', (chunk: Buffer) => {
-      this.#logs[member] = `${this.#logs[member] ?? ''}${chunk.toString()}`.slice(-logBytesKept);
+      this.#logs[member] = `${this.#logs[member] ?? ''}${chunk.toString()}`.slice(-maxLogBytes);
     });
     child.once('close', () => {
       if (this.#running[member] === child) this.#running[member] = undefined;
@@ -116,18 +116,18 @@ export class Members {
   async replace(member: number): Promise<void> {
     await this.kill(member);
     // A member that has just joined may not have a data directory yet.
-    await rm(join(this.#folder, `m${member + 1}`), { recursive: true, force: true });
+    await rm(join(this.#dir, `m${member + 1}`), { recursive: true, force: true });
     const others = this.endpoints.filter((_, i) => i !== member);
     const url = this.links.urlOf(member);
-    await untilDone(others, async (loader) => {
-      const { members } = await loader.ask('etcdserverpb.Cluster/MemberList', {});
+    await retryChange(others, async (loader) => {
+      const { members } = await loader.call('etcdserverpb.Cluster/MemberList', {});
       const old = members.find(({ peerURLs }) => peerURLs.includes(url));
-      if (old) await loader.ask('etcdserverpb.Cluster/MemberRemove', { ID: old.ID });
+      if (old) await loader.call('etcdserverpb.Cluster/MemberRemove', { ID: old.ID });
     });
-    await untilDone(others, async (loader) => {
-      const { members } = await loader.ask('etcdserverpb.Cluster/MemberList', {});
+    await retryChange(others, async (loader) => {
+      const { members } = await loader.call('etcdserverpb.Cluster/MemberList', {});
       if (members.some(({ peerURLs }) => peerURLs.includes(url))) return;
-      await loader.ask('etcdserverpb.Cluster/MemberAdd', { peerURLs: [url] });
+      await loader.call('etcdserverpb.Cluster/MemberAdd', { peerURLs: [url] });
     });
     this.#added.add(member);
   }
@@ -143,18 +143,18 @@ export class Members {
   async close(): Promise<void> {
     await Promise.all(this.endpoints.map((_, member) => this.kill(member)));
     this.links.close();
-    await rm(this.#folder, { recursive: true, force: true });
+    await rm(this.#dir, { recursive: true, force: true });
   }
 }
 
 /**
  * Retries a membership change, which is rejected for a few seconds after an election or restart.
  */
-async function untilDone(
+async function retryChange(
   endpoints: readonly string[],
   change: (loader: EtcdLoader) => Promise<void>,
 ): Promise<void> {
-  for (let triesLeft = changeTries; ; triesLeft--) {
+  for (let triesLeft = maxChangeAttempts; ; triesLeft--) {
     const loader = new EtcdLoader(endpoints, endpoints.length);
     try {
       await change(loader);

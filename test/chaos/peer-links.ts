@@ -57,7 +57,7 @@ export class PeerLinks {
   /** Blocks traffic in both directions on the connections that `from` opens to `to`. */
   cut(from: number, to: number): void {
     this.#cut.add(`${from} ${to}`);
-    for (const pipe of this.#pipes) if (pipe.from === from && pipe.to === to) swallow(pipe);
+    for (const pipe of this.#pipes) if (pipe.from === from && pipe.to === to) blackhole(pipe);
   }
 
   heal(): void {
@@ -71,7 +71,7 @@ export class PeerLinks {
   }
 
   #join(near: Socket, to: number, port: number): void {
-    const from = this.#dialler(near);
+    const from = this.#findDialer(near);
     const far = connect(port, '127.0.0.1');
     const pipe = { from, to, near, far };
     this.#pipes.add(pipe);
@@ -87,11 +87,11 @@ export class PeerLinks {
     }
     near.pipe(far);
     far.pipe(near);
-    if (this.#cut.has(`${from} ${to}`)) swallow(pipe);
+    if (this.#cut.has(`${from} ${to}`)) blackhole(pipe);
   }
 
   /** Returns the member that opened the connection, or -1 if its process has exited. */
-  #dialler(near: Socket): number {
+  #findDialer(near: Socket): number {
     const inode = inodeOf(near.remotePort ?? 0, near.localPort ?? 0);
     if (inode === undefined) return -1;
     return this.#ports.findIndex((_port, member) => {
@@ -101,7 +101,7 @@ export class PeerLinks {
   }
 }
 
-function swallow({ near, far }: Pipe): void {
+function blackhole({ near, far }: Pipe): void {
   near.unpipe();
   far.unpipe();
   near.pause();
@@ -125,10 +125,10 @@ function inodeOf(localPort: number, remotePort: number): string | undefined {
 
 function holdsSocket(pid: number, inode: string): boolean {
   try {
-    const folder = `/proc/${pid}/fd`;
-    return readdirSync(folder).some((fd) => {
+    const dir = `/proc/${pid}/fd`;
+    return readdirSync(dir).some((fd) => {
       try {
-        return readlinkSync(`${folder}/${fd}`) === `socket:[${inode}]`;
+        return readlinkSync(`${dir}/${fd}`) === `socket:[${inode}]`;
       } catch {
         return false; // The descriptor was closed after it was listed.
       }

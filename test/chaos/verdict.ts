@@ -4,20 +4,20 @@ import type { Watcher } from './clients.js';
 import type { History } from './history.js';
 
 const firstRevision = 2;
-const shown = 5;
+const maxReported = 5;
 
 /** Returns one line per violation. */
-export function verdictOf(history: History, watchers: readonly Watcher[]): string[] {
+export function findViolations(history: History, watchers: readonly Watcher[]): string[] {
   return [
-    ...watchers.flatMap(({ faults }) => faults).slice(0, shown),
-    ...history.violations().slice(0, shown),
-    ...gaps(watchers).slice(0, shown),
-    ...lost(history, watchers).slice(0, shown),
+    ...watchers.flatMap(({ faults }) => faults).slice(0, maxReported),
+    ...history.violations().slice(0, maxReported),
+    ...findGaps(watchers).slice(0, maxReported),
+    ...findLostWrites(history, watchers).slice(0, maxReported),
   ];
 }
 
 /** Every revision is a write under the prefix, so all watches must see the same events for each. */
-function gaps(watchers: readonly Watcher[]): string[] {
+function findGaps(watchers: readonly Watcher[]): string[] {
   const last = Math.max(...watchers.map((watcher) => watcher.last));
   const found: string[] = [];
   for (let revision = firstRevision; revision <= last; revision++) {
@@ -29,7 +29,7 @@ function gaps(watchers: readonly Watcher[]): string[] {
   return found;
 }
 
-function lost(history: History, watchers: readonly Watcher[]): string[] {
+function findLostWrites(history: History, watchers: readonly Watcher[]): string[] {
   const [first] = watchers;
   return history
     .acknowledgedPuts()

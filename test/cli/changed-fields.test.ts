@@ -34,8 +34,8 @@ describe('changedFields', () => {
 
 describe('describeFields', () => {
   it('truncates paths before values when the line is too narrow', () => {
-    const shown = (image: string) => ({ key: 'a', value: { spec: { image, size: 1 } } });
-    const line = (room: number): string => describeFields(shown('x:1'), shown('x:2'), room);
+    const entry = (image: string) => ({ key: 'a', value: { spec: { image, size: 1 } } });
+    const line = (width: number): string => describeFields(entry('x:1'), entry('x:2'), width);
     expect(line(40)).toBe('spec.image: "x:1" → "x:2"');
     expect(line(24)).toBe('….image: "x:1" → "x:2"');
   });

@@ -1,6 +1,6 @@
 // Tests how `serve` and `etcd` log the same cluster event.
 import { describe, expect, it } from '@jest/globals';
-import { clusterWords } from '../../apiserver/server/raft-event-messages.js';
+import { formatClusterEvent } from '../../apiserver/server/raft-event-messages.js';
 import { clusterLogLine } from '../../cli/etcd/cluster-log.js';
 import type { ClusterEvent, MemberInfo } from '../../store/index.js';
 
@@ -57,7 +57,10 @@ describe('cluster event log messages', () => {
       'history up to revision 9 compacted',
       'finished scheduled compaction',
     ],
-  ])('formats %j', (event, plain, ofEtcd) => {
-    expect([clusterWords(event), clusterLogLine(event, self).msg]).toEqual([plain, ofEtcd]);
+  ])('formats %j', (event, plain, etcdMessage) => {
+    expect([formatClusterEvent(event), clusterLogLine(event, self).msg]).toEqual([
+      plain,
+      etcdMessage,
+    ]);
   });
 });

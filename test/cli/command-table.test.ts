@@ -12,16 +12,16 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { runCommand, ServerProcess } from '../support/server-process.js';
 import { program as main } from '../support/program.js';
 
-let folder = '';
+let dir = '';
 let server: ServerProcess;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-cli-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-cli-'));
   server = await ServerProcess.start(['--in-memory']);
 });
 afterAll(async () => {
   await server.stop();
-  await rm(folder, { recursive: true, force: true });
+  await rm(dir, { recursive: true, force: true });
 });
 
 const run = (...args: string[]) => runCommand([...args, '--kubeconfig', server.kubeconfigPath]);
@@ -43,13 +43,13 @@ items:
 
 describe('apply, get, delete', () => {
   it('create, print and delete the objects of a manifest', async () => {
-    const file = join(folder, 'objects.yaml');
+    const file = join(dir, 'objects.yaml');
     await writeFile(file, manifest);
     expect(await run('apply', '-f', file)).toMatchObject({
       code: 0,
       stdout: 'configmap/from-cli created\nservice/web created\n',
     });
-    expect((await run('apply', '-f', folder)).stdout).toBe(
+    expect((await run('apply', '-f', dir)).stdout).toBe(
       'configmap/from-cli unchanged\nservice/web unchanged\n',
     );
     const table = await run('get', 'cm', 'from-cli');
@@ -92,20 +92,20 @@ describe('apply, get, delete', () => {
   });
 
   it('suggest similar names and report the position of a manifest error', async () => {
-    const file = join(folder, 'wrong.txt');
-    const applied = async (text: string): Promise<string> => {
+    const file = join(dir, 'wrong.txt');
+    const applyAndGetStderr = async (text: string): Promise<string> => {
       await writeFile(file, text);
       return (await run('apply', '-f', file)).stderr;
     };
-    const isOf = (apiVersion: string, kind: string): string =>
+    const manifestFor = (apiVersion: string, kind: string): string =>
       `{apiVersion: ${apiVersion}, kind: ${kind}, metadata: {name: a}}`;
-    expect(await applied(isOf('v1', 'Pood'))).toBe(
+    expect(await applyAndGetStderr(manifestFor('v1', 'Pood'))).toBe(
       `frontdesk: ${file}, document 1, line 1: no kind Pood in version v1; did you mean Pod?\n`,
     );
-    expect(await applied(isOf('app/v1', 'Deployment'))).toBe(
+    expect(await applyAndGetStderr(manifestFor('app/v1', 'Deployment'))).toBe(
       `frontdesk: ${file}, document 1, line 1: Deployment: the server has no version app/v1\n`,
     );
-    expect(await applied('a:\n b: c\n  d: e\n')).toMatch(
+    expect(await applyAndGetStderr('a:\n b: c\n  d: e\n')).toMatch(
       /^frontdesk: \S+wrong\.txt, document 1, line 3: .+\n$/,
     );
     const { rootCertificates } = await import('node:tls');
@@ -145,10 +145,10 @@ describe('serve', () => {
     const inUse = createServer().listen(0, '127.0.0.1');
     await once(inUse, 'listening');
     const { port } = inUse.address() as AddressInfo; // Safe because this is a TCP server.
-    const data = `--data-dir=${join(folder, 'data')}`;
-    const file = join(folder, 'a-file');
+    const data = `--data-dir=${join(dir, 'data')}`;
+    const file = join(dir, 'a-file');
     await writeFile(file, '');
-    for (const [args, words] of [
+    for (const [args, message] of [
       [['--nonsense'], 'unknown flag: --nonsense'],
       [['--secure-port=x'], 'invalid value "x" for --secure-port'],
       [[data, '--in-memory', `--secure-port=${port}`], `127.0.0.1:${port} is in use`],
@@ -167,7 +167,7 @@ describe('serve', () => {
       [[data, '--in-memory', '--token-auth-file=/nonexistent'], '--token-auth-file'],
     ] as const) {
       const { code, stdout, stderr } = await runCommand(['serve', ...args]);
-      expect(stderr).toContain(words);
+      expect(stderr).toContain(message);
       expect(stderr.trim().split('\n')).toHaveLength(1);
       expect(stdout).toBe('');
       expect(code).not.toBe(0);
@@ -177,7 +177,7 @@ describe('serve', () => {
 
   it('logs a message and keeps waiting while etcd is unreachable, and exits on SIGTERM', async () => {
     const args = ['apiserver', '--etcd-servers=http://127.0.0.1:1', '--secure-port=0'];
-    const child = spawn(process.execPath, [main, ...args, `--data-dir=${join(folder, 'api')}`]);
+    const child = spawn(process.execPath, [main, ...args, `--data-dir=${join(dir, 'api')}`]);
     const ended = once(child, 'close');
     const [line] = (await Promise.race([once(child.stderr, 'data'), ended])) as unknown[];
     expect(String(line)).toContain('etcd cannot be reached yet');
@@ -186,16 +186,16 @@ describe('serve', () => {
   });
 
   it('locks its data directory, stops promptly with a watch open, and retains objects', async () => {
-    const data = join(folder, 'kept');
+    const data = join(dir, 'kept');
     const first = await ServerProcess.start([], data);
     const second = await runCommand(['serve', '--secure-port=0', `--data-dir=${data}`]);
     expect(second.code).not.toBe(0);
     expect(second.stderr).toContain('is in use by process');
-    const file = join(folder, 'one.yaml');
+    const file = join(dir, 'one.yaml');
     await writeFile(file, manifest);
     await runCommand(['apply', '-f', file, '--kubeconfig', first.kubeconfigPath]);
     const watching = runCommand(['watch', 'cm', '--kubeconfig', first.kubeconfigPath]);
-    await hasWatch(first);
+    await waitForWatch(first);
     const startedAt = performance.now();
     expect(await first.stop()).toEqual({ code: 0, signal: null });
     expect(performance.now() - startedAt).toBeLessThan(1000);
@@ -207,7 +207,7 @@ describe('serve', () => {
   });
 
   it('exits after its parent with --exit-with-parent', async () => {
-    const path = join(folder, 'orphan');
+    const path = join(dir, 'orphan');
     // A shell starts the server in the background and exits once the server is ready.
     const shell = await runOrphan(path);
     expect(shell).toBeGreaterThan(0);
@@ -215,7 +215,7 @@ describe('serve', () => {
   });
 
   it('exits after its grandparent even if the intermediate shell is still running', async () => {
-    const server = await runOrphan(join(folder, 'left'), true);
+    const server = await runOrphan(join(dir, 'left'), true);
     await until(() => !isRunning(server));
   });
 });
@@ -224,12 +224,12 @@ describe('a command whose stdout pipe is closed', () => {
   it('exits without printing an error', async () => {
     const { execFile } = await import('node:child_process');
     const piped = '"$0" "$1" help serve | true';
-    const complaint = await new Promise((resolve) => {
+    const errorOutput = await new Promise((resolve) => {
       execFile('sh', ['-c', piped, process.execPath, main], (_error, _stdout, stderr) => {
         resolve(stderr);
       });
     });
-    expect(complaint).toBe('');
+    expect(errorOutput).toBe('');
   });
 });
 
@@ -246,7 +246,7 @@ const isRunning = (pid: number): boolean => {
   }
 };
 
-async function hasWatch(running: ServerProcess): Promise<void> {
+async function waitForWatch(running: ServerProcess): Promise<void> {
   const kubeconfig = await readFile(running.kubeconfigPath, 'utf8');
   const part = (name: string): Buffer =>
     Buffer.from(new RegExp(`${name}: (\\S+)`).exec(kubeconfig)?.[1] ?? '', 'base64');
@@ -269,10 +269,10 @@ async function hasWatch(running: ServerProcess): Promise<void> {
  * Starts a server from a shell that exits once the server is ready, and returns the server's PID.
  * If `viaShell` is true, a second shell sits in between and keeps running.
  */
-async function runOrphan(path: string, between = false): Promise<number> {
+async function runOrphan(path: string, viaShell = false): Promise<number> {
   const { execFile } = await import('node:child_process');
   const serve = `"$0" "$1" serve --in-memory --secure-port=0 --data-dir="$2" --exit-with-parent >/dev/null 2>&1 & echo $!`;
-  const start = between ? `sh -c '${serve}; exec >/dev/null; wait' "$0" "$1" "$2" &` : `${serve};`;
+  const start = viaShell ? `sh -c '${serve}; exec >/dev/null; wait' "$0" "$1" "$2" &` : `${serve};`;
   const script = `${start} while [ ! -e "$2/kubeconfig" ]; do sleep 0.05; done`;
   return new Promise((resolve, reject) => {
     execFile('sh', ['-c', script, process.execPath, main, path], (error, stdout) => {

@@ -17,10 +17,10 @@ import { program } from '../support/program.js';
 /** The repository root. This file runs from test/cli in the build directory. */
 const root = new URL('../../../', import.meta.url);
 
-let folder = '';
+let dir = '';
 let assets = '';
 /** The working, home, temporary and cache directory of the child processes. */
-let place = '';
+let workDir = '';
 let path = '';
 const started = new Set<ChildProcess>();
 
@@ -31,8 +31,8 @@ interface Output {
 }
 
 const start = (file: string, args: readonly string[]): ChildProcess => {
-  const env = { PATH: path, HOME: place, TMPDIR: place, XDG_CACHE_HOME: place };
-  const child = spawn(file, [...args], { cwd: place, env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const env = { PATH: path, HOME: workDir, TMPDIR: workDir, XDG_CACHE_HOME: workDir };
+  const child = spawn(file, [...args], { cwd: workDir, env, stdio: ['ignore', 'pipe', 'pipe'] });
   started.add(child);
   child.once('exit', () => started.delete(child));
   return child;
@@ -52,21 +52,21 @@ const asset = (name: string, ...args: readonly string[]): Promise<Output> =>
   run(join(assets, name), ...args);
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-envtest-'));
-  place = join(folder, 'place');
-  await mkdir(place);
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-envtest-'));
+  workDir = join(dir, 'place');
+  await mkdir(workDir);
   path = [dirname(await findProgram('kubectl')), process.env['PATH']].join(delimiter);
-  const command = [program, 'envtest-assets', join(folder, 'assets')];
+  const command = [program, 'envtest-assets', join(dir, 'assets')];
   assets = (await run(process.execPath, ...command)).stdout.trimEnd();
 });
 afterAll(async () => {
   for (const child of started) child.kill('SIGKILL');
-  await rm(folder, { recursive: true, force: true });
+  await rm(dir, { recursive: true, force: true });
 });
 
 describe('the assets directory', () => {
   it('is the only output and contains the three executables', async () => {
-    expect(assets).toBe(join(folder, 'assets'));
+    expect(assets).toBe(join(dir, 'assets'));
     expect(await readdir(assets)).toEqual(['etcd', 'kube-apiserver', 'kubectl']);
     expect((await asset('kube-apiserver', '--version')).stdout).toMatch(
       /^Kubernetes v1\.36\.\d+\n$/,
@@ -77,7 +77,7 @@ describe('the assets directory', () => {
   it('defaults to a user cache directory per version and installation', async () => {
     const { stdout } = await run(process.execPath, program, 'envtest-assets');
     expect(stdout).toMatch(/\/place\/frontdesk\/envtest\/\d+\.\d+\.\d+-[0-9a-f]{8}\n$/);
-    await rm(join(place, 'frontdesk'), { recursive: true });
+    await rm(join(workDir, 'frontdesk'), { recursive: true });
   });
 
   it('is named in the error if it cannot be created', async () => {
@@ -87,15 +87,15 @@ describe('the assets directory', () => {
 
   /** Generates the assets with an empty PATH and runs their kubectl. */
   async function withoutPath(name: string, cwd: string): Promise<Output> {
-    const bare = join(folder, name);
-    const env = { PATH: '', HOME: place };
+    const bare = join(dir, name);
+    const env = { PATH: '', HOME: workDir };
     const child = spawn(process.execPath, [program, 'envtest-assets', bare], { cwd, env });
     expect(await once(child, 'close')).toEqual([0, null]);
     return run(join(bare, 'kubectl'), 'version', '--client');
   }
 
   it('has a kubectl stub that reports an error if kubectl is not installed', async () => {
-    expect(await withoutPath('bare', place)).toMatchObject({
+    expect(await withoutPath('bare', workDir)).toMatchObject({
       code: 127,
       stderr: expect.stringContaining('kubectl: not found') as unknown,
     });
@@ -112,10 +112,10 @@ describe('flags that envtest probes for in --help', () => {
   it.each([
     ['kube-apiserver', '--insecure-port', false],
     ['etcd', '--unsafe-no-fsync', true],
-  ])('%s lists %s: %s', async (name, flag, isThere) => {
+  ])('%s lists %s: %s', async (name, flag, isListed) => {
     const { code, stdout } = await asset(name, '--help');
     expect(code).toBe(0);
-    expect(new RegExp(`^\\s*${flag}\\b`, 'm').test(stdout)).toBe(isThere);
+    expect(new RegExp(`^\\s*${flag}\\b`, 'm').test(stdout)).toBe(isListed);
   });
 });
 
@@ -138,9 +138,9 @@ describe('kube-apiserver arguments', () => {
 async function untilHealthy(url: string): Promise<void> {
   const isHealthy = (): Promise<boolean> =>
     new Promise((resolve) => {
-      get(url, { rejectUnauthorized: false }, (answer) => {
-        answer.resume();
-        resolve(answer.statusCode === 200);
+      get(url, { rejectUnauthorized: false }, (response) => {
+        response.resume();
+        resolve(response.statusCode === 200);
       }).once('error', () => {
         resolve(false);
       });
@@ -153,7 +153,7 @@ describe('the control plane', () => {
   let ports: readonly number[] = [];
   beforeAll(async () => {
     ports = await freePorts(3);
-    certificates = new EnvtestCertificates(join(folder, 'certs'));
+    certificates = new EnvtestCertificates(join(dir, 'certs'));
     await certificates.write();
   });
 
@@ -162,7 +162,7 @@ describe('the control plane', () => {
     const [client, peer, secure] = ports.map(String);
     const etcd = start(join(assets, 'etcd'), [
       `--advertise-client-urls=http://127.0.0.1:${client}`,
-      `--data-dir=${join(folder, 'etcd')}`,
+      `--data-dir=${join(dir, 'etcd')}`,
       `--listen-client-urls=http://127.0.0.1:${client}`,
       `--listen-peer-urls=http://127.0.0.1:${peer}`,
       '--unsafe-no-fsync=true',
@@ -220,7 +220,7 @@ describe('the control plane', () => {
 
     // Other harnesses pass flag values as separate arguments and let the server generate its
     // certificate.
-    const ownCerts = join(folder, 'own-certs');
+    const ownCerts = join(dir, 'own-certs');
     const stopAgain = await startPair([
       ...['--etcd-servers', `http://127.0.0.1:${client}`, '--secure-port', String(secure)],
       ...['--anonymous-auth', '--cert-dir', ownCerts],
@@ -232,9 +232,9 @@ describe('the control plane', () => {
     expect(await stopAgain()).toEqual(exits);
     // Even short-lived processes write the code cache, so that the next start is fast. An unbundled
     // build writes none.
-    const kept = await readdir(join(assets, 'compiled')).catch(() => []);
-    expect(kept).toHaveLength(program.includes('bundle') ? 2 : 0);
+    const cacheFiles = await readdir(join(assets, 'compiled')).catch(() => []);
+    expect(cacheFiles).toHaveLength(program.includes('bundle') ? 2 : 0);
     // kubectl stores its discovery cache in .kube.
-    expect((await readdir(place)).filter((name) => name !== '.kube')).toEqual([]);
+    expect((await readdir(workDir)).filter((name) => name !== '.kube')).toEqual([]);
   });
 });

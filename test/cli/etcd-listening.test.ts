@@ -4,7 +4,12 @@ import { request } from 'node:http';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
-import { Etcd, folder, place, quick } from './etcd-program.js';
+import {
+  EtcdChildProcess,
+  etcdWorkDir,
+  allocateEndpoints,
+  fastElectionFlags,
+} from './etcd-program.js';
 
 const post = (url: string, path: string, body: unknown, signal?: AbortSignal): Promise<Response> =>
   fetch(`${url}${path}`, { method: 'POST', body: JSON.stringify(body), ...(signal && { signal }) });
@@ -22,19 +27,19 @@ function statusAt(socketPath: string, path: string): Promise<number | undefined>
 
 describe('frontdesk etcd', () => {
   it('logs once each readiness message that harnesses for any etcd release wait for', async () => {
-    const { url, flags } = await place();
-    const etcd = new Etcd([...flags, ...quick, '--data-dir=lines']);
-    await etcd.says('ready to serve client requests');
+    const { url, flags } = await allocateEndpoints();
+    const etcd = new EtcdChildProcess([...flags, ...fastElectionFlags, '--data-dir=lines']);
+    await etcd.waitForLog('ready to serve client requests');
     expect((await fetch(`${url}/health`)).status).toBe(200);
     const texts = etcd.lines.map((line) => JSON.stringify(line));
-    for (const words of ['published', 'enabled capabilities for version'])
-      expect(texts.filter((text) => text.includes(words))).toHaveLength(1);
+    for (const message of ['published', 'enabled capabilities for version'])
+      expect(texts.filter((text) => text.includes(message))).toHaveLength(1);
   });
 
   it('serves clients and peers on Unix sockets', async () => {
     const own = 'unix://member.unix:1';
-    const etcd = new Etcd([
-      ...quick,
+    const etcd = new EtcdChildProcess([
+      ...fastElectionFlags,
       '--data-dir=sockets',
       '--listen-client-urls=unix://client.unix:1',
       '--advertise-client-urls=unix://client.unix:1',
@@ -42,19 +47,19 @@ describe('frontdesk etcd', () => {
       `--initial-advertise-peer-urls=${own}`,
       `--initial-cluster=default=${own}`,
     ]);
-    await etcd.says('ready to serve client requests');
-    expect(await statusAt(join(folder, 'client.unix:1'), '/health')).toBe(200);
+    await etcd.waitForLog('ready to serve client requests');
+    expect(await statusAt(join(etcdWorkDir, 'client.unix:1'), '/health')).toBe(200);
   });
 
   it('serves gRPC and HTTP on separate ports with --listen-client-http-urls', async () => {
-    const { url, flags } = await place();
+    const { url, flags } = await allocateEndpoints();
     const [port = 0] = await freePorts(1);
     const httpUrl = `http://127.0.0.1:${port}`;
     const http = `--listen-client-http-urls=${httpUrl}`;
-    const etcd = new Etcd([...flags, ...quick, '--data-dir=apart', http]);
+    const etcd = new EtcdChildProcess([...flags, ...fastElectionFlags, '--data-dir=apart', http]);
     const traffic = [
-      await etcd.says(/^serving client traffic/),
-      await etcd.says(/^serving client/),
+      await etcd.waitForLog(/^serving client traffic/),
+      await etcd.waitForLog(/^serving client/),
     ];
     expect(traffic.map((line) => line['traffic'])).toEqual(['grpc', 'http']);
     for (const path of ['/health', '/metrics', '/version']) {
@@ -65,31 +70,41 @@ describe('frontdesk etcd', () => {
   });
 
   it('queues gateway calls above --max-concurrent-streams', async () => {
-    const { url, flags } = await place();
-    const etcd = new Etcd([...flags, ...quick, '--data-dir=streams', '--max-concurrent-streams=2']);
-    await etcd.says('ready to serve client requests');
+    const { url, flags } = await allocateEndpoints();
+    const etcd = new EtcdChildProcess([
+      ...flags,
+      ...fastElectionFlags,
+      '--data-dir=streams',
+      '--max-concurrent-streams=2',
+    ]);
+    await etcd.waitForLog('ready to serve client requests');
     const watching = new AbortController();
     const watch = { create_request: { key: 'YQ==' } };
     const watches = [1, 2].map(() => post(url, '/v3/watch', watch, watching.signal));
     for (const { status } of await Promise.all(watches)) expect(status).toBe(200);
-    let isAnswered = false;
+    let hasResponded = false;
     const range = post(url, '/v3/kv/range', { key: 'YQ==' }).then(({ status }) => {
-      isAnswered = true;
+      hasResponded = true;
       return status;
     });
     // Health checks do not count as streams. An unqueued range call would finish within a few of
     // them.
     for (let i = 0; i < 5; i++) expect((await fetch(`${url}/health`)).status).toBe(200);
-    expect(isAnswered).toBe(false);
+    expect(hasResponded).toBe(false);
     watching.abort();
     expect(await range).toBe(200);
   });
 
   it('fails to start with an invalid CRL file', async () => {
-    const { flags } = await place('https');
-    await writeFile(join(folder, 'no.crl'), 'nothing');
-    const etcd = new Etcd([...flags, ...quick, '--auto-tls', '--client-crl-file=no.crl']);
-    const { error } = await etcd.says('failed to start etcd');
+    const { flags } = await allocateEndpoints('https');
+    await writeFile(join(etcdWorkDir, 'no.crl'), 'nothing');
+    const etcd = new EtcdChildProcess([
+      ...flags,
+      ...fastElectionFlags,
+      '--auto-tls',
+      '--client-crl-file=no.crl',
+    ]);
+    const { error } = await etcd.waitForLog('failed to start etcd');
     expect(error).toBe('--client-crl-file: the file contains no certificate revocation list');
     expect(await etcd.exited).toBe(1);
   });

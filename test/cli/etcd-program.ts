@@ -9,20 +9,20 @@ import { afterAll, afterEach, beforeAll } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
 import { program as main } from '../support/program.js';
 
-export const quick = ['--heartbeat-interval=20', '--election-timeout=200'];
+export const fastElectionFlags = ['--heartbeat-interval=20', '--election-timeout=200'];
 
 /** The working directory of the etcd processes. */
-export let folder = '';
+export let etcdWorkDir = '';
 let wrapper = '';
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-cli-etcd-'));
-  wrapper = join(folder, 'etcd');
+  etcdWorkDir = await mkdtemp(join(tmpdir(), 'frontdesk-cli-etcd-'));
+  wrapper = join(etcdWorkDir, 'etcd');
   await writeFile(wrapper, `#!/bin/sh\nexec '${process.execPath}' '${main}' etcd "$@"\n`);
   await chmod(wrapper, 0o755);
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(etcdWorkDir, { recursive: true, force: true }));
 
-export interface Line {
+export interface EtcdLogLine {
   readonly level: string;
   readonly ts: string;
   readonly msg: string;
@@ -39,23 +39,23 @@ afterEach(async () => {
 });
 
 /** A running `frontdesk etcd` process and its log. */
-export class Etcd {
+export class EtcdChildProcess {
   readonly child: ChildProcess;
-  readonly lines: Line[] = [];
+  readonly lines: EtcdLogLine[] = [];
   readonly exited: Promise<number | null>;
   #readTo = 0;
   #wake: () => void = () => undefined;
 
   constructor(args: readonly string[], env: Record<string, string> = {}) {
     const child = spawn(wrapper, [...args], {
-      cwd: folder,
+      cwd: etcdWorkDir,
       env: { PATH: process.env['PATH'], ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.child = child;
     running.add(child);
     createInterface({ input: child.stderr }).on('line', (text) => {
-      this.lines.push(JSON.parse(text) as Line); // Safe because every log line has this format.
+      this.lines.push(JSON.parse(text) as EtcdLogLine); // Safe because every log line has this format.
       this.#wake();
     });
     this.exited = once(child, 'close').then(([code]) => {
@@ -66,7 +66,7 @@ export class Etcd {
   }
 
   /** Resolves with the next log line that matches. Rejects if the process exits first. */
-  async says(msg: string | RegExp): Promise<Line> {
+  async waitForLog(msg: string | RegExp): Promise<EtcdLogLine> {
     for (;;) {
       const line = this.lines[this.#readTo];
       if (line) {
@@ -86,11 +86,11 @@ export class Etcd {
 }
 
 /** Runs etcd until it exits on its own, and returns its exit code and output. */
-export const ended = async (
+export const runEtcdToExit = async (
   args: readonly string[],
   env: Record<string, string> = {},
 ): Promise<{ code: number | null; stdout: string; stderr: string }> => {
-  const { child, exited } = new Etcd(args, env);
+  const { child, exited } = new EtcdChildProcess(args, env);
   const out: Record<'stdout' | 'stderr', string> = { stdout: '', stderr: '' };
   child.stdout?.on('data', (chunk: Buffer) => (out.stdout += chunk.toString()));
   child.stderr?.on('data', (chunk: Buffer) => (out.stderr += chunk.toString()));
@@ -98,7 +98,7 @@ export const ended = async (
 };
 
 /** Returns URLs and flags for free ports. `scheme` applies to the client URL. */
-export async function place(
+export async function allocateEndpoints(
   scheme = 'http',
 ): Promise<{ url: string; peerUrl: string; flags: string[] }> {
   const [clientPort = 0, peerPort = 0] = await freePorts(2);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../apiserver/pki/certificates.js';
@@ -13,11 +13,17 @@ import { FlagError, readSettings } from '../../cli/etcd/settings.js';
 import { UsageError } from '../../apiserver/flags/parser/parse.js';
 import { etcdctl } from '../support/etcd-process.js';
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { ended, Etcd, folder, place, quick } from './etcd-program.js';
+import {
+  runEtcdToExit,
+  EtcdChildProcess,
+  etcdWorkDir,
+  allocateEndpoints,
+  fastElectionFlags,
+} from './etcd-program.js';
 
 describe('frontdesk etcd', () => {
   it('prints its version as etcd does', async () => {
-    const { code, stdout } = await ended(['--version']);
+    const { code, stdout } = await runEtcdToExit(['--version']);
     expect(code).toBe(0);
     expect(stdout).toMatch(
       /^etcd Version: 3\.6\.\d+\nGit SHA: .+\nGo Version: .+\nGo OS\/Arch: \w+\/\w+\n$/,
@@ -55,15 +61,18 @@ describe('frontdesk etcd', () => {
     [['--listen-peer-urls=https://127.0.0.1:1'], UsageError, 'TLS key/cert (--peer-cert-file'],
     [['--cert-file=x'], UsageError, '--cert-file and --key-file must both be present'],
     [['--config-file=/nowhere.yaml'], UsageError, '/nowhere.yaml'],
-  ])('rejects the invalid flags %s', (args, type, why) => {
-    expect(() => readSettings(args, {})).toThrow(why);
+  ])('rejects the invalid flags %s', (args, type, message) => {
+    expect(() => readSettings(args, {})).toThrow(message);
     expect(() => readSettings(args, {})).toThrow(type);
   });
 
   it('exits with 2 for an unparsable flag and with 1 for inconsistent flags', async () => {
-    const ends = await Promise.all([ended(['--bogus']), ended(['--election-timeout=100'])]);
-    expect(ends.map(({ code }) => code)).toEqual([2, 1]);
-    for (const { stderr } of ends)
+    const results = await Promise.all([
+      runEtcdToExit(['--bogus']),
+      runEtcdToExit(['--election-timeout=100']),
+    ]);
+    expect(results.map(({ code }) => code)).toEqual([2, 1]);
+    for (const { stderr } of results)
       expect(JSON.parse(stderr)).toMatchObject({ level: 'warn', msg: 'failed to verify flags' });
   });
 
@@ -92,13 +101,16 @@ describe('frontdesk etcd', () => {
   });
 
   it('prefers flags to environment variables, logs warnings and readiness, and exits on SIGTERM', async () => {
-    const { url, flags } = await place();
-    const etcd = new Etcd([...flags, ...quick, '-name=flag', '--pre-vote'], {
-      ETCD_NAME: 'variable',
-      ETCD_DATA_DIR: join(folder, 'by-variable'),
-      ETCD_NONSENSE: '1',
-    });
-    const ready = await etcd.says('ready to serve client requests');
+    const { url, flags } = await allocateEndpoints();
+    const etcd = new EtcdChildProcess(
+      [...flags, ...fastElectionFlags, '-name=flag', '--pre-vote'],
+      {
+        ETCD_NAME: 'variable',
+        ETCD_DATA_DIR: join(etcdWorkDir, 'by-variable'),
+        ETCD_NONSENSE: '1',
+      },
+    );
+    const ready = await etcd.waitForLog('ready to serve client requests');
     expect(ready).toMatchObject({ level: 'info', caller: expect.any(String) });
     expect(ready.ts).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/);
     const warned = etcd.lines.filter(({ level }) => level === 'warn');
@@ -109,7 +121,7 @@ describe('frontdesk etcd', () => {
     ]);
     expect(etcd.lines.find(({ msg }) => msg === 'starting an etcd server')).toMatchObject({
       name: 'flag',
-      'data-dir': join(folder, 'by-variable'),
+      'data-dir': join(etcdWorkDir, 'by-variable'),
     });
     const put = await fetch(`${url}/v3/kv/put`, {
       method: 'POST',
@@ -122,8 +134,8 @@ describe('frontdesk etcd', () => {
   });
 
   it('ignores flags and environment variables when --config-file is set', async () => {
-    const { url, peerUrl } = await place();
-    const path = join(folder, 'etcd.yaml');
+    const { url, peerUrl } = await allocateEndpoints();
+    const path = join(etcdWorkDir, 'etcd.yaml');
     await writeFile(
       path,
       [
@@ -139,8 +151,10 @@ describe('frontdesk etcd', () => {
         'nonsense: 1',
       ].join('\n'),
     );
-    const etcd = new Etcd([`--config-file=${path}`, '--name=ignored'], { ETCD_NAME: 'ignored' });
-    await etcd.says('ready to serve client requests');
+    const etcd = new EtcdChildProcess([`--config-file=${path}`, '--name=ignored'], {
+      ETCD_NAME: 'ignored',
+    });
+    await etcd.waitForLog('ready to serve client requests');
     expect(etcd.lines.find(({ msg }) => msg === 'starting an etcd server')).toMatchObject({
       name: 'filed',
       'data-dir': 'filed.etcd',
@@ -151,14 +165,14 @@ describe('frontdesk etcd', () => {
   });
 
   it('exits with 1 and a fatal log line when its address or data directory is in use', async () => {
-    const { flags } = await place();
-    const args = [...flags, ...quick, '--data-dir=taken'];
-    const first = new Etcd(args);
-    await first.says('ready to serve client requests');
-    const folderTaken = await ended(args);
-    expect(folderTaken.code).toBe(1);
-    expect(folderTaken.stderr).toMatch(/"level":"fatal".*is in use by process/);
-    const addressTaken = await ended([...args, '--data-dir=other']);
+    const { flags } = await allocateEndpoints();
+    const args = [...flags, ...fastElectionFlags, '--data-dir=taken'];
+    const first = new EtcdChildProcess(args);
+    await first.waitForLog('ready to serve client requests');
+    const dataDirTaken = await runEtcdToExit(args);
+    expect(dataDirTaken.code).toBe(1);
+    expect(dataDirTaken.stderr).toMatch(/"level":"fatal".*is in use by process/);
+    const addressTaken = await runEtcdToExit([...args, '--data-dir=other']);
     expect(addressTaken.code).toBe(1);
     expect(addressTaken.stderr).toMatch(/"level":"fatal".*address already in use/);
   });
@@ -172,11 +186,11 @@ async function writeTls(): Promise<{
   key: string;
   client: { ca: string; cert: string; key: string };
 }> {
-  const authority = createAuthority('test-ca', validity);
+  const authority = createCa('test-ca', validity);
   const server = createServerCertificate(authority, 'test-ca', 'etcd', ['127.0.0.1'], validity);
   const client = createClientCertificate(authority, 'test-ca', { commonName: 'root' }, validity);
   const write = async (name: string, text: string): Promise<string> => {
-    const path = join(folder, name);
+    const path = join(etcdWorkDir, name);
     await writeFile(path, text, { mode: 0o600 });
     return path;
   };
@@ -196,22 +210,22 @@ async function writeTls(): Promise<{
 describeWithEtcd('frontdesk etcd with etcdctl over TLS', () => {
   it('accepts only clients with a certificate from the trusted CA', async () => {
     const tls = await writeTls();
-    const { url, flags } = await place('https');
-    const etcd = new Etcd([
+    const { url, flags } = await allocateEndpoints('https');
+    const etcd = new EtcdChildProcess([
       ...flags,
-      ...quick,
+      ...fastElectionFlags,
       '--data-dir=tls',
       `--cert-file=${tls.cert}`,
       `--key-file=${tls.key}`,
       `--trusted-ca-file=${tls.ca}`,
       '--client-cert-auth',
     ]);
-    await etcd.says('serving client traffic securely');
+    await etcd.waitForLog('serving client traffic securely');
     expect(await etcdctl(['put', 'a', '1'], [url], tls.client)).toMatchObject({
       code: 0,
       stdout: 'OK\n',
     });
-    const refused = promisify(execFile)('etcdctl', [
+    const rejected = promisify(execFile)('etcdctl', [
       '--endpoints',
       url,
       '--cacert',
@@ -221,14 +235,19 @@ describeWithEtcd('frontdesk etcd with etcdctl over TLS', () => {
       'get',
       'a',
     ]);
-    await expect(refused).rejects.toMatchObject({ code: 1 });
+    await expect(rejected).rejects.toMatchObject({ code: 1 });
   });
 
   it('generates a certificate that clients can trust with --auto-tls', async () => {
-    const { url, flags } = await place('https');
-    const etcd = new Etcd([...flags, ...quick, '--data-dir=auto', '--auto-tls']);
-    await etcd.says('serving client traffic securely');
-    const certificate = join(folder, 'auto', 'fixtures', 'client', 'cert.pem');
+    const { url, flags } = await allocateEndpoints('https');
+    const etcd = new EtcdChildProcess([
+      ...flags,
+      ...fastElectionFlags,
+      '--data-dir=auto',
+      '--auto-tls',
+    ]);
+    await etcd.waitForLog('serving client traffic securely');
+    const certificate = join(etcdWorkDir, 'auto', 'fixtures', 'client', 'cert.pem');
     expect(await readFile(certificate, 'utf8')).toContain('BEGIN CERTIFICATE');
     const { stdout } = await promisify(execFile)('etcdctl', [
       '--endpoints',
@@ -243,12 +262,16 @@ describeWithEtcd('frontdesk etcd with etcdctl over TLS', () => {
   });
 
   it('forms a cluster with --peer-auto-tls', async () => {
-    const places = await Promise.all([place(), place(), place()]);
-    const peerUrls = places.map(({ peerUrl }) => peerUrl.replace('http:', 'https:'));
+    const endpoints = await Promise.all([
+      allocateEndpoints(),
+      allocateEndpoints(),
+      allocateEndpoints(),
+    ]);
+    const peerUrls = endpoints.map(({ peerUrl }) => peerUrl.replace('http:', 'https:'));
     const cluster = peerUrls.map((peerUrl, index) => `p${index}=${peerUrl}`).join(',');
-    const members = places.map(
+    const members = endpoints.map(
       ({ url }, index) =>
-        new Etcd([
+        new EtcdChildProcess([
           `--name=p${index}`,
           `--listen-client-urls=${url}`,
           `--advertise-client-urls=${url}`,
@@ -258,8 +281,8 @@ describeWithEtcd('frontdesk etcd with etcdctl over TLS', () => {
           '--peer-auto-tls',
         ]),
     );
-    await Promise.all(members.map((member) => member.says('ready to serve client requests')));
-    const [first, , last] = places.map(({ url }) => url);
+    await Promise.all(members.map((member) => member.waitForLog('ready to serve client requests')));
+    const [first, , last] = endpoints.map(({ url }) => url);
     expect((await etcdctl(['put', 'over', 'tls'], [first ?? ''])).code).toBe(0);
     expect((await etcdctl(['get', 'over'], [last ?? ''])).stdout).toBe('over\ntls\n');
   });

@@ -14,14 +14,14 @@ import { ServerProcess } from '../support/server-process.js';
 import { program as main } from '../support/program.js';
 
 /** The limit in 512-byte blocks, as POSIX specifies. */
-const fileBlocksMax = (17 * 2 ** 20) / 512;
+const maxFileBlocks = (17 * 2 ** 20) / 512;
 const configmaps = '/api/v1/namespaces/default/configmaps';
 
-let folder = '';
+let dir = '';
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-disk-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-disk-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(dir, { recursive: true, force: true }));
 
 const configmap = (name: string): object => ({
   apiVersion: 'v1',
@@ -31,9 +31,9 @@ const configmap = (name: string): object => ({
 });
 
 it('the server logs a fatal error and exits on a full disk, and loses no acknowledged write', async () => {
-  const data = join(folder, 'data');
+  const data = join(dir, 'data');
   // bash counts in 1024-byte blocks unless it is invoked as sh.
-  const script = `ulimit -f ${fileBlocksMax}; exec "$0" "$1" serve --secure-port=0 --data-dir="$2"`;
+  const script = `ulimit -f ${maxFileBlocks}; exec "$0" "$1" serve --secure-port=0 --data-dir="$2"`;
   const child = spawn('sh', ['-c', script, process.execPath, main, data], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });

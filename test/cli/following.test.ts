@@ -7,16 +7,16 @@ import { program } from '../support/program.js';
 import { runCommand, ServerProcess } from '../support/server-process.js';
 
 let server: ServerProcess;
-const followers: ChildProcess[] = [];
+const watchers: ChildProcess[] = [];
 const nothingYet = Promise.resolve('');
 
 beforeAll(async () => {
   server = await ServerProcess.start(['--in-memory']);
 });
 afterEach(async () => {
-  for (const follower of followers.splice(0)) {
-    follower.kill('SIGKILL');
-    await once(follower, 'close');
+  for (const watcher of watchers.splice(0)) {
+    watcher.kill('SIGKILL');
+    await once(watcher, 'close');
   }
 });
 afterAll(() => server.stop());
@@ -24,9 +24,9 @@ afterAll(() => server.stop());
 const kubeconfig = (): string[] => ['--kubeconfig', server.kubeconfigPath];
 
 /** Starts a watching command and returns a function that reads its next line. */
-function follow(...args: string[]): () => Promise<string> {
+function startWatch(...args: string[]): () => Promise<string> {
   const child = spawn(process.execPath, [program, ...args, ...kubeconfig()]);
-  followers.push(child);
+  watchers.push(child);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   // Safe because the output does not end until the test kills the process.
   return async () => ((await lines.next()) as { value: string }).value;
@@ -41,7 +41,7 @@ async function apply(name: string, data: Readonly<Record<string, string>>): Prom
 
 it('get -w prints existing objects and then changes', async () => {
   await apply('first', { a: '1' });
-  const next = follow('get', 'configmaps', '-w');
+  const next = startWatch('get', 'configmaps', '-w');
   expect(await next()).toMatch(/^NAME {4,}DATA {4,}AGE$/);
   expect(await next()).toMatch(/^first {4,}1 {4,}/);
   await apply('first', { a: '1', b: '2' });
@@ -51,7 +51,7 @@ it('get -w prints existing objects and then changes', async () => {
 });
 
 it('watch prints events in aligned columns', async () => {
-  const next = follow('watch', 'configmaps');
+  const next = startWatch('watch', 'configmaps');
   const heading = await next();
   await apply('a-name-that-is-longer', { a: '1' });
   let line = await next();
@@ -61,7 +61,7 @@ it('watch prints events in aligned columns', async () => {
 });
 
 it('inspect --watch prints the old and new values of changed fields in one line', async () => {
-  const next = follow('inspect', '--watch', '/registry/configmaps/');
+  const next = startWatch('inspect', '--watch', '/registry/configmaps/');
   // The watch is known to be established once it reports a change.
   const first = next().then(() => 'follows');
   for (let value = 0; (await Promise.race([first, nothingYet])) !== 'follows'; value++)
@@ -79,14 +79,14 @@ it('inspect --watch prints the old and new values of changed fields in one line'
 
 it('inspect omits managedFields by default, and values with --keys-only', async () => {
   await apply('quiet', { a: '1' });
-  const shown = async (...args: string[]): Promise<string> =>
+  const inspect = async (...args: string[]): Promise<string> =>
     (await runCommand(['inspect', '/registry/configmaps/default/quiet', ...args, ...kubeconfig()]))
       .stdout;
-  expect(await shown()).not.toContain('managedFields');
-  expect(await shown('--show-managed-fields')).toContain('managedFields');
-  expect(await shown('--keys-only')).not.toContain('"data"');
-  expect(await shown('-o', 'yaml')).toContain('\n    data:\n      a: "1"\n');
-  expect(JSON.parse(await shown('-o', 'json'))).toMatchObject({ count: 1 });
+  expect(await inspect()).not.toContain('managedFields');
+  expect(await inspect('--show-managed-fields')).toContain('managedFields');
+  expect(await inspect('--keys-only')).not.toContain('"data"');
+  expect(await inspect('-o', 'yaml')).toContain('\n    data:\n      a: "1"\n');
+  expect(JSON.parse(await inspect('-o', 'json'))).toMatchObject({ count: 1 });
 });
 
 it('snapshot save reports an unreachable endpoint', async () => {

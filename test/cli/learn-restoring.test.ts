@@ -1,7 +1,7 @@
 // Tests conflicting console commands: a backup restore and concurrent member control.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { OrderRefused } from '../../apiserver/console/control-commands.js';
-import { processesOf } from '../../cli/learn/console-adapter.js';
+import { ConsoleRequestError } from '../../apiserver/console/control-commands.js';
+import { createProcessControl } from '../../cli/learn/console-adapter.js';
 import { startStore, type Store } from '../../store/start-store.js';
 
 let store: Store;
@@ -12,12 +12,12 @@ beforeAll(async () => {
 afterAll(() => store.stop());
 
 it('rejects starting, killing or pausing a member during a restore', async () => {
-  const processes = processesOf([], store.kv);
+  const processes = createProcessControl([], store.kv);
   const restoring = processes.restore('/there/is/no/such/file');
   for (const act of ['start', 'kill', 'pause'] as const)
     expect(() => {
       processes[act]('member-1');
-    }).toThrow(OrderRefused);
+    }).toThrow(ConsoleRequestError);
   await expect(restoring).rejects.toThrow();
   expect(() => {
     processes.start('member-1');

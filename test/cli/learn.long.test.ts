@@ -12,13 +12,13 @@ import { Kubectl } from '../support/kubectl.js';
 import { program } from '../support/program.js';
 import { runCommand } from '../support/server-process.js';
 
-let folder: string;
+let dir: string;
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-learning-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-learning-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(dir, { recursive: true, force: true }));
 
-class Learning {
+class LearnSession {
   readonly child: ChildProcess;
   readonly link: string;
   readonly kubeconfig: string;
@@ -29,9 +29,9 @@ class Learning {
     this.kubeconfig = /KUBECONFIG=(\S+)/.exec(text)?.[1] ?? '';
   }
 
-  static async start(args: readonly string[]): Promise<Learning> {
+  static async start(args: readonly string[]): Promise<LearnSession> {
     const child = spawn(process.execPath, [program, 'learn', ...args], {
-      env: { ...process.env, TMPDIR: folder },
+      env: { ...process.env, TMPDIR: dir },
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     let text = '';
@@ -39,7 +39,7 @@ class Learning {
       text += String(part);
       if (text.includes('Ctrl-C')) break;
     }
-    return new Learning(child, text);
+    return new LearnSession(child, text);
   }
 
   /** Sends a signal (by default that of Ctrl-C) and waits for the process to exit. */
@@ -50,7 +50,7 @@ class Learning {
   }
 }
 
-const isServed = (port: number): Promise<boolean> =>
+const isListening = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');
     socket.once('connect', () => {
@@ -64,56 +64,56 @@ const isServed = (port: number): Promise<boolean> =>
 
 describe('learn', () => {
   it('stays available when the member holding a write is killed, and cleans up on exit', async () => {
-    const learning = await Learning.start(['--members=3']);
-    const kubectl = await Kubectl.find(learning.kubeconfig, folder);
+    const session = await LearnSession.start(['--members=3']);
+    const kubectl = await Kubectl.find(session.kubeconfig, dir);
     const create = (name: string) => kubectl.run(['create', 'configmap', name]);
     expect(await create('first')).toMatchObject({ code: 0 });
-    const viewer = await Viewer.enter(learning.link);
+    const viewer = await Viewer.login(session.link);
     const sight = await viewer.look();
     expect(sight.hello).toMatchObject({ members: ['member-1', 'member-2', 'member-3'] });
 
-    await viewer.give({ type: 'hold', gate: 'transaction', client: 'kubectl' });
+    await viewer.sendCommand({ type: 'hold', gate: 'transaction', client: 'kubectl' });
     const waiting = create('held');
     const { member } = await sight.fact('held');
-    await viewer.give({ type: 'fault', member, fault: 'kill' });
+    await viewer.sendCommand({ type: 'fault', member, fault: 'kill' });
     await sight.fact('state', (fact) => fact.member === member && fact.state === 'gone');
     expect((await waiting).code).not.toBe(0);
     expect(await create('after')).toMatchObject({ code: 0 });
-    await viewer.give({ type: 'mend', member });
+    await viewer.sendCommand({ type: 'mend', member });
     await sight.fact('state', (fact) => fact.member === member && fact.state === 'runs');
-    viewer.leave();
+    viewer.disconnect();
 
-    const [made = ''] = (await readdir(folder)).filter((name) =>
+    const [sessionDir = ''] = (await readdir(dir)).filter((name) =>
       name.startsWith('frontdesk-learn-'),
     );
     const members = JSON.parse(
-      await readFile(join(folder, made, 'members.json'), 'utf8'),
+      await readFile(join(dir, sessionDir, 'members.json'), 'utf8'),
     ) as readonly { securePort: number }[]; // Safe because `frontdesk learn` wrote the file.
-    expect(await learning.end()).toEqual([0, null]);
-    expect(await readdir(folder)).not.toContain(made);
-    for (const { securePort } of members) expect(await isServed(securePort)).toBe(false);
+    expect(await session.end()).toEqual([0, null]);
+    expect(await readdir(dir)).not.toContain(sessionDir);
+    for (const { securePort } of members) expect(await isListening(securePort)).toBe(false);
   }, 120_000);
 
   it('exits and cleans up on SIGHUP', async () => {
-    const isThere = async (): Promise<boolean> =>
-      (await readdir(folder)).some((name) => name.startsWith('frontdesk-learn-'));
-    const left = await Learning.start(['--members=1']);
-    expect(await isThere()).toBe(true);
+    const hasSessionDir = async (): Promise<boolean> =>
+      (await readdir(dir)).some((name) => name.startsWith('frontdesk-learn-'));
+    const left = await LearnSession.start(['--members=1']);
+    expect(await hasSessionDir()).toBe(true);
     expect(await left.end('SIGHUP')).toEqual([0, null]);
-    expect(await isThere()).toBe(false);
+    expect(await hasSessionDir()).toBe(false);
   }, 60_000);
 
   it('persists the cluster in --data-dir', async () => {
-    const args = ['--members=1', `--data-dir=${join(folder, 'kept')}`];
-    const first = await Learning.start(args);
-    const created = (await Kubectl.find(first.kubeconfig, folder)).run(['create', 'ns', 'kept']);
+    const args = ['--members=1', `--data-dir=${join(dir, 'kept')}`];
+    const first = await LearnSession.start(args);
+    const created = (await Kubectl.find(first.kubeconfig, dir)).run(['create', 'ns', 'kept']);
     expect(await created).toMatchObject({ code: 0 });
     await first.end();
-    const second = await Learning.start(args);
-    const found = (await Kubectl.find(second.kubeconfig, folder)).run(['get', 'ns', 'kept']);
+    const second = await LearnSession.start(args);
+    const found = (await Kubectl.find(second.kubeconfig, dir)).run(['get', 'ns', 'kept']);
     expect(await found).toMatchObject({ code: 0 });
     await second.end();
-    const other = await runCommand(['learn', '--members=3', `--data-dir=${join(folder, 'kept')}`]);
+    const other = await runCommand(['learn', '--members=3', `--data-dir=${join(dir, 'kept')}`]);
     expect(other).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('holds a cluster of 1: --members=1'),

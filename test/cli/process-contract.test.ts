@@ -10,11 +10,11 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { runCommand } from '../support/server-process.js';
 import { program } from '../support/program.js';
 
-let folder = '';
+let dir = '';
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-contract-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-contract-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(dir, { recursive: true, force: true }));
 
 const serve = 'serve --in-memory --secure-port=0 --ready-format=json --exit-with-stdin'.split(' ');
 
@@ -25,7 +25,7 @@ interface Ready {
 }
 
 it('the server prints its address as one JSON line and exits when stdin closes', async () => {
-  const server = spawn(process.execPath, [program, ...serve, `--data-dir=${folder}`]);
+  const server = spawn(process.execPath, [program, ...serve, `--data-dir=${dir}`]);
   const ended = once(server, 'close');
   const lines: string[] = [];
   for await (const line of createInterface({ input: server.stdout })) {
@@ -37,7 +37,7 @@ it('the server prints its address as one JSON line and exits when stdin closes',
   const ready = JSON.parse(lines[0] ?? '') as Ready;
   expect(ready).toEqual({
     url: expect.stringMatching(/^https:\/\/127\.0\.0\.1:\d+$/) as unknown,
-    kubeconfig: join(folder, 'kubeconfig'),
+    kubeconfig: join(dir, 'kubeconfig'),
     pid: server.pid,
   });
   expect(await readFile(ready.kubeconfig, 'utf8')).toContain(`server: ${ready.url}\n`);
@@ -49,7 +49,7 @@ it("a server started through a shell exits when the shell's parent is killed", a
   const started = `require('node:child_process').spawn('sh', ['-c', '"$0" "$@"; true', ...process.argv.slice(1)], {
     stdio: ['pipe', 'inherit', 'inherit'],
   })`;
-  const command = [process.execPath, program, ...serve, `--data-dir=${folder}`];
+  const command = [process.execPath, program, ...serve, `--data-dir=${dir}`];
   const starter = spawn(process.execPath, ['-e', started, ...command]);
   const serverEnded = once(starter.stdout, 'end');
   await once(starter.stdout, 'data');

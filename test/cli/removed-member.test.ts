@@ -3,17 +3,17 @@
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { runCommand } from '../support/server-process.js';
-import { TestNodes, whenNot } from '../store/member/test-nodes.js';
+import { TestNodes, retryOn } from '../store/member/test-nodes.js';
 
 const nodes = new TestNodes();
 afterEach(() => nodes.close());
 
 it('a server whose member was removed while it was stopped logs that and exits with 0', async () => {
-  await nodes.found('a', 'b', 'c');
+  await nodes.bootstrap('a', 'b', 'c');
   const { memberId } = nodes.member('c').header();
   await nodes.stop('c');
   const remaining = nodes.member('a').cluster;
-  await whenNot('unhealthy', () => remaining.removeMember(memberId));
+  await retryOn('unhealthy', () => remaining.removeMember(memberId));
   const { code, stderr } = await runCommand([
     'serve',
     '--name=c',

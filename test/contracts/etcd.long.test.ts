@@ -66,8 +66,8 @@ describeWithEtcd('a real etcd', () => {
 /** The version of the etcd on the PATH, such as `[3, 4, 23]`. Empty if there is none. */
 function etcdVersion(): readonly number[] {
   if (missingEtcdPrograms().length > 0) return [];
-  const told = execFileSync('etcd', ['--version']).toString();
-  const version = /etcd Version: (\d+)\.(\d+)\.(\d+)/.exec(told);
-  if (!version) throw new Error(`etcd --version said ${told}`);
+  const output = execFileSync('etcd', ['--version']).toString();
+  const version = /etcd Version: (\d+)\.(\d+)\.(\d+)/.exec(output);
+  if (!version) throw new Error(`etcd --version said ${output}`);
   return version.slice(1).map(Number);
 }

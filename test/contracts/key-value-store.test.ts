@@ -6,7 +6,7 @@ import { systemClock, type KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from '../support/in-memory-store.js';
 import { LocalStore } from '../../store/state/local-store.js';
 import { StateMachine } from '../../store/state/state-machine.js';
-import { openLmdbTables } from '../../store/backend/lmdb-backend.js';
+import { openLmdbBackend } from '../../store/backend/lmdb-backend.js';
 import { keyValueStoreContract } from './key-value-store.js';
 import { ModelStore } from './model-store.js';
 
@@ -17,13 +17,13 @@ keyValueStoreContract('the state machine in memory', () => Promise.resolve(openI
 /** Uses small limits, so that reads and watches reach entries that are no longer in memory. */
 async function openOnLmdb(): Promise<KeyValueStore> {
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-contract-'));
-  const tables = await openLmdbTables(dir);
+  const tables = await openLmdbBackend(dir);
   const machine = StateMachine.open(tables, {
     clock: systemClock,
     quotaBytes: 2 ** 30,
-    flush: { intervalMs: 1, opsMax: 4, partOpsMax: 3 },
-    recent: { revisionsMax: 3, bytesMax: 2 ** 20 },
-    watchers: { queueBatchesMax: 5, queueBytesMax: 2 ** 20, maxWatchers: 1_000 },
+    flush: { intervalMs: 1, maxOps: 4, maxChunkOps: 3 },
+    recent: { maxRevisions: 3, maxBytes: 2 ** 20 },
+    watchers: { maxQueueBatches: 5, maxQueueBytes: 2 ** 20, maxWatchers: 1_000 },
     compaction: { keysPerBatch: 2, rowsPerBatch: 2, pauseMs: 0 },
   });
   const store = new LocalStore(machine, systemClock);

@@ -12,7 +12,7 @@ import { watchCases } from './watch-cases.js';
 export type OpenStore = () => Promise<KeyValueStore>;
 
 /** A case that this store is known to fail, and the reason. */
-export interface Exception {
+export interface KnownFailure {
   readonly reason: string;
   /**
    * If true, the case must fail, so that a fix is noticed. If false, it depends on timing and is
@@ -23,7 +23,7 @@ export interface Exception {
 
 export interface ContractOptions {
   /** Keyed by the case's title. */
-  readonly exceptions?: ReadonlyMap<string, Exception>;
+  readonly exceptions?: ReadonlyMap<string, KnownFailure>;
   /** The number of random histories. Default 60. */
   readonly randomRuns?: number;
   /** See RandomOptions. */

@@ -27,8 +27,8 @@ interface Snapshot {
   readonly events: readonly WatchEvent[];
 }
 
-const nothing = new Uint8Array(0);
-const opsMax = 128;
+const emptyBytes = new Uint8Array(0);
+const maxOps = 128;
 const sortTargets = ['key', 'version', 'create', 'mod', 'value'];
 
 export class ModelStore implements KeyValueStore {
@@ -44,12 +44,12 @@ export class ModelStore implements KeyValueStore {
   }
 
   async range(query: RangeQuery): Promise<RangeResult> {
-    checkOp({ type: 'range', ...query }, opsMax);
+    checkOp({ type: 'range', ...query }, maxOps);
     return this.#range(query, this.#at(this.#revision), this.#revision);
   }
 
   async txn(txn: Txn): Promise<TxnResult> {
-    checkOps(txn, opsMax);
+    checkOps(txn, maxOps);
     writtenKeys(txn.success);
     writtenKeys(txn.failure);
     const before = this.#at(this.#revision);
@@ -67,12 +67,12 @@ export class ModelStore implements KeyValueStore {
   }
 
   async *#follow(query: WatchQuery, start: number, signal: AbortSignal) {
-    let told = start - 1;
+    let delivered = start - 1;
     for (let revision = start; ; revision++) {
       while (revision > this.#revision && !signal.aborted && !this.#closed) {
-        if (query.progress && told < this.#revision && start <= this.#revision) {
-          told = this.#revision;
-          yield { revision: told, events: [] };
+        if (query.progress && delivered < this.#revision && start <= this.#revision) {
+          delivered = this.#revision;
+          yield { revision: delivered, events: [] };
           continue;
         }
         await new Promise<void>((resolve) => {
@@ -89,7 +89,7 @@ export class ModelStore implements KeyValueStore {
         throw new StoreError('compacted', { compactRevision: Math.max(0, this.#compacted) });
       const events = this.#eventsFor(query, revision);
       if (events.length === 0) continue;
-      told = revision;
+      delivered = revision;
       yield { revision, events };
     }
   }
@@ -167,8 +167,8 @@ export class ModelStore implements KeyValueStore {
 
   #range(query: RangeQuery, now: readonly KeyValue[], revision: number): RangeResult {
     if (now === this.#at(this.#revision)) this.#checkRevision(query.revision);
-    const asked = query.revision ?? 0;
-    const kvs = asked > 0 && asked <= this.#revision ? this.#at(asked) : now;
+    const requested = query.revision ?? 0;
+    const kvs = requested > 0 && requested <= this.#revision ? this.#at(requested) : now;
     return {
       revision,
       ...selectKvs(
@@ -263,7 +263,7 @@ function remove(draft: Draft, keys: KeyRange): KeyValue[] {
   const removed = draft.kvs.filter((kv) => isIn(keys, kv.key));
   draft.kvs = draft.kvs.filter((kv) => !removed.includes(kv));
   for (const { key } of removed) {
-    const kv = { key, value: nothing, createRevision: 0, version: 0, lease: 0n };
+    const kv = { key, value: emptyBytes, createRevision: 0, version: 0, lease: 0n };
     draft.events.push({ type: 'delete', kv: { ...kv, modRevision: draft.revision } });
   }
   return removed;
@@ -297,15 +297,15 @@ function selectKvs(inRange: readonly KeyValue[], query: RangeQuery): Omit<RangeR
     kvs.sort((a, b) => sign * orders[sort.target](a, b));
   }
   const cut = kvs.slice(0, limit);
-  const shown = query.keysOnly ? cut.map((kv) => ({ ...kv, value: nothing })) : cut;
-  return { kvs: shown, more: kvs.length > limit, count };
+  const returned = query.keysOnly ? cut.map((kv) => ({ ...kv, value: emptyBytes })) : cut;
+  return { kvs: returned, more: kvs.length > limit, count };
 }
 
 function holds(compare: Compare, kvs: readonly KeyValue[]): boolean {
   const found = kvs.filter((kv) => isIn(compare, kv.key));
   if (found.length === 0 && compare.target === 'value') return false;
   const zero = { createRevision: 0, modRevision: 0, version: 0, lease: 0n };
-  const missing: KeyValue = { key: nothing, value: nothing, ...zero };
+  const missing: KeyValue = { key: emptyBytes, value: emptyBytes, ...zero };
   return (found.length > 0 ? found : [missing]).every((kv) => {
     const order = compareOne(compare, kv);
     const { result } = compare;

@@ -166,9 +166,9 @@ export function randomCases(
         const [store, model] = [await open(), new ModelStore()];
         try {
           for (const each of steps) {
-            const [given, wanted] = [await run(store, each), await run(model, each)];
-            const areFaults = typeof given === 'string' && typeof wanted === 'string';
-            if (!(isOldEtcd && areFaults)) expect(given).toEqual(wanted);
+            const [actual, expected] = [await run(store, each), await run(model, each)];
+            const areErrors = typeof actual === 'string' && typeof expected === 'string';
+            if (!(isOldEtcd && areErrors)) expect(actual).toEqual(expected);
           }
           const last = await put(store, 'z-end');
           expect(await put(model, 'z-end')).toBe(last);

@@ -28,7 +28,7 @@ const nested = (txn: Txn): Op => ({ type: 'txn', txn });
 export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
   const holds = async (compare: Compare): Promise<boolean> =>
     (await store().txn(txnOf([], [compare]))).succeeded;
-  const refused = (...ops: Op[]) => codeOf(store().txn(txnOf(ops)));
+  const txnErrorCode = (...ops: Op[]) => codeOf(store().txn(txnOf(ops)));
 
   it('counts versions and keeps the create revision until the key is deleted', async () => {
     const first = await put(store(), 'a', '1');
@@ -203,7 +203,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
       nested(txnOf([putOp('c', '', { ignoreLease: true })])),
     ];
     const codes = [];
-    for (const op of bad) codes.push(await refused(putOp('a', '2'), op));
+    for (const op of bad) codes.push(await txnErrorCode(putOp('a', '2'), op));
     expect(codes).toEqual(['lease-not-found', 'key-not-found', 'future-revision', 'key-not-found']);
     expect(plainKv((await get(store(), 'a'))!)).toBe('a=1 (2 2 1 0)');
     expect((await store().range(all)).revision).toBe(2);
@@ -216,7 +216,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
 
   it('rejects ops and comparisons without a key, in either branch', async () => {
     for (const op of [putOp(''), deleteOp(''), rangeOp('')]) {
-      expect(await refused(op)).toBe('key-not-provided');
+      expect(await txnErrorCode(op)).toBe('key-not-provided');
       expect(await codeOf(store().txn({ ...txnOf([]), failure: [op] }))).toBe('key-not-provided');
     }
     const compare: Compare = { key: bytes(''), target: 'mod', result: 'equal', number: 0 };
@@ -225,8 +225,10 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
 
   it('rejects a value with ignoreValue and a lease with ignoreLease', async () => {
     await put(store(), 'a');
-    expect(await refused(putOp('a', 'v', { ignoreValue: true }))).toBe('value-provided');
-    expect(await refused(putOp('a', '', { ignoreLease: true, lease: 1n }))).toBe('lease-provided');
+    expect(await txnErrorCode(putOp('a', 'v', { ignoreValue: true }))).toBe('value-provided');
+    expect(await txnErrorCode(putOp('a', '', { ignoreLease: true, lease: 1n }))).toBe(
+      'lease-provided',
+    );
   });
 
   it('keeps the value with ignoreValue and the lease with ignoreLease', async () => {
@@ -241,22 +243,24 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
   });
 
   it('rejects two puts of the same key in one branch, including nested txns', async () => {
-    expect(await refused(putOp('a'), putOp('a'))).toBe('duplicate-key');
-    expect(await refused(putOp('a'), nested(txnOf([putOp('a')])))).toBe('duplicate-key');
+    expect(await txnErrorCode(putOp('a'), putOp('a'))).toBe('duplicate-key');
+    expect(await txnErrorCode(putOp('a'), nested(txnOf([putOp('a')])))).toBe('duplicate-key');
     const failure = { ...txnOf([]), failure: [putOp('a')] };
-    expect(await refused(nested(failure), putOp('a'))).toBe('duplicate-key');
-    expect(await refused(nested(txnOf([putOp('a')])), nested(failure))).toBe('duplicate-key');
+    expect(await txnErrorCode(nested(failure), putOp('a'))).toBe('duplicate-key');
+    expect(await txnErrorCode(nested(txnOf([putOp('a')])), nested(failure))).toBe('duplicate-key');
     expect(await codeOf(store().txn({ ...failure, failure: [putOp('a'), putOp('a')] }))).toBe(
       'duplicate-key',
     );
   });
 
   it('rejects a put inside a delete of the same branch, in either order', async () => {
-    expect(await refused(putOp('b'), deleteOp('a', 'c'))).toBe('duplicate-key');
-    expect(await refused(deleteOp('a', 'c'), putOp('b'))).toBe('duplicate-key');
-    expect(await refused(deleteOp('a', '\0'), nested(txnOf([putOp('b')])))).toBe('duplicate-key');
-    expect(await refused(nested(txnOf([deleteOp('b')])), putOp('b'))).toBe('duplicate-key');
-    expect(await refused(deleteOp('a', 'b'), putOp('b'))).toBe('no error');
+    expect(await txnErrorCode(putOp('b'), deleteOp('a', 'c'))).toBe('duplicate-key');
+    expect(await txnErrorCode(deleteOp('a', 'c'), putOp('b'))).toBe('duplicate-key');
+    expect(await txnErrorCode(deleteOp('a', '\0'), nested(txnOf([putOp('b')])))).toBe(
+      'duplicate-key',
+    );
+    expect(await txnErrorCode(nested(txnOf([deleteOp('b')])), putOp('b'))).toBe('duplicate-key');
+    expect(await txnErrorCode(deleteOp('a', 'b'), putOp('b'))).toBe('no error');
   });
 
   it('rejects nested txns if any path through them could write a key twice', async () => {
@@ -270,21 +274,21 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
       [branches([branches([], [putB])]), branches([branches([putB])])],
       [branches([branches([putB], [deleteB]), putB])],
     ];
-    for (const ops of twice) expect(await refused(...ops)).toBe('duplicate-key');
+    for (const ops of twice) expect(await txnErrorCode(...ops)).toBe('duplicate-key');
     const once = [
       [branches([putB], [deleteB])],
       [branches([branches([putB])], [putB, deleteOp('c')]), branches([deleteB])],
       [branches([putB], [putOp('c')]), branches([putOp('d')], [putOp('d')])],
     ];
-    for (const ops of once) expect(await refused(...ops)).toBe('no error');
+    for (const ops of once) expect(await txnErrorCode(...ops)).toBe('no error');
   });
 
   it('lets deletes overlap and both branches put the same key', async () => {
     const either = { compare: [], success: [putOp('a', '1')], failure: [putOp('a', '2')] };
     expect(await codeOf(store().txn(either))).toBe('no error');
-    expect(await refused(nested({ ...either, success: [putOp('b')], failure: [putOp('b')] }))).toBe(
-      'no error',
-    );
+    expect(
+      await txnErrorCode(nested({ ...either, success: [putOp('b')], failure: [putOp('b')] })),
+    ).toBe('no error');
     const result = await store().txn(txnOf([deleteOp('a', 'c'), deleteOp('a', 'd')]));
     expect(plainTxn(result)).toMatchObject({ responses: [{ deleted: 2 }, { deleted: 0 }] });
   });
@@ -306,10 +310,10 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
   it('rejects more than 128 ops, counting the enclosing ops of a nested txn', async () => {
     const puts = (count: number, name = 'k') =>
       Array.from({ length: count }, (_, i) => putOp(`${name}${i}`));
-    expect(await refused(...puts(129))).toBe('too-many-ops');
-    expect(await refused(...puts(128))).toBe('no error');
-    expect(await refused(...puts(100), nested(txnOf(puts(28, 'n'))))).toBe('too-many-ops');
-    expect(await refused(...puts(100), nested(txnOf(puts(27, 'n'))))).toBe('no error');
+    expect(await txnErrorCode(...puts(129))).toBe('too-many-ops');
+    expect(await txnErrorCode(...puts(128))).toBe('no error');
+    expect(await txnErrorCode(...puts(100), nested(txnOf(puts(28, 'n'))))).toBe('too-many-ops');
+    expect(await txnErrorCode(...puts(100), nested(txnOf(puts(27, 'n'))))).toBe('no error');
   });
 
   it('writes in op order within the revision, deletes in key order', async () => {

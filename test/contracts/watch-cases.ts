@@ -143,10 +143,10 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     const watch = store().watch({ key: bytes('a'), progress: true }, stop.signal);
     const marks: WatchBatch[] = [];
     const reading = (async () => {
-      let told = 0;
+      let lastRevision = 0;
       for await (const batch of watch) {
-        expect(batch.revision).toBeGreaterThan(told);
-        told = batch.revision;
+        expect(batch.revision).toBeGreaterThan(lastRevision);
+        lastRevision = batch.revision;
         marks.push(batch);
         if (batch.revision === 42) break;
       }

@@ -2,13 +2,13 @@
 // error messages.
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 
-const shownMax = 110;
+const maxMessageLength = 110;
 
 /**
  * Returns, for example, `422` and `spec.hostname: Invalid value: "Bad_Name!": a lowercase RFC 1123
  * label must …`.
  */
-export function complaintsOf(code: number, body: JsonObject): readonly string[] {
+export function normalizeResponse(code: number, body: JsonObject): readonly string[] {
   if (code < 300) return [String(code)];
   const message = typeof body['message'] === 'string' ? body['message'] : '';
   const list = message
@@ -17,8 +17,8 @@ export function complaintsOf(code: number, body: JsonObject): readonly string[] 
     .split(
       /, (?=[a-z][\w.\-[\]/]*: (?:Required|Invalid|Unsupported|Duplicate|Forbidden|Too|Not) )/,
     );
-  return [String(code), ...new Set(list.map(shown).sort())];
+  return [String(code), ...new Set(list.map(truncate).sort())];
 }
 
-const shown = (complaint: string): string =>
-  complaint.replaceAll(/a{60,}/g, 'a…').slice(0, shownMax);
+const truncate = (message: string): string =>
+  message.replaceAll(/a{60,}/g, 'a…').slice(0, maxMessageLength);

@@ -17,31 +17,31 @@ export interface Case {
 /** GETs a path, and returns the parsed body. */
 export type Get = (path: string) => Promise<JsonObject>;
 
-const folder = new URL('../../../test/differential/objects/', import.meta.url);
+const objectsDir = new URL('../../../test/differential/objects/', import.meta.url);
 
 export async function allCases(get: Get): Promise<Case[]> {
-  const files = readdirSync(folder).sort();
-  const objects = files.flatMap((file) => loadAll(readFileSync(new URL(file, folder), 'utf8')));
+  const files = readdirSync(objectsDir).sort();
+  const objects = files.flatMap((file) => loadAll(readFileSync(new URL(file, objectsDir), 'utf8')));
   const cases: Case[] = [];
   // Safe because the manifests are test fixtures.
   for (const [index, object] of (objects as KubeObject[]).entries()) {
     const { kind } = object;
-    const path = `${await collectionOf(object, get)}?dryRun=All&fieldValidation=Strict`;
+    const path = `${await findCollectionPath(object, get)}?dryRun=All&fieldValidation=Strict`;
     const add = (what: string, body: Json): void => {
       cases.push({ name: `${kind} ${index} ${what}`, kind, path, body });
     };
     add('as it is', object);
-    for (const place of placesIn(object)) {
-      if (place[0] === 'apiVersion' || place[0] === 'kind') continue;
-      for (const [what, value] of wrongValues(valueAt(object, place)))
-        add(`${place.join('.')} ${what}`, changed(object, place, value));
+    for (const fieldPath of walkFieldPaths(object)) {
+      if (fieldPath[0] === 'apiVersion' || fieldPath[0] === 'kind') continue;
+      for (const [what, value] of invalidValues(valueAt(object, fieldPath)))
+        add(`${fieldPath.join('.')} ${what}`, withValue(object, fieldPath, value));
     }
   }
   return cases;
 }
 
 /** Looks up the object's collection path in discovery. */
-async function collectionOf({ apiVersion, kind }: KubeObject, get: Get): Promise<string> {
+async function findCollectionPath({ apiVersion, kind }: KubeObject, get: Get): Promise<string> {
   const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   // Safe because the response is an APIResourceList.
   const { resources } = (await get(root)) as unknown as {
@@ -52,23 +52,24 @@ async function collectionOf({ apiVersion, kind }: KubeObject, get: Get): Promise
   return `${root}/${found.namespaced ? 'namespaces/default/' : ''}${found.name}`;
 }
 
-type Place = readonly string[];
+type FieldPath = readonly string[];
 
-function* placesIn(value: Json, at: Place = []): Generator<Place> {
+function* walkFieldPaths(value: Json, at: FieldPath = []): Generator<FieldPath> {
   if (at.length > 0) yield at;
   if (typeof value === 'object' && value !== null)
-    for (const [key, inner] of Object.entries(value)) yield* placesIn(inner ?? null, [...at, key]);
+    for (const [key, inner] of Object.entries(value))
+      yield* walkFieldPaths(inner ?? null, [...at, key]);
 }
 
 // Safe because the path comes from walkFieldPaths.
-const valueAt = (object: Json, place: Place): Json =>
-  place.reduce<Json>((value, key) => (value as JsonObject)[key] ?? null, object);
+const valueAt = (object: Json, fieldPath: FieldPath): Json =>
+  fieldPath.reduce<Json>((value, key) => (value as JsonObject)[key] ?? null, object);
 
 /** Returns a copy with the field or item replaced, or removed if `value` is undefined. */
-function changed(object: KubeObject, place: Place, value: Json | undefined): Json {
+function withValue(object: KubeObject, fieldPath: FieldPath, value: Json | undefined): Json {
   const copy = cloneJson(object);
-  const parent = valueAt(copy, place.slice(0, -1));
-  const key = place.at(-1) ?? '';
+  const parent = valueAt(copy, fieldPath.slice(0, -1));
+  const key = fieldPath.at(-1) ?? '';
   if (Array.isArray(parent)) parent.splice(Number(key), 1, ...(value === undefined ? [] : [value]));
   else if (value === undefined)
     // Safe because the parent contains the field.
@@ -77,9 +78,9 @@ function changed(object: KubeObject, place: Place, value: Json | undefined): Jso
   return copy;
 }
 
-type WrongValue = readonly [what: string, value: Json | undefined];
+type InvalidValue = readonly [what: string, value: Json | undefined];
 
-const wrongTexts: readonly WrongValue[] = [
+const invalidStrings: readonly InvalidValue[] = [
   ['empty', ''],
   ['odd', 'Bad_Name!'],
   ['long', 'a'.repeat(260)],
@@ -87,7 +88,7 @@ const wrongTexts: readonly WrongValue[] = [
   ['spaced', 'a b'],
   ['-1 as text', '-1'],
 ];
-const wrongNumbers: readonly WrongValue[] = [
+const invalidNumbers: readonly InvalidValue[] = [
   ['-1', -1],
   ['0', 0],
   ['70', 70],
@@ -97,13 +98,13 @@ const wrongNumbers: readonly WrongValue[] = [
   ['a text', 'x'],
 ];
 
-function wrongValues(value: Json): readonly WrongValue[] {
-  const absent: readonly WrongValue[] = [
+function invalidValues(value: Json): readonly InvalidValue[] {
+  const absent: readonly InvalidValue[] = [
     ['absent', undefined],
     ['null', null],
   ];
-  if (typeof value === 'string') return [...absent, ...wrongTexts];
-  if (typeof value === 'number') return [...absent, ...wrongNumbers];
+  if (typeof value === 'string') return [...absent, ...invalidStrings];
+  if (typeof value === 'number') return [...absent, ...invalidNumbers];
   if (typeof value === 'boolean') return [...absent, ['turned', !value], ['a text', 'true']];
   if (Array.isArray(value))
     return [
@@ -115,13 +116,13 @@ function wrongValues(value: Json): readonly WrongValue[] {
       ['of null', [null]],
     ];
   // Safe because only objects remain.
-  const members = value as JsonObject;
+  const fields = value as JsonObject;
   return [
     ...absent,
     ['empty', {}],
     ['a list', []],
     ['a text', 'x'],
-    ['with zzz', { ...members, zzz: 1 }],
-    ['with an odd key', { ...members, 'Bad !': 'x' }],
+    ['with zzz', { ...fields, zzz: 1 }],
+    ['with an odd key', { ...fields, 'Bad !': 'x' }],
   ];
 }

@@ -7,11 +7,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { ApiClient } from '../support/api-client.js';
 import { ServerProcess } from '../support/server-process.js';
-import { complaintsOf } from './answer.js';
+import { normalizeResponse } from './answer.js';
 import { allCases, type Case } from './cases.js';
 
-const folder = new URL('../../../test/differential/', import.meta.url);
-const read = (name: string): unknown => JSON.parse(readFileSync(new URL(name, folder), 'utf8'));
+const dataDir = new URL('../../../test/differential/', import.meta.url);
+const read = (name: string): unknown => JSON.parse(readFileSync(new URL(name, dataDir), 'utf8'));
 
 export interface Difference {
   readonly name: string;
@@ -19,16 +19,17 @@ export interface Difference {
   readonly ours: readonly string[];
 }
 
-export const isOfCode = ({ real, ours }: Difference): boolean => real[0] !== ours[0];
+export const hasDifferentCode = ({ real, ours }: Difference): boolean => real[0] !== ours[0];
 
 /**
  * Returns the names of the cases that are known to have the same status code but different
  * messages.
  */
 // Safe because this script writes the file.
-export const otherWords = (): ReadonlySet<string> => new Set(read('other-words.json') as string[]);
+export const readKnownMessageDifferences = (): ReadonlySet<string> =>
+  new Set(read('other-words.json') as string[]);
 
-export async function differences(): Promise<Difference[]> {
+export async function findDifferences(): Promise<Difference[]> {
   // Safe because record.ts wrote the file.
   const { answers } = read('answers.json') as {
     answers: Readonly<Record<string, readonly string[] | undefined>>;
@@ -45,16 +46,16 @@ export async function differences(): Promise<Difference[]> {
     const real = answers[name];
     if (real === undefined) return;
     const { code, json } = await client.post(path, body);
-    const ours = complaintsOf(code, json);
+    const ours = normalizeResponse(code, json);
     if (real.join('\n') !== ours.join('\n')) found.push({ name, real, ours });
   };
   try {
     const cases = await allCases(async (path) => (await client.get(path)).json);
     const waiting = cases.values();
-    const ask = async (): Promise<void> => {
-      for (const asked of waiting) await compare(asked);
+    const runWorker = async (): Promise<void> => {
+      for (const testCase of waiting) await compare(testCase);
     };
-    await Promise.all(Array.from({ length: 8 }, ask));
+    await Promise.all(Array.from({ length: 8 }, runWorker));
   } finally {
     client.close();
     await server.stop();
@@ -63,13 +64,13 @@ export async function differences(): Promise<Difference[]> {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const found = await differences();
+  const found = await findDifferences();
   for (const { name, real, ours } of found)
     process.stdout.write(
       `${name}\n  real ${real.join('\n       ')}\n  ours ${ours.join('\n       ')}\n`,
     );
-  const names = found.filter((difference) => !isOfCode(difference)).map(({ name }) => name);
-  writeFileSync(new URL('other-words.json', folder), `${JSON.stringify(names, null, 2)}\n`);
+  const names = found.filter((difference) => !hasDifferentCode(difference)).map(({ name }) => name);
+  writeFileSync(new URL('other-words.json', dataDir), `${JSON.stringify(names, null, 2)}\n`);
   process.stdout.write(
     `${found.length} differ, ${found.length - names.length} of them in the code\n`,
   );

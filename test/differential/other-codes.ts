@@ -1,5 +1,5 @@
 // Lists the cases whose status code is known to differ from the recorded one, with the reason.
-export const otherCodes: readonly { readonly cases: RegExp; readonly why: string }[] = [
+export const knownCodeDifferences: readonly { readonly cases: RegExp; readonly why: string }[] = [
   {
     cases: /^Pod \d+ spec\.initContainers\.0\.restartPolicy /,
     why: 'the recorded server predates container restart rules and drops unknown fields',

@@ -5,7 +5,7 @@
 //   node dist/test/differential/record.js http://127.0.0.1:8001
 import { writeFileSync } from 'node:fs';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { complaintsOf } from './answer.js';
+import { normalizeResponse } from './answer.js';
 import { allCases, type Get } from './cases.js';
 
 const [, , proxy = 'http://127.0.0.1:8001'] = process.argv;
@@ -14,7 +14,7 @@ const [, , proxy = 'http://127.0.0.1:8001'] = process.argv;
 const get: Get = async (path) => (await (await fetch(proxy + path)).json()) as JsonObject;
 
 const cases = await allCases(get);
-const answers: Record<string, readonly string[]> = {};
+const responses: Record<string, readonly string[]> = {};
 // Safe because the response is a version.Info.
 const { gitVersion } = (await get('/version')) as { gitVersion: string };
 for (const { name, path, body } of cases) {
@@ -27,10 +27,10 @@ for (const { name, path, body } of cases) {
   // kube-apiserver panics on some cases, which leaves no response to record.
   if (text.startsWith('{'))
     // Safe because the body is a JSON object.
-    answers[name] = complaintsOf(response.status, JSON.parse(text) as JsonObject);
+    responses[name] = normalizeResponse(response.status, JSON.parse(text) as JsonObject);
 }
-const lines = Object.entries(answers).map(
-  ([name, answer]) => `    ${JSON.stringify(name)}: ${JSON.stringify(answer)}`,
+const lines = Object.entries(responses).map(
+  ([name, recorded]) => `    ${JSON.stringify(name)}: ${JSON.stringify(recorded)}`,
 );
 const source = JSON.stringify(`kube-apiserver ${gitVersion}`);
 const text = `{\n  "source": ${source},\n  "answers": {\n${lines.join(',\n')}\n  }\n}\n`;

@@ -3,9 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { parseConfiguration } from '../../apiserver/auth/authentication/oidc/configuration.js';
-import { rulesOf } from '../../apiserver/auth/authentication/oidc/config-validation.js';
-import { authorizersIn } from '../../apiserver/server/auth/authorization-configuration.js';
+import { parseAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/configuration.js';
+import { compileAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/config-validation.js';
+import { parseAuthorizationConfiguration } from '../../apiserver/server/auth/authorization-configuration.js';
 import { startAccessWebhook } from '../support/access-webhook.js';
 import { blocksOf } from './pages.js';
 
@@ -15,8 +15,10 @@ function exampleOf(kind: string): string {
 }
 
 it('the example AuthenticationConfiguration is valid', () => {
-  const file = parseConfiguration(exampleOf('AuthenticationConfiguration'));
-  expect(rulesOf(file, ['https://kubernetes.default.svc']).jwt).toHaveLength(1);
+  const file = parseAuthenticationConfiguration(exampleOf('AuthenticationConfiguration'));
+  expect(
+    compileAuthenticationConfiguration(file, ['https://kubernetes.default.svc']).jwt,
+  ).toHaveLength(1);
 });
 
 it('the example AuthorizationConfiguration is valid', async () => {
@@ -25,7 +27,10 @@ it('the example AuthorizationConfiguration is valid', async () => {
   try {
     const file = exampleOf('AuthorizationConfiguration');
     const local = file.replace('/etc/frontdesk/office.kubeconfig', office.kubeconfig);
-    expect((await authorizersIn(local)).map(({ name }) => name)).toEqual(['rbac', 'office']);
+    expect((await parseAuthorizationConfiguration(local)).map(({ name }) => name)).toEqual([
+      'rbac',
+      'office',
+    ]);
   } finally {
     await office.close();
     await rm(directory, { recursive: true });

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { otherControllers } from '../../apiserver/controllers/registry.js';
+import { optionalControllers } from '../../apiserver/controllers/registry.js';
 import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { defaultSegmentBytes } from '../../store/consensus/wal/wal.js';
 import { kinds } from '../support/kinds.js';
@@ -52,7 +52,7 @@ it('the deployment guide lists each controller', () => {
     const [braces = '', variants = ''] = /\{(.*)\}/.exec(name) ?? [];
     return variants.split(',').map((variant) => name.replace(braces, variant));
   });
-  expect(listed).toEqual(expect.arrayContaining(otherControllers.map(({ name }) => name)));
+  expect(listed).toEqual(expect.arrayContaining(optionalControllers.map(({ name }) => name)));
 });
 
 it('the storage format lists each key path that differs in a real cluster', () => {
@@ -75,7 +75,7 @@ it('the monitoring guide lists the checks of each health endpoint', async () => 
   const server = await TestServer.start();
   try {
     for (const [path = '', , checks] of rows) {
-      const { text } = await server.ask(`${path}?verbose`);
+      const { text } = await server.request(`${path}?verbose`);
       expect(matches(text, /^\[\+\](\S+) ok$/gm).join(', ')).toBe(checks);
     }
   } finally {

@@ -38,19 +38,19 @@ describe('request body decoding', () => {
     ['of a broken media type', '415 UnsupportedMediaType', 'application/json', '{}', ';;;'],
     ['too large', '413 RequestEntityTooLarge', 'limit is 3145728', `"${'a'.repeat(4 << 20)}"`],
   ])('rejects a body: %s', async (_what, failure, message, body, type = 'application/json') => {
-    const answer = await served.api.post(configMaps, body, { headers: { 'Content-Type': type } });
-    expectFailure(answer, failure, message);
+    const response = await served.api.post(configMaps, body, { headers: { 'Content-Type': type } });
+    expectFailure(response, failure, message);
   });
 
   it('applies the same size limit to a chunked body', async () => {
     const headers = { 'Content-Type': 'application/json', 'Transfer-Encoding': 'chunked' };
-    const answer = await served.api.post(configMaps, 'a'.repeat(4 << 20), { headers });
-    expectFailure(answer, '413 RequestEntityTooLarge', 'limit is 3145728');
+    const response = await served.api.post(configMaps, 'a'.repeat(4 << 20), { headers });
+    expectFailure(response, '413 RequestEntityTooLarge', 'limit is 3145728');
   });
 
   it('defaults to JSON without a Content-Type', async () => {
-    const answer = await served.api.post(configMaps, JSON.stringify(configMap('untyped')));
-    expect(answer.code).toBe(201);
+    const response = await served.api.post(configMaps, JSON.stringify(configMap('untyped')));
+    expect(response.code).toBe(201);
   });
 });
 
@@ -212,11 +212,11 @@ describe('an invalid object', () => {
   it('gets warnings for unknown and duplicate fields, which are not stored', async () => {
     const body =
       '{"metadata":{"name":"warned","annotations":{"a":"1","a":"2"}},"foo":1,"data":{"__proto__":"p"}}';
-    const answer = await served.api.post(configMaps, body, {
+    const response = await served.api.post(configMaps, body, {
       headers: { 'Content-Type': 'application/json' },
     });
-    expect(answer.code).toBe(201);
-    expect(answer.headers['warning']).toBe(
+    expect(response.code).toBe(201);
+    expect(response.headers['warning']).toBe(
       '299 - "duplicate field \\"metadata.annotations.a\\"", 299 - "unknown field \\"foo\\""',
     );
     const stored = await served.api.get(`${configMaps}/warned`);

@@ -33,7 +33,7 @@ afterAll(async () => {
 type Case = [what: string, failure: Failure, message: string, patch: unknown];
 
 const rejected = 'the server rejected our request due to an error in our request';
-const ofConfigMap = '/api/v1/namespaces/default/configmaps/nope';
+const missingConfigMap = '/api/v1/namespaces/default/configmaps/nope';
 
 describe('a JSON patch', () => {
   const decoding = 'error decoding patch: json: cannot unmarshal';
@@ -135,26 +135,26 @@ describe.each(['merge', 'strategic'] as const)('a %s patch', (type) => {
 
   it('to another kind is rejected (merge) or accepted (strategic)', async () => {
     for (const other of [{ kind: 'Service' }, { apiVersion: 'v2' }]) {
-      const answer = await api.patch(`${path}?dryRun=All`, type, other);
-      if (type === 'strategic') expect(answer.code).toBe(200);
-      else expectFailure(answer, '422 Invalid', 'patch: Invalid value');
+      const response = await api.patch(`${path}?dryRun=All`, type, other);
+      if (type === 'strategic') expect(response.code).toBe(200);
+      else expectFailure(response, '422 Invalid', 'patch: Invalid value');
     }
   });
 
   it('with an unknown field is rejected under strict validation', async () => {
-    const answer = await api.patch(`${path}?fieldValidation=Strict`, type, { spec: { foo: 1 } });
-    expectFailure(answer, '422 Invalid', 'strict decoding error: unknown field "spec.foo"');
+    const response = await api.patch(`${path}?fieldValidation=Strict`, type, { spec: { foo: 1 } });
+    expectFailure(response, '422 Invalid', 'strict decoding error: unknown field "spec.foo"');
   });
 
   it('of a missing object is rejected', async () => {
-    const answer = await api.patch(ofConfigMap, type, {});
-    expectFailure(answer, '404 NotFound', 'configmaps "nope" not found');
+    const response = await api.patch(missingConfigMap, type, {});
+    expectFailure(response, '404 NotFound', 'configmaps "nope" not found');
   });
 
   it('with force=true is rejected', async () => {
-    const answer = await api.patch(`${path}?force=true`, type, {});
+    const response = await api.patch(`${path}?force=true`, type, {});
     expectFailure(
-      answer,
+      response,
       '422 Invalid',
       'force: Forbidden: may not be specified for non-apply patch',
     );
@@ -257,14 +257,14 @@ describe('an apply patch', () => {
       { ...pod, metadata: { name: 'target', labels: { a: '2' } } },
     ],
   ])('%s is rejected', async (_what, failure, message, patch) => {
-    const answer = await api.patch(`${path}?fieldManager=tester`, 'apply', patch);
-    expectFailure(answer, failure, message);
+    const response = await api.patch(`${path}?fieldManager=tester`, 'apply', patch);
+    expectFailure(response, failure, message);
   });
 
   it('without a field manager is rejected', async () => {
-    const answer = await api.patch(path, 'apply', pod);
+    const response = await api.patch(path, 'apply', pod);
     expectFailure(
-      answer,
+      response,
       '422 Invalid',
       'fieldManager: Required value: is required for apply patch',
     );
@@ -276,9 +276,9 @@ describe('a patch with an unsupported media type', () => {
     '%s is rejected',
     async (type) => {
       const headers: Record<string, string> = type === '' ? {} : { 'Content-Type': type };
-      const answer = await api.send('PATCH', path, '{}', { headers });
+      const response = await api.send('PATCH', path, '{}', { headers });
       expectFailure(
-        answer,
+        response,
         '415 UnsupportedMediaType',
         'application/json-patch+json, application/merge-patch+json',
       );
@@ -288,7 +288,7 @@ describe('a patch with an unsupported media type', () => {
 
 describe('a delete', () => {
   it.each<[string, Failure, string, string, unknown?]>([
-    ['of a missing object', '404 NotFound', 'configmaps "nope" not found', ofConfigMap],
+    ['of a missing object', '404 NotFound', 'configmaps "nope" not found', missingConfigMap],
     [
       'with an unknown policy',
       '422 Invalid',

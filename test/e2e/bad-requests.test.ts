@@ -12,13 +12,13 @@ import { expectFailure, type Failure } from '../support/failure.js';
 const served = servedConfigMaps();
 
 describe('a path', () => {
-  const nowhere = 'the server could not find the requested resource';
+  const notFound = 'the server could not find the requested resource';
   const notAllowed = 'the server does not allow this method on the requested resource';
   it.each<[...Case, method: string, path: string]>([
-    ['to an unknown resource', '404 NotFound', nowhere, 'GET', '/api/v1/namespaces/default/foos'],
-    ['to an unknown version', '404 NotFound', nowhere, 'GET', '/api/v9/pods'],
-    ['to an unknown group', '404 NotFound', nowhere, 'GET', '/apis/foo.bar/v1/foos'],
-    ['to an unknown subresource', '404 NotFound', nowhere, 'GET', `${configMaps}/taken/foo`],
+    ['to an unknown resource', '404 NotFound', notFound, 'GET', '/api/v1/namespaces/default/foos'],
+    ['to an unknown version', '404 NotFound', notFound, 'GET', '/api/v9/pods'],
+    ['to an unknown group', '404 NotFound', notFound, 'GET', '/apis/foo.bar/v1/foos'],
+    ['to an unknown subresource', '404 NotFound', notFound, 'GET', `${configMaps}/taken/foo`],
     [
       'to an object that is not there',
       '404 NotFound',
@@ -29,11 +29,11 @@ describe('a path', () => {
     [
       'with a namespace for a cluster-scoped resource',
       '404 NotFound',
-      nowhere,
+      notFound,
       'GET',
       '/api/v1/namespaces/default/nodes',
     ],
-    ['with an escaped slash', '404 NotFound', nowhere, 'GET', `${configMaps}/a%2fb`],
+    ['with an escaped slash', '404 NotFound', notFound, 'GET', `${configMaps}/a%2fb`],
     ['with a NUL', '404 NotFound', 'configmaps "a\\x00b" not found', 'GET', `${configMaps}/a%00b`],
     ['with a bad escape', '400 BadRequest', 'bad percent-encoding', 'GET', `${configMaps}/%zz`],
     [
@@ -46,7 +46,7 @@ describe('a path', () => {
     [
       'with a .. segment',
       '404 NotFound',
-      nowhere,
+      notFound,
       'GET',
       '/api/v1/namespaces/default/../default/pods',
     ],
@@ -80,9 +80,9 @@ describe('a path', () => {
   });
 
   it('is forbidden for an anonymous user', async () => {
-    const answer = await served.api.get(configMaps, { isAdmin: false });
+    const response = await served.api.get(configMaps, { isAdmin: false });
     expectFailure(
-      answer,
+      response,
       '403 Forbidden',
       'configmaps is forbidden: User "system:anonymous" cannot list resource "configmaps" in API group "" in the namespace "default"',
     );
@@ -117,13 +117,13 @@ describe('a PUT', () => {
       { name: 'taken', uid: 'x' },
     ],
   ])('%s is rejected', async (_what, failure, message, metadata) => {
-    const answer = await served.api.put(`${configMaps}/taken`, configMap('', { metadata }));
-    expectFailure(answer, failure, message);
+    const response = await served.api.put(`${configMaps}/taken`, configMap('', { metadata }));
+    expectFailure(response, failure, message);
   });
 
   it('of a missing object is rejected', async () => {
-    const answer = await served.api.put(`${configMaps}/nope`, configMap('nope'));
-    expectFailure(answer, '404 NotFound', 'configmaps "nope" not found');
+    const response = await served.api.put(`${configMaps}/nope`, configMap('nope'));
+    expectFailure(response, '404 NotFound', 'configmaps "nope" not found');
   });
 });
 
@@ -246,7 +246,7 @@ describe('query parameters of a list or watch', () => {
   });
 
   it('are rejected for an unsupported Pod field selector with the Pod-specific message', async () => {
-    const answer = await served.api.get('/api/v1/pods?fieldSelector=spec.foo%3Dbar');
-    expectFailure(answer, '400 BadRequest', 'field label not supported: spec.foo');
+    const response = await served.api.get('/api/v1/pods?fieldSelector=spec.foo%3Dbar');
+    expectFailure(response, '400 BadRequest', 'field label not supported: spec.foo');
   });
 });

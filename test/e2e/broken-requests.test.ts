@@ -23,26 +23,26 @@ afterAll(async () => {
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
 /** Sends raw bytes and returns everything that the server writes until it closes the connection. */
-async function converse(bytes: string | Uint8Array, isFinished = false): Promise<string> {
+async function sendRaw(bytes: string | Uint8Array, shouldEnd = false): Promise<string> {
   const socket = await api.socket();
   const chunks: Buffer[] = [];
   socket.on('data', (chunk: Buffer) => chunks.push(chunk));
   socket.on('error', () => undefined);
   const closed = new Promise((resolve) => socket.once('close', resolve));
   socket.write(bytes);
-  if (isFinished) socket.end();
+  if (shouldEnd) socket.end();
   await closed;
   return Buffer.concat(chunks).toString();
 }
 
-const head = 'Host: x\r\nContent-Type: application/json\r\nConnection: close\r\n';
-const post = (more: string): string => `POST ${configMaps} HTTP/1.1\r\n${head}${more}`;
+const commonHeaders = 'Host: x\r\nContent-Type: application/json\r\nConnection: close\r\n';
+const post = (more: string): string => `POST ${configMaps} HTTP/1.1\r\n${commonHeaders}${more}`;
 const object = '{"metadata":{"name":"half"}}';
 
 describe('the listener', () => {
   it.each<[what: string, status: number, bytes: string | Uint8Array]>([
     ['random bytes', 400, Uint8Array.of(0, 1, 2, 0xff, 0xfe)],
-    ['a method in lower case', 400, `get /healthz HTTP/1.1\r\n${head}\r\n`],
+    ['a method in lower case', 400, `get /healthz HTTP/1.1\r\n${commonHeaders}\r\n`],
     ['a request without Host', 400, 'GET /healthz HTTP/1.1\r\nConnection: close\r\n\r\n'],
     ['a negative length', 400, post(`Content-Length: -1\r\n\r\n${object}`)],
     ['a length that overflows', 400, post(`Content-Length: ${'9'.repeat(30)}\r\n\r\n{}`)],
@@ -51,8 +51,16 @@ describe('the listener', () => {
     ['two lengths', 400, post(`Content-Length: 2\r\nContent-Length: 3\r\n\r\n{} `)],
     ['a length and chunks', 400, post('Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n{}')],
     ['an invalid chunk size', 400, post('Transfer-Encoding: chunked\r\n\r\nzz\r\n{}')],
-    ['64 KiB of headers', 431, `GET /healthz HTTP/1.1\r\n${head}X: ${'a'.repeat(70_000)}\r\n\r\n`],
-    ['2,001 headers', 431, `GET /healthz HTTP/1.1\r\n${head}${'A:\r\n'.repeat(1_998)}\r\n`],
+    [
+      '64 KiB of headers',
+      431,
+      `GET /healthz HTTP/1.1\r\n${commonHeaders}X: ${'a'.repeat(70_000)}\r\n\r\n`,
+    ],
+    [
+      '2,001 headers',
+      431,
+      `GET /healthz HTTP/1.1\r\n${commonHeaders}${'A:\r\n'.repeat(1_998)}\r\n`,
+    ],
     [
       '2,001 headers, in an upgrade request',
       431,
@@ -60,24 +68,24 @@ describe('the listener', () => {
     ],
     ['an unknown Expect header', 417, post('Expect: tea\r\nContent-Length: 2\r\n\r\n{}')],
   ])('responds to %s with %d', async (_what, status, bytes) => {
-    expect(await converse(bytes)).toMatch(new RegExp(`^HTTP/1.1 ${String(status)} `));
+    expect(await sendRaw(bytes)).toMatch(new RegExp(`^HTTP/1.1 ${String(status)} `));
   });
 
   it('handles a large request sent immediately after the TLS handshake', async () => {
     const json = JSON.stringify({ data: { a: 'a'.repeat(100_000) } });
     const length = `Content-Length: ${json.length}\r\n\r\n`;
-    expect(await converse(`${post(length)}${json}`)).toMatch(/^HTTP\/1.1 422 /);
+    expect(await sendRaw(`${post(length)}${json}`)).toMatch(/^HTTP\/1.1 422 /);
   });
 
   it('responds once to a request followed by undeclared body bytes', async () => {
-    const said = await converse(`DELETE /nowhere HTTP/1.1\r\nHost: x\r\n\r\n${object}`);
-    expect(said.match(/HTTP\/1.1 \d+/g)).toEqual(['HTTP/1.1 404']);
+    const output = await sendRaw(`DELETE /nowhere HTTP/1.1\r\nHost: x\r\n\r\n${object}`);
+    expect(output.match(/HTTP\/1.1 \d+/g)).toEqual(['HTTP/1.1 404']);
   });
 
   it('responds with 400 to plain HTTP', async () => {
-    const answer = await fetch(`http://${api.url.host}/healthz`);
-    const said = [answer.status, await answer.text()];
-    expect(said).toEqual([400, 'Client sent an HTTP request to an HTTPS server.\n']);
+    const response = await fetch(`http://${api.url.host}/healthz`);
+    const output = [response.status, await response.text()];
+    expect(output).toEqual([400, 'Client sent an HTTP request to an HTTPS server.\n']);
   });
 
   it.each([
@@ -87,30 +95,30 @@ describe('the listener', () => {
     ['ffdhe2048', false],
   ])(
     'completes the handshake with a client that supports only %s: %s',
-    async (ecdhCurve, isLetIn) => {
+    async (ecdhCurve, isAccepted) => {
       const { hostname: host, port } = api.url;
       const socket = connect({ host, port: Number(port), ecdhCurve, rejectUnauthorized: false });
-      const greeted = once(socket, 'secureConnect').then(
+      const connected = once(socket, 'secureConnect').then(
         () => true,
         () => false,
       );
-      expect(await greeted).toBe(isLetIn);
+      expect(await connected).toBe(isAccepted);
       socket.destroy();
     },
   );
 
   it('stores nothing from a truncated body', async () => {
     const length = object.length + 10;
-    const said = await converse(post(`Content-Length: ${String(length)}\r\n\r\n${object}`), true);
-    expect(said).toMatch(/^HTTP\/1.1 400 /);
+    const output = await sendRaw(post(`Content-Length: ${String(length)}\r\n\r\n${object}`), true);
+    expect(output).toMatch(/^HTTP\/1.1 400 /);
     expect((await api.get(`${configMaps}/half`)).code).toBe(404);
   });
 
   it('accepts the absolute form, any case of header names and HTTP/1.0', async () => {
     const absolute =
       'GET https://elsewhere/healthz HTTP/1.1\r\nHOST: x\r\nCONNECTION: close\r\n\r\n';
-    expect(await converse(absolute)).toMatch(/^HTTP\/1.1 200 OK[^]*\r\n\r\nok$/);
-    expect(await converse('GET /healthz HTTP/1.0\r\n\r\n')).toMatch(/^HTTP\/1.1 200 OK/);
+    expect(await sendRaw(absolute)).toMatch(/^HTTP\/1.1 200 OK[^]*\r\n\r\nok$/);
+    expect(await sendRaw('GET /healthz HTTP/1.0\r\n\r\n')).toMatch(/^HTTP\/1.1 200 OK/);
   });
 
   it('responds to pipelined requests in order', async () => {
@@ -118,7 +126,11 @@ describe('the listener', () => {
       (path, at) =>
         `GET ${path} HTTP/1.1\r\nHost: x\r\n${at === 2 ? 'Connection: close\r\n' : ''}\r\n`,
     );
-    const said = await converse(requests.join(''));
-    expect(said.match(/HTTP\/1.1 \d+/g)).toEqual(['HTTP/1.1 200', 'HTTP/1.1 404', 'HTTP/1.1 200']);
+    const output = await sendRaw(requests.join(''));
+    expect(output.match(/HTTP\/1.1 \d+/g)).toEqual([
+      'HTTP/1.1 200',
+      'HTTP/1.1 404',
+      'HTTP/1.1 200',
+    ]);
   });
 });

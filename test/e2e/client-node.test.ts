@@ -61,10 +61,10 @@ describe('the JavaScript client', () => {
       metadata: { name: 'p', labels: { app: 'a' } },
       spec: { containers: [{ name: 'c', image: 'nginx' }] },
     };
-    const made = await core.createNamespacedPod({ namespace, body });
-    expect(made.status).toMatchObject({ phase: 'Pending', qosClass: 'BestEffort' });
-    expect(made.metadata?.creationTimestamp).toBeInstanceOf(Date);
-    expect(await core.readNamespacedPod({ namespace, name: 'p' })).toEqual(made);
+    const created = await core.createNamespacedPod({ namespace, body });
+    expect(created.status).toMatchObject({ phase: 'Pending', qosClass: 'BestEffort' });
+    expect(created.metadata?.creationTimestamp).toBeInstanceOf(Date);
+    expect(await core.readNamespacedPod({ namespace, name: 'p' })).toEqual(created);
     expect(await codeOf(core.createNamespacedPod({ namespace, body }))).toBe(409);
     const patched = await core.patchNamespacedPod(
       { namespace, name: 'p', body: { spec: { containers: [{ name: 'c', image: 'nginx:2' }] } } },
@@ -82,11 +82,11 @@ describe('the JavaScript client', () => {
   });
 
   it('replaces a ConfigMap and gets a conflict for a stale resourceVersion', async () => {
-    const made = await core.createNamespacedConfigMap({
+    const created = await core.createNamespacedConfigMap({
       namespace,
       body: { metadata: { name: 'replaced' }, data: { a: '1' } },
     });
-    const body = { ...made, data: { a: '2' } };
+    const body = { ...created, data: { a: '2' } };
     await core.replaceNamespacedConfigMap({ namespace, name: 'replaced', body });
     const again = core.replaceNamespacedConfigMap({ namespace, name: 'replaced', body });
     expect(await codeOf(again)).toBe(409);
@@ -98,11 +98,11 @@ describe('the JavaScript client', () => {
     const labels = { app: 'd' };
     const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'i' }] } };
     const spec = { selector: { matchLabels: labels }, template };
-    const made = await apps.createNamespacedDeployment({
+    const created = await apps.createNamespacedDeployment({
       namespace,
       body: { metadata: { name: 'd' }, spec },
     });
-    expect(made.spec?.replicas).toBe(1);
+    expect(created.spec?.replicas).toBe(1);
     const scale = await apps.readNamespacedDeploymentScale({ namespace, name: 'd' });
     await apps.replaceNamespacedDeploymentScale({
       namespace,
@@ -156,27 +156,27 @@ describe('an informer', () => {
    * recorded as inconsistencies.
    */
   const known = new Map<string, string>();
-  const misfits: string[] = [];
+  const inconsistencies: string[] = [];
   let wake = (): void => undefined;
   let isStopped = false;
 
-  function follow(): ReturnType<typeof makeInformer<V1ConfigMap>> {
+  function createInformer(): ReturnType<typeof makeInformer<V1ConfigMap>> {
     const path = `/api/v1/namespaces/${namespace}/configmaps`;
     const list = () => core.listNamespacedConfigMap({ namespace, labelSelector: 'set=informed' });
     const informer = makeInformer(config, path, list, 'set=informed');
     const nameOf = ({ metadata }: V1ConfigMap): string => metadata?.name ?? '';
     informer.on('add', (object) => {
-      if (known.has(nameOf(object))) misfits.push(`added again: ${nameOf(object)}`);
+      if (known.has(nameOf(object))) inconsistencies.push(`added again: ${nameOf(object)}`);
       known.set(nameOf(object), object.data?.['v'] ?? '');
       wake();
     });
     informer.on('update', (object) => {
-      if (!known.has(nameOf(object))) misfits.push(`updated unseen: ${nameOf(object)}`);
+      if (!known.has(nameOf(object))) inconsistencies.push(`updated unseen: ${nameOf(object)}`);
       known.set(nameOf(object), object.data?.['v'] ?? '');
       wake();
     });
     informer.on('delete', (object) => {
-      if (!known.delete(nameOf(object))) misfits.push(`deleted unseen: ${nameOf(object)}`);
+      if (!known.delete(nameOf(object))) inconsistencies.push(`deleted unseen: ${nameOf(object)}`);
       wake();
     });
     // The connection was lost or the server is not back yet. Restart after a delay, as the client's
@@ -187,8 +187,8 @@ describe('an informer', () => {
     return informer;
   }
 
-  async function until(isSo: () => boolean): Promise<void> {
-    while (!isSo()) {
+  async function until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
       await new Promise<void>((resolve) => {
         wake = resolve;
       });
@@ -208,7 +208,7 @@ describe('an informer', () => {
 
   it('stays consistent across server crashes', async () => {
     await put('before', '1');
-    const informer = follow();
+    const informer = createInformer();
     await informer.start();
     await until(() => known.get('before') === '1');
     for (const round of ['1', '2']) {
@@ -225,7 +225,7 @@ describe('an informer', () => {
     }
     isStopped = true;
     await informer.stop();
-    expect(misfits).toEqual([]);
+    expect(inconsistencies).toEqual([]);
     const list = await core.listNamespacedConfigMap({ namespace, labelSelector: 'set=informed' });
     const stored = list.items.map(({ metadata, data }) => [metadata?.name, data?.['v']]);
     expect([...known].sort()).toEqual(stored.sort());

@@ -1,6 +1,6 @@
 // Tests concurrent requests for the same object, name, cluster IP or node port.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { Answer, ApiClient, Json } from '../support/api-client.js';
+import type { ApiResponse, ApiClient, Json } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
 import { expectFailure } from '../support/failure.js';
 
@@ -24,27 +24,27 @@ afterAll(() => server.stop());
 
 const times = <T>(count: number, make: (at: number) => T): T[] =>
   Array.from({ length: count }, (_, at) => make(at));
-const metadataOf = ({ json }: Answer): Json => json['metadata'] as Json;
-const codesOf = (answers: readonly Answer[]): Record<string, number> => {
+const metadataOf = ({ json }: ApiResponse): Json => json['metadata'] as Json;
+const countCodes = (responses: readonly ApiResponse[]): Record<string, number> => {
   const codes: Record<string, number> = {};
-  for (const { code } of answers) codes[code] = (codes[code] ?? 0) + 1;
+  for (const { code } of responses) codes[code] = (codes[code] ?? 0) + 1;
   return codes;
 };
 interface ServiceSpec {
   clusterIP: string;
   ports: { nodePort: number }[];
 }
-const specOf = ({ json }: Answer): ServiceSpec => json['spec'] as ServiceSpec;
+const specOf = ({ json }: ApiResponse): ServiceSpec => json['spec'] as ServiceSpec;
 
 describe('concurrent requests', () => {
   it('one of 50 creates with the same name succeeds', async () => {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       times(50, (at) =>
         api.post(configMaps, { metadata: { name: 'one' }, data: { by: String(at) } }),
       ),
     );
-    expect(codesOf(answers)).toEqual({ 201: 1, 409: 49 });
-    const winner = answers.find(({ code }) => code === 201);
+    expect(countCodes(responses)).toEqual({ 201: 1, 409: 49 });
+    const winner = responses.find(({ code }) => code === 201);
     expect((await api.get(`${configMaps}/one`)).json).toEqual(winner?.json);
   });
 
@@ -52,10 +52,10 @@ describe('concurrent requests', () => {
     const { json } = await api.post(configMaps, { metadata: { name: 'stale' }, data: { by: '' } });
     // Open all connections first, so that the updates arrive together.
     await Promise.all(times(50, () => api.get('/readyz')));
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       times(50, (at) => api.put(`${configMaps}/stale`, { ...json, data: { by: String(at) } })),
     );
-    expect(codesOf(answers)).toEqual({ 200: 1, 409: 49 });
+    expect(countCodes(responses)).toEqual({ 200: 1, 409: 49 });
   });
 
   it('no update is lost when clients retry on conflict', async () => {
@@ -66,9 +66,9 @@ describe('concurrent requests', () => {
         for (;;) {
           const { json } = await api.get(path);
           const { n } = json['data'] as { n: string };
-          const answer = await api.put(path, { ...json, data: { n: String(Number(n) + 1) } });
-          if (answer.code === 200) return metadataOf(answer)['resourceVersion'] as string;
-          expectFailure(answer, '409 Conflict', 'the object has been modified');
+          const response = await api.put(path, { ...json, data: { n: String(Number(n) + 1) } });
+          if (response.code === 200) return metadataOf(response)['resourceVersion'] as string;
+          expectFailure(response, '409 Conflict', 'the object has been modified');
         }
       }),
     );
@@ -78,37 +78,39 @@ describe('concurrent requests', () => {
 
   it('all of 50 patches without a resourceVersion are applied', async () => {
     await api.post(configMaps, { metadata: { name: 'patched' } });
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       times(50, (at) =>
         api.patch(`${configMaps}/patched`, 'merge', { data: { [`k${String(at)}`]: 'v' } }),
       ),
     );
-    expect(codesOf(answers)).toEqual({ 200: 50 });
+    expect(countCodes(responses)).toEqual({ 200: 50 });
     const { json } = await api.get(`${configMaps}/patched`);
     expect(Object.keys(json['data'] as object)).toHaveLength(50);
   });
 
   it('one of 50 deletes succeeds', async () => {
     await api.post(configMaps, { metadata: { name: 'gone' } });
-    const answers = await Promise.all(times(50, () => api.delete(`${configMaps}/gone`)));
-    expect(codesOf(answers)).toEqual({ 200: 1, 404: 49 });
+    const responses = await Promise.all(times(50, () => api.delete(`${configMaps}/gone`)));
+    expect(countCodes(responses)).toEqual({ 200: 1, 404: 49 });
   });
 
   it('generated names are unique', async () => {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       times(100, () => api.post(configMaps, { metadata: { generateName: 'g-' } })),
     );
-    expect(codesOf(answers)).toEqual({ 201: 100 });
-    expect(new Set(answers.map((answer) => String(metadataOf(answer)['name']))).size).toBe(100);
+    expect(countCodes(responses)).toEqual({ 201: 100 });
+    expect(new Set(responses.map((response) => String(metadataOf(response)['name']))).size).toBe(
+      100,
+    );
   });
 
   it('200 Services get distinct cluster IPs and node ports', async () => {
     const spec = { type: 'NodePort', ports: [{ port: 80 }] };
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       times(200, (at) => api.post(services, { metadata: { name: `many-${String(at)}` }, spec })),
     );
-    expect(codesOf(answers)).toEqual({ 201: 200 });
-    const specs = answers.map(specOf);
+    expect(countCodes(responses)).toEqual({ 201: 200 });
+    const specs = responses.map(specOf);
     expect(new Set(specs.map(({ clusterIP }) => clusterIP)).size).toBe(200);
     expect(new Set(specs.map(({ ports }) => ports[0]?.nodePort)).size).toBe(200);
     await Promise.all(times(200, (at) => api.delete(`${services}/many-${String(at)}`)));
@@ -117,7 +119,7 @@ describe('concurrent requests', () => {
   it('only one Service gets a requested cluster IP and node port', async () => {
     // Both values are in the static bands of their ranges, which dynamic allocation avoids.
     const ports = [{ port: 80, nodePort: 31_005 }];
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       times(20, (at) =>
         api.post(services, {
           metadata: { name: `same-${String(at)}` },
@@ -125,8 +127,8 @@ describe('concurrent requests', () => {
         }),
       ),
     );
-    expect(codesOf(answers)).toEqual({ 201: 1, 422: 19 });
-    const loser = answers.find(({ code }) => code === 422);
+    expect(countCodes(responses)).toEqual({ 201: 1, 422: 19 });
+    const loser = responses.find(({ code }) => code === 422);
     expect(loser?.json['message']).toContain('provided IP is already allocated');
   });
 });
@@ -138,23 +140,23 @@ describe('a Service IP range', () => {
       '--service-cluster-ip-range=10.0.0.0/29',
       '--service-node-port-range=30000-30002',
     ]);
-    const post = (name: string, type = 'ClusterIP'): Promise<Answer> =>
+    const post = (name: string, type = 'ClusterIP'): Promise<ApiResponse> =>
       tiny.api.post(services, { metadata: { name }, spec: { type, ports: [{ port: 80 }] } });
     // The kubernetes Service has .1, which leaves .2 to .6.
-    const made = await Promise.all(
+    const created = await Promise.all(
       times(5, (at) => post(`s${String(at)}`, at < 3 ? 'NodePort' : 'ClusterIP')),
     );
-    expect(made.map((answer) => specOf(answer).clusterIP).sort()).toEqual(
+    expect(created.map((response) => specOf(response).clusterIP).sort()).toEqual(
       times(5, (at) => `10.0.0.${String(at + 2)}`),
     );
-    const refused = await post('late');
-    expect(refused.code).toBeGreaterThanOrEqual(400);
-    expect(refused.json['message']).toContain('range is full');
+    const rejected = await post('late');
+    expect(rejected.code).toBeGreaterThanOrEqual(400);
+    expect(rejected.json['message']).toContain('range is full');
     expect((await tiny.api.delete(`${services}/s4`)).code).toBe(200);
     const portless = await post('late', 'NodePort');
     expect(portless.code).toBeGreaterThanOrEqual(400);
     const late = await post('late');
-    expect(specOf(late).clusterIP).toBe(specOf(made[4] ?? late).clusterIP);
+    expect(specOf(late).clusterIP).toBe(specOf(created[4] ?? late).clusterIP);
     // An ExternalName Service needs no cluster IP, so changing the type releases it.
     const external = {
       spec: {

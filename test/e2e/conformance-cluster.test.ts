@@ -7,15 +7,15 @@ import { expectFailure } from '../support/failure.js';
 const pods = '/api/v1/namespaces/default/pods';
 const classes = '/apis/node.k8s.io/v1/runtimeclasses';
 
-let desk: Api;
+let server: Api;
 let api: ApiClient;
 
 beforeAll(async () => {
-  desk = await startApi();
-  ({ api } = desk);
+  server = await startApi();
+  ({ api } = server);
 });
 
-afterAll(() => desk.stop());
+afterAll(() => server.stop());
 
 const pod = (name: string, spec: Json): Json => ({
   metadata: { name },
@@ -77,11 +77,11 @@ describe('a Pod with a runtimeClassName', () => {
       overhead: { podFixed: { cpu: '10m', memory: '8Mi' } },
       scheduling: { nodeSelector: { sandbox: 'yes' }, tolerations: [toleration] },
     });
-    const made = await api.post(
+    const created = await api.post(
       pods,
       pod('boxed', { runtimeClassName: 'sandboxed', nodeSelector: { disk: 'ssd' } }),
     );
-    expect(made.json['spec']).toMatchObject({
+    expect(created.json['spec']).toMatchObject({
       overhead: { cpu: '10m', memory: '8Mi' },
       nodeSelector: { disk: 'ssd', sandbox: 'yes' },
       tolerations: expect.arrayContaining([toleration]),

@@ -7,8 +7,8 @@ import { expectFailure } from '../support/failure.js';
 import { everyKind, type KindCase } from '../support/every-kind.js';
 
 const namespace = 'verbs';
-const marked = 'labelSelector=set%3Dverbs';
-let desk: Api;
+const labelQuery = 'labelSelector=set%3Dverbs';
+let server: Api;
 let api: ApiClient;
 
 beforeAll(async () => {
@@ -20,14 +20,14 @@ beforeAll(async () => {
     'service-cidr-controller',
   ];
   const controllers = `--controllers=*,${writers.map((name) => `-${name}`).join()}`;
-  desk = await startApi(['--in-memory', controllers]);
-  ({ api } = desk);
+  server = await startApi(['--in-memory', controllers]);
+  ({ api } = server);
   await api.post('/api/v1/namespaces', { metadata: { name: namespace } });
 });
 
-afterAll(() => desk.stop());
+afterAll(() => server.stop());
 
-interface Places {
+interface KindPaths {
   /** The collection path across all namespaces. */
   readonly all: string;
   readonly collection: string;
@@ -35,7 +35,7 @@ interface Places {
   readonly body: (name: string) => Json;
 }
 
-function placesOf({ path, kind, isNamespaced, body, name }: KindCase): Places {
+function getKindPaths({ path, kind, isNamespaced, body, name }: KindCase): KindPaths {
   const split = path.lastIndexOf('/');
   const [version, plural] = [path.slice(0, split), path.slice(split + 1)];
   const base = version === 'v1' ? '/api/v1' : `/apis/${version}`;
@@ -70,21 +70,21 @@ const namesOf = (list: Json): string[] =>
   // Safe because the response is a list.
   (list['items'] as Json[]).map((item) => String(metaOf(item)['name']));
 
-async function createTwo({ collection, names, body }: Places): Promise<Json> {
+async function createTwo({ collection, names, body }: KindPaths): Promise<Json> {
   const [first, second] = names;
   const dry = await api.post(`${collection}?dryRun=All`, body(first));
   expect([dry.code, dry.text]).toEqual([201, expect.stringContaining('"uid"')]);
   expect((await api.get(`${collection}/${first}`)).code).toBe(404);
-  const made = await api.post(collection, body(first));
-  expect([made.code, made.text]).toEqual([201, expect.stringContaining('"uid"')]);
+  const created = await api.post(collection, body(first));
+  expect([created.code, created.text]).toEqual([201, expect.stringContaining('"uid"')]);
   expectFailure(await api.post(collection, body(first)), '409 AlreadyExists', 'already exists');
   expect((await api.post(collection, body(second))).code).toBe(201);
   const found = await api.get(`${collection}/${first}`);
-  expect(found.json).toEqual(made.json);
-  return made.json;
+  expect(found.json).toEqual(created.json);
+  return created.json;
 }
 
-async function change({ collection, names }: Places, created: Json): Promise<Json> {
+async function change({ collection, names }: KindPaths, created: Json): Promise<Json> {
   const at = `${collection}/${names[0]}`;
   const annotate = { metadata: { annotations: { patched: 'yes' } } };
   const patched = await api.patch(at, 'merge', annotate);
@@ -115,7 +115,7 @@ async function change({ collection, names }: Places, created: Json): Promise<Jso
   return last.json;
 }
 
-async function writeStatus({ collection, names }: Places, status: Json): Promise<void> {
+async function writeStatus({ collection, names }: KindPaths, status: Json): Promise<void> {
   const at = `${collection}/${names[0]}/status`;
   const before = await api.get(at);
   expect(before.code).toBe(200);
@@ -131,9 +131,9 @@ async function writeStatus({ collection, names }: Places, status: Json): Promise
   expect([put.code, put.json['status']]).toEqual([200, patched.json['status']]);
 }
 
-async function printTable({ collection, names }: Places): Promise<void> {
+async function printTable({ collection, names }: KindPaths): Promise<void> {
   const headers = { Accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
-  const { json } = await api.get(`${collection}?${marked}`, { headers });
+  const { json } = await api.get(`${collection}?${labelQuery}`, { headers });
   const columns = json['columnDefinitions'] as Json[]; // Safe because the response is a Table.
   const rows = json['rows'] as Json[]; // Safe because the response is a Table.
   if (columns[0]?.['name'] === 'Name') {
@@ -143,7 +143,7 @@ async function printTable({ collection, names }: Places): Promise<void> {
   for (const { cells } of rows) expect(cells).toHaveLength(columns.length);
 }
 
-async function apply({ collection, names, body }: Places): Promise<void> {
+async function apply({ collection, names, body }: KindPaths): Promise<void> {
   const at = `${collection}/${names[2]}?fieldManager=tests`;
   const first = await api.patch(at, 'apply', body(names[2]));
   expect([first.code, first.text]).toEqual([201, expect.stringContaining('"Apply"')]);
@@ -152,63 +152,65 @@ async function apply({ collection, names, body }: Places): Promise<void> {
   expect(metaOf(second.json)['resourceVersion']).toBe(metaOf(first.json)['resourceVersion']);
 }
 
-async function remove({ collection, all, names }: Places): Promise<void> {
+async function remove({ collection, all, names }: KindPaths): Promise<void> {
   const at = `${collection}/${names[0]}`;
   const other = { preconditions: { uid: 'another' } };
   expectFailure(await api.delete(at, other), '409 Conflict', 'the UID in the precondition');
   expect((await api.delete(`${at}?dryRun=All`)).code).toBe(200);
   expect((await api.delete(at, { propagationPolicy: 'Background' })).code).toBe(200);
-  const left = namesOf((await api.get(`${all}?${marked}`)).json);
+  const left = namesOf((await api.get(`${all}?${labelQuery}`)).json);
   expect(left.filter((name) => name !== names[0])).toEqual(names.slice(1));
-  expect((await api.delete(`${collection}?${marked}&dryRun=All`)).code).toBe(200);
-  expect((await api.delete(`${collection}?${marked}`)).code).toBe(200);
+  expect((await api.delete(`${collection}?${labelQuery}&dryRun=All`)).code).toBe(200);
+  expect((await api.delete(`${collection}?${labelQuery}`)).code).toBe(200);
 }
 
-async function live(kindCase: KindCase): Promise<void> {
-  const places = placesOf(kindCase);
-  const [first] = places.names;
-  const created = await createTwo(places);
-  const listed = await api.get(`${places.all}?${marked}`);
-  expect(namesOf(listed.json)).toEqual(places.names.slice(0, 2));
+async function runLifecycle(kindCase: KindCase): Promise<void> {
+  const kindPaths = getKindPaths(kindCase);
+  const [first] = kindPaths.names;
+  const created = await createTwo(kindPaths);
+  const listed = await api.get(`${kindPaths.all}?${labelQuery}`);
+  expect(namesOf(listed.json)).toEqual(kindPaths.names.slice(0, 2));
   expect(listed.json['kind']).toBe(`${kindCase.kind}List`);
-  const one = await api.get(`${places.all}?fieldSelector=metadata.name%3D${first}&${marked}`);
+  const one = await api.get(
+    `${kindPaths.all}?fieldSelector=metadata.name%3D${first}&${labelQuery}`,
+  );
   expect(namesOf(one.json)).toEqual([first]);
   const from = String(metaOf(listed.json)['resourceVersion']);
   const watch = await api.watch(
-    `${places.all}?watch=1&${marked}&resourceVersion=${from}&fieldSelector=metadata.name%3D${first}`,
+    `${kindPaths.all}?watch=1&${labelQuery}&resourceVersion=${from}&fieldSelector=metadata.name%3D${first}`,
   );
-  const changed = await change(places, created);
-  if (kindCase.status !== undefined) await writeStatus(places, { ...kindCase.status });
-  await printTable(places);
-  await apply(places);
+  const changed = await change(kindPaths, created);
+  if (kindCase.status !== undefined) await writeStatus(kindPaths, { ...kindCase.status });
+  await printTable(kindPaths);
+  await apply(kindPaths);
   if (kindCase.kind === 'Namespace') {
     // Namespaces have no deletecollection, and are removed only after their contents.
-    for (const name of places.names) await api.delete(`${places.collection}/${name}`);
-  } else await remove(places);
+    for (const name of kindPaths.names) await api.delete(`${kindPaths.collection}/${name}`);
+  } else await remove(kindPaths);
   const seen = await watch.until(({ type }) => type === 'DELETED');
   watch.close();
   const versions = seen.map(({ object }) => Number(metaOf(object)['resourceVersion']));
   expect(versions).toEqual([...new Set(versions)].sort((a, b) => a - b));
   expect(versions).toContain(Number(metaOf(changed)['resourceVersion']));
   expect(new Set(seen.slice(0, -1).map(({ type }) => type))).toEqual(new Set(['MODIFIED']));
-  expect((await api.get(`${places.collection}/${first}`)).code).toBe(404);
+  expect((await api.get(`${kindPaths.collection}/${first}`)).code).toBe(404);
   if (kindCase.kind === 'Namespace') return;
-  expect(namesOf((await api.get(`${places.all}?${marked}`)).json)).toEqual([]);
+  expect(namesOf((await api.get(`${kindPaths.all}?${labelQuery}`)).json)).toEqual([]);
 }
 
-interface Served {
+interface ServedResource {
   readonly path: string;
   readonly resource: Json;
 }
 
 /** Returns every resource in aggregated discovery. */
-async function served(): Promise<Served[]> {
+async function listServedResources(): Promise<ServedResource[]> {
   const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     ['/api', '/apis'].map((path) => api.get(path, { headers: { Accept: accept } })),
   );
   // Safe, here and below, because these are discovery documents.
-  const groups = answers.flatMap(({ json }) => json['items'] as Json[]);
+  const groups = responses.flatMap(({ json }) => json['items'] as Json[]);
   const versions = groups.flatMap((group) =>
     (group['versions'] as Json[]).map((version) => ({
       prefix: [metaOf(group)['name'], version['version']].filter(Boolean).join('/'),
@@ -222,7 +224,7 @@ async function served(): Promise<Served[]> {
 
 describe('every kind', () => {
   it('has a test case', async () => {
-    const creatable = (await served()).filter(({ resource }) =>
+    const creatable = (await listServedResources()).filter(({ resource }) =>
       ['create', 'list'].every((verb) => (resource['verbs'] as string[]).includes(verb)),
     );
     const found = creatable.map(({ path }) => path);
@@ -234,11 +236,11 @@ describe('every kind', () => {
       )
       .map(({ path }) => path);
     // CRDs are tested separately.
-    const definitions = 'apiextensions.k8s.io/v1/customresourcedefinitions';
-    expect(found.filter((path) => path !== definitions).sort()).toEqual(
+    const crdPath = 'apiextensions.k8s.io/v1/customresourcedefinitions';
+    expect(found.filter((path) => path !== crdPath).sort()).toEqual(
       everyKind.map(({ path }) => path).sort(),
     );
-    expect(withStatus.filter((path) => path !== definitions).sort()).toEqual(
+    expect(withStatus.filter((path) => path !== crdPath).sort()).toEqual(
       everyKind
         .filter(({ status }) => status !== undefined)
         .map(({ path }) => path)
@@ -248,6 +250,6 @@ describe('every kind', () => {
 
   it.each(everyKind.map((kindCase) => [kindCase.path, kindCase] as const))(
     'supports the full lifecycle: %s',
-    (_path, kindCase) => live(kindCase),
+    (_path, kindCase) => runLifecycle(kindCase),
   );
 });

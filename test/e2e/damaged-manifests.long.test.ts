@@ -1,9 +1,9 @@
 // Sends 10,000 mutated manifests and patches. No response may be a server error, and every stored
 // object must be valid.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { Answer, ApiClient, Json } from '../support/api-client.js';
+import type { ApiResponse, ApiClient, Json } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
-import { Damage } from '../support/damage.js';
+import { ManifestFuzzer } from '../support/damage.js';
 import { manifests, type Manifest } from '../support/manifests.js';
 
 const seed = Number(process.env['SEED'] ?? '20260');
@@ -12,12 +12,12 @@ const parallel = 24;
 
 let server: Api;
 let api: ApiClient;
-const said: string[] = [];
+const stderrChunks: string[] = [];
 
 beforeAll(async () => {
   server = await startApi();
   ({ api } = server);
-  server.server.child.stderr?.on('data', (chunk: Buffer) => said.push(chunk.toString()));
+  server.server.child.stderr?.on('data', (chunk: Buffer) => stderrChunks.push(chunk.toString()));
   await api.post('/api/v1/namespaces', { metadata: { name: 'damage' } });
   for (const { collection, object } of manifests('damage', 'whole')) {
     expect((await api.post(collection, object)).code).toBe(201);
@@ -33,7 +33,7 @@ interface Attempt {
   readonly type: string;
 }
 
-function attempt(damage: Damage, number: number): Attempt {
+function attempt(damage: ManifestFuzzer, number: number): Attempt {
   const manifest = damage.pick(manifests('damage', `d-${String(number)}`));
   const { collection, object } = manifest;
   const body = damage.manifest(object);
@@ -57,14 +57,14 @@ function attempt(damage: Damage, number: number): Attempt {
       return {
         method: 'PATCH',
         path: whole,
-        body: partOf(damage, manifest),
+        body: partialPatch(damage, manifest),
         type: 'application/merge-patch+json',
       };
     case 5:
       return {
         method: 'PATCH',
         path: whole,
-        body: partOf(damage, manifest),
+        body: partialPatch(damage, manifest),
         type: 'application/strategic-merge-patch+json',
       };
     case 6: {
@@ -96,44 +96,44 @@ const renamed = (object: Json): Json => ({
 });
 
 /** Returns a realistic patch: a random subset of the top-level fields. */
-function partOf(damage: Damage, { object }: Manifest): string {
+function partialPatch(damage: ManifestFuzzer, { object }: Manifest): string {
   const patch: Json = { ...renamed(object) };
-  for (const member of Object.keys(patch))
-    if (damage.below(2) === 0) Reflect.deleteProperty(patch, member);
+  for (const field of Object.keys(patch))
+    if (damage.below(2) === 0) Reflect.deleteProperty(patch, field);
   return damage.manifest(patch);
 }
 
 /** The responses that were server errors or malformed. */
-const faults: { sent: Attempt; code: number; text: string }[] = [];
+const serverErrors: { sent: Attempt; code: number; text: string }[] = [];
 const codes = new Map<number, number>();
 
 async function sendAll(): Promise<void> {
-  const damage = new Damage(seed);
+  const damage = new ManifestFuzzer(seed);
   let count = 0;
   const work = async (): Promise<void> => {
     while (count < requests) {
       const sent = attempt(damage, count++);
-      const answer = await api.send(sent.method, sent.path, sent.body, {
+      const response = await api.send(sent.method, sent.path, sent.body, {
         headers: { 'Content-Type': sent.type },
       });
-      codes.set(answer.code, (codes.get(answer.code) ?? 0) + 1);
-      if (answer.code >= 500 || !isSound(answer))
-        faults.push({ sent, code: answer.code, text: answer.text });
+      codes.set(response.code, (codes.get(response.code) ?? 0) + 1);
+      if (response.code >= 500 || !isWellFormed(response))
+        serverErrors.push({ sent, code: response.code, text: response.text });
     }
   };
   await Promise.all(Array.from({ length: parallel }, work));
 }
 
-function isSound(answer: Answer): boolean {
-  const { kind, code } = answer.json;
-  return answer.code < 300 ? kind !== 'Status' : kind === 'Status' && code === answer.code;
+function isWellFormed(response: ApiResponse): boolean {
+  const { kind, code } = response.json;
+  return response.code < 300 ? kind !== 'Status' : kind === 'Status' && code === response.code;
 }
 
 describe('mutated manifests', () => {
   it('never cause a server error', async () => {
     await sendAll();
-    expect(faults.slice(0, 5)).toEqual([]);
-    expect(said).toEqual([]);
+    expect(serverErrors.slice(0, 5)).toEqual([]);
+    expect(stderrChunks).toEqual([]);
     // Check that the mutations produce both accepted and rejected requests.
     expect(codes.get(422)).toBeGreaterThan(500);
     expect(codes.get(400)).toBeGreaterThan(500);
@@ -141,7 +141,7 @@ describe('mutated manifests', () => {
   }, 180_000);
 
   it('leave only valid objects in storage', async () => {
-    const refused: { path: string; code: number; text: string }[] = [];
+    const rejected: { path: string; code: number; text: string }[] = [];
     for (const { collection } of manifests('damage', 'whole')) {
       const list = await api.get(collection);
       const items = [...(list.json['items'] as Json[])];
@@ -153,11 +153,11 @@ describe('mutated manifests', () => {
           const again = await api.put(`${path}?dryRun=All&fieldValidation=Strict`, read.text, {
             headers: { 'Content-Type': 'application/json' },
           });
-          if (again.code !== 200) refused.push({ path, code: again.code, text: again.text });
+          if (again.code !== 200) rejected.push({ path, code: again.code, text: again.text });
         }
       };
       await Promise.all(Array.from({ length: parallel }, work));
     }
-    expect(refused.slice(0, 5)).toEqual([]);
+    expect(rejected.slice(0, 5)).toEqual([]);
   }, 180_000);
 });

@@ -32,7 +32,7 @@ afterEach(async () => {
   await rm(dataDir, { recursive: true, force: true });
 });
 
-interface Known {
+interface AcknowledgedWrite {
   readonly version: number;
   /** Empty if the last acknowledged write was a delete. */
   readonly value: string;
@@ -42,13 +42,13 @@ interface Known {
  * Records acknowledged writes. A key whose last request got no response may have the old or the new
  * value.
  */
-class Ledger {
-  readonly known = new Map<string, Known>();
+class WriteTracker {
+  readonly known = new Map<string, AcknowledgedWrite>();
   readonly inDoubt = new Set<string>();
   acknowledged = 0;
   newest = 0;
 
-  note(path: string, object: Json, value: string): void {
+  record(path: string, object: Json, value: string): void {
     const version = Number(metadataOf(object)['resourceVersion']);
     this.known.set(path, { version, value });
     this.inDoubt.delete(path);
@@ -60,34 +60,34 @@ class Ledger {
 const metadataOf = (object: Json): Json => object['metadata'] as Json;
 
 /** Creates and then updates the writer's ConfigMaps until the server is killed. */
-async function write(api: ApiClient, ledger: Ledger, writer: string): Promise<void> {
+async function write(api: ApiClient, tracker: WriteTracker, writer: string): Promise<void> {
   for (let turn = 0; ; turn++) {
     const name = `${writer}-${String(turn % 10)}`;
     const path = `${configMaps}/${name}`;
     const object = { metadata: { name }, data: { turn: String(turn) } };
-    ledger.inDoubt.add(path);
-    const answer = await (turn < 10 ? api.post(configMaps, object) : api.put(path, object));
-    expect([200, 201]).toContain(answer.code);
-    ledger.note(path, answer.json, String(turn));
+    tracker.inDoubt.add(path);
+    const response = await (turn < 10 ? api.post(configMaps, object) : api.put(path, object));
+    expect([200, 201]).toContain(response.code);
+    tracker.record(path, response.json, String(turn));
   }
 }
 
 /** Creates Services and deletes most of them until the server is killed. */
-async function serve(api: ApiClient, ledger: Ledger, writer: string): Promise<void> {
+async function churnServices(api: ApiClient, tracker: WriteTracker, writer: string): Promise<void> {
   for (let turn = 0; ; turn++) {
     const name = `s-${writer}-${String(turn)}`;
     const path = `${services}/${name}`;
     const spec = { type: 'NodePort', ports: [{ port: 80 }] };
-    ledger.inDoubt.add(path);
+    tracker.inDoubt.add(path);
     const created = await api.post(services, { metadata: { name }, spec });
     expect(created.code).toBe(201);
-    ledger.note(path, created.json, addressOf(created.json));
+    tracker.record(path, created.json, addressOf(created.json));
     if (turn % 4 === 0) continue;
-    ledger.inDoubt.add(path);
+    tracker.inDoubt.add(path);
     const deleted = await api.delete(path);
     expect(deleted.code).toBe(200);
-    ledger.known.set(path, { version: 0, value: '' });
-    ledger.inDoubt.delete(path);
+    tracker.known.set(path, { version: 0, value: '' });
+    tracker.inDoubt.delete(path);
   }
 }
 
@@ -96,16 +96,16 @@ const addressOf = ({ spec }: Json): string => {
   return `${clusterIP} ${String(ports[0]?.nodePort)}`;
 };
 
-async function killAmongWrites(ledger: Ledger, round: number): Promise<void> {
+async function killDuringWrites(tracker: WriteTracker, round: number): Promise<void> {
   const { api, server } = running;
-  const target = ledger.acknowledged + writesPerRound;
+  const target = tracker.acknowledged + writesPerRound;
   const jobs = Array.from({ length: writers }, (_, at) => {
     const writer = `r${String(round)}w${String(at)}`;
-    return at % 6 === 0 ? serve(api, ledger, writer) : write(api, ledger, writer);
+    return at % 6 === 0 ? churnServices(api, tracker, writer) : write(api, tracker, writer);
   });
   // Each writer ends with a connection error.
   const ended = Promise.allSettled(jobs);
-  while (ledger.acknowledged < target) await new Promise((resolve) => setImmediate(resolve));
+  while (tracker.acknowledged < target) await new Promise((resolve) => setImmediate(resolve));
   await server.kill();
   for (const result of await ended) {
     if (result.status === 'rejected') expect(String(result.reason)).toMatch(/ECONN|socket|EPIPE/);
@@ -114,24 +114,24 @@ async function killAmongWrites(ledger: Ledger, round: number): Promise<void> {
   running = await startApi(flags, dataDir);
 }
 
-async function checkAll(ledger: Ledger): Promise<void> {
+async function checkAll(tracker: WriteTracker): Promise<void> {
   const { api } = running;
-  const found = new Map<string, Known>();
+  const found = new Map<string, AcknowledgedWrite>();
   for (const [collection, valueOf] of [
     [configMaps, (object: Json) => (object['data'] as { turn: string }).turn],
     [services, addressOf],
   ] as const) {
     const list = await api.get(collection);
-    expect(Number(metadataOf(list.json)['resourceVersion'])).toBeGreaterThanOrEqual(ledger.newest);
+    expect(Number(metadataOf(list.json)['resourceVersion'])).toBeGreaterThanOrEqual(tracker.newest);
     for (const item of list.json['items'] as Json[]) {
       const version = Number(metadataOf(item)['resourceVersion']);
       const path = `${collection}/${String(metadataOf(item)['name'])}`;
       found.set(path, { version, value: valueOf(item) });
     }
   }
-  for (const [path, { version, value }] of ledger.known) {
+  for (const [path, { version, value }] of tracker.known) {
     const now = found.get(path);
-    if (ledger.inDoubt.has(path)) {
+    if (tracker.inDoubt.has(path)) {
       if (now !== undefined) expect(now.version).toBeGreaterThanOrEqual(version);
     } else if (value === '') {
       expect([path, now]).toEqual([path, undefined]);
@@ -169,26 +169,26 @@ async function checkAddresses(): Promise<void> {
 
 describe('a server killed during writes', () => {
   it('retains every acknowledged write and neither duplicates nor leaks cluster IPs', async () => {
-    const ledger = new Ledger();
+    const tracker = new WriteTracker();
     for (let round = 0; round < kills; round++) {
-      await killAmongWrites(ledger, round);
-      await checkAll(ledger);
+      await killDuringWrites(tracker, round);
+      await checkAll(tracker);
       // The stored state resolves the writes whose outcome was unknown.
-      ledger.inDoubt.clear();
-      await settle(ledger);
+      tracker.inDoubt.clear();
+      await resync(tracker);
     }
     await checkAddresses();
   }, 60_000);
 });
 
 /** Rereads every key, so that the next round starts from the stored state. */
-async function settle(ledger: Ledger): Promise<void> {
-  for (const [path, { value }] of [...ledger.known]) {
-    const answer = await running.api.get(path);
-    if (answer.code === 404) ledger.known.set(path, { version: 0, value: '' });
+async function resync(tracker: WriteTracker): Promise<void> {
+  for (const [path, { value }] of [...tracker.known]) {
+    const response = await running.api.get(path);
+    if (response.code === 404) tracker.known.set(path, { version: 0, value: '' });
     else if (path.startsWith(configMaps)) {
-      const { turn } = answer.json['data'] as { turn: string };
-      ledger.note(path, answer.json, turn);
-    } else ledger.note(path, answer.json, value === '' ? addressOf(answer.json) : value);
+      const { turn } = response.json['data'] as { turn: string };
+      tracker.record(path, response.json, turn);
+    } else tracker.record(path, response.json, value === '' ? addressOf(response.json) : value);
   }
 }

@@ -6,30 +6,30 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findProgram } from '../support/kubectl.js';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 
-let desk: KubectlDesk;
-let folder: string;
+let fixture: KubectlFixture;
+let dir: string;
 let program: string;
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-helm-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-helm-'));
   program = await findProgram('helm');
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
 afterAll(async () => {
-  await desk.close();
-  await rm(folder, { recursive: true, force: true });
+  await fixture.close();
+  await rm(dir, { recursive: true, force: true });
 });
 
 /** Runs helm and rejects with its error output if it fails. */
 async function helm(...args: readonly string[]): Promise<string> {
-  const env = { ...process.env, KUBECONFIG: desk.server.kubeconfigPath, HOME: folder };
-  const { stdout } = await promisify(execFile)(program, [...args], { cwd: folder, env });
+  const env = { ...process.env, KUBECONFIG: fixture.server.kubeconfigPath, HOME: dir };
+  const { stdout } = await promisify(execFile)(program, [...args], { cwd: dir, env });
   return stdout;
 }
 
 /** A CRD whose default is a list of untyped objects, as in the MetalLB and Gateway API charts. */
-const definition = `
+const crd = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: { name: shelves.shop.example.com }
@@ -57,11 +57,11 @@ spec:
 describe('helm', () => {
   it('installs, upgrades, rolls back and uninstalls a chart', async () => {
     await helm('create', 'shop');
-    await mkdir(join(folder, 'shop/crds'), { recursive: true });
-    await writeFile(join(folder, 'shop/crds/shelves.yaml'), definition);
+    await mkdir(join(dir, 'shop/crds'), { recursive: true });
+    await writeFile(join(dir, 'shop/crds/shelves.yaml'), crd);
     const installed = await helm('install', 'shop', 'shop', '-n', 'market', '--create-namespace');
     expect(installed).toContain('STATUS: deployed');
-    const { ok } = desk.cluster;
+    const { ok } = fixture.cluster;
     const replicas = 'jsonpath={.spec.replicas}';
     expect(await ok`get all,serviceaccount -n market -o name`).toBe(
       'service/shop\ndeployment.apps/shop\nserviceaccount/default\nserviceaccount/shop\n',

@@ -1,20 +1,20 @@
 // `kubectl apply` and `kubectl diff`: three-way merges, pruning, server-side apply and validation.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 const image = 'jsonpath={.spec.template.spec.containers[*].image}';
 const managers = 'jsonpath={.metadata.managedFields[*].manager}';
 
 describe('kubectl apply', () => {
   it('creates objects, reports unchanged ones, and does a three-way merge of changes', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     const first = documents(web(), configMap('conf', 'a: "1", b: "2"'), service('web'));
     expect(await feed(first).ok`apply -f -`).toBe(
       'deployment.apps/web created\nconfigmap/conf created\nservice/web created\n',
@@ -43,7 +43,7 @@ describe('kubectl apply', () => {
   });
 
   it('validates but stores nothing with --dry-run=server', async () => {
-    const { ok, fails, feed } = await desk.namespace();
+    const { ok, fails, feed } = await fixture.namespace();
     const manifest = configMap('conf', 'a: "1"');
     expect(await feed(manifest).ok`apply -f - --dry-run=server`).toBe(
       'configmap/conf created (server dry run)\n',
@@ -61,7 +61,7 @@ describe('kubectl apply', () => {
   });
 
   it('prunes applied objects that match the label and are no longer in the manifest', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(documents(web(), configMap('conf', 'a: "1"'), service('web'))).ok`apply -f -`;
     await ok`create configmap by-hand`;
     await ok`label configmap by-hand app=web`;
@@ -77,7 +77,7 @@ describe('kubectl apply', () => {
   });
 
   it('applies the valid objects of a file and reports each invalid one', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     const manifest = documents(
       pod('POD-B'),
       configMap('sibling', 'a: "1"'),
@@ -91,7 +91,7 @@ describe('kubectl apply', () => {
   });
 
   it('recreates an object with --force when an immutable field changes', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(service('web', 'clusterIP: 10.0.0.10, ports: [{port: 80}]')).ok`apply -f -`;
     const moved = service('web', 'clusterIP: 10.0.0.12, ports: [{port: 80}]');
     expect(await feed(moved).fails`apply -f -`).toContain('may not change once set');
@@ -102,7 +102,7 @@ describe('kubectl apply', () => {
 
 describe('kubectl apply --server-side', () => {
   it('shares ownership of equal values, reports conflicts, and overrides them when forced', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     expect(await feed(web()).ok`apply --server-side -f -`).toBe(
       'deployment.apps/web serverside-applied\n',
     );
@@ -117,7 +117,7 @@ describe('kubectl apply --server-side', () => {
   });
 
   it('removes a field when its last owner drops it', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(configMap('conf', 'a: "1", b: "2"')).ok`apply --server-side -f -`;
     await feed(configMap('conf', 'b: "2"')).ok`apply --server-side -f - --field-manager=other`;
     await feed(configMap('conf', 'c: "3"')).ok`apply --server-side -f -`;
@@ -125,7 +125,7 @@ describe('kubectl apply --server-side', () => {
   });
 
   it('migrates from client-side apply and back', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(configMap('conf', 'a: "1", b: "2"')).ok`apply -f -`;
     await feed(configMap('conf', 'a: "5"')).ok`apply --server-side -f -`;
     expect(await ok`get configmap conf -o jsonpath={.data}`).toBe('{"a":"5"}');
@@ -140,7 +140,7 @@ describe('kubectl apply --server-side', () => {
   });
 
   it('rejects unknown fields', async () => {
-    const { feed } = await desk.namespace();
+    const { feed } = await fixture.namespace();
     const errors = await feed(pod().replace('spec:', 'spec:\n  foo: 1')).fails`apply
       --server-side -f -`;
     expect(errors).toContain('.spec.foo: field not declared in schema');
@@ -149,7 +149,7 @@ describe('kubectl apply --server-side', () => {
 
 describe('kubectl diff', () => {
   it('exits with 0 for no difference, 1 for a difference and more for an error, storing nothing', async () => {
-    const { ok, run, feed } = await desk.namespace();
+    const { ok, run, feed } = await fixture.namespace();
     await feed(web()).ok`apply -f -`;
     expect(await feed(web()).run`diff -f -`).toMatchObject({ code: 0, stdout: '' });
     const changed = await feed(web({ image: 'nginx:2' })).run`diff -f -`;
@@ -169,7 +169,7 @@ describe('field validation', () => {
   const unknown = web().replace('replicas:', 'unknownField: 3\n  replicas:');
 
   it('is strict by default, and supports --validate=warn and --validate=ignore', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     expect(await feed(unknown).fails`create -f -`).toContain(
       'strict decoding error: unknown field "spec.unknownField"',
     );
@@ -182,7 +182,7 @@ describe('field validation', () => {
   });
 
   it('reports all errors of an object at once', async () => {
-    const { feed } = await desk.namespace();
+    const { feed } = await fixture.namespace();
     const bad = web({ image: '""' })
       .replace('name: side', 'name: web')
       .replace('containerPort: 80', 'containerPort: 99999')

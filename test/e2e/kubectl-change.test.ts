@@ -1,21 +1,21 @@
 // Tests the kubectl commands that modify objects: edit, patch, replace, label, annotate, scale,
 // set, rollout and expose.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 const images = 'jsonpath={.spec.template.spec.containers[*].image}';
 const podImage = 'jsonpath={.spec.containers[*].image}';
 
 describe('kubectl patch', () => {
   it('supports all three patch types and reports a no-op', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     const strategic = '{"spec":{"containers":[{"name":"serve","image":"nginx"}]}}';
     expect(await ok`patch pod valid-pod -p ${strategic}`).toBe('pod/valid-pod patched\n');
@@ -37,7 +37,7 @@ describe('kubectl patch', () => {
   });
 
   it('removes fields that are not in $retainKeys', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(web()).ok`create -f -`;
     const recreate = '{"spec":{"strategy":{"$retainKeys":["type"],"type":"Recreate"}}}';
     await ok`patch deployment web -p ${recreate}`;
@@ -45,7 +45,7 @@ describe('kubectl patch', () => {
   });
 
   it('reports invalid patches', async () => {
-    const { fails, feed } = await desk.namespace();
+    const { fails, feed } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     expect(await fails`patch pod valid-pod -p ${'{"metadata":{"labels":"invalid"}}'}`).toBe(
       'The request is invalid: patch: Invalid value: "map[metadata:map[labels:invalid]]": cannot restore map from string\n',
@@ -65,7 +65,7 @@ describe('kubectl patch', () => {
   });
 
   it('patches the status and the scale without touching the rest', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(documents(pod(), web())).ok`create -f -`;
     const running =
       '{"spec":{"nodeName":"ignored"},"status":{"phase":"Running","podIP":"10.1.2.3"}}';
@@ -80,7 +80,7 @@ describe('kubectl patch', () => {
 
 describe('kubectl edit', () => {
   it('saves the edited object, or nothing if it is unchanged', async () => {
-    const { ok, editing } = await desk.namespace();
+    const { ok, editing } = await fixture.namespace();
     await ok`create configmap conf --from-literal=a=one`;
     expect(await editing('s/a: one/a: two/').ok`edit configmap conf`).toBe(
       'configmap/conf edited\n',
@@ -96,7 +96,7 @@ describe('kubectl edit', () => {
 
 describe('kubectl replace', () => {
   it('accepts the output of get, and recreates the object with --force', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     const uid = await ok`get pod valid-pod -o jsonpath={.metadata.uid}`;
     const printed = await ok`get pod valid-pod -o yaml`;
@@ -109,7 +109,7 @@ describe('kubectl replace', () => {
   });
 
   it('rejects a stale resourceVersion and a missing object', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await ok`create configmap conf --from-literal=a=one`;
     const printed = await ok`get configmap conf -o yaml`;
     await ok`label configmap conf a=b`;
@@ -122,7 +122,7 @@ describe('kubectl replace', () => {
   });
 
   it('preserves integers and increments the generation only for spec changes', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     const exact = pod().replace('containers:', 'activeDeadlineSeconds: 2147483647\n  containers:');
     await feed(exact).ok`create -f -`;
     const gauge = 'jsonpath={.spec.activeDeadlineSeconds}/{.metadata.generation}';
@@ -135,7 +135,7 @@ describe('kubectl replace', () => {
 
 describe('kubectl label and annotate', () => {
   it('add, overwrite and remove', async () => {
-    const { ok, fails, feed } = await desk.namespace();
+    const { ok, fails, feed } = await fixture.namespace();
     await feed(documents(pod('one'), pod('two'))).ok`create -f -`;
     expect(await ok`label pod one color=red`).toBe('pod/one labeled\n');
     expect(await fails`label pod one color=blue`).toContain("'color' already has a value (red)");
@@ -155,7 +155,7 @@ describe('kubectl label and annotate', () => {
 
 describe('kubectl scale and autoscale', () => {
   it('scale through the scale subresource', async () => {
-    const { ok, fails, feed } = await desk.namespace();
+    const { ok, fails, feed } = await fixture.namespace();
     await feed(web()).ok`create -f -`;
     expect(await ok`scale deployment web --replicas=4`).toBe('deployment.apps/web scaled\n');
     expect(await fails`scale deployment web --replicas=1 --current-replicas=9`).toBe(
@@ -175,7 +175,7 @@ describe('kubectl scale and autoscale', () => {
 
 describe('kubectl set', () => {
   it('changes images, environment variables, resources, selectors and ServiceAccounts', async () => {
-    const { ok, fails, feed } = await desk.namespace();
+    const { ok, fails, feed } = await fixture.namespace();
     await feed(documents(web(), service('web'))).ok`create -f -`;
     expect(await ok`set image deployment/web web=nginx:2`).toBe(
       'deployment.apps/web image updated\n',
@@ -197,7 +197,7 @@ describe('kubectl set', () => {
 
 describe('kubectl rollout', () => {
   it('reports a Deployment as pending when no Deployment controller runs', async () => {
-    const { ok, fails, feed } = await desk.namespace();
+    const { ok, fails, feed } = await fixture.namespace();
     await feed(web()).ok`create -f -`;
     expect(await ok`rollout history deployment/web`).toContain('No rollout history found.');
     expect(await ok`rollout status deployment/web --watch=false`).toBe(
@@ -214,7 +214,7 @@ describe('kubectl rollout', () => {
   });
 
   it('reports success once the status shows a complete rollout', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(web()).ok`create -f -`;
     const done =
       '{"status":{"observedGeneration":1,"replicas":2,"updatedReplicas":2,"readyReplicas":2,"availableReplicas":2}}';
@@ -228,7 +228,7 @@ describe('kubectl rollout', () => {
 
 describe('kubectl expose', () => {
   it('creates a Service for a Deployment, a Pod and a Service', async () => {
-    const { ok, fails, feed } = await desk.namespace();
+    const { ok, fails, feed } = await fixture.namespace();
     await feed(documents(web(), pod())).ok`create -f -`;
     expect(await ok`expose deployment web --port=80 --target-port=8080 --type=NodePort`).toBe(
       'service/web exposed\n',

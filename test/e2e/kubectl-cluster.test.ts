@@ -1,14 +1,14 @@
 // Tests kubectl with administrative kinds: CSRs, roles, PriorityClasses, ResourceQuotas and
 // LimitRanges.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 import { documents } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 /** A PKCS #10 request for CN=bob, O=dev. */
 const pkcs10 =
@@ -23,7 +23,7 @@ spec: {request: ${pkcs10}, signerName: kubernetes.io/kube-apiserver-client, usag
 
 describe('kubectl certificate', () => {
   it('approves and denies CSRs, which record the requesting user', async () => {
-    const { ok, fails, feed } = desk.cluster;
+    const { ok, fails, feed } = fixture.cluster;
     await ok`create clusterrole asks --verb=create --resource=certificatesigningrequests.certificates.k8s.io`;
     await ok`create clusterrolebinding asks --clusterrole=asks --group=g1`;
     await feed(request('bob')).ok`create -f - --as=eve --as-group=g2 --as-group=g1`;
@@ -48,7 +48,7 @@ describe('kubectl certificate', () => {
   });
 
   it('is the only way to approve or deny a CSR', async () => {
-    const { ok, fails, feed } = desk.cluster;
+    const { ok, fails, feed } = fixture.cluster;
     await feed(request('mallory')).ok`create -f -`;
     const approve = '{"status":{"conditions":[{"type":"Approved","status":"True"}]}}';
     expect(await fails`patch csr mallory --subresource=status -p ${approve}`).toContain(
@@ -78,7 +78,7 @@ describe('kubectl certificate', () => {
 
 describe('roles and priority classes', () => {
   it('exist by default and reject changes to immutable fields', async () => {
-    const { ok, fails } = desk.cluster;
+    const { ok, fails } = fixture.cluster;
     const roles = await ok`get clusterroles -o name`;
     for (const name of ['cluster-admin', 'admin', 'edit', 'view', 'system:discovery']) {
       expect(roles).toContain(`clusterrole.rbac.authorization.k8s.io/${name}\n`);
@@ -104,7 +104,7 @@ describe('roles and priority classes', () => {
 
 describe('kubectl describe namespace', () => {
   it('shows its quotas and limits', async () => {
-    const { namespace, ok, feed } = await desk.namespace();
+    const { namespace, ok, feed } = await fixture.namespace();
     await feed(
       documents(
         'apiVersion: v1\nkind: LimitRange\nmetadata: {name: lr}\nspec: {limits: [{type: Container, default: {cpu: 200m}, defaultRequest: {cpu: 100m}}]}\n',

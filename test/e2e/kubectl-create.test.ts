@@ -1,13 +1,13 @@
 // Tests every `kubectl create` generator, `kubectl run`, and the errors for invalid objects.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 import { configMap, documents, pod } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 /** The arguments of `create` and the printed name, for namespaced kinds. */
 const namespaced: readonly (readonly [string, string])[] = [
@@ -48,17 +48,17 @@ const inCluster: readonly (readonly [string, string])[] = [
 
 describe('kubectl create', () => {
   it('creates every kind that it has a generator for', async () => {
-    const { namespace, ok } = await desk.namespace();
-    for (const [command, made] of [...namespaced, ...inCluster]) {
+    const { namespace, ok } = await fixture.namespace();
+    for (const [command, created] of [...namespaced, ...inCluster]) {
       // Bypass the template tag, which would pass the whole command as one argument.
-      const output = await desk.kubectl.run([
+      const output = await fixture.kubectl.run([
         'create',
         `--namespace=${namespace}`,
         ...command.split(' '),
       ]);
-      expect(output).toEqual({ code: 0, stdout: `${made} created\n`, stderr: '' });
+      expect(output).toEqual({ code: 0, stdout: `${created} created\n`, stderr: '' });
     }
-    const names = [...namespaced.map(([, made]) => made), 'serviceaccount/default'];
+    const names = [...namespaced.map(([, created]) => created), 'serviceaccount/default'];
     const printed = await ok`get ${[...new Set(names.map((name) => name.split('/')[0]))].join(',')}
       -o name`;
     expect(printed.trim().split('\n').sort()).toEqual([...names].sort());
@@ -68,13 +68,13 @@ describe('kubectl create', () => {
   });
 
   it('preserves explicit zero values', async () => {
-    const { ok } = await desk.namespace();
+    const { ok } = await fixture.namespace();
     await ok`create pdb none --selector=app=web --max-unavailable=0`;
     expect(await ok`get pdb none -o jsonpath={.spec.maxUnavailable}`).toBe('0');
   });
 
   it('creates nothing with a client or server dry run', async () => {
-    const { run, ok } = await desk.namespace();
+    const { run, ok } = await fixture.namespace();
     for (const where of ['client', 'server']) {
       const output = await run`create deployment web --image=nginx --dry-run=${where} -o name`;
       expect(output).toMatchObject({ code: 0, stdout: 'deployment.apps/web\n' });
@@ -85,16 +85,16 @@ describe('kubectl create', () => {
   });
 
   it('generates a name from generateName', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     const nameless = configMap('x', '').replace('{name: x', '{generateName: made-');
-    const made = [await feed(nameless).ok`create -f -`, await feed(nameless).ok`create -f -`];
-    for (const line of made) expect(line).toMatch(/^configmap\/made-[a-z0-9]{5} created\n$/);
-    expect(new Set(made).size).toBe(2);
+    const created = [await feed(nameless).ok`create -f -`, await feed(nameless).ok`create -f -`];
+    for (const line of created) expect(line).toMatch(/^configmap\/made-[a-z0-9]{5} created\n$/);
+    expect(new Set(created).size).toBe(2);
     expect((await ok`get configmaps -o name`).trim().split('\n')).toHaveLength(2);
   });
 
   it('creates an object with --raw and prints the response', async () => {
-    const { namespace, ok, feed } = await desk.namespace();
+    const { namespace, ok, feed } = await fixture.namespace();
     const path = `/api/v1/namespaces/${namespace}/configmaps`;
     const body = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"raw"}}';
     expect(JSON.parse(await feed(body).ok`create --raw ${path} -f -`)).toMatchObject({
@@ -106,7 +106,7 @@ describe('kubectl create', () => {
   });
 
   it('runs a Pod with the defaults that a kubelet needs', async () => {
-    const { ok, run } = await desk.namespace();
+    const { ok, run } = await fixture.namespace();
     expect(await ok`run web --image=nginx:1 --port=80 --env=A=b --labels=app=web`).toBe(
       'pod/web created\n',
     );
@@ -142,7 +142,7 @@ describe('kubectl create', () => {
 
 describe('object validation', () => {
   it("reports errors with kube-apiserver's messages", async () => {
-    const { namespace, ok, fails, feed } = await desk.namespace();
+    const { namespace, ok, fails, feed } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     expect(await feed(pod()).fails`create -f -`).toBe(
       'Error from server (AlreadyExists): error when creating "STDIN": pods "valid-pod" already exists\n',
@@ -150,7 +150,7 @@ describe('object validation', () => {
     expect(await fails`create configmap Bad_Name`).toContain(
       `ConfigMap "Bad_Name" is invalid: metadata.name: Invalid value: "Bad_Name": a lowercase RFC 1123 subdomain must consist of`,
     );
-    expect(await desk.cluster.fails`create configmap x --namespace=missing`).toBe(
+    expect(await fixture.cluster.fails`create configmap x --namespace=missing`).toBe(
       'error: failed to create configmap: namespaces "missing" not found\n',
     );
     expect(await feed(configMap('x', '"": "1"')).fails`create -f -`).toContain(
@@ -172,7 +172,7 @@ describe('object validation', () => {
   });
 
   it('reports each invalid field of a Pod', async () => {
-    const { fails, feed } = await desk.namespace();
+    const { fails, feed } = await fixture.namespace();
     const bad = pod()
       .replace('cpu: "1"', 'cpu: "1", example: "5"')
       .replace('containers:', 'restartPolicy: Sometimes\n  containers:')
@@ -189,7 +189,7 @@ describe('object validation', () => {
   });
 
   it('rejects changes to immutable ConfigMaps and Secrets', async () => {
-    const { ok, fails, feed } = await desk.namespace();
+    const { ok, fails, feed } = await fixture.namespace();
     const frozen = (data: string, flag = 'true'): string =>
       configMap('frozen', data).concat(`immutable: ${flag}\n`);
     await feed(frozen('a: "1"')).ok`create -f -`;
@@ -213,7 +213,7 @@ describe('object validation', () => {
   });
 
   it('validates Secrets by type and merges stringData into data', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     const secret = (name: string, type: string, rest: string): string =>
       `apiVersion: v1\nkind: Secret\nmetadata: {name: ${name}}\ntype: ${type}\n${rest}\n`;
     const tls = secret('tls', 'kubernetes.io/tls', 'stringData: {tls.crt: x}');

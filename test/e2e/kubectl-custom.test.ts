@@ -1,8 +1,8 @@
 // Tests kubectl with custom resources, where its requests depend on the OpenAPI documents.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 
-const definition = `
+const crd = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: widgets.example.com}
@@ -34,18 +34,18 @@ metadata: {name: w}
 spec: {${spec}}
 `;
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
-  const { ok, feed } = desk.cluster;
-  await feed(definition).ok`apply -f -`;
+  fixture = await KubectlFixture.open();
+  const { ok, feed } = fixture.cluster;
+  await feed(crd).ok`apply -f -`;
   await ok`wait --for=condition=Established crd/widgets.example.com`;
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 describe('kubectl apply of a custom resource', () => {
   it('updates an existing object', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(widget('size: 1, parts: [a, b]')).ok`apply -f -`;
     expect(await feed(widget('size: 2, parts: [c]')).ok`apply -f -`).toBe(
       'widget.example.com/w configured\n',
@@ -57,7 +57,7 @@ describe('kubectl apply of a custom resource', () => {
   });
 
   it('updates an existing object server-side, and switches between modes', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     for (const size of ['1', '2'])
       expect(await feed(widget(`size: ${size}`)).ok`apply --server-side -f -`).toBe(
         'widget.example.com/w serverside-applied\n',
@@ -70,7 +70,7 @@ describe('kubectl apply of a custom resource', () => {
 
 describe('kubectl explain of a custom resource', () => {
   it('shows the standard object fields along with the CRD schema', async () => {
-    const { ok } = desk.cluster;
+    const { ok } = fixture.cluster;
     const whole = await ok`explain widgets`;
     expect(whole).toMatch(/ {4}APIVersion defines the versioned schema /);
     expect(whole).toMatch(/^ {2}metadata\t<ObjectMeta>\n {4}Standard object's metadata\. /m);

@@ -1,20 +1,20 @@
 // `kubectl delete` and `kubectl wait`: finalizers, owners and their dependents, and whole namespaces.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk, type Shell } from './kubectl-fixture.js';
+import { KubectlFixture, type Shell } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 const removeFinalizers = '[{"op":"remove","path":"/metadata/finalizers"}]';
 const held = configMap('held', '').replace('{name:', '{finalizers: [example.com/hold], name:');
 
 describe('kubectl delete', () => {
   it('deletes by name, by file, by label and all', async () => {
-    const { namespace, ok, fails, feed } = await desk.namespace();
+    const { namespace, ok, fails, feed } = await fixture.namespace();
     const manifest = documents(web(), configMap('conf', ''), service('web'));
     await feed(manifest).ok`create -f -`;
     expect(await ok`delete deployment/web configmap/conf`).toBe(
@@ -41,15 +41,15 @@ describe('kubectl delete', () => {
   });
 
   it('waits for finalizers unless --wait=false', async () => {
-    const { ok, fails, feed, follow } = await desk.namespace();
+    const { ok, fails, feed, follow } = await fixture.namespace();
     await feed(held).ok`create -f -`;
     await ok`delete configmap held --wait=false`;
     expect(await ok`get configmap held -o jsonpath={.metadata.deletionTimestamp}`).toMatch(/^20/);
     // A second delete is a no-op, and a terminating object accepts no new finalizers.
     await ok`delete configmap held --wait=false`;
     const more = '{"metadata":{"finalizers":["example.com/hold","example.com/more"]}}';
-    const refused = await ok`patch configmap held --type=merge -p ${more}`.catch(String);
-    expect(refused).toContain('no new finalizers can be added if the object is being deleted');
+    const rejected = await ok`patch configmap held --type=merge -p ${more}`.catch(String);
+    expect(rejected).toContain('no new finalizers can be added if the object is being deleted');
     const waiting = follow`delete configmap held --timeout=20s`;
     await waiting.until(/deleted/);
     await ok`patch configmap held --type=json -p ${removeFinalizers}`;
@@ -60,7 +60,7 @@ describe('kubectl delete', () => {
 
 describe('kubectl delete --cascade', () => {
   /** Creates a Deployment and a ReplicaSet that it owns. */
-  async function family({ ok, feed }: Shell): Promise<void> {
+  async function createOwnerAndDependent({ ok, feed }: Shell): Promise<void> {
     await ok`create deployment owner --image=nginx`;
     const uid = await ok`get deployment owner -o jsonpath={.metadata.uid}`;
     await feed(`
@@ -77,16 +77,16 @@ spec:
   }
 
   it('background: deletes dependents after their owner', async () => {
-    const shell = await desk.namespace();
-    await family(shell);
+    const shell = await fixture.namespace();
+    await createOwnerAndDependent(shell);
     await shell.ok`delete deployment owner`;
     await shell.ok`wait --for=delete replicaset/child --timeout=10s`;
     expect(await shell.ok`get deployments,replicasets -o name`).toBe('');
   });
 
   it('foreground: deletes the owner last', async () => {
-    const shell = await desk.namespace();
-    await family(shell);
+    const shell = await fixture.namespace();
+    await createOwnerAndDependent(shell);
     const hold = '{"metadata":{"finalizers":["example.com/hold"]}}';
     await shell.ok`patch replicaset child --type=merge -p ${hold}`;
     await shell.ok`delete deployment owner --cascade=foreground --wait=false`;
@@ -99,8 +99,8 @@ spec:
   });
 
   it('orphan: keeps dependents and removes their owner references', async () => {
-    const shell = await desk.namespace();
-    await family(shell);
+    const shell = await fixture.namespace();
+    await createOwnerAndDependent(shell);
     await shell.ok`delete deployment owner --cascade=orphan`;
     expect(await shell.ok`get deployments,replicasets -o name`).toBe('replicaset.apps/child\n');
     expect(await shell.ok`get replicaset child -o jsonpath={.metadata.ownerReferences}`).toBe('');
@@ -109,25 +109,25 @@ spec:
 
 describe('kubectl delete namespace', () => {
   it('returns once the namespace and its contents are deleted', async () => {
-    const { namespace, ok, feed } = await desk.namespace();
+    const { namespace, ok, feed } = await fixture.namespace();
     const all = [web(), configMap('conf', ''), service('web'), pod()];
     await feed(documents(...all)).ok`create -f -`;
-    expect(await desk.cluster.ok`delete namespace ${namespace}`).toBe(
+    expect(await fixture.cluster.ok`delete namespace ${namespace}`).toBe(
       `namespace "${namespace}" deleted\n`,
     );
-    await desk.cluster.ok`create namespace ${namespace}`;
+    await fixture.cluster.ok`create namespace ${namespace}`;
     expect(await ok`get all,configmaps -o name`).toBe('');
   });
 
   it('rejects new objects in a terminating namespace and reports remaining finalizers', async () => {
-    const { namespace, ok, fails, feed } = await desk.namespace();
+    const { namespace, ok, fails, feed } = await fixture.namespace();
     await feed(held).ok`create -f -`;
-    await desk.cluster.ok`delete namespace ${namespace} --wait=false`;
+    await fixture.cluster.ok`delete namespace ${namespace} --wait=false`;
     await ok`wait --for=condition=NamespaceFinalizersRemaining namespace/${namespace} --timeout=10s`;
-    expect(await desk.cluster.ok`get namespace ${namespace}`).toMatch(/ Terminating /);
+    expect(await fixture.cluster.ok`get namespace ${namespace}`).toMatch(/ Terminating /);
     const remaining =
       'jsonpath={.status.conditions[?(@.type=="NamespaceFinalizersRemaining")].message}';
-    expect(await desk.cluster.ok`get namespace ${namespace} -o ${remaining}`).toBe(
+    expect(await fixture.cluster.ok`get namespace ${namespace} -o ${remaining}`).toBe(
       'Some content in the namespace has finalizers remaining: example.com/hold in 1 resource instances',
     );
     expect(await fails`create configmap late`).toBe(
@@ -138,7 +138,7 @@ describe('kubectl delete namespace', () => {
   });
 
   it('rejects deleting the default namespace', async () => {
-    expect(await desk.cluster.fails`delete namespace default`).toBe(
+    expect(await fixture.cluster.fails`delete namespace default`).toBe(
       'Error from server (Forbidden): namespaces "default" is forbidden: this namespace may not be deleted\n',
     );
   });
@@ -146,7 +146,7 @@ describe('kubectl delete namespace', () => {
 
 describe('kubectl wait', () => {
   it('waits for a condition, a path, and creation', async () => {
-    const { ok, fails, feed, follow } = await desk.namespace();
+    const { ok, fails, feed, follow } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     expect(await ok`wait --for=jsonpath={.status.phase}=Pending pod/valid-pod`).toBe(
       'pod/valid-pod condition met\n',

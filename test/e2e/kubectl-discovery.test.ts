@@ -1,18 +1,18 @@
 // Tests kubectl's discovery, explain, auth and raw requests.
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 import { pod } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 describe('kubectl api-resources', () => {
   it('lists the served resources with short names, and each can be listed', async () => {
-    const { ok } = desk.cluster;
+    const { ok } = fixture.cluster;
     const table = await ok`api-resources`;
     for (const row of [
       /^configmaps +cm +v1 +true +ConfigMap$/m,
@@ -46,19 +46,19 @@ describe('kubectl api-resources', () => {
   });
 
   it('is consistent with api-versions, version and cluster-info', async () => {
-    const versions = (await desk.cluster.ok`api-versions`).trim().split('\n');
+    const versions = (await fixture.cluster.ok`api-versions`).trim().split('\n');
     for (const version of ['v1', 'apps/v1', 'autoscaling/v1', 'autoscaling/v2', 'batch/v1']) {
       expect(versions).toContain(version);
     }
-    const { ok } = desk.cluster;
+    const { ok } = fixture.cluster;
     expect(await ok`version`).toMatch(/Server Version: v1\.36\./);
-    expect(await ok`cluster-info`).toContain(`is running at ${desk.server.url}`);
+    expect(await ok`cluster-info`).toContain(`is running at ${fixture.server.url}`);
   });
 });
 
 describe('kubectl explain', () => {
   it('prints a kind, a field, and the whole tree of fields', async () => {
-    const { ok, fails } = desk.cluster;
+    const { ok, fails } = fixture.cluster;
     const pods = await ok`explain pods`;
     expect(pods).toMatch(/^KIND: +Pod\nVERSION: +v1\n\nDESCRIPTION:\n {4}\w/);
     expect(pods).toMatch(/^ {2}spec\t<PodSpec>$/m);
@@ -76,7 +76,7 @@ describe('kubectl explain', () => {
 
 describe('kubectl auth', () => {
   it("reports the user's identity and permissions", async () => {
-    const { ok, feed } = desk.cluster;
+    const { ok, feed } = fixture.cluster;
     expect(JSON.parse(await ok`auth whoami -o json`)).toMatchObject({
       kind: 'SelfSubjectReview',
       status: {
@@ -89,7 +89,7 @@ describe('kubectl auth', () => {
     expect(await ok`auth whoami --as=eve --as-group=staff`).toMatch(/Username +eve\n/);
     expect(await ok`auth can-i ${'*'} ${'*'}`).toBe('yes\n');
     expect(await ok`auth can-i get /metrics`).toBe('yes\n');
-    expect((await desk.cluster.run`auth can-i get pods --as=eve`).stdout).toBe('no\n');
+    expect((await fixture.cluster.run`auth can-i get pods --as=eve`).stdout).toBe('no\n');
     expect(await ok`auth can-i --list`).toMatch(/^\*\.\* +\[\] +\[\] +\[\*\]$/m);
     const role = `
 apiVersion: rbac.authorization.k8s.io/v1
@@ -111,7 +111,7 @@ spec: {user: eve, resourceAttributes: {verb: get, resource: pods}}
 
 describe('kubectl get --raw', () => {
   it('reads health, version, metrics and the API documents', async () => {
-    const { ok, fails } = desk.cluster;
+    const { ok, fails } = fixture.cluster;
     for (const path of ['/healthz', '/livez', '/readyz', '/livez/etcd']) {
       expect(await ok`get --raw ${path}`).toBe('ok');
     }
@@ -134,7 +134,7 @@ describe('kubectl get --raw', () => {
   });
 
   it('shows request counts by code, verb and scope in /metrics', async () => {
-    const { ok, fails, feed } = await desk.namespace();
+    const { ok, fails, feed } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     await fails`get pod missing`;
     const metrics = await ok`get --raw /metrics`;
@@ -151,12 +151,12 @@ describe('kubectl get --raw', () => {
 
 describe('kubectl cluster-info dump', () => {
   it('dumps a namespace', async () => {
-    const { namespace, ok, feed, file } = await desk.namespace();
+    const { namespace, ok, feed, file } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
-    const folder = `${await file('dump', '')}.d`;
-    await desk.cluster.ok`cluster-info dump --namespaces=${namespace} --output-directory=${folder}`;
+    const dir = `${await file('dump', '')}.d`;
+    await fixture.cluster.ok`cluster-info dump --namespaces=${namespace} --output-directory=${dir}`;
     expect(await ok`get nodes -o name`).toBe('');
-    expect(await readdir(`${folder}/${namespace}`)).toEqual(
+    expect(await readdir(`${dir}/${namespace}`)).toEqual(
       expect.arrayContaining(['pods.json', 'events.json', 'services.json']),
     );
   });

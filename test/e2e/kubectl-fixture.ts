@@ -24,12 +24,12 @@ export interface Shell {
   /** Uses a sed script as the editor for commands such as `kubectl edit`. */
   readonly editing: (script: string) => Pick<Shell, 'ok' | 'fails' | 'run'>;
   /** Starts a long-running command. */
-  readonly follow: (text: TemplateStringsArray, ...values: readonly string[]) => Following;
+  readonly follow: (text: TemplateStringsArray, ...values: readonly string[]) => RunningCommand;
   /** Writes a file to the test's directory and returns its path. */
   readonly file: (name: string, content: string) => Promise<string>;
 }
 
-export interface Following {
+export interface RunningCommand {
   /** Resolves with the next line that matches. Rejects if the output ends first. */
   until(pattern: RegExp): Promise<string>;
   /** Resolves with the exit code once the command exits on its own. */
@@ -37,44 +37,44 @@ export interface Following {
   stop(): Promise<void>;
 }
 
-export class KubectlDesk {
+export class KubectlFixture {
   readonly kubectl: Kubectl;
   readonly server: ServerProcess;
-  readonly #folder: string;
+  readonly #dir: string;
   readonly #etcd: EtcdProcess | undefined;
   #count = 0;
 
   private constructor(
     server: ServerProcess,
     kubectl: Kubectl,
-    folder: string,
+    dir: string,
     etcd: EtcdProcess | undefined,
   ) {
     this.server = server;
     this.kubectl = kubectl;
-    this.#folder = folder;
+    this.#dir = dir;
     this.#etcd = etcd;
   }
 
   /** Starts the server. With FRONTDESK_TEST_ENGINE=etcd, it stores objects in a real etcd. */
   static async open(
     which: 'newest' | 'installed' = 'newest',
-    keeps: 'nothing' | 'data' = 'nothing',
-  ): Promise<KubectlDesk> {
-    const folder = await mkdtemp(join(tmpdir(), 'frontdesk-kubectl-'));
+    persists: 'nothing' | 'data' = 'nothing',
+  ): Promise<KubectlFixture> {
+    const dir = await mkdtemp(join(tmpdir(), 'frontdesk-kubectl-'));
     const etcd =
       process.env['FRONTDESK_TEST_ENGINE'] === 'etcd' ? await EtcdProcess.start() : undefined;
     const flags = [
-      ...(keeps === 'nothing' ? ['--in-memory'] : []),
+      ...(persists === 'nothing' ? ['--in-memory'] : []),
       ...(etcd === undefined ? [] : [`--etcd-servers=${etcd.endpoint}`]),
     ];
     const server = await ServerProcess.start(flags);
     const { kubeconfigPath } = server;
     const kubectl =
       which === 'newest'
-        ? await Kubectl.newest(kubeconfigPath, folder)
-        : await Kubectl.find(kubeconfigPath, folder);
-    return new KubectlDesk(server, kubectl, folder, etcd);
+        ? await Kubectl.newest(kubeconfigPath, dir)
+        : await Kubectl.find(kubeconfigPath, dir);
+    return new KubectlFixture(server, kubectl, dir, etcd);
   }
 
   /** A shell that passes no --namespace flag. */
@@ -91,24 +91,24 @@ export class KubectlDesk {
   async close(): Promise<void> {
     await this.server.stop();
     await this.#etcd?.stop();
-    await rm(this.#folder, { recursive: true, force: true });
+    await rm(this.#dir, { recursive: true, force: true });
   }
 
   #shell(namespace: string): Shell {
-    const place = namespace === '' ? [] : ['--namespace', namespace];
+    const namespaceArgs = namespace === '' ? [] : ['--namespace', namespace];
     const commands = (input: string, options: RunOptions): Pick<Shell, 'ok' | 'fails' | 'run'> => {
       const run: Command<Output> = (text, ...values) =>
-        this.kubectl.run(placed(words(text, values), place), input, options);
+        this.kubectl.run(withNamespace(splitTemplate(text, values), namespaceArgs), input, options);
       return {
         run,
         ok: async (text, ...values) => {
           const output = await run(text, ...values);
-          if (output.code !== 0) throw new Error(told(words(text, values), output));
+          if (output.code !== 0) throw new Error(describeExit(splitTemplate(text, values), output));
           return output.stdout;
         },
         fails: async (text, ...values) => {
           const output = await run(text, ...values);
-          if (output.code === 0) throw new Error(told(words(text, values), output));
+          if (output.code === 0) throw new Error(describeExit(splitTemplate(text, values), output));
           return output.stderr;
         },
       };
@@ -118,16 +118,17 @@ export class KubectlDesk {
       ...commands('', {}),
       feed: (input) => commands(input, {}),
       editing: (script) => commands('', { environment: { KUBE_EDITOR: `sed -i -e '${script}'` } }),
-      follow: (text, ...values) => this.#follow(placed(words(text, values), place)),
+      follow: (text, ...values) =>
+        this.#follow(withNamespace(splitTemplate(text, values), namespaceArgs)),
       file: async (name, content) => {
-        const path = join(this.#folder, `${namespace}-${name}`);
+        const path = join(this.#dir, `${namespace}-${name}`);
         await writeFile(path, content);
         return path;
       },
     };
   }
 
-  #follow(args: readonly string[]): Following {
+  #follow(args: readonly string[]): RunningCommand {
     const child = this.kubectl.start(args);
     const ended = new Promise<unknown>((resolve) => child.once('close', resolve));
     if (child.stdout === null || child.stderr === null) throw new Error('kubectl has no output');
@@ -152,14 +153,20 @@ export class KubectlDesk {
 }
 
 /** Inserts the namespace flag before any `--` separator. */
-function placed(args: readonly string[], place: readonly string[]): readonly string[] {
+function withNamespace(
+  args: readonly string[],
+  namespaceArgs: readonly string[],
+): readonly string[] {
   const dashes = args.indexOf('--');
   const end = dashes < 0 ? args.length : dashes;
-  return [...args.slice(0, end), ...place, ...args.slice(end)];
+  return [...args.slice(0, end), ...namespaceArgs, ...args.slice(end)];
 }
 
 /** Splits a template at whitespace. A value is joined to adjacent text and is never split. */
-export function words(text: readonly string[], values: readonly string[]): readonly string[] {
+export function splitTemplate(
+  text: readonly string[],
+  values: readonly string[],
+): readonly string[] {
   const result: string[] = [];
   let word: string | undefined;
   text.forEach((part, index) => {
@@ -177,5 +184,5 @@ export function words(text: readonly string[], values: readonly string[]): reado
   return result;
 }
 
-const told = (args: readonly string[], { code, stdout, stderr }: Output): string =>
+const describeExit = (args: readonly string[], { code, stdout, stderr }: Output): string =>
   `kubectl ${args.join(' ')} ended with ${code}\n${stderr}${stdout}`;

@@ -1,39 +1,39 @@
 // Tests the output formats, selectors, pagination and watches of `kubectl get`, and `kubectl
 // events`.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk, type Shell } from './kubectl-fixture.js';
+import { KubectlFixture, type Shell } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 let shell: Shell;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
-  shell = await desk.namespace();
+  fixture = await KubectlFixture.open();
+  shell = await fixture.namespace();
   const { ok, feed } = shell;
   await feed(documents(pod('first'), pod('second', 'nginx:2'), web(), service('web')))
     .ok`apply -f -`;
   await ok`label pod second color=red`;
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 /** Collapses column padding, which depends on the content. */
-const squeezed = (text: string): string => text.replace(/ {2,}/g, ' ').replace(/ +$/gm, '');
+const collapseSpaces = (text: string): string => text.replace(/ {2,}/g, ' ').replace(/ +$/gm, '');
 
 describe('kubectl get', () => {
   it('prints the columns of each kind', async () => {
-    expect(squeezed(await shell.ok`get pods`)).toMatch(
+    expect(collapseSpaces(await shell.ok`get pods`)).toMatch(
       /^NAME READY STATUS RESTARTS AGE\nfirst 0\/1 Pending 0 \d+s\nsecond 0\/1 Pending 0 \d+s\n$/,
     );
-    expect(squeezed(await shell.ok`get pod first -o wide --show-labels`)).toMatch(
+    expect(collapseSpaces(await shell.ok`get pod first -o wide --show-labels`)).toMatch(
       /^NAME READY STATUS RESTARTS AGE IP NODE NOMINATED NODE READINESS GATES LABELS\nfirst 0\/1 Pending 0 \d+s <none> <none> <none> <none> name=first\n$/,
     );
-    expect(squeezed(await shell.ok`get deployment web -o wide`)).toMatch(
+    expect(collapseSpaces(await shell.ok`get deployment web -o wide`)).toMatch(
       /^NAME READY UP-TO-DATE AVAILABLE AGE CONTAINERS IMAGES SELECTOR\nweb 0\/2 0 0 \d+s web,side nginx:1.25,busybox app=web\n$/,
     );
-    expect(squeezed(await shell.ok`get service web -o wide`)).toMatch(
+    expect(collapseSpaces(await shell.ok`get service web -o wide`)).toMatch(
       /^NAME TYPE CLUSTER-IP EXTERNAL-IP PORT\(S\) AGE SELECTOR\nweb ClusterIP 10\.0\.0\.\d+ <none> 80\/TCP \d+s app=web\n$/,
     );
-    expect(squeezed(await shell.ok`get pods --no-headers -L color`)).toMatch(
+    expect(collapseSpaces(await shell.ok`get pods --no-headers -L color`)).toMatch(
       /^first 0\/1 Pending 0 \d+s\nsecond 0\/1 Pending 0 \d+s red\n$/,
     );
   });
@@ -42,7 +42,7 @@ describe('kubectl get', () => {
     const { ok } = shell;
     expect(await ok`get pods -o name`).toBe('pod/first\npod/second\n');
     expect(await ok`get pod second -o jsonpath={.spec.containers[0].image}`).toBe('nginx:2');
-    expect(squeezed(await ok`get pods -o custom-columns=N:.metadata.name,I:..image`)).toBe(
+    expect(collapseSpaces(await ok`get pods -o custom-columns=N:.metadata.name,I:..image`)).toBe(
       'N I\nfirst registry.example/serve:1\nsecond nginx:2\n',
     );
     const template = 'go-template={{range .items}}{{.metadata.name}} {{.spec.nodeName}};{{end}}';
@@ -65,11 +65,13 @@ describe('kubectl get', () => {
     expect(await shell.ok`get all -o name`).toBe(
       'pod/first\npod/second\nservice/web\ndeployment.apps/web\n',
     );
-    expect(await desk.cluster.ok`get all --namespace default -o name`).toBe('service/kubernetes\n');
-    const everywhere = squeezed(await desk.cluster.ok`get all -A`);
+    expect(await fixture.cluster.ok`get all --namespace default -o name`).toBe(
+      'service/kubernetes\n',
+    );
+    const everywhere = collapseSpaces(await fixture.cluster.ok`get all -A`);
     expect(everywhere).toMatch(/^NAMESPACE NAME READY /);
     expect(everywhere).toContain(`\n${shell.namespace} pod/first 0/1 Pending`);
-    const empty = await (await desk.namespace()).run`get all`;
+    const empty = await (await fixture.namespace()).run`get all`;
     expect(empty.stderr).toMatch(/^No resources found in test-\d+ namespace\.\n$/);
   });
 
@@ -83,7 +85,7 @@ describe('kubectl get', () => {
     expect(await ok`get pods --field-selector status.phase=Running -o name`).toBe('');
     const fields = 'status.phase=Pending,spec.nodeName=,metadata.name!=first';
     expect(await ok`get pods --field-selector ${fields} -o name`).toBe('pod/second\n');
-    expect(await desk.cluster.ok`get pods -A --field-selector ${fields} -o name`).toBe(
+    expect(await fixture.cluster.ok`get pods -A --field-selector ${fields} -o name`).toBe(
       'pod/second\n',
     );
     expect(await fails`get pods --field-selector foo=bar`).toContain(
@@ -94,7 +96,7 @@ describe('kubectl get', () => {
 
   it('sorts, and pages through a list', async () => {
     const { ok } = shell;
-    expect(squeezed(await ok`get pods --sort-by=${'{.spec.containers[0].image}'}`)).toMatch(
+    expect(collapseSpaces(await ok`get pods --sort-by=${'{.spec.containers[0].image}'}`)).toMatch(
       /^NAME .*\nsecond .*\nfirst .*\n$/,
     );
     expect(await ok`get pods --chunk-size=1 -o name`).toBe('pod/first\npod/second\n');
@@ -140,7 +142,9 @@ describe('kubectl get', () => {
 
   it('reads a subresource', async () => {
     const { ok, fails } = shell;
-    expect(squeezed(await ok`get pod first --subresource=status`)).toContain('first 0/1 Pending 0');
+    expect(collapseSpaces(await ok`get pod first --subresource=status`)).toContain(
+      'first 0/1 Pending 0',
+    );
     expect(
       await ok`get deployment web --subresource=scale -o jsonpath={.kind}/{.spec.replicas}`,
     ).toBe('Scale/2');
@@ -152,23 +156,23 @@ describe('kubectl get', () => {
 
 describe('kubectl get --watch', () => {
   it('prints existing objects and then every change', async () => {
-    const { ok, feed, follow } = await desk.namespace();
+    const { ok, feed, follow } = await fixture.namespace();
     await feed(configMap('one', 'a: "1"')).ok`apply -f -`;
     const rows = follow`get configmaps --watch`;
     try {
-      expect(squeezed(await rows.until(/./))).toBe('NAME DATA AGE');
-      expect(squeezed(await rows.until(/./))).toMatch(/^one 1 \d+s$/);
+      expect(collapseSpaces(await rows.until(/./))).toBe('NAME DATA AGE');
+      expect(collapseSpaces(await rows.until(/./))).toMatch(/^one 1 \d+s$/);
       await ok`create configmap two --from-literal=a=1 --from-literal=b=2`;
-      expect(squeezed(await rows.until(/^two/))).toMatch(/^two 2 \d+s$/);
+      expect(collapseSpaces(await rows.until(/^two/))).toMatch(/^two 2 \d+s$/);
       await ok`delete configmap one`;
-      expect(squeezed(await rows.until(/^one/))).toMatch(/^one 1 \d+s$/);
+      expect(collapseSpaces(await rows.until(/^one/))).toMatch(/^one 1 \d+s$/);
     } finally {
       await rows.stop();
     }
   });
 
   it('prints event types for the objects that match the selector', async () => {
-    const { ok, feed, follow } = await desk.namespace();
+    const { ok, feed, follow } = await fixture.namespace();
     await feed(configMap('one', 'a: "1"')).ok`apply -f -`;
     const events = follow`get configmaps -l app=web --watch --output-watch-events`;
     try {
@@ -186,7 +190,7 @@ describe('kubectl get --watch', () => {
   });
 
   it('pages through a list before it watches', async () => {
-    const { ok, feed, follow } = await desk.namespace();
+    const { ok, feed, follow } = await fixture.namespace();
     const three = ['a', 'b', 'c'].map((name) => configMap(name, ''));
     await feed(documents(...three)).ok`apply -f -`;
     const rows = follow`get configmaps --chunk-size=1 --watch -o name`;
@@ -204,7 +208,7 @@ describe('kubectl get --watch', () => {
 
 describe('kubectl events', () => {
   it('lists, filters and shows the events of an object', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     const { namespace } = shell;
     const uid = await shell.ok`get pod first -o jsonpath={.metadata.uid}`;
     const event = (name: string, type: string, reason: string): string => `
@@ -224,7 +228,7 @@ lastTimestamp: "2026-01-01T00:00:00Z"
       documents(event('first.1', 'Normal', 'Pulled'), event('first.2', 'Warning', 'BackOff')),
     ).ok`create -f -`;
     expect(await ok`events`).toBe('');
-    expect(squeezed(await shell.ok`events --types=Warning --no-headers`)).toMatch(
+    expect(collapseSpaces(await shell.ok`events --types=Warning --no-headers`)).toMatch(
       / Warning BackOff Pod\/first about BackOff\n$/,
     );
     const names = 'jsonpath={.items[*].metadata.name}';

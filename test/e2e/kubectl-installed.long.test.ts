@@ -1,17 +1,17 @@
 // Runs a typical workflow with the locally installed kubectl, which is often an older version.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open('installed');
+  fixture = await KubectlFixture.open('installed');
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 describe('the installed kubectl', () => {
   it('applies, gets, modifies, watches and deletes objects', async () => {
-    const { namespace, ok, fails, feed, editing, follow } = await desk.namespace();
+    const { namespace, ok, fails, feed, editing, follow } = await fixture.namespace();
     const manifest = documents(web(), configMap('conf', 'a: "1"'), service('web'), pod());
     expect(await feed(manifest).ok`apply -f -`).toContain('deployment.apps/web created\n');
     expect(await feed(manifest).ok`apply -f -`).toContain('deployment.apps/web unchanged\n');
@@ -42,6 +42,6 @@ describe('the installed kubectl', () => {
     );
     await feed(manifest).ok`delete -f - --ignore-not-found`;
     expect(await ok`get all -o name`).toBe('');
-    await desk.cluster.ok`delete namespace ${namespace}`;
+    await fixture.cluster.ok`delete namespace ${namespace}`;
   });
 });

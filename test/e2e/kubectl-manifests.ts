@@ -11,7 +11,7 @@ spec:
     resources: {limits: {cpu: "1", memory: 512Mi}}
 `;
 
-export interface Web {
+export interface WebOptions {
   readonly replicas?: number;
   readonly image?: string;
   /** The environment of the container `web`. */
@@ -27,7 +27,7 @@ export const web = ({
   variables = ['A', 'B'],
   hasSidecar = true,
   labels = 'app: web, tier: front',
-}: Web = {}): string => `
+}: WebOptions = {}): string => `
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web, labels: {${labels}}}

@@ -1,14 +1,14 @@
 // Tests Nodes and Pods without a kubelet: taints, drain, binding, ephemeral containers, and the
 // subresources that proxy to a kubelet.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 import { documents, pod } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 const node = (name: string): string => `
 apiVersion: v1
@@ -24,15 +24,15 @@ status:
   addresses: [{type: InternalIP, address: 192.0.2.1}]
 `;
 
-const on = (name: string, nodeName: string): string =>
+const podOnNode = (name: string, nodeName: string): string =>
   pod(name).replace('spec:', `spec:\n  nodeName: ${nodeName}`);
 
 describe('a node', () => {
   it('is created with its status, printed and described', async () => {
-    const { ok, feed } = desk.cluster;
+    const { ok, feed } = fixture.cluster;
     await feed(node('described')).ok`create -f -`;
-    const { namespace, feed: feedPod } = await desk.namespace();
-    await feedPod(on('guest', 'described')).ok`create -f -`;
+    const { namespace, feed: feedPod } = await fixture.namespace();
+    await feedPod(podOnNode('guest', 'described')).ok`create -f -`;
     expect(await ok`get node described`).toMatch(/described +Ready +<none> +\d+s +v1\.36\.0\n/);
     expect(await ok`get node described -o wide`).toContain('192.0.2.1');
     const described = await ok`describe node described`;
@@ -43,7 +43,7 @@ describe('a node', () => {
   });
 
   it('is tainted, untainted, cordoned and uncordoned', async () => {
-    const { ok, fails, feed } = desk.cluster;
+    const { ok, fails, feed } = fixture.cluster;
     await feed(node('tainted')).ok`create -f -`;
     expect(await ok`taint node tainted dedicated=foo:PreferNoSchedule`).toBe(
       'node/tainted tainted\n',
@@ -68,9 +68,9 @@ describe('a node', () => {
   });
 
   it('is drained by evictions, which a PodDisruptionBudget can block', async () => {
-    const { namespace, ok, fails, feed } = await desk.namespace();
-    await desk.cluster.feed(node('drained')).ok`create -f -`;
-    await feed(documents(on('guest', 'drained'), pod('elsewhere'))).ok`create -f -`;
+    const { namespace, ok, fails, feed } = await fixture.namespace();
+    await fixture.cluster.feed(node('drained')).ok`create -f -`;
+    await feed(documents(podOnNode('guest', 'drained'), pod('elsewhere'))).ok`create -f -`;
     expect(await fails`drain drained`).toContain(
       'Pods that declare no controller (use --force to override)',
     );
@@ -101,8 +101,8 @@ describe('a node', () => {
 
 describe('a pod', () => {
   it('on a Node stays Terminating until it is deleted with a zero grace period', async () => {
-    const { ok, fails, feed } = await desk.namespace();
-    await feed(on('guest', 'nowhere')).ok`create -f -`;
+    const { ok, fails, feed } = await fixture.namespace();
+    await feed(podOnNode('guest', 'nowhere')).ok`create -f -`;
     await ok`delete pod guest --wait=false --grace-period=60`;
     const marks = 'jsonpath={.metadata.deletionGracePeriodSeconds}/{.metadata.generation}';
     expect(await ok`get pod guest -o ${marks}`).toBe('60/2');
@@ -114,7 +114,7 @@ describe('a pod', () => {
   });
 
   it('keeps its spec and QoS class when its status is replaced', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     const reported = pod('valid-pod', 'ignored').concat(
       'status: {phase: Running, observedGeneration: 1, podIP: 10.9.8.7}\n',
@@ -134,7 +134,7 @@ describe('a pod', () => {
   });
 
   it('is bound to a node once', async () => {
-    const { namespace, ok, feed } = await desk.namespace();
+    const { namespace, ok, feed } = await fixture.namespace();
     await feed(pod('free')).ok`create -f -`;
     const path = `/api/v1/namespaces/${namespace}/pods/free/binding`;
     const binding =
@@ -148,18 +148,18 @@ describe('a pod', () => {
   });
 
   it('accepts an ephemeral container only through `kubectl debug`', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     await ok`debug valid-pod --image=busybox --profile=general --attach=false -c spy`;
     const found = 'jsonpath={.spec.ephemeralContainers[*].name}';
     expect(await ok`get pod valid-pod -o ${found}`).toBe('spy');
     const printed = await ok`get pod valid-pod -o yaml`;
-    const refused = await feed(printed.replace('name: spy', 'name: fly')).run`replace -f -`;
-    expect(refused.stderr).toContain('pod updates may not change fields other than');
+    const rejected = await feed(printed.replace('name: spy', 'name: fly')).run`replace -f -`;
+    expect(rejected.stderr).toContain('pod updates may not change fields other than');
   });
 
   it('without a Node has no logs and rejects attach and exec', async () => {
-    const { fails, feed, ok } = await desk.namespace();
+    const { fails, feed, ok } = await fixture.namespace();
     await feed(pod()).ok`create -f -`;
     expect(await ok`logs valid-pod`).toBe('');
     expect(await fails`attach valid-pod`).toContain('pod valid-pod does not have a host assigned');
@@ -170,7 +170,7 @@ describe('a pod', () => {
   });
 
   it('is described with its volumes, environment and probes', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     const rich = pod()
       .replace('containers:', 'volumes: [{name: v, configMap: {name: conf}}]\n  containers:')
       .replace(

@@ -4,9 +4,9 @@ import { dirname } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { runCommand } from '../support/server-process.js';
 import type { Output } from '../support/kubectl.js';
-import { KubectlDesk, type Shell } from './kubectl-fixture.js';
+import { KubectlFixture, type Shell } from './kubectl-fixture.js';
 
-const definition = `
+const crd = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: widgets.past.example.com}
@@ -30,23 +30,23 @@ metadata: {name: one}
 spec: {size: big}
 `;
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 let shell: Shell;
 let revision = '';
 let pastKubeconfig = '';
 
 const frontdesk = (...args: string[]): ReturnType<typeof runCommand> =>
-  runCommand([...args, '--kubeconfig', desk.server.kubeconfigPath]);
+  runCommand([...args, '--kubeconfig', fixture.server.kubeconfigPath]);
 /** Runs kubectl with the kubeconfig from `frontdesk at`. */
-const then = (...args: string[]): Promise<Output> =>
-  desk.kubectl.run(['--namespace', shell.namespace, ...args], '', {
+const kubectlAtRevision = (...args: string[]): Promise<Output> =>
+  fixture.kubectl.run(['--namespace', shell.namespace, ...args], '', {
     environment: { KUBECONFIG: pastKubeconfig },
   });
 
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
-  shell = await desk.namespace();
-  await shell.feed(definition).ok`apply -f -`;
+  fixture = await KubectlFixture.open();
+  shell = await fixture.namespace();
+  await shell.feed(crd).ok`apply -f -`;
   await shell.ok`wait --for=condition=established crd/widgets.past.example.com`;
   await shell.ok`create deployment web --image=nginx:1.29`;
   await shell.feed(widget).ok`apply -f -`;
@@ -59,30 +59,36 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await rm(dirname(pastKubeconfig), { recursive: true, force: true });
-  await desk.close();
+  await fixture.close();
 });
 
 describe('kubectl at a past revision', () => {
   it('shows objects as they were', async () => {
-    expect((await then('get', 'deployment', 'web', '-o', 'wide')).stdout).toContain('nginx:1.29');
-    expect((await then('describe', 'deployment', 'web')).stdout).toContain('nginx:1.29');
+    expect((await kubectlAtRevision('get', 'deployment', 'web', '-o', 'wide')).stdout).toContain(
+      'nginx:1.29',
+    );
+    expect((await kubectlAtRevision('describe', 'deployment', 'web')).stdout).toContain(
+      'nginx:1.29',
+    );
     expect(await shell.ok`get deployment web -o wide`).toContain('nginx:1.30');
   });
 
   it('serves the CRDs that existed at that revision', async () => {
-    expect((await then('get', 'wd', 'one', '-o', 'yaml')).stdout).toContain('  size: big\n');
-    expect((await then('api-resources')).stdout).toContain('past.example.com/v1');
-    expect((await then('explain', 'widget.spec')).stdout).toContain('How big.');
+    expect((await kubectlAtRevision('get', 'wd', 'one', '-o', 'yaml')).stdout).toContain(
+      '  size: big\n',
+    );
+    expect((await kubectlAtRevision('api-resources')).stdout).toContain('past.example.com/v1');
+    expect((await kubectlAtRevision('explain', 'widget.spec')).stdout).toContain('How big.');
   });
 
   it('rejects writes as read-only', async () => {
-    const { code, stderr } = await then('delete', 'deployment', 'web');
+    const { code, stderr } = await kubectlAtRevision('delete', 'deployment', 'web');
     expect(code).toBe(1);
     expect(stderr).toContain(`revision ${revision} is historical and read-only`);
   });
 
   it('watches the historical state without later events', async () => {
-    const { stdout, stderr } = await then(
+    const { stdout, stderr } = await kubectlAtRevision(
       'get',
       'deployments',
       '--watch',
@@ -106,7 +112,7 @@ describe('kubectl at a past revision', () => {
   it('returns to the original kubeconfig with `at now`', async () => {
     const back = await runCommand(['at', 'now', '--kubeconfig', pastKubeconfig]);
     expect(back.stdout).toBe(
-      `export KUBECONFIG=${desk.server.kubeconfigPath}; rm -rf ${dirname(pastKubeconfig)}\n`,
+      `export KUBECONFIG=${fixture.server.kubeconfigPath}; rm -rf ${dirname(pastKubeconfig)}\n`,
     );
   });
 

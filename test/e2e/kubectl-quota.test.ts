@@ -1,15 +1,15 @@
 // Tests how ResourceQuotas are enforced and displayed with kubectl.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 it('a ResourceQuota tracks usage, rejects excess objects and appears in describe namespace', async () => {
-  const { namespace, ok, fails } = await desk.namespace();
+  const { namespace, ok, fails } = await fixture.namespace();
   await ok`create configmap first`;
   expect(await ok`create quota small --hard=configmaps=2,pods=1`).toContain('created');
   await ok`wait --for=jsonpath={.status.used.configmaps}=1 quota/small --timeout=10s`;

@@ -1,20 +1,20 @@
 // Tests Services with kubectl: cluster IPs, node ports, type changes and immutable fields.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 import { documents, service } from './kubectl-manifests.js';
 
-let desk: KubectlDesk;
+let fixture: KubectlFixture;
 beforeAll(async () => {
-  desk = await KubectlDesk.open();
+  fixture = await KubectlFixture.open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 const clusterIp = 'jsonpath={.spec.clusterIP}';
 const nodePort = 'jsonpath={.spec.ports[0].nodePort}';
 
 describe('a service', () => {
   it('gets a cluster IP from the range, or the requested one if it is free', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(documents(service('any'), service('headless', 'clusterIP: None'))).ok`create -f -`;
     expect(await ok`get service any -o ${clusterIp}`).toMatch(/^10\.0\.0\.\d+$/);
     expect(await ok`get service headless -o ${clusterIp}`).toBe('None');
@@ -33,7 +33,7 @@ describe('a service', () => {
   });
 
   it('cannot change its cluster IP', async () => {
-    const { fails, feed } = await desk.namespace();
+    const { fails, feed } = await fixture.namespace();
     await feed(service('web')).ok`create -f -`;
     const patch = '{"spec":{"clusterIP":"10.0.0.8","clusterIPs":["10.0.0.8"]}}';
     expect(await fails`patch service web -p ${patch}`).toContain(
@@ -42,7 +42,7 @@ describe('a service', () => {
   });
 
   it('gets a unique node port', async () => {
-    const { ok, fails } = await desk.namespace();
+    const { ok, fails } = await fixture.namespace();
     await ok`create service nodeport one --tcp=80`;
     const port = Number(await ok`get service one -o ${nodePort}`);
     expect(port).toBeGreaterThanOrEqual(30_000);
@@ -58,7 +58,7 @@ describe('a service', () => {
   });
 
   it('allocates and releases cluster IPs and node ports when its type changes', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(service('web')).ok`apply -f -`;
     const external = 'type: ExternalName, externalName: example.com';
     const found = 'jsonpath={.spec.type}/{.spec.clusterIP}/{.spec.ports[*].nodePort}';
@@ -74,7 +74,7 @@ describe('a service', () => {
   });
 
   it('requires unique port names if it has several ports', async () => {
-    const { feed } = await desk.namespace();
+    const { feed } = await fixture.namespace();
     const both =
       'ports: [{port: 53, protocol: TCP, name: tcp}, {port: 53, protocol: UDP, name: udp}]';
     await feed(service('dns', both)).ok`create -f -`;
@@ -93,7 +93,7 @@ describe('a service', () => {
   });
 
   it('is described with its endpoints', async () => {
-    const { ok, feed } = await desk.namespace();
+    const { ok, feed } = await fixture.namespace();
     await feed(service('web', 'type: LoadBalancer, ports: [{name: http, port: 80}]'))
       .ok`create -f -`;
     await feed(`
@@ -117,9 +117,9 @@ ports: [{name: http, port: 8080, protocol: TCP}]
   });
 
   it('named kubernetes in the default namespace points to the API server', async () => {
-    const { ok } = desk.cluster;
+    const { ok } = fixture.cluster;
     expect(await ok`get service kubernetes -o ${clusterIp}`).toBe('10.0.0.1');
-    const { port } = new URL(desk.server.url);
+    const { port } = new URL(fixture.server.url);
     expect(await ok`describe service kubernetes`).toContain(`127.0.0.1:${port}`);
     expect(await ok`get endpointslice kubernetes -o jsonpath={.ports[0].port}`).toBe(port);
   });

@@ -19,24 +19,26 @@ describe('the server', () => {
   it('disconnects a watcher that does not read, and keeps serving the others', async () => {
     const { api } = await start('--request-timeout=2s');
     await api.post(configMaps, { metadata: { name: 'big' } });
-    const asleep = await api.open('GET', `${configMaps}?watch=1`);
-    asleep.pause();
-    const isCutOff = new Promise((resolve) => asleep.once('error', resolve).once('close', resolve));
-    const awake = await api.watch(`${configMaps}?watch=1`);
+    const stalled = await api.open('GET', `${configMaps}?watch=1`);
+    stalled.pause();
+    const disconnected = new Promise((resolve) =>
+      stalled.once('error', resolve).once('close', resolve),
+    );
+    const active = await api.watch(`${configMaps}?watch=1`);
     const updates = 32;
     for (let at = 1; at <= updates; at++) {
       const data = { text: String(at % 10).repeat(900_000) };
       expect((await api.patch(`${configMaps}/big`, 'merge', { data })).code).toBe(200);
     }
-    await awake.until(() => awake.events.length === updates + 1);
+    await active.until(() => active.events.length === updates + 1);
     const watches = async (): Promise<string | undefined> =>
       /^apiserver_longrunning_requests.*"configmaps".* (\d)$/m.exec(
         (await api.get('/metrics')).text,
       )?.[1];
     while ((await watches()) === '2') await api.get('/healthz');
-    asleep.resume();
-    await isCutOff;
-    expect(asleep.complete).toBe(false);
+    stalled.resume();
+    await disconnected;
+    expect(stalled.complete).toBe(false);
   }, 60_000);
 
   it('closes connections beyond the limit', async () => {

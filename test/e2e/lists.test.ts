@@ -1,19 +1,19 @@
 // Tests lists over HTTP: consistent pagination during writes, remainingItemCount, past
 // resourceVersions and compaction.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { Answer, ApiClient, Json } from '../support/api-client.js';
+import type { ApiResponse, ApiClient, Json } from '../support/api-client.js';
 import { expectFailure } from '../support/failure.js';
-import { PatientServer } from '../support/fake-timer-server.js';
+import { FakeTimerServer } from '../support/fake-timer-server.js';
 
 const templates = '/api/v1/namespaces/default/podtemplates';
 const total = 40;
 const template = { spec: { containers: [{ name: 'c', image: 'i' }] } };
 
-let server: PatientServer;
+let server: FakeTimerServer;
 let api: ApiClient;
 
 beforeAll(async () => {
-  server = await PatientServer.start();
+  server = await FakeTimerServer.start();
   ({ api } = server);
   await Promise.all(
     Array.from({ length: total }, (_, at) =>
@@ -28,21 +28,21 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 const nameOf = (at: number): string => `t-${String(at).padStart(3, '0')}`;
-const namesOf = ({ json }: Answer): string[] =>
+const namesOf = ({ json }: ApiResponse): string[] =>
   (json['items'] as { metadata: { name: string } }[]).map(({ metadata }) => metadata.name);
-const metadataOf = ({ json }: Answer): Json => json['metadata'] as Json;
+const metadataOf = ({ json }: ApiResponse): Json => json['metadata'] as Json;
 const everything = Array.from({ length: total }, (_, at) => nameOf(at));
 
-interface Paged {
+interface PagedList {
   readonly names: string[];
   readonly versions: Set<unknown>;
 }
 
-async function pages(
+async function listAllPages(
   query: string,
   sizes: readonly number[],
   between?: () => Promise<unknown>,
-): Promise<Paged> {
+): Promise<PagedList> {
   const names: string[] = [];
   const versions = new Set<unknown>();
   let token: string | undefined = '';
@@ -68,7 +68,7 @@ async function pages(
 describe('a paginated list', () => {
   it('is one ordered snapshot for any page size, despite concurrent writes', async () => {
     let count = 0;
-    const { names, versions } = await pages('', [7, 3, 11], async () => {
+    const { names, versions } = await listAllPages('', [7, 3, 11], async () => {
       const name = `t-0${String((count += 1))}x`;
       expect((await api.post(templates, { metadata: { name }, template })).code).toBe(201);
       await api.delete(`${templates}/${name}`);
@@ -79,7 +79,7 @@ describe('a paginated list', () => {
   });
 
   it('with a selector returns only matching objects', async () => {
-    const { names } = await pages('&labelSelector=odd%3D1', [6]);
+    const { names } = await listAllPages('&labelSelector=odd%3D1', [6]);
     expect(names).toEqual(everything.filter((_, at) => at % 2 === 1));
   });
 
@@ -91,9 +91,9 @@ describe('a paginated list', () => {
 
   it('rejects a continue token combined with a resourceVersion', async () => {
     const { continue: token } = metadataOf(await api.get(`${templates}?limit=1`));
-    const answer = await api.get(`${templates}?continue=${String(token)}&resourceVersion=5`);
+    const response = await api.get(`${templates}?continue=${String(token)}&resourceVersion=5`);
     expectFailure(
-      answer,
+      response,
       '400 BadRequest',
       'specifying resource version is not allowed when using continue',
     );
@@ -101,8 +101,8 @@ describe('a paginated list', () => {
 
   it('returns no items for a continue token from another resource', async () => {
     const { continue: token } = metadataOf(await api.get(`${templates}?limit=1`));
-    const answer = await api.get(`/api/v1/nodes?limit=1&continue=${String(token)}`);
-    expect([answer.code, answer.json['items']]).toEqual([200, []]);
+    const response = await api.get(`/api/v1/nodes?limit=1&continue=${String(token)}`);
+    expect([response.code, response.json['items']]).toEqual([200, []]);
   });
 });
 
@@ -126,11 +126,11 @@ describe('a list at a resourceVersion', () => {
 
   it('in the future is rejected with the cause ResourceVersionTooLarge', async () => {
     for (const match of ['Exact', 'NotOlderThan']) {
-      const answer = await api.get(
+      const response = await api.get(
         `${templates}?resourceVersion=999999&resourceVersionMatch=${match}`,
       );
-      expectFailure(answer, '504 Timeout', 'Too large resource version: 999999, current: ');
-      expect(answer.json['details']).toMatchObject({
+      expectFailure(response, '504 Timeout', 'Too large resource version: 999999, current: ');
+      expect(response.json['details']).toMatchObject({
         causes: [{ reason: 'ResourceVersionTooLarge' }],
       });
     }
@@ -165,7 +165,7 @@ describe('a list at a resourceVersion', () => {
     await api.patch(`${templates}/${nameOf(1)}`, 'merge', { metadata: { labels: { n: 'y' } } });
     await server.compact(String(resourceVersion));
     const exact = `resourceVersion=${String(resourceVersion)}&resourceVersionMatch=Exact`;
-    const answer = await api.get(`${templates}?${exact}`);
-    expectFailure(answer, '410 Expired', 'too old');
+    const response = await api.get(`${templates}?${exact}`);
+    expectFailure(response, '410 Expired', 'too old');
   });
 });

@@ -32,9 +32,9 @@ describe('an integer beyond double precision', () => {
       ['json', [{ op: 'add', path: '/metadata/labels/c', value: '3' }]],
       ['apply', { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'exact', labels: { d: '4' } } }],
     ] as const) {
-      const answer = await api.patch(`${pods}/exact?fieldManager=m`, type, patch);
-      expect([type, answer.code]).toEqual([type, 200]);
-      expect(answer.text).toContain(exact);
+      const response = await api.patch(`${pods}/exact?fieldManager=m`, type, patch);
+      expect([type, response.code]).toEqual([type, 200]);
+      expect(response.text).toContain(exact);
     }
     const stored = (await api.get(`${pods}/exact`)).text;
     expect(stored).toContain(exact);

@@ -2,14 +2,14 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { root } from '../docs/pages.js';
 import { pageTimeoutMs, runPage } from '../docs/run-page.js';
-import { KubectlDesk } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.js';
 
 it('the README works as written', () => runPage('README.md'), pageTimeoutMs);
 
 it('manifests/examples applies as a whole, and a second apply changes nothing', async () => {
-  const desk = await KubectlDesk.open('newest', 'data');
+  const fixture = await KubectlFixture.open('newest', 'data');
   try {
-    const { ok } = desk.cluster;
+    const { ok } = fixture.cluster;
     const directory = join(root, 'manifests/examples');
     await ok`apply -f ${directory}`;
     for (const line of (await ok`apply -f ${directory}`).trim().split('\n'))
@@ -18,6 +18,6 @@ it('manifests/examples applies as a whole, and a second apply changes nothing', 
     // Deleting the example namespace removes some objects before kubectl reaches them.
     await ok`delete -f ${directory} --ignore-not-found`;
   } finally {
-    await desk.close();
+    await fixture.close();
   }
 });

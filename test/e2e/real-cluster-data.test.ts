@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { objectOf, textOf } from '../../apiserver/console/stored-value.js';
+import { parseStoredObject, formatStoredValue } from '../../apiserver/console/stored-value.js';
 import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
 import { realCluster } from '../support/etcd-snapshot.js';
 import { clientOf, openBackupProcess } from '../support/opened-backup.js';
@@ -122,6 +122,6 @@ it('is opened as a backup once it has stopped', async () => {
 it('shows a protobuf value as an object in the console', () => {
   const object = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' } };
   const value = bodyOf(encodeObject(object)!);
-  expect(objectOf(value)).toEqual(object);
-  expect(textOf(value)).toContain('kind: Secret\n');
+  expect(parseStoredObject(value)).toEqual(object);
+  expect(formatStoredValue(value)).toContain('kind: Secret\n');
 });

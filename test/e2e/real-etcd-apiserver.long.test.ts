@@ -2,7 +2,7 @@
 // etcd, the storage flags, and access with etcdctl.
 import { afterEach, expect, it } from '@jest/globals';
 import { rm } from 'node:fs/promises';
-import { ApiClient, type Answer, type Json } from '../support/api-client.js';
+import { ApiClient, type ApiResponse, type Json } from '../support/api-client.js';
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
 import { EtcdProcess, etcdctl } from '../support/etcd-process.js';
 import { makeEtcdTls } from '../support/etcd-tls.js';
@@ -18,24 +18,24 @@ const configmap = (name: string, data: Record<string, string> = {}) => ({
 });
 
 describeWithEtcd('API servers on a real etcd', () => {
-  const closing: (() => Promise<unknown>)[] = [];
+  const cleanups: (() => Promise<unknown>)[] = [];
   afterEach(async () => {
-    for (const close of closing.splice(0).reverse()) await close();
+    for (const close of cleanups.splice(0).reverse()) await close();
   });
 
   const startEtcd = async (): Promise<EtcdProcess> => {
     const etcd = await EtcdProcess.start();
-    closing.push(() => etcd.stop());
+    cleanups.push(() => etcd.stop());
     return etcd;
   };
-  const startServer = async (etcd: EtcdProcess, ...flags: string[]): Promise<Desk> => {
+  const startServer = async (etcd: EtcdProcess, ...flags: string[]): Promise<ServerWithClient> => {
     const server = await ServerProcess.start([
       '--in-memory',
       `--etcd-servers=${etcd.endpoint}`,
       ...flags,
     ]);
     const api = await ApiClient.fromKubeconfig(server.url, server.kubeconfigPath);
-    closing.push(async () => {
+    cleanups.push(async () => {
       api.close();
       await server.stop();
     });
@@ -49,19 +49,19 @@ describeWithEtcd('API servers on a real etcd', () => {
     const watch = await api.watch(`${configmaps}?watch=1&resourceVersion=${resourceVersion}`);
     expect((await api.post(configmaps, configmap('before'))).code).toBe(201);
     await etcd.kill();
-    const [refused, read, live, ready, metrics] = await Promise.all([
+    const [rejected, read, live, ready, metrics] = await Promise.all([
       api.post(configmaps, configmap('meanwhile')),
       api.get(`${configmaps}/before`),
       api.get('/livez'),
       api.get('/readyz?verbose'),
       api.get('/metrics'),
     ]);
-    expect(refused.json).toMatchObject({ kind: 'Status', reason: 'ServiceUnavailable' });
-    const codes = [refused, read, live, ready, metrics].map(({ code }) => code);
+    expect(rejected.json).toMatchObject({ kind: 'Status', reason: 'ServiceUnavailable' });
+    const codes = [rejected, read, live, ready, metrics].map(({ code }) => code);
     expect(codes).toEqual([503, 503, 200, 500, 200]);
     expect(ready.text).toContain('[-]etcd failed');
     await etcd.restart();
-    const after = await untilAnswered(() => api.post(configmaps, configmap('after')));
+    const after = await retryOnServerError(() => api.post(configmaps, configmap('after')));
     expect([201, 409]).toContain(after.code);
     expect((await api.get('/readyz')).code).toBe(200);
     const seen = await watch.until(({ object }) => metadataOf(object)['name'] === 'after');
@@ -90,14 +90,14 @@ describeWithEtcd('API servers on a real etcd', () => {
       metadata: { name },
       spec: { type: 'NodePort', ports: [{ port: 80 }] },
     });
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 60 }, (_, i) =>
         (i % 2 ? one : two).api.post(services, service(`s${i}`)),
       ),
     );
-    expect(answers.map(({ code }) => code)).toEqual(answers.map(() => 201));
+    expect(responses.map(({ code }) => code)).toEqual(responses.map(() => 201));
     // Safe because the Services were created.
-    const specs = answers.map(({ json }) => json['spec'] as ServiceSpec);
+    const specs = responses.map(({ json }) => json['spec'] as ServiceSpec);
     expect(new Set(specs.map(({ clusterIP }) => clusterIP)).size).toBe(60);
     expect(new Set(specs.map(({ ports }) => ports[0]?.nodePort)).size).toBe(60);
     const lists = await Promise.all([one, two].map(({ api }) => api.get(services)));
@@ -114,7 +114,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     watch.close();
     const read = await two.api.get(`${configmaps}/shared`);
     expect(read.json['data']).toEqual({ by: 'one' });
-    const definition = {
+    const crd = {
       apiVersion: 'apiextensions.k8s.io/v1',
       kind: 'CustomResourceDefinition',
       metadata: { name: 'widgets.example.com' },
@@ -133,7 +133,7 @@ describeWithEtcd('API servers on a real etcd', () => {
       },
     };
     const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
-    expect((await one.api.post(crds, definition)).code).toBe(201);
+    expect((await one.api.post(crds, crd)).code).toBe(201);
     const widgets = '/apis/example.com/v1/namespaces/default/widgets';
     for (const { api } of [one, two]) while ((await api.get(widgets)).code !== 200);
     // The server that leads the controllers empties the namespace.
@@ -205,9 +205,9 @@ describeWithEtcd('API servers on a real etcd', () => {
 
   it('present a client certificate to etcd', async () => {
     const tls = await makeEtcdTls();
-    closing.push(() => rm(tls.folder, { recursive: true, force: true }));
+    cleanups.push(() => rm(tls.folder, { recursive: true, force: true }));
     const etcd = await EtcdProcess.start({ tls: tls.server });
-    closing.push(() => etcd.stop());
+    cleanups.push(() => etcd.stop());
     const { ca, cert, key } = tls.clientFiles;
     const flags = [`--etcd-cafile=${ca}`, `--etcd-certfile=${cert}`, `--etcd-keyfile=${key}`];
     const { api } = await startServer(etcd, ...flags);
@@ -238,15 +238,15 @@ interface ServiceSpec {
 // Safe because every object has metadata.
 const metadataOf = (object: Json): Json => object['metadata'] as Json;
 
-interface Desk {
+interface ServerWithClient {
   readonly server: ServerProcess;
   readonly api: ApiClient;
 }
 
 /** Retries a request until the server has reconnected to etcd. */
-async function untilAnswered(ask: () => Promise<Answer>): Promise<Answer> {
+async function retryOnServerError(send: () => Promise<ApiResponse>): Promise<ApiResponse> {
   for (;;) {
-    const answer = await ask();
-    if (answer.code < 500) return answer;
+    const response = await send();
+    if (response.code < 500) return response;
   }
 }

@@ -15,25 +15,25 @@ import { EtcdProcess, etcdctl, startEtcdCluster } from '../support/etcd-process.
 import { makeEtcdTls } from '../support/etcd-tls.js';
 
 describeWithEtcd('the etcd client with a real etcd', () => {
-  const closing: (() => Promise<unknown>)[] = [];
+  const cleanups: (() => Promise<unknown>)[] = [];
   afterEach(async () => {
     for (const load of loads) load.isOver = true;
     loads.clear();
-    for (const close of closing.splice(0).reverse()) await close();
+    for (const close of cleanups.splice(0).reverse()) await close();
   });
 
-  const keep = (etcd: EtcdProcess): EtcdProcess => {
-    closing.push(() => etcd.stop());
+  const stopAfterTest = (etcd: EtcdProcess): EtcdProcess => {
+    cleanups.push(() => etcd.stop());
     return etcd;
   };
-  const start = async (): Promise<EtcdProcess> => keep(await EtcdProcess.start());
+  const start = async (): Promise<EtcdProcess> => stopAfterTest(await EtcdProcess.start());
   const connect = async (
     members: readonly EtcdProcess[],
     options: Partial<EtcdClientOptions> = {},
   ): Promise<KeyValueStore> => {
     const endpoints = members.map(({ endpoint }) => endpoint);
     const store = await connectEtcd({ endpoints, ...options });
-    closing.push(() => store.close());
+    cleanups.push(() => store.close());
     return store;
   };
 
@@ -41,7 +41,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     const etcd = await start();
     const store = await connect([etcd], { requestMaxMs: 3_000 });
     const load = startLoad(store);
-    const watch = followAll(store);
+    const watch = watchAll(store);
     await load.reached(200);
     await etcd.restart();
     await load.reached(400);
@@ -83,9 +83,9 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     const etcd = await start();
     const store = await connect([etcd], { requestMaxMs: 600 });
     await etcd.pause();
-    const fate = codeOf(put(store, 'maybe'));
+    const writeCode = codeOf(put(store, 'maybe'));
     const read = codeOf(store.range(all));
-    expect([await fate, await read]).toEqual(['timeout', 'timeout']);
+    expect([await writeCode, await read]).toEqual(['timeout', 'timeout']);
     etcd.resume();
     // After 'timeout', the write may or may not have been applied. Later writes are unaffected.
     await put(store, 'sure');
@@ -94,11 +94,11 @@ describeWithEtcd('the etcd client with a real etcd', () => {
   });
 
   it('fails over to other members when a member is killed', async () => {
-    const members = (await startEtcdCluster(3)).map(keep);
+    const members = (await startEtcdCluster(3)).map(stopAfterTest);
     // A member without a leader fails a write only after seven seconds, so retry sooner.
     const store = await connect(members, { requestMaxMs: 1_500 });
     const load = startLoad(store);
-    const watch = followAll(store);
+    const watch = watchAll(store);
     await load.reached(50);
     for (const member of members.slice(0, 2)) {
       await member.kill();
@@ -114,7 +114,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
   }, 60_000);
 
   it('reports the loss of quorum and recovers when members return', async () => {
-    const members = (await startEtcdCluster(3)).map(keep);
+    const members = (await startEtcdCluster(3)).map(stopAfterTest);
     const [first, second, third] = members;
     const store = await connect(members, { requestMaxMs: 1_000 });
     await put(store, 'a');
@@ -145,7 +145,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     for (const name of names) await put(store, name, 'one');
     await etcd.restart();
     for (const name of names) await put(store, name, 'two');
-    const heard = watches.map(async (watch) => {
+    const received = watches.map(async (watch) => {
       const values: string[] = [];
       for await (const { events } of watch) {
         for (const { kv, prevKv } of events) {
@@ -156,7 +156,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
       return values;
     });
     const expected = ['one was nothing', 'two was one'];
-    expect(await Promise.all(heard)).toEqual(names.map(() => expected));
+    expect(await Promise.all(received)).toEqual(names.map(() => expected));
     stop.abort();
   }, 60_000);
 
@@ -213,7 +213,9 @@ describeWithEtcd('the etcd client with a real etcd', () => {
   });
 
   it('reports the NOSPACE alarm and maps size errors', async () => {
-    const etcd = keep(await EtcdProcess.start({ args: ['--quota-backend-bytes=1000000'] }));
+    const etcd = stopAfterTest(
+      await EtcdProcess.start({ args: ['--quota-backend-bytes=1000000'] }),
+    );
     const store = await connect([etcd]);
     const big = Buffer.alloc(400_000, 'x').toString();
     let code = 'no error';
@@ -228,16 +230,16 @@ describeWithEtcd('the etcd client with a real etcd', () => {
 
   it('connects with a client certificate, and fails without one if etcd requires it', async () => {
     const tls = await makeEtcdTls();
-    closing.push(() => rm(tls.folder, { recursive: true, force: true }));
-    const etcd = keep(await EtcdProcess.start({ tls: tls.server }));
+    cleanups.push(() => rm(tls.folder, { recursive: true, force: true }));
+    const etcd = stopAfterTest(await EtcdProcess.start({ tls: tls.server }));
     const store = await connect([etcd], { tls: tls.client });
     expect(await put(store, 'a')).toBe(2);
     const quick = { connectMaxMs: 500, unreachableMaxMs: 500 };
     const { ca } = tls.client;
-    const refused: unknown = await connect([etcd], { tls: { ca: ca! }, ...quick }).catch(
+    const failure: unknown = await connect([etcd], { tls: { ca: ca! }, ...quick }).catch(
       (error: unknown) => error,
     );
-    expect(refused).toBeInstanceOf(StoreError);
+    expect(failure).toBeInstanceOf(StoreError);
   });
 
   it('authenticates, and reauthenticates when its token becomes invalid', async () => {
@@ -330,7 +332,7 @@ async function load(store: KeyValueStore): Promise<void> {
 }
 
 /** Starts a watch of all keys and collects the revisions that it delivers. */
-function followAll(store: KeyValueStore): { until(last: number): Promise<number[]> } {
+function watchAll(store: KeyValueStore): { until(last: number): Promise<number[]> } {
   const stop = new AbortController();
   const seen: number[] = [];
   const watch = store.watch({ ...all, startRevision: 2 }, stop.signal);

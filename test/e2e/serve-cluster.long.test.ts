@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ApiClient, type Answer, type Json } from '../support/api-client.js';
+import { ApiClient, type ApiResponse, type Json } from '../support/api-client.js';
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
 import { etcdctl } from '../support/etcd-process.js';
 import { freePorts } from '../support/free-ports.js';
@@ -25,13 +25,13 @@ interface Member {
 }
 
 const members = new Map<Name, Member>();
-let folder = '';
+let dir = '';
 
 const member = (name: Name): Member => members.get(name)!;
 const at = (name: Name): ApiClient => member(name).client;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-cluster-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-cluster-'));
   const ports = await freePorts(6);
   const peerUrls = names.map((_name, index) => `http://127.0.0.1:${ports[index]!}`);
   const cluster = names.map((name, index) => `${name}=${peerUrls[index]!}`).join(',');
@@ -44,7 +44,7 @@ beforeAll(async () => {
       `--listen-client-urls=${etcdUrl}`,
       '--request-timeout=3s',
     ];
-    const dataDir = join(folder, name);
+    const dataDir = join(dir, name);
     return { name, flags, dataDir, etcdUrl, server: await ServerProcess.start(flags, dataDir) };
   });
   for (const { name, ...rest } of await Promise.all(started)) {
@@ -59,7 +59,7 @@ afterAll(async () => {
     client.close();
     await server.kill();
   }
-  await rm(folder, { recursive: true, force: true });
+  await rm(dir, { recursive: true, force: true });
 });
 
 /**
@@ -71,15 +71,15 @@ async function connectTo(name: Name): Promise<void> {
   await until(async () => {
     const client = await ApiClient.fromKubeconfig(member(name).server.url, kubeconfigPath);
     member(name).client = client;
-    const code = await client.get('/api/v1/namespaces/default').then((answer) => answer.code);
+    const code = await client.get('/api/v1/namespaces/default').then((response) => response.code);
     if (code !== 200) client.close();
     return code === 200;
   });
 }
 
 /** Polls a condition in another process until it holds or the test times out. */
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  while (!(await holds().catch(() => false))) await pause(50);
+async function until(condition: () => Promise<boolean>): Promise<void> {
+  while (!(await condition().catch(() => false))) await pause(50);
 }
 
 const path = '/api/v1/namespaces/default/configmaps';
@@ -90,8 +90,9 @@ interface Stored {
 // Safe because every response here has metadata.
 const metaOf = (json: Json): Stored['metadata'] => (json as unknown as Stored).metadata;
 
-const create = (through: Name, name: string): Promise<Answer> => at(through).post(path, body(name));
-const listed = async (through: Name): Promise<string[]> => {
+const create = (through: Name, name: string): Promise<ApiResponse> =>
+  at(through).post(path, body(name));
+const listNames = async (through: Name): Promise<string[]> => {
   // Safe because the response is a list.
   const { items } = (await at(through).get(path)).json as { items: Json[] };
   return items.map((item) => metaOf(item).name);
@@ -123,7 +124,7 @@ describeWithEtcd('three API servers with one store', () => {
     for (const [index, name] of names.entries()) {
       expect((await create(name, `from-${name}`)).code).toBe(201);
       const next = names[(index + 1) % names.length]!;
-      expect(await listed(next)).toContain(`from-${name}`);
+      expect(await listNames(next)).toContain(`from-${name}`);
     }
   });
 
@@ -166,14 +167,14 @@ describeWithEtcd('three API servers with one store', () => {
     expect((await etcdctl(['put', key, JSON.stringify(object)], [etcdUrl])).code).toBe(0);
     const [event] = (await watch.until((one) => metaOf(one.object).name === 'by-hand')).slice(-1);
     expect(event?.type).toBe('ADDED');
-    expect(await listed('m1')).toContain('by-hand');
+    expect(await listNames('m1')).toContain('by-hand');
     watch.close();
   });
 
   it('serve custom resources on every member', async () => {
     const group = '/apis/example.com/v1/namespaces/default/widgets';
     const schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
-    const made = await at('m3').post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+    const created = await at('m3').post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
       metadata: { name: 'widgets.example.com' },
       spec: {
         group: 'example.com',
@@ -184,7 +185,7 @@ describeWithEtcd('three API servers with one store', () => {
         ],
       },
     });
-    expect(made.code).toBe(201);
+    expect(created.code).toBe(201);
     for (const name of names) await until(async () => (await at(name).get(group)).code === 200);
     const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'w' } };
     expect((await at('m1').post(group, widget)).code).toBe(201);
@@ -200,7 +201,7 @@ describeWithEtcd('three API servers with one store', () => {
     await at(one).post('/api/v1/namespaces', { metadata: { name: 'work' } });
     await member(leader).server.kill();
     await until(async () => (await create(one, 'without-leader')).code === 201);
-    expect(await listed(other)).toContain('without-leader');
+    expect(await listNames(other)).toContain('without-leader');
     const next = await leaderAmong(others);
     await until(async () => (await announcedPort(other)) === at(next).url.port);
     // Namespace deletion shows that the controllers are running.
@@ -211,7 +212,7 @@ describeWithEtcd('three API servers with one store', () => {
     const { flags, dataDir } = member(leader);
     member(leader).server = await ServerProcess.start(flags, dataDir);
     await connectTo(leader);
-    expect(await listed(leader)).toEqual(await listed(one));
+    expect(await listNames(leader)).toEqual(await listNames(one));
   });
 
   it('exit when removed from the cluster', async () => {

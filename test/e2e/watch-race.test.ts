@@ -4,8 +4,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient, Json } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
-import { Damage } from '../support/damage.js';
-import type { Seen, WatchStream } from '../support/watch-stream.js';
+import { ManifestFuzzer } from '../support/damage.js';
+import type { ReceivedEvent, WatchStream } from '../support/watch-stream.js';
 
 const writers = 6;
 const writesEach = 120;
@@ -31,17 +31,17 @@ const pathOf = ({ metadata }: Json): string => {
 
 /** Makes random creates, updates, label changes and deletes, and returns how many succeeded. */
 async function write(seed: number): Promise<number> {
-  const dice = new Damage(seed);
+  const random = new ManifestFuzzer(seed);
   let count = 0;
   for (let i = 0; i < writesEach; i++) {
-    const collection = `/api/v1/namespaces/${dice.pick(['race-a', 'race-b'])}/configmaps`;
-    const name = `c-${String(dice.below(names))}`;
-    const labels = { on: dice.pick(['yes', 'no']) };
+    const collection = `/api/v1/namespaces/${random.pick(['race-a', 'race-b'])}/configmaps`;
+    const name = `c-${String(random.below(names))}`;
+    const labels = { on: random.pick(['yes', 'no']) };
     const value = { data: { by: `${String(seed)}/${String(i)}` }, metadata: { name, labels } };
     const { code } =
-      dice.below(3) === 0
+      random.below(3) === 0
         ? await api.delete(`${collection}/${name}`)
-        : dice.below(2) === 0
+        : random.below(2) === 0
           ? await api.patch(`${collection}/${name}`, 'merge', value)
           : await api.post(collection, value);
     if (code < 300) count += 1;
@@ -60,7 +60,7 @@ interface View {
 const all = '/api/v1/configmaps';
 const onlyHere = 'fieldSelector=metadata.namespace!%3Dkube-system';
 
-async function look(query: string, limit: number): Promise<View> {
+async function listAndWatch(query: string, limit: number): Promise<View> {
   const state = new Map<string, string>();
   let token = '';
   let version = '';
@@ -85,7 +85,10 @@ const stateOf = (object: Json): Json => {
   return state;
 };
 
-function replay(state: ReadonlyMap<string, string>, events: readonly Seen[]): Map<string, string> {
+function replay(
+  state: ReadonlyMap<string, string>,
+  events: readonly ReceivedEvent[],
+): Map<string, string> {
   const result = new Map(state);
   let last = 0;
   for (const { type, object } of events) {
@@ -105,7 +108,7 @@ const sorted = (state: ReadonlyMap<string, string>): [string, string][] =>
 
 describe('list and watch during concurrent writes', () => {
   it('deliver every change exactly once from any starting point', async () => {
-    const whole = await look(onlyHere, 0);
+    const whole = await listAndWatch(onlyHere, 0);
     const progress = { isWriting: true };
     const writing = Promise.all(
       Array.from({ length: writers }, (_, seed) => write(seed + 1)),
@@ -115,7 +118,7 @@ describe('list and watch during concurrent writes', () => {
     const views: View[] = [whole];
     for (let round = 0; progress.isWriting; round++) {
       const query = `${onlyHere}${round % 2 === 0 ? '' : '&labelSelector=on%3Dyes'}`;
-      const view = await look(query, [0, 3, 10][round % 3] ?? 0);
+      const view = await listAndWatch(query, [0, 3, 10][round % 3] ?? 0);
       if (views.length < 40) views.push(view);
       else view.stream.close();
       const exact = `resourceVersion=${view.version}&resourceVersionMatch=Exact`;
@@ -126,20 +129,20 @@ describe('list and watch during concurrent writes', () => {
     const end = await api.post('/api/v1/namespaces/race-b/configmaps', {
       metadata: { name: 'zz-last', labels: { on: 'yes' } },
     });
-    const isLast = ({ object }: Seen): boolean => pathOf(object) === 'race-b/zz-last';
-    const final = await look(onlyHere, 0);
-    const finalOn = await look(`${onlyHere}&labelSelector=on%3Dyes`, 0);
-    const story = await whole.stream.until(isLast);
-    expect(story).toHaveLength(written + 1);
-    expect(story.at(-1)?.object).toEqual(end.json);
+    const isLast = ({ object }: ReceivedEvent): boolean => pathOf(object) === 'race-b/zz-last';
+    const final = await listAndWatch(onlyHere, 0);
+    const finalOn = await listAndWatch(`${onlyHere}&labelSelector=on%3Dyes`, 0);
+    const allEvents = await whole.stream.until(isLast);
+    expect(allEvents).toHaveLength(written + 1);
+    expect(allEvents.at(-1)?.object).toEqual(end.json);
     for (const { query, state, version, stream } of views.slice(1)) {
       const events = await stream.until(isLast);
       const isWhole = query === onlyHere;
       expect(sorted(replay(state, events))).toEqual(sorted((isWhole ? final : finalOn).state));
-      const later = story.filter(({ object }) => Number(versionOf(object)) > Number(version));
+      const later = allEvents.filter(({ object }) => Number(versionOf(object)) > Number(version));
       if (isWhole) expect(events).toEqual(later);
     }
-    expect(sorted(replay(whole.state, story))).toEqual(sorted(final.state));
+    expect(sorted(replay(whole.state, allEvents))).toEqual(sorted(final.state));
     for (const { stream } of [...views, final, finalOn]) stream.close();
   }, 60_000);
 });

@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient, Json } from '../support/api-client.js';
 import { expectFailure } from '../support/failure.js';
-import { PatientServer } from '../support/fake-timer-server.js';
-import type { Seen, WatchStream } from '../support/watch-stream.js';
+import { FakeTimerServer } from '../support/fake-timer-server.js';
+import type { ReceivedEvent, WatchStream } from '../support/watch-stream.js';
 
-let server: PatientServer;
+let server: FakeTimerServer;
 let api: ApiClient;
 let namespaces = 0;
 /** The ConfigMap collection path in the current test's namespace. */
@@ -13,7 +13,7 @@ let configMaps: string;
 const open: WatchStream[] = [];
 
 beforeAll(async () => {
-  server = await PatientServer.start();
+  server = await FakeTimerServer.start();
   ({ api } = server);
 });
 
@@ -27,10 +27,10 @@ async function setUp(): Promise<Json[]> {
   configMaps = `/api/v1/namespaces/${name}/configmaps`;
   const objects: Json[] = [];
   for (const [object, label] of ['a yes', 'b yes', 'c no'].map((text) => text.split(' '))) {
-    const answer = await api.post(configMaps, {
+    const response = await api.post(configMaps, {
       metadata: { name: object, labels: { in: label } },
     });
-    objects.push(answer.json);
+    objects.push(response.json);
   }
   return objects;
 }
@@ -54,7 +54,8 @@ const annotate = async (name: string, value: string): Promise<string> =>
 // Safe because every object has metadata.
 const metadataOf = (object: Json): Json => object['metadata'] as Json;
 const versionOf = (object: Json): string => String(metadataOf(object)['resourceVersion']);
-const brief = ({ type, object }: Seen): string => `${type} ${String(metadataOf(object)['name'])}`;
+const brief = ({ type, object }: ReceivedEvent): string =>
+  `${type} ${String(metadataOf(object)['name'])}`;
 const take = async (stream: WatchStream, count: number): Promise<string[]> => {
   const seen: string[] = [];
   while (seen.length < count) seen.push(brief(await stream.next()));
@@ -108,7 +109,7 @@ describe('a watch', () => {
     for (const value of ['1', '2', '3', '4']) await annotate('a', value);
     const late = await Promise.all(Array.from({ length: 50 }, () => watch(query)));
     await api.delete(`${configMaps}/a`);
-    const isLast = (event: Seen): boolean => event.type === 'DELETED';
+    const isLast = (event: ReceivedEvent): boolean => event.type === 'DELETED';
     const [one, ...others] = await Promise.all(
       [...early, ...late].map(async (stream) =>
         (await stream.until(isLast)).map(({ object }) => versionOf(object)),
@@ -239,9 +240,13 @@ describe('a streaming list', () => {
 
   it('at a future resourceVersion is rejected with the cause ResourceVersionTooLarge', async () => {
     await setUp();
-    const answer = await api.get(`${configMaps}?watch=1&${streaming}&resourceVersion=999999`);
-    expectFailure(answer, '504 Timeout', 'Timeout: Too large resource version: 999999, current: ');
-    expect(answer.json['details']).toEqual({
+    const response = await api.get(`${configMaps}?watch=1&${streaming}&resourceVersion=999999`);
+    expectFailure(
+      response,
+      '504 Timeout',
+      'Timeout: Too large resource version: 999999, current: ',
+    );
+    expect(response.json['details']).toEqual({
       causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],
       retryAfterSeconds: 1,
     });

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 
 /** The repository root. This file runs from test/examples in the build directory. */
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-const stepUsualMaxMs = 180_000;
+const defaultStepTimeoutMs = 180_000;
 
 interface Example {
   readonly folder: string;
@@ -54,13 +54,13 @@ const examples: readonly Example[] = [
   },
 ];
 
-const place = mkdtempSync(join(tmpdir(), 'frontdesk-examples-'));
+const workDir = mkdtempSync(join(tmpdir(), 'frontdesk-examples-'));
 try {
-  const command = join(place, 'command');
+  const command = join(workDir, 'command');
   mkdirSync(command);
   const environment = {
     ...process.env,
-    FRONTDESK: join(place, packed()),
+    FRONTDESK: join(workDir, packTarball()),
     // Provides the `frontdesk` command, which the examples in other languages start.
     PATH: [join(command, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
   };
@@ -69,38 +69,38 @@ try {
   const named = process.argv.slice(2);
   const results = examples
     .filter(({ folder }) => named.length === 0 || named.includes(folder))
-    .map((example) => tried(example, environment));
+    .map((example) => runExample(example, environment));
   process.exitCode = results.includes('failed') ? 1 : 0;
 } finally {
-  rmSync(place, { recursive: true, force: true });
+  rmSync(workDir, { recursive: true, force: true });
 }
 
-function packed(): string {
-  const failure = run(`npm pack --silent --pack-destination="${place}"`, root, process.env);
+function packTarball(): string {
+  const failure = run(`npm pack --silent --pack-destination="${workDir}"`, root, process.env);
   if (failure !== undefined) throw new Error(failure);
-  const [file] = readdirSync(place).filter((name) => name.endsWith('.tgz'));
+  const [file] = readdirSync(workDir).filter((name) => name.endsWith('.tgz'));
   if (file === undefined) throw new Error('npm pack left no file');
   return file;
 }
 
-function tried(
+function runExample(
   { folder, needs, steps, stepMaxMs }: Example,
   environment: NodeJS.ProcessEnv,
 ): string {
   const startMs = performance.now();
   if (needs !== undefined && run(needs.probe, root, environment) !== undefined) {
-    return told(folder, 'skipped', `${needs.name} is not installed`);
+    return report(folder, 'skipped', `${needs.name} is not installed`);
   }
-  const copy = join(place, folder);
+  const copy = join(workDir, folder);
   cpSync(join(root, 'docs/examples', folder), copy, { recursive: true });
   for (const step of steps) {
     const failure = run(step, copy, environment, stepMaxMs);
-    if (failure !== undefined) return told(folder, 'failed', `${step}\n${failure}`);
+    if (failure !== undefined) return report(folder, 'failed', `${step}\n${failure}`);
   }
-  return told(folder, 'passed', `${((performance.now() - startMs) / 1000).toFixed(1)} s`);
+  return report(folder, 'passed', `${((performance.now() - startMs) / 1000).toFixed(1)} s`);
 }
 
-function told(folder: string, result: 'passed' | 'failed' | 'skipped', detail: string): string {
+function report(folder: string, result: 'passed' | 'failed' | 'skipped', detail: string): string {
   console.log(`docs/examples/${folder} ${result}: ${detail}`);
   return result;
 }
@@ -110,7 +110,7 @@ function run(
   command: string,
   cwd: string,
   env: NodeJS.ProcessEnv,
-  timeout = stepUsualMaxMs,
+  timeout = defaultStepTimeoutMs,
 ): string | undefined {
   const { status, error, stdout, stderr } = spawnSync(command, {
     ...{ cwd, env, shell: true, encoding: 'utf8', timeout, killSignal: 'SIGKILL' },

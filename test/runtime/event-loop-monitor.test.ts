@@ -1,5 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { measureLoopDelay, watchTurns, type HeldUp } from '../../runtime/event-loop-monitor.js';
+import {
+  measureLoopDelay,
+  monitorEventLoopStalls,
+  type EventLoopStall,
+} from '../../runtime/event-loop-monitor.js';
 import type { Clock } from '../../store/index.js';
 
 /** A clock whose timers fire late, as they do when the event loop is blocked. */
@@ -29,8 +33,8 @@ class LateClock implements Clock {
 describe('event loop monitor', () => {
   it('reports a block of 500 ms or more, at most once every ten seconds', () => {
     const clock = new LateClock();
-    const reports: HeldUp[] = [];
-    const stop = watchTurns(clock, (held) => reports.push(held));
+    const reports: EventLoopStall[] = [];
+    const stop = monitorEventLoopStalls(clock, (held) => reports.push(held));
     for (const lateMs of [0, 499, 700, 3, 600, 9500]) clock.fire(lateMs);
     expect(reports.map(({ heldMs }) => heldMs)).toEqual([700, 9500]);
     stop();

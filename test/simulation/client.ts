@@ -2,29 +2,29 @@
 // are recorded in the history; a request without one may or may not have taken effect. Responses
 // that need no linearizability search are checked immediately.
 import type { RangeResult, TxnResult } from '../../store/kv.js';
-import type { KvAnswer, KvRequest } from './checkers/kv-history.js';
+import type { KvResponse, KvRequest } from './checkers/kv-history.js';
 import type { LeaseSafety } from './checkers/leases.js';
 import type { Reference } from './checkers/reference.js';
 import type { History } from './history.js';
 import type { ClientStore } from './node.js';
 import type { Random } from './random.js';
-import { Workload, type Knowledge, type Wish } from './workload.js';
+import { Workload, type ObservedState, type ClientAction } from './workload.js';
 import { asError, type World } from './world.js';
 
 /** How clients reach members. */
-export interface Access {
+export interface MemberAccess {
   /** Picks a running member, or returns undefined if there is none. */
   pick(random: Random): bigint | undefined;
   /**
    * Runs `operation` in the member's process. Rejects if that process dies, and with the code
    * 'not-sent' if it was already down.
    */
-  call<T>(member: bigint, ask: (store: ClientStore) => Promise<T>): Promise<T>;
+  call<T>(member: bigint, operation: (store: ClientStore) => Promise<T>): Promise<T>;
 }
 
-export interface ClientParts {
+export interface ClientDeps {
   readonly world: World;
-  readonly access: Access;
+  readonly access: MemberAccess;
   readonly history: History;
   readonly reference: Reference;
   readonly leases: LeaseSafety;
@@ -39,7 +39,7 @@ export interface ClientOptions {
 }
 
 /** Errors that are deterministic results. Any other error leaves the outcome of a write unknown. */
-const answers: readonly string[] = [
+const definiteErrors: readonly string[] = [
   'compacted',
   'future-revision',
   'lease-not-found',
@@ -50,34 +50,34 @@ export class Client {
   readonly name: string;
   /** Number of requests that got a response. */
   answered = 0;
-  readonly #parts: ClientParts;
+  readonly #deps: ClientDeps;
   readonly #options: ClientOptions;
   readonly #random: Random;
   readonly #workload: Workload;
-  readonly #known: Knowledge = { revision: 1, modRevisions: new Map(), leases: [] };
+  readonly #known: ObservedState = { revision: 1, modRevisions: new Map(), leases: [] };
   #isStopped = false;
 
-  constructor(name: string, parts: ClientParts, options: ClientOptions) {
+  constructor(name: string, deps: ClientDeps, options: ClientOptions) {
     this.name = name;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#options = options;
-    this.#random = parts.world.random.fork();
+    this.#random = deps.world.random.fork();
     const { leaseTtlSeconds, isKeeper } = options;
     this.#workload = new Workload(this.#random, name, { leaseTtlSeconds, isKeeper });
-    this.#later();
+    this.#scheduleNext();
   }
 
   stop(): void {
     this.#isStopped = true;
   }
 
-  #later(): void {
-    this.#parts.world.schedule(this.#random.delayMs(this.#options.thinkMs), () => {
+  #scheduleNext(): void {
+    this.#deps.world.schedule(this.#random.delayMs(this.#options.thinkMs), () => {
       if (this.#isStopped) return;
-      const { world } = this.#parts;
+      const { world } = this.#deps;
       this.#act().then(
         () => {
-          this.#later();
+          this.#scheduleNext();
         },
         (error: unknown) => {
           world.fail(error);
@@ -87,21 +87,21 @@ export class Client {
   }
 
   async #act(): Promise<void> {
-    const member = this.#parts.access.pick(this.#random);
+    const member = this.#deps.access.pick(this.#random);
     if (member === undefined) return;
-    const wish = this.#workload.next(this.#known);
-    this.#parts.world.trace(`${this.name} sends to ${String(member)}: ${wish.type}`);
-    if (wish.type === 'range') await this.#read(member, wish.query);
-    else if (wish.type === 'lease-renew') await this.#renew(member, wish.id);
-    else await this.#write(member, wish);
+    const action = this.#workload.next(this.#known);
+    this.#deps.world.trace(`${this.name} sends to ${String(member)}: ${action.type}`);
+    if (action.type === 'range') await this.#read(member, action.query);
+    else if (action.type === 'lease-renew') await this.#renew(member, action.id);
+    else await this.#write(member, action);
   }
 
-  async #read(member: bigint, query: (Wish & { type: 'range' })['query']): Promise<void> {
-    const { history, reference } = this.#parts;
+  async #read(member: bigint, query: (ClientAction & { type: 'range' })['query']): Promise<void> {
+    const { history, reference } = this.#deps;
     const isLinearizable = query.linearizable !== false;
     const request: KvRequest = { type: 'range', query };
     const call = isLinearizable ? history.call(this.name, request) : undefined;
-    const outcome = await this.#ask(member, (store) => store.range(query));
+    const outcome = await this.#send(member, (store) => store.range(query));
     if (outcome.type === 'error') {
       call?.notSent(); // A read without a response constrains nothing.
       this.#checkReadError(outcome.error, query.revision ?? 0);
@@ -115,43 +115,44 @@ export class Client {
 
   async #write(
     member: bigint,
-    wish: Exclude<Wish, { type: 'range' | 'lease-renew' }>,
+    action: Exclude<ClientAction, { type: 'range' | 'lease-renew' }>,
   ): Promise<void> {
-    const { history, leases, world } = this.#parts;
+    const { history, leases, world } = this.#deps;
     const calledMs = world.nowMs;
-    const call = history.call(this.name, wish);
-    if (wish.type === 'lease-revoke') leases.revokeCalled(wish.id);
-    const outcome = await this.#ask(member, (store) => perform(store, wish));
+    const call = history.call(this.name, action);
+    if (action.type === 'lease-revoke') leases.revokeCalled(action.id);
+    const outcome = await this.#send(member, (store) => perform(store, action));
     if (outcome.type === 'error') {
       const code = codeOf(outcome.error);
       // Safe because the code is one of definiteErrors.
-      if (answers.includes(code)) call.answered({ type: 'error', code: code as 'compacted' });
+      if (definiteErrors.includes(code))
+        call.answered({ type: 'error', code: code as 'compacted' });
       if (code === 'not-sent') call.notSent();
       return;
     }
     call.answered(outcome.value);
     if (outcome.value.type === 'txn') this.#learnTxn(outcome.value.result);
-    if (wish.type === 'lease-grant') {
-      leases.acknowledged(wish.id, calledMs, wish.ttlSeconds);
-      this.#known.leases.push(wish.id);
+    if (action.type === 'lease-grant') {
+      leases.acknowledged(action.id, calledMs, action.ttlSeconds);
+      this.#known.leases.push(action.id);
     }
-    if (wish.type === 'lease-revoke') this.#forget(wish.id);
+    if (action.type === 'lease-revoke') this.#forget(action.id);
   }
 
   async #renew(member: bigint, id: bigint): Promise<void> {
-    const { leases, world } = this.#parts;
+    const { leases, world } = this.#deps;
     const calledMs = world.nowMs;
-    const outcome = await this.#ask(member, (store) => store.keepLeaseAlive(id));
+    const outcome = await this.#send(member, (store) => store.keepLeaseAlive(id));
     if (outcome.type === 'done') {
       leases.acknowledged(id, calledMs, outcome.value.grantedTtlSeconds);
     } else if (codeOf(outcome.error) === 'lease-not-found') this.#forget(id);
   }
 
-  async #ask<T>(
+  async #send<T>(
     member: bigint,
-    ask: (store: ClientStore) => Promise<T>,
+    operation: (store: ClientStore) => Promise<T>,
   ): Promise<{ type: 'done'; value: T } | { type: 'error'; error: Error }> {
-    const { world, access } = this.#parts;
+    const { world, access } = this.#deps;
     const what = `${this.name} got a response from ${String(member)}`;
     let cancel = (): void => undefined;
     const late = new Promise<never>((_, reject) => {
@@ -160,7 +161,7 @@ export class Client {
       });
     });
     try {
-      const value = await Promise.race([access.call(member, ask), late]);
+      const value = await Promise.race([access.call(member, operation), late]);
       world.trace(what);
       this.answered++;
       return { type: 'done', value };
@@ -175,7 +176,7 @@ export class Client {
 
   #checkReadError(error: Error, revision: number): void {
     if (codeOf(error) !== 'compacted') return;
-    const { compactRevision } = this.#parts.reference.state;
+    const { compactRevision } = this.#deps.reference.state;
     if (revision >= compactRevision)
       throw new Error(`${this.name}: ${revision} was rejected as compacted at ${compactRevision}`);
   }
@@ -200,19 +201,19 @@ export class Client {
 
 async function perform(
   store: ClientStore,
-  wish: Exclude<Wish, { type: 'range' | 'lease-renew' }>,
-): Promise<KvAnswer> {
-  switch (wish.type) {
+  action: Exclude<ClientAction, { type: 'range' | 'lease-renew' }>,
+): Promise<KvResponse> {
+  switch (action.type) {
     case 'txn':
-      return { type: 'txn', result: await store.txn(wish.txn) };
+      return { type: 'txn', result: await store.txn(action.txn) };
     case 'compact':
-      return { type: 'done', revision: await store.compact(wish.revision) };
+      return { type: 'done', revision: await store.compact(action.revision) };
     case 'lease-grant': {
-      const { revision } = await store.grantLease(wish.ttlSeconds, wish.id);
+      const { revision } = await store.grantLease(action.ttlSeconds, action.id);
       return { type: 'done', revision };
     }
     case 'lease-revoke':
-      return { type: 'done', revision: await store.revokeLease(wish.id) };
+      return { type: 'done', revision: await store.revokeLease(action.id) };
   }
 }
 

@@ -1,20 +1,20 @@
 // The machines of a simulation run, and access to them for clients, watchers and fault injection.
 import type { ConfChange, MemberId, Membership } from '../../store/consensus/raft/message.js';
 import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
-import type { Access } from './client.js';
+import type { MemberAccess } from './client.js';
 import { Machine } from './machine.js';
-import { foundingRows } from './members.js';
+import { initialMemberRows } from './members.js';
 import { Network } from './network.js';
 import type { Replica } from '../../store/consensus/replica.js';
 import type { ClientStore, SimulatedNode } from './node.js';
 import type { Random } from './random.js';
-import type { WatchAccess, Watched } from './watch-client.js';
+import type { WatchAccess, WatchTarget } from './watch-client.js';
 import { asError, type World } from './world.js';
 
 export interface ClusterOptions {
-  readonly founders: number;
+  readonly initialMembers: number;
   /** Clock rates are drawn from 1 ± this value. */
-  readonly driftMax: number;
+  readonly maxDrift: number;
   readonly syncMs: number;
 }
 
@@ -22,10 +22,10 @@ const clusterId = 0xc1n;
 /** Typical one-way latency between a client and a member. */
 const clientDelayMs = 0.5;
 
-export class Cluster implements Access, WatchAccess {
+export class Cluster implements MemberAccess, WatchAccess {
   readonly network: Network;
   readonly machines = new Map<MemberId, Machine>();
-  readonly founders: readonly MemberId[];
+  readonly initialMembers: readonly MemberId[];
   readonly #world: World;
   readonly #options: ClusterOptions;
   readonly #random: Random;
@@ -36,9 +36,9 @@ export class Cluster implements Access, WatchAccess {
     this.#options = options;
     this.#random = world.random.fork();
     this.network = new Network(world);
-    this.founders = Array.from({ length: options.founders }, (_, i) => BigInt(i + 1));
-    this.#nextId = BigInt(options.founders + 1);
-    for (const id of this.founders) this.#add(id, 'found');
+    this.initialMembers = Array.from({ length: options.initialMembers }, (_, i) => BigInt(i + 1));
+    this.#nextId = BigInt(options.initialMembers + 1);
+    for (const id of this.initialMembers) this.#add(id, 'found');
   }
 
   get running(): readonly Machine[] {
@@ -91,7 +91,7 @@ export class Cluster implements Access, WatchAccess {
     return random.pick(usable)?.id;
   }
 
-  call<T>(member: MemberId, ask: (store: ClientStore) => Promise<T>): Promise<T> {
+  call<T>(member: MemberId, operation: (store: ClientStore) => Promise<T>): Promise<T> {
     const delayMs = (): number => this.#random.delayMs(clientDelayMs);
     return new Promise((resolve, reject) => {
       this.#world.schedule(delayMs(), () => {
@@ -112,7 +112,7 @@ export class Cluster implements Access, WatchAccess {
           if (life.process.isAlive) this.#world.schedule(delayMs(), settle);
         };
         life.process.later(0, () => {
-          ask(node.store).then(
+          operation(node.store).then(
             (value) => {
               back(() => {
                 resolve(value);
@@ -129,7 +129,7 @@ export class Cluster implements Access, WatchAccess {
     });
   }
 
-  enter(member: MemberId, use: (member: Watched) => void): void {
+  enter(member: MemberId, use: (member: WatchTarget) => void): void {
     const life = this.machines.get(member)?.life;
     const node = life?.node;
     if (!life || !node) return;
@@ -150,10 +150,15 @@ export class Cluster implements Access, WatchAccess {
     const start: ReplicaStart =
       type === 'join'
         ? { type, identity }
-        : { type: 'found', identity, voters: this.founders, rows: foundingRows(this.founders) };
-    const { driftMax, syncMs } = this.#options;
+        : {
+            type: 'found',
+            identity,
+            voters: this.initialMembers,
+            rows: initialMemberRows(this.initialMembers),
+          };
+    const { maxDrift, syncMs } = this.#options;
     const clock = {
-      rate: 1 + this.#random.between(-driftMax, driftMax),
+      rate: 1 + this.#random.between(-maxDrift, maxDrift),
       wallOffsetMs: this.#random.between(-60_000, 60_000),
     };
     const machine = new Machine(this.#world, this.network, { id, clock, start, syncMs });

@@ -1,7 +1,7 @@
 // A simulated disk for the WAL. Writes go to the page cache, which survives a process crash; a
 // power loss keeps an arbitrary subset of the dirty sectors and a prefix of the unsynced directory
 // changes. A power loss, a full disk or an fsync failure can be injected at any operation.
-import type { LogDisk, LogFile } from '../../store/consensus/wal/disk.js';
+import type { WalDisk, WalFile } from '../../store/consensus/wal/disk.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 
@@ -57,7 +57,7 @@ class Inode {
   }
 }
 
-type Folder = ReadonlyMap<string, Inode>;
+type Directory = ReadonlyMap<string, Inode>;
 
 export type DiskFault = 'power' | 'full' | 'sync-error';
 
@@ -70,11 +70,11 @@ export interface DiskOptions {
 
 export class SimulatedDisk {
   readonly #options: DiskOptions;
-  #folder: Folder = new Map();
+  #dir: Directory = new Map();
   /**
    * The directory after each change since its last sync. The first element is the durable state.
    */
-  #folders: Folder[] = [this.#folder];
+  #dirHistory: Directory[] = [this.#dir];
   #planned: { readonly fault: DiskFault; operationsLeft: number } | undefined;
   /** Multiplier for fsync latency. */
   slowness = 1;
@@ -98,67 +98,67 @@ export class SimulatedDisk {
     const { random } = this.#options;
     // Often all or none of the dirty sectors survive. Otherwise each is decided separately.
     const share = random.pick([0, 1, 0.5, 0.9]) ?? 0;
-    this.#folder = this.#folders[random.integer(this.#folders.length)] ?? this.#folder;
-    this.#folders = [this.#folder];
-    for (const inode of this.#folder.values()) inode.losePower(() => random.chance(share));
-    for (const inode of this.#folder.values()) inode.durable.copy(inode.cached);
+    this.#dir = this.#dirHistory[random.integer(this.#dirHistory.length)] ?? this.#dir;
+    this.#dirHistory = [this.#dir];
+    for (const inode of this.#dir.values()) inode.losePower(() => random.chance(share));
+    for (const inode of this.#dir.values()) inode.durable.copy(inode.cached);
   }
 
   /** Returns one process's view of the disk, which becomes unusable when the process dies. */
-  mount(process: Process): LogDisk {
+  mount(process: Process): WalDisk {
     const check = (): void => {
       if (!process.isAlive) throw new Error('this process is dead');
     };
     return {
       path: (name) => `disk/${name}`,
-      list: () => [...this.#folder.keys()].sort(),
+      list: () => [...this.#dir.keys()].sort(),
       create: (name, sizeBytes) => {
         check();
-        this.#strike('full');
+        this.#injectIfDue('full');
         // Smaller than requested, so that the WAL rolls over to a new segment often.
         const inode = new Inode(Math.min(sizeBytes, segmentBytes));
-        this.#change((folder) => folder.set(name, inode));
-        this.#strike('power');
+        this.#change((dir) => dir.set(name, inode));
+        this.#injectIfDue('power');
         return this.#file(inode, process);
       },
       open: (name) => {
         check();
-        const inode = this.#folder.get(name);
+        const inode = this.#dir.get(name);
         if (!inode) throw new Error(`no file ${name}`);
         return this.#file(inode, process);
       },
       rename: (from, to) => {
         check();
-        this.#change((folder) => {
-          const inode = folder.get(from);
+        this.#change((dir) => {
+          const inode = dir.get(from);
           if (!inode) throw new Error(`no file ${from}`);
-          folder.delete(from);
-          folder.set(to, inode);
+          dir.delete(from);
+          dir.set(to, inode);
         });
-        this.#strike('power');
+        this.#injectIfDue('power');
       },
       remove: (name) => {
         check();
-        this.#change((folder) => folder.delete(name));
-        this.#strike('power');
+        this.#change((dir) => dir.delete(name));
+        this.#injectIfDue('power');
       },
-      syncFolder: () => {
+      syncDir: () => {
         check();
-        this.#strike('power');
-        this.#folders = [this.#folder];
+        this.#injectIfDue('power');
+        this.#dirHistory = [this.#dir];
       },
-      draw: () => this.#options.random.integer(2 ** 32),
+      randomUint32: () => this.#options.random.integer(2 ** 32),
     };
   }
 
-  #change(change: (folder: Map<string, Inode>) => void): void {
-    const folder = new Map(this.#folder);
-    change(folder);
-    this.#folder = folder;
-    this.#folders.push(folder);
+  #change(change: (dir: Map<string, Inode>) => void): void {
+    const dir = new Map(this.#dir);
+    change(dir);
+    this.#dir = dir;
+    this.#dirHistory.push(dir);
   }
 
-  #file(inode: Inode, process: Process): LogFile {
+  #file(inode: Inode, process: Process): WalFile {
     const check = (): void => {
       if (!process.isAlive) throw new Error('this process is dead');
     };
@@ -171,22 +171,22 @@ export class SimulatedDisk {
       write: (offset, bytes) => {
         check();
         if (this.#isDue('full')) {
-          const room = pageBytes - (offset % pageBytes);
-          if (room < bytes.length) inode.write(offset, bytes.subarray(0, room));
+          const available = pageBytes - (offset % pageBytes);
+          if (available < bytes.length) inode.write(offset, bytes.subarray(0, available));
           throw diskError('ENOSPC', 'no space left on device');
         }
         inode.write(offset, bytes);
-        this.#strike('power');
+        this.#injectIfDue('power');
       },
       zeroFrom: (offset) => {
         check();
         inode.write(offset, Buffer.alloc(inode.cached.length - offset));
-        this.#strike('power');
+        this.#injectIfDue('power');
       },
       sync: () => this.#sync(inode, process),
       syncNow: () => {
         check();
-        this.#strike('power');
+        this.#injectIfDue('power');
         inode.settle([...inode.dirty]);
       },
       close: () => undefined,
@@ -205,7 +205,7 @@ export class SimulatedDisk {
           return;
         }
         try {
-          this.#strike('power');
+          this.#injectIfDue('power');
         } catch {
           return; // The process is dead, so the promise never settles.
         }
@@ -221,7 +221,7 @@ export class SimulatedDisk {
     return true;
   }
 
-  #strike(fault: 'power' | 'full'): void {
+  #injectIfDue(fault: 'power' | 'full'): void {
     if (!this.#isDue(fault)) return;
     if (fault === 'full') throw diskError('ENOSPC', 'no space left on device');
     this.losePower();

@@ -14,7 +14,7 @@ const deadlineMs = 5_600;
 describe('cluster startup', () => {
   it('elects a leader within one election timeout once a quorum is reachable', async () => {
     const world = new World(1);
-    const cluster = new Cluster(world, { founders: 3, driftMax: 0, syncMs: 1 });
+    const cluster = new Cluster(world, { initialMembers: 3, maxDrift: 0, syncMs: 1 });
     cluster.startAll();
     await world.run(electionMs, () => cluster.leader !== undefined);
     expect(cluster.leader).toBeDefined();
@@ -25,7 +25,7 @@ describe('cluster startup', () => {
 describe('a leader with a slow disk', () => {
   it('stays leader while fsyncs take longer than the election timeout', async () => {
     const world = new World(1);
-    const cluster = new Cluster(world, { founders: 3, driftMax: 0, syncMs: 1 });
+    const cluster = new Cluster(world, { initialMembers: 3, maxDrift: 0, syncMs: 1 });
     cluster.startAll();
     await world.run(5_000, () => cluster.leader?.isLeading === true);
     const leader = cluster.leader!;
@@ -48,33 +48,33 @@ describe('a leader with a slow disk', () => {
 describe('a write whose leader is lost', () => {
   it.each(['through a follower', 'through the leader itself'] as const)(
     '%s is applied exactly once by the next leader, well before its deadline',
-    async (way) => {
+    async (route) => {
       const world = new World(1);
-      const cluster = new Cluster(world, { founders: 3, driftMax: 0, syncMs: 1 });
-      const { network, founders } = cluster;
+      const cluster = new Cluster(world, { initialMembers: 3, maxDrift: 0, syncMs: 1 });
+      const { network, initialMembers } = cluster;
       cluster.startAll();
       await world.run(5_000, () => cluster.leader?.isLeading === true);
       await world.run(world.nowMs + 500);
       const lost = cluster.leader!.identity.memberId;
-      const follower = founders.find((id) => id !== lost)!;
+      const follower = initialMembers.find((id) => id !== lost)!;
       // The leader appends the write to its log but cannot replicate it.
-      for (const id of founders) if (id !== lost) network.cut(lost, id);
-      const askedMs = world.nowMs;
-      let answer: TxnResult | undefined;
-      const asked = cluster
-        .call(way === 'through a follower' ? follower : lost, (store) => store.txn(txn))
+      for (const id of initialMembers) if (id !== lost) network.cut(lost, id);
+      const sentMs = world.nowMs;
+      let response: TxnResult | undefined;
+      const pending = cluster
+        .call(route === 'through a follower' ? follower : lost, (store) => store.txn(txn))
         .then((result) => {
-          answer = result;
+          response = result;
         });
       // The others elect a new leader before the partition heals.
       await world.run(
-        askedMs + deadlineMs / 2,
+        sentMs + deadlineMs / 2,
         () => cluster.leader !== undefined && cluster.leader.identity.memberId !== lost,
       );
       network.heal();
-      await world.run(askedMs + deadlineMs / 2, () => answer !== undefined);
-      expect(answer).toMatchObject({ revision: 2 });
-      await asked;
+      await world.run(sentMs + deadlineMs / 2, () => response !== undefined);
+      expect(response).toMatchObject({ revision: 2 });
+      await pending;
       await world.run(world.nowMs + deadlineMs);
       expect(world.failure).toBeUndefined();
       for (const { node } of cluster.running)

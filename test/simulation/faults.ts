@@ -8,8 +8,8 @@ import { lagOf } from './node.js';
 import type { Random } from './random.js';
 import { asError, type World } from './world.js';
 
-const votersMin = 2;
-const votersMax = 5;
+const minVoters = 2;
+const maxVoters = 5;
 
 type Fault = (faults: Faults) => void;
 
@@ -124,7 +124,7 @@ export class Faults {
     this.random = world.random.fork();
     this.#world = world;
     this.#options = options;
-    this.#later();
+    this.#scheduleNext();
   }
 
   /** Stops injecting faults and heals all links, disks and processes. */
@@ -155,7 +155,7 @@ export class Faults {
       if (this.#isOver) return;
       const { network, machines } = this.cluster;
       this.#world.trace(`${String(id)} is cut off`);
-      network.mend();
+      network.restoreLinks();
       for (const other of machines.keys()) {
         network.cut(id, other);
         network.cut(other, id);
@@ -210,13 +210,13 @@ export class Faults {
       if (this.#isOver) return;
       this.#world.trace('partition heals');
       network.heal();
-      this.#shake();
+      this.#randomizeNetwork();
     });
   }
 
   addLearner(): void {
     const { membership } = this.cluster;
-    if (!membership || membership.voters.length + membership.learners.length >= votersMax + 1)
+    if (!membership || membership.voters.length + membership.learners.length >= maxVoters + 1)
       return;
     const machine = this.cluster.addMachine();
     const change = changeOf('add-learner', machine.id);
@@ -229,7 +229,7 @@ export class Faults {
     const { leader } = this.cluster;
     const learner = this.random.pick(leader?.membership.learners ?? []);
     if (!leader || learner === undefined || lagOf(leader, learner) > 50) return;
-    if (leader.membership.voters.length >= votersMax) return;
+    if (leader.membership.voters.length >= maxVoters) return;
     void this.cluster.change(changeOf('add-voter', learner));
   }
 
@@ -238,36 +238,36 @@ export class Faults {
     if (!membership) return;
     const { voters, learners } = membership;
     const member = this.random.pick(
-      voters.length > votersMin ? [...voters, ...learners] : learners,
+      voters.length > minVoters ? [...voters, ...learners] : learners,
     );
     if (member === undefined) return;
     void this.cluster.change(changeOf('remove', member));
   }
 
-  #later(): void {
+  #scheduleNext(): void {
     this.#world.schedule(this.random.between(0.2, 1.8) * this.#options.everyMs, () => {
       if (this.#isOver) return;
-      this.#strike();
-      this.#later();
+      this.#inject();
+      this.#scheduleNext();
     });
   }
 
-  #strike(): void {
+  #inject(): void {
     const kind = this.random.pick(this.#options.kinds);
     if (kind === undefined) return;
     this.#world.trace(`fault: ${kind}`);
     kinds[kind](this);
     // Restart the machines that went down on their own.
     for (const machine of this.cluster.down) this.restartLater(machine);
-    if (this.random.chance(0.2)) this.#shake();
+    if (this.random.chance(0.2)) this.#randomizeNetwork();
   }
 
   /** Draws new loss, duplication, split and latency settings for the network. */
-  #shake(): void {
+  #randomizeNetwork(): void {
     const lossRate = this.random.pick([0, 0, 0.02, 0.15]) ?? 0;
     const doubleRate = this.random.pick([0, 0, 0.05, 0.3]) ?? 0;
     const splitRate = this.random.pick([0, 0.3]) ?? 0;
     const usualMs = this.random.pick([0.5, 1, 5, 20]) ?? 1;
-    this.cluster.network.faults = { lossRate, doubleRate, splitRate, usualMs };
+    this.cluster.network.faults = { lossRate, duplicateRate: doubleRate, splitRate, usualMs };
   }
 }

@@ -1,33 +1,33 @@
 // Records client requests and responses with unique logical timestamps.
-import type { KvAnswer, KvOperation, KvRequest } from './checkers/kv-history.js';
+import type { KvResponse, KvOperation, KvRequest } from './checkers/kv-history.js';
 import type { ModelRequest } from './checkers/kv-model.js';
-import { requestTag, type Logged, type Reference } from './checkers/reference.js';
+import { requestTag, type LoggedResult, type Reference } from './checkers/reference.js';
 
-interface Recorded {
+interface OperationRecord {
   readonly client: string;
   readonly request: KvRequest;
-  answer: KvAnswer | undefined;
+  answer: KvResponse | undefined;
   readonly calledAt: number;
   returnedAt: number;
 }
 
 export interface OpenCall {
-  readonly answered: (answer: KvAnswer) => void;
+  readonly answered: (answer: KvResponse) => void;
   /** Discards a request that never reached a member and so cannot have taken effect. */
   readonly notSent: () => void;
 }
 
 export class History {
-  #recorded: Recorded[] = [];
-  #moment = 0;
+  #recorded: OperationRecord[] = [];
+  #clock = 0;
 
   get answered(): number {
     return this.#recorded.filter(({ answer }) => answer !== undefined).length;
   }
 
   call(client: string, request: KvRequest): OpenCall {
-    const calledAt = this.#moment++;
-    const record: Recorded = {
+    const calledAt = this.#clock++;
+    const record: OperationRecord = {
       client,
       request,
       answer: undefined,
@@ -38,7 +38,7 @@ export class History {
     return {
       answered: (answer) => {
         record.answer = answer;
-        record.returnedAt = this.#moment++;
+        record.returnedAt = this.#clock++;
       },
       notSent: () => {
         this.#recorded = this.#recorded.filter((each) => each !== record);
@@ -54,7 +54,7 @@ export class History {
    */
   operations(reference: Reference): readonly KvOperation[] {
     const operations: KvOperation[] = [];
-    const found: FromLog[] = [];
+    const found: LoggedRequest[] = [];
     const revoked = new Set<bigint>();
     for (const record of this.#recorded) {
       const { request, answer } = record;
@@ -67,14 +67,14 @@ export class History {
         request.type !== 'compact'
       ) {
         const tag = requestTag(request);
-        const logged = tag === undefined ? undefined : reference.answerTo(tag);
+        const logged = tag === undefined ? undefined : reference.findResult(tag);
         if (logged) found.push({ ...record, request, logged });
       }
     }
     for (const { client, request, calledAt } of this.#recorded) {
       if (request.type !== 'lease-grant' || revoked.has(request.id)) continue;
       // No client saw a revocation: the lease expired, or the revoke request got no response.
-      const logged = reference.endOf(request.id);
+      const logged = reference.findRevocation(request.id);
       const end = { type: 'lease-revoke', id: request.id } as const;
       // Just after the grant. All other timestamps are integers.
       if (logged) found.push({ client, request: end, calledAt: calledAt + 0.5, logged });
@@ -83,14 +83,14 @@ export class History {
   }
 }
 
-interface FromLog {
+interface LoggedRequest {
   readonly client: string;
   readonly request: ModelRequest;
   readonly calledAt: number;
-  readonly logged: Logged;
+  readonly logged: LoggedResult;
 }
 
-function inLogOrder(found: readonly FromLog[]): readonly KvOperation[] {
+function inLogOrder(found: readonly LoggedRequest[]): readonly KvOperation[] {
   const sorted = found.toSorted((a, b) => a.logged.sequence - b.logged.sequence);
   return sorted.map(({ client, request, calledAt, logged }, rank) => {
     const { answer, atRevision } = logged;

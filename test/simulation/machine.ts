@@ -7,10 +7,10 @@ import type { Network } from './network.js';
 import { openNode, type SimulatedNode } from './node.js';
 import { Process, type ClockFault } from './process.js';
 import type { Random } from './random.js';
-import { SimulatedTablesHome } from './tables-home.js';
+import { SimulatedBackendStorage } from './tables-home.js';
 import { asError, type World } from './world.js';
 
-export interface Life {
+export interface Incarnation {
   readonly process: Process;
   readonly died: AbortController;
   /** Callbacks to run when the process dies. */
@@ -32,8 +32,8 @@ const diskErrors: readonly string[] = ['EIO', 'ENOSPC'];
 export class Machine {
   readonly id: MemberId;
   readonly disk: SimulatedDisk;
-  readonly home: SimulatedTablesHome;
-  life: Life | undefined;
+  readonly home: SimulatedBackendStorage;
+  life: Incarnation | undefined;
   /** Whether the member has learned, from a peer or its own log, that it was removed. */
   isRemoved = false;
   readonly #world: World;
@@ -48,7 +48,7 @@ export class Machine {
     this.#network = network;
     this.#options = options;
     this.#random = world.random.fork();
-    this.home = new SimulatedTablesHome(this.#random, 2 * syncMs);
+    this.home = new SimulatedBackendStorage(this.#random, 2 * syncMs);
     this.disk = new SimulatedDisk({
       random: this.#random,
       syncMs,
@@ -65,7 +65,7 @@ export class Machine {
   start(): void {
     if (this.life || this.isRemoved) return;
     const process = new Process(this.#world, this.#options.clock);
-    const life: Life = {
+    const life: Incarnation = {
       process,
       died: new AbortController(),
       onDeath: new Set(),
@@ -101,7 +101,7 @@ export class Machine {
     if (this.life === life) this.#end('has stopped');
   }
 
-  async #open(life: Life): Promise<void> {
+  async #open(life: Incarnation): Promise<void> {
     const { process } = life;
     const random = this.#random.fork();
     const node = await openNode(
@@ -129,7 +129,7 @@ export class Machine {
   }
 
   /** Handles a fatal error, which is expected after a disk fault and is a bug at any other time. */
-  #failed(life: Life, error: unknown): void {
+  #failed(life: Incarnation, error: unknown): void {
     if (!life.process.isAlive) return;
     const code = diskErrorOf(error);
     this.#end(`fatal error: ${asError(error).message}`);
@@ -148,7 +148,7 @@ export class Machine {
     this.#network.detach(this.id);
     this.home.crash();
     life.died.abort();
-    for (const tell of life.onDeath) tell();
+    for (const listener of life.onDeath) listener();
   }
 }
 

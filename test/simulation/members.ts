@@ -1,16 +1,16 @@
 // Builds member records and membership changes for a simulated cluster. The URLs are never dialed.
-import { encodeMember, memberRow } from '../../store/state/members.js';
+import { encodeMember, memberWrite } from '../../store/state/members.js';
 import type { MemberInfo } from '../../store/member-api.js';
 import type { ConfChange, MemberId } from '../../store/consensus/raft/message.js';
-import type { TableWrite } from '../../store/backend/backend.js';
+import type { BackendWrite } from '../../store/backend/backend.js';
 
 function infoOf(id: MemberId, isLearner: boolean): MemberInfo {
   const name = `m${String(id)}`;
   return { id, name, isLearner, peerUrls: [`http://${name}`], clientUrls: [] };
 }
 
-export function foundingRows(ids: readonly MemberId[]): readonly TableWrite[] {
-  return ids.map((id) => memberRow(infoOf(id, false)));
+export function initialMemberRows(ids: readonly MemberId[]): readonly BackendWrite[] {
+  return ids.map((id) => memberWrite(infoOf(id, false)));
 }
 
 export function changeOf(type: ConfChange['type'], member: MemberId): ConfChange {

@@ -12,29 +12,29 @@ const { values } = parseArgs({
   },
 });
 
-interface Catch {
+interface Detection {
   readonly runs: number;
   readonly by: string;
 }
 
-async function hunt(mutant: Mutant, runsMax: number): Promise<Catch | undefined> {
-  const mend = mutant.install();
+async function runUntilCaught(mutant: Mutant, maxRuns: number): Promise<Detection | undefined> {
+  const restore = mutant.install();
   try {
-    for (let seed = 1; seed <= runsMax; seed++) {
+    for (let seed = 1; seed <= maxRuns; seed++) {
       const { focus } = mutant;
       const { failure } = await runSimulation(seed, { ...shortRun, ...(focus && { focus }) });
       if (failure) return { runs: seed, by: failure.message.split('\n')[0] ?? '' };
     }
     return undefined;
   } finally {
-    mend();
+    restore();
   }
 }
 
 async function main(): Promise<void> {
   const survivors: string[] = [];
   for (const mutant of mutants.filter(({ name }) => name.includes(values.only))) {
-    const caught = await hunt(mutant, Number(values.runs));
+    const caught = await runUntilCaught(mutant, Number(values.runs));
     if (!caught) survivors.push(mutant.name);
     const outcome = caught
       ? `caught in run ${caught.runs}: ${caught.by.slice(0, 120)}`

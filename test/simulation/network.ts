@@ -26,13 +26,13 @@ interface Endpoint {
 
 export interface NetworkFaults {
   readonly lossRate: number;
-  readonly doubleRate: number;
+  readonly duplicateRate: number;
   /** The fraction of multi-entry appends that are split into two messages. */
   readonly splitRate: number;
   readonly usualMs: number;
 }
 
-const calm: NetworkFaults = { lossRate: 0, doubleRate: 0, splitRate: 0, usualMs: 1 };
+const noFaults: NetworkFaults = { lossRate: 0, duplicateRate: 0, splitRate: 0, usualMs: 1 };
 /** Bounds how long a broken connection goes unnoticed. */
 const snapshotTimeoutMs = 3_000;
 const firstDialMs = 20;
@@ -41,7 +41,7 @@ const dialEveryMs = 500;
 export class Network {
   /** Lets the checkers observe every Raft message as it is sent. */
   onSend: (message: Message) => void = () => undefined;
-  faults = calm;
+  faults = noFaults;
   readonly #world: World;
   readonly #random: Random;
   readonly #endpoints = new Map<MemberId, Endpoint>();
@@ -65,14 +65,14 @@ export class Network {
   }
 
   /** Restores cut links, leaving other faults in place. */
-  mend(): void {
+  restoreLinks(): void {
     this.#cut.clear();
   }
 
   heal(): void {
     this.#cut.clear();
     this.#slow.clear();
-    this.faults = calm;
+    this.faults = noFaults;
   }
 
   isCut(from: MemberId, to: MemberId): boolean {
@@ -105,10 +105,10 @@ export class Network {
         this.#call<ForwardOutcome>(id, leader, ({ handlers }) =>
           Promise.resolve(handlers.forwarded(Uint8Array.from(payload), term)),
         ),
-      keepsTerm: () => true,
+      supportsTermCheck: () => true,
       sendSnapshot: (message, chunks) => this.#sendSnapshot(message, chunks, process),
-      ask: (member, request, timeoutMs) => this.#ask(id, member, request, timeoutMs),
-      askUrl: () => Promise.reject(new StoreError('timeout')),
+      request: (member, request, timeoutMs) => this.#request(id, member, request, timeoutMs),
+      requestUrl: () => Promise.reject(new StoreError('timeout')),
       activeSince: (member) => this.#activeSince.get(linkName(id, member)),
       stop: () => {
         if (this.#endpoints.get(id)?.process === process) this.detach(id);
@@ -120,9 +120,9 @@ export class Network {
   #send(message: Message): void {
     const { from, to } = message;
     this.onSend(message);
-    const { lossRate, doubleRate, splitRate } = this.faults;
+    const { lossRate, duplicateRate, splitRate } = this.faults;
     const isLost = this.#random.chance(lossRate);
-    const copies = this.#random.chance(doubleRate) ? 2 : 1;
+    const copies = this.#random.chance(duplicateRate) ? 2 : 1;
     if (this.isCut(from, to) || isLost) {
       this.#lose(from, to, isLost ? 0.3 : 0.7);
       return;
@@ -180,13 +180,13 @@ export class Network {
   #dial(id: MemberId, peers: () => readonly Peer[], afterMs = dialEveryMs): void {
     const endpoint = this.#endpoints.get(id);
     endpoint?.process.later(afterMs, () => {
-      const isTold = peers().some((peer) => {
+      const isRemoved = peers().some((peer) => {
         const isOpen = !this.isCut(id, peer.id) && !this.isCut(peer.id, id);
         const other = isOpen ? this.#endpoints.get(peer.id) : undefined;
         if (other?.process.isAlive && peer.id !== id) this.#noteActive(id, peer.id);
         return other?.removed.includes(id);
       });
-      if (isTold) endpoint.handlers.removed();
+      if (isRemoved) endpoint.handlers.removed();
       else this.#dial(id, peers);
     });
   }
@@ -208,14 +208,14 @@ export class Network {
         fail(new StoreError('timeout'));
       });
       const back = (settle: () => void): void => {
-        this.#travel(to, from, () => {
+        this.#deliver(to, from, () => {
           cancel();
           settle();
         });
       };
-      this.#travel(from, to, (target) => {
-        const answered = handle(target);
-        answered.then(
+      this.#deliver(from, to, (target) => {
+        const pending = handle(target);
+        pending.then(
           (value) => {
             back(() => {
               resolve(value);
@@ -231,7 +231,7 @@ export class Network {
     });
   }
 
-  #travel(from: MemberId, to: MemberId, arrive: (target: Endpoint) => void): void {
+  #deliver(from: MemberId, to: MemberId, arrive: (target: Endpoint) => void): void {
     if (this.isCut(from, to) || this.#random.chance(this.faults.lossRate)) return;
     this.#world.schedule(this.#delayMs(from, to), () => {
       const target = this.#endpoints.get(to);
@@ -242,8 +242,14 @@ export class Network {
     });
   }
 
-  #ask(from: MemberId, to: MemberId, request: PeerRequest, timeoutMs: number): Promise<PeerReply> {
-    const handle = ({ handlers }: Endpoint): Promise<PeerReply> => handlers.ask(request, from);
+  #request(
+    from: MemberId,
+    to: MemberId,
+    request: PeerRequest,
+    timeoutMs: number,
+  ): Promise<PeerReply> {
+    const handle = ({ handlers }: Endpoint): Promise<PeerReply> =>
+      handlers.handleRequest(request, from);
     return this.#call(from, to, handle, timeoutMs);
   }
 
@@ -255,7 +261,7 @@ export class Network {
     const { from, to } = message;
     this.onSend(message);
     this.#world.trace(`stream ${messageText(message)}`);
-    const transfer = (): AsyncIterable<Uint8Array> => this.#carry(chunks, from, to, process);
+    const transfer = (): AsyncIterable<Uint8Array> => this.#streamChunks(chunks, from, to, process);
     await this.#call(
       from,
       to,
@@ -265,7 +271,7 @@ export class Network {
   }
 
   /** Streams chunks over a link, failing if the link is cut. */
-  async *#carry(
+  async *#streamChunks(
     chunks: AsyncIterable<Uint8Array>,
     from: MemberId,
     to: MemberId,

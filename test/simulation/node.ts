@@ -8,13 +8,13 @@ import { isReadOnly } from '../../store/state/mvcc/txn-validation.js';
 import type { MemberId } from '../../store/consensus/raft/message.js';
 import type {
   ReplicaOptions,
-  ReplicaParts,
+  ReplicaDeps,
   ReplicaStart,
 } from '../../store/consensus/replica-deps.js';
 import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
 import { openReplica } from '../../store/consensus/open-replica.js';
 import type { Replica } from '../../store/consensus/replica.js';
-import { LeaseKeeper } from '../../store/member/leader/lease-expiry.js';
+import { LeaseExpiry } from '../../store/member/leader/lease-expiry.js';
 
 export type ClientStore = Omit<KeyValueStore, 'status' | 'close'>;
 
@@ -37,9 +37,9 @@ const options: ReplicaOptions = {
     leaseCheckpointMs,
     // Makes every range of two or more keys yield at least once.
     sliceBudget: 1,
-    flush: { intervalMs: 40, opsMax: 30, partOpsMax: 8 },
-    recent: { revisionsMax: 15, bytesMax: 1 << 20 },
-    watchers: { maxWatchers: 100, queueBatchesMax: 4, queueBytesMax: 1 << 16 },
+    flush: { intervalMs: 40, maxOps: 30, maxChunkOps: 8 },
+    recent: { maxRevisions: 15, maxBytes: 1 << 20 },
+    watchers: { maxWatchers: 100, maxQueueBatches: 4, maxQueueBytes: 1 << 16 },
     compaction: { keysPerBatch: 2, rowsPerBatch: 4, pauseMs: 5 },
   },
   limits: {
@@ -50,18 +50,18 @@ const options: ReplicaOptions = {
   },
 };
 
-const askTimeoutMs = 2_000;
+const peerTimeoutMs = 2_000;
 
 /** Rejects if the data on disk is inconsistent. */
-export async function openNode(parts: ReplicaParts, start: ReplicaStart): Promise<SimulatedNode> {
-  const replica = await openReplica(parts, options, start);
-  const leases = new LeaseKeeper(replica, parts.clock, options.electionMs, leaseCheckpointMs);
-  await replica.start((request) => answerPeer(leases, request));
+export async function openNode(deps: ReplicaDeps, start: ReplicaStart): Promise<SimulatedNode> {
+  const replica = await openReplica(deps, options, start);
+  const leases = new LeaseExpiry(replica, deps.clock, options.electionMs, leaseCheckpointMs);
+  await replica.start((request) => handlePeerRequest(leases, request));
   leases.start();
-  return { replica, machine: replica.machine, store: storeOf(replica, leases, parts) };
+  return { replica, machine: replica.machine, store: storeOf(replica, leases, deps) };
 }
 
-function storeOf(replica: Replica, leases: LeaseKeeper, { transport }: ReplicaParts): ClientStore {
+function storeOf(replica: Replica, leases: LeaseExpiry, { transport }: ReplicaDeps): ClientStore {
   const { machine } = replica;
   return {
     async range(query) {
@@ -89,7 +89,7 @@ function storeOf(replica: Replica, leases: LeaseKeeper, { transport }: ReplicaPa
     async keepLeaseAlive(id) {
       if (replica.isLeader) return leases.renew(id);
       const request = { type: 'lease-renew', id } as const;
-      const reply = await transport.ask(replica.leader, request, askTimeoutMs);
+      const reply = await transport.request(replica.leader, request, peerTimeoutMs);
       if (reply.type !== 'lease') throw new Error(`unexpected answer ${reply.type}`);
       return reply;
     },
@@ -110,7 +110,7 @@ async function write<T extends CommandResult['type']>(
   return result as Extract<CommandResult, { readonly type: T }>;
 }
 
-async function answerPeer(leases: LeaseKeeper, request: PeerRequest): Promise<PeerReply> {
+async function handlePeerRequest(leases: LeaseExpiry, request: PeerRequest): Promise<PeerReply> {
   if (request.type !== 'lease-renew') throw new StoreError('not-capable');
   const lease = await leases.renew(request.id);
   return { type: 'lease', ...lease, keys: [] };

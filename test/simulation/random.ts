@@ -1,7 +1,7 @@
 // A seeded random source. The same seed reproduces the same run.
 import { seededRandom } from '../store/consensus/raft/simulation.js';
 
-const delayMsMax = 1_500;
+const maxDelayMs = 1_500;
 
 export class Random {
   /** Uniform in [0, 1). */
@@ -31,7 +31,7 @@ export class Random {
   /** Returns a long-tailed delay, like those of disks and networks, capped at `maxDelayMs`. */
   delayMs(usualMs: number): number {
     const delayMs = usualMs * (0.5 + this.next()) * (this.chance(0.03) ? this.between(5, 50) : 1);
-    return Math.min(delayMs, delayMsMax);
+    return Math.min(delayMs, maxDelayMs);
   }
 
   /** Returns an independent source, so that draws from one do not affect the other. */

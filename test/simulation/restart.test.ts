@@ -1,17 +1,17 @@
 // Tests the state that a member recovers when it restarts.
 import { describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../store/consensus/raft/membership.js';
-import { counterBytes } from '../../store/backend/counter.js';
+import { encodeCounter } from '../../store/backend/counter.js';
 import { indexKey, termKey } from '../../store/backend/write-buffer.js';
-import { RaftLog } from '../../store/consensus/wal/wal.js';
+import { Wal } from '../../store/consensus/wal/wal.js';
 import { Cluster } from './cluster.js';
 import { SimulatedDisk } from './disk.js';
 import { Machine } from './machine.js';
-import { changeOf, foundingRows } from './members.js';
+import { changeOf, initialMemberRows } from './members.js';
 import { Network } from './network.js';
 import { openNode } from './node.js';
 import { Process } from './process.js';
-import { SimulatedTablesHome } from './tables-home.js';
+import { SimulatedBackendStorage } from './tables-home.js';
 import { World } from './world.js';
 
 const identity = { clusterId: 1n, memberId: 1n };
@@ -20,7 +20,7 @@ const voters = [1n, 2n, 3n];
 describe('a restarted member', () => {
   it('exits with an explanation when its data directory lacks entries that it acknowledged', async () => {
     const world = new World(1);
-    const cluster = new Cluster(world, { founders: 3, driftMax: 0, syncMs: 1 });
+    const cluster = new Cluster(world, { initialMembers: 3, maxDrift: 0, syncMs: 1 });
     cluster.startAll();
     await world.run(5_000, () => cluster.leader?.isLeading === true);
     const leader = cluster.leader!;
@@ -32,14 +32,14 @@ describe('a restarted member', () => {
     await world.run(10_000, () => leader.commitIndex > 2 && isEverywhere());
     await written;
 
-    const id = cluster.founders.find((each) => each !== leader.identity.memberId)!;
+    const id = cluster.initialMembers.find((each) => each !== leader.identity.memberId)!;
     cluster.machines.get(id)!.kill();
     const identity = { clusterId: leader.identity.clusterId, memberId: id };
-    const { founders: voters } = cluster;
+    const { initialMembers: voters } = cluster;
     const emptied = new Machine(world, cluster.network, {
       id,
       clock: { rate: 1, wallOffsetMs: 0 },
-      start: { type: 'found', identity, voters, rows: foundingRows(voters) },
+      start: { type: 'found', identity, voters, rows: initialMemberRows(voters) },
       syncMs: 1,
     });
     emptied.start();
@@ -58,17 +58,17 @@ describe('a restarted member', () => {
       syncMs: 1,
       onPowerCut: () => undefined,
     });
-    const home = new SimulatedTablesHome(world.random, 1);
+    const home = new SimulatedBackendStorage(world.random, 1);
     const mark = { index: 1, term: 1, membership: { voters, learners: [] } };
-    const log = new RaftLog(disk.mount(process), { identity, start: mark });
+    const log = new Wal(disk.mount(process), { identity, start: mark });
     const data = encodeConfChange(changeOf('add-learner', 4n));
     const change = { index: 2, term: 1, type: 'conf-change', data } as const;
     const saved = log.save({ hardState: { term: 1, vote: 0n, commit: 1 }, entries: [change] });
     const tables = await home.mount(process).open();
     const committed = tables.commit([
-      ...foundingRows([...voters, 4n]),
-      { table: 'meta', key: indexKey, value: counterBytes(2) },
-      { table: 'meta', key: termKey, value: counterBytes(1) },
+      ...initialMemberRows([...voters, 4n]),
+      { table: 'meta', key: indexKey, value: encodeCounter(2) },
+      { table: 'meta', key: termKey, value: encodeCounter(1) },
     ]);
     await world.run(100);
     await Promise.all([saved, committed]);

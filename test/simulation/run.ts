@@ -27,7 +27,7 @@ export interface RunOptions {
 }
 
 export interface Focus {
-  readonly founders?: number;
+  readonly initialMembers?: number;
   readonly kinds?: readonly FaultKind[];
   readonly everyMs?: number;
   readonly network?: NetworkFaults;
@@ -52,10 +52,10 @@ export interface RunResult {
 export const shortRun: RunOptions = { chaosMs: 2_500, clients: 3, watchers: 2 };
 export const longRun: RunOptions = { chaosMs: 20_000, clients: 5, watchers: 4 };
 
-const driftMax = 0.05;
+const maxDrift = 0.05;
 /** The longer TTL exercises lease checkpoints. */
 const leaseTtlChoices = [1, 1, 4] as const;
-const foundersChoices = [1, 3, 3, 3, 3, 3, 3, 5] as const;
+const clusterSizes = [1, 3, 3, 3, 3, 3, 3, 5] as const;
 /** Time limits after healing: to serve every client, then to converge and expire all leases. */
 const recoveryMs = 15_000;
 const settleMs = 10_000;
@@ -75,7 +75,7 @@ class Simulation {
   readonly #watchers: readonly WatchClient[];
   readonly #history = new History();
   readonly #reference = new Reference();
-  readonly #leases = new LeaseSafety(1 + driftMax);
+  readonly #leases = new LeaseSafety(1 + maxDrift);
   readonly #raft: RaftSafety;
   #search = { outcome: 'not reached', looks: 0 };
 
@@ -91,12 +91,12 @@ class Simulation {
     this.#reference.onRevoked = (id) => {
       this.#leases.revoked(id, world.nowMs);
     };
-    const drawn = random.pick(foundersChoices) ?? 3;
+    const drawn = random.pick(clusterSizes) ?? 3;
     const { focus = {} } = options;
-    const founders = focus.founders ?? drawn;
+    const initialMembers = focus.initialMembers ?? drawn;
     this.#cluster = new Cluster(world, {
-      founders,
-      driftMax,
+      initialMembers,
+      maxDrift,
       syncMs: random.pick([0.5, 2, 8]) ?? 2,
     });
     this.#cluster.network.onSend = (message) => {
@@ -108,10 +108,10 @@ class Simulation {
     const drawnMs = random.pick([200, 400, 800]) ?? 400;
     const { kinds = drawnKinds, everyMs = drawnMs } = focus;
     if (focus.network) this.#cluster.network.faults = focus.network;
-    world.trace(`${founders} initial members; ${kinds.join(', ')}; each ${everyMs} ms`);
+    world.trace(`${initialMembers} initial members; ${kinds.join(', ')}; each ${everyMs} ms`);
     this.#cluster.startAll();
     this.#faults = new Faults(world, this.#cluster, { kinds, everyMs });
-    const parts = {
+    const deps = {
       world,
       access: this.#cluster,
       history: this.#history,
@@ -122,7 +122,7 @@ class Simulation {
     const clientOptions = { thinkMs: 25, timeoutMs: 800, leaseTtlSeconds };
     this.#clients = names('c', options.clients).map(
       // The first client mostly keeps a lease alive.
-      (name, i) => new Client(name, parts, { ...clientOptions, isKeeper: i === 0 }),
+      (name, i) => new Client(name, deps, { ...clientOptions, isKeeper: i === 0 }),
     );
     this.#watchers = names('w', options.watchers).map(
       (name) => new WatchClient(name, world, this.#cluster),
@@ -148,7 +148,7 @@ class Simulation {
       await this.#world.run(focus?.chaosMs ?? chaosMs);
       await this.#recover();
       await this.#settle();
-      if (!this.#world.failure) this.#checkWhole();
+      if (!this.#world.failure) this.#checkFinalState();
     } catch (error) {
       this.#world.fail(error);
     } finally {
@@ -165,7 +165,7 @@ class Simulation {
     this.#faults.heal();
     const before = this.#clients.map(({ answered }) => answered);
     const isServed = (): boolean =>
-      this.#clients.every(({ answered }, i) => answered > before[i]! + 3) && this.#isWhole();
+      this.#clients.every(({ answered }, i) => answered > before[i]! + 3) && this.#isFullyUp();
     await world.run(world.nowMs + recoveryMs, isServed);
     if (!world.failure && !isServed()) throw new Error(`liveness: ${this.#describe()}`);
   }
@@ -177,22 +177,22 @@ class Simulation {
     for (const watcher of this.#watchers) watcher.hurry();
     world.trace('the load stops');
     const isSettled = (): boolean =>
-      this.#isWhole() && this.#isAgreed() && this.#reference.state.leases.size === 0;
+      this.#isFullyUp() && this.#isConverged() && this.#reference.state.leases.size === 0;
     await world.run(world.nowMs + settleMs, isSettled);
     if (world.failure) return;
-    if (this.#isAgreed()) this.#leases.checkAllGone(this.#reference.state);
+    if (this.#isConverged()) this.#leases.checkAllGone(this.#reference.state);
     if (!isSettled()) throw new Error(`the members do not agree: ${this.#describe()}`);
     await world.run(world.nowMs + 1_000); // Let the watchers catch up.
   }
 
-  #checkWhole(): void {
+  #checkFinalState(): void {
     const { revision, state } = this.#reference;
     for (const { id, node } of this.#members()) {
       const machine = node!.machine;
       assert.equal(machine.revision, revision, `revision of ${String(id)}`);
-      const shown = machine.reader.range(allKeys).kvs.map(keyValueText).join(' ');
+      const actual = machine.reader.range(allKeys).kvs.map(keyValueText).join(' ');
       const expected = rangeOf(state, allKeys).kvs.map(keyValueText).join(' ');
-      assert.equal(shown, expected, `state of ${String(id)}`);
+      assert.equal(actual, expected, `state of ${String(id)}`);
     }
     const members = this.#members().map(({ id }) => id);
     for (const watcher of this.#watchers) watcher.check(this.#reference, revision, members);
@@ -203,7 +203,7 @@ class Simulation {
   }
 
   /** Reports whether there is a leader and every member in its membership is running. */
-  #isWhole(): boolean {
+  #isFullyUp(): boolean {
     const { membership } = this.#cluster;
     if (!membership) return false;
     const members = [...membership.voters, ...membership.learners];
@@ -219,7 +219,7 @@ class Simulation {
     });
   }
 
-  #isAgreed(): boolean {
+  #isConverged(): boolean {
     const last = this.#raft.lastCommitted;
     return this.#members().every(({ node }) => node!.replica.appliedIndex === last);
   }

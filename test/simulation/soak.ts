@@ -19,12 +19,12 @@ const reportEveryMs = 10_000;
 async function main(): Promise<void> {
   const startedMs = performance.now();
   const untilMs = values.seconds ? startedMs + Number(values.seconds) * 1000 : Infinity;
-  const runsMax = values.runs ? Number(values.runs) : values.seed ? 1 : Infinity;
+  const maxRuns = values.runs ? Number(values.runs) : values.seed ? 1 : Infinity;
   // Start from a different seed each time, so that every soak explores new runs.
   let seed = values.seed ? Number(values.seed) : Math.floor(performance.timeOrigin) % 2 ** 31;
   const total = { runs: 0, events: 0, answered: 0, virtualMs: 0, unknown: 0 };
   let reportedMs = startedMs;
-  for (; total.runs < runsMax && performance.now() < untilMs; seed++) {
+  for (; total.runs < maxRuns && performance.now() < untilMs; seed++) {
     const options = values.short ? shortRun : longRun;
     const print = values.trace ? console.log : undefined;
     const result = await runSimulation(seed, { ...options, ...(print && { print }) });

@@ -1,21 +1,26 @@
 // A simulated backend with exactly LMDB's guarantees. Commits take time and are atomic. After a
 // crash or power loss, a prefix of the in-flight commits survives.
-import { keyBytes, keyText, sortedMap, type SortedMap } from '../../store/backend/sorted-map.js';
 import {
-  viewOf,
-  type TableName,
-  type TableRow,
-  type Tables,
-  type TableWrite,
+  stringToKey,
+  keyToString,
+  sortedMap,
+  type SortedMap,
+} from '../../store/backend/sorted-map.js';
+import {
+  createMapView,
+  type BucketName,
+  type BucketEntry,
+  type Backend,
+  type BackendWrite,
 } from '../../store/backend/backend.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 
-export class SimulatedTables {
+export class SimulatedBackend {
   readonly #random: Random;
   readonly #commitMs: number;
-  readonly #maps = new Map<TableName, SortedMap<Uint8Array>>();
-  #underWay: (readonly TableWrite[])[] = [];
+  readonly #maps = new Map<BucketName, SortedMap<Uint8Array>>();
+  #inFlight: (readonly BackendWrite[])[] = [];
   #failNext = false;
   slowness = 1;
 
@@ -36,22 +41,22 @@ export class SimulatedTables {
 
   /** Simulates a crash of the process or the machine. */
   crash(): void {
-    const survivors = this.#random.integer(this.#underWay.length + 1);
-    for (const writes of this.#underWay.slice(0, survivors)) this.#write(writes);
-    this.#underWay = [];
+    const survivors = this.#random.integer(this.#inFlight.length + 1);
+    for (const writes of this.#inFlight.slice(0, survivors)) this.#write(writes);
+    this.#inFlight = [];
   }
 
-  mount(process: Process): Tables {
+  mount(process: Process): Backend {
     let last = Promise.resolve();
     return {
       volatile: false,
-      get: (table, key) => this.#map(table).get(keyText(key)),
+      get: (table, key) => this.#map(table).get(keyToString(key)),
       scan: (table, start) => this.#scan(table, start),
       commit: (writes) => {
         last = last.then(() => this.#commit(process, writes));
         return last;
       },
-      view: () => viewOf((table) => this.#map(table)),
+      view: () => createMapView((table) => this.#map(table)),
       fileBytes: () => 0,
       bytesInUse: () => 0,
       defragment: () => Promise.resolve(),
@@ -59,24 +64,24 @@ export class SimulatedTables {
     };
   }
 
-  *#scan(table: TableName, start?: Uint8Array): Iterable<TableRow> {
-    for (const [key, value] of this.#map(table).entries(start ? keyText(start) : ''))
-      yield { key: keyBytes(key), value };
+  *#scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
+    for (const [key, value] of this.#map(table).entries(start ? keyToString(start) : ''))
+      yield { key: stringToKey(key), value };
   }
 
-  #map(table: TableName): SortedMap<Uint8Array> {
+  #map(table: BucketName): SortedMap<Uint8Array> {
     let map = this.#maps.get(table);
     if (!map) this.#maps.set(table, (map = sortedMap()));
     return map;
   }
 
-  #commit(process: Process, writes: readonly TableWrite[]): Promise<void> {
+  #commit(process: Process, writes: readonly BackendWrite[]): Promise<void> {
     // A commit by a dead process never settles.
     if (!process.isAlive) return new Promise(() => undefined);
-    this.#underWay.push(writes);
+    this.#inFlight.push(writes);
     return new Promise((resolve, reject) => {
       process.later(this.#random.delayMs(this.#commitMs * this.slowness), () => {
-        this.#underWay = this.#underWay.filter((each) => each !== writes);
+        this.#inFlight = this.#inFlight.filter((each) => each !== writes);
         if (this.#failNext) {
           this.#failNext = false;
           reject(Object.assign(new Error('EIO: the commit failed'), { code: 'EIO' }));
@@ -88,10 +93,10 @@ export class SimulatedTables {
     });
   }
 
-  #write(writes: readonly TableWrite[]): void {
+  #write(writes: readonly BackendWrite[]): void {
     for (const { table, key, value } of writes) {
-      if (value === undefined) this.#map(table).delete(keyText(key));
-      else this.#map(table).set(keyText(key), Uint8Array.from(value));
+      if (value === undefined) this.#map(table).delete(keyToString(key));
+      else this.#map(table).set(keyToString(key), Uint8Array.from(value));
     }
   }
 }

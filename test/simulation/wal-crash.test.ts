@@ -1,13 +1,13 @@
 // Tests the WAL on the simulated disk, with a power loss at any of its operations.
 import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '../../store/consensus/raft/message.js';
-import { RaftLog } from '../../store/consensus/wal/wal.js';
+import { Wal } from '../../store/consensus/wal/wal.js';
 import { SimulatedDisk } from './disk.js';
 import { Process } from './process.js';
 import type { Random } from './random.js';
 import { World } from './world.js';
 
-const founded = { index: 1, term: 1, membership: { voters: [1n], learners: [] } };
+const bootstrap = { index: 1, term: 1, membership: { voters: [1n], learners: [] } };
 
 class LogMachine {
   readonly world: World;
@@ -28,14 +28,14 @@ class LogMachine {
     });
   }
 
-  open(): RaftLog {
+  open(): Wal {
     this.process = this.#newProcess();
     const identity = { clusterId: 1n, memberId: 1n };
-    return new RaftLog(this.disk.mount(this.process), { identity, start: founded });
+    return new Wal(this.disk.mount(this.process), { identity, start: bootstrap });
   }
 
   /** Returns false if power was lost before the save completed. */
-  async save(log: RaftLog, entries: readonly Entry[], term: number): Promise<boolean> {
+  async save(log: Wal, entries: readonly Entry[], term: number): Promise<boolean> {
     const outcome = { isSaved: false };
     // Like a follower that receives the commit index along with the entries.
     const commit = entries.at(-1)!.index;
@@ -59,7 +59,7 @@ describe('the WAL after a power loss', () => {
   it('recovers every saved entry, with a commit index within the log', async () => {
     for (let seed = 1; seed <= 60; seed++) {
       const machine = new LogMachine(seed);
-      let savedIndex = founded.index;
+      let savedIndex = bootstrap.index;
       for (let life = 1; life <= 4; life++) {
         const log = machine.open();
         expect({ seed, has: log.lastIndex >= savedIndex }).toEqual({ seed, has: true });

@@ -10,7 +10,7 @@ import { allKeys, keyNames } from './workload.js';
 import type { World } from './world.js';
 
 /** A watcher's view of a member. */
-export interface Watched {
+export interface WatchTarget {
   readonly revision: number;
   watch(query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchBatch>;
   /** Aborts when the process dies. */
@@ -20,7 +20,7 @@ export interface Watched {
 export interface WatchAccess {
   pick(random: Random): bigint | undefined;
   /** Runs `use` in the member's process, if it is running. */
-  enter(member: bigint, use: (member: Watched) => void): void;
+  enter(member: bigint, use: (member: WatchTarget) => void): void;
 }
 
 interface OpenRecord extends WatchRecord {
@@ -51,8 +51,8 @@ export class WatchClient {
   /** @param upTo The revision that a watch still open on one of `members` must have reached. */
   check(reference: Reference, upTo: number, members: readonly bigint[]): void {
     for (const record of this.#records) {
-      const isOwed = record === this.#current && members.includes(record.member);
-      checkWatch(record, reference, isOwed ? upTo : 0);
+      const mustBeCurrent = record === this.#current && members.includes(record.member);
+      checkWatch(record, reference, mustBeCurrent ? upTo : 0);
     }
   }
 
@@ -119,17 +119,17 @@ export class WatchClient {
     });
   }
 
-  async #consume(record: OpenRecord, watched: Watched, abort: AbortController): Promise<void> {
+  async #consume(record: OpenRecord, watched: WatchTarget, abort: AbortController): Promise<void> {
     const { query } = record;
     const isSlow = this.#random.chance(0.3);
     const end = new AbortController();
-    const goOn = (): void => {
+    const resume = (): void => {
       if (end.signal.aborted) return;
       end.abort();
       this.#resume(record);
     };
-    watched.died.addEventListener('abort', goOn, { once: true });
-    abort.signal.addEventListener('abort', goOn, { once: true });
+    watched.died.addEventListener('abort', resume, { once: true });
+    abort.signal.addEventListener('abort', resume, { once: true });
     try {
       for await (const batch of watched.watch(query, abort.signal)) {
         if (end.signal.aborted) return;

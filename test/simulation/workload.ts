@@ -2,7 +2,7 @@
 import type { Op, RangeQuery, Txn } from '../../store/kv.js';
 import type { Random } from './random.js';
 
-export type Wish =
+export type ClientAction =
   | { readonly type: 'txn'; readonly txn: Txn }
   | { readonly type: 'range'; readonly query: RangeQuery }
   | { readonly type: 'compact'; readonly revision: number }
@@ -11,7 +11,7 @@ export type Wish =
   | { readonly type: 'lease-renew'; readonly id: bigint };
 
 /** The state that a client has observed, on which its next requests are based. */
-export interface Knowledge {
+export interface ObservedState {
   revision: number;
   /** The mod revision of each key when it was last read, or 0 if it was absent. */
   readonly modRevisions: Map<string, number>;
@@ -39,12 +39,12 @@ export class Workload {
     this.#options = options;
   }
 
-  next(known: Knowledge): Wish {
-    const wish = this.#draw(known);
-    return wish.type === 'txn' ? { ...wish, txn: tagged(wish.txn, this.#tag()) } : wish;
+  next(known: ObservedState): ClientAction {
+    const action = this.#draw(known);
+    return action.type === 'txn' ? { ...action, txn: tagged(action.txn, this.#tag()) } : action;
   }
 
-  #draw(known: Knowledge): Wish {
+  #draw(known: ObservedState): ClientAction {
     if (this.#options.isKeeper && this.#random.chance(0.6)) {
       const id = known.leases.at(-1);
       if (id !== undefined) return { type: 'lease-renew', id };
@@ -66,7 +66,7 @@ export class Workload {
     return `${this.#name}-${this.#count++}`;
   }
 
-  #lease(known: Knowledge): Wish {
+  #lease(known: ObservedState): ClientAction {
     const lease = this.#random.pick(known.leases);
     if (lease === undefined || this.#random.chance(0.25)) {
       const id = BigInt(1 + this.#random.integer(2 ** 40));
@@ -80,7 +80,7 @@ export class Workload {
     return bytes(this.#random.pick(keyNames) ?? 'a');
   }
 
-  #put(known: Knowledge, key = this.#key()): Op {
+  #put(known: ObservedState, key = this.#key()): Op {
     const lease = this.#random.chance(0.25) ? this.#random.pick(known.leases) : undefined;
     const prevKv = this.#random.chance(0.2);
     return {
@@ -97,7 +97,7 @@ export class Workload {
     return { type: 'delete', ...range, prevKv: this.#random.chance(0.3) };
   }
 
-  #compareAndSwap(known: Knowledge): Txn {
+  #compareAndSwap(known: ObservedState): Txn {
     const key = this.#key();
     const number = known.modRevisions.get(Buffer.from(key).toString()) ?? 0;
     return {
@@ -107,7 +107,7 @@ export class Workload {
     };
   }
 
-  #mixed(known: Knowledge): Txn {
+  #mixed(known: ObservedState): Txn {
     const [first, second] = this.#random.chance(0.5) ? ['a', 'b'] : ['c', 'd'];
     const absent = { target: 'version', key: bytes(second), number: 0, result: 'equal' } as const;
     return {
@@ -122,11 +122,11 @@ export class Workload {
     return this.#random.chance(0.3) ? { ...allKeys, limit: 2 } : allKeys;
   }
 
-  #oldRange(known: Knowledge): RangeQuery {
+  #oldRange(known: ObservedState): RangeQuery {
     return { ...this.#range(), revision: this.#oldRevision(known), linearizable: false };
   }
 
-  #oldRevision(known: Knowledge): number {
+  #oldRevision(known: ObservedState): number {
     return Math.max(1, known.revision - this.#random.integer(8));
   }
 }

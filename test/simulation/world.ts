@@ -4,13 +4,13 @@
 import { crc32 } from 'node:zlib';
 import { Random } from './random.js';
 
-interface Due {
+interface ScheduledTask {
   readonly atMs: number;
   readonly sequence: number;
   task: (() => void) | undefined;
 }
 
-const traceLinesMax = 300;
+const maxTraceLines = 300;
 
 export class World {
   readonly random: Random;
@@ -51,12 +51,12 @@ export class World {
     this.#traceHash = crc32(line, this.#traceHash);
     this.#print?.(line);
     this.#lines.push(line);
-    if (this.#lines.length > 2 * traceLinesMax) this.#lines = this.#lines.slice(-traceLinesMax);
+    if (this.#lines.length > 2 * maxTraceLines) this.#lines = this.#lines.slice(-maxTraceLines);
   }
 
   /** Schedules `task` and returns a function that cancels it. */
   schedule(delayMs: number, task: () => void): () => void {
-    const due: Due = {
+    const due: ScheduledTask = {
       atMs: this.#nowMs + Math.max(0, delayMs),
       sequence: this.#sequence++,
       task,
@@ -90,12 +90,12 @@ export class World {
       } catch (error) {
         this.fail(error);
       }
-      await turn();
+      await nextIteration();
     }
   }
 }
 
-export function turn(): Promise<void> {
+export function nextIteration(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });
@@ -112,13 +112,13 @@ function isErrorShaped(error: unknown): error is Error {
 
 /** A min-heap ordered by due time, then by scheduling order. */
 class Heap {
-  readonly #items: Due[] = [];
+  readonly #items: ScheduledTask[] = [];
 
-  peek(): Due | undefined {
+  peek(): ScheduledTask | undefined {
     return this.#items[0];
   }
 
-  push(item: Due): void {
+  push(item: ScheduledTask): void {
     const items = this.#items;
     let at = items.push(item) - 1;
     while (at > 0) {
@@ -147,5 +147,5 @@ class Heap {
   }
 }
 
-const isBefore = (a: Due, b: Due): boolean =>
+const isBefore = (a: ScheduledTask, b: ScheduledTask): boolean =>
   a.atMs < b.atMs || (a.atMs === b.atMs && a.sequence < b.sequence);

@@ -7,18 +7,18 @@ import { join } from 'node:path';
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { lockDataFolder, makeFolder } from '../../store/data-dir.js';
-import { lockFolder } from '../../store/data-dir-lock.js';
+import { lockDataDir, ensureDirectory } from '../../store/data-dir.js';
+import { lockDirectory } from '../../store/data-dir-lock.js';
 
 const holderPath = fileURLToPath(new URL('../support/lock-holder.js', import.meta.url));
 
 describe('the data directory lock', () => {
-  let folder: string;
+  let dir: string;
   beforeEach(() => {
-    folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-lock-'));
+    dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-lock-'));
   });
   afterEach(() => {
-    fs.rmSync(folder, { recursive: true, force: true });
+    fs.rmSync(dir, { recursive: true, force: true });
   });
 
   /** Maps each lock holder to a promise for its exit. */
@@ -38,7 +38,7 @@ describe('the data directory lock', () => {
     command: string = process.execPath,
     ...before: readonly string[]
   ): Promise<{ child: ChildProcess; says: string }> => {
-    const args = [...before, holderPath, folder];
+    const args = [...before, holderPath, dir];
     const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     holders.set(child, once(child, 'close'));
     const [says] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
@@ -46,37 +46,40 @@ describe('the data directory lock', () => {
   };
 
   it('is denied to a second caller, with an error that names the holder', async () => {
-    const unlock = await lockDataFolder(folder);
-    await expect(lockDataFolder(folder)).rejects.toThrow(
+    const unlock = await lockDataDir(dir);
+    await expect(lockDataDir(dir)).rejects.toThrow(
       `in use by process ${process.pid} on ${hostname()}`,
     );
     unlock();
-    (await lockDataFolder(folder))();
-    expect(fs.readdirSync(folder)).toEqual([]);
+    (await lockDataDir(dir))();
+    expect(fs.readdirSync(dir)).toEqual([]);
   });
 
   it('is released when its holder is killed', async () => {
     const { child, says } = await hold();
     expect(says).toBe('locked');
-    await expect(lockDataFolder(folder)).rejects.toThrow(`in use by process ${child.pid ?? 0} `);
+    await expect(lockDataDir(dir)).rejects.toThrow(`in use by process ${child.pid ?? 0} `);
     await end(child);
-    (await lockDataFolder(folder))();
-    expect(fs.readdirSync(folder)).toEqual([]);
+    (await lockDataDir(dir))();
+    expect(fs.readdirSync(dir)).toEqual([]);
   });
 
-  const apart = ['unshare', '--pid', '--fork', '--kill-child', '--mount-proc'] as const;
-  const canBeApart = spawnSync(apart[0], [...apart.slice(1), 'true']).status === 0;
-  const [run, needs] = canBeApart ? [it, ''] : [it.skip, 'NOT RUN, needs permission to unshare: '];
+  const unshareCommand = ['unshare', '--pid', '--fork', '--kill-child', '--mount-proc'] as const;
+  const canUnshare =
+    spawnSync(unshareCommand[0], [...unshareCommand.slice(1), 'true']).status === 0;
+  const [run, needs] = canUnshare ? [it, ''] : [it.skip, 'NOT RUN, needs permission to unshare: '];
   run(`${needs}is exclusive across PID namespaces, as between two containers`, async () => {
-    expect(await hold(...apart, process.execPath)).toMatchObject({ says: 'locked' });
-    expect((await hold(...apart, process.execPath)).says).toMatch(/in use by process 1 on /);
-    await expect(lockDataFolder(folder)).rejects.toThrow(/in use by process 1 on /);
+    expect(await hold(...unshareCommand, process.execPath)).toMatchObject({ says: 'locked' });
+    expect((await hold(...unshareCommand, process.execPath)).says).toMatch(
+      /in use by process 1 on /,
+    );
+    await expect(lockDataDir(dir)).rejects.toThrow(/in use by process 1 on /);
   });
 
   it('is granted to exactly one of many concurrent callers, even with a stale lock present', async () => {
     for (let round = 0; round < 20; round++) {
       if (round % 10 === 0) await end((await hold()).child);
-      const tries = Array.from({ length: 25 }, () => lockDataFolder(folder));
+      const tries = Array.from({ length: 25 }, () => lockDataDir(dir));
       const results = await Promise.allSettled(tries);
       const winners = results.flatMap((result) =>
         result.status === 'fulfilled' ? [result.value] : [],
@@ -84,26 +87,26 @@ describe('the data directory lock', () => {
       expect({ round, winners: winners.length }).toEqual({ round, winners: 1 });
       winners[0]?.();
     }
-    expect(fs.readdirSync(folder)).toEqual([]);
+    expect(fs.readdirSync(dir)).toEqual([]);
   });
 
   it('is not taken from a holder that listens but drops connections', async () => {
     const full = createServer((socket) => socket.destroy());
-    await once(full.listen(join(folder, `lock-${'0'.repeat(16)}`)), 'listening');
-    await expect(lockDataFolder(folder)).rejects.toThrow('in use by another process');
+    await once(full.listen(join(dir, `lock-${'0'.repeat(16)}`)), 'listening');
+    await expect(lockDataDir(dir)).rejects.toThrow('in use by another process');
     full.close();
   });
 
   it('works in a directory whose path exceeds the Unix socket path limit', async () => {
-    const long = join(folder, 'x'.repeat(200), 'data');
-    const unlock = await lockDataFolder(long);
-    await expect(lockDataFolder(long)).rejects.toThrow('in use by');
+    const long = join(dir, 'x'.repeat(200), 'data');
+    const unlock = await lockDataDir(long);
+    await expect(lockDataDir(long)).rejects.toThrow('in use by');
     unlock();
   });
 
   it('works on a file system that does not support sockets', async () => {
-    const lock = await lockFolder('/proc/self');
-    expect(await lockFolder('/proc/self')).toMatchObject({
+    const lock = await lockDirectory('/proc/self');
+    expect(await lockDirectory('/proc/self')).toMatchObject({
       owner: expect.stringMatching(/process/),
     });
     expect(lock).toHaveProperty('release');
@@ -113,22 +116,22 @@ describe('the data directory lock', () => {
   it('respects the lock file of an earlier version unless it is stale', async () => {
     const stat = fs.readFileSync(`/proc/${process.ppid}/stat`, 'utf8');
     const started = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
-    const path = join(folder, 'lock');
+    const path = join(dir, 'lock');
     fs.writeFileSync(path, JSON.stringify({ pid: process.ppid, started }));
-    await expect(lockDataFolder(folder)).rejects.toThrow(`in use by process ${process.ppid}`);
+    await expect(lockDataDir(dir)).rejects.toThrow(`in use by process ${process.ppid}`);
     // Simulate PID reuse.
     fs.writeFileSync(path, JSON.stringify({ pid: process.ppid, started: '1' }));
-    (await lockDataFolder(folder))();
-    expect(fs.readdirSync(folder)).toEqual([]);
+    (await lockDataDir(dir))();
+    expect(fs.readdirSync(dir)).toEqual([]);
   });
 
   it('fails if the directory cannot be created', async () => {
-    const file = join(folder, 'file');
+    const file = join(dir, 'file');
     fs.writeFileSync(file, '');
-    await expect(lockDataFolder(join(file, 'data'))).rejects.toThrow(
+    await expect(lockDataDir(join(file, 'data'))).rejects.toThrow(
       /data is not writable: ENOTDIR: not a directory$/,
     );
-    await expect(lockDataFolder(file)).rejects.toThrow(
+    await expect(lockDataDir(file)).rejects.toThrow(
       /file is not writable: ENOTDIR: not a directory$/,
     );
   });
@@ -136,18 +139,18 @@ describe('the data directory lock', () => {
   it('fails on a file system that does not allow new directories', async () => {
     // Node's recursive mkdir hangs on these paths.
     for (const path of ['/proc/frontdesk', '/proc/frontdesk/data']) {
-      await expect(lockDataFolder(path)).rejects.toThrow(/is not writable: E/);
+      await expect(lockDataDir(path)).rejects.toThrow(/is not writable: E/);
     }
   });
 });
 
 describe('directory creation', () => {
   it('creates missing parents with mode 0700 and is idempotent', () => {
-    const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-folder-'));
-    const path = join(folder, 'a', 'b', 'c');
-    makeFolder(path);
-    makeFolder(path);
+    const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-folder-'));
+    const path = join(dir, 'a', 'b', 'c');
+    ensureDirectory(path);
+    ensureDirectory(path);
     expect(fs.statSync(path).mode & 0o777).toBe(0o700);
-    fs.rmSync(folder, { recursive: true });
+    fs.rmSync(dir, { recursive: true });
   });
 });

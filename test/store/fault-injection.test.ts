@@ -1,100 +1,100 @@
 import { describe, expect, it } from '@jest/globals';
-import { holdMsMax, Obstacles, type HeldWrite } from '../../store/index.js';
+import { maxHoldMs, FaultInjector, type HeldWrite } from '../../store/index.js';
 import { ManualClock } from './state/manual-clock.js';
 
-function watched(): { clock: ManualClock; obstacles: Obstacles; told: string[] } {
+function setUp(): { clock: ManualClock; faults: FaultInjector; events: string[] } {
   const clock = new ManualClock();
-  const obstacles = new Obstacles(clock);
-  const told: string[] = [];
-  const tell =
+  const faults = new FaultInjector(clock);
+  const events: string[] = [];
+  const record =
     (what: string) =>
     ({ id, gate }: HeldWrite): void => {
-      told.push(`${what} ${id} before ${gate}`);
+      events.push(`${what} ${id} before ${gate}`);
     };
-  obstacles.listen({ held: tell('held'), released: tell('released') });
-  return { clock, obstacles, told };
+  faults.listen({ held: record('held'), released: record('released') });
+  return { clock, faults, events };
 }
 const isKubectl = (agent: string): boolean => agent.startsWith('kubectl');
 
 describe('a breakpoint', () => {
   it('holds only the next write of the selected client', async () => {
-    const { obstacles, told } = watched();
-    obstacles.arm('transaction', isKubectl);
+    const { faults, events } = setUp();
+    faults.arm('transaction', isKubectl);
     for (const [id, agent] of [
       ['theirs', 'controller'],
       ['first', 'kubectl/v1'],
       ['second', 'kubectl/v1'],
     ] as const)
-      obstacles.meet(id, agent);
-    expect(obstacles.at('transaction', 'theirs')).toBeUndefined();
-    expect(obstacles.at('transaction', 'second')).toBeUndefined();
-    expect(obstacles.at('admission', 'first')).toBeUndefined();
-    const held = obstacles.at('transaction', 'first');
-    obstacles.release('first');
+      faults.track(id, agent);
+    expect(faults.at('transaction', 'theirs')).toBeUndefined();
+    expect(faults.at('transaction', 'second')).toBeUndefined();
+    expect(faults.at('admission', 'first')).toBeUndefined();
+    const held = faults.at('transaction', 'first');
+    faults.release('first');
     await held;
-    expect(told).toEqual(['held first before transaction', 'released first before transaction']);
-    expect(obstacles.armed).toEqual([]);
+    expect(events).toEqual(['held first before transaction', 'released first before transaction']);
+    expect(faults.armed).toEqual([]);
   });
 
   it('before the disk keeps the write queued until it is released', () => {
-    const { obstacles } = watched();
-    obstacles.arm('disk', isKubectl);
-    obstacles.meet('one', 'kubectl/v1');
-    expect(obstacles.staysQueued('other')).toBe(false);
-    expect(obstacles.staysQueued('one')).toBe(true);
-    expect(obstacles.staysQueued('one')).toBe(true);
-    obstacles.release('one');
-    expect(obstacles.staysQueued('one')).toBe(false);
+    const { faults } = setUp();
+    faults.arm('disk', isKubectl);
+    faults.track('one', 'kubectl/v1');
+    expect(faults.staysQueued('other')).toBe(false);
+    expect(faults.staysQueued('one')).toBe(true);
+    expect(faults.staysQueued('one')).toBe(true);
+    faults.release('one');
+    expect(faults.staysQueued('one')).toBe(false);
   });
 
   it('releases the write automatically after the maximum hold time', async () => {
-    const { clock, obstacles, told } = watched();
-    obstacles.arm('admission', isKubectl);
-    obstacles.meet('one', 'kubectl/v1');
-    const held = obstacles.at('admission', 'one');
-    clock.advance(holdMsMax);
+    const { clock, faults, events } = setUp();
+    faults.arm('admission', isKubectl);
+    faults.track('one', 'kubectl/v1');
+    const held = faults.at('admission', 'one');
+    clock.advance(maxHoldMs);
     await held;
-    expect(told).toHaveLength(2);
+    expect(events).toHaveLength(2);
   });
 
   it('rejects a held write whose client has disconnected', async () => {
-    const { obstacles } = watched();
-    obstacles.arm('admission', isKubectl);
-    obstacles.meet('one', 'kubectl/v1');
-    const held = obstacles.at('admission', 'one');
-    obstacles.forget('one');
+    const { faults } = setUp();
+    faults.arm('admission', isKubectl);
+    faults.track('one', 'kubectl/v1');
+    const held = faults.at('admission', 'one');
+    faults.forget('one');
     await expect(held).rejects.toMatchObject({ code: 'stopped' });
   });
 
   it('can be disarmed before any write arrives', () => {
-    const { obstacles } = watched();
-    obstacles.arm('admission', isKubectl);
-    obstacles.disarm('admission');
-    obstacles.meet('one', 'kubectl/v1');
-    expect(obstacles.at('admission', 'one')).toBeUndefined();
+    const { faults } = setUp();
+    faults.arm('admission', isKubectl);
+    faults.disarm('admission');
+    faults.track('one', 'kubectl/v1');
+    expect(faults.at('admission', 'one')).toBeUndefined();
   });
 });
 
 describe('request deadlines', () => {
   it('are paused while a write is held on this or another member, then resume', () => {
-    const { clock, obstacles } = watched();
-    const { patience } = obstacles;
+    const { clock, faults } = setUp();
+    const { requestClock } = faults;
     clock.advance(10);
-    obstacles.isPatient = true;
+    faults.isPatient = true;
     clock.advance(60_000);
-    obstacles.parksReplies = true;
-    obstacles.isPatient = false;
+    faults.parksReplies = true;
+    faults.isPatient = false;
     clock.advance(60_000);
-    expect(patience.monotonic()).toBe(10);
-    obstacles.parksReplies = false;
+    expect(requestClock.monotonic()).toBe(10);
+    faults.parksReplies = false;
     clock.advance(5);
-    expect(patience.monotonic()).toBe(15);
+    expect(requestClock.monotonic()).toBe(15);
   });
 
   it('resume after the maximum hold time if a remote hold is never released', () => {
-    const { clock, obstacles } = watched();
-    obstacles.isPatient = true;
-    clock.advance(holdMsMax + 5);
-    expect(obstacles.patience.monotonic()).toBe(5);
+    const { clock, faults } = setUp();
+    faults.isPatient = true;
+    clock.advance(maxHoldMs + 5);
+    expect(faults.requestClock.monotonic()).toBe(5);
   });
 });

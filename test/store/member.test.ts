@@ -124,10 +124,10 @@ describe('a durable member', () => {
     const stillFull = await start({ quotaBytes: 20_000 });
     await expect(put(stillFull, 'a')).rejects.toMatchObject({ code: 'no-space' });
     await stillFull.close();
-    const roomy = await start({ quotaBytes: 200_000 });
-    expect((await roomy.store.status()).alarms).toEqual(['nospace']);
-    await put(roomy, 'a');
-    expect((await roomy.store.status()).alarms).toEqual([]);
+    const enlarged = await start({ quotaBytes: 200_000 });
+    expect((await enlarged.store.status()).alarms).toEqual(['nospace']);
+    await put(enlarged, 'a');
+    expect((await enlarged.store.status()).alarms).toEqual([]);
   });
 
   it('compacts automatically according to the policy', async () => {

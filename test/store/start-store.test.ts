@@ -14,7 +14,7 @@ it('a stopped store rejects every request with "stopped"', async () => {
   const store = await startStore({ listenClientUrls: [] });
   const { id } = await store.kv.grantLease(60);
   await store.stop();
-  for (const question of [
+  for (const request of [
     () => store.kv.range(range('a')),
     () => store.kv.range({ ...range('a'), linearizable: false }),
     () => store.kv.txn(txnOf([rangeOp('a')])),
@@ -22,7 +22,7 @@ it('a stopped store rejects every request with "stopped"', async () => {
     () => store.kv.keepLeaseAlive(id),
     () => store.reset(),
   ])
-    await expect(question()).rejects.toMatchObject({ code: 'stopped' });
+    await expect(request()).rejects.toMatchObject({ code: 'stopped' });
   expect(store.kv.currentRevision).toBeUndefined();
 });
 

@@ -1,5 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { doneFor, journeyOf, Trace, type Marked, type Member } from '../../store/index.js';
+import {
+  requestIdKey,
+  selectRequestMarks,
+  Trace,
+  type TraceMark,
+  type Member,
+} from '../../store/index.js';
 import { fastClock, TestNodes } from './member/test-nodes.js';
 
 const nodes = new TestNodes();
@@ -8,10 +14,10 @@ afterAll(() => nodes.close());
 it('Trace records nothing while it has no listener', () => {
   const trace = new Trace(fastClock);
   expect(trace.mark).toBeUndefined();
-  const heard: Marked[] = [];
-  const stop = trace.listen((marked) => heard.push(marked));
+  const received: TraceMark[] = [];
+  const stop = trace.listen((marked) => received.push(marked));
   trace.mark?.('committed', { index: 7 });
-  expect(heard).toMatchObject([{ mark: 'committed', index: 7 }]);
+  expect(received).toMatchObject([{ mark: 'committed', index: 7 }]);
   stop();
   expect(trace.mark).toBeUndefined();
 });
@@ -22,7 +28,7 @@ describe('tracing in a three-member cluster', () => {
   let members: readonly Member[] = [];
 
   beforeAll(async () => {
-    await nodes.place(...names);
+    await nodes.allocateUrls(...names);
     const initialCluster = nodes.cluster(...names);
     members = await Promise.all(
       names.map((name) => nodes.start(name, { initialCluster, trace: traces.get(name)! })),
@@ -30,22 +36,26 @@ describe('tracing in a three-member cluster', () => {
   });
 
   /** Traces a write through `member` until `disks` members have persisted its entry. */
-  async function follow(member: Member, id: string, disks: number): Promise<readonly Marked[]> {
+  async function traceWrite(
+    member: Member,
+    id: string,
+    disks: number,
+  ): Promise<readonly TraceMark[]> {
     const trace = traces.get(member.name)!;
-    const marks: Marked[] = [];
+    const marks: TraceMark[] = [];
     const saved = new Promise<void>((resolve) => {
       trace.listen((marked) => {
         marks.push(marked);
-        if (saversOf(journeyOf(id, marks)).size === disks) resolve();
+        if (saversOf(selectRequestMarks(id, marks)).size === disks) resolve();
       });
     });
     await Promise.all([put(member, id), put(member, 'another')]);
     await saved;
-    return journeyOf(id, marks);
+    return selectRequestMarks(id, marks);
   }
 
   it('the leader traces a write until every member has persisted it', async () => {
-    const journey = await follow(
+    const journey = await traceWrite(
       members.find(({ isLeader }) => isLeader)!,
       'apply-1',
       3,
@@ -60,7 +70,7 @@ describe('tracing in a three-member cluster', () => {
   });
 
   it('a follower traces the same stages and its own save', async () => {
-    const journey = await follow(
+    const journey = await traceWrite(
       members.find(({ isLeader }) => !isLeader)!,
       'apply-2',
       1,
@@ -75,10 +85,10 @@ describe('tracing in a three-member cluster', () => {
   });
 });
 
-const saversOf = (journey: readonly Marked[]): ReadonlySet<bigint> =>
+const saversOf = (journey: readonly TraceMark[]): ReadonlySet<bigint> =>
   new Set(journey.flatMap((each) => (each.mark === 'saved' ? [each.member] : [])));
 
-const withoutDisks = (journey: readonly Marked[]): readonly string[] =>
+const withoutDisks = (journey: readonly TraceMark[]): readonly string[] =>
   journey.map(({ mark }) => mark).filter((mark) => mark !== 'saved');
 
 const put = (member: Member, key: string): Promise<unknown> =>
@@ -86,5 +96,5 @@ const put = (member: Member, key: string): Promise<unknown> =>
     compare: [],
     success: [{ type: 'put', key: Buffer.from(key), value: Buffer.from('x') }],
     failure: [],
-    [doneFor]: key,
+    [requestIdKey]: key,
   });

@@ -3,18 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { describeFailure } from '../../cli/output/error-message.js';
-import { lmdbTablesHome } from '../../store/consensus/lmdb-backend-storage.js';
+import { lmdbBackendStorage } from '../../store/consensus/lmdb-backend-storage.js';
 import { openMember, restoreBackup, saveSnapshot } from '../../store/index.js';
 import { nodeFileSteps } from '../../store/backend/database-files.js';
-import { openLmdbTables } from '../../store/backend/lmdb-backend.js';
-import type { Tables } from '../../store/backend/backend.js';
+import { openLmdbBackend } from '../../store/backend/lmdb-backend.js';
+import type { Backend } from '../../store/backend/backend.js';
 import { syncPath } from '../../runtime/sync-path.js';
 import { all, bytes, put, text } from '../contracts/operations.js';
 import { imitateWindows } from '../support/imitate-windows.js';
 
-const write = (tables: Tables, key: string) =>
+const write = (tables: Backend, key: string) =>
   tables.commit([{ table: 'key', key: bytes(key), value: bytes(key) }]);
-const keysOf = (tables: Pick<Tables, 'scan'>) =>
+const keysOf = (tables: Pick<Backend, 'scan'>) =>
   Array.from(tables.scan('key'), ({ key }) => text(key));
 const onFatal = (error: unknown) => {
   throw error;
@@ -58,7 +58,7 @@ const onFatal = (error: unknown) => {
   });
 
   it('defragmentation keeps open views and deletes each old file once it is closed', async () => {
-    const tables = await openLmdbTables(dir);
+    const tables = await openLmdbBackend(dir);
     await write(tables, 'a');
     const view = tables.view();
     for (const key of ['b', 'c']) {
@@ -69,26 +69,26 @@ const onFatal = (error: unknown) => {
     view.close();
     await tables.close();
     expect(fs.readdirSync(dir).sort()).toEqual(['db.generation-2', 'db.generation-2-lock']);
-    const reopened = await openLmdbTables(dir);
+    const reopened = await openLmdbBackend(dir);
     expect(keysOf(reopened)).toEqual(['a', 'b', 'c']);
     expect(fs.readdirSync(dir).sort()).toEqual(['db', 'db-lock']);
     await reopened.close();
   });
 
   it("a leader's snapshot replaces a backend that is still open", async () => {
-    const home = lmdbTablesHome(dir);
-    let current = await home.open();
+    const storage = lmdbBackendStorage(dir);
+    let current = await storage.open();
     for (const [index, key] of ['a', 'b', 'c'].entries()) {
-      await write(await home.stage(), key);
-      await home.seal(index + 1);
+      await write(await storage.stage(), key);
+      await storage.seal(index + 1);
       const old = current;
-      current = await home.adopt();
+      current = await storage.adopt();
       await write(current, 'later');
       await old.close();
       expect(keysOf(current)).toEqual([key, 'later']);
     }
     await current.close();
-    const reopened = await openLmdbTables(dir);
+    const reopened = await openLmdbBackend(dir);
     expect(keysOf(reopened)).toEqual(['c', 'later']);
     await reopened.close();
   });
@@ -106,7 +106,7 @@ const onFatal = (error: unknown) => {
         nodeFileSteps[step](from, to);
       };
     }
-    const tables = await openLmdbTables(live, { files });
+    const tables = await openLmdbBackend(live, { files });
     const view = tables.view();
     for (const key of ['a', 'b']) {
       await tables.defragment();
@@ -115,10 +115,10 @@ const onFatal = (error: unknown) => {
     }
     view.close();
     await tables.close();
-    await (await openLmdbTables(live, { files })).close();
+    await (await openLmdbBackend(live, { files })).close();
     expect(crashes.length).toBeGreaterThan(15);
     for (const { path, keys } of crashes) {
-      const recovered = await openLmdbTables(path);
+      const recovered = await openLmdbBackend(path);
       expect(keysOf(recovered)).toEqual(keys);
       await recovered.close();
     }

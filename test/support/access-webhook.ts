@@ -4,34 +4,34 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startWebhook } from './webhook-server.js';
 
-export interface AskedSpec {
+export interface AccessReviewSpec {
   readonly user?: string;
   readonly [field: string]: unknown;
 }
 
 /** Returns the status of the SubjectAccessReview, or undefined to never respond. */
-export type AccessAnswer = (spec: AskedSpec) => object | undefined;
+export type AccessReviewHandler = (spec: AccessReviewSpec) => object | undefined;
 
 export interface AccessWebhook {
   /** The path of a kubeconfig for this webhook. */
   readonly kubeconfig: string;
-  readonly specs: readonly AskedSpec[];
-  answer: AccessAnswer;
+  readonly specs: readonly AccessReviewSpec[];
+  respond: AccessReviewHandler;
   /** Whether responses include apiVersion and kind. */
-  namesKind: boolean;
+  includesKind: boolean;
   close(): Promise<void>;
 }
 
-export async function startAccessWebhook(folder: string): Promise<AccessWebhook> {
-  const specs: AskedSpec[] = [];
+export async function startAccessWebhook(dir: string): Promise<AccessWebhook> {
+  const specs: AccessReviewSpec[] = [];
   const server = await startWebhook((sent) => {
     // Safe because this webhook receives only SubjectAccessReviews.
-    const review = sent as unknown as { spec: AskedSpec };
+    const review = sent as unknown as { spec: AccessReviewSpec };
     specs.push(review.spec);
-    const status = made.answer(review.spec);
-    return status && JSON.stringify(made.namesKind ? { ...review, status } : { status });
+    const status = webhook.respond(review.spec);
+    return status && JSON.stringify(webhook.includesKind ? { ...review, status } : { status });
   });
-  const kubeconfig = join(folder, 'webhook.yaml');
+  const kubeconfig = join(dir, 'webhook.yaml');
   const cluster = { server: server.url, 'certificate-authority-data': server.caBundle };
   const config = {
     'current-context': 'webhook',
@@ -40,11 +40,11 @@ export async function startAccessWebhook(folder: string): Promise<AccessWebhook>
     users: [{ name: 'server', user: { token: 'secret' } }],
   };
   writeFileSync(kubeconfig, JSON.stringify(config));
-  const made: AccessWebhook = {
+  const webhook: AccessWebhook = {
     ...{ kubeconfig, specs },
-    answer: () => undefined,
-    namesKind: true,
+    respond: () => undefined,
+    includesKind: true,
     close: () => server.close(),
   };
-  return made;
+  return webhook;
 }

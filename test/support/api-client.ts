@@ -8,7 +8,7 @@ import { WatchStream } from './watch-stream.js';
 
 export type Json = Record<string, any>; // eslint-disable-line @typescript-eslint/no-explicit-any -- tests reach into bodies and let expect() complain
 
-export interface Answer {
+export interface ApiResponse {
   readonly code: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
@@ -16,7 +16,7 @@ export interface Answer {
   readonly json: Json;
 }
 
-export interface Asked {
+export interface ApiRequestOptions {
   readonly headers?: Record<string, string>;
   readonly signal?: AbortSignal;
   /** Whether to present the admin certificate. Default: true. */
@@ -27,12 +27,15 @@ export class ApiClient {
   readonly url: URL;
   private readonly kubeconfig: string;
   private readonly admin: Agent;
-  private readonly nobody: Agent;
+  private readonly anonymous: Agent;
 
   private constructor(url: string, kubeconfig: string) {
     this.url = new URL(url);
     this.kubeconfig = kubeconfig;
-    this.nobody = new Agent({ keepAlive: true, ca: this.part('certificate-authority-data') });
+    this.anonymous = new Agent({
+      keepAlive: true,
+      ca: this.kubeconfigField('certificate-authority-data'),
+    });
     this.admin = new Agent({ keepAlive: true, ...this.credentials() });
   }
 
@@ -40,33 +43,38 @@ export class ApiClient {
     return new ApiClient(url, await readFile(path, 'utf8'));
   }
 
-  get(path: string, asked: Asked = {}): Promise<Answer> {
-    return this.send('GET', path, undefined, asked);
+  get(path: string, requestOptions: ApiRequestOptions = {}): Promise<ApiResponse> {
+    return this.send('GET', path, undefined, requestOptions);
   }
 
-  delete(path: string, body?: unknown): Promise<Answer> {
+  delete(path: string, body?: unknown): Promise<ApiResponse> {
     return this.send('DELETE', path, body);
   }
 
-  post(path: string, body: unknown, asked: Asked = {}): Promise<Answer> {
-    return this.send('POST', path, body, asked);
+  post(path: string, body: unknown, requestOptions: ApiRequestOptions = {}): Promise<ApiResponse> {
+    return this.send('POST', path, body, requestOptions);
   }
 
-  put(path: string, body: unknown, asked: Asked = {}): Promise<Answer> {
-    return this.send('PUT', path, body, asked);
+  put(path: string, body: unknown, requestOptions: ApiRequestOptions = {}): Promise<ApiResponse> {
+    return this.send('PUT', path, body, requestOptions);
   }
 
   patch(
     path: string,
     type: 'json' | 'merge' | 'strategic' | 'apply',
     body: unknown,
-  ): Promise<Answer> {
+  ): Promise<ApiResponse> {
     return this.send('PATCH', path, body, { headers: { 'Content-Type': patchTypes[type] } });
   }
 
   /** Sends a string or byte array unchanged, and any other body as JSON. */
-  async send(method: string, path: string, body?: unknown, asked: Asked = {}): Promise<Answer> {
-    const response = await this.open(method, path, body, asked);
+  async send(
+    method: string,
+    path: string,
+    body?: unknown,
+    requestOptions: ApiRequestOptions = {},
+  ): Promise<ApiResponse> {
+    const response = await this.open(method, path, body, requestOptions);
     const chunks: Buffer[] = [];
     // Safe because no encoding is set on the stream.
     for await (const chunk of response) chunks.push(chunk as Buffer);
@@ -92,21 +100,26 @@ export class ApiClient {
   }
 
   /** Resolves when the response headers arrive. The caller reads the body. */
-  open(method: string, path: string, body?: unknown, asked: Asked = {}): Promise<IncomingMessage> {
+  open(
+    method: string,
+    path: string,
+    body?: unknown,
+    requestOptions: ApiRequestOptions = {},
+  ): Promise<IncomingMessage> {
     const isRaw = typeof body === 'string' || body instanceof Uint8Array;
     const bytes = body === undefined || isRaw ? body : JSON.stringify(body);
     const type: Record<string, string> = isRaw || body === undefined ? {} : jsonType;
     return new Promise((resolve, reject) => {
       const { hostname: host, port } = this.url;
-      const agent = asked.isAdmin === false ? this.nobody : this.admin;
+      const agent = requestOptions.isAdmin === false ? this.anonymous : this.admin;
       // Node.js frames the body of a DELETE only if Content-Length is set.
-      const isChunked = asked.headers?.['Transfer-Encoding'] !== undefined;
+      const isChunked = requestOptions.headers?.['Transfer-Encoding'] !== undefined;
       const length =
         bytes === undefined || isChunked
           ? {}
           : { 'Content-Length': String(Buffer.byteLength(bytes)) };
-      const headers = { ...type, ...length, ...asked.headers };
-      const { signal } = asked;
+      const headers = { ...type, ...length, ...requestOptions.headers };
+      const { signal } = requestOptions;
       const options = { agent, host, port, path, method, headers, ...(signal && { signal }) };
       const sent = request(options, resolve);
       sent.once('error', reject);
@@ -128,18 +141,18 @@ export class ApiClient {
 
   close(): void {
     this.admin.destroy();
-    this.nobody.destroy();
+    this.anonymous.destroy();
   }
 
   private credentials(): { ca: Buffer; cert: Buffer; key: Buffer } {
     return {
-      ca: this.part('certificate-authority-data'),
-      cert: this.part('client-certificate-data'),
-      key: this.part('client-key-data'),
+      ca: this.kubeconfigField('certificate-authority-data'),
+      cert: this.kubeconfigField('client-certificate-data'),
+      key: this.kubeconfigField('client-key-data'),
     };
   }
 
-  private part(name: string): Buffer {
+  private kubeconfigField(name: string): Buffer {
     const text = new RegExp(`${name}: (\\S+)`).exec(this.kubeconfig)?.[1];
     if (text === undefined) throw new Error(`the kubeconfig has no ${name}`);
     return Buffer.from(text, 'base64');

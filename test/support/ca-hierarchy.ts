@@ -1,6 +1,6 @@
 // A root CA with two intermediate CAs, for tests of which certificates a CA bundle trusts.
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../apiserver/pki/certificates.js';
@@ -8,7 +8,7 @@ import { createIntermediate } from './intermediate-authority.js';
 
 export const validity = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 
-export const root = { ...createAuthority('root', validity), commonName: 'root' };
+export const root = { ...createCa('root', validity), commonName: 'root' };
 export const team = { ...createIntermediate('team', root, validity), commonName: 'team' };
 export const sibling = { ...createIntermediate('sibling', root, validity), commonName: 'sibling' };
 

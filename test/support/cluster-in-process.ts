@@ -22,13 +22,13 @@ export const version = (name: string) => ({
     openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
   },
 });
-export const definition = (plural: string, kind: string) => ({
+export const testCrd = (plural: string, kind: string) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: `${plural}.${group}` },
   spec: { group, scope: 'Namespaced', names: { plural, kind }, versions: [version('v1')] },
 });
-export const widgets = definition('widgets', 'Widget');
+export const widgets = testCrd('widgets', 'Widget');
 export const objects = `
 apiVersion: example.com/v1
 kind: Widget

@@ -29,7 +29,7 @@ export function converted(review: {
   return JSON.stringify({ apiVersion: review.apiVersion, kind: 'ConversionReview', response });
 }
 
-const texts = (...names: readonly string[]) => ({
+const stringFields = (...names: readonly string[]) => ({
   type: 'object',
   properties: Object.fromEntries(names.map((name) => [name, { type: 'string' }])),
 });
@@ -39,18 +39,20 @@ const version = (name: string, spec: object, storage: boolean, fields: readonly 
   storage,
   subresources: { status: {} },
   selectableFields: fields.map((field) => ({ jsonPath: `.spec.${field}` })),
-  schema: { openAPIV3Schema: { type: 'object', properties: { spec, status: texts('phase') } } },
+  schema: {
+    openAPIV3Schema: { type: 'object', properties: { spec, status: stringFields('phase') } },
+  },
 });
 
 export const startConverter = (): Promise<WebhookServer> =>
   startWebhook((review) => converted(review));
 
 export const hostVersions = (storage: 'v1' | 'v2') => [
-  version('v1', texts('host', 'port'), storage === 'v1', ['port']),
-  version('v2', texts('address'), storage === 'v2', ['address']),
+  version('v1', stringFields('host', 'port'), storage === 'v1', ['port']),
+  version('v2', stringFields('address'), storage === 'v2', ['address']),
 ];
 
-export const hostDefinition = ({ url, caBundle }: WebhookServer) => ({
+export const hostCrd = ({ url, caBundle }: WebhookServer) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: 'hosts.example.com' },

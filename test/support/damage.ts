@@ -2,7 +2,7 @@
 // missing and unknown fields) or the JSON text (truncated, replaced and inserted bytes).
 import type { Json } from './api-client.js';
 
-export class Damage {
+export class ManifestFuzzer {
   private state: number;
 
   constructor(seed: number) {
@@ -38,19 +38,19 @@ export class Damage {
 
   /** Returns a random JSON Patch operation on paths of the object. */
   operation(whole: Json): object {
-    const path = `/${this.place(whole).path.join('/')}`;
+    const path = `/${this.pickField(whole).path.join('/')}`;
     const op = this.pick(['add', 'remove', 'replace', 'move', 'copy', 'test']);
     return {
       op,
       path,
-      from: `/${this.place(whole).path.join('/')}`,
+      from: `/${this.pickField(whole).path.join('/')}`,
       value: this.value(),
     };
   }
 
   private change(object: Json): void {
-    const { holder, key } = this.place(object);
-    const member = Array.isArray(holder) ? Number(key) : key;
+    const { holder, key } = this.pickField(object);
+    const property = Array.isArray(holder) ? Number(key) : key;
     switch (this.below(6)) {
       case 0:
         if (Array.isArray(holder)) holder.splice(Number(key), 1);
@@ -61,17 +61,17 @@ export class Damage {
         else define(holder, this.pick(oddKeys), this.value());
         return;
       case 2: {
-        const other = this.place(object);
-        define(holder, member, structuredClone((other.holder as Json)[other.key]));
+        const other = this.pickField(object);
+        define(holder, property, structuredClone((other.holder as Json)[other.key]));
         return;
       }
       default:
-        define(holder, member, this.value());
+        define(holder, property, this.value());
     }
   }
 
   /** Picks a random field at any depth by walking down from the root. */
-  private place(root: Json): {
+  private pickField(root: Json): {
     holder: Json | unknown[];
     key: string;
     path: string[];

@@ -8,7 +8,7 @@ interface Task {
   readonly run: () => void;
 }
 
-export class PatientClock implements Clock {
+export class DeferredTimerClock implements Clock {
   private readonly held = new Set<Task>();
   private readonly heldFromMs: number;
 

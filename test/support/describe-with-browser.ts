@@ -8,9 +8,9 @@ const names = ['chromium', 'chromium-browser', 'google-chrome'];
 
 /** Returns the path of a browser in the PATH, or undefined if there is none. */
 export function findBrowser(): string | undefined {
-  const folders = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
-  return folders
-    .flatMap((folder) => names.map((name) => join(folder, name)))
+  const dirs = (process.env['PATH'] ?? '').split(delimiter).filter((dir) => dir !== '');
+  return dirs
+    .flatMap((dir) => names.map((name) => join(dir, name)))
     .find((path) => {
       try {
         accessSync(path, constants.X_OK);

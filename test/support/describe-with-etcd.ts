@@ -6,10 +6,8 @@ import { delimiter, join } from 'node:path';
 
 /** Returns which of `etcd` and `etcdctl` are missing from the PATH. */
 export function missingEtcdPrograms(): readonly string[] {
-  const folders = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
-  return ['etcd', 'etcdctl'].filter(
-    (name) => !folders.some((folder) => isExecutable(folder, name)),
-  );
+  const dirs = (process.env['PATH'] ?? '').split(delimiter).filter((dir) => dir !== '');
+  return ['etcd', 'etcdctl'].filter((name) => !dirs.some((dir) => isExecutable(dir, name)));
 }
 
 /** `describe` for tests that need a real etcd. */
@@ -28,9 +26,9 @@ export function describeWithEtcd(name: string, register: () => void): void {
   }
 }
 
-function isExecutable(folder: string, name: string): boolean {
+function isExecutable(dir: string, name: string): boolean {
   try {
-    accessSync(join(folder, name), constants.X_OK);
+    accessSync(join(dir, name), constants.X_OK);
     return true;
   } catch {
     return false;

@@ -2,20 +2,20 @@
 // iterations. Data that was read earlier can change meanwhile, as with disk or network latency.
 import type { KeyValueStore } from '../../store/index.js';
 
-const turnsMax = 40;
+const maxIterations = 40;
 
-export function distant(store: KeyValueStore): KeyValueStore {
+export function withStoreLatency(store: KeyValueStore): KeyValueStore {
   let state = 1;
-  const travel = async (): Promise<void> => {
+  const delay = async (): Promise<void> => {
     state = (state * 48271) % 2147483647;
-    for (let turns = state % turnsMax; turns >= 0; turns--) {
+    for (let iterations = state % maxIterations; iterations >= 0; iterations--) {
       await new Promise((resolve) => setImmediate(resolve));
     }
   };
   return {
     range: (query) => store.range(query),
     txn: async (txn) => {
-      await travel();
+      await delay();
       return store.txn(txn);
     },
     watch: (query, signal) => store.watch(query, signal),

@@ -3,19 +3,19 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
   type KeyPair,
 } from '../../apiserver/pki/certificates.js';
-import { kubeconfigText } from '../../apiserver/pki/kubeconfig.js';
+import { formatKubeconfig } from '../../apiserver/pki/kubeconfig.js';
 import { validity } from '../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../store/index.js';
 
 export class EnvtestCertificates {
   readonly #valid = validity(systemTimeMs(), 7);
-  readonly #clients = createAuthority('client-ca', this.#valid);
-  readonly #servers = createAuthority('server-ca', this.#valid);
+  readonly #clients = createCa('client-ca', this.#valid);
+  readonly #servers = createCa('server-ca', this.#valid);
 
   readonly directory: string;
 
@@ -35,7 +35,7 @@ export class EnvtestCertificates {
         hosts,
         this.#valid,
       ),
-      'sa-signer': createAuthority('sa-signer', this.#valid),
+      'sa-signer': createCa('sa-signer', this.#valid),
     };
     for (const [name, { certificate, key }] of Object.entries(pairs)) {
       await writeFile(join(this.directory, `${name}.crt`), certificate);
@@ -49,7 +49,7 @@ export class EnvtestCertificates {
     const client = createClientCertificate(this.#clients, 'client-ca', subject, this.#valid);
     const path = join(this.directory, `${commonName}.kubeconfig`);
     const authority = this.#servers.certificate;
-    await writeFile(path, kubeconfigText({ url, authority, user: commonName, client }));
+    await writeFile(path, formatKubeconfig({ url, authority, user: commonName, client }));
     return path;
   }
 }

@@ -40,27 +40,27 @@ export interface EtcdOptions {
  */
 const quickFlags = ['--heartbeat-interval=20', '--election-timeout=200', '--unsafe-no-fsync'];
 const clusterFlags = ['--heartbeat-interval=100', '--election-timeout=1000', '--unsafe-no-fsync'];
-const startMaxMs = 20_000;
+const startTimeoutMs = 20_000;
 
 /** The command that runs `frontdesk etcd` instead of etcd. */
 export const frontdeskEtcd: readonly string[] = [process.execPath, program, 'etcd'];
 
-interface Place {
+interface MemberConfig {
   readonly program: readonly string[];
   readonly name: string;
   readonly dataDir: string;
-  readonly ownsFolder: boolean;
+  readonly ownsDataDir: boolean;
   readonly endpoint: string;
   readonly flags: readonly string[];
   readonly tls: EtcdTls | undefined;
 }
 
 export class EtcdProcess {
-  readonly #place: Place;
+  readonly #config: MemberConfig;
   #running: Running;
 
-  private constructor(place: Place, running: Running) {
-    this.#place = place;
+  private constructor(config: MemberConfig, running: Running) {
+    this.#config = config;
     this.#running = running;
   }
 
@@ -72,21 +72,21 @@ export class EtcdProcess {
   }
 
   /** Starts one member. Only startMembers calls this. */
-  static async launch(place: Place): Promise<EtcdProcess> {
-    return new EtcdProcess(place, await launch(place));
+  static async launch(config: MemberConfig): Promise<EtcdProcess> {
+    return new EtcdProcess(config, await launch(config));
   }
 
   /** The client URL, http(s)://127.0.0.1:PORT. It does not change on restart. */
   get endpoint(): string {
-    return this.#place.endpoint;
+    return this.#config.endpoint;
   }
 
   get dataDir(): string {
-    return this.#place.dataDir;
+    return this.#config.dataDir;
   }
 
   get name(): string {
-    return this.#place.name;
+    return this.#config.name;
   }
 
   get child(): ChildProcess {
@@ -122,7 +122,7 @@ export class EtcdProcess {
   /** Kills the process if it is running, and starts it with the same data directory and ports. */
   async restart(): Promise<void> {
     await this.kill();
-    this.#running = await launch(this.#place);
+    this.#running = await launch(this.#config);
   }
 
   /**
@@ -131,7 +131,7 @@ export class EtcdProcess {
    */
   async stop(): Promise<void> {
     await this.kill();
-    if (this.#place.ownsFolder) await rm(this.dataDir, { recursive: true, force: true });
+    if (this.#config.ownsDataDir) await rm(this.dataDir, { recursive: true, force: true });
   }
 }
 
@@ -175,19 +175,22 @@ interface Running {
 async function startMembers(size: number, options: EtcdOptions): Promise<readonly EtcdProcess[]> {
   // Another process can take a free port before etcd binds it, so retry with new ports.
   for (let attempt = 1; ; attempt++) {
-    const places = await makePlaces(size, options);
-    const results = await Promise.allSettled(places.map((place) => EtcdProcess.launch(place)));
+    const configs = await createMemberConfigs(size, options);
+    const results = await Promise.allSettled(configs.map((config) => EtcdProcess.launch(config)));
     const members = results.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
     if (members.length === size) return members;
     await Promise.all(members.map((member) => member.kill()));
-    await Promise.all(places.map(removeIfOwned));
+    await Promise.all(configs.map(removeIfOwned));
     const failure = results.find((one) => one.status === 'rejected');
     const why: unknown = failure?.reason;
     if (attempt >= 5 || !String(why).includes('address already in use')) throw why;
   }
 }
 
-async function makePlaces(size: number, options: EtcdOptions): Promise<readonly Place[]> {
+async function createMemberConfigs(
+  size: number,
+  options: EtcdOptions,
+): Promise<readonly MemberConfig[]> {
   const ports = await freePorts(2 * size);
   const scheme = options.tls ? 'https' : 'http';
   const members = Array.from({ length: size }, (_, i) => ({
@@ -203,7 +206,7 @@ async function makePlaces(size: number, options: EtcdOptions): Promise<readonly 
       name,
       endpoint,
       dataDir: options.dataDir ?? (await mkdtemp(join(tmpdir(), 'frontdesk-etcd-'))),
-      ownsFolder: options.dataDir === undefined,
+      ownsDataDir: options.dataDir === undefined,
       tls: options.tls,
       flags: [
         `--listen-peer-urls=${peerUrl}`,
@@ -216,9 +219,9 @@ async function makePlaces(size: number, options: EtcdOptions): Promise<readonly 
   );
 }
 
-async function launch(place: Place): Promise<Running> {
-  const { program, name, dataDir, endpoint, flags, tls } = place;
-  const [command = 'etcd', ...words] = program;
+async function launch(config: MemberConfig): Promise<Running> {
+  const { program, name, dataDir, endpoint, flags, tls } = config;
+  const [command = 'etcd', ...commandArgs] = program;
   const secure = tls
     ? [
         `--cert-file=${tls.cert}`,
@@ -231,7 +234,7 @@ async function launch(place: Place): Promise<Running> {
   const child = spawn(
     command,
     [
-      ...words,
+      ...commandArgs,
       ...args,
       `--listen-client-urls=${endpoint}`,
       `--advertise-client-urls=${endpoint}`,
@@ -240,13 +243,13 @@ async function launch(place: Place): Promise<Running> {
     ],
     { stdio: ['ignore', 'ignore', 'pipe'] },
   );
-  const exited = endsWithTests(child);
+  const exited = killOnExit(child);
   await readyToServe(child, exited);
   return { child, exited };
 }
 
 /** Kills the child when the test process exits, so that an aborted run leaves no etcd behind. */
-async function endsWithTests(child: ChildProcess): Promise<void> {
+async function killOnExit(child: ChildProcess): Promise<void> {
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
   await once(child, 'close');
@@ -256,29 +259,30 @@ async function endsWithTests(child: ChildProcess): Promise<void> {
 async function readyToServe(child: ChildProcess, exited: Promise<void>): Promise<void> {
   const { stderr } = child;
   if (stderr === null) throw new Error('etcd has no stderr');
-  let told = '';
+  let logOutput = '';
   const ready = new Promise<void>((resolve) => {
-    const look = (chunk: Buffer): void => {
-      told += chunk.toString();
+    const onData = (chunk: Buffer): void => {
+      logOutput += chunk.toString();
       // Earlier log lines appear before all ports are bound. These appear when clients are served.
-      if (!/serving client (traffic|requests)|ready to serve client requests/.test(told)) return;
-      stderr.removeListener('data', look);
+      if (!/serving client (traffic|requests)|ready to serve client requests/.test(logOutput))
+        return;
+      stderr.removeListener('data', onData);
       stderr.resume();
       resolve();
     };
-    stderr.on('data', look);
+    stderr.on('data', onData);
   });
   const ended = exited.then(() => {
-    throw new Error(`etcd ended before it was ready: ${told.slice(-2000)}`);
+    throw new Error(`etcd ended before it was ready: ${logOutput.slice(-2000)}`);
   });
   ended.catch(() => undefined);
   const tooLate = new AbortController();
   const late = new Promise<never>((_resolve, reject) => {
-    const timer = AbortSignal.timeout(startMaxMs);
+    const timer = AbortSignal.timeout(startTimeoutMs);
     const fail = (): void => {
       if (tooLate.signal.aborted) return;
       child.kill('SIGKILL');
-      reject(new Error(`etcd was not ready after ${startMaxMs} ms: ${told.slice(-2000)}`));
+      reject(new Error(`etcd was not ready after ${startTimeoutMs} ms: ${logOutput.slice(-2000)}`));
     };
     timer.addEventListener('abort', fail, { once: true });
   });
@@ -287,8 +291,8 @@ async function readyToServe(child: ChildProcess, exited: Promise<void>): Promise
   tooLate.abort();
 }
 
-async function removeIfOwned({ ownsFolder, dataDir }: Place): Promise<void> {
-  if (ownsFolder) await rm(dataDir, { recursive: true, force: true });
+async function removeIfOwned({ ownsDataDir, dataDir }: MemberConfig): Promise<void> {
+  if (ownsDataDir) await rm(dataDir, { recursive: true, force: true });
 }
 
 /** Returns true if ps reports the state T (stopped). */

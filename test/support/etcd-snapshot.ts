@@ -5,7 +5,7 @@ import { open } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { encodeFile, planFile } from '../../store/backup/bbolt-writer.js';
-import { rowKey } from '../../store/state/mvcc/revision.js';
+import { encodeRevisionKey } from '../../store/state/mvcc/revision.js';
 import { encodeKeyValue } from '../../store/state/codec.js';
 
 const fixture = (name: string): string =>
@@ -43,7 +43,7 @@ export async function writeSnapshot(
         version: 1,
         lease: 0n,
       };
-      yield { key: rowKey(revision, 0), value: encodeKeyValue(kv) };
+      yield { key: encodeRevisionKey(revision, 0), value: encodeKeyValue(kv) };
     }
   }
   const buckets = [{ name: 'key', rows }];

@@ -3,14 +3,14 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../apiserver/pki/certificates.js';
 import type { EtcdClientTls } from '../../store/index.js';
 import type { EtcdTls } from './etcd-process.js';
 
-export interface EtcdTlsDesk {
+export interface EtcdTlsFixture {
   /** The caller must remove this directory. */
   readonly folder: string;
   readonly server: EtcdTls;
@@ -18,29 +18,29 @@ export interface EtcdTlsDesk {
   readonly client: EtcdClientTls;
 }
 
-export async function makeEtcdTls(): Promise<EtcdTlsDesk> {
+export async function makeEtcdTls(): Promise<EtcdTlsFixture> {
   const folder = await mkdtemp(join(tmpdir(), 'frontdesk-etcd-tls-'));
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
-  const authority = createAuthority('ca', valid);
+  const authority = createCa('ca', valid);
   const server = createServerCertificate(authority, 'ca', 'etcd', ['127.0.0.1'], valid);
   const client = createClientCertificate(authority, 'ca', { commonName: 'client' }, valid);
-  const keep = async (name: string, content: string): Promise<string> => {
+  const writePem = async (name: string, content: string): Promise<string> => {
     const path = join(folder, name);
     await writeFile(path, content);
     return path;
   };
-  const ca = await keep('ca.pem', authority.certificate);
+  const ca = await writePem('ca.pem', authority.certificate);
   const clientFiles = {
     ca,
-    cert: await keep('client.pem', client.certificate),
-    key: await keep('client-key.pem', client.key),
+    cert: await writePem('client.pem', client.certificate),
+    key: await writePem('client-key.pem', client.key),
   };
   return {
     folder,
     server: {
       ca,
-      cert: await keep('server.pem', server.certificate),
-      key: await keep('server-key.pem', server.key),
+      cert: await writePem('server.pem', server.certificate),
+      key: await writePem('server-key.pem', server.key),
     },
     clientFiles,
     client: {

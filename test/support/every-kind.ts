@@ -45,7 +45,7 @@ const claim = {
   devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'gpu.example.com' } }] },
 };
 const device = { request: 'r', driver: 'gpu.example.com', pool: 'p', device: 'd' };
-const given = { allocation: { devices: { results: [device] } } };
+const allocatedStatus = { allocation: { devices: { results: [device] } } };
 const request = [
   'MIHKMHICAQAwEDEOMAwGA1UEAwwFYXVkaXQwWTATBgcqhkjOPQIBBggqhkjOPQMB',
   'BwNCAARbthWrS9g6eQ+KVfMiqj+iK3n3yfSWAsmR1+ObDJxiddjO2RgspjqP4li6',
@@ -322,7 +322,12 @@ const infrastructure: readonly KindCase[] = [
     { status: conditions },
   ),
   global('resource.k8s.io/v1/deviceclasses', 'DeviceClass', { spec: {} }),
-  local('resource.k8s.io/v1/resourceclaims', 'ResourceClaim', { spec: claim }, { status: given }),
+  local(
+    'resource.k8s.io/v1/resourceclaims',
+    'ResourceClaim',
+    { spec: claim },
+    { status: allocatedStatus },
+  ),
   local('resource.k8s.io/v1/resourceclaimtemplates', 'ResourceClaimTemplate', {
     spec: { spec: claim },
   }),

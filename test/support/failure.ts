@@ -1,14 +1,14 @@
 // Asserts that a response is a kube-apiserver Status with the given code, reason and message
 // substring.
 import { expect } from '@jest/globals';
-import type { Answer } from './api-client.js';
+import type { ApiResponse } from './api-client.js';
 
 /** The code and reason, such as `404 NotFound`. */
 export type Failure = `${number} ${string}`;
 
-export function expectFailure(answer: Answer, failure: Failure, message: string): void {
+export function expectFailure(response: ApiResponse, failure: Failure, message: string): void {
   const [code, reason] = failure.split(' ');
-  expect(answer.json).toMatchObject({
+  expect(response.json).toMatchObject({
     kind: 'Status',
     apiVersion: 'v1',
     metadata: {},
@@ -16,6 +16,6 @@ export function expectFailure(answer: Answer, failure: Failure, message: string)
     reason,
     code: Number(code),
   });
-  expect(answer.code).toBe(Number(code));
-  expect(answer.json['message']).toContain(message);
+  expect(response.code).toBe(Number(code));
+  expect(response.json['message']).toContain(message);
 }

@@ -3,32 +3,37 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseFlags } from '../../apiserver/flags/config.js';
-import { compactEveryMs } from '../../apiserver/controllers/compactor.js';
+import { defaultCompactionIntervalMs } from '../../apiserver/controllers/compactor.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
 import { ApiClient } from './api-client.js';
-import { PatientClock } from './deferred-timer-clock.js';
+import { DeferredTimerClock } from './deferred-timer-clock.js';
 import { ownMapsOnly } from './server-process.js';
 
-export class PatientServer {
+export class FakeTimerServer {
   readonly api: ApiClient;
-  readonly clock: PatientClock;
+  readonly clock: DeferredTimerClock;
   private readonly running: RunningServer;
-  private readonly folder: string;
+  private readonly dataDir: string;
 
-  private constructor(api: ApiClient, clock: PatientClock, running: RunningServer, folder: string) {
+  private constructor(
+    api: ApiClient,
+    clock: DeferredTimerClock,
+    running: RunningServer,
+    dataDir: string,
+  ) {
     this.api = api;
     this.clock = clock;
     this.running = running;
-    this.folder = folder;
+    this.dataDir = dataDir;
   }
 
-  static async start(flags: readonly string[] = []): Promise<PatientServer> {
-    const folder = await mkdtemp(join(tmpdir(), 'frontdesk-'));
-    const clock = new PatientClock();
-    const given = ['--in-memory', '--secure-port=0', `--data-dir=${folder}`, ownMapsOnly, ...flags];
-    const running = await startServer(parseFlags(given), undefined, { clock });
+  static async start(flags: readonly string[] = []): Promise<FakeTimerServer> {
+    const dataDir = await mkdtemp(join(tmpdir(), 'frontdesk-'));
+    const clock = new DeferredTimerClock();
+    const args = ['--in-memory', '--secure-port=0', `--data-dir=${dataDir}`, ownMapsOnly, ...flags];
+    const running = await startServer(parseFlags(args), undefined, { clock });
     const api = await ApiClient.fromKubeconfig(running.url, running.kubeconfigPath ?? '');
-    return new PatientServer(api, clock, running, folder);
+    return new FakeTimerServer(api, clock, running, dataDir);
   }
 
   /** Triggers compaction until `oldRevision` is no longer readable. */
@@ -36,12 +41,12 @@ export class PatientServer {
     // The compactor keeps the newest revision, so there must be a newer one.
     await this.api.post('/api/v1/namespaces', { metadata: { generateName: 'newer-' } });
     const old = `/api/v1/namespaces?resourceVersion=${oldRevision}&resourceVersionMatch=Exact`;
-    while ((await this.api.get(old)).code !== 410) this.clock.pass(compactEveryMs);
+    while ((await this.api.get(old)).code !== 410) this.clock.pass(defaultCompactionIntervalMs);
   }
 
   async stop(): Promise<void> {
     this.api.close();
     await this.running.stop();
-    await rm(this.folder, { recursive: true, force: true });
+    await rm(this.dataDir, { recursive: true, force: true });
   }
 }

@@ -1,7 +1,7 @@
 // One HTTP/2 connection to a TestServer, with any number of concurrent requests.
 import { once } from 'node:events';
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
-import type { Answer, Ask, TestServer } from './running-server.js';
+import type { HttpResponse, HttpRequestOptions, TestServer } from './running-server.js';
 
 export class Http2Client {
   readonly session: ClientHttp2Session;
@@ -12,7 +12,7 @@ export class Http2Client {
 
   /** Connects with the admin certificate unless `asAdmin` is false. */
   static async connect(server: TestServer, asAdmin = true): Promise<Http2Client> {
-    const { options } = asAdmin ? server.admin : server.nobody;
+    const { options } = asAdmin ? server.admin : server.anonymous;
     const { ca, cert, key } = options;
     const session = connect(`https://127.0.0.1:${server.port}`, {
       ...(ca !== undefined && { ca }),
@@ -25,14 +25,17 @@ export class Http2Client {
     return new Http2Client(session);
   }
 
-  begin(path: string, { method = 'GET', headers = {}, body }: Ask = {}): ClientHttp2Stream {
-    const head = { ':path': path, ':method': method, ...headers };
-    const stream = this.session.request(head, { endStream: body === undefined });
+  begin(
+    path: string,
+    { method = 'GET', headers = {}, body }: HttpRequestOptions = {},
+  ): ClientHttp2Stream {
+    const requestHeaders = { ':path': path, ':method': method, ...headers };
+    const stream = this.session.request(requestHeaders, { endStream: body === undefined });
     if (body !== undefined) stream.end(body);
     return stream;
   }
 
-  async ask(path: string, init: Ask = {}): Promise<Answer> {
+  async request(path: string, init: HttpRequestOptions = {}): Promise<HttpResponse> {
     const stream = this.begin(path, init);
     const chunks: Buffer[] = [];
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -53,9 +56,9 @@ export class Http2Client {
     };
   }
 
-  post(path: string, object: unknown): Promise<Answer> {
+  post(path: string, object: unknown): Promise<HttpResponse> {
     const headers = { 'content-type': 'application/json' };
-    return this.ask(path, { method: 'POST', headers, body: JSON.stringify(object) });
+    return this.request(path, { method: 'POST', headers, body: JSON.stringify(object) });
   }
 
   close(): void {

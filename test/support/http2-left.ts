@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Listener } from '../../apiserver/http/transport/listener.js';
-import type { Call, Reply } from '../../apiserver/http/request-context.js';
-import { createAuthority } from '../../apiserver/pki/certificates.js';
+import type { RequestContext, Reply } from '../../apiserver/http/request-context.js';
+import { createCa } from '../../apiserver/pki/certificates.js';
 import { systemClock } from '../../store/index.js';
 
 const nowMs = systemClock.now();
@@ -14,11 +14,11 @@ const day = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 };
 const config = {
   bindAddress: '127.0.0.1',
   port: 0,
-  serving: createAuthority('test', day),
-  clientAuthorities: [],
-  connectionsMax: 10,
+  serving: createCa('test', day),
+  clientCas: [],
+  maxConnections: 10,
   requestTimeoutMs: 60_000,
-  http2StreamsMax: 10,
+  maxHttp2Streams: 10,
 };
 
 const type = { code: 200, contentType: 'text/plain' };
@@ -29,7 +29,7 @@ const watch: Reply = { type: 'stream', ...type, start: () => undefined };
  * Node.js reports the broken connection after this event-loop iteration and before the next, in
  * which the response headers would be sent.
  */
-async function answer({ request }: Call): Promise<Reply> {
+async function handleRequest({ request }: RequestContext): Promise<Reply> {
   if (request.url === '/watch') return watch;
   await nextTurn();
   request.socket.destroy();
@@ -38,7 +38,7 @@ async function answer({ request }: Call): Promise<Reply> {
 
 // Preloads the modules that the response needs, because loading them would change the timing.
 await Promise.all([import('node:zlib'), import('node:stream/promises')]);
-const listener = await Listener.listen(config, answer, systemClock, () => undefined);
+const listener = await Listener.listen(config, handleRequest, systemClock, () => undefined);
 const session = connect(`https://127.0.0.1:${listener.port}`, { rejectUnauthorized: false });
 session.on('error', () => undefined);
 for (const path of ['/large', '/watch']) {

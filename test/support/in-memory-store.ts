@@ -3,7 +3,7 @@ import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { KeyValueStore } from '../../store/kv.js';
 import { LocalStore } from '../../store/state/local-store.js';
 import { StateMachine } from '../../store/state/state-machine.js';
-import { memoryTables } from '../../store/backend/backend.js';
+import { memoryBackend } from '../../store/backend/backend.js';
 
 const quotaBytesDefault = 2 * 2 ** 30;
 
@@ -12,5 +12,5 @@ export function openInMemoryStore(
   clock: Clock = systemClock,
   quotaBytes: number = quotaBytesDefault,
 ): KeyValueStore {
-  return new LocalStore(StateMachine.open(memoryTables(), { clock, quotaBytes }), clock);
+  return new LocalStore(StateMachine.open(memoryBackend(), { clock, quotaBytes }), clock);
 }

@@ -2,16 +2,16 @@
 // until the outage ends.
 import { StoreError, type KeyValueStore } from '../../store/index.js';
 
-export class Interruption {
+export class StoreOutage {
   #cut = new AbortController();
   #isDown = false;
   /** The number of calls that failed. */
-  refused = 0;
+  failedCalls = 0;
   /** The underlying store, which the outage does not affect. */
-  beneath!: KeyValueStore;
+  underlying!: KeyValueStore;
 
-  readonly around = (store: KeyValueStore): KeyValueStore => {
-    this.beneath = store;
+  readonly decorate = (store: KeyValueStore): KeyValueStore => {
+    this.underlying = store;
     return {
       range: (query) => this.#pass(() => store.range(query)),
       txn: (txn) => this.#pass(() => store.txn(txn)),
@@ -37,7 +37,7 @@ export class Interruption {
 
   async #pass<T>(call: () => Promise<T>): Promise<T> {
     if (this.#isDown) {
-      this.refused += 1;
+      this.failedCalls += 1;
       throw new StoreError('no-leader');
     }
     return call();

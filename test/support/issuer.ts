@@ -2,7 +2,7 @@
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { exportJWK, generateKeyPair, SignJWT, type CryptoKey, type JWK } from 'jose';
-import { createAuthority, createServerCertificate } from '../../apiserver/pki/certificates.js';
+import { createCa, createServerCertificate } from '../../apiserver/pki/certificates.js';
 import { switching } from './webhook-server.js';
 import { systemClock } from '../../runtime/clock.js';
 
@@ -14,7 +14,7 @@ export interface IssuerKey {
   readonly jwk: JWK;
 }
 
-export interface TokenHead {
+export interface TokenHeaderOptions {
   readonly key?: IssuerKey;
   /** The key ID. Default: the ID of the signing key. An explicit undefined omits it. */
   readonly kid?: string | undefined;
@@ -30,10 +30,10 @@ export async function issuerKey(id: string, algorithm = 'RS256'): Promise<Issuer
 
 export class TestIssuer {
   /** The paths of the requests received so far. */
-  readonly asked: string[] = [];
+  readonly requestedPaths: string[] = [];
   keys: readonly IssuerKey[];
   /** While true, the issuer responds with 503. */
-  isAway = false;
+  isUnavailable = false;
   /** While true, the issuer never responds. */
   isSilent = false;
   /** While true, the issuer responds with 101 Switching Protocols. */
@@ -59,20 +59,20 @@ export class TestIssuer {
     this.keys = keys;
     this.#server = server;
     server.on('request', (request, response) => {
-      this.asked.push(request.url ?? '');
+      this.requestedPaths.push(request.url ?? '');
       if (this.isSilent) return;
       if (this.switchesProtocol) {
         request.socket.write(switching);
         return;
       }
-      const document = this.isAway ? undefined : this.#documents()[request.url ?? ''];
+      const document = this.isUnavailable ? undefined : this.#documents()[request.url ?? ''];
       response.statusCode = document === undefined ? 503 : 200;
       response.end(JSON.stringify(document ?? {}));
     });
   }
 
   static async start(keys?: readonly IssuerKey[]): Promise<TestIssuer> {
-    const authority = createAuthority('issuer-ca', valid);
+    const authority = createCa('issuer-ca', valid);
     const hosts = ['127.0.0.1'];
     const { certificate, key } = createServerCertificate(
       authority,
@@ -92,13 +92,13 @@ export class TestIssuer {
   }
 
   /** Signs a token. `claims` can override the issuer, audience, subject and validity period. */
-  token(claims: Record<string, unknown> = {}, head: TokenHead = {}): Promise<string> {
-    const key = head.key ?? this.keys[0];
+  token(claims: Record<string, unknown> = {}, header: TokenHeaderOptions = {}): Promise<string> {
+    const key = header.key ?? this.keys[0];
     if (key === undefined) throw new Error('the issuer has no key');
     const now = Math.floor(systemClock.now() / 1000);
-    const usual = { iss: this.url, aud: 'cluster', sub: 'jane', iat: now, exp: now + 600 };
-    const kid = 'kid' in head ? head.kid : key.id;
-    return new SignJWT({ ...usual, ...claims })
+    const defaults = { iss: this.url, aud: 'cluster', sub: 'jane', iat: now, exp: now + 600 };
+    const kid = 'kid' in header ? header.kid : key.id;
+    return new SignJWT({ ...defaults, ...claims })
       .setProtectedHeader({ alg: key.algorithm, ...(kid !== undefined && { kid }) })
       .sign(key.privateKey);
   }

@@ -1,17 +1,21 @@
 // Runs the API server below the HTTP layer, over an in-memory store and a manually advanced clock.
 import { AdmissionChain } from '../../apiserver/admission/chain.js';
-import { lookupAllIn, lookupIn, lookupInNamespace } from '../../apiserver/admission/listers.js';
-import { admissionPlugins } from '../../apiserver/admission/plugins/default-plugins.js';
-import { Authorizers } from '../../apiserver/auth/authorization/union-authorizer.js';
+import {
+  createEntryLister,
+  createEntryGetter,
+  createNamespaceIterator,
+} from '../../apiserver/admission/listers.js';
+import { defaultPlugins } from '../../apiserver/admission/plugins/default-plugins.js';
+import { UnionAuthorizer } from '../../apiserver/auth/authorization/union-authorizer.js';
 import { alwaysAllow } from '../../apiserver/auth/authorization/always-allow-deny.js';
-import { AccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.js';
+import { ServiceAccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.js';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
-import { Catalog } from '../../apiserver/kinds/resource-registry.js';
+import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
 import type { Resource, Verb } from '../../apiserver/kinds/resource.js';
 import type { Kind } from '../../apiserver/kinds/kind.js';
-import type { RestCall, RestReply } from '../../apiserver/rest/rest-request.js';
+import type { RestRequest, RestReply } from '../../apiserver/rest/rest-request.js';
 import { RestHandler, type RestDeps } from '../../apiserver/rest/rest-handler.js';
 import { loadBuiltInTypes } from '../../apiserver/schema/type-registry.js';
 import { Validator } from '../../apiserver/schema/validator.js';
@@ -25,7 +29,7 @@ import { SteppedClock } from './stepped-clock.js';
 import { kindsOver } from './kinds.js';
 
 /** A request in a test. Omitted fields get defaults. */
-export interface Ask {
+export interface TestRequest {
   readonly resource: string;
   readonly group?: string;
   readonly version?: string;
@@ -37,7 +41,7 @@ export interface Ask {
   readonly contentType?: string;
 }
 
-export interface Answer {
+export interface TestResponse {
   readonly code: number;
   readonly object: KubeObject & JsonObject;
 }
@@ -45,7 +49,7 @@ export interface Answer {
 const noBody = new Uint8Array();
 const admin = { name: 'admin', uid: '', groups: ['system:masters'], extra: {} };
 
-export class Desk {
+export class RestFixture {
   readonly clock = new SteppedClock(Date.UTC(2026, 0, 1));
   readonly store: KeyValueStore;
   readonly deps: RestDeps;
@@ -56,18 +60,20 @@ export class Desk {
   /** `decorateStore` wraps the store, for example to simulate latency or an outage. */
   constructor(
     served: Readonly<Record<string, Kind>> = kindsOver('10.0.0.0/24'),
-    around: (store: KeyValueStore) => KeyValueStore = (store) => store,
+    decorateStore: (store: KeyValueStore) => KeyValueStore = (store) => store,
   ) {
-    this.store = around(openInMemoryStore(this.clock));
+    this.store = decorateStore(openInMemoryStore(this.clock));
     const layout = new KeyLayout();
     const caches = new WatchCaches(this.store, layout, this.clock);
     const types = loadBuiltInTypes();
-    const catalog = new Catalog(builtInResources(served));
-    const authorizer = new Authorizers([{ type: 'AlwaysAllow', name: 'all', mode: alwaysAllow }]);
-    const looking = {
-      look: lookupIn(catalog, caches),
-      lookAll: lookupAllIn(catalog, caches),
-      lookIn: lookupInNamespace(catalog, caches),
+    const catalog = new ResourceRegistry(builtInResources(served));
+    const authorizer = new UnionAuthorizer([
+      { type: 'AlwaysAllow', name: 'all', mode: alwaysAllow },
+    ]);
+    const admissionDeps = {
+      getEntry: createEntryGetter(catalog, caches),
+      listObjects: createEntryLister(catalog, caches),
+      iterateNamespace: createNamespaceIterator(catalog, caches),
       authorizer,
     };
     let uid = 0;
@@ -80,7 +86,7 @@ export class Desk {
       catalog,
       types,
       validator: new Validator(types),
-      admission: new AdmissionChain(admissionPlugins(looking)),
+      admission: new AdmissionChain(defaultPlugins(admissionDeps)),
       authorizer,
       ruleResolver: authorizer,
       reviewToken: (token, audiences = ['api']) =>
@@ -89,8 +95,13 @@ export class Desk {
             ? { user: admin, audiences, errors: [] }
             : { user: undefined, audiences: [], errors: [] },
         ),
-      accountTokens: new AccountTokens(
-        { issuers: ['issuer'], audiences: ['api'], extendsExpiration: true, secondsMax: 0 },
+      accountTokens: new ServiceAccountTokens(
+        {
+          issuers: ['issuer'],
+          audiences: ['api'],
+          extendsExpiration: true,
+          maxExpirationSeconds: 0,
+        },
         this.clock,
       ),
       clock: this.clock,
@@ -117,25 +128,29 @@ export class Desk {
     await this.store.close();
   }
 
-  resource(ask: Ask): Resource {
-    const found = this.deps.catalog.find(ask.group ?? '', ask.version ?? 'v1', ask.resource);
-    if (found === undefined) throw new Error(`no resource ${ask.resource}`);
+  resource(request: TestRequest): Resource {
+    const found = this.deps.catalog.find(
+      request.group ?? '',
+      request.version ?? 'v1',
+      request.resource,
+    );
+    if (found === undefined) throw new Error(`no resource ${request.resource}`);
     return found;
   }
 
-  call(verb: Verb, ask: Ask): RestCall {
-    const resource = this.resource(ask);
-    const { body } = ask;
+  call(verb: Verb, request: TestRequest): RestRequest {
+    const resource = this.resource(request);
+    const { body } = request;
     return {
       verb,
       resource,
-      subresource: ask.subresource,
-      namespace: ask.namespace ?? (resource.scope === 'Namespaced' ? 'default' : undefined),
-      name: ask.name,
-      query: new URLSearchParams(ask.query ?? ''),
+      subresource: request.subresource,
+      namespace: request.namespace ?? (resource.scope === 'Namespaced' ? 'default' : undefined),
+      name: request.name,
+      query: new URLSearchParams(request.query ?? ''),
       user: admin,
       userAgent: 'test',
-      contentType: ask.contentType ?? 'application/json',
+      contentType: request.contentType ?? 'application/json',
       body:
         body === undefined
           ? noBody
@@ -145,50 +160,50 @@ export class Desk {
     };
   }
 
-  handle(verb: Verb, ask: Ask): Promise<RestReply> {
-    return this.rest.handle(this.call(verb, ask));
+  handle(verb: Verb, request: TestRequest): Promise<RestReply> {
+    return this.rest.handle(this.call(verb, request));
   }
 
-  async ask(verb: Verb, ask: Ask): Promise<Answer> {
-    const reply = await this.handle(verb, ask);
+  async request(verb: Verb, request: TestRequest): Promise<TestResponse> {
+    const reply = await this.handle(verb, request);
     if (reply.type === 'object') {
       return { code: reply.code, object: parse(reply.entry.bytes) };
     }
     if (reply.type === 'status') {
-      return { code: reply.code, object: reply.status as unknown as Answer['object'] };
+      return { code: reply.code, object: reply.status as unknown as TestResponse['object'] };
     }
     throw new Error(`a ${reply.type} is no single object`);
   }
 
-  async create(ask: Ask): Promise<Answer['object']> {
-    return (await this.ask('create', ask)).object;
+  async create(request: TestRequest): Promise<TestResponse['object']> {
+    return (await this.request('create', request)).object;
   }
 
-  async get(ask: Ask): Promise<Answer['object']> {
-    return (await this.ask('get', ask)).object;
+  async get(request: TestRequest): Promise<TestResponse['object']> {
+    return (await this.request('get', request)).object;
   }
 
   async list(
-    ask: Ask,
-  ): Promise<{ names: string[]; items: Answer['object'][]; page: ListReply['page'] }> {
-    const reply = (await this.handle('list', ask)) as ListReply;
+    request: TestRequest,
+  ): Promise<{ names: string[]; items: TestResponse['object'][]; page: ListReply['page'] }> {
+    const reply = (await this.handle('list', request)) as ListReply;
     const items = reply.page.entries.map((entry) => parse(entry.bytes));
     return { names: items.map((item) => item.metadata.name ?? ''), items, page: reply.page };
   }
 
   /** Returns the ApiError of a rejected request. Throws if the request succeeds. */
-  async refusal(verb: Verb, ask: Ask): Promise<ApiError> {
+  async refusal(verb: Verb, request: TestRequest): Promise<ApiError> {
     try {
-      await this.handle(verb, ask);
+      await this.handle(verb, request);
     } catch (error) {
       if (error instanceof ApiError) return error;
       throw error;
     }
-    throw new Error(`${verb} ${ask.resource} was not refused`);
+    throw new Error(`${verb} ${request.resource} was not refused`);
   }
 
-  async watch(ask: Ask): Promise<WatchLog> {
-    const reply = (await this.handle('watch', ask)) as Extract<RestReply, { type: 'watch' }>;
+  async watch(request: TestRequest): Promise<WatchLog> {
+    const reply = (await this.handle('watch', request)) as Extract<RestReply, { type: 'watch' }>;
     const log = new WatchLog();
     log.stop = reply.start(log);
     return log;
@@ -197,17 +212,17 @@ export class Desk {
   /** Resolves when all writes so far have been dispatched to every watcher. */
   async settle(): Promise<void> {
     const { caches } = this.deps;
-    await caches.reached(await caches.freshness.revision());
+    await caches.reached(await caches.revisionFetcher.revision());
   }
 }
 
 type ListReply = Extract<RestReply, { type: 'list' }>;
 
-export const parse = (bytes: Uint8Array): Answer['object'] =>
-  JSON.parse(Buffer.from(bytes).toString()) as Answer['object'];
+export const parse = (bytes: Uint8Array): TestResponse['object'] =>
+  JSON.parse(Buffer.from(bytes).toString()) as TestResponse['object'];
 
 export class WatchLog {
-  readonly events: { type: string; object: Answer['object'] }[] = [];
+  readonly events: { type: string; object: TestResponse['object'] }[] = [];
   readonly frames: WatchFrameEvent[] = [];
   isEnded = false;
   stop: () => void = () => undefined;

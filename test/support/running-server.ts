@@ -8,7 +8,7 @@ import { parseFlags } from '../../apiserver/flags/config.js';
 import { logLine } from '../../cli/output/stderr-log.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
 
-export interface Answer {
+export interface HttpResponse {
   readonly code: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
@@ -17,7 +17,7 @@ export interface Answer {
   readonly json: Record<string, unknown>;
 }
 
-export interface Ask {
+export interface HttpRequestOptions {
   readonly method?: string;
   readonly headers?: Record<string, string | string[]>;
   readonly body?: string | Uint8Array;
@@ -33,37 +33,37 @@ export class TestServer {
   readonly port: number;
   readonly authority: Buffer;
   readonly admin: Agent;
-  readonly nobody: Agent;
+  readonly anonymous: Agent;
 
   private constructor(server: RunningServer, folder: string, kubeconfig: string) {
-    const part = (name: string): Buffer =>
+    const kubeconfigField = (name: string): Buffer =>
       Buffer.from(new RegExp(`${name}: (\\S+)`).exec(kubeconfig)?.[1] ?? '', 'base64');
     this.server = server;
     this.folder = folder;
     this.port = Number(new URL(server.url).port);
-    this.authority = part('certificate-authority-data');
-    this.nobody = new Agent({ keepAlive: true, ca: this.authority });
+    this.authority = kubeconfigField('certificate-authority-data');
+    this.anonymous = new Agent({ keepAlive: true, ca: this.authority });
     this.admin = new Agent({
       keepAlive: true,
       ca: this.authority,
-      cert: part('client-certificate-data'),
-      key: part('client-key-data'),
+      cert: kubeconfigField('client-certificate-data'),
+      key: kubeconfigField('client-key-data'),
     });
   }
 
   static async start(
     flags: readonly string[] = [],
-    given: Parameters<typeof startServer>[2] = {},
+    overrides: Parameters<typeof startServer>[2] = {},
   ): Promise<TestServer> {
     const folder = await mkdtemp(join(tmpdir(), 'frontdesk-'));
     const config = parseFlags(['--in-memory', '--secure-port=0', `--data-dir=${folder}`, ...flags]);
-    const server = await startServer(config, undefined, { log: logLine, ...given });
-    return new TestServer(server, folder, server.kubeconfigs.ofAdmin());
+    const server = await startServer(config, undefined, { log: logLine, ...overrides });
+    return new TestServer(server, folder, server.kubeconfigs.forAdmin());
   }
 
-  options(path: string, init: Ask = {}): RequestOptions {
+  options(path: string, init: HttpRequestOptions = {}): RequestOptions {
     return {
-      agent: init.agent ?? (init.asAdmin === false ? this.nobody : this.admin),
+      agent: init.agent ?? (init.asAdmin === false ? this.anonymous : this.admin),
       host: '127.0.0.1',
       port: this.port,
       path,
@@ -72,7 +72,7 @@ export class TestServer {
     };
   }
 
-  ask(path: string, init: Ask = {}): Promise<Answer> {
+  request(path: string, init: HttpRequestOptions = {}): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       const sent = request(this.options(path, init), (response) => {
         const chunks: Buffer[] = [];
@@ -98,8 +98,8 @@ export class TestServer {
     });
   }
 
-  post(path: string, object: unknown, headers: Record<string, string> = {}): Promise<Answer> {
-    return this.ask(path, {
+  post(path: string, object: unknown, headers: Record<string, string> = {}): Promise<HttpResponse> {
+    return this.request(path, {
       method: 'POST',
       headers: { 'Content-Type': 'application/json', ...headers },
       body: JSON.stringify(object),
@@ -108,7 +108,7 @@ export class TestServer {
 
   async stop(): Promise<void> {
     this.admin.destroy();
-    this.nobody.destroy();
+    this.anonymous.destroy();
     await this.server.stop();
     await rm(this.folder, { recursive: true, force: true });
   }

@@ -24,16 +24,16 @@ export class ServerProcess {
   readonly kubeconfigPath: string;
   readonly child: ChildProcess;
   readonly #exited: Promise<Exit>;
-  readonly #ownsFolder: boolean;
+  readonly #ownsDataDir: boolean;
 
   private constructor(
     dataDir: string,
-    ownsFolder: boolean,
+    ownsDataDir: boolean,
     ready: { url: string; kubeconfigPath: string },
     running: { child: ChildProcess; exited: Promise<Exit> },
   ) {
     this.dataDir = dataDir;
-    this.#ownsFolder = ownsFolder;
+    this.#ownsDataDir = ownsDataDir;
     this.url = ready.url;
     this.kubeconfigPath = ready.kubeconfigPath;
     this.child = running.child;
@@ -42,14 +42,8 @@ export class ServerProcess {
 
   /** Starts a server. Without `dataDir`, it uses a temporary directory that `stop` removes. */
   static async start(args: readonly string[] = [], dataDir?: string): Promise<ServerProcess> {
-    const folder = dataDir ?? (await mkdtemp(join(tmpdir(), 'frontdesk-')));
-    const running = launch([
-      'serve',
-      '--secure-port=0',
-      `--data-dir=${folder}`,
-      ownMapsOnly,
-      ...args,
-    ]);
+    const dir = dataDir ?? (await mkdtemp(join(tmpdir(), 'frontdesk-')));
+    const running = launch(['serve', '--secure-port=0', `--data-dir=${dir}`, ownMapsOnly, ...args]);
     const errors: string[] = [];
     running.child.stderr?.on('data', (chunk: Buffer) => errors.push(chunk.toString()));
     const ready = await Promise.race([
@@ -58,14 +52,14 @@ export class ServerProcess {
         throw new Error(`frontdesk ended with code ${String(code)}: ${errors.join('')}`);
       }),
     ]);
-    return new ServerProcess(folder, dataDir === undefined, ready, running);
+    return new ServerProcess(dir, dataDir === undefined, ready, running);
   }
 
   /** Sends the signal and resolves when the process has exited. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<Exit> {
     this.child.kill(signal);
     const exit = await this.#exited;
-    if (this.#ownsFolder) await rm(this.dataDir, { recursive: true, force: true });
+    if (this.#ownsDataDir) await rm(this.dataDir, { recursive: true, force: true });
     return exit;
   }
 

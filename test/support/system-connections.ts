@@ -2,14 +2,14 @@
 import { readFile } from 'node:fs/promises';
 
 /** Timer codes in /proc/net/tcp: keepalive, and retransmission of unacknowledged data. */
-const asking = '02';
-const unconfirmed = '01';
+const keepAliveTimer = '02';
+const retransmitTimer = '01';
 
 /**
  * Returns true if TCP keepalive is active on the connection. Always true on systems other than
  * Linux, where this cannot be checked.
  */
-export async function asksWhenSilent(serverPort: number, clientPort = 0): Promise<boolean> {
+export async function hasTcpKeepAlive(serverPort: number, clientPort = 0): Promise<boolean> {
   if (process.platform !== 'linux') return true;
   const hex = (port: number): string => `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   for (;;) {
@@ -20,6 +20,6 @@ export async function asksWhenSilent(serverPort: number, clientPort = 0): Promis
         return local?.endsWith(hex(serverPort)) === true && remote?.endsWith(hex(clientPort));
       });
     const timer = found?.[5]?.slice(0, 2);
-    if (timer !== unconfirmed) return timer === asking;
+    if (timer !== retransmitTimer) return timer === keepAliveTimer;
   }
 }

@@ -3,14 +3,14 @@
 import type { IncomingMessage } from 'node:http';
 import type { Json } from './api-client.js';
 
-export interface Seen {
+export interface ReceivedEvent {
   readonly type: string;
   readonly object: Json;
 }
 
 export class WatchStream {
   /** All events received so far. */
-  readonly events: Seen[] = [];
+  readonly events: ReceivedEvent[] = [];
   /** Resolves when the server ends the stream or the connection fails. */
   readonly ended: Promise<void>;
   private readonly response: IncomingMessage;
@@ -37,7 +37,7 @@ export class WatchStream {
     });
   }
 
-  async next(): Promise<Seen> {
+  async next(): Promise<ReceivedEvent> {
     for (;;) {
       const event = this.events[this.taken];
       if (event !== undefined) {
@@ -52,8 +52,8 @@ export class WatchStream {
   }
 
   /** Returns the events up to and including the first that matches. */
-  async until(isLast: (event: Seen) => boolean): Promise<Seen[]> {
-    const seen: Seen[] = [];
+  async until(isLast: (event: ReceivedEvent) => boolean): Promise<ReceivedEvent[]> {
+    const seen: ReceivedEvent[] = [];
     for (;;) {
       const event = await this.next();
       seen.push(event);
@@ -69,7 +69,7 @@ export class WatchStream {
     const lines = (this.rest + text).split('\n');
     this.rest = lines.pop() ?? '';
     // Safe because each line of a watch is one event.
-    for (const line of lines) this.events.push(JSON.parse(line) as Seen);
+    for (const line of lines) this.events.push(JSON.parse(line) as ReceivedEvent);
     if (lines.length > 0) this.wake();
   }
 }

@@ -1,7 +1,7 @@
 // A test webhook: an HTTPS server with its own CA and a response that the test controls.
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { createAuthority, createServerCertificate } from '../../apiserver/pki/certificates.js';
+import { createCa, createServerCertificate } from '../../apiserver/pki/certificates.js';
 
 export interface Review {
   readonly apiVersion: string;
@@ -22,7 +22,7 @@ export interface Review {
  * Returns the `response` of the review without its UID, a string to send unchanged, or undefined to
  * never respond.
  */
-export type Answer = (review: Review, path: string) => object | string | undefined;
+export type WebhookHandler = (review: Review, path: string) => object | string | undefined;
 
 export interface WebhookServer {
   readonly url: string;
@@ -37,10 +37,10 @@ export interface WebhookServer {
    * Closes a keep-alive connection when it is reused, like a server whose idle timeout has just
    * expired.
    */
-  closesKept: boolean;
+  closesReusedConnections: boolean;
   /** Responds with an unsolicited 101 Switching Protocols. */
   switchesProtocol: boolean;
-  answer: Answer;
+  respond: WebhookHandler;
   close(): Promise<void>;
 }
 
@@ -50,8 +50,8 @@ export const switching =
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 
-export async function startWebhook(answer: Answer): Promise<WebhookServer> {
-  const authority = createAuthority('webhook-ca', valid);
+export async function startWebhook(respond: WebhookHandler): Promise<WebhookServer> {
+  const authority = createCa('webhook-ca', valid);
   const { certificate, key } = createServerCertificate(
     authority,
     'webhook-ca',
@@ -62,7 +62,7 @@ export async function startWebhook(answer: Answer): Promise<WebhookServer> {
   const reviews: Review[] = [];
   const used = new WeakSet<object>();
   const server: Server = createServer({ cert: certificate, key }, (request, response) => {
-    if (made.closesKept && used.has(request.socket)) {
+    if (webhook.closesReusedConnections && used.has(request.socket)) {
       request.socket.destroy();
       return;
     }
@@ -73,38 +73,38 @@ export async function startWebhook(answer: Answer): Promise<WebhookServer> {
       // Safe because the API server sends reviews in this format.
       const review = JSON.parse(Buffer.concat(chunks).toString()) as Review;
       reviews.push(review);
-      made.authorization = request.headers.authorization;
-      if (made.switchesProtocol) {
+      webhook.authorization = request.headers.authorization;
+      if (webhook.switchesProtocol) {
         request.socket.write(switching);
         return;
       }
-      const said = made.answer(review, request.url ?? '');
-      if (said === undefined) return;
-      if (typeof said === 'string') {
-        response.end(said);
+      const result = webhook.respond(review, request.url ?? '');
+      if (result === undefined) return;
+      if (typeof result === 'string') {
+        response.end(result);
         return;
       }
-      const { apiVersion, request: asked } = review;
-      const whole = {
+      const { apiVersion, request: admissionRequest } = review;
+      const responseBody = {
         apiVersion,
         kind: 'AdmissionReview',
-        response: { uid: asked.uid, ...said },
+        response: { uid: admissionRequest.uid, ...result },
       };
-      response.end(JSON.stringify(whole));
+      response.end(JSON.stringify(responseBody));
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   // Safe because the server is listening on a TCP port.
   const { port } = server.address() as AddressInfo;
-  const made: WebhookServer = {
+  const webhook: WebhookServer = {
     url: `https://127.0.0.1:${port}`,
     caBundle: Buffer.from(authority.certificate).toString('base64'),
     certificate,
     reviews,
     authorization: undefined,
-    closesKept: false,
+    closesReusedConnections: false,
     switchesProtocol: false,
-    answer,
+    respond,
     close: () =>
       new Promise((resolve) => {
         server.closeAllConnections();
@@ -113,5 +113,5 @@ export async function startWebhook(answer: Answer): Promise<WebhookServer> {
         });
       }),
   };
-  return made;
+  return webhook;
 }

@@ -1,39 +1,45 @@
 // The CertificateApproval and CertificateSigning plugins. Approving or signing a CSR requires the
 // `approve` or `sign` verb on the `signers` resource, for the CSR's signerName or for `DOMAIN/*`.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { sameMeaning, text } from '../../kinds/validation/field-accessors.js';
+import { semanticDeepEqual, getString } from '../../kinds/validation/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';
-import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
 
 const group = 'certificates.k8s.io';
 
-interface Right {
+interface SignerCheck {
   readonly plugin: string;
   readonly subresource: string;
   readonly verb: string;
-  readonly isMeant: (request: AdmissionRequest) => boolean;
+  readonly appliesTo: (request: AdmissionRequest) => boolean;
 }
 
-const rights: readonly Right[] = [
-  { plugin: 'CertificateApproval', subresource: 'approval', verb: 'approve', isMeant: () => true },
+const signerChecks: readonly SignerCheck[] = [
+  {
+    plugin: 'CertificateApproval',
+    subresource: 'approval',
+    verb: 'approve',
+    appliesTo: () => true,
+  },
   {
     plugin: 'CertificateSigning',
     subresource: 'status',
     verb: 'sign',
-    isMeant: ({ object, oldObject }) => !sameMeaning(object?.['status'], oldObject?.['status']),
+    appliesTo: ({ object, oldObject }) =>
+      !semanticDeepEqual(object?.['status'], oldObject?.['status']),
   },
 ];
 
-export const certificateRights = (authorizer: Authorizer): readonly AdmissionPlugin[] =>
-  rights.map(({ plugin, subresource, verb, isMeant }) => ({
+export const certificateApprovalAndSigning = (authorizer: Authorizer): readonly AdmissionPlugin[] =>
+  signerChecks.map(({ plugin, subresource, verb, appliesTo }) => ({
     name: plugin,
     validate: async (request) => {
       const { resource, user, oldObject } = request;
       if (resource.group !== group || resource.plural !== 'certificatesigningrequests') return;
-      if (request.subresource !== subresource || !isMeant(request)) return;
-      const signer = text(oldObject, 'spec', 'signerName');
+      if (request.subresource !== subresource || !appliesTo(request)) return;
+      const signer = getString(oldObject, 'spec', 'signerName');
       for (const name of [signer, `${signer.split('/')[0] ?? ''}/*`]) {
-        const about = {
+        const target = {
           group,
           version: '*',
           plural: 'signers',
@@ -41,9 +47,10 @@ export const certificateRights = (authorizer: Authorizer): readonly AdmissionPlu
           namespace: '',
           name,
         };
-        if ((await authorizer.authorize({ user, verb, resource: about, path: '' })).allowed) return;
+        if ((await authorizer.authorize({ user, verb, resource: target, path: '' })).allowed)
+          return;
       }
-      const why = `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`;
-      throw forbidden(resource, shownName(request), why);
+      const message = `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`;
+      throw forbidden(resource, displayName(request), message);
     },
   }));

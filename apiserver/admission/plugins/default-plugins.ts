@@ -3,15 +3,15 @@
 // Plugins that are off by default are in optional/optional-plugins.ts.
 import type { AdmissionPlugin } from '../chain.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { certificateRights } from './certificate-approval-signing.js';
+import { certificateApprovalAndSigning } from './certificate-approval-signing.js';
 import { certificateSubjectRestriction } from './certificate-subject-restriction.js';
-import { defaultClasses } from './default-storage-ingress-class.js';
+import { defaultStorageAndIngressClass } from './default-storage-ingress-class.js';
 import { defaultTolerationSeconds, type TolerationSeconds } from './default-toleration-seconds.js';
-import type { Lookup, LookupAll, LookupIn } from '../listers.js';
+import type { EntryGetter, EntryLister, NamespaceIterator } from '../listers.js';
 import { nodeDeclaredFeatures } from './node-declared-features.js';
 import { podResizeValidator } from './pod-resize-validator.js';
 import { podSecurity } from './pod-security/pod-security.js';
-import type { Settings } from './pod-security/settings.js';
+import type { PodSecuritySettings } from './pod-security/settings.js';
 import { podTopologyLabels } from './pod-topology-labels.js';
 import { persistentVolumeClaimResize } from './persistent-volume-claim-resize.js';
 import { priority } from './priority.js';
@@ -19,65 +19,69 @@ import { storageObjectInUseProtection } from './storage-object-in-use-protection
 import { taintNodesByCondition } from './taint-nodes-by-condition.js';
 import { limitRanger } from './limit-ranger.js';
 import { namespaceLifecycle } from './namespace-lifecycle.js';
-import { mutatingPolicies, type MutatingParts } from '../policies/mutating-policies.js';
-import { validatingPolicies, type ValidatingParts } from '../policies/validating-policies.js';
-import type { Limited } from './resource-quota/limited-resources.js';
+import { mutatingPolicies, type MutatingPolicyDeps } from '../policies/mutating-policies.js';
+import { validatingPolicies, type ValidatingPolicyDeps } from '../policies/validating-policies.js';
+import type { LimitedResource } from './resource-quota/limited-resources.js';
 import { resourceQuota } from './resource-quota/resource-quota.js';
 import { runtimeClass } from './runtime-class.js';
-import { serviceAccount, type AccountParts } from './service-account.js';
-import { mutatingWebhooks, validatingWebhooks, type WebhookParts } from '../webhooks/dispatcher.js';
+import { serviceAccount, type ServiceAccountPluginDeps } from './service-account.js';
+import {
+  mutatingWebhooks,
+  validatingWebhooks,
+  type WebhookPluginDeps,
+} from '../webhooks/dispatcher.js';
 
 /** Dependencies of the plugins that need more than listers: a controller, CEL or webhooks. */
-export interface AskingParts {
-  readonly accounts: AccountParts;
-  readonly webhooks: WebhookParts;
-  readonly mutatingPolicies: MutatingParts;
-  readonly validatingPolicies: ValidatingParts;
+export interface ExtendedPluginDeps {
+  readonly serviceAccounts: ServiceAccountPluginDeps;
+  readonly webhooks: WebhookPluginDeps;
+  readonly mutatingPolicies: MutatingPolicyDeps;
+  readonly validatingPolicies: ValidatingPolicyDeps;
 }
 
-export interface LookingParts {
-  readonly look: Lookup;
-  readonly lookAll: LookupAll;
-  readonly lookIn: LookupIn;
+export interface PluginDeps {
+  readonly getEntry: EntryGetter;
+  readonly listObjects: EntryLister;
+  readonly iterateNamespace: NamespaceIterator;
   readonly authorizer: Authorizer;
 }
 
 /** Settings from flags and from --admission-control-config-file. */
-export interface PluginSettings {
+export interface PluginOptions {
   readonly tolerationSeconds?: TolerationSeconds;
-  readonly podSecurity?: Settings | undefined;
+  readonly podSecurity?: PodSecuritySettings | undefined;
   /** Resources that may be consumed only under a covering quota. */
-  readonly limited?: readonly Limited[] | undefined;
+  readonly limited?: readonly LimitedResource[] | undefined;
 }
 
-export const admissionPlugins = (
-  { look, lookAll, lookIn, authorizer }: LookingParts,
-  asking?: AskingParts,
-  settings: PluginSettings = {},
+export const defaultPlugins = (
+  { getEntry, listObjects, iterateNamespace, authorizer }: PluginDeps,
+  extended?: ExtendedPluginDeps,
+  settings: PluginOptions = {},
 ): readonly AdmissionPlugin[] => [
-  namespaceLifecycle(look),
-  limitRanger(lookAll),
-  ...(asking === undefined ? [] : [serviceAccount(look, asking.accounts)]),
+  namespaceLifecycle(getEntry),
+  limitRanger(listObjects),
+  ...(extended === undefined ? [] : [serviceAccount(getEntry, extended.serviceAccounts)]),
   taintNodesByCondition,
-  podSecurity(look, lookIn, settings.podSecurity),
-  priority(look, lookAll),
+  podSecurity(getEntry, iterateNamespace, settings.podSecurity),
+  priority(getEntry, listObjects),
   defaultTolerationSeconds(settings.tolerationSeconds),
   storageObjectInUseProtection,
-  persistentVolumeClaimResize(look),
-  runtimeClass(look),
-  ...certificateRights(authorizer),
+  persistentVolumeClaimResize(getEntry),
+  runtimeClass(getEntry),
+  ...certificateApprovalAndSigning(authorizer),
   certificateSubjectRestriction,
-  ...defaultClasses(lookAll),
-  podTopologyLabels(look),
-  nodeDeclaredFeatures(look),
-  podResizeValidator(look),
-  ...(asking === undefined
+  ...defaultStorageAndIngressClass(listObjects),
+  podTopologyLabels(getEntry),
+  nodeDeclaredFeatures(getEntry),
+  podResizeValidator(getEntry),
+  ...(extended === undefined
     ? []
     : [
-        mutatingPolicies(asking.mutatingPolicies),
-        mutatingWebhooks(asking.webhooks),
-        validatingPolicies(asking.validatingPolicies),
-        validatingWebhooks(asking.webhooks),
+        mutatingPolicies(extended.mutatingPolicies),
+        mutatingWebhooks(extended.webhooks),
+        validatingPolicies(extended.validatingPolicies),
+        validatingWebhooks(extended.webhooks),
       ]),
-  resourceQuota(lookAll, settings.limited),
+  resourceQuota(listObjects, settings.limited),
 ];

@@ -1,11 +1,16 @@
 // The DefaultStorageClass and DefaultIngressClass plugins. An object that names no class gets the
 // class that is annotated as the default. If there are several, the newest wins.
-import { ensure, isSet, textMap } from '../../kinds/validation/field-accessors.js';
+import { getOrCreateObject, isSet, getStringMap } from '../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
-import { readOnce, type Found, type LookedUpKind, type LookupAll } from '../listers.js';
-import { objectOf } from '../new-object.js';
+import {
+  memoizeByEntry,
+  type ListerSnapshot,
+  type ListerResource,
+  type EntryLister,
+} from '../listers.js';
+import { matchObject } from '../new-object.js';
 
-interface Choice {
+interface DefaultClassRule {
   readonly plugin: string;
   /** The group of the resource that is defaulted. */
   readonly group: string;
@@ -13,12 +18,12 @@ interface Choice {
   readonly field: string;
   /** The annotation that named the class before the field existed. */
   readonly old: string;
-  readonly classes: LookedUpKind;
+  readonly classes: ListerResource;
   /** A class is a default if any of these annotations is "true". */
-  readonly marks: readonly string[];
+  readonly defaultAnnotations: readonly string[];
 }
 
-const choices: readonly Choice[] = [
+const rules: readonly DefaultClassRule[] = [
   {
     plugin: 'DefaultStorageClass',
     group: '',
@@ -26,7 +31,7 @@ const choices: readonly Choice[] = [
     field: 'storageClassName',
     old: 'volume.beta.kubernetes.io/storage-class',
     classes: { group: 'storage.k8s.io', version: 'v1', plural: 'storageclasses' },
-    marks: [
+    defaultAnnotations: [
       'storageclass.kubernetes.io/is-default-class',
       'storageclass.beta.kubernetes.io/is-default-class',
     ],
@@ -38,40 +43,48 @@ const choices: readonly Choice[] = [
     field: 'ingressClassName',
     old: 'kubernetes.io/ingress.class',
     classes: { group: 'networking.k8s.io', version: 'v1', plural: 'ingressclasses' },
-    marks: ['ingressclass.kubernetes.io/is-default-class'],
+    defaultAnnotations: ['ingressclass.kubernetes.io/is-default-class'],
   },
 ];
 
-const metadataOf = readOnce(({ metadata }) => metadata);
+const metadataOf = memoizeByEntry(({ metadata }) => metadata);
 
-export const defaultClasses = (lookAll: LookupAll): readonly AdmissionPlugin[] =>
-  choices.map(({ plugin, group, plural, field, old, classes, marks }) => ({
-    name: plugin,
-    mutate: (request) => {
-      const object = objectOf(request, group, plural);
-      if (object === undefined || isSet(object, 'spec', field)) return undefined;
-      if (Object.hasOwn(textMap(object, 'metadata', 'annotations'), old)) return undefined;
-      const take = (found: Found): void => {
-        const name = newestWith(marks, found);
-        if (name !== undefined) ensure(object, 'spec')[field] = name;
-      };
-      const all = lookAll(classes);
-      if (all instanceof Promise) return all.then(take);
-      take(all);
-      return undefined;
-    },
-  }));
+export const defaultStorageAndIngressClass = (
+  listObjects: EntryLister,
+): readonly AdmissionPlugin[] =>
+  rules.map(
+    ({ plugin, group, plural, field, old: legacyAnnotation, classes, defaultAnnotations }) => ({
+      name: plugin,
+      mutate: (request) => {
+        const object = matchObject(request, group, plural);
+        if (object === undefined || isSet(object, 'spec', field)) return undefined;
+        if (Object.hasOwn(getStringMap(object, 'metadata', 'annotations'), legacyAnnotation))
+          return undefined;
+        const applyDefault = (found: ListerSnapshot): void => {
+          const name = findNewestDefault(defaultAnnotations, found);
+          if (name !== undefined) getOrCreateObject(object, 'spec')[field] = name;
+        };
+        const all = listObjects(classes);
+        if (all instanceof Promise) return all.then(applyDefault);
+        applyDefault(all);
+        return undefined;
+      },
+    }),
+  );
 
 /**
  * Returns the newest default class. Ties go to the first by name, because `entries` is sorted by
  * name.
  */
-function newestWith(marks: readonly string[], { entries }: Found): string | undefined {
-  const marked = entries
+function findNewestDefault(
+  defaultAnnotations: readonly string[],
+  { entries }: ListerSnapshot,
+): string | undefined {
+  const defaults = entries
     .map(metadataOf)
-    .filter(({ annotations }) => marks.some((mark) => annotations?.[mark] === 'true'))
+    .filter(({ annotations }) => defaultAnnotations.some((key) => annotations?.[key] === 'true'))
     .map(({ name, creationTimestamp = '' }) => ({ name, creationTimestamp }));
-  return marked.sort((a, b) =>
+  return defaults.sort((a, b) =>
     a.creationTimestamp < b.creationTimestamp
       ? 1
       : a.creationTimestamp > b.creationTimestamp

@@ -2,24 +2,24 @@
 // or be allocated admin access only in a namespace with the admin-access label, because users who
 // can write claims usually cannot label namespaces. This check is part of the API and cannot be
 // disabled.
-import { child, children, flag } from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getBool } from '../../kinds/validation/field-accessors.js';
 import { forbiddenField, invalidObject } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { unchanged } from '../../storage/preconditions.js';
+import { requireUnchanged } from '../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { Lookup } from '../listers.js';
+import type { EntryGetter } from '../listers.js';
 
 const label = 'resource.kubernetes.io/admin-access';
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
-export const deviceAdminAccess = (look: Lookup): AdmissionPlugin => ({
+export const draAdminAccess = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'DeviceAdminAccess',
   validate: async (request) => {
     const { resource, object, namespace = '' } = request;
     if (resource.group !== 'resource.k8s.io' || object === undefined) return;
-    const field = adminField(request, object);
+    const field = findAdminAccessField(request, object);
     if (field === undefined) return;
-    const entry = await look(namespaces, namespace);
+    const entry = await getEntry(namespaces, namespace);
     if (entry?.labels[label] !== 'true')
       throw invalidObject(resource, object.metadata.name ?? '', [
         forbiddenField(
@@ -27,7 +27,7 @@ export const deviceAdminAccess = (look: Lookup): AdmissionPlugin => ({
           `admin access to devices requires the \`${label}: true\` label on the containing namespace`,
         ),
       ]);
-    request.guards.push(unchanged(entry));
+    request.guards.push(requireUnchanged(entry));
   },
 });
 
@@ -35,30 +35,33 @@ export const deviceAdminAccess = (look: Lookup): AdmissionPlugin => ({
  * Returns the path of the first field that newly asks for admin access, if any. The spec is
  * immutable, so it is checked only on creation.
  */
-function adminField(
+function findAdminAccessField(
   { resource, subresource, operation, oldObject }: AdmissionRequest,
   object: KubeObject,
 ): string | undefined {
   const isClaim = resource.plural === 'resourceclaims';
   if (isClaim && subresource === 'status') {
-    if (firstAdmin(resultsOf(oldObject)) >= 0) return undefined;
-    return fieldAt('status.allocation.devices.results', firstAdmin(resultsOf(object)));
+    if (indexOfAdminAccess(allocationResults(oldObject)) >= 0) return undefined;
+    return adminAccessPath(
+      'status.allocation.devices.results',
+      indexOfAdminAccess(allocationResults(object)),
+    );
   }
   if (operation !== 'CREATE' || subresource !== undefined) return undefined;
-  const spec = child(object, 'spec');
-  const asked = isClaim ? spec : child(spec, 'spec');
+  const spec = getObject(object, 'spec');
+  const claimSpec = isClaim ? spec : getObject(spec, 'spec');
   // Versions before v1 have no `exactly` wrapper in a request.
-  const requests = children(asked, 'devices', 'requests').map(
-    (each) => child(each, 'exactly') ?? each,
+  const requests = getObjects(claimSpec, 'devices', 'requests').map(
+    (each) => getObject(each, 'exactly') ?? each,
   );
-  return fieldAt('spec.devices.requests', firstAdmin(requests));
+  return adminAccessPath('spec.devices.requests', indexOfAdminAccess(requests));
 }
 
-const resultsOf = (claim: KubeObject | undefined): readonly JsonObject[] =>
-  children(claim, 'status', 'allocation', 'devices', 'results');
+const allocationResults = (claim: KubeObject | undefined): readonly JsonObject[] =>
+  getObjects(claim, 'status', 'allocation', 'devices', 'results');
 
-const firstAdmin = (devices: readonly JsonObject[]): number =>
-  devices.findIndex((device) => flag(device, 'adminAccess'));
+const indexOfAdminAccess = (devices: readonly JsonObject[]): number =>
+  devices.findIndex((device) => getBool(device, 'adminAccess'));
 
-const fieldAt = (list: string, index: number): string | undefined =>
+const adminAccessPath = (list: string, index: number): string | undefined =>
   index < 0 ? undefined : `${list}[${index}].adminAccess`;

@@ -4,48 +4,54 @@ import { forbidden } from '../../apimachinery/api-error.js';
 import { setKey } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { formatQuantity, quantityMilliValue, type Quantity } from '../../apimachinery/quantity.js';
-import type { Steps } from '../../apimachinery/incremental.js';
-import { fillPodLevelResources } from '../../kinds/core/pod/pod-resources.js';
-import { podTotals } from '../../kinds/core/pod/effective-resources.js';
-import { child, children, ensure, text } from '../../kinds/validation/field-accessors.js';
-import { quantities } from '../../kinds/validation/quantities.js';
-import { unchanged } from '../../storage/preconditions.js';
-import { nowOrInLaterTurns } from '../../../runtime/scheduler/yield.js';
-import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
-import type { Found, LookupAll } from '../listers.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
+import { defaultPodLevelResources } from '../../kinds/core/pod/pod-resources.js';
+import { effectivePodResources } from '../../kinds/core/pod/effective-resources.js';
+import {
+  getObject,
+  getObjects,
+  getOrCreateObject,
+  getString,
+} from '../../kinds/validation/field-accessors.js';
+import { quantityEntries } from '../../kinds/validation/quantities.js';
+import { requireUnchanged } from '../../storage/preconditions.js';
+import { runNowOrIncrementally } from '../../../runtime/scheduler/yield.js';
+import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { ListerSnapshot, EntryLister } from '../listers.js';
 
 const limitRanges = { group: '', version: 'v1', plural: 'limitranges' };
 
 /** The number of container and LimitRange pairs to process before yielding to the event loop. */
-const effortPerStep = 500;
+const workPerStep = 500;
 
-export function limitRanger(lookAll: LookupAll): AdmissionPlugin {
+export function limitRanger(listObjects: EntryLister): AdmissionPlugin {
   const withRanges = (
     request: AdmissionRequest,
     use: (limits: readonly JsonObject[], object: KubeObject) => void,
-    begin: (ranges: Found) => void = () => undefined,
+    begin: (ranges: ListerSnapshot) => void = () => undefined,
   ): Promise<void> | undefined => {
     const { object } = request;
     if (object === undefined || !isLimited(request)) return undefined;
-    const effort = 1 + containerLists.flatMap(([list]) => children(object, 'spec', list)).length;
-    const each = function* ({ entries }: Found): Steps<void> {
+    const workPerRange =
+      1 + containerLists.flatMap(([list]) => getObjects(object, 'spec', list)).length;
+    const each = function* ({ entries }: ListerSnapshot): Incremental<void> {
       for (const [index, entry] of entries.entries()) {
-        if (index > 0 && (index * effort) % effortPerStep < effort) yield;
+        if (index > 0 && (index * workPerRange) % workPerStep < workPerRange) yield;
         use(limitsOf(entry.read()), object);
       }
     };
-    const go = (found: Found): Promise<void> | undefined => {
+    const run = (found: ListerSnapshot): Promise<void> | undefined => {
       begin(found);
-      return nowOrInLaterTurns(each(found)) ?? undefined;
+      return runNowOrIncrementally(each(found)) ?? undefined;
     };
-    const found = lookAll(limitRanges, request.namespace ?? '');
-    return found instanceof Promise ? found.then(go) : go(found);
+    const found = listObjects(limitRanges, request.namespace ?? '');
+    return found instanceof Promise ? found.then(run) : run(found);
   };
   return {
     name: 'LimitRanger',
     mutate: (request) =>
       withRanges(request, (limits, object) => {
-        if (request.resource.plural === 'pods') fillContainers(object, limits);
+        if (request.resource.plural === 'pods') applyContainerDefaults(object, limits);
       }),
     validate: (request) =>
       withRanges(
@@ -53,8 +59,8 @@ export function limitRanger(lookAll: LookupAll): AdmissionPlugin {
         (limits) => {
           check(request, limits);
         },
-        ({ unchanged: asSeen }) => {
-          request.guards.push(unchanged(asSeen));
+        ({ unchanged: condition }) => {
+          request.guards.push(requireUnchanged(condition));
         },
       ),
   };
@@ -74,34 +80,35 @@ function isLimited({ resource, operation, subresource, oldObject }: AdmissionReq
   return resource.plural === 'persistentvolumeclaims' && isWrite && subresource === undefined;
 }
 
-const limitsOf = (range: KubeObject): readonly JsonObject[] => children(range, 'spec', 'limits');
+const limitsOf = (range: KubeObject): readonly JsonObject[] => getObjects(range, 'spec', 'limits');
 
-const isOf =
+const hasType =
   (type: string) =>
   (limit: JsonObject): boolean =>
-    text(limit, 'type') === type;
+    getString(limit, 'type') === type;
 
 const annotation = 'kubernetes.io/limit-ranger';
 
 /** Applies the default requests and limits, and records them in an annotation. */
-function fillContainers(pod: KubeObject, limits: readonly JsonObject[]): void {
-  const defaults = limits.filter(isOf('Container'));
+function applyContainerDefaults(pod: KubeObject, limits: readonly JsonObject[]): void {
+  const defaults = limits.filter(hasType('Container'));
   const byDefault = (list: string): JsonObject =>
     // Safe because every source is a ResourceList.
-    Object.assign({}, ...defaults.map((limit) => child(limit, list) ?? {})) as JsonObject;
-  const given = { requests: byDefault('defaultRequest'), limits: byDefault('default') };
+    Object.assign({}, ...defaults.map((limit) => getObject(limit, list) ?? {})) as JsonObject;
+  const defaultResources = { requests: byDefault('defaultRequest'), limits: byDefault('default') };
   const set: string[] = [];
-  for (const [list, what] of containerLists)
-    for (const container of children(pod, 'spec', list))
+  for (const [list, containerType] of containerLists)
+    for (const container of getObjects(pod, 'spec', list))
       for (const kind of ['requests', 'limits'] as const) {
-        const names = addMissing(container, kind, given[kind]);
-        const whose = `${what} ${text(container, 'name')}`;
-        if (names.length > 0) set.push(`${names.join(', ')} ${kind.slice(0, -1)} for ${whose}`);
+        const names = addMissing(container, kind, defaultResources[kind]);
+        const containerLabel = `${containerType} ${getString(container, 'name')}`;
+        if (names.length > 0)
+          set.push(`${names.join(', ')} ${kind.slice(0, -1)} for ${containerLabel}`);
       }
   if (set.length === 0) return;
   // Recompute the defaults of pod-level resources, which depend on the containers' resources.
-  const spec = child(pod, 'spec');
-  if (spec !== undefined) fillPodLevelResources(spec);
+  const spec = getObject(pod, 'spec');
+  if (spec !== undefined) defaultPodLevelResources(spec);
   const annotations = (pod.metadata.annotations ??= {});
   annotations[annotation] = `LimitRanger plugin set: ${set.join('; ')}`;
 }
@@ -115,113 +122,128 @@ const containerLists = [
 function addMissing(
   container: JsonObject,
   kind: 'requests' | 'limits',
-  amounts: JsonObject,
+  defaults: JsonObject,
 ): string[] {
-  const asked = child(container, 'resources', kind) ?? {};
-  const missing = Object.keys(amounts).filter((name) => !Object.hasOwn(asked, name));
+  const existing = getObject(container, 'resources', kind) ?? {};
+  const missing = Object.keys(defaults).filter((name) => !Object.hasOwn(existing, name));
   if (missing.length === 0) return missing;
-  const list = ensure(ensure(container, 'resources'), kind);
-  for (const name of missing) setKey(list, name, amounts[name] ?? null);
+  const list = getOrCreateObject(getOrCreateObject(container, 'resources'), kind);
+  for (const name of missing) setKey(list, name, defaults[name] ?? null);
   return missing.sort();
 }
 
 function check(request: AdmissionRequest, limits: readonly JsonObject[]): void {
   const { resource, object = {} } = request;
-  const broken = new Set(
+  const violations = new Set(
     limits.flatMap((limit) =>
-      askedOf(resource.plural, object, text(limit, 'type')).flatMap((asked) =>
-        problemsOf(asked, limit),
+      getRequirements(resource.plural, object, getString(limit, 'type')).flatMap((requirements) =>
+        findViolations(requirements, limit),
       ),
     ),
   );
-  if (broken.size === 0) return;
-  const [first = '', ...others] = broken;
-  const why = others.length === 0 ? first : `[${[...broken].join(', ')}]`;
-  throw forbidden(resource, shownName(request), why);
+  if (violations.size === 0) return;
+  const [first = '', ...others] = violations;
+  const message = others.length === 0 ? first : `[${[...violations].join(', ')}]`;
+  throw forbidden(resource, displayName(request), message);
 }
 
-const problemsOf = (asked: Asked, limit: JsonObject): string[] =>
-  rules.flatMap(({ list, words, problem }) =>
-    quantities(child(limit, list)).flatMap(([name, bound]) => {
-      const why = problem(asked, name, bound);
-      return why === undefined ? [] : [words(name, text(limit, 'type'), bound) + why];
+const findViolations = (requirements: Requirements, limit: JsonObject): string[] =>
+  constraints.flatMap(({ list, messagePrefix, problem: violation }) =>
+    quantityEntries(getObject(limit, list)).flatMap(([name, bound]) => {
+      const message = violation(requirements, name, bound);
+      return message === undefined
+        ? []
+        : [messagePrefix(name, getString(limit, 'type'), bound) + message];
     }),
   );
 
-type Amounts = ReadonlyMap<string, Quantity>;
+type QuantityMap = ReadonlyMap<string, Quantity>;
 
-interface Asked {
-  readonly requests: Amounts;
+interface Requirements {
+  readonly requests: QuantityMap;
   /** Undefined for PVCs, whose limits are not checked. */
-  readonly limits: Amounts | undefined;
+  readonly limits: QuantityMap | undefined;
 }
 
 /** Returns the requests and limits that a LimitRange item of this type constrains. */
-function askedOf(plural: string, object: JsonObject, type: string): readonly Asked[] {
+function getRequirements(
+  plural: string,
+  object: JsonObject,
+  type: string,
+): readonly Requirements[] {
   if (plural === 'persistentvolumeclaims') {
-    const requests = new Map(quantities(child(object, 'spec', 'resources', 'requests')));
+    const requests = new Map(quantityEntries(getObject(object, 'spec', 'resources', 'requests')));
     return type === 'PersistentVolumeClaim' ? [{ requests, limits: undefined }] : [];
   }
   if (type === 'Pod')
-    return [{ requests: podTotals(object, 'requests'), limits: podTotals(object, 'limits') }];
+    return [
+      {
+        requests: effectivePodResources(object, 'requests'),
+        limits: effectivePodResources(object, 'limits'),
+      },
+    ];
   if (type !== 'Container') return [];
   return containerLists
-    .flatMap(([list]) => children(object, 'spec', list))
+    .flatMap(([list]) => getObjects(object, 'spec', list))
     .map((container) => ({
-      requests: new Map(quantities(child(container, 'resources', 'requests'))),
-      limits: new Map(quantities(child(container, 'resources', 'limits'))),
+      requests: new Map(quantityEntries(getObject(container, 'resources', 'requests'))),
+      limits: new Map(quantityEntries(getObject(container, 'resources', 'limits'))),
     }));
 }
 
-interface Rule {
+interface Constraint {
   readonly list: 'min' | 'max' | 'maxLimitRequestRatio';
-  readonly words: (name: string, type: string, bound: Quantity) => string;
+  readonly messagePrefix: (name: string, type: string, bound: Quantity) => string;
   /**
    * Returns the rest of the message that `messagePrefix` starts, or undefined if the bound is met.
    */
-  readonly problem: (asked: Asked, name: string, bound: Quantity) => string | undefined;
+  readonly problem: (
+    requirements: Requirements,
+    name: string,
+    bound: Quantity,
+  ) => string | undefined;
 }
 
-const usage =
-  (end: string): Rule['words'] =>
+const usagePrefix =
+  (end: string): Constraint['messagePrefix'] =>
   (name, type, bound) =>
     `${end} ${name} usage per ${type} is ${formatQuantity(bound)}`;
 
-const rules: readonly Rule[] = [
+const constraints: readonly Constraint[] = [
   {
     list: 'min',
-    words: usage('minimum'),
+    messagePrefix: usagePrefix('minimum'),
     problem: ({ requests, limits }, name, bound) => {
       const request = requests.get(name);
       if (request === undefined) return '.  No request is specified';
       return (
-        beyond('request', request, (it) => it < quantityMilliValue(bound)) ??
-        beyond('limit', limits?.get(name), (it) => it < quantityMilliValue(bound))
+        describeViolation('request', request, (it) => it < quantityMilliValue(bound)) ??
+        describeViolation('limit', limits?.get(name), (it) => it < quantityMilliValue(bound))
       );
     },
   },
   {
     list: 'max',
-    words: usage('maximum'),
+    messagePrefix: usagePrefix('maximum'),
     problem: ({ requests, limits }, name, bound) => {
       const request = requests.get(name);
       const limit = limits?.get(name);
       if (limits === undefined && request === undefined) return '.  No request is specified';
       if (limits !== undefined && limit === undefined) return '.  No limit is specified';
       return (
-        beyond('limit', limit, (it) => it > quantityMilliValue(bound)) ??
-        beyond('request', request, (it) => it > quantityMilliValue(bound))
+        describeViolation('limit', limit, (it) => it > quantityMilliValue(bound)) ??
+        describeViolation('request', request, (it) => it > quantityMilliValue(bound))
       );
     },
   },
   {
     list: 'maxLimitRequestRatio',
-    words: (name, type, bound) =>
+    messagePrefix: (name, type, bound) =>
       `${name} max limit to request ratio per ${type} is ${formatQuantity(bound)}`,
     problem: ({ requests, limits }, name, bound) => {
       // PVCs have no limits, so the ratio does not apply.
       if (limits === undefined) return undefined;
-      const [request, limit] = [requests, limits].map((list) => thousandths(list.get(name)));
+      const [request, limit] = [requests, limits].map((list) => milliValue(list.get(name)));
       if (!request) return ', but no request is specified or request is 0';
       if (!limit) return ', but no limit is specified or limit is 0';
       const ratio = limit / request;
@@ -231,14 +253,14 @@ const rules: readonly Rule[] = [
   },
 ];
 
-const thousandths = (quantity: Quantity | undefined): number =>
+const milliValue = (quantity: Quantity | undefined): number =>
   quantity === undefined ? 0 : Number(quantityMilliValue(quantity));
 
-const beyond = (
-  what: string,
-  amount: Quantity | undefined,
-  isBeyond: (thousandths: bigint) => boolean,
+const describeViolation = (
+  label: string,
+  quantity: Quantity | undefined,
+  isViolation: (milliValue: bigint) => boolean,
 ): string | undefined =>
-  amount !== undefined && isBeyond(quantityMilliValue(amount))
-    ? `, but ${what} is ${formatQuantity(amount)}`
+  quantity !== undefined && isViolation(quantityMilliValue(quantity))
+    ? `, but ${label} is ${formatQuantity(quantity)}`
     : undefined;

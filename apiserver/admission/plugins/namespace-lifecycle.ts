@@ -3,15 +3,15 @@
 // namespace is still unchanged.
 import { forbidden, notFound } from '../../apimachinery/api-error.js';
 import type { Resource } from '../../kinds/resource.js';
-import { unchanged } from '../../storage/preconditions.js';
+import { requireUnchanged } from '../../storage/preconditions.js';
 import type { CacheEntry } from '../../storage/cache/watch-cache-types.js';
-import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
-import type { Lookup } from '../listers.js';
+import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { EntryGetter } from '../listers.js';
 
 const immortal = new Set(['default', 'kube-system', 'kube-public']);
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
-export function namespaceLifecycle(look: Lookup): AdmissionPlugin {
+export function namespaceLifecycle(getEntry: EntryGetter): AdmissionPlugin {
   return {
     name: 'NamespaceLifecycle',
     mutate: (request) => {
@@ -23,7 +23,7 @@ export function namespaceLifecycle(look: Lookup): AdmissionPlugin {
         return undefined;
       }
       if (namespace === undefined || operation === 'DELETE' || resource.virtual) return undefined;
-      const found = look(namespaces, namespace);
+      const found = getEntry(namespaces, namespace);
       if (found instanceof Promise)
         return found.then((entry) => {
           admitInto(request, namespace, entry);
@@ -43,12 +43,12 @@ function admitInto(
   if (entry === undefined) throw notFound(namespaces, namespace);
   if (operation !== 'CREATE') return;
   if (entry.fields['status.phase'] !== 'Terminating') {
-    guards.push(unchanged(entry));
+    guards.push(requireUnchanged(entry));
     return;
   }
   throw forbidden(
     resource,
-    shownName(request),
+    displayName(request),
     `unable to create new content in namespace ${namespace} because it is being terminated`,
     [
       {

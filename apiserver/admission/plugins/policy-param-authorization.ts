@@ -3,8 +3,8 @@
 // the author of a binding the objects that its paramRef selects. This check is part of the API and
 // cannot be disabled.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import type { Catalog } from '../../kinds/resource-registry.js';
-import { child, sameMeaning, text } from '../../kinds/validation/field-accessors.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
+import { getObject, semanticDeepEqual, getString } from '../../kinds/validation/field-accessors.js';
 import {
   forbiddenField,
   invalidObject,
@@ -14,31 +14,31 @@ import { ownValue } from '../../apimachinery/json/json.js';
 import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { Lookup } from '../listers.js';
+import type { EntryGetter } from '../listers.js';
 
 const group = 'admissionregistration.k8s.io';
 
 /** Maps each binding resource to its policy resource. */
-const policiesOf: Readonly<Record<string, string>> = {
+const policyResourceByBinding: Readonly<Record<string, string>> = {
   validatingadmissionpolicybindings: 'validatingadmissionpolicies',
   mutatingadmissionpolicybindings: 'mutatingadmissionpolicies',
 };
-const policies = new Set(Object.values(policiesOf));
+const policies = new Set(Object.values(policyResourceByBinding));
 
-interface Parts {
+interface ParamAuthorizationDeps {
   readonly authorizer: Authorizer;
-  readonly catalog: Catalog;
-  readonly look: Lookup;
+  readonly catalog: ResourceRegistry;
+  readonly getEntry: EntryGetter;
 }
 
-export const paramRights = (parts: Parts): AdmissionPlugin => ({
+export const policyParamAuthorization = (deps: ParamAuthorizationDeps): AdmissionPlugin => ({
   name: 'ParamRights',
   validate: async (request) => {
     const { resource, subresource, object } = request;
     if (resource.group !== group || subresource !== undefined || object === undefined) return;
     const error = policies.has(resource.plural)
-      ? await policyError(request, object, parts)
-      : await bindingError(request, object, parts);
+      ? await policyError(request, object, deps)
+      : await bindingError(request, object, deps);
     if (error !== undefined) throw invalidObject(resource, object.metadata.name ?? '', [error]);
   },
 });
@@ -46,63 +46,68 @@ export const paramRights = (parts: Parts): AdmissionPlugin => ({
 async function policyError(
   { user, oldObject }: AdmissionRequest,
   policy: KubeObject,
-  { authorizer, catalog }: Parts,
+  { authorizer, catalog }: ParamAuthorizationDeps,
 ): Promise<FieldError | undefined> {
-  const paramKind = child(policy, 'spec', 'paramKind');
+  const paramKind = getObject(policy, 'spec', 'paramKind');
   if (paramKind === undefined) return undefined;
-  if (sameMeaning(paramKind, child(oldObject, 'spec', 'paramKind'))) return undefined;
-  const about = { ...kindOfParams(policy, catalog), subresource: '', namespace: '*', name: '*' };
-  if ((await authorizer.authorize({ user, verb: 'get', resource: about, path: '' })).allowed)
+  if (semanticDeepEqual(paramKind, getObject(oldObject, 'spec', 'paramKind'))) return undefined;
+  const target = {
+    ...resolveParamResource(policy, catalog),
+    subresource: '',
+    namespace: '*',
+    name: '*',
+  };
+  if ((await authorizer.authorize({ user, verb: 'get', resource: target, path: '' })).allowed)
     return undefined;
-  const kind = `kind=${text(paramKind, 'kind')}, apiVersion=${text(paramKind, 'apiVersion')}`;
+  const kind = `kind=${getString(paramKind, 'kind')}, apiVersion=${getString(paramKind, 'apiVersion')}`;
   return forbiddenField(
     'spec.paramKind',
-    `user ${shown(user)} must have "get" permission on all objects of the referenced paramKind (${kind})`,
+    `user ${formatUser(user)} must have "get" permission on all objects of the referenced paramKind (${kind})`,
   );
 }
 
 async function bindingError(
   { resource, user, oldObject }: AdmissionRequest,
   binding: KubeObject,
-  { authorizer, catalog, look }: Parts,
+  { authorizer, catalog, getEntry }: ParamAuthorizationDeps,
 ): Promise<FieldError | undefined> {
-  const plural = ownValue(policiesOf, resource.plural);
-  const paramRef = child(binding, 'spec', 'paramRef');
+  const plural = ownValue(policyResourceByBinding, resource.plural);
+  const paramRef = getObject(binding, 'spec', 'paramRef');
   if (plural === undefined || paramRef === undefined) return undefined;
-  const policyName = text(binding, 'spec', 'policyName');
+  const policyName = getString(binding, 'spec', 'policyName');
   const isSame =
-    sameMeaning(paramRef, child(oldObject, 'spec', 'paramRef')) &&
-    policyName === text(oldObject, 'spec', 'policyName');
+    semanticDeepEqual(paramRef, getObject(oldObject, 'spec', 'paramRef')) &&
+    policyName === getString(oldObject, 'spec', 'policyName');
   if (isSame) return undefined;
-  const policy = (await look({ group, version: 'v1', plural }, policyName))?.read();
-  const [name, namespace] = [text(paramRef, 'name'), text(paramRef, 'namespace')];
+  const policy = (await getEntry({ group, version: 'v1', plural }, policyName))?.read();
+  const [name, namespace] = [getString(paramRef, 'name'), getString(paramRef, 'namespace')];
   const verb = name === '' ? 'list' : 'get';
-  const about = { ...kindOfParams(policy, catalog), subresource: '', namespace, name };
-  if ((await authorizer.authorize({ user, verb, resource: about, path: '' })).allowed)
+  const target = { ...resolveParamResource(policy, catalog), subresource: '', namespace, name };
+  if ((await authorizer.authorize({ user, verb, resource: target, path: '' })).allowed)
     return undefined;
-  const why =
+  const message =
     policy === undefined
-      ? `unable to get policy ${policyName} to determine minimum required permissions and user ${shown(user)} does not have "${verb}" permission for all groups, versions and resources`
-      : `user ${shown(user)} does not have "${verb}" permission on the object referenced by paramRef`;
-  return forbiddenField('spec.paramRef', why);
+      ? `unable to get policy ${policyName} to determine minimum required permissions and user ${formatUser(user)} does not have "${verb}" permission for all groups, versions and resources`
+      : `user ${formatUser(user)} does not have "${verb}" permission on the object referenced by paramRef`;
+  return forbiddenField('spec.paramRef', message);
 }
 
 /**
  * Resolves the paramKind to a resource. An unknown policy or kind could later be anything, so it
  * resolves to wildcards.
  */
-function kindOfParams(policy: KubeObject | undefined, catalog: Catalog) {
-  const paramKind = child(policy, 'spec', 'paramKind');
+function resolveParamResource(policy: KubeObject | undefined, catalog: ResourceRegistry) {
+  const paramKind = getObject(policy, 'spec', 'paramKind');
   if (paramKind === undefined) return { group: '*', version: '*', plural: '*' };
-  const { group, version } = parseApiVersion(text(paramKind, 'apiVersion'));
-  const plural = catalog.findKind(group, version, text(paramKind, 'kind'))?.plural ?? '*';
+  const { group, version } = parseApiVersion(getString(paramKind, 'apiVersion'));
+  const plural = catalog.findKind(group, version, getString(paramKind, 'kind'))?.plural ?? '*';
   return { group, version, plural };
 }
 
 /** Formats the user as Go prints a `*user.DefaultInfo`. */
-function shown({ name, uid, groups, extra }: UserInfo): string {
-  const facts = Object.entries(extra)
+function formatUser({ name, uid, groups, extra }: UserInfo): string {
+  const extras = Object.entries(extra)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, values]) => `${key}:[${values.join(' ')}]`);
-  return `&{${name} ${uid} [${groups.join(' ')}] map[${facts.join(' ')}]}`;
+  return `&{${name} ${uid} [${groups.join(' ')}] map[${extras.join(' ')}]}`;
 }

@@ -2,21 +2,26 @@
 // ensures that at most one PriorityClass is the global default.
 import { forbidden } from '../../apimachinery/api-error.js';
 import {
-  child,
+  getObject,
   copyField,
-  ensure,
-  flag,
-  integer,
+  getOrCreateObject,
+  getBool,
+  getInt,
   isSet,
-  optionalInteger,
-  optionalText,
-  text,
+  getOptionalInt,
+  getOptionalString,
+  getString,
 } from '../../kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { unchanged } from '../../storage/preconditions.js';
-import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
-import { readOnce, type Found, type Lookup, type LookupAll } from '../listers.js';
-import { objectOf } from '../new-object.js';
+import { requireUnchanged } from '../../storage/preconditions.js';
+import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import {
+  memoizeByEntry,
+  type ListerSnapshot,
+  type EntryGetter,
+  type EntryLister,
+} from '../listers.js';
+import { matchObject } from '../new-object.js';
 
 const priorityClasses = { group: 'scheduling.k8s.io', version: 'v1', plural: 'priorityclasses' };
 
@@ -27,44 +32,44 @@ interface PriorityClass {
   readonly isDefault: boolean;
 }
 
-const readClass = readOnce((object): PriorityClass => ({
-  name: text(object, 'metadata', 'name'),
-  value: integer(object, 'value'),
-  preemptionPolicy: text(object, 'preemptionPolicy') || 'PreemptLowerPriority',
-  isDefault: flag(object, 'globalDefault'),
+const readClass = memoizeByEntry((object): PriorityClass => ({
+  name: getString(object, 'metadata', 'name'),
+  value: getInt(object, 'value'),
+  preemptionPolicy: getString(object, 'preemptionPolicy') || 'PreemptLowerPriority',
+  isDefault: getBool(object, 'globalDefault'),
 }));
 
-const without: Omit<PriorityClass, 'isDefault'> = {
+const noPriorityClass: Omit<PriorityClass, 'isDefault'> = {
   name: '',
   value: 0,
   preemptionPolicy: 'PreemptLowerPriority',
 };
 
-export function priority(look: Lookup, lookAll: LookupAll): AdmissionPlugin {
+export function priority(getEntry: EntryGetter, listObjects: EntryLister): AdmissionPlugin {
   return {
     name: 'Priority',
     mutate: (request) => {
-      keepOfStored(request);
-      const pod = objectOf(request, '', 'pods');
+      preserveOnUpdate(request);
+      const pod = matchObject(request, '', 'pods');
       if (pod === undefined) return undefined;
-      const spec = ensure(pod, 'spec');
-      const name = text(spec, 'priorityClassName');
-      if (name !== '') return takeNamed(request, spec, name, look);
-      const all = lookAll(priorityClasses);
+      const spec = getOrCreateObject(pod, 'spec');
+      const name = getString(spec, 'priorityClassName');
+      if (name !== '') return applyNamedClass(request, spec, name, getEntry);
+      const all = listObjects(priorityClasses);
       if (all instanceof Promise)
         return all.then((found) => {
-          takeDefault(request, spec, found);
+          applyDefaultClass(request, spec, found);
         });
-      takeDefault(request, spec, all);
+      applyDefaultClass(request, spec, all);
       return undefined;
     },
     validate: (request) => {
-      const given = objectOf(request, priorityClasses.group, priorityClasses.plural, [
+      const priorityClass = matchObject(request, priorityClasses.group, priorityClasses.plural, [
         'CREATE',
         'UPDATE',
       ]);
-      return given !== undefined && flag(given, 'globalDefault')
-        ? demandOnlyDefault(request, given, lookAll)
+      return priorityClass !== undefined && getBool(priorityClass, 'globalDefault')
+        ? requireSingleDefault(request, priorityClass, listObjects)
         : undefined;
     },
   };
@@ -73,74 +78,78 @@ export function priority(look: Lookup, lookAll: LookupAll): AdmissionPlugin {
 /**
  * Preserves priority and preemptionPolicy on update, because a resubmitted manifest has neither.
  */
-function keepOfStored(request: AdmissionRequest): void {
-  const pod = objectOf(request, '', 'pods', ['UPDATE']);
+function preserveOnUpdate(request: AdmissionRequest): void {
+  const pod = matchObject(request, '', 'pods', ['UPDATE']);
   if (pod === undefined) return;
-  const [spec, old] = [ensure(pod, 'spec'), child(request.oldObject, 'spec') ?? {}];
+  const [spec, old] = [getOrCreateObject(pod, 'spec'), getObject(request.oldObject, 'spec') ?? {}];
   for (const field of ['priority', 'preemptionPolicy'])
     if (!isSet(spec, field)) copyField(spec, old, field);
 }
 
-async function takeNamed(
+async function applyNamedClass(
   request: AdmissionRequest,
   spec: JsonObject,
   name: string,
-  look: Lookup,
+  getEntry: EntryGetter,
 ): Promise<void> {
-  const entry = await look(priorityClasses, name);
-  if (entry === undefined) refuse(request, `no PriorityClass with name ${name} was found`);
-  request.guards.push(unchanged(entry));
-  take(request, spec, readClass(entry));
+  const entry = await getEntry(priorityClasses, name);
+  if (entry === undefined) deny(request, `no PriorityClass with name ${name} was found`);
+  request.guards.push(requireUnchanged(entry));
+  applyPriority(request, spec, readClass(entry));
 }
 
 /** Applies the global default. If an earlier race has left several, the lowest value wins. */
-function takeDefault(request: AdmissionRequest, spec: JsonObject, { entries }: Found): void {
-  const [lowest = without] = entries
+function applyDefaultClass(
+  request: AdmissionRequest,
+  spec: JsonObject,
+  { entries }: ListerSnapshot,
+): void {
+  const [lowest = noPriorityClass] = entries
     .map(readClass)
     .filter(({ isDefault }) => isDefault)
     .sort((a, b) => a.value - b.value);
   if (lowest.name !== '') spec['priorityClassName'] = lowest.name;
-  take(request, spec, lowest);
+  applyPriority(request, spec, lowest);
 }
 
-function take(
+function applyPriority(
   request: AdmissionRequest,
   spec: JsonObject,
   { value, preemptionPolicy }: Omit<PriorityClass, 'isDefault'>,
 ): void {
-  const given = optionalInteger(spec, 'priority');
+  const specified = getOptionalInt(spec, 'priority');
   const tail = 'must not be provided in pod spec; priority admission controller computed';
   const from = 'from the given PriorityClass name';
-  if (given !== undefined && given !== value)
-    refuse(request, `the integer value of priority (${given}) ${tail} ${value} ${from}`);
+  if (specified !== undefined && specified !== value)
+    deny(request, `the integer value of priority (${specified}) ${tail} ${value} ${from}`);
   spec['priority'] = value;
-  const policy = optionalText(spec, 'preemptionPolicy');
+  const policy = getOptionalString(spec, 'preemptionPolicy');
   if (policy !== undefined && policy !== preemptionPolicy)
-    refuse(
+    deny(
       request,
       `the string value of PreemptionPolicy (${policy}) ${tail} ${preemptionPolicy} ${from}`,
     );
   spec['preemptionPolicy'] = preemptionPolicy;
 }
 
-async function demandOnlyDefault(
+async function requireSingleDefault(
   request: AdmissionRequest,
   { metadata }: KubeObject,
-  lookAll: LookupAll,
+  listObjects: EntryLister,
 ): Promise<void> {
-  const { entries, unchanged: since } = await lookAll(priorityClasses);
+  const { entries, unchanged: condition } = await listObjects(priorityClasses);
   const other = entries
     .map(readClass)
     .find(({ name, isDefault }) => isDefault && name !== metadata.name);
   if (other !== undefined)
-    refuse(
+    deny(
       request,
       `PriorityClass ${other.name} is already marked as default. Only one default can exist`,
     );
   // Prevents two concurrent writes from both creating a global default.
-  request.guards.push(unchanged(since));
+  request.guards.push(requireUnchanged(condition));
 }
 
-function refuse(request: AdmissionRequest, why: string): never {
-  throw forbidden(request.resource, shownName(request), why);
+function deny(request: AdmissionRequest, message: string): never {
+  throw forbidden(request.resource, displayName(request), message);
 }

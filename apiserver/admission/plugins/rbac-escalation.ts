@@ -2,29 +2,29 @@
 // permissions, or have the `escalate` or `bind` verb on it. Otherwise permission to edit roles
 // would grant everything. This check is part of the API and cannot be disabled.
 import type { Attributes, Authorizer, PolicyRule } from '../../auth/authorization/authorizer.js';
-import { isActedAsInPart } from '../../auth/authorization/impersonation.js';
+import { isConstrainedImpersonation } from '../../auth/authorization/impersonation.js';
 import { goList, missingRules } from '../../auth/authorization/rbac/escalation-check.js';
 import { readRules } from '../../auth/authorization/rbac/policy-rule.js';
 import {
-  notFound as rolesNotFound,
+  formatMissingRoles as rolesNotFound,
   rbacGroup,
-  type Rbac,
+  type RbacAuthorizer,
 } from '../../auth/authorization/rbac/rbac-authorizer.js';
-import { roleOf } from '../../auth/authorization/rbac/rbac-index.js';
-import { children } from '../../kinds/validation/field-accessors.js';
+import { getRoleRef } from '../../auth/authorization/rbac/rbac-index.js';
+import { getObjects } from '../../kinds/validation/field-accessors.js';
 import { notFound } from '../../apimachinery/api-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { isMaster, mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import { inLaterTurns } from '../../../runtime/scheduler/yield.js';
+import { runIncrementally } from '../../../runtime/scheduler/yield.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { refusal } from '../refusal.js';
+import { admissionForbidden } from '../refusal.js';
 
-type Check = (request: AdmissionRequest, object: KubeObject, parts: Parts) => Promise<void>;
+type Check = (request: AdmissionRequest, object: KubeObject, deps: EscalationDeps) => Promise<void>;
 
-interface Parts {
+interface EscalationDeps {
   readonly authorizer: Authorizer;
-  readonly rbac: Rbac;
+  readonly rbac: RbacAuthorizer;
 }
 
 const checks: Readonly<Record<string, Check>> = {
@@ -34,46 +34,53 @@ const checks: Readonly<Record<string, Check>> = {
   clusterrolebindings: checkBinding,
 };
 
-export function roleEscalation(authorizer: Authorizer, rbac: Rbac): AdmissionPlugin {
+export function rbacEscalationCheck(authorizer: Authorizer, rbac: RbacAuthorizer): AdmissionPlugin {
   return {
     name: 'RoleEscalation',
     mutate: (request) => {
       const { resource, subresource, object, oldObject, user } = request;
       if (resource.group !== rbacGroup || subresource !== undefined) return undefined;
       if (object === undefined || isMaster(user)) return undefined;
-      if (oldObject !== undefined && isSameForAll(object, oldObject)) return undefined;
+      if (oldObject !== undefined && isMetadataOnlyChange(object, oldObject)) return undefined;
       return checks[resource.plural]?.(request, object, { authorizer, rbac });
     },
   };
 }
 
-const keptByOthers = ['finalizers', 'ownerReferences', 'managedFields', 'resourceVersion'];
+const ignoredMetadataFields = ['finalizers', 'ownerReferences', 'managedFields', 'resourceVersion'];
 
 /**
  * Returns true if only metadata such as finalizers or ownerReferences changed, which grants
  * nothing.
  */
-function isSameForAll(object: KubeObject, old: KubeObject): boolean {
-  const without = (whole: KubeObject): KubeObject => {
+function isMetadataOnlyChange(object: KubeObject, old: KubeObject): boolean {
+  const strip = (whole: KubeObject): KubeObject => {
     const metadata = { ...whole.metadata };
-    for (const field of keptByOthers) Reflect.deleteProperty(metadata, field);
+    for (const field of ignoredMetadataFields) Reflect.deleteProperty(metadata, field);
     return { ...whole, metadata };
   };
-  return equalJson(without(object), without(old));
+  return equalJson(strip(object), strip(old));
 }
 
-async function checkRole(request: AdmissionRequest, role: KubeObject, parts: Parts): Promise<void> {
+async function checkRole(
+  request: AdmissionRequest,
+  role: KubeObject,
+  deps: EscalationDeps,
+): Promise<void> {
   const { resource, operation, oldObject } = request;
   // As for the `create` verb, a new object is authorized without a name unless the URL has one.
   const name = operation === 'CREATE' ? (request.nameInPath ?? '') : request.name;
-  if (await may(request, parts, 'escalate', resource.plural, name)) return;
-  await demandHeld(request, parts, readRules(role));
+  if (await isAuthorized(request, deps, 'escalate', resource.plural, name)) return;
+  await confirmNoEscalation(request, deps, readRules(role));
   if (isAggregated(role) || (oldObject !== undefined && isAggregated(oldObject))) {
-    for (const user of await giversOf(request, parts)) {
-      const { rules } = await parts.rbac.held(user, '');
-      const missing = await inLaterTurns(missingRules(user, rules, everything));
+    for (const user of await getGrantors(request, deps)) {
+      const { rules } = await deps.rbac.effectiveRules(user, '');
+      const missing = await runIncrementally(missingRules(user, rules, fullAuthority));
       if (missing.length > 0)
-        throw refusal(request, 'must have cluster-admin privileges to use the aggregationRule');
+        throw admissionForbidden(
+          request,
+          'must have cluster-admin privileges to use the aggregationRule',
+        );
     }
   }
 }
@@ -81,80 +88,81 @@ async function checkRole(request: AdmissionRequest, role: KubeObject, parts: Par
 async function checkBinding(
   request: AdmissionRequest,
   binding: KubeObject,
-  parts: Parts,
+  deps: EscalationDeps,
 ): Promise<void> {
-  const role = roleOf(binding, request.namespace ?? '');
+  const role = getRoleRef(binding, request.namespace ?? '');
   if (role === undefined) return; // Validation reports the invalid roleRef.
   const plural = role.kind === 'Role' ? 'roles' : 'clusterroles';
-  if (await may(request, parts, 'bind', plural, role.name)) return;
-  const rules = await parts.rbac.rulesOfRole(role);
+  if (await isAuthorized(request, deps, 'bind', plural, role.name)) return;
+  const rules = await deps.rbac.rulesOfRole(role);
   if (rules === undefined) throw notFound(request.resource, role.name);
-  await demandHeld(request, parts, rules);
+  await confirmNoEscalation(request, deps, rules);
 }
 
-async function may(
+async function isAuthorized(
   { user, namespace = '' }: AdmissionRequest,
-  { authorizer }: Parts,
+  { authorizer }: EscalationDeps,
   verb: string,
   plural: string,
   name: string,
 ): Promise<boolean> {
-  const about = { group: rbacGroup, version: 'v1', plural, subresource: '', namespace, name };
-  const asked: Attributes = { user, verb, resource: about, path: '' };
-  return (await authorizer.authorize(asked)).allowed;
+  const target = { group: rbacGroup, version: 'v1', plural, subresource: '', namespace, name };
+  const attributes: Attributes = { user, verb, resource: target, path: '' };
+  return (await authorizer.authorize(attributes)).allowed;
 }
 
-async function demandHeld(
+async function confirmNoEscalation(
   request: AdmissionRequest,
-  parts: Parts,
-  given: readonly PolicyRule[],
+  deps: EscalationDeps,
+  granted: readonly PolicyRule[],
 ): Promise<void> {
-  for (const user of await giversOf(request, parts))
-    await demandHeldBy(user, request, parts, given);
+  for (const user of await getGrantors(request, deps))
+    await confirmUserHoldsRules(user, request, deps, granted);
 }
 
 /**
  * Returns the users who must hold the granted permissions. Under constrained impersonation this
  * includes the impersonating user, who could otherwise bind the target's permissions to itself.
  */
-async function giversOf(
+async function getGrantors(
   { user }: AdmissionRequest,
-  { authorizer }: Parts,
+  { authorizer }: EscalationDeps,
 ): Promise<readonly UserInfo[]> {
-  const sender = user.impersonation?.sender;
-  const isBoth = sender !== undefined && (await isActedAsInPart(authorizer, user));
-  const givers = isBoth ? [user, sender] : [user];
-  return givers.filter(({ groups }) => !groups.includes(mastersGroup));
+  const impersonator = user.impersonation?.sender;
+  const isConstrained =
+    impersonator !== undefined && (await isConstrainedImpersonation(authorizer, user));
+  const grantors = isConstrained ? [user, impersonator] : [user];
+  return grantors.filter(({ groups }) => !groups.includes(mastersGroup));
 }
 
-async function demandHeldBy(
+async function confirmUserHoldsRules(
   user: UserInfo,
   request: AdmissionRequest,
-  { rbac }: Parts,
-  given: readonly PolicyRule[],
+  { rbac }: EscalationDeps,
+  granted: readonly PolicyRule[],
 ): Promise<void> {
   const { namespace = '' } = request;
-  const { rules, missing: lost, hasMore } = await rbac.held(user, namespace);
-  const missing = await inLaterTurns(missingRules(user, rules, given));
+  const { rules, missing: unresolvedRoles, hasMore } = await rbac.effectiveRules(user, namespace);
+  const missing = await runIncrementally(missingRules(user, rules, granted));
   if (missing.length === 0) return;
-  const who = `user ${JSON.stringify(user.name)} (groups=${goList(user.groups)})`;
+  const subject = `user ${JSON.stringify(user.name)} (groups=${goList(user.groups)})`;
   const errors =
-    lost.length === 0
+    unresolvedRoles.length === 0
       ? ''
-      : `; resolution errors: [${rolesNotFound(lost, () => request.resource.plural)}]`;
+      : `; resolution errors: [${rolesNotFound(unresolvedRoles, () => request.resource.plural)}]`;
   const rest = hasMore ? '; the user holds more rules than are compared' : '';
-  throw refusal(
+  throw admissionForbidden(
     request,
-    `${who} is attempting to grant RBAC permissions not currently held:\n${missing.join('\n')}${errors}${rest}`,
+    `${subject} is attempting to grant RBAC permissions not currently held:\n${missing.join('\n')}${errors}${rest}`,
   );
 }
 
 /** An aggregationRule without selectors is invalid, which validation reports later. */
 const isAggregated = (role: KubeObject): boolean =>
-  children(role, 'aggregationRule', 'clusterRoleSelectors').length > 0;
+  getObjects(role, 'aggregationRule', 'clusterRoleSelectors').length > 0;
 
-const nothing = { apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] };
-const everything: readonly PolicyRule[] = [
-  { ...nothing, verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
-  { ...nothing, verbs: ['*'], nonResourceURLs: ['*'] },
+const emptyRule = { apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] };
+const fullAuthority: readonly PolicyRule[] = [
+  { ...emptyRule, verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
+  { ...emptyRule, verbs: ['*'], nonResourceURLs: ['*'] },
 ];

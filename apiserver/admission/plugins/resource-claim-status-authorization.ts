@@ -2,79 +2,99 @@
 // reservations, and each driver writes the status of its own devices. Each needs permission for its
 // fields in addition to permission for the subresource. This check is part of the API and cannot be
 // disabled.
-import { refusal, type Authorizer } from '../../auth/authorization/authorizer.js';
-import { nodeOfAccount } from '../../auth/authentication/implied-groups.js';
-import { child, children, sameMeaning, text, texts } from '../../kinds/validation/field-accessors.js';
-import { forbiddenField, invalidObject, type FieldError } from '../../apimachinery/validation/field-error.js';
+import { authorizationError, type Authorizer } from '../../auth/authorization/authorizer.js';
+import { serviceAccountNodeName } from '../../auth/authentication/implied-groups.js';
+import {
+  getObject,
+  getObjects,
+  semanticDeepEqual,
+  getString,
+  getStrings,
+} from '../../kinds/validation/field-accessors.js';
+import {
+  forbiddenField,
+  invalidObject,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 
-export const claimStatusRights = (authorizer: Authorizer): AdmissionPlugin => ({
+export const resourceClaimStatusAuthorization = (authorizer: Authorizer): AdmissionPlugin => ({
   name: 'ClaimStatusRights',
   validate: (request) => {
     const { resource, subresource, object, oldObject } = request;
     if (resource.group !== 'resource.k8s.io' || resource.plural !== 'resourceclaims')
       return undefined;
     if (subresource !== 'status' || object === undefined) return undefined;
-    return demandParts(authorizer, request, child(object, 'status'), child(oldObject, 'status'));
+    return authorizeStatusChanges(
+      authorizer,
+      request,
+      getObject(object, 'status'),
+      getObject(oldObject, 'status'),
+    );
   },
 });
 
 type Status = JsonObject | undefined;
 
-async function demandParts(
+async function authorizeStatusChanges(
   authorizer: Authorizer,
   request: AdmissionRequest,
   next: Status,
   old: Status,
 ): Promise<void> {
-  const asked = { authorizer, request, verb: request.verb ?? 'update' };
-  const isGivenAnew = ['allocation', 'reservedFor'].some(
-    (part) => !sameMeaning(next?.[part], old?.[part]),
+  const context = { authorizer, request, verb: request.verb ?? 'update' };
+  const isBindingChanged = ['allocation', 'reservedFor'].some(
+    (field) => !semanticDeepEqual(next?.[field], old?.[field]),
   );
-  const errors = isGivenAnew ? await bindingErrors(asked) : [];
-  const allocation = child(next, 'allocation');
+  const errors = isBindingChanged ? await bindingErrors(context) : [];
+  const allocation = getObject(next, 'allocation');
   // Deallocation also clears the device statuses, so it needs no driver permission.
   const drivers = allocation === undefined ? [] : changedDrivers(next, old);
-  const places = isAtNode(request, allocation) ? ['associated-node'] : [];
-  const verbs = [...places, 'arbitrary-node'].map((place) => `${place}:${asked.verb}`);
-  for (const driver of drivers) errors.push(...(await driverErrors(asked, driver, verbs)));
+  const verbPrefixes = isAssociatedNode(request, allocation) ? ['associated-node'] : [];
+  const verbs = [...verbPrefixes, 'arbitrary-node'].map((prefix) => `${prefix}:${context.verb}`);
+  for (const driver of drivers) errors.push(...(await driverErrors(context, driver, verbs)));
   if (errors.length > 0) throw invalidObject(request.resource, request.name, errors);
 }
 
-interface Asked {
+interface CheckContext {
   readonly authorizer: Authorizer;
   readonly request: AdmissionRequest;
   readonly verb: string;
 }
 
 /** Checks the `binding` subresource at cluster scope, because a scheduler serves all namespaces. */
-async function bindingErrors(asked: Asked): Promise<FieldError[]> {
-  const why = await whyNot(asked, { verb: asked.verb, subresource: 'binding' });
-  if (why === undefined) return [];
-  const need = `resource="resourceclaims/binding", verb="${asked.verb}" permission`;
-  const what = `changing status.allocation or status.reservedFor requires ${need}: ${why}`;
-  return [forbiddenField('status.allocation', what)];
+async function bindingErrors(context: CheckContext): Promise<FieldError[]> {
+  const denial = await getDenialMessage(context, { verb: context.verb, subresource: 'binding' });
+  if (denial === undefined) return [];
+  const need = `resource="resourceclaims/binding", verb="${context.verb}" permission`;
+  const message = `changing status.allocation or status.reservedFor requires ${need}: ${denial}`;
+  return [forbiddenField('status.allocation', message)];
 }
 
 /** Checks the `driver` subresource. Permission for any one of `verbs` is sufficient. */
 async function driverErrors(
-  asked: Asked,
+  context: CheckContext,
   name: string,
   verbs: readonly string[],
 ): Promise<FieldError[]> {
-  const { namespace = '' } = asked.request;
+  const { namespace = '' } = context.request;
   let first: string | undefined;
   for (const verb of verbs) {
-    const why = await whyNot(asked, { verb, subresource: 'driver', namespace, name });
-    if (why === undefined) return [];
-    first ??= why;
+    const denial = await getDenialMessage(context, {
+      verb,
+      subresource: 'driver',
+      namespace,
+      name,
+    });
+    if (denial === undefined) return [];
+    first ??= denial;
   }
   const need = `resource="resourceclaims/driver", verb="[${verbs.join(' ')}]" permission`;
   return [forbiddenField('status.devices', `changing status.devices requires ${need}: ${first}`)];
 }
 
-interface Part {
+interface SubresourceCheck {
   readonly verb: string;
   readonly subresource: string;
   readonly namespace?: string;
@@ -82,9 +102,9 @@ interface Part {
 }
 
 /** Returns the denial message, or undefined if the user is authorized. */
-async function whyNot(
-  { authorizer, request }: Asked,
-  { verb, subresource, namespace = '', name = '' }: Part,
+async function getDenialMessage(
+  { authorizer, request }: CheckContext,
+  { verb, subresource, namespace = '', name = '' }: SubresourceCheck,
 ): Promise<string | undefined> {
   const { user } = request;
   const { group, version, plural } = request.resource;
@@ -92,36 +112,37 @@ async function whyNot(
   const action = { user, verb, resource, path: '' };
   const { allowed, reason, error = '' } = await authorizer.authorize(action);
   if (allowed) return undefined;
-  const said = [error, reason].filter((each) => each !== '').join(': ');
-  return refusal(action, { reason: said, error: undefined }).message;
+  const details = [error, reason].filter((each) => each !== '').join(': ');
+  return authorizationError(action, { reason: details, error: undefined }).message;
 }
 
-const idOf = (device: JsonObject): string =>
-  JSON.stringify(['driver', 'pool', 'device', 'shareID'].map((part) => text(device, part)));
+const deviceKey = (device: JsonObject): string =>
+  JSON.stringify(['driver', 'pool', 'device', 'shareID'].map((field) => getString(device, field)));
 
 /** Returns the drivers whose device statuses were added, changed or removed. */
 function changedDrivers(next: Status, old: Status): readonly string[] {
-  const before = new Map(children(old, 'devices').map((device) => [idOf(device), device]));
-  const changed = children(next, 'devices').filter((device) => {
-    const had = before.get(idOf(device));
-    before.delete(idOf(device));
-    return !sameMeaning(had, device);
+  const before = new Map(getObjects(old, 'devices').map((device) => [deviceKey(device), device]));
+  const changed = getObjects(next, 'devices').filter((device) => {
+    const previous = before.get(deviceKey(device));
+    before.delete(deviceKey(device));
+    return !semanticDeepEqual(previous, device);
   });
-  const drivers = [...changed, ...before.values()].map((device) => text(device, 'driver'));
+  const drivers = [...changed, ...before.values()].map((device) => getString(device, 'driver'));
   return [...new Set(drivers)].sort();
 }
 
 /**
  * Returns true if the claim is allocated to exactly the node that the calling driver's Pod runs on.
  */
-function isAtNode({ user }: AdmissionRequest, allocation: Status): boolean {
-  const terms = children(allocation, 'nodeSelector', 'nodeSelectorTerms');
+function isAssociatedNode({ user }: AdmissionRequest, allocation: Status): boolean {
+  const terms = getObjects(allocation, 'nodeSelector', 'nodeSelectorTerms');
   const [term] = terms;
-  const fields = children(term, 'matchFields');
+  const fields = getObjects(term, 'matchFields');
   const [field] = fields;
   if (terms.length !== 1 || fields.length !== 1) return false;
-  if (children(term, 'matchExpressions').length > 0) return false;
-  if (text(field, 'key') !== 'metadata.name' || text(field, 'operator') !== 'In') return false;
-  const [node = '', ...others] = texts(field, 'values');
-  return node !== '' && others.length === 0 && nodeOfAccount(user) === node;
+  if (getObjects(term, 'matchExpressions').length > 0) return false;
+  if (getString(field, 'key') !== 'metadata.name' || getString(field, 'operator') !== 'In')
+    return false;
+  const [node = '', ...others] = getStrings(field, 'values');
+  return node !== '' && others.length === 0 && serviceAccountNodeName(user) === node;
 }

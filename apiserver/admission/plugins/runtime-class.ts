@@ -1,17 +1,20 @@
 // The RuntimeClass plugin. Requires a Pod's RuntimeClass to exist, and applies its overhead, node
 // selector and tolerations to the Pod (KEP-585, KEP-688).
-import { child, children } from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects } from '../../kinds/validation/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { unchanged } from '../../storage/preconditions.js';
-import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
-import type { Lookup } from '../listers.js';
-import { reachReader, withoutCovered } from './optional/toleration-superset.js';
+import { requireUnchanged } from '../../storage/preconditions.js';
+import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { EntryGetter } from '../listers.js';
+import {
+  createTolerationInterner,
+  dropRedundantTolerations,
+} from './optional/toleration-superset.js';
 
 const runtimeClasses = { group: 'node.k8s.io', version: 'v1', plural: 'runtimeclasses' };
 
-export function runtimeClass(look: Lookup): AdmissionPlugin {
+export function runtimeClass(getEntry: EntryGetter): AdmissionPlugin {
   return {
     name: 'RuntimeClass',
     mutate: (request) => {
@@ -19,87 +22,89 @@ export function runtimeClass(look: Lookup): AdmissionPlugin {
       if (spec === undefined) return undefined;
       const name = spec['runtimeClassName'];
       if (typeof name !== 'string' || name === '') {
-        if (spec['overhead'] !== undefined) refuse(request, unasked);
+        if (spec['overhead'] !== undefined) deny(request, overheadWithoutClass);
         return undefined;
       }
-      return follow(request, spec, name, look);
+      return applyRuntimeClass(request, spec, name, getEntry);
     },
   };
 }
 
-const mismatch = "Pod's Overhead doesn't match RuntimeClass's defined Overhead";
-const unasked = 'Pod Overhead set without corresponding RuntimeClass defined Overhead';
+const overheadMismatch = "Pod's Overhead doesn't match RuntimeClass's defined Overhead";
+const overheadWithoutClass = 'Pod Overhead set without corresponding RuntimeClass defined Overhead';
 
 function specOfNewPod({ operation, resource, subresource, object }: AdmissionRequest) {
   const isPod = resource.group === '' && resource.plural === 'pods';
   if (!isPod || operation !== 'CREATE' || subresource !== undefined) return undefined;
-  return child(object, 'spec');
+  return getObject(object, 'spec');
 }
 
-async function follow(
+async function applyRuntimeClass(
   request: AdmissionRequest,
   spec: JsonObject,
   name: string,
-  look: Lookup,
+  getEntry: EntryGetter,
 ): Promise<void> {
-  const entry = await look(runtimeClasses, name);
-  if (entry === undefined) refuse(request, `RuntimeClass ${JSON.stringify(name)} not found`);
-  request.guards.push(unchanged(entry));
+  const entry = await getEntry(runtimeClasses, name);
+  if (entry === undefined) deny(request, `RuntimeClass ${JSON.stringify(name)} not found`);
+  request.guards.push(requireUnchanged(entry));
   const found = entry.parse();
-  takeOverhead(request, spec, child(found, 'overhead'));
-  const scheduling = child(found, 'scheduling');
-  takeNodeSelector(request, spec, child(scheduling, 'nodeSelector') ?? {});
-  const prescribed = children(scheduling, 'tolerations');
-  if (prescribed.length > 0) takeTolerations(spec, prescribed);
+  applyOverhead(request, spec, getObject(found, 'overhead'));
+  const scheduling = getObject(found, 'scheduling');
+  applyNodeSelector(request, spec, getObject(scheduling, 'nodeSelector') ?? {});
+  const fromClass = getObjects(scheduling, 'tolerations');
+  if (fromClass.length > 0) applyTolerations(spec, fromClass);
 }
 
-function takeOverhead(
+function applyOverhead(
   request: AdmissionRequest,
   spec: JsonObject,
   overhead: JsonObject | undefined,
 ): void {
-  const asked = spec['overhead'];
+  const fromPod = spec['overhead'];
   if (overhead === undefined) {
-    if (asked !== undefined) refuse(request, unasked);
+    if (fromPod !== undefined) deny(request, overheadWithoutClass);
     return;
   }
   const fixed = overhead['podFixed'];
-  if (asked !== undefined && !equalJson(asked, fixed ?? null)) refuse(request, mismatch);
+  if (fromPod !== undefined && !equalJson(fromPod, fixed ?? null)) deny(request, overheadMismatch);
   if (fixed !== undefined) spec['overhead'] = fixed;
 }
 
-function takeNodeSelector(
+function applyNodeSelector(
   request: AdmissionRequest,
   spec: JsonObject,
-  prescribed: JsonObject,
+  fromClass: JsonObject,
 ): void {
-  const asked = child(spec, 'nodeSelector') ?? {};
-  for (const [key, value] of Object.entries(prescribed)) {
-    const own = ownValue(asked, key);
-    if (own === undefined || own === value) continue;
-    const [ours, theirs] = [value, own].map((text) => (typeof text === 'string' ? text : ''));
+  const fromPod = getObject(spec, 'nodeSelector') ?? {};
+  for (const [key, value] of Object.entries(fromClass)) {
+    const podValue = ownValue(fromPod, key);
+    if (podValue === undefined || podValue === value) continue;
+    const [ours, theirs] = [value, podValue].map((text) => (typeof text === 'string' ? text : ''));
     throw forbidden(
       request.resource,
-      shownName(request),
+      displayName(request),
       `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${ours}; pod.spec.nodeSelector[${key}] = ${theirs}`,
     );
   }
-  if (Object.keys(prescribed).length > 0) spec['nodeSelector'] = { ...asked, ...prescribed };
+  if (Object.keys(fromClass).length > 0) spec['nodeSelector'] = { ...fromPod, ...fromClass };
 }
 
 /** Bounds the work, because tolerations are compared pairwise. */
-const comparedMax = 250;
+const maxCompared = 250;
 
 /** Merges the tolerations. Redundant ones are dropped only if there are at most `maxCompared`. */
-function takeTolerations(spec: JsonObject, prescribed: readonly JsonObject[]): void {
-  const all = [...children(spec, 'tolerations'), ...prescribed];
+function applyTolerations(spec: JsonObject, fromClass: readonly JsonObject[]): void {
+  const all = [...getObjects(spec, 'tolerations'), ...fromClass];
   const merged =
-    all.length > comparedMax
+    all.length > maxCompared
       ? all
-      : withoutCovered(all.map(reachReader())).map(({ toleration }) => toleration);
+      : dropRedundantTolerations(all.map(createTolerationInterner())).map(
+          ({ toleration }) => toleration,
+        );
   spec['tolerations'] = [...merged];
 }
 
-function refuse(request: AdmissionRequest, why: string): never {
-  throw forbidden(request.resource, shownName(request), `pod rejected: ${why}`);
+function deny(request: AdmissionRequest, message: string): never {
+  throw forbidden(request.resource, displayName(request), `pod rejected: ${message}`);
 }

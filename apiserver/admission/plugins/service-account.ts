@@ -1,96 +1,116 @@
 // The ServiceAccount plugin. Defaults a Pod's ServiceAccount, requires it to exist, adds its token
 // volume and imagePullSecrets, and enforces its mountable Secrets.
-import { isMirror } from '../../kinds/core/pod/annotations.js';
+import { isMirrorPod } from '../../kinds/core/pod/annotations.js';
 import {
-  child,
-  children,
-  ensure,
+  getObject,
+  getObjects,
+  getOrCreateObject,
   isSet,
-  optionalFlag,
-  text,
+  getOptionalBool,
+  getString,
 } from '../../kinds/validation/field-accessors.js';
 import { quote, type ApiError } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { nameSuffix } from '../../apimachinery/generate-name.js';
-import { unchanged } from '../../storage/preconditions.js';
-import { largeBytes, laterTurn } from '../../../runtime/scheduler/yield.js';
-import { pause, type Clock } from '../../../store/index.js';
+import { requireUnchanged } from '../../storage/preconditions.js';
+import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import { sleep, type Clock } from '../../../store/index.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { Lookup } from '../listers.js';
-import { limitsSecrets, namesSecrets, secretNotAllowed } from './mountable-secrets.js';
-import { objectOf } from '../new-object.js';
-import { unexpected } from './optional/unexpected.js';
-import { refusal } from '../refusal.js';
+import type { EntryGetter } from '../listers.js';
+import {
+  enforcesMountableSecrets,
+  referencesSecrets,
+  checkMountableSecrets,
+} from './mountable-secrets.js';
+import { matchObject } from '../new-object.js';
+import { unclassifiedError } from './optional/unexpected.js';
+import { admissionForbidden } from '../refusal.js';
 
-export interface AccountParts {
+export interface ServiceAccountPluginDeps {
   readonly clock: Clock;
   readonly random: () => number;
   /** Whether the controller that creates the `default` ServiceAccounts is enabled. */
   readonly hasAccountController: boolean;
 }
 
-const accounts = { group: '', version: 'v1', plural: 'serviceaccounts' };
-const usual = 'default';
+const serviceAccounts = { group: '', version: 'v1', plural: 'serviceaccounts' };
+const defaultName = 'default';
 
-export function serviceAccount(look: Lookup, deps: AccountParts): AdmissionPlugin {
+export function serviceAccount(
+  getEntry: EntryGetter,
+  deps: ServiceAccountPluginDeps,
+): AdmissionPlugin {
   const { clock, random, hasAccountController } = deps;
-  const accountOf = async (request: AdmissionRequest, spec: JsonObject): Promise<KubeObject> => {
+  const getServiceAccount = async (
+    request: AdmissionRequest,
+    spec: JsonObject,
+  ): Promise<KubeObject> => {
     const { namespace = '', signal, guards } = request;
-    const name = text(spec, 'serviceAccountName');
+    const name = getString(spec, 'serviceAccountName');
     if (name === '')
-      throw refusal(request, `no service account specified for pod ${namespace}/${request.name}`);
+      throw admissionForbidden(
+        request,
+        `no service account specified for pod ${namespace}/${request.name}`,
+      );
     const path = `${namespace}/${name}`;
-    let entry = await look(accounts, path);
+    let entry = await getEntry(serviceAccounts, path);
     // The controller is going to create this ServiceAccount empty, so the Pod need not wait for it.
     // The wait can last for a whole rolling upgrade, if the leader's version lacks the controller.
-    if (entry === undefined && name === usual && hasAccountController)
+    if (entry === undefined && name === defaultName && hasAccountController)
       return { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } };
-    for (let waits = 0; entry === undefined && name === usual && waits < waitsMax; waits++) {
-      await pause(clock, waitMs, signal);
+    for (let waits = 0; entry === undefined && name === defaultName && waits < maxWaits; waits++) {
+      await sleep(clock, waitMs, signal);
       signal.throwIfAborted();
-      entry = await look(accounts, path);
+      entry = await getEntry(serviceAccounts, path);
     }
     if (entry === undefined) {
       const missing = `serviceaccount ${quote(name)} not found`;
-      throw refusal(request, `error looking up service account ${path}: ${missing}`);
+      throw admissionForbidden(request, `error looking up service account ${path}: ${missing}`);
     }
-    guards.push(unchanged(entry));
-    if (entry.sizeBytes > largeBytes) await giveWay(request, entry.sizeBytes);
+    guards.push(requireUnchanged(entry));
+    if (entry.sizeBytes > largeObjectBytes) await yieldForLargeObject(request, entry.sizeBytes);
     return entry.read();
   };
   return {
     name: 'ServiceAccount',
     mutate: async (request) => {
-      const pod = objectOf(request, '', 'pods');
+      const pod = matchObject(request, '', 'pods');
       if (pod === undefined) return;
-      if (isMirror(pod)) {
-        judgeMirror(request, pod);
+      if (isMirrorPod(pod)) {
+        validateMirrorPod(request, pod);
         return;
       }
-      const spec = ensure(pod, 'spec');
+      const spec = getOrCreateObject(pod, 'spec');
       spec['serviceAccountName'] =
-        text(spec, 'serviceAccountName') || text(spec, 'serviceAccount') || usual;
+        getString(spec, 'serviceAccountName') || getString(spec, 'serviceAccount') || defaultName;
       spec['serviceAccount'] = spec['serviceAccountName'];
-      const account = await accountOf(request, spec);
-      takeFrom(account, spec, random);
-      judge(account, spec, ofNewPods, (why) => refusal(request, why));
+      const account = await getServiceAccount(request, spec);
+      applyServiceAccount(account, spec, random);
+      enforceMountableSecrets(account, spec, initialContainerLists, (message) =>
+        admissionForbidden(request, message),
+      );
     },
     validate: async (request) => {
       const { resource, subresource, object: pod } = request;
-      const isAddition =
+      const isEphemeralUpdate =
         subresource === 'ephemeralcontainers' &&
         resource.group === '' &&
         resource.plural === 'pods';
-      if (pod === undefined || !(isAddition || objectOf(request, '', 'pods') === pod)) return;
-      if (isMirror(pod)) {
-        if (!isAddition) judgeMirror(request, pod);
+      if (pod === undefined || !(isEphemeralUpdate || matchObject(request, '', 'pods') === pod))
+        return;
+      if (isMirrorPod(pod)) {
+        if (!isEphemeralUpdate) validateMirrorPod(request, pod);
         return;
       }
-      const spec = ensure(pod, 'spec');
-      const account = await accountOf(request, spec);
-      if (isAddition) judge(account, spec, ['ephemeralContainers'], unexpected);
-      else judge(account, spec, ofNewPods, (why) => refusal(request, why));
+      const spec = getOrCreateObject(pod, 'spec');
+      const account = await getServiceAccount(request, spec);
+      if (isEphemeralUpdate)
+        enforceMountableSecrets(account, spec, ['ephemeralContainers'], unclassifiedError);
+      else
+        enforceMountableSecrets(account, spec, initialContainerLists, (message) =>
+          admissionForbidden(request, message),
+        );
     },
   };
 }
@@ -99,56 +119,62 @@ export function serviceAccount(look: Lookup, deps: AccountParts): AdmissionPlugi
  * Yields to the event loop for a large ServiceAccount, which may list thousands of Secrets that
  * each new Pod inherits.
  */
-async function giveWay({ expect, signal }: AdmissionRequest, bytes: number): Promise<void> {
-  expect?.(bytes);
-  await laterTurn(bytes);
+async function yieldForLargeObject(
+  { expectGrowth, signal }: AdmissionRequest,
+  bytes: number,
+): Promise<void> {
+  expectGrowth?.(bytes);
+  await yieldToEventLoop(bytes);
   signal.throwIfAborted();
 }
 
 /** An external controller may create the `default` ServiceAccount shortly after its namespace. */
 const waitMs = 100;
-const waitsMax = 15;
+const maxWaits = 15;
 
-const ofNewPods = ['initContainers', 'containers'];
+const initialContainerLists = ['initContainers', 'containers'];
 
-function judge(
+function enforceMountableSecrets(
   account: KubeObject,
   spec: JsonObject,
   lists: readonly string[],
-  refuse: (why: string) => ApiError,
+  toError: (message: string) => ApiError,
 ): void {
-  const why = limitsSecrets(account) ? secretNotAllowed(account, spec, lists) : undefined;
-  if (why !== undefined) throw refuse(why);
+  const message = enforcesMountableSecrets(account)
+    ? checkMountableSecrets(account, spec, lists)
+    : undefined;
+  if (message !== undefined) throw toError(message);
 }
 
 const isTokenSource = (source: JsonObject): boolean => isSet(source, 'serviceAccountToken');
 
-const notForMirrors: readonly (readonly [(spec: JsonObject) => boolean, string])[] = [
+const mirrorPodRestrictions: readonly (readonly [(spec: JsonObject) => boolean, string])[] = [
   [
-    (spec) => text(spec, 'serviceAccountName') + text(spec, 'serviceAccount') !== '',
+    (spec) => getString(spec, 'serviceAccountName') + getString(spec, 'serviceAccount') !== '',
     'reference service accounts',
   ],
-  [namesSecrets, 'reference secrets'],
+  [referencesSecrets, 'reference secrets'],
   [
     (spec) =>
-      children(spec, 'volumes').some((volume) =>
-        children(volume, 'projected', 'sources').some(isTokenSource),
+      getObjects(spec, 'volumes').some((volume) =>
+        getObjects(volume, 'projected', 'sources').some(isTokenSource),
       ),
     'use ServiceAccountToken volume projections',
   ],
 ];
 
-function judgeMirror(request: AdmissionRequest, pod: KubeObject): void {
-  const spec = child(pod, 'spec') ?? {};
-  for (const [isTrue, what] of notForMirrors)
-    if (isTrue(spec)) throw refusal(request, `a mirror pod may not ${what}`);
+function validateMirrorPod(request: AdmissionRequest, pod: KubeObject): void {
+  const spec = getObject(pod, 'spec') ?? {};
+  for (const [isTrue, action] of mirrorPodRestrictions)
+    if (isTrue(spec)) throw admissionForbidden(request, `a mirror pod may not ${action}`);
 }
 
-function takeFrom(account: KubeObject, spec: JsonObject, random: () => number): void {
+function applyServiceAccount(account: KubeObject, spec: JsonObject, random: () => number): void {
   const flag = 'automountServiceAccountToken';
-  if (optionalFlag(spec, flag) ?? optionalFlag(account, flag) ?? true) mountToken(spec, random);
-  const secrets = children(account, 'imagePullSecrets');
-  if (children(spec, 'imagePullSecrets').length === 0 && secrets.length > 0)
+  if (getOptionalBool(spec, flag) ?? getOptionalBool(account, flag) ?? true)
+    mountToken(spec, random);
+  const secrets = getObjects(account, 'imagePullSecrets');
+  if (getObjects(spec, 'imagePullSecrets').length === 0 && secrets.length > 0)
     spec['imagePullSecrets'] = cloneJson([...secrets]);
 }
 
@@ -157,26 +183,26 @@ const volumePrefix = 'kube-api-access-';
 
 /** Mounts the token volume. On reinvocation it reuses the volume that it added before. */
 function mountToken(spec: JsonObject, random: () => number): void {
-  const without = ofNewPods
-    .flatMap((list) => children(spec, list))
+  const unmounted = initialContainerLists
+    .flatMap((list) => getObjects(spec, list))
     .filter(
       (container) =>
-        !children(container, 'volumeMounts').some(
-          (mount) => text(mount, 'mountPath') === mountPath,
+        !getObjects(container, 'volumeMounts').some(
+          (mount) => getString(mount, 'mountPath') === mountPath,
         ),
     );
-  if (without.length === 0) return;
-  const volumes = children(spec, 'volumes');
-  const own = volumes
-    .map((volume) => text(volume, 'name'))
+  if (unmounted.length === 0) return;
+  const volumes = getObjects(spec, 'volumes');
+  const existingName = volumes
+    .map((volume) => getString(volume, 'name'))
     .find((each) => each.startsWith(volumePrefix));
-  const name = own ?? volumePrefix + nameSuffix(random);
-  for (const container of without)
+  const name = existingName ?? volumePrefix + nameSuffix(random);
+  for (const container of unmounted)
     container['volumeMounts'] = [
-      ...children(container, 'volumeMounts'),
+      ...getObjects(container, 'volumeMounts'),
       { name, readOnly: true, mountPath },
     ];
-  if (own === undefined) spec['volumes'] = [...volumes, accessVolume(name)];
+  if (existingName === undefined) spec['volumes'] = [...volumes, accessVolume(name)];
 }
 
 /** The projected volume for in-cluster clients: the token, the CA bundle and the namespace. */

@@ -1,20 +1,25 @@
 // The TaintNodesByCondition plugin. Taints new Nodes as not-ready, so that nothing is scheduled on
 // them until a controller has observed that they are ready.
-import { children, ensure, text } from '../../kinds/validation/field-accessors.js';
+import {
+  getObjects,
+  getOrCreateObject,
+  getString,
+} from '../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
-import { objectOf } from '../new-object.js';
+import { matchObject } from '../new-object.js';
 
 const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
 
 export const taintNodesByCondition: AdmissionPlugin = {
   name: 'TaintNodesByCondition',
   mutate: (request) => {
-    const node = objectOf(request, '', 'nodes');
+    const node = matchObject(request, '', 'nodes');
     if (node === undefined) return;
-    const taints = children(node, 'spec', 'taints');
-    const hasIt = taints.some(
-      (other) => text(other, 'key') === taint.key && text(other, 'effect') === taint.effect,
+    const taints = getObjects(node, 'spec', 'taints');
+    const hasTaint = taints.some(
+      (other) =>
+        getString(other, 'key') === taint.key && getString(other, 'effect') === taint.effect,
     );
-    if (!hasIt) ensure(node, 'spec')['taints'] = [...taints, { ...taint }];
+    if (!hasTaint) getOrCreateObject(node, 'spec')['taints'] = [...taints, { ...taint }];
   },
 };

@@ -2,38 +2,38 @@
 // variables for them.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { namespaceType } from '../../cel/admission-variables.js';
-import { Failure } from '../../cel/interpreter/error-value.js';
-import { valueOf } from '../../cel/schema/json-to-cel.js';
+import { CelError } from '../../cel/interpreter/error-value.js';
+import { jsonToCel } from '../../cel/schema/json-to-cel.js';
 import { ApiError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { AdmissionRequest } from '../chain.js';
-import { inVersion } from '../conversion.js';
-import { AccessAnswers, valuesOf, type Values } from '../cel-evaluation.js';
+import { convertForAdmission } from '../conversion.js';
+import { CachingAuthorizer, buildCelVariables, type CelVariables } from '../cel-evaluation.js';
 import {
-  hasLabels,
-  isAboutAdmission,
-  isInNamespaces,
+  matchesObjectSelector,
+  isAdmissionConfigResource,
+  matchesNamespaceSelector,
   matchedResource,
-  type Matching,
+  type MatchCriteria,
 } from '../matching.js';
-import type { Registrations } from '../configuration-cache.js';
-import { paramsOf, type ParamLookup, type Problem } from './params.js';
+import type { ConfigurationCache } from '../configuration-cache.js';
+import { resolveParams, type ParamLookup, type PolicyConfigError } from './params.js';
 import type { Policy, PolicyBinding } from './policy.js';
 
-export interface PolicyGround {
+export interface PolicyDeps {
   readonly params: ParamLookup;
   readonly authorizer: Authorizer;
   readonly equivalents: (resource: Resource) => readonly Resource[];
   readonly namespace: (name: string) => Promise<KubeObject | undefined>;
 }
 
-export interface BoundPolicies<P extends Policy> {
-  readonly policies: Registrations<P>;
-  readonly bindings: Registrations<PolicyBinding>;
+export interface PolicySource<P extends Policy> {
+  readonly policies: ConfigurationCache<P>;
+  readonly bindings: ConfigurationCache<PolicyBinding>;
 }
 
-export interface Bound<P extends Policy> {
+export interface BoundPolicy<P extends Policy> {
   readonly policy: P;
   readonly binding: PolicyBinding;
 }
@@ -48,11 +48,11 @@ const reviewGroups: ReadonlySet<string> = new Set([
 ]);
 
 export const isExempt = (resource: Resource): boolean =>
-  isAboutAdmission(resource) || reviewGroups.has(resource.group);
+  isAdmissionConfigResource(resource) || reviewGroups.has(resource.group);
 
 /** Runs `work` only if bindings exist, so that admission stays synchronous when there are none. */
-export function whenBound(
-  { bindings }: { readonly bindings: Pick<Registrations<unknown>, 'all'> },
+export function runIfBound(
+  { bindings }: { readonly bindings: Pick<ConfigurationCache<unknown>, 'all'> },
   work: () => Promise<void>,
 ): Promise<void> | undefined {
   const all = bindings.all();
@@ -61,10 +61,10 @@ export function whenBound(
   return all instanceof Promise ? all.then(start) : start(all);
 }
 
-export async function boundPolicies<P extends Policy>({
+export async function listBoundPolicies<P extends Policy>({
   policies,
   bindings,
-}: BoundPolicies<P>): Promise<readonly Bound<P>[]> {
+}: PolicySource<P>): Promise<readonly BoundPolicy<P>[]> {
   const byName = new Map((await policies.all()).map((policy) => [policy.name, policy]));
   return (await bindings.all()).flatMap((binding) => {
     const policy = byName.get(binding.policyName);
@@ -75,46 +75,46 @@ export async function boundPolicies<P extends Policy>({
 /**
  * Returns the resource in the version that the policy matches, or undefined if it does not match.
  */
-async function meant(
-  matching: Matching,
+async function matchRequest(
+  matching: MatchCriteria,
   request: AdmissionRequest,
-  ground: PolicyGround,
+  deps: PolicyDeps,
 ): Promise<Resource | undefined> {
-  const resource = matchedResource(matching, request, ground.equivalents);
-  if (resource === undefined || !hasLabels(matching, request)) return undefined;
-  const labels = async (name: string) => (await ground.namespace(name))?.metadata.labels;
-  return (await isInNamespaces(matching, request, labels)) ? resource : undefined;
+  const resource = matchedResource(matching, request, deps.equivalents);
+  if (resource === undefined || !matchesObjectSelector(matching, request)) return undefined;
+  const labels = async (name: string) => (await deps.namespace(name))?.metadata.labels;
+  return (await matchesNamespaceSelector(matching, request, labels)) ? resource : undefined;
 }
 
 /** One evaluation of a policy, for one binding and one param object. */
-export interface Invocation<P extends Policy> extends Bound<P> {
+export interface Invocation<P extends Policy> extends BoundPolicy<P> {
   /** The resource in the version that the policy matched. */
   readonly resource: Resource;
   readonly param: KubeObject | undefined;
 }
 
 /** Returns one invocation per param object, or none if the policy does not apply to the request. */
-export async function invocationsOf<P extends Policy>(
-  { policy, binding }: Bound<P>,
+export async function resolveInvocations<P extends Policy>(
+  { policy, binding }: BoundPolicy<P>,
   request: AdmissionRequest,
-  ground: PolicyGround,
-): Promise<readonly Invocation<P>[] | Problem> {
+  deps: PolicyDeps,
+): Promise<readonly Invocation<P>[] | PolicyConfigError> {
   // The expressions of earlier policies may have run for a second or so.
   request.signal.throwIfAborted();
-  const resource = await meant(policy.matching, request, ground);
+  const resource = await matchRequest(policy.matching, request, deps);
   if (resource === undefined) return [];
-  if (binding.matching && !(await meant(binding.matching, request, ground))) return [];
-  const params = await paramsOf(policy, binding, request, ground.params);
+  if (binding.matching && !(await matchRequest(binding.matching, request, deps))) return [];
+  const params = await resolveParams(policy, binding, request, deps.params);
   return 'why' in params ? params : params.map((param) => ({ policy, binding, resource, param }));
 }
 
 /** Adds `params` to the variables from `buildPolicyVariables`. */
-export const withParam = (values: Values, { param }: Invocation<Policy>): Values => ({
+export const withParam = (values: CelVariables, { param }: Invocation<Policy>): CelVariables => ({
   ...values,
-  params: param === undefined ? null : valueOf(param),
+  params: param === undefined ? null : jsonToCel(param),
 });
 
-export interface ShownObjects {
+export interface VersionedObjects {
   readonly object: KubeObject | undefined;
   readonly oldObject: KubeObject | undefined;
 }
@@ -123,34 +123,39 @@ export interface ShownObjects {
  * Converts the request's objects to the version that a policy matched. Returns an error if the
  * CRD's conversion webhook fails.
  */
-export async function shownObjects(
+export async function toVersionedObjects(
   request: AdmissionRequest,
   resource: Resource,
-): Promise<ShownObjects | Failure> {
-  const converted = async (object: KubeObject | undefined) =>
-    object && (await inVersion(object, request.resource, resource, request));
+): Promise<VersionedObjects | CelError> {
+  const convert = async (object: KubeObject | undefined) =>
+    object && (await convertForAdmission(object, request.resource, resource, request));
   try {
     return {
-      object: await converted(request.object),
-      oldObject: await converted(request.oldObject),
+      object: await convert(request.object),
+      oldObject: await convert(request.oldObject),
     };
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    return new Failure(error.message);
+    return new CelError(error.message);
   }
 }
 
 /** Builds all CEL variables of a policy except `params`. */
-export async function requestValues(
-  ground: PolicyGround,
+export async function buildPolicyVariables(
+  deps: PolicyDeps,
   request: AdmissionRequest,
   resource: Resource,
-  objects: ShownObjects,
-): Promise<Values> {
+  objects: VersionedObjects,
+): Promise<CelVariables> {
   const { namespace = '' } = request;
-  const found = namespace === '' ? undefined : await ground.namespace(namespace);
+  const found = namespace === '' ? undefined : await deps.namespace(namespace);
   return {
-    ...valuesOf(request, resource, new AccessAnswers(ground.authorizer, request), objects),
-    namespaceObject: found === undefined ? null : valueOf(found, namespaceType),
+    ...buildCelVariables(
+      request,
+      resource,
+      new CachingAuthorizer(deps.authorizer, request),
+      objects,
+    ),
+    namespaceObject: found === undefined ? null : jsonToCel(found, namespaceType),
   };
 }

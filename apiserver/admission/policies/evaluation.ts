@@ -1,63 +1,67 @@
 // Evaluates a policy's expressions for one request and one param object. They share variables and a
 // cost budget.
-import type { Result } from '../../cel/checker/declarations.js';
-import { callCostMax, objectCostMax, type Compiled } from '../../cel/environment.js';
+import type { CelResult } from '../../cel/checker/declarations.js';
+import {
+  perCallCostLimit,
+  perObjectCostLimit,
+  type CompiledExpression,
+} from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
-import { Failure } from '../../cel/interpreter/error-value.js';
-import { evaluate, type Values } from '../cel-evaluation.js';
-import { overBudget, Variables } from './variables.js';
+import { CelError } from '../../cel/interpreter/error-value.js';
+import { evaluate, type CelVariables } from '../cel-evaluation.js';
+import { overBudget, LazyVariables } from './variables.js';
 
-export const outOfBudget = new Failure(
+export const outOfBudget = new CelError(
   'validation failed due to running out of cost budget, no further validation rules will be run',
 );
 
 /** A messageExpression cannot use the authorizer, directly or through a variable. */
-const withoutAuthorizer = (values: Values): Values =>
+const withoutAuthorizer = (values: CelVariables): CelVariables =>
   Object.fromEntries(
     Object.entries(values).map(([name, value]) => [
       name,
-      name.startsWith('authorizer') ? new Failure(`no such attribute(s): ${name}`) : value,
+      name.startsWith('authorizer') ? new CelError(`no such attribute(s): ${name}`) : value,
     ]),
   );
 
-export class Evaluation {
+export class PolicyEvaluation {
   readonly #declared: readonly PolicyVariable[];
-  readonly #given: Values;
+  readonly #inputs: CelVariables;
   readonly #signal: AbortSignal;
-  readonly #values: Values;
+  readonly #values: CelVariables;
   /** Built on first use. */
-  #valuesOfMessages: Values | undefined;
-  readonly #variables: Variables[] = [];
+  #messageValues: CelVariables | undefined;
+  readonly #variables: LazyVariables[] = [];
   #cost = 0;
 
-  constructor(declared: readonly PolicyVariable[], given: Values, signal: AbortSignal) {
+  constructor(declared: readonly PolicyVariable[], inputs: CelVariables, signal: AbortSignal) {
     this.#declared = declared;
-    this.#given = given;
+    this.#inputs = inputs;
     this.#signal = signal;
-    this.#values = this.#withVariables(given);
+    this.#values = this.#withVariables(inputs);
   }
 
-  run(program: Compiled | string): Promise<Result> {
+  run(program: CompiledExpression | string): Promise<CelResult> {
     return this.#run(program, this.#values);
   }
 
-  message(program: Compiled | string): Promise<Result> {
-    this.#valuesOfMessages ??= this.#withVariables(withoutAuthorizer(this.#given));
-    return this.#run(program, this.#valuesOfMessages);
+  message(program: CompiledExpression | string): Promise<CelResult> {
+    this.#messageValues ??= this.#withVariables(withoutAuthorizer(this.#inputs));
+    return this.#run(program, this.#messageValues);
   }
 
-  #withVariables(given: Values): Values {
-    const variables = new Variables(this.#declared, given);
+  #withVariables(inputs: CelVariables): CelVariables {
+    const variables = new LazyVariables(this.#declared, inputs);
     this.#variables.push(variables);
-    return { ...given, variables };
+    return { ...inputs, variables };
   }
 
-  async #run(program: Compiled | string, values: Values): Promise<Result> {
-    if (typeof program === 'string') return new Failure(program);
+  async #run(program: CompiledExpression | string, values: CelVariables): Promise<CelResult> {
+    if (typeof program === 'string') return new CelError(program);
     const outcome = await evaluate(program, values, this.#signal);
-    this.#cost += outcome === 'over budget' ? callCostMax : outcome.cost;
+    this.#cost += outcome === 'over budget' ? perCallCostLimit : outcome.cost;
     const cost = this.#variables.reduce((sum, variables) => sum + variables.cost, this.#cost);
-    if (cost > objectCostMax) return outOfBudget;
+    if (cost > perObjectCostLimit) return outOfBudget;
     return outcome === 'over budget' ? overBudget : outcome.result;
   }
 }

@@ -1,7 +1,7 @@
 // The MutatingAdmissionPolicy plugin. Mutates objects with CEL expressions that return an
 // ApplyConfiguration or a JSON Patch.
-import { Failure } from '../../cel/interpreter/error-value.js';
-import { jsonOf } from '../../cel/schema/cel-to-json.js';
+import { CelError } from '../../cel/interpreter/error-value.js';
+import { celToJson } from '../../cel/schema/cel-to-json.js';
 import { ApiError, forbidden, internalError } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import {
@@ -15,47 +15,47 @@ import { typeErrors } from '../../patch/managed-fields/type-errors.js';
 import { mergeValues } from '../../patch/managed-fields/merge-values.js';
 import { applyJsonPatch, isFailedTest } from '../../patch/json-patch.js';
 import type { Resource } from '../../kinds/resource.js';
-import { inLaterTurns } from '../../../runtime/scheduler/yield.js';
-import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
-import { inVersion } from '../conversion.js';
-import type { Editions } from '../reinvocation.js';
-import { holdConditions } from '../match-conditions.js';
-import { replaceMembers } from '../replace-members.js';
-import { refuseAtomicParts } from './atomic-fields.js';
+import { runIncrementally } from '../../../runtime/scheduler/yield.js';
+import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import { convertForAdmission } from '../conversion.js';
+import type { ReinvocationContext } from '../reinvocation.js';
+import { evaluateMatchConditions } from '../match-conditions.js';
+import { replaceFields } from '../replace-members.js';
+import { rejectAtomicFields } from './atomic-fields.js';
 import {
-  boundPolicies,
-  invocationsOf,
+  listBoundPolicies,
+  resolveInvocations,
   isExempt,
-  requestValues,
-  shownObjects,
-  whenBound,
+  buildPolicyVariables,
+  toVersionedObjects,
+  runIfBound,
   withParam,
-  type Bound,
-  type BoundPolicies,
+  type BoundPolicy,
+  type PolicySource,
   type Invocation,
-  type PolicyGround,
+  type PolicyDeps,
 } from './binding-dispatcher.js';
-import type { Values } from '../cel-evaluation.js';
-import { Evaluation } from './evaluation.js';
-import type { Problem } from './params.js';
+import type { CelVariables } from '../cel-evaluation.js';
+import { PolicyEvaluation } from './evaluation.js';
+import type { PolicyConfigError } from './params.js';
 import type { MutatingPolicy, PolicyMutation } from './policy.js';
 
-export interface MutatingParts extends BoundPolicies<MutatingPolicy> {
-  readonly ground: PolicyGround;
+export interface MutatingPolicyDeps extends PolicySource<MutatingPolicy> {
+  readonly policyDeps: PolicyDeps;
   /** Returns the schema type of `kind`, which is the kind of the resource or of a subresource. */
   readonly typeOf: (resource: Resource, kind: string) => Type;
   /** Prunes unknown fields and applies defaults, as if a client had sent the object. */
-  readonly refit: (resource: Resource, value: JsonObject) => KubeObject;
+  readonly pruneAndDefault: (resource: Resource, value: JsonObject) => KubeObject;
 }
 
 const pluginName = 'MutatingAdmissionPolicy';
 
-export const mutatingPolicies = (parts: MutatingParts): AdmissionPlugin => ({
+export const mutatingPolicies = (deps: MutatingPolicyDeps): AdmissionPlugin => ({
   name: pluginName,
-  mutate: (request, editions) =>
+  mutate: (request, reinvocation) =>
     isExempt(request.resource)
       ? undefined
-      : whenBound(parts, () => mutate(parts, request, editions)),
+      : runIfBound(deps, () => mutate(deps, request, reinvocation)),
 });
 
 /**
@@ -63,100 +63,107 @@ export const mutatingPolicies = (parts: MutatingParts): AdmissionPlugin => ({
  * made so far.
  */
 async function mutate(
-  parts: MutatingParts,
+  deps: MutatingPolicyDeps,
   request: AdmissionRequest,
-  editions: Editions,
+  reinvocation: ReinvocationContext,
 ): Promise<void> {
-  await editions.startAsking(request.object);
+  await reinvocation.beginPlugin(request.object);
   const invocations: Invocation<MutatingPolicy>[] = [];
-  for (const bound of await boundPolicies(parts)) {
-    const found = await invocationsOf(bound, request, parts.ground);
-    if ('why' in found) refuseSetUp(bound, request, found);
+  for (const bound of await listBoundPolicies(deps)) {
+    const found = await resolveInvocations(bound, request, deps.policyDeps);
+    if ('why' in found) failOnConfigError(bound, request, found);
     else for (const invocation of found) invocations.push(invocation);
   }
   for (const invocation of invocations) {
-    const who = nameOf(invocation);
-    if (!editions.isDue(who) || !(await isWanted(parts, invocation, request))) continue;
+    const key = invocationKey(invocation);
+    if (!reinvocation.shouldInvoke(key) || !(await matchesConditions(deps, invocation, request)))
+      continue;
     // Record the generation before mutating, so that a policy's own change also reinvokes it.
-    if (invocation.policy.isReinvoked) editions.remember(who);
-    if (await mutateBy(parts, invocation, request)) editions.add();
+    if (invocation.policy.isReinvoked) reinvocation.markReinvocable(key);
+    if (await applyPolicy(deps, invocation, request)) reinvocation.recordMutation();
   }
 }
 
 /** Identifies a combination of policy, binding and param across both admission passes. */
-function nameOf({ policy, binding, param }: Invocation<MutatingPolicy>): string {
+function invocationKey({ policy, binding, param }: Invocation<MutatingPolicy>): string {
   const { namespace = '', name = '' } = param?.metadata ?? {};
   return JSON.stringify([policy.name, binding.name, namespace, name]);
 }
 
-function refuseSetUp(
-  bound: Bound<MutatingPolicy>,
+function failOnConfigError(
+  bound: BoundPolicy<MutatingPolicy>,
   request: AdmissionRequest,
-  { why, of }: Problem,
+  { why: detail, of }: PolicyConfigError,
 ): void {
   const { policy } = bound;
-  const who = of === 'policy' ? `policy ${JSON.stringify(policy.name)}` : named(bound);
-  refuse(policy, request, `${who} denied request: ${why}`, 'Forbidden');
+  const subject =
+    of === 'policy' ? `policy ${JSON.stringify(policy.name)}` : describeBinding(bound);
+  applyFailurePolicy(policy, request, `${subject} denied request: ${detail}`, 'Forbidden');
 }
 
-const named = ({ policy, binding }: Bound<MutatingPolicy>): string =>
+const describeBinding = ({ policy, binding }: BoundPolicy<MutatingPolicy>): string =>
   `policy '${policy.name}' with binding '${binding.name}'`;
 
-function refuseBroken(
-  invocation: Bound<MutatingPolicy>,
+function failOnEvaluationError(
+  invocation: BoundPolicy<MutatingPolicy>,
   request: AdmissionRequest,
-  why: string,
+  detail: string,
 ): void {
-  refuse(invocation.policy, request, `${named(invocation)} denied request: ${why}`, 'Invalid');
+  applyFailurePolicy(
+    invocation.policy,
+    request,
+    `${describeBinding(invocation)} denied request: ${detail}`,
+    'Invalid',
+  );
 }
 
 /** Throws unless the policy's failurePolicy is Ignore. */
-function refuse(
-  { mustHold }: MutatingPolicy,
+function applyFailurePolicy(
+  { failsClosed }: MutatingPolicy,
   request: AdmissionRequest,
   message: string,
   reason: 'Forbidden' | 'Invalid',
 ): void {
-  if (!mustHold) return;
+  if (!failsClosed) return;
   const causes = [{ message }];
-  const { details } = forbidden(request.resource, shownName(request), '', causes);
+  const { details } = forbidden(request.resource, displayName(request), '', causes);
   throw new ApiError(403, reason, message, { ...(details && { details }) });
 }
 
-interface Shown {
+interface PolicyInputs {
   readonly object: KubeObject | undefined;
-  readonly values: Values;
+  readonly values: CelVariables;
 }
 
 /** Returns undefined if version conversion fails and the failurePolicy is Ignore. */
-async function shownTo(
-  { ground }: MutatingParts,
+async function buildInputs(
+  { policyDeps }: MutatingPolicyDeps,
   invocation: Invocation<MutatingPolicy>,
   request: AdmissionRequest,
-): Promise<Shown | undefined> {
+): Promise<PolicyInputs | undefined> {
   const { resource } = invocation;
-  const objects = await shownObjects(request, resource);
-  if (objects instanceof Failure) {
-    const why = `failed to configure policy: ${objects.message}`;
-    refuseSetUp(invocation, request, { why, of: 'policy' });
+  const objects = await toVersionedObjects(request, resource);
+  if (objects instanceof CelError) {
+    const detail = `failed to configure policy: ${objects.message}`;
+    failOnConfigError(invocation, request, { why: detail, of: 'policy' });
     return undefined;
   }
-  const values = await requestValues(ground, request, resource, objects);
+  const values = await buildPolicyVariables(policyDeps, request, resource, objects);
   return { object: objects.object, values: withParam(values, invocation) };
 }
 
-async function isWanted(
-  parts: MutatingParts,
+async function matchesConditions(
+  deps: MutatingPolicyDeps,
   invocation: Invocation<MutatingPolicy>,
   request: AdmissionRequest,
 ): Promise<boolean> {
   const { conditions } = invocation.policy;
   if (conditions.length === 0) return true;
-  const shown = await shownTo(parts, invocation, request);
-  if (shown === undefined) return false;
-  const holds = await holdConditions(conditions, shown.values, request.signal);
-  if (typeof holds === 'boolean') return holds;
-  refuseBroken(invocation, request, holds);
+  const inputs = await buildInputs(deps, invocation, request);
+  if (inputs === undefined) return false;
+  const matches = await evaluateMatchConditions(conditions, inputs.values, request.signal);
+  if (typeof matches === 'boolean') return matches;
+  failOnEvaluationError(invocation, request, matches);
   return false;
 }
 
@@ -164,52 +171,59 @@ async function isWanted(
  * Applies the policy's mutations in order, each to the previous result. Returns true if any was
  * applied.
  */
-async function mutateBy(
-  parts: MutatingParts,
+async function applyPolicy(
+  deps: MutatingPolicyDeps,
   invocation: Invocation<MutatingPolicy>,
   request: AdmissionRequest,
 ): Promise<boolean> {
   const { policy, resource } = invocation;
   let isChanged = false;
   for (const mutation of policy.mutations) {
-    const shown = await shownTo(parts, invocation, request);
-    if (shown === undefined) return isChanged;
-    const evaluation = new Evaluation(policy.variables, shown.values, request.signal);
+    const inputs = await buildInputs(deps, invocation, request);
+    if (inputs === undefined) return isChanged;
+    const evaluation = new PolicyEvaluation(policy.variables, inputs.values, request.signal);
     const result = await evaluation.run(mutation.program);
-    const made = result instanceof Failure ? result : jsonOf(result);
+    const patch = result instanceof CelError ? result : celToJson(result);
     const problem =
-      made instanceof Failure
-        ? `expression '${mutation.expression}' resulted in error: ${made.message}`
-        : await change(parts, request, { resource, object: shown.object }, mutation, made);
+      patch instanceof CelError
+        ? `expression '${mutation.expression}' resulted in error: ${patch.message}`
+        : await applyMutation(deps, request, { resource, object: inputs.object }, mutation, patch);
     if (problem === undefined) isChanged = true;
-    else refuseBroken(invocation, request, problem);
+    else failOnEvaluationError(invocation, request, problem);
   }
   return isChanged;
 }
 
 /** Applies one mutation to the request's object. Returns an error message if that fails. */
-async function change(
-  parts: MutatingParts,
+async function applyMutation(
+  deps: MutatingPolicyDeps,
   { object, resource, user }: AdmissionRequest,
-  { resource: asked, object: current }: Pick<AdmissionRequest, 'resource' | 'object'>,
+  { resource: matched, object: current }: Pick<AdmissionRequest, 'resource' | 'object'>,
   { isPatch }: PolicyMutation,
-  made: Json,
+  patch: Json,
 ): Promise<string | undefined> {
   if (object === undefined || current === undefined) return undefined;
   try {
     const changed = isPatch
-      ? await inLaterTurns(applyJsonPatch(current, made))
-      : merged(parts.typeOf(asked, current.kind), current, made, asked !== resource);
+      ? await runIncrementally(applyJsonPatch(current, patch))
+      : mergeApplyConfiguration(
+          deps.typeOf(matched, current.kind),
+          current,
+          patch,
+          matched !== resource,
+        );
     if (!isJsonObject(changed)) return 'the result is not an object';
-    const fitted = isPatch ? refitted(parts, asked, changed) : parts.refit(asked, changed);
-    replaceMembers(object, await inVersion(fitted, asked, resource, { user }));
+    const defaulted = isPatch
+      ? decodePatched(deps, matched, changed)
+      : deps.pruneAndDefault(matched, changed);
+    replaceFields(object, await convertForAdmission(defaulted, matched, resource, { user }));
     return undefined;
   } catch (error) {
     if (isFailedTest(error)) return undefined;
-    if (error instanceof Unfit) throw internalError(error.message, error);
+    if (error instanceof InvalidPatchResultError) throw internalError(error.message, error);
     const { message, cause } = error instanceof Error ? error : new Error(String(error));
-    const why = cause instanceof Error ? cause.message : message;
-    return `${isPatch ? 'JSON Patch' : 'error applying patch'}: ${why}`;
+    const detail = cause instanceof Error ? cause.message : message;
+    return `${isPatch ? 'JSON Patch' : 'error applying patch'}: ${detail}`;
   }
 }
 
@@ -217,13 +231,19 @@ async function change(
  * A patch produced an object that cannot be decoded. This fails the request under any
  * failurePolicy.
  */
-class Unfit extends Error {}
+class InvalidPatchResultError extends Error {}
 
-function refitted({ refit }: MutatingParts, asked: Resource, changed: JsonObject): KubeObject {
+function decodePatched(
+  { pruneAndDefault }: MutatingPolicyDeps,
+  matched: Resource,
+  changed: JsonObject,
+): KubeObject {
   try {
-    return refit(asked, changed);
+    return pruneAndDefault(matched, changed);
   } catch (error) {
-    throw new Unfit(error instanceof Error ? error.message : String(error), { cause: error });
+    throw new InvalidPatchResultError(error instanceof Error ? error.message : String(error), {
+      cause: error,
+    });
   }
 }
 
@@ -231,17 +251,22 @@ function refitted({ refit }: MutatingParts, asked: Resource, changed: JsonObject
  * Merges an ApplyConfiguration. A converted object may have fields that its schema lacks, in which
  * case Kubernetes rejects the merge.
  */
-function merged(type: Type, object: KubeObject, made: Json, isForeign: boolean): Json | undefined {
-  if (isForeign) refuseUntyped('original', type, object);
+function mergeApplyConfiguration(
+  type: Type,
+  object: KubeObject,
+  patch: Json,
+  isConverted: boolean,
+): Json | undefined {
+  if (isConverted) requireMatchingSchema('original', type, object);
   const { apiVersion, kind } = object;
-  const applied = isJsonObject(made) ? { ...made, apiVersion, kind } : made;
-  refuseUntyped('patch', type, applied);
-  refuseAtomicParts(type, applied);
+  const applied = isJsonObject(patch) ? { ...patch, apiVersion, kind } : patch;
+  requireMatchingSchema('patch', type, applied);
+  rejectAtomicFields(type, applied);
   return mergeValues(type, cloneJson(object), applied);
 }
 
-function refuseUntyped(what: 'original' | 'patch', type: Type, value: Json): void {
+function requireMatchingSchema(label: 'original' | 'patch', type: Type, value: Json): void {
   const [problem] = typeErrors(type, value);
   if (problem !== undefined)
-    throw new Error(`failed to convert ${what} object to typed object: ${problem}`);
+    throw new Error(`failed to convert ${label} object to typed object: ${problem}`);
 }

@@ -5,70 +5,70 @@ import {
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
-import type { Catalog } from '../../kinds/resource-registry.js';
-import { text } from '../../kinds/validation/field-accessors.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
+import { getString } from '../../kinds/validation/field-accessors.js';
 import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
 import type { AdmissionRequest } from '../chain.js';
 import type { Policy, PolicyBinding } from './policy.js';
 
 export interface ParamLookup {
-  readonly catalog: Catalog;
+  readonly catalog: ResourceRegistry;
   readonly caches: WatchCaches;
 }
 
 /** Describes why a policy cannot be evaluated. */
-export interface Problem {
+export interface PolicyConfigError {
   readonly why: string;
   /** The misconfigured object. Such errors deny the request regardless of validationActions. */
   readonly of: 'policy' | 'binding';
 }
 
-const problemOf = (of: 'policy' | 'binding', why: string): Problem => ({
+const configError = (of: 'policy' | 'binding', why: string): PolicyConfigError => ({
   why: `failed to configure ${of}: ${why}`,
   of,
 });
 
 /** Returns the param objects, or `[undefined]` if the policy is evaluated once without params. */
-export async function paramsOf(
+export async function resolveParams(
   { paramKind }: Policy,
   { params }: PolicyBinding,
   request: AdmissionRequest,
   { catalog, caches }: ParamLookup,
-): Promise<readonly (KubeObject | undefined)[] | Problem> {
+): Promise<readonly (KubeObject | undefined)[] | PolicyConfigError> {
   if (paramKind === undefined || params === undefined) return [undefined];
   const { group, version } = parseApiVersion(paramKind.apiVersion);
   const resource = catalog.findKind(group, version, paramKind.kind);
   if (resource === undefined)
-    return problemOf(
+    return configError(
       'policy',
       `failed to find resource referenced by paramKind: '${paramKind.apiVersion}, Kind=${paramKind.kind}'`,
     );
   const isNamespaced = resource.scope === 'Namespaced';
-  const namespace = text(params, 'namespace') || (request.namespace ?? '');
+  const namespace = getString(params, 'namespace') || (request.namespace ?? '');
   if (isNamespaced && namespace === '')
-    return problemOf(
+    return configError(
       'binding',
       'cannot use namespaced paramRef in policy binding that matches cluster-scoped resources',
     );
   const cache = caches.for(resource);
   await cache.ready({ type: 'any' });
-  const name = text(params, 'name');
+  const name = getString(params, 'name');
   const entries =
     name === ''
-      ? cache.all(isNamespaced ? namespace : undefined).filter(matchesIn(params))
+      ? cache.all(isNamespaced ? namespace : undefined).filter(selectorPredicate(params))
       : [cache.at(isNamespaced ? `${namespace}/${name}` : name)].filter(
           (entry) => entry !== undefined,
         );
   if (entries.length > 0) return entries.map((entry) => entry.read());
-  return text(params, 'parameterNotFoundAction') === 'Allow'
+  return getString(params, 'parameterNotFoundAction') === 'Allow'
     ? []
-    : problemOf(
+    : configError(
         'binding',
         'no params found for policy binding with `Deny` parameterNotFoundAction',
       );
 }
 
-const matchesIn = (params: JsonObject) => {
+const selectorPredicate = (params: JsonObject) => {
   const selector = labelSelectorFrom(params['selector']);
   return ({ labels }: { readonly labels: Readonly<Record<string, string>> }): boolean =>
     selector.matches(labels);

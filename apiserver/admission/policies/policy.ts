@@ -1,45 +1,50 @@
 // Parses and compiles admission policies and their bindings. Each entry in a policy's `variables`
 // is a separate expression, which is evaluated lazily.
 import { types } from '../../cel/checker/types.js';
-import { mutationTypes } from '../../cel/mutation-types.js';
-import { Pace } from '../../cel/compile-budget.js';
+import { resolveMutationType } from '../../cel/mutation-types.js';
+import { CompileBudget } from '../../cel/compile-budget.js';
 import {
-  annotationProgram,
-  mutationProgram,
-  policyExpressions,
+  compileAuditAnnotation,
+  compileMutation,
+  compilePolicyVariables,
   type PolicyExpressions,
   type PolicyVariable,
-  type Program,
+  type CompileResult,
 } from '../../cel/policy-expressions.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
-import { child, children, text, texts } from '../../kinds/validation/field-accessors.js';
-import { readConditions, type Condition } from '../match-conditions.js';
-import { readMatching, type Matching } from '../matching.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
+import {
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+} from '../../kinds/validation/field-accessors.js';
+import { compileMatchConditions, type MatchCondition } from '../match-conditions.js';
+import { parseMatchCriteria, type MatchCriteria } from '../matching.js';
 
 export interface PolicyRule {
   readonly expression: string;
-  readonly program: Program;
+  readonly program: CompileResult;
   readonly message: string;
-  readonly messageProgram: Program | undefined;
+  readonly messageProgram: CompileResult | undefined;
   readonly reason: string;
 }
 
 export interface PolicyMutation {
   readonly expression: string;
-  readonly program: Program;
+  readonly program: CompileResult;
   /** True for a JSON Patch, false for an ApplyConfiguration. */
   readonly isPatch: boolean;
 }
 
 export interface Policy {
   readonly name: string;
-  readonly matching: Matching;
-  readonly conditions: readonly Condition[];
+  readonly matching: MatchCriteria;
+  readonly conditions: readonly MatchCondition[];
   readonly variables: readonly PolicyVariable[];
   readonly paramKind: { readonly apiVersion: string; readonly kind: string } | undefined;
   /** True for `failurePolicy: Fail`. If false, evaluation errors are ignored. */
-  readonly mustHold: boolean;
+  readonly failsClosed: boolean;
 }
 
 export interface ValidatingPolicy extends Policy {
@@ -57,7 +62,7 @@ export interface PolicyBinding {
   readonly name: string;
   readonly policyName: string;
   /** Undefined if the binding applies wherever the policy matches. */
-  readonly matching: Matching | undefined;
+  readonly matching: MatchCriteria | undefined;
   readonly params: JsonObject | undefined;
   readonly actions: ReadonlySet<string>;
 }
@@ -66,89 +71,93 @@ function* readCommon(
   object: KubeObject,
   spec: JsonObject | undefined,
   { variables }: PolicyExpressions,
-): Steps<Policy> {
-  const paramKind = child(spec, 'paramKind');
+): Incremental<Policy> {
+  const paramKind = getObject(spec, 'paramKind');
   return {
     name: object.metadata.name ?? '',
-    matching: readMatching(child(spec, 'matchConstraints') ?? {}, 'resourceRules'),
-    conditions: yield* readConditions(spec ?? {}),
+    matching: parseMatchCriteria(getObject(spec, 'matchConstraints') ?? {}, 'resourceRules'),
+    conditions: yield* compileMatchConditions(spec ?? {}),
     variables,
     paramKind: paramKind && {
-      apiVersion: text(paramKind, 'apiVersion'),
-      kind: text(paramKind, 'kind'),
+      apiVersion: getString(paramKind, 'apiVersion'),
+      kind: getString(paramKind, 'kind'),
     },
-    mustHold: text(spec, 'failurePolicy') !== 'Ignore',
+    failsClosed: getString(spec, 'failurePolicy') !== 'Ignore',
   };
 }
 
-export function* readValidatingPolicy(object: KubeObject): Steps<ValidatingPolicy> {
-  const spec = child(object, 'spec');
-  const expressions = yield* policyExpressions(
-    children(spec, 'variables'),
-    child(spec, 'paramKind') !== undefined,
+export function* readValidatingPolicy(object: KubeObject): Incremental<ValidatingPolicy> {
+  const spec = getObject(object, 'spec');
+  const expressions = yield* compilePolicyVariables(
+    getObjects(spec, 'variables'),
+    getObject(spec, 'paramKind') !== undefined,
   );
   const rules: PolicyRule[] = [];
-  const pace = new Pace();
-  for (const rule of children(spec, 'validations')) {
-    const expression = text(rule, 'expression');
-    const message = text(rule, 'messageExpression').trim();
+  const pace = new CompileBudget();
+  for (const rule of getObjects(spec, 'validations')) {
+    const expression = getString(rule, 'expression');
+    const message = getString(rule, 'messageExpression').trim();
     rules.push({
       expression,
       program: expressions.compile(expression, types.bool),
-      message: text(rule, 'message').trim(),
+      message: getString(rule, 'message').trim(),
       messageProgram: message === '' ? undefined : expressions.compile(message, types.string),
-      reason: text(rule, 'reason') || 'Invalid',
+      reason: getString(rule, 'reason') || 'Invalid',
     });
-    if (pace.isOver(expression + message)) yield;
+    if (pace.shouldYield(expression + message)) yield;
   }
   const annotations: PolicyVariable[] = [];
-  for (const annotation of children(spec, 'auditAnnotations')) {
-    const expression = text(annotation, 'valueExpression');
-    const name = text(annotation, 'key');
-    annotations.push({ name, expression, program: annotationProgram(expression, expressions) });
-    if (pace.isOver(expression)) yield;
+  for (const annotation of getObjects(spec, 'auditAnnotations')) {
+    const expression = getString(annotation, 'valueExpression');
+    const name = getString(annotation, 'key');
+    annotations.push({
+      name,
+      expression,
+      program: compileAuditAnnotation(expression, expressions),
+    });
+    if (pace.shouldYield(expression)) yield;
   }
   return { ...(yield* readCommon(object, spec, expressions)), rules, annotations };
 }
 
-export function* readMutatingPolicy(object: KubeObject): Steps<MutatingPolicy> {
-  const spec = child(object, 'spec');
-  const expressions = yield* policyExpressions(
-    children(spec, 'variables'),
-    child(spec, 'paramKind') !== undefined,
-    { typeNamed: mutationTypes },
+export function* readMutatingPolicy(object: KubeObject): Incremental<MutatingPolicy> {
+  const spec = getObject(object, 'spec');
+  const expressions = yield* compilePolicyVariables(
+    getObjects(spec, 'variables'),
+    getObject(spec, 'paramKind') !== undefined,
+    { resolveTypeName: resolveMutationType },
   );
   const mutations: PolicyMutation[] = [];
-  const pace = new Pace();
-  for (const mutation of children(spec, 'mutations')) {
-    const isPatch = text(mutation, 'patchType') === 'JSONPatch';
-    const written = child(mutation, isPatch ? 'jsonPatch' : 'applyConfiguration');
-    const expression = text(written, 'expression');
-    const program = mutationProgram(expression, isPatch, expressions);
+  const pace = new CompileBudget();
+  for (const mutation of getObjects(spec, 'mutations')) {
+    const isPatch = getString(mutation, 'patchType') === 'JSONPatch';
+    const source = getObject(mutation, isPatch ? 'jsonPatch' : 'applyConfiguration');
+    const expression = getString(source, 'expression');
+    const program = compileMutation(expression, isPatch, expressions);
     mutations.push({ expression, isPatch, program });
-    if (pace.isOver(expression)) yield;
+    if (pace.shouldYield(expression)) yield;
   }
-  const isReinvoked = text(spec, 'reinvocationPolicy') === 'IfNeeded';
+  const isReinvoked = getString(spec, 'reinvocationPolicy') === 'IfNeeded';
   return { ...(yield* readCommon(object, spec, expressions)), mutations, isReinvoked };
 }
 
-export function* readBinding({ metadata, ...object }: KubeObject): Steps<PolicyBinding> {
-  const spec = child(object, 'spec');
-  const matching = child(spec, 'matchResources');
-  const hasRules = children(matching, 'resourceRules').length > 0;
-  const read = matching && readMatching(matching, 'resourceRules');
+export function* readBinding({ metadata, ...object }: KubeObject): Incremental<PolicyBinding> {
+  const spec = getObject(object, 'spec');
+  const matching = getObject(spec, 'matchResources');
+  const hasRules = getObjects(matching, 'resourceRules').length > 0;
+  const criteria = matching && parseMatchCriteria(matching, 'resourceRules');
   return {
     name: metadata.name ?? '',
-    policyName: text(spec, 'policyName'),
+    policyName: getString(spec, 'policyName'),
     // A binding without resourceRules matches all resources, subject to its selectors.
-    matching: read && { ...read, rules: hasRules ? read.rules : everything },
-    params: child(spec, 'paramRef'),
-    actions: new Set(texts(spec, 'validationActions')),
+    matching: criteria && { ...criteria, rules: hasRules ? criteria.rules : matchAllRules },
+    params: getObject(spec, 'paramRef'),
+    actions: new Set(getStrings(spec, 'validationActions')),
   };
 }
 
 const all: ReadonlySet<string> = new Set(['*']);
-const everything: Matching['rules'] = [
+const matchAllRules: MatchCriteria['rules'] = [
   {
     operations: all,
     groups: all,

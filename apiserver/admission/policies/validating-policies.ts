@@ -1,38 +1,38 @@
 // The ValidatingAdmissionPolicy plugin. Evaluates the CEL validations of each bound policy.
 // Depending on the binding's validationActions, a failure denies the request, adds a warning or is
 // audited. The first denial is returned.
-import { Failure } from '../../cel/interpreter/error-value.js';
+import { CelError } from '../../cel/interpreter/error-value.js';
 import { ApiError, forbidden } from '../../apimachinery/api-error.js';
-import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
-import { holdConditions } from '../match-conditions.js';
+import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import { evaluateMatchConditions } from '../match-conditions.js';
 import {
-  boundPolicies,
-  invocationsOf,
+  listBoundPolicies,
+  resolveInvocations,
   isExempt,
-  requestValues,
-  shownObjects,
-  whenBound,
+  buildPolicyVariables,
+  toVersionedObjects,
+  runIfBound,
   withParam,
-  type Bound,
-  type BoundPolicies,
-  type PolicyGround,
+  type BoundPolicy,
+  type PolicySource,
+  type PolicyDeps,
 } from './binding-dispatcher.js';
-import { Evaluation, outOfBudget } from './evaluation.js';
+import { PolicyEvaluation, outOfBudget } from './evaluation.js';
 import type { PolicyRule, ValidatingPolicy } from './policy.js';
 
-export interface ValidatingParts extends BoundPolicies<ValidatingPolicy> {
-  readonly ground: PolicyGround;
+export interface ValidatingPolicyDeps extends PolicySource<ValidatingPolicy> {
+  readonly policyDeps: PolicyDeps;
 }
 
-export const validatingPolicies = (parts: ValidatingParts): AdmissionPlugin => ({
+export const validatingPolicies = (deps: ValidatingPolicyDeps): AdmissionPlugin => ({
   name: 'ValidatingAdmissionPolicy',
   validate: (request) => {
     if (isExempt(request.resource)) return undefined;
-    return whenBound(parts, () => validate(parts, request));
+    return runIfBound(deps, () => validate(deps, request));
   },
 });
 
-interface Violation extends Bound<ValidatingPolicy> {
+interface Violation extends BoundPolicy<ValidatingPolicy> {
   readonly message: string;
   readonly reason: string;
   /** The index of the validation that failed. */
@@ -41,30 +41,30 @@ interface Violation extends Bound<ValidatingPolicy> {
    * If set, the request is denied regardless of validationActions. 'policy' means that the error is
    * not specific to a binding.
    */
-  readonly always?: 'policy' | 'binding';
+  readonly forcedBy?: 'policy' | 'binding';
 }
 
-async function validate(parts: ValidatingParts, request: AdmissionRequest): Promise<void> {
+async function validate(deps: ValidatingPolicyDeps, request: AdmissionRequest): Promise<void> {
   const violations: Violation[] = [];
-  for (const bound of await boundPolicies(parts))
-    violations.push(...(await violationsOf(parts, bound, request)));
-  for (const { policy, binding, message, always } of violations)
-    if (always === undefined && binding.actions.has('Warn'))
+  for (const bound of await listBoundPolicies(deps))
+    violations.push(...(await evaluateBinding(deps, bound, request)));
+  for (const { policy, binding, message, forcedBy } of violations)
+    if (forcedBy === undefined && binding.actions.has('Warn'))
       request.warn(
         `Validation failed for ValidatingAdmissionPolicy '${policy.name}' with binding '${binding.name}': ${message}`,
       );
-  noteFailures(violations, request);
+  auditFailures(violations, request);
   const denied = violations.find(
-    ({ binding, always }) => always !== undefined || binding.actions.has('Deny'),
+    ({ binding, forcedBy }) => forcedBy !== undefined || binding.actions.has('Deny'),
   );
-  if (denied !== undefined) throw refusalOf(denied, request);
+  if (denied !== undefined) throw toDenialError(denied, request);
 }
 
 /** Adds an audit annotation for the failures whose binding has the Audit action. */
-function noteFailures(violations: readonly Violation[], { annotate }: AdmissionRequest): void {
+function auditFailures(violations: readonly Violation[], { annotate }: AdmissionRequest): void {
   if (annotate === undefined) return;
   const failures = violations
-    .filter(({ binding, always }) => always === undefined && binding.actions.has('Audit'))
+    .filter(({ binding, forcedBy }) => forcedBy === undefined && binding.actions.has('Audit'))
     .map(({ message, policy, binding, index = 0 }) => ({
       message,
       policy: policy.name,
@@ -82,47 +82,50 @@ const codes: Readonly<Record<string, number>> = {
   RequestEntityTooLarge: 413,
 };
 
-function refusalOf(
-  { policy, binding, message, reason, always }: Violation,
+function toDenialError(
+  { policy, binding, message, reason, forcedBy }: Violation,
   request: AdmissionRequest,
 ): ApiError {
-  const by = always === 'policy' ? '' : ` with binding '${binding.name}'`;
-  const told = `ValidatingAdmissionPolicy '${policy.name}'${by} denied request: ${message}`;
-  const { message: text, details } = forbidden(request.resource, shownName(request), told, [
-    { message: told },
-  ]);
-  return new ApiError(codes[reason] ?? 422, reason, text, { ...(details && { details }) });
+  const by = forcedBy === 'policy' ? '' : ` with binding '${binding.name}'`;
+  const denial = `ValidatingAdmissionPolicy '${policy.name}'${by} denied request: ${message}`;
+  const { message: fullMessage, details } = forbidden(
+    request.resource,
+    displayName(request),
+    denial,
+    [{ message: denial }],
+  );
+  return new ApiError(codes[reason] ?? 422, reason, fullMessage, { ...(details && { details }) });
 }
 
-async function violationsOf(
-  { ground }: ValidatingParts,
-  bound: Bound<ValidatingPolicy>,
+async function evaluateBinding(
+  { policyDeps }: ValidatingPolicyDeps,
+  bound: BoundPolicy<ValidatingPolicy>,
   request: AdmissionRequest,
 ): Promise<readonly Violation[]> {
-  const { mustHold, conditions, variables } = bound.policy;
-  const invocations = await invocationsOf(bound, request, ground);
+  const { failsClosed, conditions, variables } = bound.policy;
+  const invocations = await resolveInvocations(bound, request, policyDeps);
   if ('why' in invocations) {
-    const { why: message, of: always } = invocations;
-    return mustHold ? [{ ...bound, message, reason: 'Invalid', always }] : [];
+    const { why: message, of: forcedBy } = invocations;
+    return failsClosed ? [{ ...bound, message, reason: 'Invalid', forcedBy }] : [];
   }
   const [first] = invocations;
   if (first === undefined) return [];
-  const objects = await shownObjects(request, first.resource);
-  if (objects instanceof Failure) {
+  const objects = await toVersionedObjects(request, first.resource);
+  if (objects instanceof CelError) {
     const message = `failed to configure binding: failed to convert object version: ${objects.message}`;
-    return mustHold ? [{ ...bound, message, reason: 'Invalid', always: 'binding' }] : [];
+    return failsClosed ? [{ ...bound, message, reason: 'Invalid', forcedBy: 'binding' }] : [];
   }
-  const values = await requestValues(ground, request, first.resource, objects);
+  const values = await buildPolicyVariables(policyDeps, request, first.resource, objects);
   const found: Violation[] = [];
   for (const invocation of invocations) {
-    const given = withParam(values, invocation);
-    const holds = await holdConditions(conditions, given, request.signal);
-    if (holds === true) {
-      const evaluation = new Evaluation(variables, given, request.signal);
-      const isWhole = await judgeAll(bound, evaluation, found, request);
-      if (!isWhole) return found;
-    } else if (typeof holds === 'string' && mustHold)
-      found.push({ ...bound, message: holds, reason: 'Invalid' });
+    const inputs = withParam(values, invocation);
+    const matches = await evaluateMatchConditions(conditions, inputs, request.signal);
+    if (matches === true) {
+      const evaluation = new PolicyEvaluation(variables, inputs, request.signal);
+      const isComplete = await evaluateValidations(bound, evaluation, found, request);
+      if (!isComplete) return found;
+    } else if (typeof matches === 'string' && failsClosed)
+      found.push({ ...bound, message: matches, reason: 'Invalid' });
   }
   return found;
 }
@@ -130,58 +133,70 @@ async function violationsOf(
 /**
  * Evaluates the validations and audit annotations. Returns false if the cost budget is exhausted.
  */
-async function judgeAll(
-  bound: Bound<ValidatingPolicy>,
-  evaluation: Evaluation,
+async function evaluateValidations(
+  bound: BoundPolicy<ValidatingPolicy>,
+  evaluation: PolicyEvaluation,
   found: Violation[],
   { annotate }: AdmissionRequest,
 ): Promise<boolean> {
-  const { mustHold, rules, annotations, name: policy } = bound.policy;
+  const { failsClosed, rules, annotations, name: policy } = bound.policy;
   for (const [index, rule] of rules.entries()) {
-    const verdict = await judge(rule, evaluation);
-    if (verdict !== undefined && (mustHold || !verdict.isError))
-      found.push({ ...bound, ...verdict, index });
-    if (verdict?.message === outOfBudget.message) return false;
+    const failure = await evaluateValidation(rule, evaluation);
+    if (failure !== undefined && (failsClosed || !failure.isError))
+      found.push({ ...bound, ...failure, index });
+    if (failure?.message === outOfBudget.message) return false;
   }
-  for (const { name, expression, program } of mustHold ? annotations : []) {
+  for (const { name, expression, program } of failsClosed ? annotations : []) {
     const value = await evaluation.run(program);
     if (typeof value === 'string' && value.trim() !== '')
       annotate?.(`${policy}/${name}`, value.trim());
-    if (!(value instanceof Failure)) continue;
-    const message = failureOf(expression, value);
-    found.push({ ...bound, message, reason: 'Invalid', always: 'binding' });
+    if (!(value instanceof CelError)) continue;
+    const message = formatExpressionError(expression, value);
+    found.push({ ...bound, message, reason: 'Invalid', forcedBy: 'binding' });
   }
   return true;
 }
 
-const failureOf = (expression: string, { message }: Failure): string =>
+const formatExpressionError = (expression: string, { message }: CelError): string =>
   `expression '${expression}' resulted in error: ${message}`;
 
-interface Verdict {
+interface ValidationFailure {
   readonly message: string;
   readonly reason: string;
   readonly isError: boolean;
 }
 
 /** Returns undefined if the validation passes. */
-async function judge(rule: PolicyRule, evaluation: Evaluation): Promise<Verdict | undefined> {
+async function evaluateValidation(
+  rule: PolicyRule,
+  evaluation: PolicyEvaluation,
+): Promise<ValidationFailure | undefined> {
   const { expression, program, reason } = rule;
   const outcome = await evaluation.run(program);
   if (outcome === true) return undefined;
   if (outcome === outOfBudget)
     return { message: outOfBudget.message, reason: 'Invalid', isError: true };
-  if (outcome instanceof Failure)
-    return { message: failureOf(expression, outcome), reason: 'Invalid', isError: true };
-  const usual = rule.message === '' ? `failed expression: ${expression.trim()}` : rule.message;
-  return { message: (await messageOf(rule, evaluation)) ?? usual, reason, isError: false };
+  if (outcome instanceof CelError)
+    return {
+      message: formatExpressionError(expression, outcome),
+      reason: 'Invalid',
+      isError: true,
+    };
+  const defaultMessage =
+    rule.message === '' ? `failed expression: ${expression.trim()}` : rule.message;
+  return {
+    message: (await evaluateMessage(rule, evaluation)) ?? defaultMessage,
+    reason,
+    isError: false,
+  };
 }
 
-async function messageOf(
+async function evaluateMessage(
   { messageProgram }: PolicyRule,
-  evaluation: Evaluation,
+  evaluation: PolicyEvaluation,
 ): Promise<string | undefined> {
   if (messageProgram === undefined) return undefined;
-  const made = await evaluation.message(messageProgram);
-  const text = typeof made === 'string' ? made.trim() : '';
-  return text === '' || /[\n\r]/.test(text) ? undefined : text;
+  const result = await evaluation.message(messageProgram);
+  const fullMessage = typeof result === 'string' ? result.trim() : '';
+  return fullMessage === '' || /[\n\r]/.test(fullMessage) ? undefined : fullMessage;
 }

@@ -1,31 +1,31 @@
 // The `variables` of an admission policy. Each is evaluated lazily and at most once.
-import type { Result } from '../../cel/checker/declarations.js';
+import type { CelResult } from '../../cel/checker/declarations.js';
 import type { Evaluation } from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
-import { Failure } from '../../cel/interpreter/error-value.js';
-import { costOfTurn } from '../../cel/interpreter/frame.js';
-import { Dictionary, type Value } from '../../cel/interpreter/values.js';
-import { fillTurn, laterTurn } from '../../../runtime/scheduler/yield.js';
-import { answered, Unanswered, type Values } from '../cel-evaluation.js';
+import { CelError } from '../../cel/interpreter/error-value.js';
+import { costPerTimeSlice } from '../../cel/interpreter/frame.js';
+import { CelMap, type CelValue } from '../../cel/interpreter/values.js';
+import { chargeIteration, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import { runUntilComplete, PendingResultError, type CelVariables } from '../cel-evaluation.js';
 
-export const overBudget = new Failure('operation cancelled: actual cost limit exceeded');
+export const overBudget = new CelError('operation cancelled: actual cost limit exceeded');
 
 /**
  * The maximum nesting of variable references. A deeper variable is evaluated separately first, and
  * then the expression is run again.
  */
-const depthMax = 30;
+const maxDepth = 30;
 
-export class Variables extends Dictionary {
+export class LazyVariables extends CelMap {
   readonly #declared: ReadonlyMap<string, PolicyVariable>;
-  readonly #values: Values;
-  readonly #known = new Map<string, Result>();
-  readonly #begun = new Map<string, Evaluation>();
+  readonly #values: CelVariables;
+  readonly #results = new Map<string, CelResult>();
+  readonly #inProgress = new Map<string, Evaluation>();
   #depth = 0;
   /** The total cost of the variables evaluated so far. */
   cost = 0;
 
-  constructor(declared: readonly PolicyVariable[], values: Values) {
+  constructor(declared: readonly PolicyVariable[], values: CelVariables) {
     super();
     this.#declared = new Map(declared.map((variable) => [variable.name, variable]));
     this.#values = values;
@@ -35,44 +35,47 @@ export class Variables extends Dictionary {
     return this.#declared.size;
   }
 
-  get(key: Value): Result | undefined {
+  get(key: CelValue): CelResult | undefined {
     const variable = typeof key === 'string' ? this.#declared.get(key) : undefined;
     if (variable === undefined) return undefined;
-    const known = this.#known.get(variable.name);
-    if (known !== undefined) return known;
-    if (this.#depth === depthMax) throw new Unanswered(this.#later(variable.name));
+    const cached = this.#results.get(variable.name);
+    if (cached !== undefined) return cached;
+    if (this.#depth === maxDepth) throw new PendingResultError(this.#evaluateLater(variable.name));
     this.#depth++;
     try {
-      const made = this.#evaluate(variable);
-      this.#known.set(variable.name, made);
-      return made;
+      const result = this.#evaluate(variable);
+      this.#results.set(variable.name, result);
+      return result;
     } finally {
       this.#depth--;
     }
   }
 
-  async #later(name: string): Promise<void> {
-    await laterTurn();
-    await answered(() => this.get(name));
+  async #evaluateLater(name: string): Promise<void> {
+    await yieldToEventLoop();
+    await runUntilComplete(() => this.get(name));
   }
 
   keys(): Iterable<string> {
     return this.#declared.keys();
   }
 
-  #evaluate({ name, program }: PolicyVariable): Result {
-    const head = `composited variable ${JSON.stringify(name)} fails to`;
-    if (typeof program === 'string') return new Failure(`${head} compile: ${program}`);
-    const evaluation = this.#begun.get(name) ?? program.begin({ ...this.#values, variables: this });
+  #evaluate({ name, program }: PolicyVariable): CelResult {
+    const prefix = `composited variable ${JSON.stringify(name)} fails to`;
+    if (typeof program === 'string') return new CelError(`${prefix} compile: ${program}`);
+    const evaluation =
+      this.#inProgress.get(name) ?? program.startEvaluation({ ...this.#values, variables: this });
     // If the evaluation pauses, the referencing expression pauses too and resumes it later.
-    this.#begun.set(name, evaluation);
+    this.#inProgress.set(name, evaluation);
     const outcome = evaluation.run();
-    this.#begun.delete(name);
+    this.#inProgress.delete(name);
     if (outcome !== 'over budget') {
       this.cost += outcome.cost;
-      fillTurn(outcome.cost / costOfTurn);
+      chargeIteration(outcome.cost / costPerTimeSlice);
     }
     const result = outcome === 'over budget' ? overBudget : outcome.result;
-    return result instanceof Failure ? new Failure(`${head} evaluate: ${result.message}`) : result;
+    return result instanceof CelError
+      ? new CelError(`${prefix} evaluate: ${result.message}`)
+      : result;
   }
 }

@@ -3,18 +3,22 @@
 // error message.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { Field, LeafKind, Type } from '../../apimachinery/compiled-type.js';
-import { decodeProblem } from '../../schema/decode-error.js';
+import { findDecodeError } from '../../schema/decode-error.js';
 
-const open = { scalar: undefined, map: undefined, list: undefined } as const;
-const leaf = (kind: LeafKind, goType: string = kind): Type => ({ ...open, goType, leaf: kind });
+const emptyType = { scalar: undefined, map: undefined, list: undefined } as const;
+const leaf = (kind: LeafKind, goType: string = kind): Type => ({
+  ...emptyType,
+  goType,
+  leaf: kind,
+});
 
-const mapOf = (goType: string, members: Readonly<Record<string, Type>>, others?: Type): Type => ({
-  ...open,
+const mapOf = (goType: string, fields: Readonly<Record<string, Type>>, others?: Type): Type => ({
+  ...emptyType,
   goType,
   leaf: undefined,
   map: {
     isStruct: others === undefined,
-    fields: new Map(Object.entries(members).map(([name, type]) => [name, fieldOf(name, type)])),
+    fields: new Map(Object.entries(fields).map(([name, type]) => [name, fieldOf(name, type)])),
     keepsUnknown: false,
     isAtomic: false,
     others,
@@ -35,7 +39,7 @@ const fieldOf = (name: string, type: Type): Field => ({
 });
 
 const listOf = (item: Type): Type => ({
-  ...open,
+  ...emptyType,
   goType: `[]${item.goType}`,
   leaf: undefined,
   list: { item, kind: 'atomic', keys: [], sortedKeys: [] },
@@ -79,5 +83,5 @@ const response = mapOf('v1.AdmissionResponse', {
 const review = mapOf('v1.AdmissionReview', { kind: string, apiVersion: string, response });
 
 /** Returns the decoding error, or undefined if the review matches the schema. */
-export const answerProblem = (answer: JsonObject): string | undefined =>
-  decodeProblem(answer, review);
+export const checkReviewSchema = (body: JsonObject): string | undefined =>
+  findDecodeError(body, review);

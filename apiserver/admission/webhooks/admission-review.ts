@@ -2,31 +2,31 @@
 import { ApiError, quote, type StatusDetails } from '../../apimachinery/api-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import { answerOfKind } from '../../webhook-client/response-kind.js';
-import { parseForeign } from '../../webhook-client/response.js';
+import { checkResponseKind } from '../../webhook-client/response-kind.js';
+import { parseWebhookJson } from '../../webhook-client/response.js';
 import {
-  child,
-  children,
-  flag,
-  integer,
-  optionalText,
-  text,
-  textMap,
-  texts,
+  getObject,
+  getObjects,
+  getBool,
+  getInt,
+  getOptionalString,
+  getString,
+  getStringMap,
+  getStrings,
 } from '../../kinds/validation/field-accessors.js';
-import { answerProblem } from './admission-review-schema.js';
+import { checkReviewSchema } from './admission-review-schema.js';
 
 const reviewKind = 'AdmissionReview';
 const reviewVersions = ['v1', 'v1beta1'];
-const versionNamed = (version: string): string => `admission.k8s.io/${version}`;
+const toApiVersion = (version: string): string => `admission.k8s.io/${version}`;
 
-export const reviewVersion = (accepted: readonly string[]): string =>
+export const selectReviewVersion = (accepted: readonly string[]): string =>
   accepted.find((version) => reviewVersions.includes(version)) ?? 'v1';
 
-export const reviewText = (version: string, request: JsonObject): string =>
-  stringifyJson({ kind: reviewKind, apiVersion: versionNamed(version), request });
+export const encodeReview = (version: string, request: JsonObject): string =>
+  stringifyJson({ kind: reviewKind, apiVersion: toApiVersion(version), request });
 
-export interface Verdict {
+export interface AdmissionResponse {
   readonly isAllowed: boolean;
   readonly refusal: JsonObject | undefined;
   /** The base64-encoded patch, or '' if there is none. */
@@ -35,7 +35,7 @@ export interface Verdict {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-export interface Asked {
+export interface SentReview {
   readonly version: string;
   readonly uid: string;
   /** Only a mutating webhook may return a patch. */
@@ -43,26 +43,26 @@ export interface Asked {
 }
 
 /** Throws if the body is not an AdmissionReview of this version. */
-export function reviewOf(answer: Json, version: string): JsonObject {
-  const review = answerOfKind(answer, { group: 'admission.k8s.io', version, kind: reviewKind });
-  const problem = answerProblem(review);
+export function decodeReview(body: Json, version: string): JsonObject {
+  const review = checkResponseKind(body, { group: 'admission.k8s.io', version, kind: reviewKind });
+  const problem = checkReviewSchema(review);
   if (problem !== undefined) throw new Error(problem);
   return review;
 }
 
 /** Throws if the response is absent or does not match the request. */
-export function readVerdict(review: JsonObject, asked: Asked): Verdict {
-  const response = child(review, 'response');
+export function verifyResponse(review: JsonObject, sent: SentReview): AdmissionResponse {
+  const response = getObject(review, 'response');
   if (response === undefined) throw new Error('webhook response was absent');
   // v1beta1 responses have never been subject to the remaining checks.
-  const problems = asked.version === 'v1' ? problemsOf(review, response, asked) : [];
-  for (const [isSo, problem] of problems) if (isSo) throw new Error(problem);
+  const problems = sent.version === 'v1' ? listResponseErrors(review, response, sent) : [];
+  for (const [applies, problem] of problems) if (applies) throw new Error(problem);
   return {
-    isAllowed: flag(response, 'allowed'),
-    refusal: child(response, 'status'),
-    patch: asked.isMutating ? patchOf(response) : '',
-    warnings: texts(response, 'warnings'),
-    annotations: textMap(response, 'auditAnnotations'),
+    isAllowed: getBool(response, 'allowed'),
+    refusal: getObject(response, 'status'),
+    patch: sent.isMutating ? patchOf(response) : '',
+    warnings: getStrings(response, 'warnings'),
+    annotations: getStringMap(response, 'auditAnnotations'),
   };
 }
 
@@ -71,25 +71,25 @@ function patchOf(response: JsonObject): string {
   const { patch } = response;
   return Array.isArray(patch)
     ? Buffer.from(patch.map(Number)).toString('base64')
-    : text(response, 'patch');
+    : getString(response, 'patch');
 }
 
 /** Lists each possible error in a v1 response, with whether it applies. */
-function problemsOf(
+function listResponseErrors(
   review: JsonObject,
   response: JsonObject,
-  { uid, isMutating }: Asked,
+  { uid, isMutating }: SentReview,
 ): readonly (readonly [isSo: boolean, problem: string])[] {
-  const wanted = `${versionNamed('v1')}, Kind=${reviewKind}`;
-  const version = text(review, 'apiVersion');
-  const given = `${version.includes('/') ? version : `/${version}`}, Kind=${text(review, 'kind')}`;
-  const answered = text(response, 'uid');
+  const expected = `${toApiVersion('v1')}, Kind=${reviewKind}`;
+  const version = getString(review, 'apiVersion');
+  const actual = `${version.includes('/') ? version : `/${version}`}, Kind=${getString(review, 'kind')}`;
+  const responseUid = getString(response, 'uid');
   const hasPatch = patchOf(response) !== '';
-  const type = optionalText(response, 'patchType');
+  const type = getOptionalString(response, 'patchType');
   const hasType = type !== undefined;
   // A denial is honored regardless of its patch type.
-  const isOtherPatch = flag(response, 'allowed') && hasType && type !== 'JSONPatch';
-  const ofPatch: [boolean, string][] = isMutating
+  const isOtherPatch = getBool(response, 'allowed') && hasType && type !== 'JSONPatch';
+  const patchErrors: [boolean, string][] = isMutating
     ? [
         [hasPatch && !hasType, 'webhook returned response.patch but not response.patchType'],
         [!hasPatch && hasType, 'webhook returned response.patchType but not response.patch'],
@@ -101,9 +101,9 @@ function problemsOf(
         [hasType, 'validating webhook may not return response.patchType'],
       ];
   return [
-    [given !== wanted, `expected webhook response of ${wanted}, got ${given}`],
-    [answered !== uid, `expected response.uid=${quote(uid)}, got ${quote(answered)}`],
-    ...ofPatch,
+    [actual !== expected, `expected webhook response of ${expected}, got ${actual}`],
+    [responseUid !== uid, `expected response.uid=${quote(uid)}, got ${quote(responseUid)}`],
+    ...patchErrors,
   ];
 }
 
@@ -111,9 +111,9 @@ function problemsOf(
  * Decodes the operations of a base64 patch. `requestBody` is the JSON of the AdmissionReview
  * request. Throws if the patch is invalid.
  */
-export function readPatch(patch: string, asked: string): readonly Json[] {
+export function readPatch(patch: string, requestBody: string): readonly Json[] {
   if (patch === '') return [];
-  const operations = parseForeign(Buffer.from(patch, 'base64').toString(), asked) ?? [];
+  const operations = parseWebhookJson(Buffer.from(patch, 'base64').toString(), requestBody) ?? [];
   if (!Array.isArray(operations))
     throw new Error(
       `json: cannot unmarshal ${typeof operations} into Go value of type jsonpatch.Patch`,
@@ -122,39 +122,41 @@ export function readPatch(patch: string, asked: string): readonly Json[] {
 }
 
 /** Builds the error that the client receives when a webhook denies its request. */
-export function denial(webhook: string, status: JsonObject | undefined): ApiError {
-  const refusal = `admission webhook ${JSON.stringify(webhook)} denied the request`;
-  const [message, reason] = [text(status, 'message'), text(status, 'reason')];
-  const why = message || reason;
-  const code = Math.min(Math.max(lowestCode, integer(status, 'code')), highestCode);
-  const details = child(status, 'details');
+export function webhookDenialError(webhook: string, status: JsonObject | undefined): ApiError {
+  const prefix = `admission webhook ${JSON.stringify(webhook)} denied the request`;
+  const [message, reason] = [getString(status, 'message'), getString(status, 'reason')];
+  const detail = message || reason;
+  const code = Math.min(Math.max(minStatusCode, getInt(status, 'code')), maxStatusCode);
+  const details = getObject(status, 'details');
   return new ApiError(
     code,
     reason,
-    why === '' ? `${refusal} without explanation` : `${refusal}: ${why}`,
+    detail === '' ? `${prefix} without explanation` : `${prefix}: ${detail}`,
     details && { details: detailsOf(details) },
   );
 }
 
-const lowestCode = 400;
+const minStatusCode = 400;
 /** HTTP status codes have three digits. */
-const highestCode = 999;
+const maxStatusCode = 999;
 
 /** Copies the known StatusDetails fields. A webhook may omit any of them and add others. */
-function detailsOf(given: JsonObject): StatusDetails {
-  const causes = children(given, 'causes').map((cause) => ({
+function detailsOf(source: JsonObject): StatusDetails {
+  const causes = getObjects(source, 'causes').map((cause) => ({
     message: '',
-    ...textsIn(cause, ['reason', 'message', 'field']),
+    ...pickStrings(cause, ['reason', 'message', 'field']),
   }));
-  const retryAfterSeconds = integer(given, 'retryAfterSeconds');
+  const retryAfterSeconds = getInt(source, 'retryAfterSeconds');
   return {
-    ...textsIn(given, ['name', 'group', 'kind', 'uid']),
+    ...pickStrings(source, ['name', 'group', 'kind', 'uid']),
     ...(causes.length > 0 && { causes }),
     ...(retryAfterSeconds !== 0 && { retryAfterSeconds }),
   };
 }
 
-const textsIn = (given: JsonObject, names: readonly string[]): Record<string, string> =>
+const pickStrings = (source: JsonObject, names: readonly string[]): Record<string, string> =>
   Object.fromEntries(
-    names.map((name) => [name, text(given, name)] as const).filter(([, value]) => value !== ''),
+    names
+      .map((name) => [name, getString(source, name)] as const)
+      .filter(([, value]) => value !== ''),
   );

@@ -1,40 +1,46 @@
 // Parses mutating and validating webhook configurations and compiles their match conditions.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
-import { child, children, integer, text, texts } from '../../kinds/validation/field-accessors.js';
-import { readConditions, type Condition } from '../match-conditions.js';
-import { readMatching, type Matching } from '../matching.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
+import {
+  getObject,
+  getObjects,
+  getInt,
+  getString,
+  getStrings,
+} from '../../kinds/validation/field-accessors.js';
+import { compileMatchConditions, type MatchCondition } from '../match-conditions.js';
+import { parseMatchCriteria, type MatchCriteria } from '../matching.js';
 
 export interface Webhook {
   readonly name: string;
   readonly client: JsonObject;
-  readonly matching: Matching;
-  readonly conditions: readonly Condition[];
+  readonly matching: MatchCriteria;
+  readonly conditions: readonly MatchCondition[];
   /** True for `failurePolicy: Fail`. If false, a failed call is ignored. */
-  readonly mustAnswer: boolean;
+  readonly failsClosed: boolean;
   readonly timeoutMs: number;
   readonly hasSideEffects: boolean;
   readonly isReinvoked: boolean;
   readonly reviewVersions: readonly string[];
 }
 
-function* readWebhook(webhook: JsonObject): Steps<Webhook> {
+function* readWebhook(webhook: JsonObject): Incremental<Webhook> {
   return {
-    name: text(webhook, 'name'),
-    client: child(webhook, 'clientConfig') ?? {},
-    matching: readMatching(webhook, 'rules'),
-    conditions: yield* readConditions(webhook),
-    mustAnswer: text(webhook, 'failurePolicy') !== 'Ignore',
-    timeoutMs: (integer(webhook, 'timeoutSeconds') || 10) * 1000,
-    hasSideEffects: !['None', 'NoneOnDryRun'].includes(text(webhook, 'sideEffects')),
-    isReinvoked: text(webhook, 'reinvocationPolicy') === 'IfNeeded',
-    reviewVersions: texts(webhook, 'admissionReviewVersions'),
+    name: getString(webhook, 'name'),
+    client: getObject(webhook, 'clientConfig') ?? {},
+    matching: parseMatchCriteria(webhook, 'rules'),
+    conditions: yield* compileMatchConditions(webhook),
+    failsClosed: getString(webhook, 'failurePolicy') !== 'Ignore',
+    timeoutMs: (getInt(webhook, 'timeoutSeconds') || 10) * 1000,
+    hasSideEffects: !['None', 'NoneOnDryRun'].includes(getString(webhook, 'sideEffects')),
+    isReinvoked: getString(webhook, 'reinvocationPolicy') === 'IfNeeded',
+    reviewVersions: getStrings(webhook, 'admissionReviewVersions'),
   };
 }
 
-export function* readWebhooks(configuration: KubeObject): Steps<readonly Webhook[]> {
+export function* readWebhooks(configuration: KubeObject): Incremental<readonly Webhook[]> {
   const webhooks: Webhook[] = [];
-  for (const webhook of children(configuration, 'webhooks'))
+  for (const webhook of getObjects(configuration, 'webhooks'))
     webhooks.push(yield* readWebhook(webhook));
   return webhooks;
 }

@@ -24,7 +24,7 @@ export function changedFields(before: unknown, after: unknown, max: number): Cha
     }
     const names = new Set([...members.values.keys(), ...oldMembers.values.keys()]);
     for (const name of names) {
-      const below = members.isList ? `${path}[${name}]` : joined(path, name);
+      const below = members.isList ? `${path}[${name}]` : joinPath(path, name);
       compare(below, oldMembers.values.get(name), members.values.get(name));
     }
   }
@@ -53,7 +53,7 @@ function nameOf(item: unknown): string | undefined {
 }
 
 /** Appends a key to a path. A key with dots, such as a label key, goes in brackets. */
-const joined = (path: string, name: string): string => {
+const joinPath = (path: string, name: string): string => {
   if (!/^[\w-]+$/.test(name)) return `${path}[${JSON.stringify(name)}]`;
   return path === '' ? name : `${path}.${name}`;
 };

@@ -18,16 +18,17 @@ export function endOfString(text: string, start: number): number {
  * The length of `"\ud800"`. Shorter literals skip the surrogate search, which costs as much as
  * parsing.
  */
-const halfPairLength = 8;
+const minSurrogateLiteralLength = 8;
 
 /**
  * Decodes a quoted string literal, or returns undefined if it is invalid. A lone surrogate becomes
  * U+FFFD, as in Go, so that all strings are well-formed.
  */
-export function escapedString(literal: string): string | undefined {
+export function decodeStringLiteral(literal: string): string | undefined {
   try {
     const value = JSON.parse(literal) as string; // Safe because the literal is quoted.
-    if (literal.length < halfPairLength || !/\\u[dD][89a-fA-F]/.test(literal)) return value;
+    if (literal.length < minSurrogateLiteralLength || !/\\u[dD][89a-fA-F]/.test(literal))
+      return value;
     return value.replace(/\p{Surrogate}/gu, '\ufffd');
   } catch {
     return undefined;

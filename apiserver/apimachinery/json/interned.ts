@@ -4,11 +4,11 @@ import { stringifyJson } from './json.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
 /** Keyed by identity, so a copy of an interned value is not interned. */
-const texts = new WeakMap<JsonObject, string>();
+const serialized = new WeakMap<JsonObject, string>();
 
-export function shareJson(value: JsonObject): void {
+export function internJson(value: JsonObject): void {
   freezeJson(value);
-  texts.set(value, stringifyJson(value));
+  serialized.set(value, stringifyJson(value));
 }
 
 /**
@@ -22,4 +22,4 @@ export function freezeJson(value: JsonObject | Json[]): void {
 }
 
 /** Returns the cached JSON of an interned value, or undefined for any other value. */
-export const sharedText = (value: JsonObject): string | undefined => texts.get(value);
+export const getInternedJson = (value: JsonObject): string | undefined => serialized.get(value);

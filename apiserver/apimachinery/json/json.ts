@@ -12,13 +12,13 @@ export type { WholeFloat } from './parser.js';
 export { JsonSyntaxError } from './syntax-error.js';
 
 /** Deeper documents are rejected. The limit is far above any manifest and far below the stack's. */
-export const jsonDepthMax = 1000;
+export const maxJsonDepth = 1000;
 
 /** managedFields nest four levels deeper: metadata, managedFields, the entry and fieldsV1. */
-export const ownedDepthMax = jsonDepthMax + 4;
+export const maxManagedFieldsDepth = maxJsonDepth + 4;
 
 export interface ParseOptions {
-  readonly depthMax?: number;
+  readonly maxDepth?: number;
   /** Called with the path of each of the first 1,000 duplicate keys. The last value wins. */
   readonly onDuplicate?: (path: string) => void;
   /** Receives the first 1,000 numbers like `45.0`, which the result cannot tell from integers. */
@@ -31,10 +31,10 @@ const lossy = /\d{16}|\\u[dD][89a-fA-F]|\d[eE]\+?\d{3,}(?:[\s,\]}]|$)/;
 
 /** Throws JsonSyntaxError. */
 export function parseJson(text: string, options: ParseOptions = {}): Json {
-  const depthMax = options.depthMax ?? jsonDepthMax;
+  const maxDepth = options.maxDepth ?? maxJsonDepth;
   const { onDuplicate, wholeFloats } = options;
   const isPlain = onDuplicate === undefined && wholeFloats === undefined;
-  if (isPlain && !lossy.test(text) && isShallow(text, depthMax)) {
+  if (isPlain && !lossy.test(text) && isShallow(text, maxDepth)) {
     try {
       // Safe because JSON.parse returns only JSON values.
       return JSON.parse(text) as Json;
@@ -42,20 +42,20 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
       // Fall through to JsonParser, which produces Go's error message.
     }
   }
-  return new JsonParser(text, depthMax, onDuplicate, wholeFloats).parse();
+  return new JsonParser(text, maxDepth, onDuplicate, wholeFloats).parse();
 }
 
 /**
  * Parses JSON that this server serialized, including managedFields. Stored objects must stay
  * readable, so the depth limit is higher than for client input.
  */
-export const parseOwnJson = (text: string): Json =>
-  parseJson(text, { depthMax: 2 * ownedDepthMax });
+export const parseTrustedJson = (text: string): Json =>
+  parseJson(text, { maxDepth: 2 * maxManagedFieldsDepth });
 
 /** Counts opening brackets as a fast path. managedFields has many, so depth is then measured. */
-const isShallow = (text: string, depthMax: number): boolean =>
-  (hasAtMost(text, '{', depthMax >> 1) && hasAtMost(text, '[', depthMax >> 1)) ||
-  isWithin(text, depthMax);
+const isShallow = (text: string, maxDepth: number): boolean =>
+  (hasAtMost(text, '{', maxDepth >> 1) && hasAtMost(text, '[', maxDepth >> 1)) ||
+  isWithinDepth(text, maxDepth);
 
 function hasAtMost(text: string, bracket: string, max: number): boolean {
   let count = 0;
@@ -65,13 +65,13 @@ function hasAtMost(text: string, bracket: string, max: number): boolean {
 }
 
 /** Exact for valid JSON. Invalid input is left for the parser to report. */
-function isWithin(text: string, depthMax: number): boolean {
+function isWithinDepth(text: string, maxDepth: number): boolean {
   let depth = 0;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code === 0x22) at = endOfString(text, at);
     else if (code === 0x7b || code === 0x5b) {
-      if (++depth > depthMax) return false;
+      if (++depth > maxDepth) return false;
     } else if (code === 0x7d || code === 0x5d) depth--;
   }
   return true;
@@ -132,7 +132,7 @@ export function toJson(value: unknown, depth = 0): Json {
   if (typeof value === 'string' || typeof value === 'boolean' || typeof value === 'bigint')
     return value;
   if (typeof value !== 'object' || value === null) return null;
-  if (depth > jsonDepthMax) throw new JsonSyntaxError('exceeded max depth', 0);
+  if (depth > maxJsonDepth) throw new JsonSyntaxError('exceeded max depth', 0);
   if ('toJSON' in value && typeof value.toJSON === 'function')
     return toJson(Reflect.apply(value.toJSON, value, []), depth + 1);
   if (Array.isArray(value)) return value.map((item) => toJson(item, depth + 1));

@@ -2,11 +2,11 @@
 // long as one step of incremental work on it.
 import type { Json } from '../kube-object.js';
 
-const fromLongAnswers = new WeakSet<object>();
+const largeValues = new WeakSet<object>();
 
-export function noteLongAnswer(value: Json): void {
-  if (typeof value === 'object' && value !== null) fromLongAnswers.add(value);
+export function markLargeValue(value: Json): void {
+  if (typeof value === 'object' && value !== null) largeValues.add(value);
 }
 
-export const isFromLongAnswer = (value: Json): boolean =>
-  typeof value === 'object' && value !== null && fromLongAnswers.has(value);
+export const isMarkedLarge = (value: Json): boolean =>
+  typeof value === 'object' && value !== null && largeValues.has(value);

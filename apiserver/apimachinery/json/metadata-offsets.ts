@@ -63,9 +63,9 @@ export function metadataText(json: Uint8Array): string {
   return textWithout(json, metadata, managedFields);
 }
 
-function textWithout(json: Uint8Array, [start, end]: Span, left: Span | undefined): string {
-  if (left === undefined) return decoder.decode(json.subarray(start, end));
-  const [from, to] = left;
+function textWithout(json: Uint8Array, [start, end]: Span, omitted: Span | undefined): string {
+  if (omitted === undefined) return decoder.decode(json.subarray(start, end));
+  const [from, to] = omitted;
   return `${decoder.decode(json.subarray(start, from))}[]${decoder.decode(json.subarray(to, end))}`;
 }
 

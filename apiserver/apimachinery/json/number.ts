@@ -1,7 +1,7 @@
 // Parses JSON integers exactly, up to 64 bits.
 
-const int64Min = -(2n ** 63n);
-const uint64Max = 2n ** 64n - 1n;
+const minInt64 = -(2n ** 63n);
+const maxUint64 = 2n ** 64n - 1n;
 
 /**
  * Returns a number if that is exact, a bigint if it fits in 64 bits, or else a double, as in Go.
@@ -12,5 +12,5 @@ export function integerFromText(text: string): number | bigint {
   if (text.length > 21) return value;
   if (Number.isSafeInteger(value)) return value === 0 ? 0 : value;
   const exact = BigInt(text);
-  return exact >= int64Min && exact <= uint64Max ? exact : value;
+  return exact >= minInt64 && exact <= maxUint64 ? exact : value;
 }

@@ -1,6 +1,6 @@
 // A strict, lossless JSON parser. Unlike JSON.parse, it keeps integers beyond 2^53 as bigint,
 // bounds nesting, reports duplicate keys with their paths, and uses Go's error messages.
-import { endOfHexDigits, endOfString, escapedString, shortEscapes } from './escape.js';
+import { endOfHexDigits, endOfString, decodeStringLiteral, shortEscapes } from './escape.js';
 import { keyPath, setKey } from './keys.js';
 import { integerFromText } from './number.js';
 import { JsonSyntaxError, unexpectedCharacter, unexpectedEnd } from './syntax-error.js';
@@ -9,12 +9,12 @@ import type { Json, JsonObject } from '../kube-object.js';
 /**
  * Duplicates are limited in count and total length, because one path can be as long as the body.
  */
-const duplicatesMax = 1_000;
-const toldLengthMax = 64 * 1024;
+const maxDuplicates = 1_000;
+const maxReportedLength = 64 * 1024;
 
 /** A regular expression skips long runs of whitespace ten times faster than a loop. */
-const blanks = /[ \n\r\t]*/y;
-const fewBlanks = 100;
+const whitespace = /[ \n\r\t]*/y;
+const shortWhitespaceRun = 100;
 
 const quote = 0x22;
 const backslash = 0x5c;
@@ -30,36 +30,36 @@ const maxWholeFloats = 1_000;
 
 export class JsonParser {
   readonly #text: string;
-  readonly #depthMax: number;
+  readonly #maxDepth: number;
   readonly #onDuplicate: ((path: string) => void) | undefined;
   readonly #wholeFloats: WholeFloat[] | undefined;
   readonly #path: (string | number)[] = [];
   #at = 0;
   #depth = 0;
   #duplicates = 0;
-  #toldLength = 0;
+  #reportedLength = 0;
 
   constructor(
     text: string,
-    depthMax: number,
+    maxDepth: number,
     onDuplicate: ((path: string) => void) | undefined,
     wholeFloats?: WholeFloat[],
   ) {
     this.#wholeFloats = wholeFloats;
     this.#text = text;
-    this.#depthMax = depthMax;
+    this.#maxDepth = maxDepth;
     this.#onDuplicate = onDuplicate;
   }
 
   parse(): Json {
     const value = this.#value();
-    this.#space();
+    this.#skipWhitespace();
     if (this.#at < this.#text.length) throw this.#unexpected('after top-level value');
     return value;
   }
 
   #value(): Json {
-    this.#space();
+    this.#skipWhitespace();
     const code = this.#text.charCodeAt(this.#at);
     switch (code) {
       case quote:
@@ -84,37 +84,37 @@ export class JsonParser {
     this.#enter();
     const object: JsonObject = {};
     this.#at++;
-    this.#space();
+    this.#skipWhitespace();
     if (this.#text.charCodeAt(this.#at) === 0x7d) return this.#leave(object);
     for (;;) {
       if (this.#text.charCodeAt(this.#at) !== quote)
         throw this.#unexpected('looking for beginning of object key string');
       const key = this.#string();
-      this.#space();
+      this.#skipWhitespace();
       if (this.#text.charCodeAt(this.#at) !== 0x3a) throw this.#unexpected('after object key');
       this.#at++;
       this.#path[this.#depth - 1] = key;
       if (Object.hasOwn(object, key)) this.#reportDuplicate();
       setKey(object, key, this.#value());
-      this.#space();
+      this.#skipWhitespace();
       const code = this.#text.charCodeAt(this.#at);
       if (code === 0x7d) return this.#leave(object);
       if (code !== 0x2c) throw this.#unexpected('after object key:value pair');
       this.#at++;
-      this.#space();
+      this.#skipWhitespace();
     }
   }
 
   #array(): Json[] {
     this.#enter();
     this.#at++;
-    this.#space();
+    this.#skipWhitespace();
     if (this.#text.charCodeAt(this.#at) === 0x5d) return this.#leave([]);
     this.#path[this.#depth - 1] = 0;
     // A first push() allocates 17 slots, which is much garbage for 400,000 one-element arrays.
     const array: Json[] = [this.#value()];
     for (;;) {
-      this.#space();
+      this.#skipWhitespace();
       const code = this.#text.charCodeAt(this.#at);
       if (code === 0x5d) return this.#leave(array);
       if (code !== 0x2c) throw this.#unexpected('after array element');
@@ -125,7 +125,7 @@ export class JsonParser {
   }
 
   #enter(): void {
-    if (++this.#depth > this.#depthMax) throw new JsonSyntaxError('exceeded max depth', this.#at);
+    if (++this.#depth > this.#maxDepth) throw new JsonSyntaxError('exceeded max depth', this.#at);
   }
 
   #leave<T>(value: T): T {
@@ -145,9 +145,9 @@ export class JsonParser {
       }
       if (code === backslash || code < 0x20) {
         const end = endOfString(text, start - 1);
-        const value = escapedString(text.slice(start - 1, end + 1));
+        const value = decodeStringLiteral(text.slice(start - 1, end + 1));
         this.#at = value === undefined ? at : end + 1;
-        return value ?? this.#refuseString();
+        return value ?? this.#throwStringError();
       }
     }
     throw unexpectedEnd(this.#text);
@@ -156,7 +156,7 @@ export class JsonParser {
   /**
    * Rescans a string that JSON.parse rejected, from its first escape, to throw Go's error message.
    */
-  #refuseString(): never {
+  #throwStringError(): never {
     const text = this.#text;
     for (; this.#at < text.length; this.#at++) {
       const code = text.charCodeAt(this.#at);
@@ -220,14 +220,14 @@ export class JsonParser {
     return value;
   }
 
-  #space(): void {
-    const end = this.#at + fewBlanks;
+  #skipWhitespace(): void {
+    const end = this.#at + shortWhitespaceRun;
     let code = this.#text.charCodeAt(this.#at);
     while (code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09) {
       if (this.#at === end) {
-        blanks.lastIndex = end;
-        blanks.test(this.#text);
-        this.#at = blanks.lastIndex;
+        whitespace.lastIndex = end;
+        whitespace.test(this.#text);
+        this.#at = whitespace.lastIndex;
         return;
       }
       code = this.#text.charCodeAt(++this.#at);
@@ -235,10 +235,10 @@ export class JsonParser {
   }
 
   #reportDuplicate(): void {
-    if (this.#onDuplicate === undefined || this.#toldLength > toldLengthMax) return;
-    if (this.#duplicates++ >= duplicatesMax) return;
+    if (this.#onDuplicate === undefined || this.#reportedLength > maxReportedLength) return;
+    if (this.#duplicates++ >= maxDuplicates) return;
     const path = keyPath(this.#path.slice(0, this.#depth));
-    this.#toldLength += path.length;
+    this.#reportedLength += path.length;
     this.#onDuplicate(path);
   }
 

@@ -6,16 +6,16 @@ import type { Json, JsonObject } from '../kube-object.js';
 const encoder = new TextEncoder();
 
 /** Avoids copying defaults: splice them when only serializing, or share them when only reading. */
-export type InsteadOfCopies = JsonGaps | 'shared';
+export type DefaultsSharing = SplicedDefaults | 'shared';
 
-export class JsonGaps {
+export class SplicedDefaults {
   /** The number of spliced fields. */
   count = 0;
   readonly #texts = new Map<object, Map<string, Uint8Array>>();
   /**
    * The containers that have a spliced field at any depth. Other values are serialized in one call.
    */
-  readonly #above = new Set<object>();
+  readonly #ancestors = new Set<object>();
 
   /**
    * Registers the JSON of a field. `object` holds a null placeholder that preserves field order.
@@ -27,8 +27,8 @@ export class JsonGaps {
   }
 
   /** Must be called for each object and array that contains a spliced field at any depth. */
-  isBelow(value: object): void {
-    this.#above.add(value);
+  markAncestor(value: object): void {
+    this.#ancestors.add(value);
   }
 
   /** Serializes `value`. If it is a copy, `source` is the object whose fields were registered. */
@@ -54,7 +54,7 @@ export class JsonGaps {
       text += separator === '{' ? '{}' : '}';
     };
     const write = (part: Json): void => {
-      if (typeof part !== 'object' || part === null || !this.#above.has(part))
+      if (typeof part !== 'object' || part === null || !this.#ancestors.has(part))
         text += stringifyJson(part);
       else if (Array.isArray(part)) {
         for (const [index, item] of part.entries()) {

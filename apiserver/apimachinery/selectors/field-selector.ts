@@ -1,9 +1,9 @@
 // Parses field selectors such as `metadata.name=a,spec.nodeName!=b`. There is no whitespace or set
 // syntax, and a backslash escapes delimiters in values. Errors match kube-apiserver's.
 import { badRequest } from '../api-error.js';
-import { compareText } from '../utf8-compare.js';
-import { matcherOf } from './label-matcher.js';
-import { selectorCharactersMax } from './label-selector-parser.js';
+import { compareUtf8 } from '../utf8-compare.js';
+import { createLabelMatcher } from './label-matcher.js';
+import { maxSelectorLength } from './label-selector-parser.js';
 
 export interface FieldRequirement {
   readonly path: string;
@@ -23,16 +23,16 @@ const terms = /(?:[^\\,]|\\[^]?)+/g;
 
 /** Throws 400 for invalid syntax. The caller must check that the fields are supported. */
 export function parseFieldSelector(text: string): FieldSelector {
-  if (text.length > selectorCharactersMax)
-    throw badRequest(`invalid selector: longer than ${selectorCharactersMax} characters`);
+  if (text.length > maxSelectorLength)
+    throw badRequest(`invalid selector: longer than ${maxSelectorLength} characters`);
   // Sort as kube-apiserver does, so that the same error is reported when several terms are invalid.
   const requirements = (text.match(terms) ?? [])
-    .sort(compareText)
+    .sort(compareUtf8)
     .map((term) => readTerm(term, text))
     // A lone `=` is ignored, like an empty term.
     .filter(({ path, value }) => path !== '' || value !== '');
   const absent = Object.fromEntries(requirements.map(({ path }) => [path, '']));
-  const matches = matcherOf(
+  const matches = createLabelMatcher(
     requirements.map(({ path, operator, value }) => ({ key: path, operator, values: [value] })),
   );
   return {

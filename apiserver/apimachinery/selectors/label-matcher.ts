@@ -2,14 +2,14 @@
 // of labels or of distinct keys, whichever is smaller.
 import type { LabelRequirement } from './label-selector-parser.js';
 
-type Texts = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
 interface Rule {
   isRequired: boolean;
   isForbidden: boolean;
   /** Undefined if any value is accepted. */
   accepted: ReadonlySet<string> | undefined;
-  readonly refused: Set<string>;
+  readonly rejected: Set<string>;
   above: bigint | undefined;
   below: bigint | undefined;
 }
@@ -17,27 +17,31 @@ interface Rule {
 /** Up to this many rules, the matcher iterates over the rules; beyond it, over the labels. */
 const fewRules = 8;
 
-export function matcherOf(requirements: readonly LabelRequirement[]): (labels: Texts) => boolean {
-  const rules = rulesOf(requirements);
+export function createLabelMatcher(
+  requirements: readonly LabelRequirement[],
+): (labels: StringMap) => boolean {
+  const rules = compileRules(requirements);
   const required = [...rules.values()].filter(({ isRequired }) => isRequired).length;
   if (rules.size <= fewRules) {
     const list = [...rules];
     return (labels) =>
-      list.every(([key, rule]) => fits(rule, Object.hasOwn(labels, key) ? labels[key] : undefined));
+      list.every(([key, rule]) =>
+        satisfies(rule, Object.hasOwn(labels, key) ? labels[key] : undefined),
+      );
   }
   return (labels) => {
     let found = 0;
     for (const key of Object.keys(labels)) {
       const rule = rules.get(key);
       if (rule === undefined) continue;
-      if (!fits(rule, labels[key])) return false;
+      if (!satisfies(rule, labels[key])) return false;
       if (rule.isRequired) found += 1;
     }
     return found === required;
   };
 }
 
-function rulesOf(requirements: readonly LabelRequirement[]): ReadonlyMap<string, Rule> {
+function compileRules(requirements: readonly LabelRequirement[]): ReadonlyMap<string, Rule> {
   const rules = new Map<string, Rule>();
   for (const requirement of requirements) {
     const { key } = requirement;
@@ -52,7 +56,7 @@ const newRule = (): Rule => ({
   isRequired: false,
   isForbidden: false,
   accepted: undefined,
-  refused: new Set(),
+  rejected: new Set(),
   above: undefined,
   below: undefined,
 });
@@ -64,16 +68,16 @@ function tighten(rule: Rule, { operator, values }: LabelRequirement): void {
       rule.isForbidden = true;
       return;
     case '!=':
-      rule.refused.add(first);
+      rule.rejected.add(first);
       return;
     case 'notin':
-      for (const value of values) rule.refused.add(value);
+      for (const value of values) rule.rejected.add(value);
       return;
     case '=':
-      rule.accepted = both(rule.accepted, [first]);
+      rule.accepted = intersect(rule.accepted, [first]);
       break;
     case 'in':
-      rule.accepted = both(rule.accepted, values);
+      rule.accepted = intersect(rule.accepted, values);
       break;
     case 'gt':
       if (rule.above === undefined || numberOf(first) > rule.above) rule.above = numberOf(first);
@@ -86,7 +90,7 @@ function tighten(rule: Rule, { operator, values }: LabelRequirement): void {
   rule.isRequired = true;
 }
 
-const both = (
+const intersect = (
   accepted: ReadonlySet<string> | undefined,
   values: readonly string[],
 ): ReadonlySet<string> =>
@@ -94,9 +98,9 @@ const both = (
 
 const numberOf = (text: string): bigint => BigInt(text.replace('+', ''));
 
-function fits(rule: Rule, value: string | undefined): boolean {
+function satisfies(rule: Rule, value: string | undefined): boolean {
   if (value === undefined) return !rule.isRequired;
-  if (rule.isForbidden || rule.refused.has(value)) return false;
+  if (rule.isForbidden || rule.rejected.has(value)) return false;
   return rule.accepted?.has(value) !== false && isBetween(value, rule);
 }
 

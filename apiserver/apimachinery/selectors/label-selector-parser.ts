@@ -1,7 +1,7 @@
 // Parses label selectors such as `app=web,tier in (a,b),!old` with a state machine. `states` lists
 // each state's transitions and its error message, which matches kube-apiserver's.
 import { badRequest, quote } from '../api-error.js';
-import { violationsMax } from '../validation/field-error.js';
+import { maxFieldErrors } from '../validation/field-error.js';
 import { isLabelValue, isQualifiedName } from '../validation/names.js';
 
 export type LabelOperator = '=' | '!=' | 'in' | 'notin' | 'exists' | '!' | 'gt' | 'lt';
@@ -14,7 +14,7 @@ export interface LabelRequirement {
 }
 
 /** The maximum length of a label or field selector. */
-export const selectorCharactersMax = 64 * 1024;
+export const maxSelectorLength = 64 * 1024;
 
 const operators = {
   '=': '=',
@@ -26,12 +26,12 @@ const operators = {
   notin: 'notin',
 } as const;
 
-type Sign = keyof typeof operators | '!' | '(' | ')' | ',' | 'word' | 'end';
+type TokenType = keyof typeof operators | '!' | '(' | ')' | ',' | 'word' | 'end';
 
 type StateName = keyof typeof states;
 
 interface State {
-  readonly next: Readonly<Partial<Record<Sign, StateName>>>;
+  readonly next: Readonly<Partial<Record<TokenType, StateName>>>;
   /** The error message for any other token, which replaces `$`. */
   readonly expected: string;
   /** Whether this state reads a value: the identifier, or an empty string for any other token. */
@@ -99,21 +99,21 @@ interface Draft {
 
 /** Throws 400 for the leftmost error. */
 export function parseRequirements(text: string): LabelRequirement[] {
-  if (text.length > selectorCharactersMax)
-    throw badRequest(`label selector is longer than ${selectorCharactersMax} characters`);
+  if (text.length > maxSelectorLength)
+    throw badRequest(`label selector is longer than ${maxSelectorLength} characters`);
   const requirements: LabelRequirement[] = [];
   let at: StateName = 'start';
   let draft: Draft | undefined;
   for (const found of [...(text.match(tokens) ?? []), '']) {
     const state: State = states[at];
-    const sign = signOf(found, at === 'key');
-    const then = state.next[sign];
+    const tokenType = classifyToken(found, at === 'key');
+    const then = state.next[tokenType];
     if (then === undefined) throw badRequest(state.expected.replace('$', () => found));
-    if (state.isValue) draft?.values.add(sign === 'word' ? found : '');
-    else if (sign === 'word') draft = newDraft(found, at === 'absentKey' ? '!' : 'exists');
-    else if (draft !== undefined && isOperator(sign)) draft.operator = operators[sign];
+    if (state.isValue) draft?.values.add(tokenType === 'word' ? found : '');
+    else if (tokenType === 'word') draft = newDraft(found, at === 'absentKey' ? '!' : 'exists');
+    else if (draft !== undefined && isOperator(tokenType)) draft.operator = operators[tokenType];
     if (draft !== undefined && (then === 'read' || then === 'another')) {
-      requirements.push(finished(draft));
+      requirements.push(toRequirement(draft));
       draft = undefined;
     }
     at = then;
@@ -124,7 +124,7 @@ export function parseRequirements(text: string): LabelRequirement[] {
 const isOperator = (text: string): text is keyof typeof operators => Object.hasOwn(operators, text);
 const marks = ['!', '(', ')', ','] as const;
 
-function signOf(found: string, isOperatorDue: boolean): Sign {
+function classifyToken(found: string, isOperatorDue: boolean): TokenType {
   if (found === '') return 'end';
   // `in` and `notin` are ordinary identifiers where no operator is expected.
   if (isOperator(found) && (isOperatorDue || !found.endsWith('in'))) return found;
@@ -133,30 +133,33 @@ function signOf(found: string, isOperatorDue: boolean): Sign {
 
 function newDraft(key: string, operator: LabelOperator): Draft {
   const problems = isQualifiedName(key);
-  if (problems.length > 0) throw unfit([problem('key', key, problems)]);
+  if (problems.length > 0) throw requirementError([formatInvalidValue('key', key, problems)]);
   return { key, operator, values: new Set() };
 }
 
-function finished({ key, operator, values }: Draft): LabelRequirement {
+function toRequirement({ key, operator, values }: Draft): LabelRequirement {
   const sorted = [...values].sort();
   const found: string[] = [];
   for (const [index, value] of sorted.entries()) {
     if ((operator === 'gt' || operator === 'lt') && !isInt64(value))
       found.push(
-        problem('values[0]', value, ["for 'Gt', 'Lt' operators, the value must be an integer"]),
+        formatInvalidValue('values[0]', value, [
+          "for 'Gt', 'Lt' operators, the value must be an integer",
+        ]),
       );
     const problems = isLabelValue(value);
-    if (problems.length > 0) found.push(problem(`values[${index}][${key}]`, value, problems));
-    if (found.length >= violationsMax) break;
+    if (problems.length > 0)
+      found.push(formatInvalidValue(`values[${index}][${key}]`, value, problems));
+    if (found.length >= maxFieldErrors) break;
   }
-  if (found.length > 0) throw unfit(found);
+  if (found.length > 0) throw requirementError(found);
   return { key, operator, values: sorted };
 }
 
-const problem = (where: string, value: string, why: readonly string[]): string =>
+const formatInvalidValue = (where: string, value: string, why: readonly string[]): string =>
   `${where}: Invalid value: ${quote(value)}: ${why.join('; ')}`;
 
-const unfit = (problems: readonly string[]): Error =>
+const requirementError = (problems: readonly string[]): Error =>
   badRequest(
     `unable to parse requirement: ${problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`}`,
   );

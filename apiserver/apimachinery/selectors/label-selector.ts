@@ -1,8 +1,8 @@
 // Builds label matchers from a query string or a LabelSelector object, and validates the latter.
 import { ownValue } from '../json/json.js';
-import { required, invalid, violationsMax, type FieldError } from '../validation/field-error.js';
+import { required, invalid, maxFieldErrors, type FieldError } from '../validation/field-error.js';
 import { isJsonObject, type Json } from '../kube-object.js';
-import { matcherOf } from './label-matcher.js';
+import { createLabelMatcher } from './label-matcher.js';
 import { isLabelValue, isQualifiedName } from '../validation/names.js';
 import {
   parseRequirements,
@@ -27,7 +27,7 @@ const nothing: LabelSelector = { matches: () => false, empty: false, text: '' };
 
 export function parseLabelSelector(text: string): LabelSelector {
   if (text.trim() === '') return everything;
-  return selectorOf(parseRequirements(text));
+  return createSelector(parseRequirements(text));
 }
 
 const jsonOperators: Readonly<Record<string, LabelOperator>> = {
@@ -55,13 +55,13 @@ export function labelSelectorFrom(selector: Json | undefined): LabelSelector {
       const { key, operator, values } = expression;
       const known = typeof operator === 'string' ? ownValue(jsonOperators, operator) : undefined;
       if (typeof key !== 'string' || known === undefined) return nothing;
-      requirements.push({ key, operator: known, values: textsOf(values) });
+      requirements.push({ key, operator: known, values: toStrings(values) });
     }
   }
-  return selectorOf(requirements);
+  return createSelector(requirements);
 }
 
-const textsOf = (values: Json | undefined): string[] =>
+const toStrings = (values: Json | undefined): string[] =>
   Array.isArray(values) ? values.filter((value) => typeof value === 'string') : [];
 
 /** Validates the LabelSelector at the path `field`. */
@@ -72,7 +72,7 @@ export function validateLabelSelector(selector: Json | undefined, field: string)
   if (isJsonObject(matchLabels)) {
     const at = `${field}.matchLabels`;
     for (const [key, value] of Object.entries(matchLabels)) {
-      if (errors.length >= violationsMax) break;
+      if (errors.length >= maxFieldErrors) break;
       errors.push(...isQualifiedName(key).map((why) => invalid(at, key, why)));
       if (typeof value === 'string')
         errors.push(...isLabelValue(value).map((why) => invalid(at, value, why)));
@@ -80,7 +80,7 @@ export function validateLabelSelector(selector: Json | undefined, field: string)
   }
   if (Array.isArray(matchExpressions)) {
     for (const [index, expression] of matchExpressions.entries()) {
-      if (errors.length >= violationsMax) break;
+      if (errors.length >= maxFieldErrors) break;
       errors.push(...validateRequirement(expression, `${field}.matchExpressions[${index}]`));
     }
   }
@@ -91,15 +91,15 @@ export function validateLabelSelector(selector: Json | undefined, field: string)
 export function validateRequirement(expression: Json, field: string): FieldError[] {
   if (!isJsonObject(expression)) return [];
   const { key, operator, values } = expression;
-  const texts = textsOf(values);
+  const strings = toStrings(values);
   const errors: FieldError[] = [];
   if (operator === 'In' || operator === 'NotIn') {
-    if (texts.length === 0)
+    if (strings.length === 0)
       errors.push(
         required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'"),
       );
   } else if (operator === 'Exists' || operator === 'DoesNotExist') {
-    if (texts.length > 0) {
+    if (strings.length > 0) {
       errors.push({
         reason: 'FieldValueForbidden',
         field: `${field}.values`,
@@ -111,24 +111,24 @@ export function validateRequirement(expression: Json, field: string): FieldError
   }
   const keyText = typeof key === 'string' ? key : '';
   errors.push(...isQualifiedName(keyText).map((why) => invalid(`${field}.key`, keyText, why)));
-  for (const [index, value] of texts.entries()) {
-    if (errors.length >= violationsMax) break;
+  for (const [index, value] of strings.entries()) {
+    if (errors.length >= maxFieldErrors) break;
     for (const why of isLabelValue(value))
       errors.push(invalid(`${field}.values[${index}]`, value, why));
   }
   return errors;
 }
 
-function selectorOf(requirements: readonly LabelRequirement[]): LabelSelector {
+function createSelector(requirements: readonly LabelRequirement[]): LabelSelector {
   if (requirements.length === 0) return everything;
-  const matches = matcherOf(requirements);
+  const matches = createLabelMatcher(requirements);
   return {
     matches: (labels) => matches(labels ?? noLabels),
     empty: false,
     get text() {
       return [...requirements]
         .sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
-        .map(textOf)
+        .map(formatRequirement)
         .join(',');
     },
   };
@@ -136,7 +136,7 @@ function selectorOf(requirements: readonly LabelRequirement[]): LabelSelector {
 
 const noLabels: Readonly<Record<string, string>> = {};
 
-function textOf({ key, operator, values }: LabelRequirement): string {
+function formatRequirement({ key, operator, values }: LabelRequirement): string {
   switch (operator) {
     case '=':
     case '!=':

@@ -1,5 +1,5 @@
 // Field validation errors, worded like apimachinery's field.Error, and the 422 that lists them.
-import { ApiError, errorCharactersMax, quote, type StatusCause } from '../api-error.js';
+import { ApiError, maxErrorCharacters, quote, type StatusCause } from '../api-error.js';
 import type { Json } from '../kube-object.js';
 
 export interface FieldError {
@@ -20,77 +20,77 @@ export interface FieldError {
 }
 
 /** The maximum number of errors reported for one object. Validators may stop at this count. */
-export const violationsMax = 1_000;
+export const maxFieldErrors = 1_000;
 
-export const cutShort: FieldError = {
+export const tooManyErrors: FieldError = {
   reason: 'FieldValueTooMany',
   field: '<nil>',
-  message: `Too many: must have at most ${violationsMax} violations; the others are not listed`,
+  message: `Too many: must have at most ${maxFieldErrors} violations; the others are not listed`,
 };
 
 /** Values are truncated to this length, because 1,000 errors may each quote the same megabyte. */
-const shownCharactersMax = 4_096;
+const maxValueLength = 4_096;
 
 /** How Go prints the bad value inside a message: strings quoted, objects as JSON. */
-export function showValue(value: Json | undefined): string {
+export function formatBadValue(value: Json | undefined): string {
   if (value === undefined || value === null) return 'null';
   if (typeof value === 'string')
-    return value.length <= shownCharactersMax
+    return value.length <= maxValueLength
       ? quote(value)
-      : `${quote(value.slice(0, shownCharactersMax))}...`;
+      : `${quote(value.slice(0, maxValueLength))}...`;
   if (typeof value !== 'object') return String(value);
   const parts: string[] = [];
-  const room = { left: shownCharactersMax };
-  showJson(value, parts, room);
-  return parts.join('') + (room.left < 0 ? '...' : '');
+  const budget = { left: maxValueLength };
+  writeJson(value, parts, budget);
+  return parts.join('') + (budget.left < 0 ? '...' : '');
 }
 
 /** Quotes a string with HTML characters escaped, as Go's encoding/json does. */
-const goText = (text: string): string =>
+const quoteHtmlSafe = (text: string): string =>
   JSON.stringify(text).replace(
     /[<>&\u2028\u2029]/g,
     (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
 /** Writes JSON until the character budget is exhausted. */
-function showJson(value: Json, parts: string[], room: { left: number }): void {
+function writeJson(value: Json, parts: string[], budget: { left: number }): void {
   const write = (text: string): void => {
     parts.push(text);
-    room.left -= text.length;
+    budget.left -= text.length;
   };
-  if (typeof value === 'string') write(goText(value.slice(0, shownCharactersMax)));
+  if (typeof value === 'string') write(quoteHtmlSafe(value.slice(0, maxValueLength)));
   else if (typeof value !== 'object' || value === null) write(String(value));
   else if (Array.isArray(value)) {
     write('[');
     for (const [index, item] of value.entries()) {
-      if (room.left < 0) return;
+      if (budget.left < 0) return;
       if (index > 0) write(',');
-      showJson(item, parts, room);
+      writeJson(item, parts, budget);
     }
     write(']');
   } else {
     write('{');
     let isFirst = true;
     for (const key of Object.keys(value)) {
-      if (room.left < 0) return;
+      if (budget.left < 0) return;
       const member = value[key];
       if (member === undefined) continue;
-      write(`${isFirst ? '' : ','}${goText(key.slice(0, shownCharactersMax))}:`);
+      write(`${isFirst ? '' : ','}${quoteHtmlSafe(key.slice(0, maxValueLength))}:`);
       isFirst = false;
-      showJson(member, parts, room);
+      writeJson(member, parts, budget);
     }
     write('}');
   }
 }
 
 /** Formats the list that follows `supported values: `. */
-export function showSupported(values: readonly string[]): string {
-  let shown = '';
+export function formatSupportedValues(values: readonly string[]): string {
+  let formatted = '';
   for (const value of values) {
-    if (shown.length > shownCharactersMax) return `${shown}, ...`;
-    shown += `${shown === '' ? '' : ', '}${showValue(value)}`;
+    if (formatted.length > maxValueLength) return `${formatted}, ...`;
+    formatted += `${formatted === '' ? '' : ', '}${formatBadValue(value)}`;
   }
-  return shown;
+  return formatted;
 }
 
 const withDetail = (head: string, detail: string): string =>
@@ -105,10 +105,10 @@ export const required = (field: string, detail = ''): FieldError => ({
 export const invalid = (field: string, value: Json | undefined, detail: string): FieldError => ({
   reason: 'FieldValueInvalid',
   field,
-  message: withDetail(`Invalid value: ${showValue(value)}`, detail),
+  message: withDetail(`Invalid value: ${formatBadValue(value)}`, detail),
 });
 
-export const internalFault = (field: string, detail: string): FieldError => ({
+export const internalFieldError = (field: string, detail: string): FieldError => ({
   reason: 'InternalError',
   field,
   message: `Internal error: ${detail}`,
@@ -130,8 +130,8 @@ export const unsupported = (
   reason: 'FieldValueNotSupported',
   field,
   message: withDetail(
-    `Unsupported value: ${showValue(value)}`,
-    supported.length === 0 ? '' : `supported values: ${showSupported(supported)}`,
+    `Unsupported value: ${formatBadValue(value)}`,
+    supported.length === 0 ? '' : `supported values: ${formatSupportedValues(supported)}`,
   ),
 });
 
@@ -145,7 +145,7 @@ export const notSupported = (
 export const duplicate = (field: string, value: Json | undefined): FieldError => ({
   reason: 'FieldValueDuplicate',
   field,
-  message: `Duplicate value: ${showValue(value)}`,
+  message: `Duplicate value: ${formatBadValue(value)}`,
 });
 
 export const duplicateWhole = (field: string): FieldError => ({
@@ -163,13 +163,13 @@ export const forbiddenField = (field: string, detail: string): FieldError => ({
 export const fieldNotFound = (field: string, value: Json | undefined): FieldError => ({
   reason: 'FieldValueNotFound',
   field,
-  message: `Not found: ${showValue(value)}`,
+  message: `Not found: ${formatBadValue(value)}`,
 });
 
-export const tooLong = (field: string, bytesMax: number): FieldError => ({
+export const tooLong = (field: string, maxBytes: number): FieldError => ({
   reason: 'FieldValueTooLong',
   field,
-  message: `Too long: may not be more than ${bytesMax} ${bytesMax === 1 ? 'byte' : 'bytes'}`,
+  message: `Too long: may not be more than ${maxBytes} ${maxBytes === 1 ? 'byte' : 'bytes'}`,
 });
 
 export const tooMany = (field: string, actual: number, max: number): FieldError => ({
@@ -182,29 +182,29 @@ export const tooMany = (field: string, actual: number, max: number): FieldError 
  * Removes duplicates, since schema and kind-specific validation may report the same error. Of two
  * Required or NotSupported errors for a field, the later, kind-specific one is kept.
  */
-export function withoutRepeats(errors: readonly FieldError[]): FieldError[] {
-  const kept = new Map<string, FieldError>();
+export function dedupeFieldErrors(errors: readonly FieldError[]): FieldError[] {
+  const unique = new Map<string, FieldError>();
   for (const error of errors) {
-    const isSettled =
+    const ignoresMessage =
       error.reason === 'FieldValueRequired' || error.reason === 'FieldValueNotSupported';
-    const identity = `${error.field}\0${error.reason}\0${isSettled ? '' : error.message}`;
-    kept.set(identity, error);
+    const identity = `${error.field}\0${error.reason}\0${ignoresMessage ? '' : error.message}`;
+    unique.set(identity, error);
   }
-  return [...kept.values()];
+  return [...unique.values()];
 }
 
 /** Truncates the errors to the response limits, appending a marker if any were dropped. */
-function listed(errors: readonly FieldError[]): readonly FieldError[] {
+function truncateErrors(errors: readonly FieldError[]): readonly FieldError[] {
   let characters = 0;
   const end = errors.findIndex(({ field, message }, index) => {
     characters += field.length + message.length;
-    return index > 0 && (index >= violationsMax || characters > errorCharactersMax);
+    return index > 0 && (index >= maxFieldErrors || characters > maxErrorCharacters);
   });
-  return end < 0 ? errors : [...errors.slice(0, end), cutShort];
+  return end < 0 ? errors : [...errors.slice(0, end), tooManyErrors];
 }
 
 /** `field: why`, or `[field: why, field: why]`. */
-export function linesOf(errors: readonly FieldError[]): string {
+export function formatFieldErrors(errors: readonly FieldError[]): string {
   const lines = errors.map((error) => `${error.field}: ${error.message}`);
   const [first = ''] = lines;
   return lines.length === 1 ? first : `[${lines.join(', ')}]`;
@@ -216,8 +216,8 @@ export function invalidObject(
   objectName: string,
   found: readonly FieldError[],
 ): ApiError {
-  const name = objectName.slice(0, shownCharactersMax);
-  const errors = listed(withoutRepeats(found));
+  const name = objectName.slice(0, maxValueLength);
+  const errors = truncateErrors(dedupeFieldErrors(found));
   const qualified = kind.group === '' ? kind.kind : `${kind.kind}.${kind.group}`;
   const causes: StatusCause[] = errors.map(({ reason, message, field }) => ({
     reason,
@@ -227,7 +227,7 @@ export function invalidObject(
   return new ApiError(
     422,
     'Invalid',
-    `${qualified} ${quote(name)} is invalid: ${linesOf(errors)}`,
+    `${qualified} ${quote(name)} is invalid: ${formatFieldErrors(errors)}`,
     {
       details: {
         ...(name === '' ? {} : { name }),

@@ -10,10 +10,10 @@ const empty = 'must be non-empty';
 
 /** Formats `examples` as Go does, with two spaces before "or". */
 function patternMessage(message: string, pattern: string, ...examples: string[]): string {
-  const shown = examples.map((example) => `'${example}', `).join(' or ');
+  const quoted = examples.map((example) => `'${example}', `).join(' or ');
   return examples.length === 0
     ? `${message} (regex used for validation is '${pattern}')`
-    : `${message} (e.g. ${shown}regex used for validation is '${pattern}')`;
+    : `${message} (e.g. ${quoted}regex used for validation is '${pattern}')`;
 }
 
 interface Shape {
@@ -105,7 +105,7 @@ const qualifiedShape = shape(
 
 /** A label key, annotation key, finalizer or resource name: `name` or `dns.prefix/name`. */
 export function isQualifiedName(value: string): string[] {
-  if (isFine(value)) return [];
+  if (isValidQualifiedName(value)) return [];
   const errors: string[] = [];
   const parts = value.split('/');
   if (parts.length > 2) {
@@ -128,7 +128,7 @@ export function isQualifiedName(value: string): string[] {
 }
 
 /** A fast path: nearly all names are valid, and one object may have many. */
-function isFine(value: string): boolean {
+function isValidQualifiedName(value: string): boolean {
   const slash = value.indexOf('/');
   const name = slash < 0 ? value : value.slice(slash + 1);
   if (name.length > 63 || !qualifiedShape.expression.test(name)) return false;
@@ -185,7 +185,7 @@ const configKeyShape = shape(
 );
 export const isConfigMapKey: NameCheck = (value) => [
   ...checkShape(value, configKeyShape, 253),
-  ...climbsUp(value),
+  ...dotSegmentErrors(value),
 ];
 
 const envVarShape = shape(
@@ -197,7 +197,7 @@ const envVarShape = shape(
 );
 export const isStrictEnvVarName: NameCheck = (value) => [
   ...checkShape(value, envVarShape),
-  ...climbsUp(value),
+  ...dotSegmentErrors(value),
 ];
 /** Validates an environment variable name by the relaxed rules of Kubernetes 1.34. */
 export function isEnvVarName(value: string): string[] {
@@ -211,7 +211,7 @@ export function isEnvVarName(value: string): string[] {
   return errors;
 }
 
-function climbsUp(value: string): string[] {
+function dotSegmentErrors(value: string): string[] {
   if (value === '.') return [`must not be '.'`];
   if (value === '..') return [`must not be '..'`];
   return value.startsWith('..') ? [`must not start with '..'`] : [];

@@ -4,9 +4,9 @@ import {
   forbiddenField,
   invalid,
   required,
-  showValue,
+  formatBadValue,
   tooLong,
-  violationsMax,
+  maxFieldErrors,
   type FieldError,
 } from './field-error.js';
 import { parseApiVersion, type ObjectMeta, type OwnerReference } from '../kube-object.js';
@@ -28,9 +28,9 @@ export interface MetaRules {
   readonly anyFinalizer?: boolean;
 }
 
-export const annotationBytesMax = 256 * 1024;
-const managerBytesMax = 128;
-const subresourceBytesMax = 256;
+export const maxAnnotationBytes = 256 * 1024;
+const maxManagerBytes = 128;
+const maxSubresourceBytes = 256;
 
 export function validateObjectMeta(meta: ObjectMeta, rules: MetaRules): FieldError[] {
   const { field } = rules;
@@ -79,7 +79,7 @@ export function validateLabels(
 ): FieldError[] {
   const errors: FieldError[] = [];
   for (const key of Object.keys(labels ?? {})) {
-    if (errors.length >= violationsMax) break;
+    if (errors.length >= maxFieldErrors) break;
     const value = labels?.[key] ?? '';
     for (const why of isQualifiedName(key)) errors.push(invalid(field, key, why));
     for (const why of isLabelValue(value)) errors.push(invalid(field, value, why));
@@ -95,7 +95,7 @@ export function validateAnnotations(
   let bytes = 0;
   for (const key of Object.keys(annotations ?? {}))
     bytes += utf8Length(key) + utf8Length(annotations?.[key] ?? '');
-  if (bytes > annotationBytesMax) errors.push(tooLong(field, annotationBytesMax));
+  if (bytes > maxAnnotationBytes) errors.push(tooLong(field, maxAnnotationBytes));
   return errors;
 }
 
@@ -105,7 +105,7 @@ export function validateAnnotationNames(
 ): FieldError[] {
   const errors: FieldError[] = [];
   for (const key of Object.keys(annotations ?? {})) {
-    if (errors.length >= violationsMax) break;
+    if (errors.length >= maxFieldErrors) break;
     for (const why of isQualifiedName(key.toLowerCase())) errors.push(invalid(field, key, why));
   }
   return errors;
@@ -126,9 +126,9 @@ function validateOwners(owners: readonly Partial<OwnerReference>[], field: strin
   const errors: FieldError[] = [];
   let controller: string | undefined;
   // Formatted once, because up to 1,000 errors may quote the same long list.
-  let shown: string | undefined;
+  let formattedOwners: string | undefined;
   for (const owner of owners) {
-    if (errors.length >= violationsMax) break;
+    if (errors.length >= maxFieldErrors) break;
     const { apiVersion = '', kind = '', name = '', uid = '' } = owner;
     const { group, version } = parseApiVersion(apiVersion);
     if (version === '' || version.includes('/'))
@@ -139,11 +139,11 @@ function validateOwners(owners: readonly Partial<OwnerReference>[], field: strin
       errors.push(invalid(field, owner, '/v1, Kind=Event is disallowed from being an owner'));
     if (owner.controller !== true) continue;
     if (controller !== undefined) {
-      shown ??= showValue([...owners]);
+      formattedOwners ??= formatBadValue([...owners]);
       errors.push({
         reason: 'FieldValueInvalid',
         field,
-        message: `Invalid value: ${shown}: Only one reference can have Controller set to true. Found "true" in references for ${controller} and ${name}`,
+        message: `Invalid value: ${formattedOwners}: Only one reference can have Controller set to true. Found "true" in references for ${controller} and ${name}`,
       });
     }
     controller = name;
@@ -160,7 +160,7 @@ function validateFinalizers(
 ): FieldError[] {
   const errors: FieldError[] = [];
   for (const finalizer of finalizers) {
-    if (errors.length >= violationsMax) return errors;
+    if (errors.length >= maxFieldErrors) return errors;
     for (const why of isQualifiedName(finalizer)) errors.push(invalid(field, finalizer, why));
   }
   if (finalizers.includes('orphan') && finalizers.includes('foregroundDeletion')) {
@@ -170,7 +170,7 @@ function validateFinalizers(
   }
   if (anyFinalizer) return errors;
   for (const [index, finalizer] of finalizers.entries()) {
-    if (errors.length >= violationsMax) break;
+    if (errors.length >= maxFieldErrors) break;
     if (finalizer.includes('/') || standardFinalizers.has(finalizer)) continue;
     errors.push(
       invalid(
@@ -186,7 +186,7 @@ function validateFinalizers(
 function validateManagedFields(meta: ObjectMeta, field: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [index, entry] of (meta.managedFields ?? []).entries()) {
-    if (errors.length >= violationsMax) break;
+    if (errors.length >= maxFieldErrors) break;
     const at = `${field}[${index}]`;
     // Safe because these fields are strings, although not necessarily the declared literals.
     const {
@@ -200,8 +200,8 @@ function validateManagedFields(meta: ObjectMeta, field: string): FieldError[] {
     if (fieldsType !== '' && fieldsType !== 'FieldsV1')
       errors.push(invalid(`${at}.fieldsType`, fieldsType, 'must be `FieldsV1`'));
     errors.push(...validateFieldManager(manager, `${at}.manager`));
-    if (utf8Length(subresource) > subresourceBytesMax)
-      errors.push(tooLong(`${at}.subresource`, subresourceBytesMax));
+    if (utf8Length(subresource) > maxSubresourceBytes)
+      errors.push(tooLong(`${at}.subresource`, maxSubresourceBytes));
   }
   return errors;
 }
@@ -209,7 +209,7 @@ function validateManagedFields(meta: ObjectMeta, field: string): FieldError[] {
 /** Also for the `fieldManager` query parameter. */
 export function validateFieldManager(manager: string, field: string): FieldError[] {
   const errors: FieldError[] = [];
-  if (utf8Length(manager) > managerBytesMax) errors.push(tooLong(field, managerBytesMax));
+  if (utf8Length(manager) > maxManagerBytes) errors.push(tooLong(field, maxManagerBytes));
   let position = 0;
   for (const character of manager) {
     if (!printable.test(character)) {

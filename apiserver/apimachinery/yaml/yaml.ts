@@ -2,7 +2,7 @@
 // and builder.ts converts the parser's events to a JSON value.
 import { createRequire } from 'node:module';
 import type * as JsYaml from 'js-yaml';
-import { jsonDepthMax, JsonSyntaxError, parseJson } from '../json/json.js';
+import { maxJsonDepth, JsonSyntaxError, parseJson } from '../json/json.js';
 import type { Json } from '../kube-object.js';
 import { YamlBuilder, type YamlOptions } from './builder.js';
 import { toYaml12 } from './dialect.js';
@@ -28,7 +28,7 @@ export function parseYamlDocument(text: string, options: YamlOptions = {}): Json
   const source = toYaml12(text, firstLine);
   const yaml = loadJsYaml();
   try {
-    const events = yaml.parseEvents(source, { maxDepth: jsonDepthMax });
+    const events = yaml.parseEvents(source, { maxDepth: maxJsonDepth });
     return new YamlBuilder(source, events, yaml, options).build();
   } catch (cause) {
     if (!(cause instanceof yaml.YAMLException)) throw cause;

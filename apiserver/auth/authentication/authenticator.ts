@@ -2,12 +2,12 @@
 // with neither is anonymous. An invalid token is rejected and never treated as anonymous. As in
 // kube-apiserver, Authorization schemes other than Bearer are ignored.
 import type { TLSSocket } from 'node:tls';
-import { ClientCertificates } from './x509.js';
+import { X509Authenticator } from './x509.js';
 import type { DistinctHeaders, FrontProxy } from './request-header.js';
-import type { AccountTokens } from './service-account/token-authenticator.js';
-import type { TokenAuthenticator, TokenJudge, TokenNotes } from './bearer-token.js';
-import type { Sender } from '../../webhook-client/fair-limiter.js';
-import { senderOf } from './client-address.js';
+import type { ServiceAccountTokens } from './service-account/token-authenticator.js';
+import type { TokenAuthenticator, AudienceAwareAuthenticator, TokenNotes } from './bearer-token.js';
+import type { ClientId } from '../../webhook-client/fair-limiter.js';
+import { getClientAddress } from './client-address.js';
 import { offeredProtocols } from './websocket-token.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { systemTimeMs } from '../../../store/index.js';
@@ -18,7 +18,7 @@ export type Identity =
   | { readonly type: 'refused' };
 
 /** The result of authenticating a token, as reported in the status of a TokenReview. */
-export interface TokenReview {
+export interface TokenReviewResult {
   /** Undefined if the token is unknown or is not valid for the requested audiences. */
   readonly user: UserInfo | undefined;
   /** The requested audiences that the token is valid for. */
@@ -29,7 +29,7 @@ export interface TokenReview {
 }
 
 /** The fields of an HTTP request that authentication reads. */
-export interface Presented {
+export interface AuthenticationRequest {
   readonly method?: string | undefined;
   readonly headers: {
     readonly authorization?: string | undefined;
@@ -48,53 +48,57 @@ const refused: Identity = { type: 'refused' };
  * without a CORS preflight. A page cannot forge Sec-Fetch-Site. Reads are unaffected, because
  * another origin cannot see the response.
  */
-function ownWish(shown: Identity, { method, headers }: Presented): Identity {
+function ignoreCrossOriginPost(
+  certIdentity: Identity,
+  { method, headers }: AuthenticationRequest,
+): Identity {
   const site = headers['sec-fetch-site'];
-  const isOthers = method === 'POST' && (site === 'cross-site' || site === 'same-site');
-  return isOthers && shown.type === 'user' ? { type: 'anonymous' } : shown;
+  const isCrossOriginPost = method === 'POST' && (site === 'cross-site' || site === 'same-site');
+  return isCrossOriginPost && certIdentity.type === 'user' ? { type: 'anonymous' } : certIdentity;
 }
 
 export class Authenticator {
   readonly #tokens: readonly TokenAuthenticator[];
-  readonly #accounts: AccountTokens;
+  readonly #serviceAccounts: ServiceAccountTokens;
   /** Tried in order for tokens that the built-in authenticators do not accept. */
-  readonly #others: readonly TokenJudge[];
-  readonly #certificates: ClientCertificates;
+  readonly #externalAuthenticators: readonly AudienceAwareAuthenticator[];
+  readonly #certificates: X509Authenticator;
   readonly #frontProxy: FrontProxy | undefined;
 
   constructor(
     tokens: readonly TokenAuthenticator[],
-    accounts: AccountTokens,
+    serviceAccounts: ServiceAccountTokens,
     frontProxy?: FrontProxy,
-    others: readonly TokenJudge[] = [],
+    externalAuthenticators: readonly AudienceAwareAuthenticator[] = [],
   ) {
     this.#tokens = tokens;
-    this.#accounts = accounts;
+    this.#serviceAccounts = serviceAccounts;
     this.#frontProxy = frontProxy;
-    this.#others = others;
-    this.#certificates = new ClientCertificates(frontProxy);
+    this.#externalAuthenticators = externalAuthenticators;
+    this.#certificates = new X509Authenticator(frontProxy);
   }
 
   /** Replaces the PEM CA bundles for users and for front proxies. A CA may be in both. */
-  trust(ofUsers: readonly string[], ofProxies: readonly string[]): void {
-    this.#certificates.trust(ofUsers, ofProxies);
+  trust(userCas: readonly string[], proxyCas: readonly string[]): void {
+    this.#certificates.trust(userCas, proxyCas);
   }
 
-  identify(socket: TLSSocket, request: Presented): Identity | Promise<Identity> {
-    const shown = this.#certificates.identify(socket, systemTimeMs());
+  identify(socket: TLSSocket, request: AuthenticationRequest): Identity | Promise<Identity> {
+    const certIdentity = this.#certificates.identify(socket, systemTimeMs());
     const identity =
-      shown.type === 'proxy'
-        ? (this.#callerOf(request) ?? ownWish(shown.itself, request))
-        : ownWish(shown, request);
+      certIdentity.type === 'proxy'
+        ? (this.#identityFromProxyHeaders(request) ??
+          ignoreCrossOriginPost(certIdentity.itself, request))
+        : ignoreCrossOriginPost(certIdentity, request);
     if (identity.type === 'user') return identity;
     const { headers } = request;
-    const token = bearerToken(headers.authorization ?? '') || tokenOfWebSocket(headers);
+    const token = bearerToken(headers.authorization ?? '') || webSocketToken(headers);
     if (token === undefined) return identity;
-    return token === '' ? refused : this.#identityOfToken(token, senderOf(socket));
+    return token === '' ? refused : this.#identityOfToken(token, getClientAddress(socket));
   }
 
   /** Returns the user named in a front proxy's request headers, or undefined if they name none. */
-  #callerOf({ headersDistinct }: Presented): Identity | undefined {
+  #identityFromProxyHeaders({ headersDistinct }: AuthenticationRequest): Identity | undefined {
     const user = this.#frontProxy?.userOf(headersDistinct);
     return user && { type: 'user', user };
   }
@@ -109,25 +113,27 @@ export class Authenticator {
    */
   async review(
     token: string,
-    asked: readonly string[] = this.#accounts.rules.audiences,
-    sender?: Sender,
-  ): Promise<TokenReview> {
-    const audiences = asked.filter((one) => this.#accounts.rules.audiences.includes(one));
+    requestedAudiences: readonly string[] = this.#serviceAccounts.rules.audiences,
+    clientAddress?: ClientId,
+  ): Promise<TokenReviewResult> {
+    const audiences = requestedAudiences.filter((one) =>
+      this.#serviceAccounts.rules.audiences.includes(one),
+    );
     for (const tokens of audiences.length === 0 ? [] : this.#tokens) {
       const user = await tokens.authenticateToken(token);
       if (user !== undefined) return { user, audiences, errors: [] };
     }
     const errors: string[] = [];
-    for (const judge of [this.#accounts, ...this.#others]) {
-      const verdict = await judge.authenticate(token, asked, sender);
-      if (verdict?.type === 'user') return { ...verdict, errors: [] };
-      if (verdict !== undefined) errors.push(verdict.why);
+    for (const authenticator of [this.#serviceAccounts, ...this.#externalAuthenticators]) {
+      const result = await authenticator.authenticate(token, requestedAudiences, clientAddress);
+      if (result?.type === 'user') return { ...result, errors: [] };
+      if (result !== undefined) errors.push(result.why);
     }
     return { user: undefined, audiences: [], errors };
   }
 
-  async #identityOfToken(token: string, sender: Sender): Promise<Identity> {
-    const { user, notes } = await this.review(token, undefined, sender);
+  async #identityOfToken(token: string, clientAddress: ClientId): Promise<Identity> {
+    const { user, notes } = await this.review(token, undefined, clientAddress);
     return user === undefined ? refused : { type: 'user', user, notes };
   }
 }
@@ -144,7 +150,7 @@ function bearerToken(authorization: string): string {
  * Returns the token from the WebSocket subprotocols: undefined if there is none, and an empty
  * string if it is malformed.
  */
-const tokenOfWebSocket = (headers: Presented['headers']): string | undefined =>
+const webSocketToken = (headers: AuthenticationRequest['headers']): string | undefined =>
   headers.upgrade?.toLowerCase() === 'websocket'
     ? offeredProtocols(headers['sec-websocket-protocol']).token
     : undefined;

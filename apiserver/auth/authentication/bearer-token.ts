@@ -2,9 +2,9 @@
 // file has CSV lines of the form `token,user,uid,"group1,group2"`. Tokens are looked up by digest,
 // so that timing does not reveal them.
 import { hash } from 'node:crypto';
-import type { Sender } from '../../webhook-client/fair-limiter.js';
+import type { ClientId } from '../../webhook-client/fair-limiter.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import { authenticated } from './implied-groups.js';
+import { withAuthenticatedGroup } from './implied-groups.js';
 
 export interface TokenAuthenticator {
   /** Returns undefined if the token is unknown. */
@@ -19,7 +19,7 @@ export interface TokenNotes {
   readonly warnings: readonly string[];
 }
 
-export type TokenVerdict =
+export type TokenAuthResult =
   | {
       readonly type: 'user';
       readonly user: UserInfo;
@@ -30,7 +30,7 @@ export type TokenVerdict =
   | { readonly type: 'refused'; readonly why: string };
 
 /** Authenticates tokens whose audiences are stated by the token itself or by its issuer. */
-export interface TokenJudge {
+export interface AudienceAwareAuthenticator {
   /**
    * Returns undefined if this authenticator does not recognize the token.
    * @param audiences The token must be valid for at least one of these.
@@ -39,11 +39,11 @@ export interface TokenJudge {
   authenticate(
     token: string,
     audiences: readonly string[],
-    sender?: Sender,
-  ): Promise<TokenVerdict | undefined>;
+    sender?: ClientId,
+  ): Promise<TokenAuthResult | undefined>;
 }
 
-export class StaticTokens implements TokenAuthenticator {
+export class StaticTokenAuthenticator implements TokenAuthenticator {
   readonly #users: ReadonlyMap<string, UserInfo>;
 
   constructor(users: ReadonlyMap<string, UserInfo>) {
@@ -73,11 +73,11 @@ export function parseTokenFile(text: string): Map<string, UserInfo> {
       );
     }
     if (token === '') continue;
-    const named = groups
+    const groupNames = groups
       .split(',')
       .map((group) => group.trim())
       .filter((group) => group !== '');
-    users.set(token, { name, uid, groups: authenticated(name, named), extra: {} });
+    users.set(token, { name, uid, groups: withAuthenticatedGroup(name, groupNames), extra: {} });
   }
   return users;
 }

@@ -9,12 +9,12 @@ import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.
 import type { FindObject } from './bound-object-lookup.js';
 import type { TokenAuthenticator } from './bearer-token.js';
 
-const form = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
+const tokenPattern = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 export const bootstrapTokenType = 'bootstrap.kubernetes.io/token';
-const everybody = 'system:bootstrappers';
-const groupForm = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
+const bootstrappersGroup = 'system:bootstrappers';
+const extraGroupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
 
-export class BootstrapTokens implements TokenAuthenticator {
+export class BootstrapTokenAuthenticator implements TokenAuthenticator {
   readonly #clock: Pick<Clock, 'now'>;
   #find: FindObject = () => undefined;
 
@@ -28,23 +28,25 @@ export class BootstrapTokens implements TokenAuthenticator {
   }
 
   async authenticateToken(token: string): Promise<UserInfo | undefined> {
-    const [, id = '', secret = ''] = form.exec(token) ?? [];
+    const [, id = '', secret = ''] = tokenPattern.exec(token) ?? [];
     if (id === '') return undefined;
     const found = await this.#find('secrets', `kube-system/bootstrap-token-${id}`);
     if (found === undefined) return undefined;
     const object = found.read();
     const data = bootstrapData(object);
-    const isGood =
+    const isValid =
       object['type'] === bootstrapTokenType &&
       object.metadata.deletionTimestamp === undefined &&
-      isSame(data['token-secret'] ?? '', secret) &&
+      constantTimeEqual(data['token-secret'] ?? '', secret) &&
       data['token-id'] === id &&
       data['usage-bootstrap-authentication'] === 'true' &&
-      expiryOf(data) > this.#clock.now();
-    const more = (data['auth-extra-groups'] ?? '').split(',').filter((group) => group !== '');
+      bootstrapTokenExpiryMs(data) > this.#clock.now();
+    const extraGroups = (data['auth-extra-groups'] ?? '')
+      .split(',')
+      .filter((group) => group !== '');
     // An invalid extra group invalidates the whole token, so that the misconfiguration is noticed.
-    if (!isGood || !more.every((group) => groupForm.test(group))) return undefined;
-    const groups = [...new Set([everybody, ...more])].sort();
+    if (!isValid || !extraGroups.every((group) => extraGroupPattern.test(group))) return undefined;
+    const groups = [...new Set([bootstrappersGroup, ...extraGroups])].sort();
     return {
       name: `system:bootstrap:${id}`,
       uid: '',
@@ -69,11 +71,13 @@ export function bootstrapData(secret: KubeObject): Readonly<Record<string, strin
  * Returns the expiration in Unix milliseconds. An unparsable time counts as expired, and a token
  * without one never expires.
  */
-export function expiryOf({ expiration = '' }: Readonly<Record<string, string>>): number {
+export function bootstrapTokenExpiryMs({
+  expiration = '',
+}: Readonly<Record<string, string>>): number {
   return expiration === '' ? Infinity : (parseTime(expiration) ?? 0);
 }
 
-function isSame(a: string, b: string): boolean {
+function constantTimeEqual(a: string, b: string): boolean {
   const [one, other] = [Buffer.from(a), Buffer.from(b)];
   return one.length === other.length && timingSafeEqual(one, other);
 }

@@ -8,7 +8,7 @@ export type FindObject = (
 ) => StoredEntry | Promise<StoredEntry | undefined> | undefined;
 
 /** The UID and deletion state of a bound object. */
-export interface Life {
+export interface BoundObjectState {
   readonly uid: string;
   readonly deletionTimestamp: string | undefined;
 }
@@ -17,13 +17,13 @@ export interface Life {
  * Caches the state per entry, because it is needed for every request with a bound token, and
  * reading a Pod's metadata can mean scanning a megabyte of managedFields.
  */
-const lives = new WeakMap<StoredEntry, Life>();
+const stateCache = new WeakMap<StoredEntry, BoundObjectState>();
 
-export function lifeOf(entry: StoredEntry): Life {
-  const known = lives.get(entry);
-  if (known !== undefined) return known;
+export function getBoundObjectState(entry: StoredEntry): BoundObjectState {
+  const cached = stateCache.get(entry);
+  if (cached !== undefined) return cached;
   const { uid = '', deletionTimestamp } = entry.metadata;
-  const life = { uid, deletionTimestamp };
-  lives.set(entry, life);
-  return life;
+  const state = { uid, deletionTimestamp };
+  stateCache.set(entry, state);
+  return state;
 }

@@ -22,7 +22,7 @@ export function verifiedChainOf(socket: TLSSocket, nowMs: number): readonly X509
 }
 
 /** Reports whether a chain leads to a bundle. As in Go, the bundle may hold the leaf itself. */
-export function leadsTo(
+export function chainsToBundle(
   chain: readonly X509Certificate[],
   bundle: readonly X509Certificate[],
   nowMs: number,
@@ -46,7 +46,7 @@ const isIssuedBy = (
   certificate.verify(issuer.publicKey);
 
 /** Parses every certificate of a PEM bundle. */
-export const certificatesOf = (pem: string): readonly X509Certificate[] =>
+export const parsePemCertificates = (pem: string): readonly X509Certificate[] =>
   (pem.match(pemCertificate) ?? []).map((block) => new X509Certificate(block));
 
 const pemCertificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;

@@ -2,24 +2,24 @@
 // authentication.
 import { isIPv6 } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import type { Sender } from '../../webhook-client/fair-limiter.js';
+import type { ClientId } from '../../webhook-client/fair-limiter.js';
 
-export const senderOf = ({ remoteAddress = '', remotePort = 0 }: TLSSocket): Sender => ({
-  address: networkOf(remoteAddress),
+export const getClientAddress = ({ remoteAddress = '', remotePort = 0 }: TLSSocket): ClientId => ({
+  address: clientNetwork(remoteAddress),
   connection: `${remoteAddress} ${remotePort}`,
 });
 
-const groups = 8;
+const ipv6GroupCount = 8;
 
 /**
  * Returns an IPv4 address unchanged, and the /64 prefix of an IPv6 address, because a client with
  * one IPv6 address controls the whole prefix.
  */
-export function networkOf(address: string): string {
+export function clientNetwork(address: string): string {
   if (address.includes('.') || !isIPv6(address)) return address;
   const [left = [], right = []] = address
     .split('::')
     .map((half) => half.split(':').filter((group) => group !== ''));
-  const zeros = Array.from({ length: groups - left.length - right.length }, () => '0');
-  return [...left, ...zeros, ...right].slice(0, groups / 2).join(':');
+  const zeros = Array.from({ length: ipv6GroupCount - left.length - right.length }, () => '0');
+  return [...left, ...zeros, ...right].slice(0, ipv6GroupCount / 2).join(':');
 }

@@ -14,7 +14,7 @@ import {
 export function withImpliedGroups(target: UserInfo): UserInfo {
   // An impersonating client can repeat a group many times, and its roles would be evaluated once
   // per repetition.
-  const groups = [...new Set(groupsOf(target))];
+  const groups = [...new Set(groupsOrDefault(target))];
   const implied = target.name === anonymous.name ? unauthenticatedGroup : authenticatedGroup;
   if (!groups.includes(implied) && !groups.includes(unauthenticatedGroup)) groups.push(implied);
   return { ...target, groups };
@@ -24,14 +24,14 @@ export function withImpliedGroups(target: UserInfo): UserInfo {
  * Returns the specified groups. A ServiceAccount without any gets the groups that its token would
  * have.
  */
-export function groupsOf({
+export function groupsOrDefault({
   name,
   groups = [],
 }: {
   readonly name: string;
   readonly groups?: readonly string[] | undefined;
 }): readonly string[] {
-  const account = serviceAccountOf(name);
+  const account = parseServiceAccountUsername(name);
   return groups.length > 0 || account === undefined
     ? groups
     : ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`];
@@ -41,7 +41,10 @@ export function groupsOf({
  * Adds system:authenticated to the groups, unless the user is marked as anonymous. A front proxy
  * does that for clients that it could not authenticate.
  */
-export const authenticated = (name: string, groups: readonly string[]): readonly string[] =>
+export const withAuthenticatedGroup = (
+  name: string,
+  groups: readonly string[],
+): readonly string[] =>
   name === anonymous.name || groups.includes(unauthenticatedGroup)
     ? groups
     : [...new Set([...groups, authenticatedGroup])];
@@ -50,10 +53,12 @@ export const authenticated = (name: string, groups: readonly string[]): readonly
  * Parses a ServiceAccount user name. Invalid names are rejected, so that permission to impersonate
  * the ServiceAccounts of a namespace cannot be used to become any other user.
  */
-export function serviceAccountOf(user: string): { namespace: string; name: string } | undefined {
+export function parseServiceAccountUsername(
+  user: string,
+): { namespace: string; name: string } | undefined {
   const [, namespace = '', name = ''] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user) ?? [];
-  const faults = [...isDns1123Label(namespace), ...isDns1123Subdomain(name)];
-  return faults.length > 0 ? undefined : { namespace, name };
+  const errors = [...isDns1123Label(namespace), ...isDns1123Subdomain(name)];
+  return errors.length > 0 ? undefined : { namespace, name };
 }
 
 /** The extra key that holds the node name in a Pod-bound ServiceAccount token. */
@@ -63,7 +68,7 @@ const nodeNameExtra = 'authentication.kubernetes.io/node-name';
  * Returns the node of the Pod that a ServiceAccount's token is bound to. Returns undefined if the
  * node is unknown or the user is not a ServiceAccount.
  */
-export function nodeOfAccount({ name, extra }: UserInfo): string | undefined {
+export function serviceAccountNodeName({ name, extra }: UserInfo): string | undefined {
   const [node, ...others] = extra[nodeNameExtra] ?? [];
-  return others.length === 0 && serviceAccountOf(name) !== undefined ? node : undefined;
+  return others.length === 0 && parseServiceAccountUsername(name) !== undefined ? node : undefined;
 }

@@ -1,9 +1,9 @@
 // Request header authentication (--requestheader-*). A front proxy authenticates with a client
 // certificate and names the user in headers.
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import { authenticated } from './implied-groups.js';
+import { withAuthenticatedGroup } from './implied-groups.js';
 
-export interface FrontProxyRules {
+export interface FrontProxyOptions {
   /** The common names that a proxy may have. An empty list allows any name. */
   readonly allowedNames: readonly string[];
   /** Lowercase header names. For the user name and the UID, the first non-empty header wins. */
@@ -17,41 +17,42 @@ export interface FrontProxyRules {
 export type DistinctHeaders = Readonly<Record<string, string[] | undefined>>;
 
 export class FrontProxy {
-  readonly #rules: FrontProxyRules;
+  readonly #options: FrontProxyOptions;
 
-  constructor(rules: FrontProxyRules) {
-    this.#rules = rules;
+  constructor(options: FrontProxyOptions) {
+    this.#options = options;
   }
 
   isAllowed(commonName: string): boolean {
-    const { allowedNames } = this.#rules;
+    const { allowedNames } = this.#options;
     return allowedNames.length === 0 || allowedNames.includes(commonName);
   }
 
   /** Returns the user that the headers name, or undefined if they name none. */
   userOf(headers: DistinctHeaders): UserInfo | undefined {
-    const { userHeaders, uidHeaders, groupHeaders, extraPrefixes } = this.#rules;
+    const { userHeaders, uidHeaders, groupHeaders, extraPrefixes } = this.#options;
     const first = (names: readonly string[]): string =>
-      names.flatMap((name) => headerTexts(headers[name])).find((value) => value !== '') ?? '';
+      names.flatMap((name) => decodeHeaderValues(headers[name])).find((value) => value !== '') ??
+      '';
     const name = first(userHeaders);
     if (name === '') return undefined;
     const groups = groupHeaders
-      .flatMap((header) => headerTexts(headers[header]))
+      .flatMap((header) => decodeHeaderValues(headers[header]))
       .filter((group) => group !== '');
-    const extra = extraIn(headers, extraPrefixes);
-    return { name, uid: first(uidHeaders), groups: authenticated(name, groups), extra };
+    const extra = extraFromHeaders(headers, extraPrefixes);
+    return { name, uid: first(uidHeaders), groups: withAuthenticatedGroup(name, groups), extra };
   }
 }
 
 /** Decodes header values as UTF-8. Node.js reads them as Latin-1. */
-export const headerTexts = (values: readonly string[] = []): readonly string[] =>
+export const decodeHeaderValues = (values: readonly string[] = []): readonly string[] =>
   values.map((value) => Buffer.from(value, 'latin1').toString());
 
 /**
  * Reads a user's extra fields from the headers that have one of the prefixes. Keys that decode to
  * the same string, such as `a` and `%61`, are merged.
  */
-export function extraIn(
+export function extraFromHeaders(
   headers: DistinctHeaders,
   prefixes: readonly string[],
 ): Readonly<Record<string, readonly string[]>> {
@@ -60,7 +61,7 @@ export function extraIn(
     for (const [header, values] of Object.entries(headers)) {
       if (!header.startsWith(prefix)) continue;
       const key = unescapeKey(header.slice(prefix.length));
-      extra.set(key, [...(extra.get(key) ?? []), ...headerTexts(values)]);
+      extra.set(key, [...(extra.get(key) ?? []), ...decodeHeaderValues(values)]);
     }
   return Object.fromEntries(extra);
 }

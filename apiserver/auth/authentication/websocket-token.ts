@@ -12,11 +12,11 @@ export interface OfferedProtocols {
 export function offeredProtocols(header = ''): OfferedProtocols {
   const names = header.split(',').map((name) => name.trim());
   const others = names.filter((name) => name !== '' && !name.startsWith(prefix));
-  const [encoded, ...more] = names.filter((name) => name.startsWith(prefix));
+  const [encoded, ...duplicates] = names.filter((name) => name.startsWith(prefix));
   if (encoded === undefined) return { token: undefined, others };
-  const text = encoded.slice(prefix.length);
+  const base64Token = encoded.slice(prefix.length);
   // Another subprotocol is required, because the response must select one and must not echo the
   // token.
-  const isGood = more.length === 0 && others.length > 0 && /^[\w-]+$/.test(text);
-  return { token: isGood ? Buffer.from(text, 'base64url').toString() : '', others };
+  const isValid = duplicates.length === 0 && others.length > 0 && /^[\w-]+$/.test(base64Token);
+  return { token: isValid ? Buffer.from(base64Token, 'base64url').toString() : '', others };
 }

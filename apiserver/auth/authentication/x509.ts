@@ -4,9 +4,9 @@ import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { subjectNames, type SubjectNames } from '../../pki/subject-names.js';
-import { certificatesOf, leadsTo, verifiedChainOf } from './certificate-chain.js';
+import { parsePemCertificates, chainsToBundle, verifiedChainOf } from './certificate-chain.js';
 import type { FrontProxy } from './request-header.js';
-import { authenticated } from './implied-groups.js';
+import { withAuthenticatedGroup } from './implied-groups.js';
 
 export type CertificateIdentity =
   | { readonly type: 'user'; readonly user: UserInfo }
@@ -36,7 +36,7 @@ interface CaBundles {
 const refused = { type: 'refused' } as const;
 const anonymous = { type: 'anonymous' } as const;
 
-export class ClientCertificates {
+export class X509Authenticator {
   /** Reading a certificate costs more than the rest of a GET. */
   readonly #cache = new WeakMap<TLSSocket, CachedIdentity>();
   readonly #frontProxy: FrontProxy | undefined;
@@ -79,27 +79,30 @@ export class ClientCertificates {
     const names = subjectNames(fields);
     // With one bundle that has never changed, the handshake has already decided.
     if (this.#frontProxy === undefined && this.#generation <= 1)
-      return { identity: userOf(names, digest), expiresAtMs };
+      return { identity: identityFromSubject(names, digest), expiresAtMs };
     const { users, proxies } = (this.#parsed ??= {
-      users: this.#userCas.flatMap(certificatesOf),
-      proxies: this.#proxyCas.flatMap(certificatesOf),
+      users: this.#userCas.flatMap(parsePemCertificates),
+      proxies: this.#proxyCas.flatMap(parsePemCertificates),
     });
     const chain = verifiedChainOf(socket, nowMs);
-    const itself = leadsTo(chain, users, nowMs) ? userOf(names, digest) : refused;
+    const itself = chainsToBundle(chain, users, nowMs)
+      ? identityFromSubject(names, digest)
+      : refused;
     const isProxy =
-      this.#frontProxy?.isAllowed(names.commonName) === true && leadsTo(chain, proxies, nowMs);
+      this.#frontProxy?.isAllowed(names.commonName) === true &&
+      chainsToBundle(chain, proxies, nowMs);
     return { identity: isProxy ? { type: 'proxy', itself } : itself, expiresAtMs };
   }
 }
 
 /** As in kube-apiserver, the common name is the user name and each organization is a group. */
-function userOf(
+function identityFromSubject(
   { commonName: name, organizations, uids }: SubjectNames,
   digest: string,
 ): ProxyIdentity['itself'] {
   const [uid = '', ...otherUids] = uids;
   if (name === '' || uids.includes('') || otherUids.length > 0) return refused;
-  const groups = authenticated(name, organizations);
+  const groups = withAuthenticatedGroup(name, organizations);
   const credential = `X509SHA256=${digest.replaceAll(':', '').toLowerCase()}`;
   const extra = { 'authentication.kubernetes.io/credential-id': [credential] };
   return { type: 'user', user: { name, uid, groups, extra } };

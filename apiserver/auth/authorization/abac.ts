@@ -1,11 +1,11 @@
 // The ABAC authorizer. It reads --authorization-policy-file, which has one JSON policy per line,
 // once at startup. In legacy policies without an apiVersion, an omitted field matches everything.
-import { child, flag, text } from '../../kinds/validation/field-accessors.js';
+import { getObject, getBool, getString } from '../../kinds/validation/field-accessors.js';
 import { checkTypes, type Shape } from '../../apimachinery/config-file.js';
 import { parseJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import type { Attributes, Decision, HeldRules, PolicyRule } from './authorizer.js';
+import type { Attributes, Decision, ResolvedRules, PolicyRule } from './authorizer.js';
 import type { Mode } from './always-allow-deny.js';
 import { coversPath } from './rbac/policy-rule.js';
 
@@ -20,11 +20,11 @@ interface Policy {
 }
 
 const apiVersion = 'abac.authorization.kubernetes.io/v1beta1';
-const reading = ['get', 'list', 'watch'];
+const readOnlyVerbs = ['get', 'list', 'watch'];
 const allowed: Decision = { allowed: true, reason: '' };
-const refused: Decision = { allowed: false, reason: 'No policy matched.' };
+const noPolicyMatched: Decision = { allowed: false, reason: 'No policy matched.' };
 
-export class Abac implements Mode {
+export class AbacAuthorizer implements Mode {
   readonly #policies: readonly Policy[];
 
   /** @throws Error with the line number if a policy is invalid. */
@@ -37,56 +37,61 @@ export class Abac implements Mode {
 
   authorize(attributes: Attributes): Decision {
     const { user, verb } = attributes;
-    const isReading = reading.includes(verb);
-    const fits = (policy: Policy): boolean =>
-      (isReading || !policy.isReadOnly) && isFor(policy, user) && isAbout(policy, attributes);
-    return this.#policies.some(fits) ? allowed : refused;
+    const isReadOnlyVerb = readOnlyVerbs.includes(verb);
+    const matches = (policy: Policy): boolean =>
+      (isReadOnlyVerb || !policy.isReadOnly) &&
+      subjectMatches(policy, user) &&
+      targetMatches(policy, attributes);
+    return this.#policies.some(matches) ? allowed : noPolicyMatched;
   }
 
-  rulesOf(user: UserInfo, namespace: string): HeldRules {
+  rulesOf(user: UserInfo, namespace: string): ResolvedRules {
     const rules = this.#policies
-      .filter((policy) => isFor(policy, user) && isOneOf(policy.namespace, namespace))
-      .flatMap(rulesIn);
+      .filter(
+        (policy) => subjectMatches(policy, user) && matchesWildcard(policy.namespace, namespace),
+      )
+      .flatMap(toPolicyRules);
     return { rules, missing: '' };
   }
 }
 
-const isOneOf = (wanted: string, given: string): boolean => wanted === '*' || wanted === given;
+const matchesWildcard = (pattern: string, value: string): boolean =>
+  pattern === '*' || pattern === value;
 
 /**
  * Returns true if the policy applies to the user. If the policy names both a user and a group, both
  * must match.
  */
-function isFor({ user, group }: Policy, { name, groups }: UserInfo): boolean {
+function subjectMatches({ user, group }: Policy, { name, groups }: UserInfo): boolean {
   if (user === '' && group === '') return false;
-  const isUser = user === '' || isOneOf(user, name);
+  const isUser = user === '' || matchesWildcard(user, name);
   return isUser && (group === '' || group === '*' || groups.includes(group));
 }
 
-function isAbout(policy: Policy, { resource, path }: Attributes): boolean {
+function targetMatches(policy: Policy, { resource, path }: Attributes): boolean {
   if (resource === undefined) return policy.path !== '' && coversPath(policy.path, path);
   return (
-    isOneOf(policy.namespace, resource.namespace) &&
-    isOneOf(policy.resource, resource.plural) &&
-    isOneOf(policy.apiGroup, resource.group)
+    matchesWildcard(policy.namespace, resource.namespace) &&
+    matchesWildcard(policy.resource, resource.plural) &&
+    matchesWildcard(policy.apiGroup, resource.group)
   );
 }
 
-function rulesIn({ isReadOnly, apiGroup, resource, path }: Policy): PolicyRule[] {
-  const nothing = { apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] };
-  const verbs = isReadOnly ? reading : ['*'];
+function toPolicyRules({ isReadOnly, apiGroup, resource, path }: Policy): PolicyRule[] {
+  const emptyRule = { apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] };
+  const verbs = isReadOnly ? readOnlyVerbs : ['*'];
   return [
     ...(resource === ''
       ? []
-      : [{ ...nothing, verbs, apiGroups: [apiGroup], resources: [resource] }]),
-    ...(path === '' ? [] : [{ ...nothing, verbs, nonResourceURLs: [path] }]),
+      : [{ ...emptyRule, verbs, apiGroups: [apiGroup], resources: [resource] }]),
+    ...(path === '' ? [] : [{ ...emptyRule, verbs, nonResourceURLs: [path] }]),
   ];
 }
 
-const texts = (names: string): Record<string, Shape> =>
+const stringFields = (names: string): Record<string, Shape> =>
   Object.fromEntries(names.split(' ').map((name) => [name, 'string']));
 const fields: Readonly<Record<string, Shape>> = {
-  ...texts('user group apiGroup resource namespace nonResourcePath'),
+  ...stringFields('user group apiGroup resource namespace nonResourcePath'),
   readonly: 'bool',
 };
 /**
@@ -103,28 +108,29 @@ function readPolicy(line: string, number: number): Policy {
     const policy = parseJson(line);
     if (!isJsonObject(policy)) throw new Error('expected a JSON object');
     checkTypes(policy, shape);
-    if (policy['apiVersion'] === undefined && policy['kind'] === undefined) return older(policy);
+    if (policy['apiVersion'] === undefined && policy['kind'] === undefined)
+      return parseLegacyPolicy(policy);
     if (policy['apiVersion'] !== apiVersion || policy['kind'] !== 'Policy')
       throw new Error(`expected a Policy of ${apiVersion}`);
-    return policyOf(child(policy, 'spec') ?? {});
+    return parsePolicySpec(getObject(policy, 'spec') ?? {});
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new Error(`line ${number}: ${why}`, { cause: error });
+    const message = error instanceof Error ? error.message : String(error);
+    throw new Error(`line ${number}: ${message}`, { cause: error });
   }
 }
 
-const policyOf = (spec: JsonObject): Policy => ({
-  user: text(spec, 'user'),
-  group: text(spec, 'group'),
-  isReadOnly: flag(spec, 'readonly'),
-  apiGroup: text(spec, 'apiGroup'),
-  resource: text(spec, 'resource'),
-  namespace: text(spec, 'namespace'),
-  path: text(spec, 'nonResourcePath'),
+const parsePolicySpec = (spec: JsonObject): Policy => ({
+  user: getString(spec, 'user'),
+  group: getString(spec, 'group'),
+  isReadOnly: getBool(spec, 'readonly'),
+  apiGroup: getString(spec, 'apiGroup'),
+  resource: getString(spec, 'resource'),
+  namespace: getString(spec, 'namespace'),
+  path: getString(spec, 'nonResourcePath'),
 });
 
-function older(line: JsonObject): Policy {
-  const { user, group, resource, namespace, ...others } = policyOf(line);
+function parseLegacyPolicy(line: JsonObject): Policy {
+  const { user, group, resource, namespace, ...others } = parsePolicySpec(line);
   const isForAll = (user === '' && group === '') || user === '*' || group === '*';
   return {
     ...others,

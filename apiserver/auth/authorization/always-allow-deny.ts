@@ -4,7 +4,7 @@ import {
   isPublicPath,
   type Authorizer,
   type Decision,
-  type HeldRules,
+  type ResolvedRules,
   type PolicyRule,
   type RuleResolver,
 } from './authorizer.js';
@@ -14,12 +14,12 @@ export type Mode = Authorizer & RuleResolver;
 const allowed: Decision = { allowed: true, reason: '' };
 const denied: Decision = { allowed: false, reason: '' };
 
-export const nothing: HeldRules = { rules: [], missing: '' };
-const rule = (some: Partial<PolicyRule>): PolicyRule => ({
+export const emptyResolvedRules: ResolvedRules = { rules: [], missing: '' };
+const rule = (overrides: Partial<PolicyRule>): PolicyRule => ({
   ...{ verbs: ['*'], apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] },
-  ...some,
+  ...overrides,
 });
-const everything: HeldRules = {
+const allRules: ResolvedRules = {
   rules: [rule({ apiGroups: ['*'], resources: ['*'] }), rule({ nonResourceURLs: ['*'] })],
   missing: '',
 };
@@ -27,13 +27,13 @@ const everything: HeldRules = {
 /** Allows everything for authenticated users, and only the public paths for anonymous ones. */
 export const alwaysAllow: Mode = {
   authorize: ({ user, resource, path }) =>
-    isKnown(user) || (resource === undefined && isPublicPath(path)) ? allowed : denied,
-  rulesOf: (user) => (isKnown(user) ? everything : nothing),
+    isAuthenticated(user) || (resource === undefined && isPublicPath(path)) ? allowed : denied,
+  rulesOf: (user) => (isAuthenticated(user) ? allRules : emptyResolvedRules),
 };
 
-const isKnown = ({ groups }: UserInfo): boolean => !groups.includes(unauthenticatedGroup);
+const isAuthenticated = ({ groups }: UserInfo): boolean => !groups.includes(unauthenticatedGroup);
 
 export const alwaysDeny: Mode = {
   authorize: () => ({ allowed: false, reason: 'Everything is forbidden.' }),
-  rulesOf: () => nothing,
+  rulesOf: () => emptyResolvedRules,
 };

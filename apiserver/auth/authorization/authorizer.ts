@@ -2,7 +2,7 @@
 // expressions and the local client.
 import { ApiError, forbidden } from '../../apimachinery/api-error.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { ReadSelection } from './request-selectors.js';
+import type { LazySelectors } from './request-selectors.js';
 
 /**
  * The request to authorize: a resource request, or a non-resource path if `resource` is undefined.
@@ -22,7 +22,7 @@ export interface Attributes {
         readonly subresource: string;
         readonly namespace: string;
         readonly name: string;
-        readonly selection?: ReadSelection | undefined;
+        readonly selection?: LazySelectors | undefined;
       }
     | undefined;
   /** The decoded URL path. */
@@ -55,7 +55,7 @@ export interface Authorizer {
 
 export interface RuleResolver {
   /** Lists the user's permissions in a namespace, for SelfSubjectRulesReview. */
-  rulesOf(user: UserInfo, namespace: string): HeldRules | Promise<HeldRules>;
+  rulesOf(user: UserInfo, namespace: string): ResolvedRules | Promise<ResolvedRules>;
 }
 
 /** A PolicyRule of rbac.authorization.k8s.io/v1, with absent lists normalized to empty ones. */
@@ -67,7 +67,7 @@ export interface PolicyRule {
   readonly nonResourceURLs: readonly string[];
 }
 
-export interface HeldRules {
+export interface ResolvedRules {
   readonly rules: readonly PolicyRule[];
   /** Describes the rules that could not be resolved. Empty if there was no error. */
   readonly missing: string;
@@ -86,16 +86,19 @@ export const isPublicPath = (path: string): boolean =>
   publicPaths.has(path) || publicPrefixes.some((prefix) => path.startsWith(prefix));
 
 /** @throws ApiError if the request is not allowed. */
-export async function demand(authorizer: Authorizer, attributes: Attributes): Promise<void> {
+export async function assertAuthorized(
+  authorizer: Authorizer,
+  attributes: Attributes,
+): Promise<void> {
   const decision = await authorizer.authorize(attributes);
-  if (!decision.allowed) throw refusal(attributes, decision);
+  if (!decision.allowed) throw authorizationError(attributes, decision);
 }
 
 /**
  * Builds the error for a denied request. The wording follows responsewriters.Forbidden and the
  * authorizer messages in k8s.io/apiserver.
  */
-export function refusal(
+export function authorizationError(
   { user, verb, resource, path }: Attributes,
   { reason, error }: Pick<Decision, 'reason' | 'error'>,
 ): ApiError {
@@ -104,9 +107,9 @@ export function refusal(
     const message = `Internal Server Error: ${JSON.stringify(path)}: ${error}`;
     return new ApiError(500, 'InternalError', message);
   }
-  const tail = reason === '' ? '' : `: ${reason}`;
+  const suffix = reason === '' ? '' : `: ${reason}`;
   if (resource === undefined) {
-    const message = `forbidden: User ${JSON.stringify(user.name)} cannot ${verb} path ${JSON.stringify(path)}${tail}`;
+    const message = `forbidden: User ${JSON.stringify(user.name)} cannot ${verb} path ${JSON.stringify(path)}${suffix}`;
     return new ApiError(403, 'Forbidden', message, { details: {} });
   }
   const { group, plural, subresource, namespace, name } = resource;
@@ -116,6 +119,6 @@ export function refusal(
   return forbidden(
     { group, plural },
     name,
-    `User ${JSON.stringify(user.name)} cannot ${verb} resource ${JSON.stringify(kind)} in API group ${JSON.stringify(group)} ${scope}${tail}`,
+    `User ${JSON.stringify(user.name)} cannot ${verb} resource ${JSON.stringify(kind)} in API group ${JSON.stringify(group)} ${scope}${suffix}`,
   );
 }

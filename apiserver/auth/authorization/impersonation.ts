@@ -4,11 +4,21 @@
 import { ApiError } from '../../apimachinery/api-error.js';
 import { isDns1123Subdomain, isDomainPrefixedPath } from '../../apimachinery/validation/names.js';
 import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import { demand, refusal, type Attributes, type Authorizer, type Decision } from './authorizer.js';
-import { nodeOfAccount, serviceAccountOf, withImpliedGroups } from '../authentication/implied-groups.js';
+import {
+  assertAuthorized,
+  authorizationError,
+  type Attributes,
+  type Authorizer,
+  type Decision,
+} from './authorizer.js';
+import {
+  serviceAccountNodeName,
+  parseServiceAccountUsername,
+  withImpliedGroups,
+} from '../authentication/implied-groups.js';
 
 /** One attribute of the impersonated identity. Each attribute is authorized separately. */
-interface Claim {
+interface IdentityAttribute {
   readonly plural: 'users' | 'groups' | 'uids' | 'userextras' | 'serviceaccounts' | 'nodes';
   readonly name: string;
   readonly namespace?: string;
@@ -18,15 +28,15 @@ interface Claim {
 }
 
 /** A constrained impersonation mode. Its name appears in the verbs. */
-interface Mode {
+interface ImpersonationMode {
   readonly name: 'user-info' | 'serviceaccount' | 'arbitrary-node' | 'associated-node';
-  readonly claims: readonly Claim[];
+  readonly claims: readonly IdentityAttribute[];
   /** The groups implied by the user name, in modes where the client cannot request groups. */
   readonly groups?: readonly string[];
 }
 
 const authenticationGroup = 'authentication.k8s.io';
-const accountPrefix = 'system:serviceaccount:';
+const serviceAccountPrefix = 'system:serviceaccount:';
 const nodePrefix = 'system:node:';
 const nodesGroup = 'system:nodes';
 
@@ -36,31 +46,32 @@ const nodesGroup = 'system:nodes';
  * @param allowConstrained Whether the verbs of KEP-5284 are considered.
  * @throws ApiError if the impersonation is not allowed.
  */
-export async function actAs(
+export async function authorizeImpersonation(
   authorizer: Authorizer,
   action: Attributes,
   target: UserInfo,
-  byAction: boolean,
+  allowConstrained: boolean,
 ): Promise<UserInfo> {
-  let half: ApiError | undefined;
-  for (const mode of byAction ? modesOf(target, action.user) : []) {
+  let partialDenial: ApiError | undefined;
+  for (const mode of allowConstrained ? applicableModes(target, action.user) : []) {
     const constraint = `impersonate:${mode.name}`;
     const verb = `impersonate-on:${mode.name}:${action.verb}`;
-    const notAction = await refused(authorizer, [{ ...action, verb }]);
-    const notUser = await refusedClaim(authorizer, action, constraint, mode.claims);
-    if (notAction === undefined && notUser === undefined) {
+    const actionDenial = await firstDenial(authorizer, [{ ...action, verb }]);
+    const identityDenial = await firstDeniedAttribute(authorizer, action, constraint, mode.claims);
+    if (actionDenial === undefined && identityDenial === undefined) {
       const user = withImpliedGroups({ ...target, groups: mode.groups ?? target.groups });
       return { ...user, impersonation: { sender: action.user, target, constraint } };
     }
     // If the user has one of the two permissions, report the other as missing instead of the
     // unconstrained `impersonate` verb.
-    if (notAction === undefined || notUser === undefined) half ??= notAction ?? notUser;
+    if (actionDenial === undefined || identityDenial === undefined)
+      partialDenial ??= actionDenial ?? identityDenial;
   }
-  const rights = unconstrained(action, target);
-  const notHim = await refused(authorizer, rights.slice(0, 1));
-  if (notHim !== undefined) throw half ?? notHim;
-  const notAllOfHim = await refused(authorizer, rights.slice(1));
-  if (notAllOfHim !== undefined) throw notAllOfHim;
+  const checks = unconstrainedChecks(action, target);
+  const userDenial = await firstDenial(authorizer, checks.slice(0, 1));
+  if (userDenial !== undefined) throw partialDenial ?? userDenial;
+  const attributeDenial = await firstDenial(authorizer, checks.slice(1));
+  if (attributeDenial !== undefined) throw attributeDenial;
   return withImpliedGroups(target);
 }
 
@@ -69,42 +80,48 @@ export async function actAs(
  * impersonating user must also be allowed to impersonate for that action.
  * @throws ApiError if the action is not allowed.
  */
-export async function demandAlso(authorizer: Authorizer, action: Attributes): Promise<void> {
-  await demand(authorizer, action);
-  await demandOfSender(authorizer, action);
+export async function requireAuthorized(authorizer: Authorizer, action: Attributes): Promise<void> {
+  await assertAuthorized(authorizer, action);
+  await requireImpersonatorAuthorized(authorizer, action);
 }
 
-async function demandOfSender(authorizer: Authorizer, action: Attributes): Promise<void> {
+async function requireImpersonatorAuthorized(
+  authorizer: Authorizer,
+  action: Attributes,
+): Promise<void> {
   const { impersonation } = action.user;
   if (impersonation === undefined) return;
   const { sender, target } = impersonation;
-  await actAs(authorizer, { ...action, user: sender }, target, true);
+  await authorizeImpersonation(authorizer, { ...action, user: sender }, target, true);
 }
 
 /**
  * Wraps an authorizer with the checks of `requireAuthorized`, for callers that need a decision
  * instead of an exception.
  */
-export const askingSenders = (authorizer: Authorizer): Authorizer => ({
+export const withImpersonatorCheck = (authorizer: Authorizer): Authorizer => ({
   authorize: (action) =>
     action.user.impersonation === undefined
       ? authorizer.authorize(action)
-      : decideForBoth(authorizer, action),
+      : authorizeUserAndImpersonator(authorizer, action),
 });
 
-async function decideForBoth(authorizer: Authorizer, action: Attributes): Promise<Decision> {
+async function authorizeUserAndImpersonator(
+  authorizer: Authorizer,
+  action: Attributes,
+): Promise<Decision> {
   const decision = await authorizer.authorize(action);
   if (!decision.allowed) return decision;
-  const refused = await refusalOfSender(authorizer, action);
-  return refused === undefined ? decision : { allowed: false, reason: refused.message };
+  const firstDenial = await impersonatorDenial(authorizer, action);
+  return firstDenial === undefined ? decision : { allowed: false, reason: firstDenial.message };
 }
 
-async function refusalOfSender(
+async function impersonatorDenial(
   authorizer: Authorizer,
   action: Attributes,
 ): Promise<ApiError | undefined> {
   try {
-    await demandOfSender(authorizer, action);
+    await requireImpersonatorAuthorized(authorizer, action);
     return undefined;
   } catch (error) {
     if (error instanceof ApiError) return error;
@@ -117,41 +134,41 @@ async function refusalOfSender(
  * permissions. Privileges that come from group membership alone must not apply then. Only the plain
  * `impersonate` verb lifts this restriction, however many actions are allowed.
  */
-export async function isActedAsInPart(
+export async function isConstrainedImpersonation(
   authorizer: Authorizer,
   { impersonation }: UserInfo,
 ): Promise<boolean> {
   if (impersonation === undefined) return false;
   const { sender, target } = impersonation;
   const action = { user: sender, verb: '', resource: undefined, path: '' };
-  return (await refused(authorizer, unconstrained(action, target))) !== undefined;
+  return (await firstDenial(authorizer, unconstrainedChecks(action, target))) !== undefined;
 }
 
 /** Returns true if the user may access endpoints that expose all data. */
 export const isAdministrator = async (authorizer: Authorizer, user: UserInfo): Promise<boolean> =>
-  user.groups.includes(mastersGroup) && !(await isActedAsInPart(authorizer, user));
+  user.groups.includes(mastersGroup) && !(await isConstrainedImpersonation(authorizer, user));
 
 /**
  * Yields the applicable modes, narrowest first. ServiceAccounts and nodes are identified by name
  * alone, so no mode applies if the request also sets a UID, groups or extra fields.
  */
-function* modesOf(target: UserInfo, sender: UserInfo): Generator<Mode> {
+function* applicableModes(target: UserInfo, sender: UserInfo): Generator<ImpersonationMode> {
   const { name } = target;
   if (name.startsWith(nodePrefix)) {
     const node = name.slice(nodePrefix.length);
-    if (claimsMore(target) || isDns1123Subdomain(node).length > 0) return;
+    if (hasAttributesBeyondName(target) || isDns1123Subdomain(node).length > 0) return;
     const groups = [nodesGroup];
     // The permission to impersonate the associated node is not tied to a node name.
-    if (nodeOfAccount(sender) === node)
+    if (serviceAccountNodeName(sender) === node)
       yield { name: 'associated-node', claims: [{ plural: 'nodes', name: '*' }], groups };
     yield { name: 'arbitrary-node', claims: [{ plural: 'nodes', name: node }], groups };
-  } else if (name.startsWith(accountPrefix)) {
-    if (!claimsMore(target) && serviceAccountOf(name) !== undefined)
-      yield { name: 'serviceaccount', claims: claimsOf(target) };
+  } else if (name.startsWith(serviceAccountPrefix)) {
+    if (!hasAttributesBeyondName(target) && parseServiceAccountUsername(name) !== undefined)
+      yield { name: 'serviceaccount', claims: identityAttributes(target) };
   } else {
-    const claims = claimsOf(target);
+    const claims = identityAttributes(target);
     const [user, others] = [claims.slice(0, 1), claims.slice(1)];
-    yield { name: 'user-info', claims: [...user, ...neverSaid(target), ...others] };
+    yield { name: 'user-info', claims: [...user, ...forbiddenAttributes(target), ...others] };
   }
 }
 
@@ -159,7 +176,7 @@ function* modesOf(target: UserInfo, sender: UserInfo): Generator<Mode> {
  * Yields the attributes that constrained impersonation never allows. In particular, permission to
  * impersonate any group does not extend to system:masters.
  */
-function* neverSaid({ groups, extra }: UserInfo): Generator<Claim> {
+function* forbiddenAttributes({ groups, extra }: UserInfo): Generator<IdentityAttribute> {
   const plural = 'groups';
   if (groups.includes(''))
     yield { plural, name: '', never: 'impersonating the empty string group is not allowed' };
@@ -168,16 +185,16 @@ function* neverSaid({ groups, extra }: UserInfo): Generator<Claim> {
     yield { plural, name: mastersGroup, never };
   }
   for (const [key, values] of Object.entries(extra)) {
-    const never = faultOfExtra(key, values);
+    const never = validateExtra(key, values);
     if (never !== undefined) yield { plural: 'userextras', name: '', never };
   }
 }
 
-function faultOfExtra(key: string, values: readonly string[]): string | undefined {
+function validateExtra(key: string, values: readonly string[]): string | undefined {
   if (key === '') return 'impersonating the empty string key in extra is not allowed';
-  const [fault] = isDomainPrefixedPath(key);
-  if (fault !== undefined)
-    return `impersonating an invalid key in extra is not allowed: extra.key: Invalid value: ${JSON.stringify(key)}: ${fault}`;
+  const [message] = isDomainPrefixedPath(key);
+  if (message !== undefined)
+    return `impersonating an invalid key in extra is not allowed: extra.key: Invalid value: ${JSON.stringify(key)}: ${message}`;
   // Header names are case-insensitive, so an uppercase letter must have been escaped, as in `%41`.
   if (key !== key.toLowerCase())
     return `impersonating a non-lowercase key in extra is not allowed: ${JSON.stringify(key)}`;
@@ -186,33 +203,37 @@ function faultOfExtra(key: string, values: readonly string[]): string | undefine
     : undefined;
 }
 
-const claimsMore = ({ uid, groups, extra }: UserInfo): boolean =>
+const hasAttributesBeyondName = ({ uid, groups, extra }: UserInfo): boolean =>
   uid !== '' || groups.length > 0 || Object.keys(extra).length > 0;
 
 /** Lists the attributes of an identity, starting with the user name. */
-function claimsOf({ name, uid, groups, extra }: UserInfo): readonly Claim[] {
-  const account = serviceAccountOf(name);
+function identityAttributes({ name, uid, groups, extra }: UserInfo): readonly IdentityAttribute[] {
+  const account = parseServiceAccountUsername(name);
   return [
     account === undefined ? { plural: 'users', name } : { plural: 'serviceaccounts', ...account },
-    ...groups.map((group): Claim => ({ plural: 'groups', name: group })),
+    ...groups.map((group): IdentityAttribute => ({ plural: 'groups', name: group })),
     ...(uid === '' ? [] : [{ plural: 'uids', name: uid } as const]),
     ...Object.entries(extra).flatMap(([key, values]) =>
-      values.map((value): Claim => ({ plural: 'userextras', name: value, subresource: key })),
+      values.map((value): IdentityAttribute => ({
+        plural: 'userextras',
+        name: value,
+        subresource: key,
+      })),
     ),
   ];
 }
 
-async function refusedClaim(
+async function firstDeniedAttribute(
   authorizer: Authorizer,
   action: Attributes,
   verb: string,
-  claims: readonly Claim[],
+  claims: readonly IdentityAttribute[],
 ): Promise<ApiError | undefined> {
-  for (const { never, ...claim } of claims) {
-    const question = rightTo(claim, action, verb, authenticationGroup);
-    if (never !== undefined) return refusal(question, { reason: never });
-    const refusedHere = await refused(authorizer, [question]);
-    if (refusedHere !== undefined) return refusedHere;
+  for (const { never, ...attribute } of claims) {
+    const check = toAuthorizerAttributes(attribute, action, verb, authenticationGroup);
+    if (never !== undefined) return authorizationError(check, { reason: never });
+    const denial = await firstDenial(authorizer, [check]);
+    if (denial !== undefined) return denial;
   }
   return undefined;
 }
@@ -221,29 +242,35 @@ async function refusedClaim(
  * Returns the checks for the plain `impersonate` verb. Users, groups and ServiceAccounts are in the
  * core API group, because the verb predates authentication.k8s.io.
  */
-const unconstrained = (action: Attributes, target: UserInfo): Attributes[] =>
-  claimsOf(target).map((claim) => {
-    const isLater = claim.plural === 'uids' || claim.plural === 'userextras';
-    return rightTo(claim, action, 'impersonate', isLater ? authenticationGroup : '');
+const unconstrainedChecks = (action: Attributes, target: UserInfo): Attributes[] =>
+  identityAttributes(target).map((attribute) => {
+    const isInAuthenticationGroup =
+      attribute.plural === 'uids' || attribute.plural === 'userextras';
+    return toAuthorizerAttributes(
+      attribute,
+      action,
+      'impersonate',
+      isInAuthenticationGroup ? authenticationGroup : '',
+    );
   });
 
-const rightTo = (
-  claim: Claim,
+const toAuthorizerAttributes = (
+  attribute: IdentityAttribute,
   { user, path, waiter }: Attributes,
   verb: string,
   group: string,
 ): Attributes => ({
   ...{ user, verb, path, waiter },
-  resource: { group, version: 'v1', namespace: '', subresource: '', ...claim },
+  resource: { group, version: 'v1', namespace: '', subresource: '', ...attribute },
 });
 
-async function refused(
+async function firstDenial(
   authorizer: Authorizer,
-  questions: readonly Attributes[],
+  checks: readonly Attributes[],
 ): Promise<ApiError | undefined> {
-  for (const question of questions) {
-    const decision = await authorizer.authorize(question);
-    if (!decision.allowed) return refusal(question, decision);
+  for (const check of checks) {
+    const decision = await authorizer.authorize(check);
+    if (!decision.allowed) return authorizationError(check, decision);
   }
   return undefined;
 }

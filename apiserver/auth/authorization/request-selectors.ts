@@ -1,33 +1,39 @@
 // The field and label selectors of a list, watch or deletecollection request, for authorizers that
 // use them, such as the Node authorizer. They are parsed lazily, so other authorizers pay nothing.
 import { isPathSegment } from '../../apimachinery/validation/names.js';
-import { parseFieldSelector, type FieldRequirement } from '../../apimachinery/selectors/field-selector.js';
-import { parseRequirements, type LabelRequirement } from '../../apimachinery/selectors/label-selector-parser.js';
+import {
+  parseFieldSelector,
+  type FieldRequirement,
+} from '../../apimachinery/selectors/field-selector.js';
+import {
+  parseRequirements,
+  type LabelRequirement,
+} from '../../apimachinery/selectors/label-selector-parser.js';
 
-export interface Selection {
+export interface RequestSelectors {
   readonly fields: readonly FieldRequirement[];
   readonly labels: readonly LabelRequirement[];
 }
 
 /** Parses the selectors on demand. An invalid selector yields no requirements. */
-export type ReadSelection = () => Selection;
+export type LazySelectors = () => RequestSelectors;
 
-const narrowable = new Set(['list', 'watch', 'deletecollection']);
+const selectorVerbs = new Set(['list', 'watch', 'deletecollection']);
 
 /** Returns undefined if the request has no selectors or its verb does not take any. */
-export function selectionOf(
+export function createLazySelectors(
   verb: string,
   fieldSelector: string,
   labelSelector: string,
-): ReadSelection | undefined {
-  if ((fieldSelector === '' && labelSelector === '') || !narrowable.has(verb)) return undefined;
+): LazySelectors | undefined {
+  if ((fieldSelector === '' && labelSelector === '') || !selectorVerbs.has(verb)) return undefined;
   return () => ({
-    fields: unlessWrong(() => parseFieldSelector(fieldSelector).requirements),
-    labels: unlessWrong(() => parseRequirements(labelSelector)),
+    fields: parseOrEmpty(() => parseFieldSelector(fieldSelector).requirements),
+    labels: parseOrEmpty(() => parseRequirements(labelSelector)),
   });
 }
 
-function unlessWrong<T>(parse: () => readonly T[]): readonly T[] {
+function parseOrEmpty<T>(parse: () => readonly T[]): readonly T[] {
   try {
     return parse();
   } catch {
@@ -40,15 +46,15 @@ function unlessWrong<T>(parse: () => readonly T[]): readonly T[] {
  * resourceNames can then authorize a list or watch of one object, which `kubectl get --watch`
  * needs.
  */
-export function nameSelected(verb: string, fieldSelector: string): string {
+export function nameFromFieldSelector(verb: string, fieldSelector: string): string {
   if (verb !== 'list' && verb !== 'watch') return '';
   const [, name = ''] = /(?:^|,)metadata\.name==?([^,=!]+)(?:,|$)/.exec(fieldSelector) ?? [];
   return isPathSegment(name).length === 0 ? name : '';
 }
 
 /** Returns true if the field selector requires the field at `path` to equal `value`. */
-export const selects = (
-  selection: ReadSelection | undefined,
+export const requiresFieldValue = (
+  selection: LazySelectors | undefined,
   path: string,
   value: string,
 ): boolean =>

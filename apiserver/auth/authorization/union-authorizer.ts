@@ -3,74 +3,74 @@
 // repair broken rules.
 import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import type { MetricFamily } from '../../../store/index.js';
-import type { Attributes, Decision, HeldRules } from './authorizer.js';
+import type { Attributes, Decision, ResolvedRules } from './authorizer.js';
 import type { Mode } from './always-allow-deny.js';
 
 /** An authorizer with its configured type and name, which also label its metrics. */
-export interface NamedMode {
+export interface NamedAuthorizer {
   readonly type: string;
   readonly name: string;
   readonly mode: Mode;
 }
 
-interface Counted extends NamedMode {
+interface CountedAuthorizer extends NamedAuthorizer {
   readonly decisions: { allowed: number; denied: number };
 }
 
 /** The reasons and errors collected from authorizers that had no opinion. */
-interface Said {
+interface NoOpinions {
   readonly reasons: readonly string[];
   readonly errors: readonly string[];
 }
 
-const nothingSaid: Said = { reasons: [], errors: [] };
+const emptyNoOpinions: NoOpinions = { reasons: [], errors: [] };
 
 const allowed: Decision = { allowed: true, reason: '' };
 
-export class Authorizers implements Mode {
-  #inOrder: readonly Counted[] = [];
+export class UnionAuthorizer implements Mode {
+  #chain: readonly CountedAuthorizer[] = [];
   /**
    * Decision counters by type and name. They continue if an authorizer is removed and added again.
    */
-  readonly #counted = new Map<string, Counted['decisions']>();
+  readonly #decisionCounts = new Map<string, CountedAuthorizer['decisions']>();
 
-  constructor(inOrder: readonly NamedMode[]) {
-    this.replace(inOrder);
+  constructor(chain: readonly NamedAuthorizer[]) {
+    this.replace(chain);
   }
 
   /** Replaces the chain. Decisions that are in progress finish with the previous chain. */
-  replace(inOrder: readonly NamedMode[]): void {
-    this.#inOrder = inOrder.map((each) => {
+  replace(chain: readonly NamedAuthorizer[]): void {
+    this.#chain = chain.map((each) => {
       const id = `${each.type} ${each.name}`;
-      const decisions = this.#counted.get(id) ?? { allowed: 0, denied: 0 };
-      this.#counted.set(id, decisions);
+      const decisions = this.#decisionCounts.get(id) ?? { allowed: 0, denied: 0 };
+      this.#decisionCounts.set(id, decisions);
       return { ...each, decisions };
     });
   }
 
   authorize(attributes: Attributes): Decision | Promise<Decision> {
     if (attributes.user.groups.includes(mastersGroup)) return allowed;
-    return ask(this.#inOrder, attributes);
+    return authorizeChain(this.#chain, attributes);
   }
 
   /**
    * As in kube-apiserver, the implicit permissions of system:masters are not listed, because no
    * rule grants them.
    */
-  async rulesOf(user: UserInfo, namespace: string): Promise<HeldRules> {
-    const held: HeldRules[] = [];
-    for (const { mode } of this.#inOrder) held.push(await mode.rulesOf(user, namespace));
+  async rulesOf(user: UserInfo, namespace: string): Promise<ResolvedRules> {
+    const resolved: ResolvedRules[] = [];
+    for (const { mode } of this.#chain) resolved.push(await mode.rulesOf(user, namespace));
     return {
-      rules: held.flatMap(({ rules }) => rules),
-      missing: [...new Set(held.map(({ missing }) => missing).filter((text) => text !== ''))].join(
-        ', ',
-      ),
-      hasMore: held.some(({ hasMore }) => hasMore === true),
+      rules: resolved.flatMap(({ rules }) => rules),
+      missing: [
+        ...new Set(resolved.map(({ missing }) => missing).filter((text) => text !== '')),
+      ].join(', '),
+      hasMore: resolved.some(({ hasMore }) => hasMore === true),
     };
   }
 
   families(): MetricFamily[] {
-    const lines = [...this.#counted].flatMap(([id, decisions]) => {
+    const lines = [...this.#decisionCounts].flatMap(([id, decisions]) => {
       const [type = '', name = ''] = id.split(' ');
       return Object.entries(decisions)
         .filter(([, count]) => count > 0)
@@ -88,41 +88,44 @@ export class Authorizers implements Mode {
  * Calls the authorizers from `index` on. Stays synchronous as long as they do, which is the common
  * case.
  */
-function ask(
-  inOrder: readonly Counted[],
+function authorizeChain(
+  chain: readonly CountedAuthorizer[],
   attributes: Attributes,
-  at = 0,
-  said = nothingSaid,
+  index = 0,
+  noOpinions = emptyNoOpinions,
 ): Decision | Promise<Decision> {
-  const asked = inOrder[at];
-  if (asked === undefined) return refusalOf(said);
-  const goOn = (decision: Decision): Decision | Promise<Decision> =>
-    decides(asked, decision)
+  const current = chain[index];
+  if (current === undefined) return combineNoOpinions(noOpinions);
+  const onDecision = (decision: Decision): Decision | Promise<Decision> =>
+    recordIfConclusive(current, decision)
       ? decision
-      : ask(inOrder, attributes, at + 1, withMore(said, decision));
-  const decision = asked.mode.authorize(attributes);
-  return decision instanceof Promise ? decision.then(goOn) : goOn(decision);
+      : authorizeChain(chain, attributes, index + 1, addNoOpinion(noOpinions, decision));
+  const decision = current.mode.authorize(attributes);
+  return decision instanceof Promise ? decision.then(onDecision) : onDecision(decision);
 }
 
-function decides({ decisions }: Counted, { allowed, isFinal = false }: Decision): boolean {
+function recordIfConclusive(
+  { decisions }: CountedAuthorizer,
+  { allowed, isFinal = false }: Decision,
+): boolean {
   if (allowed) decisions.allowed++;
   else if (isFinal) decisions.denied++;
   return allowed || isFinal;
 }
 
-const withMore = (said: Said, { reason, error }: Decision): Said =>
+const addNoOpinion = (noOpinions: NoOpinions, { reason, error }: Decision): NoOpinions =>
   reason === '' && error === undefined
-    ? said
+    ? noOpinions
     : {
-        reasons: reason === '' ? said.reasons : [...said.reasons, reason],
-        errors: error === undefined ? said.errors : [...said.errors, error],
+        reasons: reason === '' ? noOpinions.reasons : [...noOpinions.reasons, reason],
+        errors: error === undefined ? noOpinions.errors : [...noOpinions.errors, error],
       };
 
-const refused: Decision = { allowed: false, reason: '' };
+const noOpinion: Decision = { allowed: false, reason: '' };
 
-function refusalOf(said: Said): Decision {
-  if (said === nothingSaid) return refused;
-  const { reasons, errors } = said;
+function combineNoOpinions(noOpinions: NoOpinions): Decision {
+  if (noOpinions === emptyNoOpinions) return noOpinion;
+  const { reasons, errors } = noOpinions;
   const error = errors.length > 1 ? `[${errors.join(', ')}]` : errors[0];
   return { allowed: false, reason: reasons.join('\n'), error };
 }

@@ -1,66 +1,70 @@
 // Type-checks list, map and object literals.
 import type { Field, ListLiteral, MapLiteral, ObjectLiteral } from '../parser/ast.js';
-import type { Checking } from './checker-context.js';
-import { withoutDot } from './names.js';
-import { undeclared, valueOfOptional } from './select.js';
-import { isUnknown, listOf, mapOf, optionalOf, types, type Type } from './types.js';
+import type { CheckerContext } from './checker-context.js';
+import { stripLeadingDot } from './names.js';
+import { undeclaredReference, unwrapOptionalType } from './select.js';
+import { isDynOrAny, listOf, mapOf, optionalOf, types, type Type } from './types.js';
 
-export function ofList({ items, optional }: ListLiteral, checking: Checking): Type {
+export function checkList({ items, optional }: ListLiteral, context: CheckerContext): Type {
   const found = items.map((item, index) => {
-    const type = checking.typeOf(item);
-    return optional.has(index) ? optionalValue(type, item.at, checking) : type;
+    const type = context.typeOf(item);
+    return optional.has(index) ? optionalElementType(type, item.at, context) : type;
   });
-  return listOf(common(found, checking));
+  return listOf(commonType(found, context));
 }
 
-export function ofMap({ entries }: MapLiteral, checking: Checking): Type {
+export function checkMap({ entries }: MapLiteral, context: CheckerContext): Type {
   const keys: Type[] = [];
   const values: Type[] = [];
   for (const { key, value, isOptional } of entries) {
-    keys.push(checking.typeOf(key));
-    const type = checking.typeOf(value);
-    values.push(isOptional ? optionalValue(type, value.at, checking) : type);
+    keys.push(context.typeOf(key));
+    const type = context.typeOf(value);
+    values.push(isOptional ? optionalElementType(type, value.at, context) : type);
   }
-  return mapOf(common(keys, checking), common(values, checking));
+  return mapOf(commonType(keys, context), commonType(values, context));
 }
 
 /**
  * Returns the most general of the types: a fresh variable if there are none, and `dyn` if they do
  * not unify.
  */
-function common(found: readonly Type[], { inference }: Checking): Type {
+function commonType(found: readonly Type[], { inference }: CheckerContext): Type {
   const [first = inference.variable(), ...others] = found;
   return others.reduce((all, type) => {
-    if (!inference.try(() => inference.fits(all, type))) return types.dyn;
-    const isLeft = type === types.null && all !== types.error;
-    return isLeft || inference.isAsGeneral(all, type) ? all : type;
+    if (!inference.try(() => inference.unify(all, type))) return types.dyn;
+    const keepsType = type === types.null && all !== types.error;
+    return keepsType || inference.isAsGeneral(all, type) ? all : type;
   }, first);
 }
 
 /** Returns the value type of an optional element, `?a`. */
-function optionalValue(type: Type, at: number, checking: Checking): Type {
-  const known = checking.inference.known(type);
-  const value = valueOfOptional(known);
+function optionalElementType(type: Type, at: number, context: CheckerContext): Type {
+  const resolved = context.inference.resolve(type);
+  const value = unwrapOptionalType(resolved);
   if (value !== undefined) return value;
-  if (!isUnknown(known)) checking.unexpected(optionalOf(type), type, at);
+  if (!isDynOrAny(resolved)) context.reportTypeMismatch(optionalOf(type), type, at);
   return type;
 }
 
-export function ofObject({ name, fields, at }: ObjectLiteral, checking: Checking): Type {
-  const declared = checking.scopes.ofLoop(name) ?? checking.scopes.declared(withoutDot(name));
+export function checkObject({ name, fields, at }: ObjectLiteral, context: CheckerContext): Type {
+  const declared =
+    context.scopes.lookupLoopVariable(name) ?? context.scopes.lookupGlobal(stripLeadingDot(name));
   const type = declared?.kind === 'type' ? declared.of : undefined;
   const fieldType = type?.kind === 'object' ? type.fieldType : undefined;
   // Errors in the fields of an undeclared type are not reported.
-  if (declared === undefined) return checking.mistake(at, undeclared(name));
+  if (declared === undefined) return context.reportError(at, undeclaredReference(name));
   if (fieldType === undefined) {
-    const what = type === undefined ? `${checking.shown(declared)}' is not a type` : undefined;
-    checking.mistake(at, () => `'${what ?? `${name}' is not a message type`}`);
+    const notATypeMessage =
+      type === undefined ? `${context.formatType(declared)}' is not a type` : undefined;
+    context.reportError(at, () => `'${notATypeMessage ?? `${name}' is not a message type`}`);
   }
   for (const field of fields) {
-    const given = checking.typeOf(field.value);
-    const found = field.isOptional ? optionalValue(given, field.value.at, checking) : given;
-    if (fieldType !== undefined) checkField(field, found, fieldType(field.name), checking);
-    else checking.mistake(field.at, () => `unexpected failed resolution of '${name}'`);
+    const valueType = context.typeOf(field.value);
+    const found = field.isOptional
+      ? optionalElementType(valueType, field.value.at, context)
+      : valueType;
+    if (fieldType !== undefined) checkField(field, found, fieldType(field.name), context);
+    else context.reportError(field.at, () => `unexpected failed resolution of '${name}'`);
   }
   return fieldType && type ? type : types.error;
 }
@@ -68,13 +72,13 @@ export function ofObject({ name, fields, at }: ObjectLiteral, checking: Checking
 function checkField(
   { name, at }: Field,
   found: Type,
-  wanted: Type | undefined,
-  checking: Checking,
+  declaredType: Type | undefined,
+  context: CheckerContext,
 ): void {
-  if (wanted === undefined) checking.mistake(at, () => `undefined field '${name}'`);
-  else if (!checking.inference.fits(wanted, found))
-    checking.mistake(at, () => {
-      const [expected, provided] = [checking.shown(wanted), checking.shown(found)];
+  if (declaredType === undefined) context.reportError(at, () => `undefined field '${name}'`);
+  else if (!context.inference.unify(declaredType, found))
+    context.reportError(at, () => {
+      const [expected, provided] = [context.formatType(declaredType), context.formatType(found)];
       return `expected type of field '${name}' is '${expected}' but provided type is '${provided}'`;
     });
 }

@@ -1,71 +1,81 @@
 // Type-checks function calls by resolving their overloads.
 import type { Call, Expression } from '../parser/ast.js';
-import type { Checking } from './checker-context.js';
-import { withoutDot } from './names.js';
-import { chooseOverloads } from './overloads.js';
-import { fieldType, undeclared } from './select.js';
-import { shownType, types, type Type } from './types.js';
+import type { CheckerContext } from './checker-context.js';
+import { stripLeadingDot } from './names.js';
+import { resolveOverloads } from './overloads.js';
+import { selectFieldType, undeclaredReference } from './select.js';
+import { formatCelType, types, type Type } from './types.js';
 
 /** Operators with their own typing rules, which bypass overload resolution. */
-const special: ReadonlyMap<string, (call: Call, checking: Checking) => Type> = new Map([
-  ['_&&_', ofLogical],
-  ['_||_', ofLogical],
-  ['_?._', ofOptionalField],
-]);
+const specialOperators: ReadonlyMap<string, (call: Call, context: CheckerContext) => Type> =
+  new Map([
+    ['_&&_', checkLogical],
+    ['_||_', checkLogical],
+    ['_?._', checkOptionalSelect],
+  ]);
 
-export function ofCall(call: Call, checking: Checking): Type {
-  const own = special.get(call.name);
-  if (own !== undefined) return own(call, checking);
+export function checkCall(call: Call, context: CheckerContext): Type {
+  const checkSpecial = specialOperators.get(call.name);
+  if (checkSpecial !== undefined) return checkSpecial(call, context);
   const { name, target, args, at } = call;
-  const joined = target && functionNamed(target, name, checking);
-  if (target !== undefined && joined !== undefined) checking.names.set(target, joined);
-  const isMember = target !== undefined && joined === undefined;
-  const given = args.map((arg) => checking.typeOf(arg));
-  if (isMember) given.unshift(checking.typeOf(target));
-  const called = joined ?? withoutDot(name);
-  const overloads = checking.functions.get(called);
-  if (overloads === undefined) return checking.mistake(at, undeclared(called));
-  const chosen = chooseOverloads(overloads, given, isMember, checking.inference);
+  const namespacedName = target && resolveNamespacedFunction(target, name, context);
+  if (target !== undefined && namespacedName !== undefined)
+    context.names.set(target, namespacedName);
+  const isMember = target !== undefined && namespacedName === undefined;
+  const argTypes = args.map((arg) => context.typeOf(arg));
+  if (isMember) argTypes.unshift(context.typeOf(target));
+  const functionName = namespacedName ?? stripLeadingDot(name);
+  const overloads = context.functions.get(functionName);
+  if (overloads === undefined) return context.reportError(at, undeclaredReference(functionName));
+  const chosen = resolveOverloads(overloads, argTypes, isMember, context.inference);
   if (chosen === undefined)
-    return checking.mistake(at, () => noOverload(called, given, isMember, checking));
-  checking.overloads.set(call, chosen.overloads);
-  return checking.inference.settled(chosen.result);
+    return context.reportError(at, () =>
+      noOverloadMessage(functionName, argTypes, isMember, context),
+    );
+  context.overloads.set(call, chosen.overloads);
+  return context.inference.substitute(chosen.result);
 }
 
 /**
  * Resolves a namespaced function such as `lists.range`. The function takes precedence over a
  * variable named `lists`.
  */
-function functionNamed(target: Expression, name: string, checking: Checking): string | undefined {
-  const start = checking.scopes.written(target);
-  const joined = start && `${withoutDot(start)}.${name}`;
-  return joined !== undefined && checking.functions.has(joined) ? joined : undefined;
-}
-
-function noOverload(
+function resolveNamespacedFunction(
+  target: Expression,
   name: string,
-  given: readonly Type[],
-  isMember: boolean,
-  checking: Checking,
-): string {
-  const closed = checking.inference.closer();
-  const shown = given.map((type) => shownType(closed(type)));
-  const target = isMember ? `${shown.shift() ?? ''}.` : '';
-  return `found no matching overload for '${name}' applied to '${target}(${shown.join(', ')})'`;
+  context: CheckerContext,
+): string | undefined {
+  const start = context.scopes.qualifiedName(target);
+  const namespacedName = start && `${stripLeadingDot(start)}.${name}`;
+  return namespacedName !== undefined && context.functions.has(namespacedName)
+    ? namespacedName
+    : undefined;
 }
 
-function ofLogical(call: Call, checking: Checking): Type {
-  checking.overloads.set(call, checking.functions.get(call.name) ?? []);
-  const fitting = call.args.filter((operand) =>
-    checking.expect(types.bool, checking.typeOf(operand), operand.at),
+function noOverloadMessage(
+  name: string,
+  argTypes: readonly Type[],
+  isMember: boolean,
+  context: CheckerContext,
+): string {
+  const finalize = context.inference.createFinalizer();
+  const typeNames = argTypes.map((type) => formatCelType(finalize(type)));
+  const target = isMember ? `${typeNames.shift() ?? ''}.` : '';
+  return `found no matching overload for '${name}' applied to '${target}(${typeNames.join(', ')})'`;
+}
+
+function checkLogical(call: Call, context: CheckerContext): Type {
+  context.overloads.set(call, context.functions.get(call.name) ?? []);
+  const boolOperands = call.args.filter((operand) =>
+    context.expect(types.bool, context.typeOf(operand), operand.at),
   );
-  return fitting.length === call.args.length ? types.bool : types.error;
+  return boolOperands.length === call.args.length ? types.bool : types.error;
 }
 
 /** Type-checks an optional field selection, `a.?b`. */
-function ofOptionalField({ args: [operand, field], at }: Call, checking: Checking): Type {
+function checkOptionalSelect({ args: [operand, field], at }: Call, context: CheckerContext): Type {
   if (operand === undefined || field?.type !== 'literal') return types.error;
-  checking.typeOf(field);
+  context.typeOf(field);
   const name = typeof field.value === 'string' ? field.value : '';
-  return fieldType(checking.typeOf(operand), name, { at, isOptional: true }, checking);
+  return selectFieldType(context.typeOf(operand), name, { at, isOptional: true }, context);
 }

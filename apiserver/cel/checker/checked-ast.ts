@@ -1,10 +1,10 @@
 // The result of type-checking an expression. It is the input to cost estimation and compilation.
 import type { Expression } from '../parser/ast.js';
-import type { Mistake } from '../parser/source.js';
+import type { CelIssue } from '../parser/source.js';
 import type { Overload } from './declarations.js';
 import type { Type } from './types.js';
 
-export interface Checked {
+export interface CheckedAst {
   readonly type: Type;
   readonly types: ReadonlyMap<Expression, Type>;
   /** The candidate overloads of each call. There are several if an argument's type is dynamic. */
@@ -14,5 +14,5 @@ export interface Checked {
    * target of a call to a namespaced function.
    */
   readonly names: ReadonlyMap<Expression, string>;
-  readonly mistakes: readonly Mistake[];
+  readonly mistakes: readonly CelIssue[];
 }

@@ -2,35 +2,35 @@
 // has one typing rule; `Inference` solves for the types that are not declared.
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
 import type { Expression } from '../parser/ast.js';
-import { ofCall } from './calls.js';
-import type { Checked } from './checked-ast.js';
-import { Checking } from './checker-context.js';
+import { checkCall } from './calls.js';
+import type { CheckedAst } from './checked-ast.js';
+import { CheckerContext } from './checker-context.js';
 import type { Environment } from './declarations.js';
-import { ofList, ofMap, ofObject } from './aggregate-literals.js';
-import { ofLoop } from './comprehensions.js';
-import { ofIdentifier, ofSelect } from './select.js';
+import { checkList, checkMap, checkObject } from './aggregate-literals.js';
+import { checkComprehension } from './comprehensions.js';
+import { checkIdentifier, checkSelect } from './select.js';
 import type { Type } from './types.js';
 
-export const check = (expression: Expression, environment: Environment): Checked =>
-  new Checking(environment, typeByRule).checked(expression);
+export const typeCheck = (expression: Expression, environment: Environment): CheckedAst =>
+  new CheckerContext(environment, checkNode).checkRoot(expression);
 
-function typeByRule(expression: Expression, checking: Checking): Type {
+function checkNode(expression: Expression, context: CheckerContext): Type {
   switch (expression.type) {
     case 'literal':
       return typeOfValue(expression.value);
     case 'identifier':
-      return ofIdentifier(expression, checking);
+      return checkIdentifier(expression, context);
     case 'select':
-      return ofSelect(expression, checking);
+      return checkSelect(expression, context);
     case 'call':
-      return ofCall(expression, checking);
+      return checkCall(expression, context);
     case 'list':
-      return ofList(expression, checking);
+      return checkList(expression, context);
     case 'map':
-      return ofMap(expression, checking);
+      return checkMap(expression, context);
     case 'object':
-      return ofObject(expression, checking);
+      return checkObject(expression, context);
     case 'loop':
-      return ofLoop(expression, checking);
+      return checkComprehension(expression, context);
   }
 }

@@ -1,20 +1,27 @@
 // Type-checks comprehensions.
-import type { Loop } from '../parser/ast.js';
-import type { Checking } from './checker-context.js';
-import { isDynamic, types, type Type } from './types.js';
+import type { Comprehension } from '../parser/ast.js';
+import type { CheckerContext } from './checker-context.js';
+import { isDynOrError, types, type Type } from './types.js';
 
-export function ofLoop(loop: Loop, checking: Checking): Type {
+export function checkComprehension(loop: Comprehension, context: CheckerContext): Type {
   const { accumulator, condition, range, result, second, start, step, variable } = loop;
-  const turns = turnsOf(checking.typeOf(range), range.at, second !== undefined, checking);
-  const made = checking.typeOf(start);
-  return checking.scopes.loops.within([[accumulator, made]], () => {
+  const variableTypes = iterationTypes(
+    context.typeOf(range),
+    range.at,
+    second !== undefined,
+    context,
+  );
+  const accumulatorType = context.typeOf(start);
+  return context.scopes.loops.within([[accumulator, accumulatorType]], () => {
     const names = second === undefined ? [variable] : [variable, second];
-    const variables = names.map((name, index) => [name, turns[index] ?? types.dyn] as const);
-    checking.scopes.loops.within(variables, () => {
-      checking.expect(types.bool, checking.typeOf(condition), condition.at);
-      checking.expect(made, checking.typeOf(step), step.at);
+    const variables = names.map(
+      (name, index) => [name, variableTypes[index] ?? types.dyn] as const,
+    );
+    context.scopes.loops.within(variables, () => {
+      context.expect(types.bool, context.typeOf(condition), condition.at);
+      context.expect(accumulatorType, context.typeOf(step), step.at);
     });
-    return checking.inference.settled(checking.typeOf(result));
+    return context.inference.substitute(context.typeOf(result));
   });
 }
 
@@ -22,22 +29,22 @@ export function ofLoop(loop: Loop, checking: Checking): Type {
  * Returns the types of a comprehension's variables. A single variable takes list items or map keys.
  * With two, the first takes the index or key and the second the value.
  */
-function turnsOf(
+function iterationTypes(
   range: Type,
   at: number,
   isPair: boolean,
-  checking: Checking,
+  context: CheckerContext,
 ): readonly [Type, Type?] {
-  const type = checking.inference.settled(range);
+  const type = context.inference.substitute(range);
   if (type.kind === 'list') return isPair ? [types.int, type.item] : [type.item];
   if (type.kind === 'map') return [type.key, type.value];
-  if (type.kind === 'parameter') checking.inference.fits(type, types.dyn);
-  if (type.kind === 'parameter' || (isDynamic(type) && type !== types.any))
+  if (type.kind === 'parameter') context.inference.unify(type, types.dyn);
+  if (type.kind === 'parameter' || (isDynOrError(type) && type !== types.any))
     return [types.dyn, types.dyn];
-  const error = checking.mistake(
+  const error = context.reportError(
     at,
     () =>
-      `expression of type '${checking.shown(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`,
+      `expression of type '${context.formatType(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`,
   );
   return [error, error];
 }

@@ -1,21 +1,21 @@
 // Collects type errors, up to the number that could appear in the error message.
-import { mistakesMax, type Mistake } from '../parser/source.js';
+import { maxReportedIssues, type CelIssue } from '../parser/source.js';
 
 /**
  * Larger than the number reported, because an enclosing node's error is found after those of its
  * children but is reported before them. The nesting depth limit bounds how many such errors exist.
  */
-const keptMax = 10 * mistakesMax;
+const maxRetainedIssues = 10 * maxReportedIssues;
 
-export class Mistakes {
-  readonly all: Mistake[] = [];
-  #last = -1;
+export class IssueCollector {
+  readonly all: CelIssue[] = [];
+  #maxOffset = -1;
 
   /** Records an issue. `message` is lazy, because formatting 100,000 messages would be slow. */
   add(at: number, message: () => string): void {
-    if (this.all.length >= keptMax && at >= this.#last) return;
-    if (this.all.length >= 2 * keptMax) return;
-    this.#last = Math.max(this.#last, at);
+    if (this.all.length >= maxRetainedIssues && at >= this.#maxOffset) return;
+    if (this.all.length >= 2 * maxRetainedIssues) return;
+    this.#maxOffset = Math.max(this.#maxOffset, at);
     this.all.push({ at, message: message() });
   }
 

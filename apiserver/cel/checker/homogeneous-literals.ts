@@ -1,34 +1,37 @@
 // Enforces homogeneous aggregate literals, as Kubernetes does: list items, map keys and map values
 // must each have a single type. The arguments of `format` are exempt.
 import type { Expression } from '../parser/ast.js';
-import { partsOf } from '../parser/ast-children.js';
-import type { Mistake } from '../parser/source.js';
-import type { Checked } from './checked-ast.js';
-import { isSame } from './type-params.js';
-import { shownType, types, type Type } from './types.js';
+import { getAstChildren } from '../parser/ast-children.js';
+import type { CelIssue } from '../parser/source.js';
+import type { CheckedAst } from './checked-ast.js';
+import { isSameType } from './type-params.js';
+import { formatCelType, types, type Type } from './types.js';
 
-interface Part {
+interface LiteralElement {
   readonly expression: Expression;
   /** True for `?a`, where the type of the wrapped value is compared. */
   readonly isOptional: boolean;
 }
 
-export function homogeneousMistakes(expression: Expression, checked: Checked): readonly Mistake[] {
-  const mistakes: Mistake[] = [];
-  const look = (part: Expression): void => {
-    if (part.type === 'call' && part.name === 'format') return;
-    for (const parts of groupsOf(part)) {
-      const mistake = firstOther(parts, checked);
-      if (mistake !== undefined) mistakes.push(mistake);
+export function validateHomogeneousLiterals(
+  expression: Expression,
+  checked: CheckedAst,
+): readonly CelIssue[] {
+  const issues: CelIssue[] = [];
+  const visit = (node: Expression): void => {
+    if (node.type === 'call' && node.name === 'format') return;
+    for (const elements of groupsOf(node)) {
+      const issue = firstTypeMismatch(elements, checked);
+      if (issue !== undefined) issues.push(issue);
     }
-    partsOf(part).forEach(look);
+    getAstChildren(node).forEach(visit);
   };
-  look(expression);
-  return mistakes;
+  visit(expression);
+  return issues;
 }
 
 /** Returns the groups of elements that must have the same type. */
-function groupsOf(expression: Expression): readonly (readonly Part[])[] {
+function groupsOf(expression: Expression): readonly (readonly LiteralElement[])[] {
   if (expression.type === 'list') {
     const { items, optional } = expression;
     return [items.map((item, index) => ({ expression: item, isOptional: optional.has(index) }))];
@@ -41,17 +44,20 @@ function groupsOf(expression: Expression): readonly (readonly Part[])[] {
   ];
 }
 
-function firstOther(parts: readonly Part[], checked: Checked): Mistake | undefined {
-  const typeOf = ({ expression, isOptional }: Part): Type => {
+function firstTypeMismatch(
+  elements: readonly LiteralElement[],
+  checked: CheckedAst,
+): CelIssue | undefined {
+  const typeOf = ({ expression, isOptional }: LiteralElement): Type => {
     const type = checked.types.get(expression) ?? types.dyn;
     return isOptional && type.kind === 'abstract' ? (type.of[0] ?? types.dyn) : type;
   };
-  const [first] = parts;
+  const [first] = elements;
   if (first === undefined) return undefined;
-  const wanted = typeOf(first);
-  const other = parts.find((part) => !isSame(typeOf(part), wanted));
+  const firstType = typeOf(first);
+  const other = elements.find((node) => !isSameType(typeOf(node), firstType));
   if (other === undefined) return undefined;
-  const [expected, found] = [shownType(wanted), shownType(typeOf(other))];
+  const [expected, found] = [formatCelType(firstType), formatCelType(typeOf(other))];
   return {
     at: other.expression.at,
     message: `expected type '${expected}' but found '${found}'`,

@@ -1,36 +1,36 @@
 // Limits the size of an expression after macro expansion. `a.optMap(v, f)` uses `a` twice, so a
 // short expression can expand exponentially. Every pass after type checking relies on this limit.
 import type { Expression } from '../parser/ast.js';
-import { partsOf } from '../parser/ast-children.js';
-import type { Mistake } from '../parser/source.js';
+import { getAstChildren } from '../parser/ast-children.js';
+import type { CelIssue } from '../parser/source.js';
 
 /**
  * The limit on repeated nodes. The longest allowed expression has about this many without macros.
  */
-const partsMax = 100_000;
+const maxRepeatedNodes = 100_000;
 
-export const tooLarge: Mistake = {
+export const expansionTooLargeIssue: CelIssue = {
   at: -1,
-  message: `expression is too large: macros expand to more than ${partsMax} nodes`,
+  message: `expression is too large: macros expand to more than ${maxRepeatedNodes} nodes`,
 };
 
-export class ExpandedSize {
+export class MacroExpansionLimit {
   readonly #sizes = new Map<Expression, number>();
-  #parts = 0;
+  #repeatedNodes = 0;
 
   get isTooLarge(): boolean {
-    return this.#parts > partsMax;
+    return this.#repeatedNodes > maxRepeatedNodes;
   }
 
   /** Records one more use of a shared node. */
   repeat(expression: Expression): void {
-    this.#parts += this.#sizeOf(expression);
+    this.#repeatedNodes += this.#sizeOf(expression);
   }
 
   #sizeOf(expression: Expression): number {
-    const known = this.#sizes.get(expression);
-    if (known !== undefined) return known;
-    const size = partsOf(expression).reduce((sum, part) => sum + this.#sizeOf(part), 1);
+    const cached = this.#sizes.get(expression);
+    if (cached !== undefined) return cached;
+    const size = getAstChildren(expression).reduce((sum, child) => sum + this.#sizeOf(child), 1);
     this.#sizes.set(expression, size);
     return size;
   }

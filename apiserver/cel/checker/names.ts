@@ -2,7 +2,8 @@
 import type { Expression } from '../parser/ast.js';
 
 /** Strips the leading dot that makes a name bypass comprehension variables. */
-export const withoutDot = (name: string): string => (name.startsWith('.') ? name.slice(1) : name);
+export const stripLeadingDot = (name: string): string =>
+  name.startsWith('.') ? name.slice(1) : name;
 
 /** Returns a chain of field selections as `a.b.c`, or undefined for any other expression. */
 export function qualifiedName(expression: Expression): string | undefined {

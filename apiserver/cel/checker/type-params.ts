@@ -3,7 +3,7 @@ import type { Type } from './types.js';
 
 const none: readonly Type[] = [];
 
-export function partsOfType(type: Type): readonly Type[] {
+export function getTypeParams(type: Type): readonly Type[] {
   switch (type.kind) {
     case 'list':
       return [type.item];
@@ -19,7 +19,7 @@ export function partsOfType(type: Type): readonly Type[] {
 }
 
 /** Maps the parameters of a type. Returns `type` itself if none of them changes. */
-export function withParts(type: Type, change: (part: Type) => Type): Type {
+export function mapTypeParams(type: Type, change: (param: Type) => Type): Type {
   switch (type.kind) {
     case 'list': {
       const item = change(type.item);
@@ -35,7 +35,7 @@ export function withParts(type: Type, change: (part: Type) => Type): Type {
     }
     case 'abstract': {
       const of = type.of.map(change);
-      return of.every((part, index) => part === type.of[index]) ? type : { ...type, of };
+      return of.every((param, index) => param === type.of[index]) ? type : { ...type, of };
     }
     default:
       return type;
@@ -43,22 +43,23 @@ export function withParts(type: Type, change: (part: Type) => Type): Type {
 }
 
 /** Returns true if two types have the same kind and name, ignoring their parameters. */
-export const haveOneHead = (first: Type, second: Type): boolean =>
+export const haveSameConstructor = (first: Type, second: Type): boolean =>
   first.kind === second.kind &&
   (!('name' in first) || !('name' in second) || first.name === second.name);
 
-export const areAlike = (first: Type, second: Type): boolean =>
-  haveOneHead(first, second) && partsOfType(first).length === partsOfType(second).length;
+export const haveSameShape = (first: Type, second: Type): boolean =>
+  haveSameConstructor(first, second) &&
+  getTypeParams(first).length === getTypeParams(second).length;
 
 /** Compares types structurally, ignoring the size limits that they carry for cost estimation. */
-export function isSame(first: Type, second: Type): boolean {
+export function isSameType(first: Type, second: Type): boolean {
   if (first === second) return true;
-  const others = partsOfType(second);
+  const others = getTypeParams(second);
   return (
-    areAlike(first, second) &&
-    partsOfType(first).every((part, index) => {
+    haveSameShape(first, second) &&
+    getTypeParams(first).every((param, index) => {
       const other = others[index];
-      return other !== undefined && isSame(part, other);
+      return other !== undefined && isSameType(param, other);
     })
   );
 }

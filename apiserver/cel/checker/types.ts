@@ -1,7 +1,7 @@
 // CEL types and their string representations.
 /** The schema's limit on characters, items or properties, used for cost estimation. */
 interface Sized {
-  readonly sizeMax?: number;
+  readonly maxSize?: number;
 }
 
 export interface ObjectType extends Sized {
@@ -62,18 +62,18 @@ export const types = {
 export const listOf = (item: Type): Type => ({ kind: 'list', item });
 export const mapOf = (key: Type, value: Type): Type => ({ kind: 'map', key, value });
 export const typeOf = (of: Type | undefined): Type => ({ kind: 'type', of });
-export const abstract = (name: string, ...of: readonly Type[]): Type => ({
+export const abstractType = (name: string, ...of: readonly Type[]): Type => ({
   kind: 'abstract',
   name,
   of,
 });
-export const optionalOf = (value: Type): Type => abstract('optional_type', value);
+export const optionalOf = (value: Type): Type => abstractType('optional_type', value);
 
 /** Returns true for `dyn` and `any`. */
-export const isUnknown = (type: Type): boolean =>
+export const isDynOrAny = (type: Type): boolean =>
   type.kind === 'simple' && (type.name === 'dyn' || type.name === 'any');
 
-export const isDynamic = (type: Type): boolean => isUnknown(type) || type === types.error;
+export const isDynOrError = (type: Type): boolean => isDynOrAny(type) || type === types.error;
 
 const longNames: Readonly<Partial<Record<SimpleName, string>>> = {
   timestamp: 'google.protobuf.Timestamp',
@@ -82,7 +82,7 @@ const longNames: Readonly<Partial<Record<SimpleName, string>>> = {
 };
 
 /** Returns the name by which `type(x)` values are compared. */
-export const runtimeName = (type: Type): string => {
+export const runtimeTypeName = (type: Type): string => {
   switch (type.kind) {
     case 'simple':
       return longNames[type.name] ?? type.name;
@@ -96,20 +96,20 @@ export const runtimeName = (type: Type): string => {
 };
 
 /** Formats a type for an error message. */
-export function shownType(type: Type): string {
+export function formatCelType(type: Type): string {
   switch (type.kind) {
     case 'simple':
       return type.name === 'error' ? '!error!' : type.name;
     case 'list':
-      return `list(${shownType(type.item)})`;
+      return `list(${formatCelType(type.item)})`;
     case 'map':
-      return `map(${shownType(type.key)}, ${shownType(type.value)})`;
+      return `map(${formatCelType(type.key)}, ${formatCelType(type.value)})`;
     case 'type':
-      return type.of === undefined ? 'type' : `type(${shownType(type.of)})`;
+      return type.of === undefined ? 'type' : `type(${formatCelType(type.of)})`;
     case 'abstract':
       return type.of.length === 0
         ? type.name
-        : `${type.name}(${type.of.map(shownType).join(', ')})`;
+        : `${type.name}(${type.of.map(formatCelType).join(', ')})`;
     default:
       return type.name;
   }

@@ -1,160 +1,178 @@
 // Static cost estimates for function calls, by overload ID. An overload without an entry costs 1.
-import { ofLists } from './list-costs.js';
+import { listEstimators } from './list-costs.js';
 import {
-  at,
-  costing,
-  fixed,
-  none,
+  rangeAt,
+  estimator,
+  fixedCost,
+  zero,
   one,
-  perCharacter,
-  rows,
+  traversalCostFactor,
+  forOverloads,
   sameSize,
-  sum,
-  traversal,
+  sumOfSizes,
+  traversalCost,
   type CallEstimate,
-  type Estimate,
-  type Given,
+  type CallEstimator,
+  type ArgEstimate,
 } from './helpers.js';
-import { add, exactly, multiply, scale, union, type Range } from './size-range.js';
+import { add, exactly, multiply, scale, union, type SizeRange } from './size-range.js';
 
 const perPatternCharacter = 0.25;
-const match = (sizes: readonly Range[]): Range =>
-  multiply(scale(add(at(sizes, 0), one), perCharacter), scale(at(sizes, 1), perPatternCharacter));
-const comparison: Estimate = ({ costs, sizes }) => {
-  const most = Math.min(at(sizes, 0).most, at(sizes, 1).most);
-  return { cost: add(scale({ least: most > 0 ? 1 : 0, most }, perCharacter), ...costs) };
+const regexMatchCost = (sizes: readonly SizeRange[]): SizeRange =>
+  multiply(
+    scale(add(rangeAt(sizes, 0), one), traversalCostFactor),
+    scale(rangeAt(sizes, 1), perPatternCharacter),
+  );
+const comparison: CallEstimator = ({ costs, sizes }) => {
+  const max = Math.min(rangeAt(sizes, 0).max, rangeAt(sizes, 1).max);
+  return { cost: add(scale({ min: max > 0 ? 1 : 0, max }, traversalCostFactor), ...costs) };
 };
 
 /** Opaque library types compare in constant time, except for URLs. */
-const equality: Estimate = (asked) => {
-  const [left, right] = asked.given.map(({ type }) => type);
-  const isForeign = left?.kind === 'abstract' && left.of.length === 0;
-  if (!isForeign || right?.kind !== 'abstract' || right.name !== left.name)
-    return comparison(asked);
-  const { most } = left.name === 'kubernetes.URL' ? at(asked.sizes, 1) : one;
-  return { cost: add({ least: 1, most: Math.ceil(most * perCharacter) }, ...asked.costs) };
+const equality: CallEstimator = (call) => {
+  const [left, right] = call.args.map(({ type }) => type);
+  const isOpaque = left?.kind === 'abstract' && left.of.length === 0;
+  if (!isOpaque || right?.kind !== 'abstract' || right.name !== left.name) return comparison(call);
+  const { max } = left.name === 'kubernetes.URL' ? rangeAt(call.sizes, 1) : one;
+  return { cost: add({ min: 1, max: Math.ceil(max * traversalCostFactor) }, ...call.costs) };
 };
 
-const logical: Estimate = ({ costs }) => ({
-  cost: { least: at(costs, 0).least, most: add(...costs).most },
+const logical: CallEstimator = ({ costs }) => ({
+  cost: { min: rangeAt(costs, 0).min, max: add(...costs).max },
 });
 
-const conditional: Estimate = ({ costs, sizes }) => ({
-  cost: add(at(costs, 0), union(at(costs, 1), at(costs, 2))),
-  size: union(at(sizes, 1), at(sizes, 2)),
+const conditional: CallEstimator = ({ costs, sizes }) => ({
+  cost: add(rangeAt(costs, 0), union(rangeAt(costs, 1), rangeAt(costs, 2))),
+  size: union(rangeAt(sizes, 1), rangeAt(sizes, 2)),
 });
 
 /**
  * Returns the length of a string after every match is replaced. An empty search string matches
  * before and after each character.
  */
-function replacedLength(text: number, sought: number, by: number): number {
-  if (sought === 0) return text + (text + 1) * by;
-  return by <= sought ? text : Math.ceil(text / sought) * by;
+function replacedLength(input: number, search: number, replacement: number): number {
+  if (search === 0) return input + (input + 1) * replacement;
+  return replacement <= search ? input : Math.ceil(input / search) * replacement;
 }
 
 /** The result is longest when the search string is shortest. */
-const replacedSize = ([text = none, sought = none, by = none]: readonly Range[]): Range => ({
-  least: replacedLength(text.least, sought.most, by.least),
+const replacedSize = ([
+  input = zero,
+  search = zero,
+  replacement = zero,
+]: readonly SizeRange[]): SizeRange => ({
+  min: replacedLength(input.min, search.max, replacement.min),
   // Infinity * 0 is NaN in JavaScript; the size is 0.
-  most: replacedLength(text.most, sought.least, by.most) || 0,
+  max: replacedLength(input.max, search.min, replacement.max) || 0,
 });
 
-const upToText = (sizes: readonly Range[]): Range => ({ least: 0, most: at(sizes, 0).most });
-const access = 350_000;
+const upToInputSize = (sizes: readonly SizeRange[]): SizeRange => ({
+  min: 0,
+  max: rangeAt(sizes, 0).max,
+});
+const authorizationCheckCost = 350_000;
 
 /** The cost factor for the longest regular expression of a named format. */
-const formatPattern = 32;
+const formatRegexCost = 32;
 
 /** A fixed cost plus the cost of parsing the second argument, which is a string. */
-const reading = (cost: number): Estimate =>
-  costing((sizes) => add(exactly(cost), traversal(1, 1)(sizes)));
-const orders = ['less', 'less_equals', 'greater', 'greater_equals'];
+const withParseCost = (cost: number): CallEstimator =>
+  estimator((sizes) => add(exactly(cost), traversalCost(1, 1)(sizes)));
+const orderingOperators = ['less', 'less_equals', 'greater', 'greater_equals'];
 
-const estimates: ReadonlyMap<string, Estimate> = new Map([
-  ...rows('equals', equality),
-  ...rows('not_equals', comparison),
-  ...rows(orders.flatMap((id) => [`${id}_string`, `${id}_bytes`]).join(' '), comparison),
-  ...rows('logical_and logical_or', logical),
-  ...rows('conditional', conditional),
-  ...rows('string_format', costing(traversal())),
-  ...rows(
-    'string_to_bytes',
-    costing(traversal(), ([size = none]) => ({ least: size.least, most: size.most * 4 })),
+const estimators: ReadonlyMap<string, CallEstimator> = new Map([
+  ...forOverloads('equals', equality),
+  ...forOverloads('not_equals', comparison),
+  ...forOverloads(
+    orderingOperators.flatMap((id) => [`${id}_string`, `${id}_bytes`]).join(' '),
+    comparison,
   ),
-  ...rows(
+  ...forOverloads('logical_and logical_or', logical),
+  ...forOverloads('conditional', conditional),
+  ...forOverloads('string_format', estimator(traversalCost())),
+  ...forOverloads(
+    'string_to_bytes',
+    estimator(traversalCost(), ([size = zero]) => ({ min: size.min, max: size.max * 4 })),
+  ),
+  ...forOverloads(
     'bytes_to_string',
-    costing(traversal(), ([size = none]) => ({
-      least: Math.floor(size.least / 4),
-      most: size.most,
+    estimator(traversalCost(), ([size = zero]) => ({
+      min: Math.floor(size.min / 4),
+      max: size.max,
     })),
   ),
-  ...rows(
+  ...forOverloads(
     'strings_quote',
-    costing(traversal(), ([size = none]) => ({ least: size.least, most: size.most * 2 })),
+    estimator(traversalCost(), ([size = zero]) => ({ min: size.min, max: size.max * 2 })),
   ),
-  ...rows('starts_with_string ends_with_string', costing(traversal(1, 1))),
-  ...rows(
+  ...forOverloads('starts_with_string ends_with_string', estimator(traversalCost(1, 1))),
+  ...forOverloads(
     'in_list',
-    costing((sizes) => at(sizes, 1)),
+    estimator((sizes) => rangeAt(sizes, 1)),
   ),
-  ...rows('matches_string matches', costing(match)),
-  ...rows(
+  ...forOverloads('matches_string matches', estimator(regexMatchCost)),
+  ...forOverloads(
     'string_find_string string_find_all_string string_find_all_string_int',
-    costing(match, upToText),
+    estimator(regexMatchCost, upToInputSize),
   ),
-  ...rows(
+  ...forOverloads(
     'contains_string',
-    costing((sizes) =>
-      multiply(scale(at(sizes, 0), perCharacter), scale(at(sizes, 1), perCharacter)),
+    estimator((sizes) =>
+      multiply(
+        scale(rangeAt(sizes, 0), traversalCostFactor),
+        scale(rangeAt(sizes, 1), traversalCostFactor),
+      ),
     ),
   ),
-  ...rows(
+  ...forOverloads(
     'add_string add_bytes',
-    costing((sizes) => scale(sum(sizes), perCharacter), sum),
+    estimator((sizes) => scale(sumOfSizes(sizes), traversalCostFactor), sumOfSizes),
   ),
-  ...rows(
+  ...forOverloads(
     'add_list',
-    costing(() => one, sum),
+    estimator(() => one, sumOfSizes),
   ),
-  ...rows('pathcheck_check resourcecheck_check', fixed(access)),
-  ...rows(
+  ...forOverloads('pathcheck_check resourcecheck_check', fixedCost(authorizationCheckCost)),
+  ...forOverloads(
     'string_lower_ascii string_upper_ascii string_substring_int string_substring_int_int string_trim',
-    costing(traversal(), sameSize),
+    estimator(traversalCost(), sameSize),
   ),
-  ...rows(
+  ...forOverloads(
     'string_replace_string_string string_replace_string_string_int',
-    costing(traversal(2), replacedSize),
+    estimator(traversalCost(2), replacedSize),
   ),
-  ...rows('string_split_string string_split_string_int', costing(traversal(2), upToText)),
-  ...rows(
+  ...forOverloads(
+    'string_split_string string_split_string_int',
+    estimator(traversalCost(2), upToInputSize),
+  ),
+  ...forOverloads(
     'string_to_ip is_ip string_to_cidr is_cidr string_to_quantity is_quantity_string',
-    costing(traversal()),
+    estimator(traversalCost()),
   ),
-  ...rows(
+  ...forOverloads(
     'string_to_semver string_bool_to_semver is_semver_string is_semver_string_bool',
-    costing(traversal()),
+    estimator(traversalCost()),
   ),
-  ...rows('cidr_contains_ip_ip', fixed(4)),
-  ...rows('cidr_contains_ip_string', reading(4)),
-  ...rows('cidr_contains_cidr', fixed(7)),
-  ...rows('cidr_contains_cidr_string', reading(7)),
-  ...rows(
+  ...forOverloads('cidr_contains_ip_ip', fixedCost(4)),
+  ...forOverloads('cidr_contains_ip_string', withParseCost(4)),
+  ...forOverloads('cidr_contains_cidr', fixedCost(7)),
+  ...forOverloads('cidr_contains_cidr_string', withParseCost(7)),
+  ...forOverloads(
     'format-validate',
-    costing((sizes) => scale(scale(at(sizes, 1), perCharacter), formatPattern)),
+    estimator((sizes) => scale(scale(rangeAt(sizes, 1), traversalCostFactor), formatRegexCost)),
   ),
-  ...rows('string_to_url', costing(traversal(), sameSize)),
-  ...rows('ip_is_canonical', costing(traversal(2))),
-  ...rows(
+  ...forOverloads('string_to_url', estimator(traversalCost(), sameSize)),
+  ...forOverloads('ip_is_canonical', estimator(traversalCost(2))),
+  ...forOverloads(
     'string_index_of_string string_index_of_string_int string_last_index_of_string string_last_index_of_string_int',
-    costing(traversal()),
+    estimator(traversalCost()),
   ),
-  ...ofLists,
+  ...listEstimators,
 ]);
 
 /** Estimates the cost and result size of a call to the overload `id`. */
-export function callEstimate(id: string, given: readonly Given[]): CallEstimate {
-  const costs = given.map(({ cost }) => cost);
-  const sizes = given.map(({ size }) => size);
-  return (estimates.get(id) ?? fixed(1))({ costs, sizes, given });
+export function estimateCall(id: string, args: readonly ArgEstimate[]): CallEstimate {
+  const costs = args.map(({ cost }) => cost);
+  const sizes = args.map(({ size }) => size);
+  return (estimators.get(id) ?? fixedCost(1))({ costs, sizes, args });
 }

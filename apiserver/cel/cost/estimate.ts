@@ -2,64 +2,73 @@
 // whose validation rules exceed the cost limit. A node's cost is derived from its children; a
 // comprehension costs its body times the size of its range.
 import { listCost, mapCost, objectCost } from '../interpreter/costs.js';
-import type { Call, Expression, Loop, Select } from '../parser/ast.js';
-import type { Checked } from '../checker/checked-ast.js';
-import { callEstimate } from './call-costs.js';
-import type { CallEstimate, Given } from './helpers.js';
+import type { Call, Expression, Comprehension, Select } from '../parser/ast.js';
+import type { CheckedAst } from '../checker/checked-ast.js';
+import { estimateCall } from './call-costs.js';
+import type { CallEstimate, ArgEstimate } from './helpers.js';
 import { LoopVariables } from '../checker/loop-variables.js';
-import { sizeAt, stepFrom, type Place, type Step } from './schema-path.js';
-import { add, exactly, multiply, union, unknown, type Range } from './size-range.js';
+import { sizeAt, stepFrom, type SchemaPath, type SchemaPathStep } from './schema-path.js';
+import { add, exactly, multiply, union, unbounded, type SizeRange } from './size-range.js';
 import { types, type Type } from '../checker/types.js';
-import { sizeOfAny, sizeOfLiteral, sizeOfType, type Extent, type Weight } from './cost-and-size.js';
+import {
+  unionOfSizes,
+  sizeOfLiteral,
+  sizeOfType,
+  type ValueSizes,
+  type CostAndSize,
+} from './cost-and-size.js';
 
 /** Returns the cost range. `root` is the type of `self`, with the size limits from its schema. */
-export const estimateCost = (expression: Expression, checked: Checked, root?: Type): Range =>
-  new Estimate(checked, root).weigh(expression).cost;
+export const estimateCost = (expression: Expression, checked: CheckedAst, root?: Type): SizeRange =>
+  new CostEstimator(checked, root).estimate(expression).cost;
 
 const none = exactly(0);
 const one = exactly(1);
 
-class Estimate {
-  readonly #checked: Checked;
+class CostEstimator {
+  readonly #checked: CheckedAst;
   /** Undefined if there is no schema. */
-  readonly #root: Place | undefined;
-  readonly #variables = new LoopVariables<Extent>();
+  readonly #root: SchemaPath | undefined;
+  readonly #variables = new LoopVariables<ValueSizes>();
   /** Caches estimates, because macro expansion can share a node. */
-  readonly #known = new Map<Expression, Weight>();
+  readonly #cache = new Map<Expression, CostAndSize>();
 
-  constructor(checked: Checked, root: Type | undefined) {
+  constructor(checked: CheckedAst, root: Type | undefined) {
     this.#checked = checked;
     this.#root = root && { type: root };
   }
 
-  weigh(expression: Expression): Weight {
-    const known = this.#known.get(expression);
+  estimate(expression: Expression): CostAndSize {
+    const known = this.#cache.get(expression);
     if (known !== undefined) return known;
-    const weight = this.#find(expression);
-    this.#known.set(expression, weight);
-    return weight;
+    const estimated = this.#estimateNode(expression);
+    this.#cache.set(expression, estimated);
+    return estimated;
   }
 
-  #find(expression: Expression): Weight {
+  #estimateNode(expression: Expression): CostAndSize {
     switch (expression.type) {
       case 'literal':
         return { cost: none, size: sizeOfLiteral(expression.value) };
       case 'identifier':
-        return { ...(this.#variables.get(expression.name) ?? { place: this.#root }), cost: one };
+        return {
+          ...(this.#variables.get(expression.name) ?? { schemaPath: this.#root }),
+          cost: one,
+        };
       case 'select':
         return this.#select(expression);
       case 'call':
         return this.#call(expression);
       case 'list':
-        return this.#made(listCost, expression.items);
+        return this.#aggregateLiteral(listCost, expression.items);
       case 'map': {
         const { entries } = expression;
         const keys = entries.map(({ key }) => key);
         const values = entries.map(({ value }) => value);
-        return this.#made(mapCost, values, keys);
+        return this.#aggregateLiteral(mapCost, values, keys);
       }
       case 'object': {
-        const fields = expression.fields.map(({ value }) => this.weigh(value).cost);
+        const fields = expression.fields.map(({ value }) => this.estimate(value).cost);
         return { cost: add(exactly(objectCost), ...fields) };
       }
       case 'loop':
@@ -67,13 +76,17 @@ class Estimate {
     }
   }
 
-  #made(cost: number, items: readonly Expression[], keys: readonly Expression[] = []): Weight {
-    const parts = [...keys, ...items];
+  #aggregateLiteral(
+    cost: number,
+    items: readonly Expression[],
+    keys: readonly Expression[] = [],
+  ): CostAndSize {
+    const operands = [...keys, ...items];
     return {
-      cost: parts.reduce((sum, part) => add(sum, this.weigh(part).cost), exactly(cost)),
+      cost: operands.reduce((sum, operand) => add(sum, this.estimate(operand).cost), exactly(cost)),
       size: exactly(items.length),
-      items: sizeOfAny(items.map((item) => this.#sizeOf(item))),
-      keys: sizeOfAny(keys.map((key) => this.#sizeOf(key))),
+      items: unionOfSizes(items.map((item) => this.#sizeOf(item))),
+      keys: unionOfSizes(keys.map((key) => this.#sizeOf(key))),
     };
   }
 
@@ -82,81 +95,86 @@ class Estimate {
   }
 
   /** Returns the size of a node's value, or undefined if it is unknown. */
-  #sizeOf(expression: Expression): Range | undefined {
-    const { size, place } = this.weigh(expression);
-    return size ?? (place && sizeAt(place)) ?? sizeOfType(this.#typeOf(expression));
+  #sizeOf(expression: Expression): SizeRange | undefined {
+    const { size, schemaPath } = this.estimate(expression);
+    return size ?? (schemaPath && sizeAt(schemaPath)) ?? sizeOfType(this.#typeOf(expression));
   }
 
-  #step(from: Place | undefined, step: Step): Place | undefined {
+  #step(from: SchemaPath | undefined, step: SchemaPathStep): SchemaPath | undefined {
     return this.#root && from ? stepFrom(from, step) : this.#root;
   }
 
-  #select(select: Select): Weight {
-    if (this.#checked.names.has(select)) return { cost: one, place: this.#root };
-    const { cost, place } = this.weigh(select.operand);
+  #select(select: Select): CostAndSize {
+    if (this.#checked.names.has(select)) return { cost: one, schemaPath: this.#root };
+    const { cost, schemaPath } = this.estimate(select.operand);
     if (select.isTest) return { cost };
-    const isLooked = ['map', 'object'].includes(this.#typeOf(select.operand).kind);
-    const own = isLooked ? one : none;
-    return { cost: add(cost, own), place: this.#step(place, `.${select.field}`) };
+    const isLookup = ['map', 'object'].includes(this.#typeOf(select.operand).kind);
+    const lookupCost = isLookup ? one : none;
+    return { cost: add(cost, lookupCost), schemaPath: this.#step(schemaPath, `.${select.field}`) };
   }
 
-  #call(call: Call): Weight {
+  #call(call: Call): CostAndSize {
     const { name, target, args } = call;
     const overloads = this.#checked.overloads.get(call) ?? [];
     const isMember = overloads.some((overload) => overload.isMember);
-    const parts = target !== undefined && isMember ? [target, ...args] : args;
-    const given = parts.map((part) => this.#given(part));
-    let dearest: CallEstimate = { cost: none };
-    if (name === '_?._') dearest = { cost: add(one, ...given.map(({ cost }) => cost)) };
+    const operands = target !== undefined && isMember ? [target, ...args] : args;
+    const argEstimates = operands.map((operand) => this.#estimateArg(operand));
+    let mostExpensive: CallEstimate = { cost: none };
+    if (name === '_?._')
+      mostExpensive = { cost: add(one, ...argEstimates.map(({ cost }) => cost)) };
     for (const { id } of overloads) {
-      const estimate = callEstimate(id, given);
-      if (estimate.cost.most >= dearest.cost.most) dearest = estimate;
+      const estimate = estimateCall(id, argEstimates);
+      if (estimate.cost.max >= mostExpensive.cost.max) mostExpensive = estimate;
     }
-    return { ...dearest, ...this.#held(name, parts) };
+    return { ...mostExpensive, ...this.#propagateSizes(name, operands) };
   }
 
-  #given(part: Expression): Given {
-    const { cost, place } = this.weigh(part);
-    const items = place && sizeAt(stepFrom(place, 'item'));
+  #estimateArg(operand: Expression): ArgEstimate {
+    const { cost, schemaPath } = this.estimate(operand);
+    const items = schemaPath && sizeAt(stepFrom(schemaPath, 'item'));
     return {
       cost,
-      size: this.#sizeOf(part) ?? unknown,
-      itemSize: items ?? unknown,
-      number: wholeNumber(part),
-      type: this.#typeOf(part),
+      size: this.#sizeOf(operand) ?? unbounded,
+      itemSize: items ?? unbounded,
+      number: intLiteralValue(operand),
+      type: this.#typeOf(operand),
     };
   }
 
   /** Propagates item sizes, key sizes and the schema path from a call's arguments to its result. */
-  #held(name: string, parts: readonly Expression[]): Extent {
-    const [first, second] = parts.slice(-2);
+  #propagateSizes(name: string, operands: readonly Expression[]): ValueSizes {
+    const [first, second] = operands.slice(-2);
     if (first === undefined) return {};
-    const { items, keys, place } = this.weigh(first);
+    const { items, keys, schemaPath } = this.estimate(first);
     if (name === 'dyn') return { size: this.#sizeOf(first), items, keys };
-    if (name === '_[_]') return { size: items, place: this.#step(place, 'item') };
+    if (name === '_[_]') return { size: items, schemaPath: this.#step(schemaPath, 'item') };
     if (second === undefined || !['_+_', '_?_:_'].includes(name)) return {};
-    const other = this.weigh(second);
+    const other = this.estimate(second);
     return {
       items: items && other.items && union(items, other.items),
       keys: keys && other.keys && union(keys, other.keys),
     };
   }
 
-  #loop(loop: Loop): Weight {
-    const range = this.weigh(loop.range);
-    const turns = this.#sizeOf(loop.range) ?? unknown;
-    const start = this.weigh(loop.start);
-    const made: Extent = { ...start, size: this.#sizeOf(loop.start), place: undefined };
-    return this.#variables.within([[loop.accumulator, made]], () => {
-      const turn = this.#variables.within(this.#variablesOf(loop, range), () => {
-        const step = this.weigh(loop.step);
-        return { ...step, cost: add(this.weigh(loop.condition).cost, step.cost) };
+  #loop(loop: Comprehension): CostAndSize {
+    const range = this.estimate(loop.range);
+    const iterations = this.#sizeOf(loop.range) ?? unbounded;
+    const start = this.estimate(loop.start);
+    const accumulator: ValueSizes = {
+      ...start,
+      size: this.#sizeOf(loop.start),
+      schemaPath: undefined,
+    };
+    return this.#variables.within([[loop.accumulator, accumulator]], () => {
+      const iteration = this.#variables.within(this.#variablesOf(loop, range), () => {
+        const step = this.estimate(loop.step);
+        return { ...step, cost: add(this.estimate(loop.condition).cost, step.cost) };
       });
-      const { cost } = this.weigh(loop.result);
+      const { cost } = this.estimate(loop.result);
       return {
-        cost: add(range.cost, start.cost, cost, multiply(turns, turn.cost)),
-        size: sizeOfLoop(loop, turns) ?? this.#sizeOf(loop.result),
-        items: turn.items,
+        cost: add(range.cost, start.cost, cost, multiply(iterations, iteration.cost)),
+        size: sizeOfLoop(loop, iterations) ?? this.#sizeOf(loop.result),
+        items: iteration.items,
       };
     });
   }
@@ -165,32 +183,35 @@ class Estimate {
    * Returns the sizes of a comprehension's variables. A single variable takes list items or map
    * keys. With two, the first takes the index or key and the second the value.
    */
-  #variablesOf(loop: Loop, range: Weight): readonly (readonly [string, Extent])[] {
+  #variablesOf(
+    loop: Comprehension,
+    range: CostAndSize,
+  ): readonly (readonly [string, ValueSizes])[] {
     const { variable, second } = loop;
     const isMap = this.#typeOf(loop.range).kind === 'map';
-    const extentOf = (step: 'item' | 'key'): Extent => {
-      const place = this.#step(range.place, step);
+    const sizesAt = (step: 'item' | 'key'): ValueSizes => {
+      const place = this.#step(range.schemaPath, step);
       const known = step === 'item' ? range.items : range.keys;
-      return { size: (place && sizeAt(place)) ?? known, place };
+      return { size: (place && sizeAt(place)) ?? known, schemaPath: place };
     };
-    if (second === undefined) return [[variable, extentOf(isMap ? 'key' : 'item')]];
+    if (second === undefined) return [[variable, sizesAt(isMap ? 'key' : 'item')]];
     return [
-      [variable, isMap ? extentOf('key') : { size: one }],
-      [second, extentOf('item')],
+      [variable, isMap ? sizesAt('key') : { size: one }],
+      [second, sizesAt('item')],
     ];
   }
 }
 
-const wholeNumber = (expression: Expression): number | undefined =>
+const intLiteralValue = (expression: Expression): number | undefined =>
   expression.type === 'literal' && typeof expression.value === 'bigint'
     ? Number(expression.value)
     : undefined;
 
 /** Returns the size of a comprehension's result. A list or map grows by one item per iteration. */
-function sizeOfLoop({ start }: Loop, turns: Range): Range | undefined {
+function sizeOfLoop({ start }: Comprehension, iterations: SizeRange): SizeRange | undefined {
   if (start.type === 'literal') return one;
   const isEmpty =
     (start.type === 'list' && start.items.length === 0) ||
     (start.type === 'map' && start.entries.length === 0);
-  return isEmpty ? turns : undefined;
+  return isEmpty ? iterations : undefined;
 }

@@ -1,13 +1,13 @@
 // Types and combinators from which the per-overload cost estimators are built.
-import { add, exactly, scale, type Range } from './size-range.js';
+import { add, exactly, scale, type SizeRange } from './size-range.js';
 import type { Type } from '../checker/types.js';
 
 /** The estimate for one argument of a call. The receiver counts as the first argument. */
-export interface Given {
-  readonly cost: Range;
-  readonly size: Range;
+export interface ArgEstimate {
+  readonly cost: SizeRange;
+  readonly size: SizeRange;
   /** The size of each item, if the argument is a list. */
-  readonly itemSize: Range;
+  readonly itemSize: SizeRange;
   /** The argument's value, if it is an integer literal. */
   readonly number: number | undefined;
   readonly type: Type;
@@ -15,35 +15,43 @@ export interface Given {
 
 export interface CallEstimate {
   /** The cost of the call, including its arguments. */
-  readonly cost: Range;
+  readonly cost: SizeRange;
   /** The size of the result. */
-  readonly size?: Range | undefined;
+  readonly size?: SizeRange | undefined;
 }
 
-export interface Asked {
-  readonly costs: readonly Range[];
-  readonly sizes: readonly Range[];
-  readonly given: readonly Given[];
+export interface CallArgs {
+  readonly costs: readonly SizeRange[];
+  readonly sizes: readonly SizeRange[];
+  readonly args: readonly ArgEstimate[];
 }
 
-export type Estimate = (asked: Asked) => CallEstimate;
+export type CallEstimator = (call: CallArgs) => CallEstimate;
 
-export const perCharacter = 0.1;
+export const traversalCostFactor = 0.1;
 export const one = exactly(1);
-export const none = exactly(0);
-export const at = (ranges: readonly Range[], index: number): Range => ranges[index] ?? none;
+export const zero = exactly(0);
+export const rangeAt = (ranges: readonly SizeRange[], index: number): SizeRange =>
+  ranges[index] ?? zero;
 
-export const costing =
-  (own: (sizes: readonly Range[]) => Range, size?: (sizes: readonly Range[]) => Range): Estimate =>
-  ({ costs, sizes }) => ({ cost: add(own(sizes), ...costs), size: size?.(sizes) });
+export const estimator =
+  (
+    callCost: (sizes: readonly SizeRange[]) => SizeRange,
+    size?: (sizes: readonly SizeRange[]) => SizeRange,
+  ): CallEstimator =>
+  ({ costs, sizes }) => ({ cost: add(callCost(sizes), ...costs), size: size?.(sizes) });
 
-export const traversal =
+export const traversalCost =
   (factor = 1, index = 0) =>
-  (sizes: readonly Range[]): Range =>
-    scale(at(sizes, index), factor * perCharacter);
-export const sameSize = (sizes: readonly Range[]): Range => at(sizes, 0);
-export const sum = (sizes: readonly Range[]): Range => add(at(sizes, 0), at(sizes, 1));
+  (sizes: readonly SizeRange[]): SizeRange =>
+    scale(rangeAt(sizes, index), factor * traversalCostFactor);
+export const sameSize = (sizes: readonly SizeRange[]): SizeRange => rangeAt(sizes, 0);
+export const sumOfSizes = (sizes: readonly SizeRange[]): SizeRange =>
+  add(rangeAt(sizes, 0), rangeAt(sizes, 1));
 
-export const fixed = (cost: number): Estimate => costing(() => exactly(cost));
-export const rows = (ids: string, estimate: Estimate): readonly (readonly [string, Estimate])[] =>
+export const fixedCost = (cost: number): CallEstimator => estimator(() => exactly(cost));
+export const forOverloads = (
+  ids: string,
+  estimate: CallEstimator,
+): readonly (readonly [string, CallEstimator])[] =>
   ids.split(' ').map((id) => [id, estimate] as const);

@@ -1,80 +1,99 @@
 // Static cost estimates for functions that traverse or create lists.
 import { listCost } from '../interpreter/costs.js';
-import { at, costing, one, perCharacter, rows, sameSize, type Estimate } from './helpers.js';
-import { add, exactly, multiply, scale, unknown, type Range } from './size-range.js';
+import {
+  rangeAt,
+  estimator,
+  one,
+  traversalCostFactor,
+  forOverloads,
+  sameSize,
+  type CallEstimator,
+} from './helpers.js';
+import { add, exactly, multiply, scale, unbounded, type SizeRange } from './size-range.js';
 
 /** Costs 1 per item, plus a traversal of each string or bytes item. */
-const overList: Estimate = ({ costs, sizes, given: [list] }) => {
+const listTraversal: CallEstimator = ({ costs, sizes, args: [list] }) => {
   const item = list?.type.kind === 'list' ? list.type.item : undefined;
-  const isText = item?.kind === 'simple' && (item.name === 'string' || item.name === 'bytes');
-  const each = isText && list ? add(one, scale(list.itemSize, perCharacter)) : one;
-  return { cost: add(multiply(at(sizes, 0), each), ...costs) };
+  const isStringOrBytes =
+    item?.kind === 'simple' && (item.name === 'string' || item.name === 'bytes');
+  const costPerItem =
+    isStringOrBytes && list ? add(one, scale(list.itemSize, traversalCostFactor)) : one;
+  return { cost: add(multiply(rangeAt(sizes, 0), costPerItem), ...costs) };
 };
 
-const joined: Estimate = ({ costs, sizes, given: [list] }) => {
-  const count = at(sizes, 0);
-  const gaps = { least: Math.max(0, count.least - 1), most: Math.max(0, count.most - 1) };
-  const size = add(multiply(count, list?.itemSize ?? unknown), multiply(at(sizes, 1), gaps));
-  return { cost: add(scale(size, perCharacter), ...costs), size };
+const joinEstimator: CallEstimator = ({ costs, sizes, args: [list] }) => {
+  const count = rangeAt(sizes, 0);
+  const gaps = { min: Math.max(0, count.min - 1), max: Math.max(0, count.max - 1) };
+  const size = add(multiply(count, list?.itemSize ?? unbounded), multiply(rangeAt(sizes, 1), gaps));
+  return { cost: add(scale(size, traversalCostFactor), ...costs), size };
 };
 
-const pairing = (factor: number): Estimate =>
-  costing((sizes) => add(scale(multiply(at(sizes, 0), at(sizes, 1)), factor), one));
+const pairwiseEstimator = (factor: number): CallEstimator =>
+  estimator((sizes) => add(scale(multiply(rangeAt(sizes, 0), rangeAt(sizes, 1)), factor), one));
 
 /** Estimates a call that creates a list whose length is computed by `size`. */
-const making = (factor: number, size: (sizes: readonly Range[]) => Range): Estimate =>
-  costing((sizes) => add(scale(size(sizes), factor), one, exactly(listCost)), size);
+const listCreation = (
+  factor: number,
+  size: (sizes: readonly SizeRange[]) => SizeRange,
+): CallEstimator =>
+  estimator((sizes) => add(scale(size(sizes), factor), one, exactly(listCost)), size);
 /** Estimates a call whose result length also depends on integer literal arguments. */
-const numbered = (
-  lengthOf: (size: Range, ...numbers: (number | undefined)[]) => Range,
+const sizedByIntArgs = (
+  lengthOf: (size: SizeRange, ...numbers: (number | undefined)[]) => SizeRange,
   work = lengthOf,
-): Estimate => {
-  return ({ costs, sizes, given }) => {
-    const numbers = given.map(({ number }) => number);
-    const length = lengthOf(at(sizes, 0), ...numbers);
-    const cost = add(work(at(sizes, 0), ...numbers), one, exactly(listCost), ...costs);
+): CallEstimator => {
+  return ({ costs, sizes, args }) => {
+    const numbers = args.map(({ number }) => number);
+    const length = lengthOf(rangeAt(sizes, 0), ...numbers);
+    const cost = add(work(rangeAt(sizes, 0), ...numbers), one, exactly(listCost), ...costs);
     return { cost, size: length };
   };
 };
 /** The range from 0 to a bound. It is unbounded if the argument is not a literal. */
-const upTo = (most = Infinity): Range => ({ least: 0, most: Math.max(0, most) });
+const upTo = (max = Infinity): SizeRange => ({ min: 0, max: Math.max(0, max) });
 /** Squares the size of the last argument: the sort keys if there are any, otherwise the list. */
-const square = (sizes: readonly Range[]): Range => {
-  const last = at(sizes, sizes.length - 1);
+const square = (sizes: readonly SizeRange[]): SizeRange => {
+  const last = rangeAt(sizes, sizes.length - 1);
   return multiply(last, last);
 };
-const sortings = (items: readonly string[]): string =>
+const sortOverloadIds = (items: readonly string[]): string =>
   items.flatMap((type) => [`list_${type}_sort`, `list_${type}_sortByAssociatedKeys`]).join(' ');
 
-export const ofLists: readonly (readonly [string, Estimate])[] = [
-  ...rows('list_a_index_of_int list_a_last_index_of_int', overList),
-  ...rows(
+export const listEstimators: readonly (readonly [string, CallEstimator])[] = [
+  ...forOverloads('list_a_index_of_int list_a_last_index_of_int', listTraversal),
+  ...forOverloads(
     ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes']
       .flatMap((type) => ['is_sorted', 'min', 'max', 'sum'].map((name) => `list_${type}_${name}`))
       .join(' '),
-    overList,
+    listTraversal,
   ),
-  ...rows('list_flatten', making(1, sameSize)),
-  ...rows(
+  ...forOverloads('list_flatten', listCreation(1, sameSize)),
+  ...forOverloads(
     'list_flatten_int',
-    numbered(
+    sizedByIntArgs(
       (size) => size,
       (size, _list, depth) => multiply(size, upTo(depth)),
     ),
   ),
-  ...rows(
+  ...forOverloads(
     'list_slice',
-    numbered(({ most }, _list, start = 0, end = most) => upTo(end - start)),
+    sizedByIntArgs(({ max }, _list, start = 0, end = max) => upTo(end - start)),
   ),
-  ...rows(
+  ...forOverloads(
     'lists_range',
-    numbered((_, count) => upTo(count)),
+    sizedByIntArgs((_, count) => upTo(count)),
   ),
-  ...rows('list_sets_contains_list list_sets_intersects_list', pairing(1)),
-  ...rows('list_sets_equivalent_list', pairing(2)),
-  ...rows('list_reverse', making(1, sameSize)),
-  ...rows('list_distinct', making(2, square)),
-  ...rows(sortings(['int', 'uint', 'double', 'bool', 'duration', 'timestamp']), making(2, square)),
-  ...rows(sortings(['string', 'bytes']), making(2 + perCharacter, square)),
-  ...rows('list_join list_join_string', joined),
+  ...forOverloads('list_sets_contains_list list_sets_intersects_list', pairwiseEstimator(1)),
+  ...forOverloads('list_sets_equivalent_list', pairwiseEstimator(2)),
+  ...forOverloads('list_reverse', listCreation(1, sameSize)),
+  ...forOverloads('list_distinct', listCreation(2, square)),
+  ...forOverloads(
+    sortOverloadIds(['int', 'uint', 'double', 'bool', 'duration', 'timestamp']),
+    listCreation(2, square),
+  ),
+  ...forOverloads(
+    sortOverloadIds(['string', 'bytes']),
+    listCreation(2 + traversalCostFactor, square),
+  ),
+  ...forOverloads('list_join list_join_string', joinEstimator),
 ];

@@ -1,18 +1,18 @@
 // Tracks a value's position in the schema, which bounds its size. Kubernetes loses the path of a
 // function call's result, and any step from there leads to the root. This is reproduced here, so
 // some expressions are underestimated.
-import type { Range } from './size-range.js';
+import type { SizeRange } from './size-range.js';
 import type { Type } from '../checker/types.js';
 
 /** A position in the schema. `type` is undefined if the path has left the schema. */
-export interface Place {
+export interface SchemaPath {
   readonly type: Type | undefined;
 }
 
 /** `.name` selects a field; `item` and `key` select the contents of a list or map. */
-export type Step = 'item' | 'key' | `.${string}`;
+export type SchemaPathStep = 'item' | 'key' | `.${string}`;
 
-export function stepFrom({ type }: Place, step: Step): Place {
+export function stepFrom({ type }: SchemaPath, step: SchemaPathStep): SchemaPath {
   if (step.startsWith('.'))
     return { type: type?.kind === 'object' ? type.fieldType(step.slice(1)) : undefined };
   if (type?.kind === 'list') return { type: step === 'item' ? type.item : undefined };
@@ -21,5 +21,5 @@ export function stepFrom({ type }: Place, step: Step): Place {
 }
 
 /** Returns the size range that the schema allows, or undefined if the path has left the schema. */
-export const sizeAt = ({ type }: Place): Range | undefined =>
-  type && { least: 0, most: ('sizeMax' in type ? type.sizeMax : undefined) ?? 0 };
+export const sizeAt = ({ type }: SchemaPath): SizeRange | undefined =>
+  type && { min: 0, max: ('maxSize' in type ? type.maxSize : undefined) ?? 0 };

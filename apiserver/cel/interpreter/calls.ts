@@ -1,59 +1,59 @@
 // Compiles function calls. Short-circuiting operators are implemented here; all other functions
 // come from the libraries.
-import type { Implementation, Overload, Result } from '../checker/declarations.js';
-import { withoutDot } from '../checker/names.js';
-import { isDynamic } from '../checker/types.js';
+import type { Implementation, Overload, CelResult } from '../checker/declarations.js';
+import { stripLeadingDot } from '../checker/names.js';
+import { isDynOrError } from '../checker/types.js';
 import type { Call, Expression } from '../parser/ast.js';
-import { Items } from './collections.js';
-import { namedCosts, usualCosts, type Cost } from './costs.js';
-import { Failure, noSuchOverload } from './error-value.js';
-import { fits } from './runtime-type-check.js';
-import { asPart, folded, isAttribute, isConstant } from './constant-folding.js';
-import { look, type Frame } from './frame.js';
-import type { Compiling, Run } from './compile-context.js';
-import { fieldOf } from './fields.js';
-import { Optional, type Value } from './values.js';
+import { ArrayList } from './collections.js';
+import { costsByFunction, costsByOverload, type CostFunction } from './costs.js';
+import { CelError, noSuchOverload } from './error-value.js';
+import { valueMatchesType } from './runtime-type-check.js';
+import { asNestedAttribute, foldConstant, isAttribute, isConstant } from './constant-folding.js';
+import { chargeTraversal, type Frame } from './frame.js';
+import type { CompileContext, Evaluator } from './compile-context.js';
+import { selectField } from './fields.js';
+import { Optional, type CelValue } from './values.js';
 
 /** Builds a short-circuiting operator from its unevaluated arguments. */
-type Lazy = (first: Run, second: Run, third: Run) => Run;
+type LazyOperator = (first: Evaluator, second: Evaluator, third: Evaluator) => Evaluator;
 
-const isBoolean = (value: Result): value is boolean => typeof value === 'boolean';
+const isBoolean = (value: CelResult): value is boolean => typeof value === 'boolean';
 
 /**
  * Builds `&&` or `||`. If either operand equals `shortCircuit`, that is the result, even if the
  * other is an error.
  */
 const logical =
-  (decides: boolean): Lazy =>
+  (shortCircuit: boolean): LazyOperator =>
   (first, second) =>
   (frame) => {
     const left = first(frame);
-    if (left === decides) return decides;
+    if (left === shortCircuit) return shortCircuit;
     const right = second(frame);
-    if (right === decides) return decides;
-    if (left instanceof Failure) return left;
-    if (right instanceof Failure) return right;
-    return isBoolean(left) && isBoolean(right) ? !decides : noSuchOverload;
+    if (right === shortCircuit) return shortCircuit;
+    if (left instanceof CelError) return left;
+    if (right instanceof CelError) return right;
+    return isBoolean(left) && isBoolean(right) ? !shortCircuit : noSuchOverload;
   };
 
 /** Builds a method whose receiver is an optional value. */
-const ofOptional =
-  (use: (value: Optional, other: Run, frame: Frame) => Result): Lazy =>
+const optionalMethod =
+  (use: (value: Optional, other: Evaluator, frame: Frame) => CelResult): LazyOperator =>
   (first, second) =>
   (frame) => {
     const value = first(frame);
-    if (value instanceof Failure) return value;
+    if (value instanceof CelError) return value;
     return value instanceof Optional ? use(value, second, frame) : noSuchOverload;
   };
 
-const lazy: Readonly<Record<string, Lazy>> = {
+const lazyOperators: Readonly<Record<string, LazyOperator>> = {
   '_&&_': logical(false),
   '_||_': logical(true),
-  '_?_:_': (condition, yes, no) => (frame) => {
+  '_?_:_': (condition, whenTrue, whenFalse) => (frame) => {
     const value = condition(frame);
-    if (value instanceof Failure) return value;
+    if (value instanceof CelError) return value;
     if (!isBoolean(value)) return noSuchOverload;
-    return value ? yes(frame) : no(frame);
+    return value ? whenTrue(frame) : whenFalse(frame);
   },
   '@not_strictly_false': (argument) => (frame) => {
     const value = argument(frame);
@@ -63,140 +63,157 @@ const lazy: Readonly<Record<string, Lazy>> = {
   '_?._': (operand, field) => (frame) => {
     const value = operand(frame);
     const name = field(frame);
-    if (value instanceof Failure) return value;
+    if (value instanceof CelError) return value;
     frame.spend(1);
     const target = value instanceof Optional ? value : new Optional(value);
-    return typeof name === 'string' ? fieldOf(target, name) : noSuchOverload;
+    return typeof name === 'string' ? selectField(target, name) : noSuchOverload;
   },
-  or: ofOptional((value, other, frame) => (value.value === undefined ? other(frame) : value)),
-  orValue: ofOptional(({ value }, other, frame) => (value === undefined ? other(frame) : value)),
+  or: optionalMethod((value, other, frame) => (value.value === undefined ? other(frame) : value)),
+  orValue: optionalMethod(({ value }, other, frame) =>
+    value === undefined ? other(frame) : value,
+  ),
 };
 
-const nothing: Run = () => null;
+const missingArg: Evaluator = () => null;
 
-export function compileCall(compiler: Compiling, call: Call): Run {
+export function compileCall(compiler: CompileContext, call: Call): Evaluator {
   const { name, target, args } = call;
-  const joined = target === undefined ? undefined : compiler.checked.names.get(target);
-  const isFunction = joined !== undefined && compiler.environment.functions.has(joined);
-  const given = target === undefined || isFunction ? args : [target, ...args];
-  const parts = given.map((part) => compiler.compile(part));
-  const plainName = isFunction ? joined : withoutDot(name);
-  const own = Object.hasOwn(lazy, plainName) ? lazy[plainName] : undefined;
-  const [first = nothing, second = nothing, third = nothing] = parts;
-  if (own)
+  const namespacedName = target === undefined ? undefined : compiler.checked.names.get(target);
+  const isFunction =
+    namespacedName !== undefined && compiler.environment.functions.has(namespacedName);
+  const argNodes = target === undefined || isFunction ? args : [target, ...args];
+  const operands = argNodes.map((operand) => compiler.compile(operand));
+  const plainName = isFunction ? namespacedName : stripLeadingDot(name);
+  const lazyOperator = Object.hasOwn(lazyOperators, plainName)
+    ? lazyOperators[plainName]
+    : undefined;
+  const [first = missingArg, second = missingArg, third = missingArg] = operands;
+  if (lazyOperator)
     return plainName === '_?_:_'
-      ? own(first, asPart(given[1], second), asPart(given[2], third))
-      : own(first, second, third);
-  if (plainName === '_[_]') parts[1] = asPart(given[1], second);
-  const isMember = given.length > args.length;
+      ? lazyOperator(
+          first,
+          asNestedAttribute(argNodes[1], second),
+          asNestedAttribute(argNodes[2], third),
+        )
+      : lazyOperator(first, second, third);
+  if (plainName === '_[_]') operands[1] = asNestedAttribute(argNodes[1], second);
+  const isMember = argNodes.length > args.length;
   const overloads =
     compiler.checked.overloads.get(call) ??
     (compiler.environment.functions.get(plainName) ?? []).filter(
-      (overload) => overload.isMember === isMember && overload.parameters.length === given.length,
+      (overload) =>
+        overload.isMember === isMember && overload.parameters.length === argNodes.length,
     );
-  const isOpen = given.some((part) => isDynamic(compiler.typeOf(part)));
+  const hasDynamicArg = argNodes.some((operand) => isDynOrError(compiler.typeOf(operand)));
   const [only] = overloads;
-  const cost = costOf(plainName, given, overloads);
+  const cost = findCostFunction(plainName, argNodes, overloads);
   const run =
-    only !== undefined && overloads.length === 1 && !isOpen
-      ? direct(only, parts, cost)
+    only !== undefined && overloads.length === 1 && !hasDynamicArg
+      ? staticCall(only, operands, cost)
       : // An index may be any integral number, so only the container selects the overload.
-        chosen(overloads, parts, plainName.startsWith('_[') ? 1 : parts.length, cost);
-  return isConstant(call) ? folded(run) : run;
+        dynamicCall(overloads, operands, plainName.startsWith('_[') ? 1 : operands.length, cost);
+  return isConstant(call) ? foldConstant(run) : run;
 }
 
-const free: Cost = () => 0;
-const ofRoot: Cost = () => 2;
+const free: CostFunction = () => 0;
+const relativeIndexCost: CostFunction = () => 2;
 
 /** Returns the runtime cost function of a call, or undefined if the call costs 1. */
-function costOf(
+function findCostFunction(
   name: string,
   args: readonly Expression[],
   overloads: readonly Overload[],
-): Cost | undefined {
+): CostFunction | undefined {
   const [first, second] = args;
   if (name === '@in' && second?.type === 'list' && isConstant(second)) return free;
-  if (name === '_[_]' && !isAttribute(first)) return ofRoot;
+  if (name === '_[_]' && !isAttribute(first)) return relativeIndexCost;
   const [only] = overloads;
   const isKnown = only !== undefined && overloads.length === 1;
-  return namedCosts.get(name) ?? (isKnown ? usualCosts.get(only.id) : undefined);
+  return costsByFunction.get(name) ?? (isKnown ? costsByOverload.get(only.id) : undefined);
 }
 
 /**
  * Compiles a call whose overload is known statically, with fast paths for one and two arguments.
  */
-function direct({ run }: Overload, parts: readonly Run[], cost: Cost | undefined): Run {
-  const [first, second] = parts;
-  if (cost !== undefined || first === undefined || parts.length > 2)
-    return withAll(parts, () => run, cost);
+function staticCall(
+  { run }: Overload,
+  operands: readonly Evaluator[],
+  cost: CostFunction | undefined,
+): Evaluator {
+  const [first, second] = operands;
+  if (cost !== undefined || first === undefined || operands.length > 2)
+    return strictCall(operands, () => run, cost);
   if (second === undefined)
     return (frame) => {
       const value = first(frame);
-      if (value instanceof Failure) return value;
+      if (value instanceof CelError) return value;
       frame.spend(1);
-      return weighed(run(value));
+      return chargeResultSize(run(value));
     };
   return (frame) => {
     const left = first(frame);
-    if (left instanceof Failure) return left;
+    if (left instanceof CelError) return left;
     const right = second(frame);
-    if (right instanceof Failure) return right;
+    if (right instanceof CelError) return right;
     frame.spend(1);
-    return weighed(run(left, right));
+    return chargeResultSize(run(left, right));
   };
 }
 
-function withAll(
-  parts: readonly Run[],
-  find: (values: readonly Value[]) => Implementation | undefined,
-  cost: Cost | undefined,
-): Run {
+function strictCall(
+  operands: readonly Evaluator[],
+  find: (values: readonly CelValue[]) => Implementation | undefined,
+  cost: CostFunction | undefined,
+): Evaluator {
   return (frame) => {
-    const values = all(parts, frame);
-    if (values instanceof Failure) return values;
+    const values = evaluateAll(operands, frame);
+    if (values instanceof CelError) return values;
     const run = find(values);
     if (run === undefined) return noSuchOverload;
     // Charges first, so that a call over the cost limit never runs.
     frame.spend(cost?.(values) ?? 1);
     const result = run(...values);
-    return cost ? result : weighed(result);
+    return cost ? result : chargeResultSize(result);
   };
 }
 
 /** Charges work for a large result, which takes time to build whatever the call's cost. */
-function weighed(result: Result): Result {
+function chargeResultSize(result: CelResult): CelResult {
   if (typeof result === 'string') {
-    if (result.length > charactersPerLook) look(result.length / charactersPerLook);
-  } else if (result instanceof Items) look(result.size);
+    if (result.length > resultCharsPerWorkUnit)
+      chargeTraversal(result.length / resultCharsPerWorkUnit);
+  } else if (result instanceof ArrayList) chargeTraversal(result.size);
   return result;
 }
 
-const charactersPerLook = 100;
+const resultCharsPerWorkUnit = 100;
 
 /**
  * Compiles a call whose overload is selected by the runtime types of its first `checkedArgs`
  * arguments.
  */
-const chosen = (
+const dynamicCall = (
   overloads: readonly Overload[],
-  parts: readonly Run[],
-  looked: number,
-  cost: Cost | undefined,
-): Run =>
-  withAll(
-    parts,
+  operands: readonly Evaluator[],
+  checkedArgs: number,
+  cost: CostFunction | undefined,
+): Evaluator =>
+  strictCall(
+    operands,
     (values) =>
       overloads.find(({ parameters }) =>
-        parameters.every((type, index) => index >= looked || fits(values[index] ?? null, type)),
+        parameters.every(
+          (type, index) => index >= checkedArgs || valueMatchesType(values[index] ?? null, type),
+        ),
       )?.run,
     cost,
   );
 
-function all(parts: readonly Run[], frame: Frame): readonly Value[] | Failure {
-  const values: Value[] = [];
-  for (const part of parts) {
-    const value = part(frame);
-    if (value instanceof Failure) return value;
+function evaluateAll(operands: readonly Evaluator[], frame: Frame): readonly CelValue[] | CelError {
+  const values: CelValue[] = [];
+  for (const operand of operands) {
+    const value = operand(frame);
+    if (value instanceof CelError) return value;
     values.push(value);
   }
   return values;

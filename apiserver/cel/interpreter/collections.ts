@@ -1,9 +1,9 @@
 // The list and map values that expressions create.
-import { Dictionary, List, Uint, type Value } from './values.js';
+import { CelMap, CelList, Uint, type CelValue } from './values.js';
 
-export class Items extends List {
-  readonly items: readonly Value[];
-  constructor(items: readonly Value[]) {
+export class ArrayList extends CelList {
+  readonly items: readonly CelValue[];
+  constructor(items: readonly CelValue[]) {
     super();
     this.items = items;
   }
@@ -12,13 +12,13 @@ export class Items extends List {
     return this.items.length;
   }
 
-  at(index: number): Value | undefined {
+  at(index: number): CelValue | undefined {
     return this.items[index];
   }
 
-  override [Symbol.iterator](): Generator<Value> {
+  override [Symbol.iterator](): Generator<CelValue> {
     // Safe because an array iterator supports everything that callers use.
-    return this.items.values() as Generator<Value>;
+    return this.items.values() as Generator<CelValue>;
   }
 }
 
@@ -26,41 +26,41 @@ export class Items extends List {
  * A view of two concatenated lists. Copying would exhaust memory for a list that is doubled 40
  * times.
  */
-export class Joined extends List {
+export class ConcatList extends CelList {
   readonly size: number;
-  readonly #first: List;
-  readonly #second: List;
+  readonly #first: CelList;
+  readonly #second: CelList;
 
-  constructor(first: List, second: List) {
+  constructor(first: CelList, second: CelList) {
     super();
     this.size = first.size + second.size;
     this.#first = first;
     this.#second = second;
   }
 
-  at(index: number): Value | undefined {
+  at(index: number): CelValue | undefined {
     const { size } = this.#first;
     return index < size ? this.#first.at(index) : this.#second.at(index - size);
   }
 }
 
 /** Lists up to this length are copied, because a flat array is faster to index. */
-const copiedMax = 64;
+const maxCopiedItems = 64;
 
-export function join(first: List, second: List): List {
-  if (first.joined) return first.joined(second);
+export function concatLists(first: CelList, second: CelList): CelList {
+  if (first.concat) return first.concat(second);
   if (first.size === 0) return second;
   if (second.size === 0) return first;
-  return first.size + second.size <= copiedMax
-    ? new Items([...first, ...second])
-    : new Joined(first, second);
+  return first.size + second.size <= maxCopiedItems
+    ? new ArrayList([...first, ...second])
+    : new ConcatList(first, second);
 }
 
 /**
  * Returns the canonical string for a map key, or undefined if the value cannot be a key. Equal
  * numbers of different types are the same key.
  */
-export function keyText(key: Value): string | undefined {
+export function canonicalMapKey(key: CelValue): string | undefined {
   switch (typeof key) {
     case 'string':
       return `"${key}`;
@@ -74,10 +74,10 @@ export function keyText(key: Value): string | undefined {
   }
 }
 
-export class Entries extends Dictionary {
-  readonly #entries: ReadonlyMap<string, readonly [key: Value, value: Value]>;
+export class EntryMap extends CelMap {
+  readonly #entries: ReadonlyMap<string, readonly [key: CelValue, value: CelValue]>;
 
-  constructor(entries: ReadonlyMap<string, readonly [key: Value, value: Value]>) {
+  constructor(entries: ReadonlyMap<string, readonly [key: CelValue, value: CelValue]>) {
     super();
     this.#entries = entries;
   }
@@ -86,19 +86,19 @@ export class Entries extends Dictionary {
     return this.#entries.size;
   }
 
-  get(key: Value): Value | undefined {
-    const text = keyText(key);
-    return text === undefined ? undefined : this.#entries.get(text)?.[1];
+  get(key: CelValue): CelValue | undefined {
+    const canonicalKey = canonicalMapKey(key);
+    return canonicalKey === undefined ? undefined : this.#entries.get(canonicalKey)?.[1];
   }
 
-  *keys(): Generator<Value> {
+  *keys(): Generator<CelValue> {
     for (const [key] of this.#entries.values()) yield key;
   }
 
   /** Returns a copy with the entry added, or undefined if the key already exists. */
-  with(key: Value, value: Value): Entries | undefined {
-    const text = keyText(key) ?? '';
-    if (this.#entries.has(text)) return undefined;
-    return new Entries(new Map(this.#entries).set(text, [key, value]));
+  with(key: CelValue, value: CelValue): EntryMap | undefined {
+    const canonicalKey = canonicalMapKey(key) ?? '';
+    if (this.#entries.has(canonicalKey)) return undefined;
+    return new EntryMap(new Map(this.#entries).set(canonicalKey, [key, value]));
   }
 }

@@ -1,22 +1,22 @@
 // The closure that an AST node compiles to, and the context available while compiling it.
-import type { Checked } from '../checker/checked-ast.js';
-import type { Environment, Result } from '../checker/declarations.js';
+import type { CheckedAst } from '../checker/checked-ast.js';
+import type { Environment, CelResult } from '../checker/declarations.js';
 import type { Type } from '../checker/types.js';
 import type { Expression } from '../parser/ast.js';
 import type { Frame } from './frame.js';
 
-export type Run = (frame: Frame) => Result;
+export type Evaluator = (frame: Frame) => CelResult;
 
-export interface Compiling {
-  readonly checked: Checked;
+export interface CompileContext {
+  readonly checked: CheckedAst;
   readonly environment: Environment;
-  readonly compile: (expression: Expression) => Run;
+  readonly compile: (expression: Expression) => Evaluator;
   /**
    * True when compiling the resumable variant, where each call and loop has a node ID under which
    * its progress is saved.
    */
-  readonly isKeeping: boolean;
-  places: number;
+  readonly isResumable: boolean;
+  nextNodeId: number;
   readonly typeOf: (expression: Expression) => Type;
   /** Allocates slots for loop variables while `work` compiles the code in their scope. */
   within: <T>(names: readonly string[], work: (slots: readonly number[]) => T) => T;

@@ -1,10 +1,10 @@
 // Reproduces the cost savings of cel-go's constant folding and attribute merging. Costs must match
 // exactly, so that a rule close to its limit has the same outcome as in kube-apiserver.
-import type { Result } from '../checker/declarations.js';
+import type { CelResult } from '../checker/declarations.js';
 import type { Expression } from '../parser/ast.js';
-import type { Run } from './compile-context.js';
+import type { Evaluator } from './compile-context.js';
 
-export const conversions: ReadonlySet<string> = new Set(
+export const conversionFunctions: ReadonlySet<string> = new Set(
   'bool bytes double duration dyn int string timestamp uint'.split(' '),
 );
 
@@ -19,21 +19,21 @@ export function isConstant(expression: Expression): boolean {
         ({ key, value, isOptional }) => !isOptional && isConstant(key) && isConstant(value),
       );
     case 'call':
-      return conversions.has(expression.name) && expression.args.every(isConstant);
+      return conversionFunctions.has(expression.name) && expression.args.every(isConstant);
     default:
       return false;
   }
 }
 
 /** Wraps a constant so that it is evaluated once, on first use, and costs nothing. */
-export function folded(run: Run): Run {
-  let made: Result | undefined;
+export function foldConstant(run: Evaluator): Evaluator {
+  let cached: CelResult | undefined;
   return (frame) => {
-    if (made !== undefined) return made;
+    if (cached !== undefined) return cached;
     const { cost } = frame;
-    made = run(frame);
+    cached = run(frame);
     frame.cost = cost;
-    return made;
+    return cached;
   };
 }
 
@@ -44,7 +44,7 @@ export const isAttribute = (expression: Expression | undefined): boolean =>
   (expression?.type === 'call' && expression.name === '_[_]');
 
 /** Refunds one unit of cost for an attribute nested in another, whose root is not charged. */
-export const asPart = (expression: Expression | undefined, run: Run): Run =>
+export const asNestedAttribute = (expression: Expression | undefined, run: Evaluator): Evaluator =>
   isAttribute(expression)
     ? (frame) => {
         const value = run(frame);

@@ -1,61 +1,62 @@
 // Evaluates what cel-go evaluates when it builds a program: conversions of constants and constant
 // regular expressions. An error in one rejects the expression, even in an unreachable branch. Other
 // errors, such as `1 / 0`, occur at run time.
-import type { Environment, Result } from '../checker/declarations.js';
-import { problemOfPattern } from '../checker/literals.js';
-import { runtimeName } from '../checker/types.js';
+import type { Environment, CelResult } from '../checker/declarations.js';
+import { regexSyntaxError } from '../checker/literals.js';
+import { runtimeTypeName } from '../checker/types.js';
 import type { Call, Expression } from '../parser/ast.js';
-import { partsOf } from '../parser/ast-children.js';
-import { Items } from './collections.js';
-import { Failure } from './error-value.js';
-import { fits, typeOfValue } from './runtime-type-check.js';
-import { conversions } from './constant-folding.js';
-import type { Value } from './values.js';
+import { getAstChildren } from '../parser/ast-children.js';
+import { ArrayList } from './collections.js';
+import { CelError } from './error-value.js';
+import { valueMatchesType, typeOfValue } from './runtime-type-check.js';
+import { conversionFunctions } from './constant-folding.js';
+import type { CelValue } from './values.js';
 
-const withPattern: ReadonlySet<string> = new Set(['find', 'findAll', 'matches']);
+const regexFunctions: ReadonlySet<string> = new Set(['find', 'findAll', 'matches']);
 
 /** Returns the error that prevents building a program, or undefined if there is none. */
-export function programProblem(
+export function findInstantiationError(
   expression: Expression,
   environment: Environment,
 ): string | undefined {
-  const found = constantOf(expression, environment);
-  return found instanceof Failure ? found.message : undefined;
+  const found = evaluateConstant(expression, environment);
+  return found instanceof CelError ? found.message : undefined;
 }
 
 /**
  * Returns the value of a constant, undefined for a non-constant, or the first error in the subtree.
  */
-function constantOf(expression: Expression, environment: Environment): Result | undefined {
+function evaluateConstant(expression: Expression, environment: Environment): CelResult | undefined {
   if (expression.type === 'literal') return expression.value;
-  const parts: (Value | undefined)[] = [];
-  for (const part of partsOf(expression)) {
-    const value = constantOf(part, environment);
-    if (value instanceof Failure) return value;
-    parts.push(value);
+  const operands: (CelValue | undefined)[] = [];
+  for (const child of getAstChildren(expression)) {
+    const value = evaluateConstant(child, environment);
+    if (value instanceof CelError) return value;
+    operands.push(value);
   }
-  if (expression.type === 'call') return ofCall(expression, parts, environment);
+  if (expression.type === 'call') return evaluateConstantCall(expression, operands, environment);
   if (expression.type !== 'list' || expression.optional.size > 0) return undefined;
-  const items = parts.filter((value) => value !== undefined);
-  return items.length === parts.length ? new Items(items) : undefined;
+  const items = operands.filter((value) => value !== undefined);
+  return items.length === operands.length ? new ArrayList(items) : undefined;
 }
 
-function ofCall(
+function evaluateConstantCall(
   { name, target }: Call,
-  parts: readonly (Value | undefined)[],
+  operands: readonly (CelValue | undefined)[],
   { functions }: Environment,
-): Result | undefined {
-  if (withPattern.has(name)) {
-    const [, pattern] = parts;
-    const problem = typeof pattern === 'string' ? problemOfPattern(pattern) : undefined;
-    return problem === undefined ? undefined : new Failure(problem);
+): CelResult | undefined {
+  if (regexFunctions.has(name)) {
+    const [, pattern] = operands;
+    const problem = typeof pattern === 'string' ? regexSyntaxError(pattern) : undefined;
+    return problem === undefined ? undefined : new CelError(problem);
   }
-  const [given] = parts;
-  if (given === undefined || target !== undefined || !conversions.has(name)) return undefined;
+  const [argument] = operands;
+  if (argument === undefined || target !== undefined || !conversionFunctions.has(name))
+    return undefined;
   const overload = functions
     .get(name)
-    ?.find(({ parameters: [type] }) => type !== undefined && fits(given, type));
-  if (overload !== undefined) return overload.run(given);
-  const type = runtimeName(typeOfValue(given));
-  return new Failure(`no such overload: ${name}(${type})`);
+    ?.find(({ parameters: [type] }) => type !== undefined && valueMatchesType(argument, type));
+  if (overload !== undefined) return overload.run(argument);
+  const type = runtimeTypeName(typeOfValue(argument));
+  return new CelError(`no such overload: ${name}(${type})`);
 }

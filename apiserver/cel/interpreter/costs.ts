@@ -1,86 +1,89 @@
 // The runtime cost of calls, in cel-go's units. A call whose cost is independent of its arguments
 // costs 1.
-import { Dictionary, Foreign, List, type Value } from './values.js';
+import { CelMap, OpaqueValue, CelList, type CelValue } from './values.js';
 
-export type Cost = (args: readonly Value[]) => number;
+export type CostFunction = (args: readonly CelValue[]) => number;
 
 export const listCost = 10;
 export const mapCost = 30;
 export const objectCost = 40;
 
-const perCharacter = 0.1;
+const traversalCostFactor = 0.1;
 const perPatternCharacter = 0.25;
 
-export const sizeOf = (value: Value | undefined): number => {
+export const runtimeSize = (value: CelValue | undefined): number => {
   if (typeof value === 'string') return value.length;
-  if (value instanceof List || value instanceof Dictionary || value instanceof Foreign)
+  if (value instanceof CelList || value instanceof CelMap || value instanceof OpaqueValue)
     return value.size;
   return value instanceof Uint8Array ? value.length : 1;
 };
 
-export const traversal = (size: number): number => Math.ceil(size * perCharacter);
+export const traversal = (size: number): number => Math.ceil(size * traversalCostFactor);
 
-const ofFirst: Cost = ([first]) => traversal(sizeOf(first));
-const ofShorter: Cost = ([first, second]) => traversal(Math.min(sizeOf(first), sizeOf(second)));
-const ofBoth: Cost = ([first, second]) => traversal(sizeOf(first) + sizeOf(second));
+const traverseFirst: CostFunction = ([first]) => traversal(runtimeSize(first));
+const traverseShorter: CostFunction = ([first, second]) =>
+  traversal(Math.min(runtimeSize(first), runtimeSize(second)));
+const traverseBoth: CostFunction = ([first, second]) =>
+  traversal(runtimeSize(first) + runtimeSize(second));
 
-const costOfPattern = (text: Value | undefined, patternSize: number): number =>
-  traversal(1 + sizeOf(text)) * Math.ceil(patternSize * perPatternCharacter);
-const costOfMatch = (text: Value | undefined, pattern: Value | undefined): number =>
-  costOfPattern(text, sizeOf(pattern));
+const costOfPattern = (text: CelValue | undefined, patternSize: number): number =>
+  traversal(1 + runtimeSize(text)) * Math.ceil(patternSize * perPatternCharacter);
+const costOfMatch = (text: CelValue | undefined, pattern: CelValue | undefined): number =>
+  costOfPattern(text, runtimeSize(pattern));
 
-const parsing =
-  (factor: number): Cost =>
+const parseCost =
+  (factor: number): CostFunction =>
   ([text]) =>
-    Math.ceil(sizeOf(text) * perCharacter * factor);
-const pairing =
-  (factor: number): Cost =>
+    Math.ceil(runtimeSize(text) * traversalCostFactor * factor);
+const pairwiseCost =
+  (factor: number): CostFunction =>
   ([first, second]) =>
-    sizeOf(first) * sizeOf(second) * factor + 1;
+    runtimeSize(first) * runtimeSize(second) * factor + 1;
 
 /** The cost of creating a list, plus `work` for its items or comparisons. */
-const making =
-  (work: Cost): Cost =>
+const listCreationCost =
+  (work: CostFunction): CostFunction =>
   (args) =>
     work(args) + listCost + 1;
-const ofPairs: Cost = ([list]) => {
-  const isText = list instanceof List && typeof list.at(0) === 'string';
-  return Math.floor(sizeOf(list) ** 2 * (isText ? 2 + perCharacter : 2));
+const quadraticCost: CostFunction = ([list]) => {
+  const hasStrings = list instanceof CelList && typeof list.at(0) === 'string';
+  return Math.floor(runtimeSize(list) ** 2 * (hasStrings ? 2 + traversalCostFactor : 2));
 };
-const number = (value: Value | undefined): number =>
+const number = (value: CelValue | undefined): number =>
   typeof value === 'bigint' ? Number(value) : 0;
 
-const joined: Cost = ([list, gap]) => {
+const joinCost: CostFunction = ([list, separator]) => {
   let characters = 0;
-  if (list instanceof List) {
-    for (const item of list) characters += sizeOf(item);
-    characters += Math.max(0, list.size - 1) * (typeof gap === 'string' ? gap.length : 0);
+  if (list instanceof CelList) {
+    for (const item of list) characters += runtimeSize(item);
+    characters +=
+      Math.max(0, list.size - 1) * (typeof separator === 'string' ? separator.length : 0);
   }
-  return Math.ceil(characters * 2 * perCharacter);
+  return Math.ceil(characters * 2 * traversalCostFactor);
 };
 
 /** The cost of traversing a value recursively. It rounds down, so a short string is free. */
-const allOf = (value: Value | undefined): number => {
+const deepTraversalCost = (value: CelValue | undefined): number => {
   if (typeof value === 'string' || value instanceof Uint8Array)
-    return Math.floor(value.length * perCharacter);
-  if (!(value instanceof List)) return 1;
+    return Math.floor(value.length * traversalCostFactor);
+  if (!(value instanceof CelList)) return 1;
   let cost = 0;
-  for (const item of value) cost += allOf(item);
+  for (const item of value) cost += deepTraversalCost(item);
   return cost;
 };
 
 /** The cost of parsing an address argument, which is 0 unless it is a string. */
-const ofAddress = (value: Value | undefined): number =>
+const addressParseCost = (value: CelValue | undefined): number =>
   typeof value === 'string' ? traversal(value.length) : 0;
 
-const selector: Cost = ([, text]) => {
-  const size = sizeOf(text);
+const selectorCost: CostFunction = ([, text]) => {
+  const size = runtimeSize(text);
   return listCost + traversal(size) + Math.ceil(size / 2) * (listCost + objectCost);
 };
 
-const rows = (ids: string, cost: Cost): readonly (readonly [string, Cost])[] =>
+const forNames = (ids: string, cost: CostFunction): readonly (readonly [string, CostFunction])[] =>
   ids.split(' ').map((id) => [id, cost] as const);
-const ofTypes = (types: string, ...names: readonly string[]): string =>
+const listOverloadIds = (types: string, ...names: readonly string[]): string =>
   types
     .split(' ')
     .flatMap((type) => names.map((name) => `list_${type}_${name}`))
@@ -90,54 +93,61 @@ const ordered = 'int uint double bool duration timestamp string bytes';
 const comparisons = ['less', 'less_equals', 'greater', 'greater_equals'];
 
 /** Cost functions by function name. They apply to every overload. */
-export const namedCosts: ReadonlyMap<string, Cost> = new Map<string, Cost>([
+export const costsByFunction: ReadonlyMap<string, CostFunction> = new Map<string, CostFunction>([
   // The per-call limit allows at most two authorization checks per expression.
   ['check', () => 350_000],
-  ...rows('fieldSelector labelSelector', selector),
-  ...rows('isSorted sum max min indexOf lastIndexOf', ([value]) => allOf(value)),
-  ...rows('url lowerAscii upperAscii substring trim jsonpatch.escapeKey', parsing(1)),
-  ...rows('cidr isIP isCIDR quantity isQuantity semver isSemver', parsing(1)),
-  ...rows('replace split ip.isCanonical', parsing(2)),
+  ...forNames('fieldSelector labelSelector', selectorCost),
+  ...forNames('isSorted sum max min indexOf lastIndexOf', ([value]) => deepTraversalCost(value)),
+  ...forNames('url lowerAscii upperAscii substring trim jsonpatch.escapeKey', parseCost(1)),
+  ...forNames('cidr isIP isCIDR quantity isQuantity semver isSemver', parseCost(1)),
+  ...forNames('replace split ip.isCanonical', parseCost(2)),
   ['ip', ([value]) => (typeof value === 'string' ? traversal(value.length) : 1)],
-  ['join', joined],
-  ...rows('find findAll', ([text, pattern]) => costOfMatch(text, pattern)),
-  ['containsIP', ([cidr, ip]) => traversal(2 * sizeOf(cidr)) + ofAddress(ip)],
+  ['join', joinCost],
+  ...forNames('find findAll', ([text, pattern]) => costOfMatch(text, pattern)),
+  ['containsIP', ([cidr, ip]) => traversal(2 * runtimeSize(cidr)) + addressParseCost(ip)],
   [
     'containsCIDR',
-    ([cidr, other]) => traversal(2 * sizeOf(cidr)) + traversal(sizeOf(cidr)) + 1 + ofAddress(other),
+    ([cidr, other]) =>
+      traversal(2 * runtimeSize(cidr)) + traversal(runtimeSize(cidr)) + 1 + addressParseCost(other),
   ],
   // A format's size is the length of its regular expression.
-  ['validate', ([format, text]) => costOfPattern(text, sizeOf(format))],
-  ['_==_', (args) => (args[0] instanceof Foreign ? 1 : ofShorter(args))],
+  ['validate', ([format, text]) => costOfPattern(text, runtimeSize(format))],
+  ['_==_', (args) => (args[0] instanceof OpaqueValue ? 1 : traverseShorter(args))],
 ]);
 
 /**
  * Cost functions by overload ID. They apply only if the type checker resolved a single overload.
  */
-export const usualCosts: ReadonlyMap<string, Cost> = new Map<string, Cost>([
-  ...rows(
+export const costsByOverload: ReadonlyMap<string, CostFunction> = new Map<string, CostFunction>([
+  ...forNames(
     'starts_with_string ends_with_string string_to_bytes bytes_to_string strings_quote string_format',
-    ofFirst,
+    traverseFirst,
   ),
   ...comparisons.flatMap((id) => [
-    [`${id}_string`, ofShorter] as const,
-    [`${id}_bytes`, ofShorter] as const,
+    [`${id}_string`, traverseShorter] as const,
+    [`${id}_bytes`, traverseShorter] as const,
   ]),
-  ['not_equals', ofShorter],
-  ['add_string', ofBoth],
-  ['add_bytes', ofBoth],
-  ['in_list', ([, list]) => sizeOf(list)],
+  ['not_equals', traverseShorter],
+  ['add_string', traverseBoth],
+  ['add_bytes', traverseBoth],
+  ['in_list', ([, list]) => runtimeSize(list)],
   ['matches', ([text, pattern]) => costOfMatch(text, pattern)],
   ['matches_string', ([text, pattern]) => costOfMatch(text, pattern)],
-  ...rows('list_sets_contains_list list_sets_intersects_list', pairing(1)),
-  ...rows('list_sets_equivalent_list', pairing(2)),
-  ...rows(`list_distinct ${ofTypes(ordered, 'sort', 'sortByAssociatedKeys')}`, making(ofPairs)),
-  ...rows(
-    'list_reverse list_flatten',
-    making(([list]) => sizeOf(list)),
+  ...forNames('list_sets_contains_list list_sets_intersects_list', pairwiseCost(1)),
+  ...forNames('list_sets_equivalent_list', pairwiseCost(2)),
+  ...forNames(
+    `list_distinct ${listOverloadIds(ordered, 'sort', 'sortByAssociatedKeys')}`,
+    listCreationCost(quadraticCost),
   ),
-  ['list_flatten_int', making(([list, depth]) => sizeOf(list) * number(depth))],
-  ['list_slice', making(([, start, end]) => Math.max(0, number(end) - number(start)))],
-  ['lists_range', making(([count]) => Math.max(0, number(count)))],
-  ['contains_string', ([text, part]) => traversal(sizeOf(text)) * traversal(sizeOf(part))],
+  ...forNames(
+    'list_reverse list_flatten',
+    listCreationCost(([list]) => runtimeSize(list)),
+  ),
+  ['list_flatten_int', listCreationCost(([list, depth]) => runtimeSize(list) * number(depth))],
+  ['list_slice', listCreationCost(([, start, end]) => Math.max(0, number(end) - number(start)))],
+  ['lists_range', listCreationCost(([count]) => Math.max(0, number(count)))],
+  [
+    'contains_string',
+    ([text, part]) => traversal(runtimeSize(text)) * traversal(runtimeSize(part)),
+  ],
 ]);

@@ -1,33 +1,33 @@
 // Field selection and `has()` on maps, objects and optional values.
-import type { Result } from '../checker/declarations.js';
-import { Failure, noSuchKey } from './error-value.js';
-import { Dictionary, List, none, Optional, type Value } from './values.js';
+import type { CelResult } from '../checker/declarations.js';
+import { CelError, noSuchKey } from './error-value.js';
+import { CelMap, CelList, optionalNone, Optional, type CelValue } from './values.js';
 
 /** cel-go rejects a string index on a list before it attempts the lookup. */
-const noFieldOfList = new Failure("unsupported index type 'string' in list");
+const stringIndexOnList = new CelError("unsupported index type 'string' in list");
 
-export function fieldOf(value: Value, field: string): Result {
-  if (value instanceof Dictionary) {
+export function selectField(value: CelValue, field: string): CelResult {
+  if (value instanceof CelMap) {
     const found = value.get(field);
     return found === undefined ? noSuchKey(field) : found;
   }
-  if (value instanceof List) return noFieldOfList;
+  if (value instanceof CelList) return stringIndexOnList;
   if (!(value instanceof Optional)) return noSuchKey(field);
-  if (value.value === undefined) return none;
-  if (value.value instanceof List) return noFieldOfList;
-  const found = value.value instanceof Dictionary ? value.value.get(field) : undefined;
-  return found instanceof Failure ? found : new Optional(found);
+  if (value.value === undefined) return optionalNone;
+  if (value.value instanceof CelList) return stringIndexOnList;
+  const found = value.value instanceof CelMap ? value.value.get(field) : undefined;
+  return found instanceof CelError ? found : new Optional(found);
 }
 
 /**
  * Implements `has()`. It is false for null and scalars, so it is safe on the null `object` of a
  * DELETE request.
  */
-export function hasField(value: Value, field: string): Result {
-  if (value instanceof Dictionary) {
+export function hasField(value: CelValue, field: string): CelResult {
+  if (value instanceof CelMap) {
     const found = value.get(field);
-    return found instanceof Failure ? found : found !== undefined;
+    return found instanceof CelError ? found : found !== undefined;
   }
-  if (value instanceof List) return noFieldOfList;
+  if (value instanceof CelList) return stringIndexOnList;
   return value instanceof Optional && value.value !== undefined && hasField(value.value, field);
 }

@@ -1,10 +1,10 @@
 // Holds the state of one CEL evaluation: variable slots, accumulated cost and the point at which it
 // yields to the event loop. Expressions are limited by cost and work units, never by wall-clock
 // time.
-import type { Result } from '../checker/declarations.js';
+import type { CelResult } from '../checker/declarations.js';
 
 /** Aborts the evaluation when the cost or work limit is exceeded. */
-export class OverBudget extends Error {
+export class CostLimitExceeded extends Error {
   constructor() {
     super('operation cancelled: actual cost limit exceeded');
   }
@@ -14,49 +14,49 @@ export class OverBudget extends Error {
 export class Paused extends Error {}
 
 /** The size of a time slice, in cost and in work units. Each takes about 10 ms. */
-export const costOfTurn = 100_000;
-const effortOfTurn = 40_000;
+export const costPerTimeSlice = 100_000;
+const workUnitsPerTimeSlice = 40_000;
 /**
  * The work that one function may do beyond the time slice, about 15 ms. A function cannot pause.
  */
-const effortOfCall = 100_000;
+const maxWorkUnitsPerCall = 100_000;
 /** The work limit for a whole evaluation, across all time slices. */
-const effortMax = 400_000;
+const maxWorkUnits = 400_000;
 
-let effort = 0;
-let effortAtPause = 0;
-let effortAtEnd = effortMax;
+let workUnits = 0;
+let pauseAtWorkUnits = 0;
+let abortAtWorkUnits = maxWorkUnits;
 /**
  * The innermost running frame. A policy variable is evaluated inside the expression that uses it.
  */
 let running: Frame | undefined;
 
 /** The result of a completed call, and the total cost at that point. */
-export interface Kept {
-  readonly result: Result;
+export interface CachedResult {
+  readonly result: CelResult;
   readonly cost: number;
 }
 
 /** The saved progress of a comprehension. */
-export interface LoopPlace {
-  readonly items: Iterator<readonly [Result, Result]>;
+export interface LoopState {
+  readonly items: Iterator<readonly [CelResult, CelResult]>;
   /** The item being processed, or undefined between iterations. */
-  current: readonly [Result, Result] | undefined;
+  current: readonly [CelResult, CelResult] | undefined;
   /** The total cost before the current item. */
   cost: number;
-  isOver: boolean;
+  isDone: boolean;
 }
 
 /**
  * Saves completed calls and loop progress so that a paused evaluation can resume. Entries are
  * indexed by the node ID assigned at compile time.
  */
-export class Keeping {
-  readonly calls: (Kept | undefined)[] = [];
-  readonly loops: (LoopPlace | undefined)[] = [];
+export class ResumeState {
+  readonly calls: (CachedResult | undefined)[] = [];
+  readonly loops: (LoopState | undefined)[] = [];
 
   /** Clears the entries of a loop body, which is evaluated again for each item. */
-  forget(from: number, to: number): void {
+  clear(from: number, to: number): void {
     this.calls.fill(undefined, from, to);
     this.loops.fill(undefined, from, to);
   }
@@ -64,43 +64,49 @@ export class Keeping {
 
 export class Frame {
   /** Variable values, indexed by the slot assigned at compile time. */
-  readonly slots: Result[];
+  readonly slots: CelResult[];
   cost = 0;
   /** Undefined for the fast variant, which discards its progress when it pauses. */
-  readonly keeping: Keeping | undefined;
-  readonly #costMax: number;
+  readonly resumeState: ResumeState | undefined;
+  readonly #maxCost: number;
   #pauseAt = 0;
   /** The cost at which `spend` throws: the cost limit, or the pause point if that applies first. */
   #limit = 0;
   /** The cost and work at the last pause. */
   #costBefore = 0;
-  #effortBefore = 0;
+  #workUnitsBefore = 0;
 
-  constructor(values: readonly Result[], slots: number, costMax: number, keeping?: Keeping) {
+  constructor(
+    values: readonly CelResult[],
+    slots: number,
+    maxCost: number,
+    resumeState?: ResumeState,
+  ) {
     this.slots = [...values, ...Array<null>(slots - values.length).fill(null)];
-    this.#costMax = costMax;
-    this.keeping = keeping;
+    this.#maxCost = maxCost;
+    this.resumeState = resumeState;
   }
 
   spend(cost: number): void {
     this.cost += cost;
-    if (this.cost > this.#limit) throw this.cost > this.#costMax ? new OverBudget() : new Paused();
+    if (this.cost > this.#limit)
+      throw this.cost > this.#maxCost ? new CostLimitExceeded() : new Paused();
   }
 
-  get isTired(): boolean {
-    return this.cost > this.#pauseAt || effort > effortAtPause;
+  get shouldYield(): boolean {
+    return this.cost > this.#pauseAt || workUnits > pauseAtWorkUnits;
   }
 
   /** Runs one time slice of an evaluation. Nested frames share the slice of the outer frame. */
   static run<T>(frame: Frame, work: (frame: Frame) => T): T {
     const outer = running;
     if (outer === undefined) {
-      effort = frame.#effortBefore;
-      effortAtPause = effort + effortOfTurn;
-      effortAtEnd = Math.min(effortMax, effortAtPause + effortOfCall);
+      workUnits = frame.#workUnitsBefore;
+      pauseAtWorkUnits = workUnits + workUnitsPerTimeSlice;
+      abortAtWorkUnits = Math.min(maxWorkUnits, pauseAtWorkUnits + maxWorkUnitsPerCall);
     }
     frame.cost = 0;
-    frame.#pauseAfter(outer === undefined ? costOfTurn : outer.#pauseAt - outer.cost);
+    frame.#pauseAfter(outer === undefined ? costPerTimeSlice : outer.#pauseAt - outer.cost);
     running = frame;
     try {
       return work(frame);
@@ -109,20 +115,20 @@ export class Frame {
       const spent = Math.max(0, frame.cost - frame.#costBefore);
       if (outer) outer.#pauseAfter(outer.#pauseAt - outer.#costBefore - spent);
       frame.#costBefore += spent;
-      frame.#effortBefore = effort;
+      frame.#workUnitsBefore = workUnits;
     }
   }
 
   #pauseAfter(cost: number): void {
     this.#pauseAt = this.#costBefore + cost;
-    this.#limit = this.keeping ? this.#costMax : Math.min(this.#costMax, this.#pauseAt);
+    this.#limit = this.resumeState ? this.#maxCost : Math.min(this.#maxCost, this.#pauseAt);
   }
 }
 
 /** Runs `work` with a fresh work budget. Used to traverse values outside an evaluation. */
-export function withStrength<T>(work: () => T): T {
-  effort = 0;
-  effortAtEnd = effortMax;
+export function withFreshBudget<T>(work: () => T): T {
+  workUnits = 0;
+  abortAtWorkUnits = maxWorkUnits;
   return work();
 }
 
@@ -131,9 +137,9 @@ export function withStrength<T>(work: () => T): T {
  * a value that contains the same child twice, 60 levels deep, has almost no cost but takes
  * exponential time to traverse.
  */
-export function look(values = 1): void {
-  effort += values;
-  if (effort > effortAtEnd) throw new OverBudget();
-  if (effort > effortAtPause && running !== undefined && running.keeping === undefined)
+export function chargeTraversal(values = 1): void {
+  workUnits += values;
+  if (workUnits > abortAtWorkUnits) throw new CostLimitExceeded();
+  if (workUnits > pauseAtWorkUnits && running !== undefined && running.resumeState === undefined)
     throw new Paused();
 }

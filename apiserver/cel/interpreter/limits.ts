@@ -1,14 +1,14 @@
 // Size limits for a single value. cel-go charges for a result after creating it; these checks run
 // before it is allocated.
-import { OverBudget } from './frame.js';
+import { CostLimitExceeded } from './frame.js';
 
-const charactersMax = 5_000_000;
-const itemsMax = 1_000_000;
+const maxStringLength = 5_000_000;
+const maxListSize = 1_000_000;
 
-export function checkCharacters(count: number): void {
-  if (count > charactersMax) throw new OverBudget();
+export function checkStringLength(count: number): void {
+  if (count > maxStringLength) throw new CostLimitExceeded();
 }
 
-export function checkItems(count: number): void {
-  if (count > itemsMax) throw new OverBudget();
+export function checkListSize(count: number): void {
+  if (count > maxListSize) throw new CostLimitExceeded();
 }

@@ -1,12 +1,12 @@
 // The value of an object literal, such as `Object.spec{replicas: 3}`.
 import type { Type } from '../checker/types.js';
-import { Dictionary, type Value } from './values.js';
+import { CelMap, type CelValue } from './values.js';
 
-export class ObjectValue extends Dictionary {
+export class ObjectValue extends CelMap {
   override readonly objectType: Type;
-  readonly #fields: ReadonlyMap<string, Value>;
+  readonly #fields: ReadonlyMap<string, CelValue>;
 
-  constructor(type: Type, fields: ReadonlyMap<string, Value>) {
+  constructor(type: Type, fields: ReadonlyMap<string, CelValue>) {
     super();
     this.objectType = type;
     this.#fields = fields;
@@ -16,7 +16,7 @@ export class ObjectValue extends Dictionary {
     return this.#fields.size;
   }
 
-  get(key: Value): Value | undefined {
+  get(key: CelValue): CelValue | undefined {
     return typeof key === 'string' ? this.#fields.get(key) : undefined;
   }
 

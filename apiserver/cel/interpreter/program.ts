@@ -1,77 +1,77 @@
 // Compiles a checked expression into a tree of closures. A program is compiled once, and each
 // evaluation passes it a new frame.
-import type { Checked } from '../checker/checked-ast.js';
-import type { Environment, Result } from '../checker/declarations.js';
-import { withoutDot } from '../checker/names.js';
+import type { CheckedAst } from '../checker/checked-ast.js';
+import type { Environment, CelResult } from '../checker/declarations.js';
+import { stripLeadingDot } from '../checker/names.js';
 import { types, type Type } from '../checker/types.js';
 import type { Expression, ObjectLiteral } from '../parser/ast.js';
 import { compileCall } from './calls.js';
-import { Entries, Items, keyText } from './collections.js';
+import { EntryMap, ArrayList, canonicalMapKey } from './collections.js';
 import { listCost, mapCost, objectCost } from './costs.js';
-import { Failure, noSuchOverload } from './error-value.js';
+import { CelError, noSuchOverload } from './error-value.js';
 import { Paused } from './frame.js';
-import type { Compiling, Run } from './compile-context.js';
-import { folded, isAttribute, isConstant } from './constant-folding.js';
-import { fieldOf, hasField } from './fields.js';
+import type { CompileContext, Evaluator } from './compile-context.js';
+import { foldConstant, isAttribute, isConstant } from './constant-folding.js';
+import { selectField, hasField } from './fields.js';
 import { compileLoop } from './comprehensions.js';
 import { ObjectValue } from './object-value.js';
-import { Optional, TypeValue, type Value } from './values.js';
+import { Optional, TypeValue, type CelValue } from './values.js';
 
-export interface Outcome {
-  readonly result: Result;
+export interface EvaluationResult {
+  readonly result: CelResult;
   readonly cost: number;
 }
 
 /** The fast or the resumable variant of a program. */
-interface Form {
-  readonly run: Run;
+interface ProgramVariant {
+  readonly run: Evaluator;
   readonly slots: number;
 }
 
 export class Program {
-  readonly #compile: (isKeeping: boolean) => Form;
-  readonly quick: Form;
-  #keeping: Form | undefined;
+  readonly #compile: (isResumable: boolean) => ProgramVariant;
+  readonly fast: ProgramVariant;
+  #resumable: ProgramVariant | undefined;
 
   /** @param names The variables that each evaluation provides, in slot order. */
   constructor(
     expression: Expression,
-    checked: Checked,
+    checked: CheckedAst,
     environment: Environment,
     names: readonly string[],
   ) {
-    this.#compile = (isKeeping) => {
-      const compiler = new Compiler(checked, environment, names, isKeeping);
+    this.#compile = (isResumable) => {
+      const compiler = new Compiler(checked, environment, names, isResumable);
       const run = compiler.compile(expression);
       return { run, slots: compiler.slots };
     };
-    this.quick = this.#compile(false);
+    this.fast = this.#compile(false);
   }
 
   /** The variant that can pause after any call. It is compiled on first use. */
-  get keeping(): Form {
-    return (this.#keeping ??= this.#compile(true));
+  get resumable(): ProgramVariant {
+    return (this.#resumable ??= this.#compile(true));
   }
 }
 
-class Compiler implements Compiling {
-  readonly checked: Checked;
+class Compiler implements CompileContext {
+  readonly checked: CheckedAst;
   readonly environment: Environment;
   /** The variables in scope, with the innermost last. A name's index is its slot number. */
   readonly #names: (string | undefined)[];
-  readonly isKeeping: boolean;
+  readonly isResumable: boolean;
   slots: number;
-  places = 0;
+  nextNodeId = 0;
 
   constructor(
-    checked: Checked,
+    checked: CheckedAst,
     environment: Environment,
     names: readonly string[],
-    isKeeping: boolean,
+    isResumable: boolean,
   ) {
     this.checked = checked;
     this.environment = environment;
-    this.isKeeping = isKeeping;
+    this.isResumable = isResumable;
     this.#names = [...names];
     this.slots = names.length;
   }
@@ -90,21 +90,21 @@ class Compiler implements Compiling {
     return this.checked.types.get(expression) ?? types.dyn;
   }
 
-  compile(expression: Expression): Run {
+  compile(expression: Expression): Evaluator {
     const name = this.checked.names.get(expression);
     if (name !== undefined && (expression.type === 'identifier' || expression.type === 'select'))
-      return this.#named(expression, name);
+      return this.#variableOrType(expression, name);
     switch (expression.type) {
       case 'literal': {
         const { value } = expression;
         return () => value;
       }
       case 'identifier':
-        return this.#named(expression, expression.name);
+        return this.#variableOrType(expression, expression.name);
       case 'select':
         return this.#select(expression);
       case 'call':
-        return this.#kept(compileCall(this, expression));
+        return this.#withCachedResult(compileCall(this, expression));
       case 'list':
         return this.#list(expression);
       case 'map':
@@ -112,29 +112,29 @@ class Compiler implements Compiling {
       case 'object':
         return this.#object(expression);
       case 'loop':
-        return this.#kept(compileLoop(this, expression));
+        return this.#withCachedResult(compileLoop(this, expression));
     }
   }
 
-  #kept(run: Run): Run {
-    if (!this.isKeeping) return run;
-    const place = this.places++;
+  #withCachedResult(run: Evaluator): Evaluator {
+    if (!this.isResumable) return run;
+    const nodeId = this.nextNodeId++;
     return (frame) => {
-      const { calls = [] } = frame.keeping ?? {};
-      const known = calls[place];
-      if (known !== undefined) {
-        frame.cost = known.cost;
-        return known.result;
+      const { calls = [] } = frame.resumeState ?? {};
+      const cached = calls[nodeId];
+      if (cached !== undefined) {
+        frame.cost = cached.cost;
+        return cached.result;
       }
       const result = run(frame);
-      calls[place] = { result, cost: frame.cost };
-      if (frame.isTired) throw new Paused();
+      calls[nodeId] = { result, cost: frame.cost };
+      if (frame.shouldYield) throw new Paused();
       return result;
     };
   }
 
-  #named(expression: Expression, given: string): Run {
-    const name = withoutDot(given);
+  #variableOrType(expression: Expression, writtenName: string): Evaluator {
+    const name = stripLeadingDot(writtenName);
     const isOuter = expression.type === 'identifier' && expression.name.startsWith('.');
     const slot = isOuter ? this.#names.indexOf(name) : this.#names.lastIndexOf(name);
     if (slot >= 0)
@@ -142,89 +142,89 @@ class Compiler implements Compiling {
         frame.spend(1);
         return frame.slots[slot] ?? null;
       };
-    const type = this.environment.typeNamed(name);
+    const type = this.environment.resolveTypeName(name);
     const value =
-      type === undefined ? new Failure(`no such attribute(s): ${name}`) : new TypeValue(type);
+      type === undefined ? new CelError(`no such attribute(s): ${name}`) : new TypeValue(type);
     return () => value;
   }
 
-  #select({ operand, field, isTest }: Extract<Expression, { type: 'select' }>): Run {
+  #select({ operand, field, isTest }: Extract<Expression, { type: 'select' }>): Evaluator {
     const target = this.compile(operand);
     if (isTest)
       return (frame) => {
         const value = target(frame);
-        return value instanceof Failure ? value : hasField(value, field);
+        return value instanceof CelError ? value : hasField(value, field);
       };
     // Selecting from a non-attribute starts a new attribute, which costs one more unit.
     const cost = isAttribute(operand) ? 1 : 2;
     return (frame) => {
       const value = target(frame);
       frame.spend(cost);
-      return value instanceof Failure ? value : fieldOf(value, field);
+      return value instanceof CelError ? value : selectField(value, field);
     };
   }
 
-  #list(expression: Extract<Expression, { type: 'list' }>): Run {
+  #list(expression: Extract<Expression, { type: 'list' }>): Evaluator {
     const { items, optional } = expression;
-    const parts = items.map((item) => this.compile(item));
-    const make: Run = (frame) => {
-      const values: Value[] = [];
-      for (const [index, part] of parts.entries()) {
-        const value = part(frame);
-        if (value instanceof Failure) return value;
+    const elements = items.map((item) => this.compile(item));
+    const make: Evaluator = (frame) => {
+      const values: CelValue[] = [];
+      for (const [index, element] of elements.entries()) {
+        const value = element(frame);
+        if (value instanceof CelError) return value;
         if (!optional.has(index)) values.push(value);
         else if (!(value instanceof Optional)) return noSuchOverload;
         else if (value.value !== undefined) values.push(value.value);
       }
       frame.spend(listCost);
-      return new Items(values);
+      return new ArrayList(values);
     };
-    return isConstant(expression) ? folded(make) : make;
+    return isConstant(expression) ? foldConstant(make) : make;
   }
 
-  #map(expression: Extract<Expression, { type: 'map' }>): Run {
-    const parts = expression.entries.map(({ key, value, isOptional }) => ({
+  #map(expression: Extract<Expression, { type: 'map' }>): Evaluator {
+    const elements = expression.entries.map(({ key, value, isOptional }) => ({
       key: this.compile(key),
       value: this.compile(value),
       isOptional,
     }));
-    const make: Run = (frame) => {
-      const made = new Map<string, readonly [Value, Value]>();
-      for (const part of parts) {
-        const key = part.key(frame);
-        if (key instanceof Failure) return key;
-        const value = part.value(frame);
-        if (value instanceof Failure) return value;
-        const text = keyText(key);
-        if (text === undefined || typeof key === 'number')
-          return new Failure('unsupported key type');
-        if (made.has(text))
-          return new Failure(`Failed with repeated key: ${text.replace('"', '')}`);
-        if (!part.isOptional) made.set(text, [key, value]);
+    const make: Evaluator = (frame) => {
+      const entries = new Map<string, readonly [CelValue, CelValue]>();
+      for (const element of elements) {
+        const key = element.key(frame);
+        if (key instanceof CelError) return key;
+        const value = element.value(frame);
+        if (value instanceof CelError) return value;
+        const canonicalKey = canonicalMapKey(key);
+        if (canonicalKey === undefined || typeof key === 'number')
+          return new CelError('unsupported key type');
+        if (entries.has(canonicalKey))
+          return new CelError(`Failed with repeated key: ${canonicalKey.replace('"', '')}`);
+        if (!element.isOptional) entries.set(canonicalKey, [key, value]);
         else if (!(value instanceof Optional)) return noSuchOverload;
-        else if (value.value !== undefined) made.set(text, [key, value.value]);
+        else if (value.value !== undefined) entries.set(canonicalKey, [key, value.value]);
       }
       frame.spend(mapCost);
-      return new Entries(made);
+      return new EntryMap(entries);
     };
-    return isConstant(expression) ? folded(make) : make;
+    return isConstant(expression) ? foldConstant(make) : make;
   }
 
-  #object(expression: ObjectLiteral): Run {
+  #object(expression: ObjectLiteral): Evaluator {
     const type = this.typeOf(expression);
-    const parts = expression.fields.map(({ name, value, isOptional }) => ({
+    const elements = expression.fields.map(({ name, value, isOptional }) => ({
       name,
       value: this.compile(value),
       isOptional,
     }));
     return (frame) => {
-      const fields = new Map<string, Value>();
-      for (const part of parts) {
-        const value = part.value(frame);
-        if (value instanceof Failure) return value;
-        if (!part.isOptional) fields.set(part.name, value);
+      const fields = new Map<string, CelValue>();
+      for (const element of elements) {
+        const value = element.value(frame);
+        if (value instanceof CelError) return value;
+        if (!element.isOptional) fields.set(element.name, value);
         else if (!(value instanceof Optional)) return noSuchOverload;
-        else if (value.value !== undefined) fields.set(part.name, value.value);
+        else if (value.value !== undefined) fields.set(element.name, value.value);
       }
       frame.spend(objectCost);
       return new ObjectValue(type, fields);

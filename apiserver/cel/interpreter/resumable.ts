@@ -2,20 +2,20 @@
 // program, which saves no state. A longer one restarts with the resumable program, which caches
 // call results and loop progress so that it can pause after any of them. This works because
 // expressions have no side effects, and the work between calls is cheap to repeat.
-import type { Outcome, Program } from './program.js';
-import { Frame, Keeping, Paused } from './frame.js';
-import type { Result } from '../checker/declarations.js';
+import type { EvaluationResult, Program } from './program.js';
+import { Frame, ResumeState, Paused } from './frame.js';
+import type { CelResult } from '../checker/declarations.js';
 
-export class Resumable {
+export class ResumableEvaluation {
   readonly #program: Program;
-  readonly #values: readonly Result[];
-  readonly #costMax: number;
+  readonly #values: readonly CelResult[];
+  readonly #maxCost: number;
   #frame: Frame | undefined;
 
-  constructor(program: Program, values: readonly Result[], costMax: number) {
+  constructor(program: Program, values: readonly CelResult[], maxCost: number) {
     this.#program = program;
     this.#values = values;
-    this.#costMax = costMax;
+    this.#maxCost = maxCost;
   }
 
   /**
@@ -23,26 +23,26 @@ export class Resumable {
    * @throws Paused if it must be called again.
    * @throws CostLimitExceeded if the evaluation exceeds its limit.
    */
-  run(): Outcome {
+  run(): EvaluationResult {
     const frame = this.#frame;
-    if (frame !== undefined) return outcomeOf(frame, this.#program.keeping.run);
-    const { run, slots } = this.#program.quick;
+    if (frame !== undefined) return runFrame(frame, this.#program.resumable.run);
+    const { run, slots } = this.#program.fast;
     try {
-      return outcomeOf(new Frame(this.#values, slots, this.#costMax), run);
+      return runFrame(new Frame(this.#values, slots, this.#maxCost), run);
     } catch (error) {
       if (error instanceof Paused)
         this.#frame = new Frame(
           this.#values,
-          this.#program.keeping.slots,
-          this.#costMax,
-          new Keeping(),
+          this.#program.resumable.slots,
+          this.#maxCost,
+          new ResumeState(),
         );
       throw error;
     }
   }
 }
 
-function outcomeOf(frame: Frame, run: (frame: Frame) => Result): Outcome {
+function runFrame(frame: Frame, run: (frame: Frame) => CelResult): EvaluationResult {
   const result = Frame.run(frame, run);
   return { result, cost: frame.cost };
 }

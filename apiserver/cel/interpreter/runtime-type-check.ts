@@ -1,18 +1,18 @@
 // Runtime type checks, used to select an overload when argument types are dynamic.
-import { runtimeName, types, type Type } from '../checker/types.js';
+import { runtimeTypeName, types, type Type } from '../checker/types.js';
 import {
-  Dictionary,
+  CelMap,
   Duration,
-  Foreign,
-  List,
+  OpaqueValue,
+  CelList,
   Optional,
   Timestamp,
   TypeValue,
   Uint,
-  type Value,
+  type CelValue,
 } from './values.js';
 
-export function typeOfValue(value: Value): Type {
+export function typeOfValue(value: CelValue): Type {
   switch (typeof value) {
     case 'boolean':
       return types.bool;
@@ -27,37 +27,37 @@ export function typeOfValue(value: Value): Type {
   }
 }
 
-function typeOfObject(value: Exclude<Value, boolean | bigint | number | string>): Type {
+function typeOfObject(value: Exclude<CelValue, boolean | bigint | number | string>): Type {
   if (value === null) return types.null;
   if (value instanceof Uint) return types.uint;
   if (value instanceof Uint8Array) return types.bytes;
   if (value instanceof Timestamp) return types.timestamp;
   if (value instanceof Duration) return types.duration;
-  if (value instanceof List) return { kind: 'list', item: types.dyn };
-  if (value instanceof Dictionary)
+  if (value instanceof CelList) return { kind: 'list', item: types.dyn };
+  if (value instanceof CelMap)
     return value.objectType ?? { kind: 'map', key: types.dyn, value: types.dyn };
   if (value instanceof TypeValue) return { kind: 'type', of: undefined };
   if (value instanceof Optional) return { kind: 'abstract', name: 'optional_type', of: [] };
   return value.type;
 }
 
-export function fits(value: Value, type: Type): boolean {
+export function valueMatchesType(value: CelValue, type: Type): boolean {
   switch (type.kind) {
     case 'parameter':
       return true;
     case 'simple':
-      return type.name === 'dyn' || runtimeName(typeOfValue(value)) === runtimeName(type);
+      return type.name === 'dyn' || runtimeTypeName(typeOfValue(value)) === runtimeTypeName(type);
     case 'list':
-      return value instanceof List;
+      return value instanceof CelList;
     case 'map':
-      return value instanceof Dictionary;
+      return value instanceof CelMap;
     case 'type':
       return value instanceof TypeValue;
     case 'object':
-      return value === null || value instanceof Dictionary;
+      return value === null || value instanceof CelMap;
     case 'abstract':
       return type.name === 'optional_type'
         ? value instanceof Optional
-        : value instanceof Foreign && runtimeName(value.type) === type.name;
+        : value instanceof OpaqueValue && runtimeTypeName(value.type) === type.name;
   }
 }

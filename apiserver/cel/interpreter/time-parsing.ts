@@ -1,30 +1,32 @@
 // Parses and formats timestamps and durations with nanosecond precision. Timestamps span the years
 // 1 to 9999, and durations about 292 years.
-import { goDuration } from '../../apimachinery/duration.js';
+import { parseGoDuration } from '../../apimachinery/duration.js';
 import { parseTime } from '../../apimachinery/time.js';
-import { Failure } from './error-value.js';
-import { intMax, intMin } from './numbers.js';
+import { CelError } from './error-value.js';
+import { maxInt64, minInt64 } from './numbers.js';
 import { Duration, Timestamp } from './values.js';
 
 export const nanosPerSecond = 1_000_000_000n;
-const firstNanos = -62_135_596_800n * nanosPerSecond;
-const lastNanos = 253_402_300_799n * nanosPerSecond + 999_999_999n;
+const minTimestampNanos = -62_135_596_800n * nanosPerSecond;
+const maxTimestampNanos = 253_402_300_799n * nanosPerSecond + 999_999_999n;
 
-const timestampOverflow = new Failure('timestamp overflow');
-const durationOverflow = new Failure('duration overflow');
+const timestampOverflow = new CelError('timestamp overflow');
+const durationOverflow = new CelError('duration overflow');
 
-export const timestampAt = (nanos: bigint, minutesEast = 0): Timestamp | Failure =>
-  nanos < firstNanos || nanos > lastNanos ? timestampOverflow : new Timestamp(nanos, minutesEast);
+export const checkedTimestamp = (nanos: bigint, minutesEast = 0): Timestamp | CelError =>
+  nanos < minTimestampNanos || nanos > maxTimestampNanos
+    ? timestampOverflow
+    : new Timestamp(nanos, minutesEast);
 
-export const durationOf = (nanos: bigint): Duration | Failure =>
-  nanos < intMin || nanos > intMax ? durationOverflow : new Duration(nanos);
+export const checkedDuration = (nanos: bigint): Duration | CelError =>
+  nanos < minInt64 || nanos > maxInt64 ? durationOverflow : new Duration(nanos);
 
-export function parseTimestamp(text: string): Timestamp | Failure {
+export function parseTimestamp(text: string): Timestamp | CelError {
   const ms = parseTime(text.replace(/[.,]\d+/, ''));
-  if (ms === undefined) return new Failure(`cannot parse timestamp: ${JSON.stringify(text)}`);
+  if (ms === undefined) return new CelError(`cannot parse timestamp: ${JSON.stringify(text)}`);
   const fraction = /[.,](\d+)/.exec(text)?.[1] ?? '';
   const nanos = BigInt(fraction.slice(0, 9).padEnd(9, '0'));
-  return timestampAt(BigInt(ms / 1000) * nanosPerSecond + nanos, offsetOf(text));
+  return checkedTimestamp(BigInt(ms / 1000) * nanosPerSecond + nanos, offsetOf(text));
 }
 
 function offsetOf(text: string): number {
@@ -34,18 +36,18 @@ function offsetOf(text: string): number {
 
 const pad = (value: number, digits: number): string => String(value).padStart(digits, '0');
 
-export function shownTimestamp({ nanos, minutesEast }: Timestamp): string {
-  const { seconds, rest } = split(nanos);
+export function timestampToString({ nanos, minutesEast }: Timestamp): string {
+  const { seconds, rest } = splitNanos(nanos);
   const date = new Date((seconds + minutesEast * 60) * 1000);
   const day = `${pad(date.getUTCFullYear(), 4)}-${pad(date.getUTCMonth() + 1, 2)}-${pad(date.getUTCDate(), 2)}`;
   const time = [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()]
     .map((part) => pad(part, 2))
     .join(':');
   const fraction = rest === 0 ? '' : `.${pad(rest, 9).replace(/0+$/, '')}`;
-  return `${day}T${time}${fraction}${shownOffset(minutesEast)}`;
+  return `${day}T${time}${fraction}${offsetToString(minutesEast)}`;
 }
 
-function shownOffset(minutesEast: number): string {
+function offsetToString(minutesEast: number): string {
   if (minutesEast === 0) return 'Z';
   const size = Math.abs(minutesEast);
   const hours = pad(Math.floor(size / 60), 2);
@@ -53,7 +55,7 @@ function shownOffset(minutesEast: number): string {
 }
 
 /** Splits nanoseconds into whole seconds, rounded down, and the remaining nanoseconds. */
-export function split(nanos: bigint): { readonly seconds: number; readonly rest: number } {
+export function splitNanos(nanos: bigint): { readonly seconds: number; readonly rest: number } {
   const rest = ((nanos % nanosPerSecond) + nanosPerSecond) % nanosPerSecond;
   return { seconds: Number((nanos - rest) / nanosPerSecond), rest: Number(rest) };
 }
@@ -68,9 +70,9 @@ const unitNanos: Readonly<Record<string, bigint>> = {
   h: 3600n * nanosPerSecond,
 };
 
-export function parseDuration(text: string): Duration | Failure {
-  if (goDuration(text) === undefined)
-    return new Failure(`time: invalid duration ${JSON.stringify(text)}`);
+export function parseDuration(text: string): Duration | CelError {
+  if (parseGoDuration(text) === undefined)
+    return new CelError(`time: invalid duration ${JSON.stringify(text)}`);
   let nanos = 0n;
   for (const [, whole = '', fraction = '', unit = ''] of text.matchAll(
     /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|ms|s|m|h)/g,
@@ -80,11 +82,11 @@ export function parseDuration(text: string): Duration | Failure {
     nanos +=
       BigInt(whole || 0) * size + (BigInt(digits || 0) * size) / 10n ** BigInt(digits.length);
   }
-  return durationOf(text.startsWith('-') ? -nanos : nanos);
+  return checkedDuration(text.startsWith('-') ? -nanos : nanos);
 }
 
 /** Formats a duration in seconds, such as `90.5s`. */
-export function shownDuration({ nanos }: Duration): string {
+export function durationToString({ nanos }: Duration): string {
   const size = nanos < 0n ? -nanos : nanos;
   const fraction = String(size % nanosPerSecond)
     .padStart(9, '0')

@@ -1,19 +1,19 @@
 // Converts CEL values to strings.
-import { runtimeName } from '../checker/types.js';
-import { shownDuration, shownTimestamp } from './time-parsing.js';
-import { Duration, Timestamp, TypeValue, Uint, type Value } from './values.js';
+import { runtimeTypeName } from '../checker/types.js';
+import { durationToString, timestampToString } from './time-parsing.js';
+import { Duration, Timestamp, TypeValue, Uint, type CelValue } from './values.js';
 
-export function shownValue(value: Value): string {
+export function valueToString(value: CelValue): string {
   if (value instanceof Uint) return String(value.value);
-  if (value instanceof Timestamp) return shownTimestamp(value);
-  if (value instanceof Duration) return shownDuration(value);
-  if (value instanceof TypeValue) return runtimeName(value.type);
+  if (value instanceof Timestamp) return timestampToString(value);
+  if (value instanceof Duration) return durationToString(value);
+  if (value instanceof TypeValue) return runtimeTypeName(value.type);
   if (value instanceof Uint8Array) return Buffer.from(value).toString();
   return typeof value === 'object' ? '' : String(value);
 }
 
 /** Formats a double as Go does: `1e+06`, `-Inf`. */
-export function shownDouble(value: number): string {
+export function doubleToString(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';
   if (Object.is(value, -0)) return '-0';

@@ -1,7 +1,7 @@
 // The runtime representation of CEL values. An int is a bigint and a double is a number. Lists and
 // maps are abstract, so that API objects can be read without being copied.
 import type { Type } from '../checker/types.js';
-import type { Failure } from './error-value.js';
+import type { CelError } from './error-value.js';
 
 export class Uint {
   readonly value: bigint;
@@ -38,53 +38,53 @@ export class TypeValue {
 
 export class Optional {
   /** Undefined for `optional.none()`. */
-  readonly value: Value | undefined;
-  constructor(value: Value | undefined) {
+  readonly value: CelValue | undefined;
+  constructor(value: CelValue | undefined) {
     this.value = value;
   }
 }
 
-export const none = new Optional(undefined);
+export const optionalNone = new Optional(undefined);
 
-export abstract class List {
+export abstract class CelList {
   abstract readonly size: number;
   /** Returns undefined if the index is out of range. */
-  abstract at(index: number): Value | undefined;
+  abstract at(index: number): CelValue | undefined;
   /**
    * Custom equality and concatenation, for lists whose x-kubernetes-list-type is `set` or `map`.
    */
-  isSame?(other: List): boolean;
-  joined?(other: List): List;
+  customEquals?(other: CelList): boolean;
+  concat?(other: CelList): CelList;
 
-  *[Symbol.iterator](): Generator<Value> {
+  *[Symbol.iterator](): Generator<CelValue> {
     // Safe because the index is in range.
-    for (let index = 0; index < this.size; index++) yield this.at(index) as Value;
+    for (let index = 0; index < this.size; index++) yield this.at(index) as CelValue;
   }
 }
 
-export abstract class Dictionary {
+export abstract class CelMap {
   abstract readonly size: number;
   /** Returns undefined if the key is absent. A lazily computed value may be an error. */
-  abstract get(key: Value): Value | Failure | undefined;
-  abstract keys(): Iterable<Value>;
+  abstract get(key: CelValue): CelValue | CelError | undefined;
+  abstract keys(): Iterable<CelValue>;
   /** Compares the unknown fields, which expressions cannot access. */
-  hasSameRest?(other: Dictionary): boolean;
+  hasSameUnknownFields?(other: CelMap): boolean;
   /** The type of an object with declared fields, or undefined for a map. */
   readonly objectType: Type | undefined = undefined;
 }
 
 /** Base class for the values of library types, such as IP addresses and quantities. */
-export abstract class Foreign {
+export abstract class OpaqueValue {
   abstract readonly type: Type;
   /** The size used to compute costs. */
   get size(): number {
     return 1;
   }
 
-  abstract equals(other: Foreign): boolean;
+  abstract equals(other: OpaqueValue): boolean;
 }
 
-export type Value =
+export type CelValue =
   | null
   | boolean
   | bigint
@@ -96,6 +96,6 @@ export type Value =
   | Duration
   | TypeValue
   | Optional
-  | List
-  | Dictionary
-  | Foreign;
+  | CelList
+  | CelMap
+  | OpaqueValue;

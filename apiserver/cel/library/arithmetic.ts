@@ -1,48 +1,50 @@
 // The arithmetic, concatenation, logical, comparison and membership operators.
-import { overload, type Library, type Overload, type Result } from '../checker/declarations.js';
-import { join } from '../interpreter/collections.js';
-import { compare, equal, type Ordered } from '../interpreter/equality.js';
-import { Failure } from '../interpreter/error-value.js';
-import { look } from '../interpreter/frame.js';
-import { int, isUint, uintOverflow } from '../interpreter/numbers.js';
-import { durationOf, timestampAt } from '../interpreter/time-parsing.js';
+import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
+import { concatLists } from '../interpreter/collections.js';
+import { celCompare, celEquals, type Ordered } from '../interpreter/equality.js';
+import { CelError } from '../interpreter/error-value.js';
+import { chargeTraversal } from '../interpreter/frame.js';
+import { checkedInt, isUint, uintOverflow } from '../interpreter/numbers.js';
+import { checkedDuration, checkedTimestamp } from '../interpreter/time-parsing.js';
 import {
-  type Dictionary,
+  type CelMap,
   type Duration,
-  type List,
+  type CelList,
   type Timestamp,
   Uint,
-  type Value,
+  type CelValue,
 } from '../interpreter/values.js';
 
-const uint = (value: bigint): Result => (isUint(value) ? new Uint(value) : uintOverflow);
+const uint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
 
-type Whole = (a: bigint, b: bigint) => bigint;
+type IntegerOp = (a: bigint, b: bigint) => bigint;
 
-const ofInts = (id: string, run: Whole): Overload =>
-  overload(`${id}_int64`, '(int, int) -> int', (a: bigint, b: bigint) => int(run(a, b)));
-const ofUints = (id: string, run: Whole): Overload =>
+const intOverload = (id: string, run: IntegerOp): Overload =>
+  overload(`${id}_int64`, '(int, int) -> int', (a: bigint, b: bigint) => checkedInt(run(a, b)));
+const uintOverload = (id: string, run: IntegerOp): Overload =>
   overload(`${id}_uint64`, '(uint, uint) -> uint', (a: Uint, b: Uint) =>
     uint(run(a.value, b.value)),
   );
-const ofDoubles = (id: string, run: (a: number, b: number) => number): Overload =>
+const doubleOverload = (id: string, run: (a: number, b: number) => number): Overload =>
   overload(`${id}_double`, '(double, double) -> double', run);
 
 const dividing =
-  (message: string, run: Whole) =>
-  (a: bigint, b: bigint): bigint | Failure =>
-    b === 0n ? new Failure(message) : run(a, b);
+  (message: string, run: IntegerOp) =>
+  (a: bigint, b: bigint): bigint | CelError =>
+    b === 0n ? new CelError(message) : run(a, b);
 
 const divide = dividing('division by zero', (a, b) => a / b);
 const modulo = dividing('modulus by zero', (a, b) => a % b);
-const checked = (value: bigint | Failure, check: (value: bigint) => Result): Result =>
-  value instanceof Failure ? value : check(value);
+const checked = (value: bigint | CelError, check: (value: bigint) => CelResult): CelResult =>
+  value instanceof CelError ? value : check(value);
 
-const whole = (
+const integerOverloads = (
   id: string,
-  run: (a: bigint, b: bigint) => bigint | Failure,
+  run: (a: bigint, b: bigint) => bigint | CelError,
 ): readonly Overload[] => [
-  overload(`${id}_int64`, '(int, int) -> int', (a: bigint, b: bigint) => checked(run(a, b), int)),
+  overload(`${id}_int64`, '(int, int) -> int', (a: bigint, b: bigint) =>
+    checked(run(a, b), checkedInt),
+  ),
   overload(`${id}_uint64`, '(uint, uint) -> uint', (a: Uint, b: Uint) =>
     checked(run(a.value, b.value), uint),
   ),
@@ -55,7 +57,7 @@ const numbers = ['int', 'uint', 'double'];
 
 function comparison(id: string, holds: (order: number) => boolean): readonly Overload[] {
   const run = (a: Ordered, b: Ordered): boolean => {
-    const order = compare(a, b);
+    const order = celCompare(a, b);
     return order !== undefined && holds(order);
   };
   const mixed = numbers.flatMap((first) =>
@@ -72,94 +74,97 @@ function comparison(id: string, holds: (order: number) => boolean): readonly Ove
 }
 
 /** The number of list items that `in` can compare in one unit of traversal work. */
-const comparedPerLook = 16;
+const comparisonsPerWorkUnit = 16;
 
-const isIn = (value: Value, list: List): Result => {
-  look(list.size / comparedPerLook);
-  for (const item of list) if (equal(value, item)) return true;
+const isIn = (value: CelValue, list: CelList): CelResult => {
+  chargeTraversal(list.size / comparisonsPerWorkUnit);
+  for (const item of list) if (celEquals(value, item)) return true;
   return false;
 };
 
-const hasKey = (key: Value, map: Dictionary): Result => {
+const hasKey = (key: CelValue, map: CelMap): CelResult => {
   const found = map.get(key);
-  return found instanceof Failure ? found : found !== undefined;
+  return found instanceof CelError ? found : found !== undefined;
 };
 
-const bothBytes = (a: Uint8Array, b: Uint8Array): Uint8Array =>
+const concatBytes = (a: Uint8Array, b: Uint8Array): Uint8Array =>
   new Uint8Array(Buffer.concat([a, b]));
 
 /** Declares an overload for the type checker. The interpreter implements it directly. */
-const lazily = (id: string, text: string): Overload => overload(id, text, () => null);
+const declareOnly = (id: string, signature: string): Overload =>
+  overload(id, signature, () => null);
 
-export const operators: Library = {
+export const operatorLibrary: Library = {
   'cel.@mapInsert': [
-    lazily('@mapInsert_map_key_value', '(map<K, V>, K, V) -> map<K, V>'),
-    lazily('@mapInsert_map_map', '(map<K, V>, map<K, V>) -> map<K, V>'),
+    declareOnly('@mapInsert_map_key_value', '(map<K, V>, K, V) -> map<K, V>'),
+    declareOnly('@mapInsert_map_map', '(map<K, V>, map<K, V>) -> map<K, V>'),
   ],
-  '_?_:_': [lazily('conditional', '(bool, A, A) -> A')],
-  '_&&_': [lazily('logical_and', '(bool, bool) -> bool')],
-  '_||_': [lazily('logical_or', '(bool, bool) -> bool')],
-  '@not_strictly_false': [lazily('not_strictly_false', '(bool) -> bool')],
+  '_?_:_': [declareOnly('conditional', '(bool, A, A) -> A')],
+  '_&&_': [declareOnly('logical_and', '(bool, bool) -> bool')],
+  '_||_': [declareOnly('logical_or', '(bool, bool) -> bool')],
+  '@not_strictly_false': [declareOnly('not_strictly_false', '(bool) -> bool')],
   '!_': [overload('logical_not', '(bool) -> bool', (value: boolean) => !value)],
-  '_==_': [overload('equals', '(A, A) -> bool', equal)],
-  '_!=_': [overload('not_equals', '(A, A) -> bool', (a: Value, b: Value) => !equal(a, b))],
+  '_==_': [overload('equals', '(A, A) -> bool', celEquals)],
+  '_!=_': [
+    overload('not_equals', '(A, A) -> bool', (a: CelValue, b: CelValue) => !celEquals(a, b)),
+  ],
   '_<_': comparison('less', (order) => order < 0),
   '_<=_': comparison('less_equals', (order) => order <= 0),
   '_>_': comparison('greater', (order) => order > 0),
   '_>=_': comparison('greater_equals', (order) => order >= 0),
   '_+_': [
-    overload('add_bytes', '(bytes, bytes) -> bytes', bothBytes),
-    ofDoubles('add', (a, b) => a + b),
+    overload('add_bytes', '(bytes, bytes) -> bytes', concatBytes),
+    doubleOverload('add', (a, b) => a + b),
     overload(
       'add_duration_duration',
       '(duration, duration) -> duration',
-      (a: Duration, b: Duration) => durationOf(a.nanos + b.nanos),
+      (a: Duration, b: Duration) => checkedDuration(a.nanos + b.nanos),
     ),
     overload(
       'add_duration_timestamp',
       '(duration, timestamp) -> timestamp',
-      (a: Duration, b: Timestamp) => timestampAt(a.nanos + b.nanos, b.minutesEast),
+      (a: Duration, b: Timestamp) => checkedTimestamp(a.nanos + b.nanos, b.minutesEast),
     ),
     overload(
       'add_timestamp_duration',
       '(timestamp, duration) -> timestamp',
-      (a: Timestamp, b: Duration) => timestampAt(a.nanos + b.nanos, a.minutesEast),
+      (a: Timestamp, b: Duration) => checkedTimestamp(a.nanos + b.nanos, a.minutesEast),
     ),
-    ofInts('add', (a, b) => a + b),
-    overload('add_list', '(list<A>, list<A>) -> list<A>', join),
+    intOverload('add', (a, b) => a + b),
+    overload('add_list', '(list<A>, list<A>) -> list<A>', concatLists),
     overload('add_string', '(string, string) -> string', (a: string, b: string) => a + b),
-    ofUints('add', (a, b) => a + b),
+    uintOverload('add', (a, b) => a + b),
   ],
   '_-_': [
-    ofDoubles('subtract', (a, b) => a - b),
+    doubleOverload('subtract', (a, b) => a - b),
     overload(
       'subtract_duration_duration',
       '(duration, duration) -> duration',
-      (a: Duration, b: Duration) => durationOf(a.nanos - b.nanos),
+      (a: Duration, b: Duration) => checkedDuration(a.nanos - b.nanos),
     ),
-    ofInts('subtract', (a, b) => a - b),
+    intOverload('subtract', (a, b) => a - b),
     overload(
       'subtract_timestamp_duration',
       '(timestamp, duration) -> timestamp',
-      (a: Timestamp, b: Duration) => timestampAt(a.nanos - b.nanos, a.minutesEast),
+      (a: Timestamp, b: Duration) => checkedTimestamp(a.nanos - b.nanos, a.minutesEast),
     ),
     overload(
       'subtract_timestamp_timestamp',
       '(timestamp, timestamp) -> duration',
-      (a: Timestamp, b: Timestamp) => durationOf(a.nanos - b.nanos),
+      (a: Timestamp, b: Timestamp) => checkedDuration(a.nanos - b.nanos),
     ),
-    ofUints('subtract', (a, b) => a - b),
+    uintOverload('subtract', (a, b) => a - b),
   ],
   '_*_': [
-    ofDoubles('multiply', (a, b) => a * b),
-    ofInts('multiply', (a, b) => a * b),
-    ofUints('multiply', (a, b) => a * b),
+    doubleOverload('multiply', (a, b) => a * b),
+    intOverload('multiply', (a, b) => a * b),
+    uintOverload('multiply', (a, b) => a * b),
   ],
-  '_/_': [ofDoubles('divide', (a, b) => a / b), ...whole('divide', divide)],
-  '_%_': whole('modulo', modulo),
+  '_/_': [doubleOverload('divide', (a, b) => a / b), ...integerOverloads('divide', divide)],
+  '_%_': integerOverloads('modulo', modulo),
   '-_': [
     overload('negate_double', '(double) -> double', (a: number) => -a),
-    overload('negate_int64', '(int) -> int', (a: bigint) => int(-a)),
+    overload('negate_int64', '(int) -> int', (a: bigint) => checkedInt(-a)),
   ],
   '@in': [
     overload('in_list', '(A, list<A>) -> bool', isIn),

@@ -3,12 +3,12 @@
 import { parseFieldSelector } from '../../apimachinery/selectors/field-selector.js';
 import { parseLabelSelector } from '../../apimachinery/selectors/label-selector.js';
 import { isDns1123Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
-import { overload, type Library, type Result } from '../checker/declarations.js';
-import { abstract } from '../checker/types.js';
-import { Failure } from '../interpreter/error-value.js';
-import { Foreign } from '../interpreter/values.js';
+import { overload, type Library, type CelResult } from '../checker/declarations.js';
+import { abstractType } from '../checker/types.js';
+import { CelError } from '../interpreter/error-value.js';
+import { OpaqueValue } from '../interpreter/values.js';
 
-export interface AccessQuestion {
+export interface CelAuthorizationRequest {
   readonly verb: string;
   /** The path of a non-resource request. If unset, the other fields describe a resource. */
   readonly path?: string;
@@ -23,7 +23,7 @@ export interface AccessQuestion {
   readonly serviceAccount?: string;
 }
 
-export interface AccessAnswer {
+export interface CelAuthorizationDecision {
   readonly isAllowed: boolean;
   readonly reason: string;
   readonly error?: string;
@@ -33,114 +33,123 @@ export interface AccessAnswer {
  * Authorizes a request synchronously. If the decision is not available yet, it throws so that the
  * caller can await the decision and evaluate again.
  */
-export type AskAccess = (question: AccessQuestion) => AccessAnswer;
+export type CelAuthorize = (request: CelAuthorizationRequest) => CelAuthorizationDecision;
 
-class Asked extends Foreign {
+class CheckBuilder extends OpaqueValue {
   readonly type;
-  readonly ask: AskAccess;
-  readonly about: Partial<AccessQuestion>;
+  readonly authorize: CelAuthorize;
+  readonly about: Partial<CelAuthorizationRequest>;
 
-  constructor(name: string, ask: AskAccess, about: Partial<AccessQuestion>) {
+  constructor(name: string, authorize: CelAuthorize, attributes: Partial<CelAuthorizationRequest>) {
     super();
-    this.type = abstract(`kubernetes.authorization.${name}`);
-    this.ask = ask;
-    this.about = about;
+    this.type = abstractType(`kubernetes.authorization.${name}`);
+    this.authorize = authorize;
+    this.about = attributes;
   }
 
-  equals(other: Foreign): boolean {
+  equals(other: OpaqueValue): boolean {
     return other === this;
   }
 
-  as(name: string, more: Partial<AccessQuestion>): Asked {
-    return new Asked(name, this.ask, { ...this.about, ...more });
+  extend(name: string, more: Partial<CelAuthorizationRequest>): CheckBuilder {
+    return new CheckBuilder(name, this.authorize, { ...this.about, ...more });
   }
 }
 
-class Decision extends Foreign {
-  readonly type = abstract('kubernetes.authorization.Decision');
-  readonly answer: AccessAnswer;
-  constructor(answer: AccessAnswer) {
+class Decision extends OpaqueValue {
+  readonly type = abstractType('kubernetes.authorization.Decision');
+  readonly decision: CelAuthorizationDecision;
+  constructor(decision: CelAuthorizationDecision) {
     super();
-    this.answer = answer;
+    this.decision = decision;
   }
 
-  equals(other: Foreign): boolean {
+  equals(other: OpaqueValue): boolean {
     return other === this;
   }
 }
 
 /** Creates the value of the `authorizer` variable. */
-export const authorizerOf = (ask: AskAccess): Foreign => new Asked('Authorizer', ask, {});
+export const createAuthorizerValue = (authorize: CelAuthorize): OpaqueValue =>
+  new CheckBuilder('Authorizer', authorize, {});
 /** Creates the value of the `authorizer.requestResource` variable. */
-export const resourceCheckOf = (ask: AskAccess, about: Partial<AccessQuestion>): Foreign =>
-  new Asked('ResourceCheck', ask, about);
+export const createResourceCheckValue = (
+  authorize: CelAuthorize,
+  attributes: Partial<CelAuthorizationRequest>,
+): OpaqueValue => new CheckBuilder('ResourceCheck', authorize, attributes);
 
-const present = (what: string, text: string, asked: () => Asked): Result =>
-  text.trim() === '' ? new Failure(`${what} must not be empty`) : asked();
+const requireNonEmpty = (label: string, text: string, build: () => CheckBuilder): CelResult =>
+  text.trim() === '' ? new CelError(`${label} must not be empty`) : build();
 
-const serviceAccount = (self: Asked, namespace: string, name: string): Result => {
-  if (isDns1123Label(namespace).length > 0) return new Failure(`Invalid service account namespace`);
-  if (isDns1123Subdomain(name).length > 0) return new Failure(`Invalid service account name`);
-  return self.as('Authorizer', { serviceAccount: `${namespace}/${name}` });
+const serviceAccount = (self: CheckBuilder, namespace: string, name: string): CelResult => {
+  if (isDns1123Label(namespace).length > 0)
+    return new CelError(`Invalid service account namespace`);
+  if (isDns1123Subdomain(name).length > 0) return new CelError(`Invalid service account name`);
+  return self.extend('Authorizer', { serviceAccount: `${namespace}/${name}` });
 };
 
-const check = (self: Asked, verb: string): Result =>
-  new Decision(self.ask({ ...self.about, verb }));
+const check = (self: CheckBuilder, verb: string): CelResult =>
+  new Decision(self.authorize({ ...self.about, verb }));
 
 /** An invalid selector is ignored, so it does not narrow the check. */
 const selector =
   (field: 'fieldSelector' | 'labelSelector', parse: (text: string) => unknown) =>
-  (self: Asked, text: string): Result => {
+  (self: CheckBuilder, text: string): CelResult => {
     try {
       parse(text);
-      return self.as('ResourceCheck', { [field]: text });
+      return self.extend('ResourceCheck', { [field]: text });
     } catch {
       return self;
     }
   };
 
-const of = 'kubernetes.authorization';
-const refine = (id: string, field: keyof AccessQuestion) => [
+const typePrefix = 'kubernetes.authorization';
+const refine = (id: string, field: keyof CelAuthorizationRequest) => [
   overload(
     `resourcecheck_${id}`,
-    `${of}.ResourceCheck.(string) -> ${of}.ResourceCheck`,
-    (self: Asked, text: string) => self.as('ResourceCheck', { [field]: text }),
+    `${typePrefix}.ResourceCheck.(string) -> ${typePrefix}.ResourceCheck`,
+    (self: CheckBuilder, text: string) => self.extend('ResourceCheck', { [field]: text }),
   ),
 ];
-const tell = (id: string, type: string, read: (answer: AccessAnswer) => boolean | string) => [
-  overload(`decision_${id}`, `${of}.Decision.() -> ${type}`, ({ answer }: Decision) =>
-    read(answer),
+const decisionGetter = (
+  id: string,
+  type: string,
+  read: (decision: CelAuthorizationDecision) => boolean | string,
+) => [
+  overload(`decision_${id}`, `${typePrefix}.Decision.() -> ${type}`, ({ decision }: Decision) =>
+    read(decision),
   ),
 ];
 
-export const authorizer: Library = {
+export const authorizerLibrary: Library = {
   path: [
     overload(
       'authorizer_path',
-      `${of}.Authorizer.(string) -> ${of}.PathCheck`,
-      (self: Asked, path: string) => present('path', path, () => self.as('PathCheck', { path })),
+      `${typePrefix}.Authorizer.(string) -> ${typePrefix}.PathCheck`,
+      (self: CheckBuilder, path: string) =>
+        requireNonEmpty('path', path, () => self.extend('PathCheck', { path })),
     ),
   ],
   group: [
     overload(
       'authorizer_group',
-      `${of}.Authorizer.(string) -> ${of}.GroupCheck`,
-      (self: Asked, group: string) => self.as('GroupCheck', { group }),
+      `${typePrefix}.Authorizer.(string) -> ${typePrefix}.GroupCheck`,
+      (self: CheckBuilder, group: string) => self.extend('GroupCheck', { group }),
     ),
   ],
   serviceAccount: [
     overload(
       'authorizer_serviceaccount',
-      `${of}.Authorizer.(string, string) -> ${of}.Authorizer`,
+      `${typePrefix}.Authorizer.(string, string) -> ${typePrefix}.Authorizer`,
       serviceAccount,
     ),
   ],
   resource: [
     overload(
       'groupcheck_resource',
-      `${of}.GroupCheck.(string) -> ${of}.ResourceCheck`,
-      (self: Asked, resource: string) =>
-        present('resource', resource, () => self.as('ResourceCheck', { resource })),
+      `${typePrefix}.GroupCheck.(string) -> ${typePrefix}.ResourceCheck`,
+      (self: CheckBuilder, resource: string) =>
+        requireNonEmpty('resource', resource, () => self.extend('ResourceCheck', { resource })),
     ),
   ],
   subresource: refine('subresource', 'subresource'),
@@ -149,23 +158,31 @@ export const authorizer: Library = {
   fieldSelector: [
     overload(
       'authorizer_fieldselector',
-      `${of}.ResourceCheck.(string) -> ${of}.ResourceCheck`,
+      `${typePrefix}.ResourceCheck.(string) -> ${typePrefix}.ResourceCheck`,
       selector('fieldSelector', parseFieldSelector),
     ),
   ],
   labelSelector: [
     overload(
       'authorizer_labelselector',
-      `${of}.ResourceCheck.(string) -> ${of}.ResourceCheck`,
+      `${typePrefix}.ResourceCheck.(string) -> ${typePrefix}.ResourceCheck`,
       selector('labelSelector', parseLabelSelector),
     ),
   ],
   check: [
-    overload('pathcheck_check', `${of}.PathCheck.(string) -> ${of}.Decision`, check),
-    overload('resourcecheck_check', `${of}.ResourceCheck.(string) -> ${of}.Decision`, check),
+    overload(
+      'pathcheck_check',
+      `${typePrefix}.PathCheck.(string) -> ${typePrefix}.Decision`,
+      check,
+    ),
+    overload(
+      'resourcecheck_check',
+      `${typePrefix}.ResourceCheck.(string) -> ${typePrefix}.Decision`,
+      check,
+    ),
   ],
-  allowed: tell('allowed', 'bool', ({ isAllowed }) => isAllowed),
-  reason: tell('reason', 'string', ({ reason }) => reason),
-  errored: tell('errored', 'bool', ({ error }) => error !== undefined),
-  error: tell('error', 'string', ({ error = '' }) => error),
+  allowed: decisionGetter('allowed', 'bool', ({ isAllowed }) => isAllowed),
+  reason: decisionGetter('reason', 'string', ({ reason }) => reason),
+  errored: decisionGetter('errored', 'bool', ({ error }) => error !== undefined),
+  error: decisionGetter('error', 'string', ({ error = '' }) => error),
 };

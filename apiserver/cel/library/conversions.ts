@@ -4,59 +4,59 @@ import {
   type Implementation,
   type Library,
   type Overload,
-  type Result,
+  type CelResult,
 } from '../checker/declarations.js';
-import { Failure } from '../interpreter/error-value.js';
-import { look } from '../interpreter/frame.js';
+import { CelError } from '../interpreter/error-value.js';
+import { chargeTraversal } from '../interpreter/frame.js';
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
-import { int, intOverflow, isUint, uintOverflow } from '../interpreter/numbers.js';
-import { shownDouble } from '../interpreter/value-to-string.js';
-import { textSize } from '../interpreter/string-length.js';
+import { checkedInt, intOverflow, isUint, uintOverflow } from '../interpreter/numbers.js';
+import { doubleToString } from '../interpreter/value-to-string.js';
+import { codePointLength } from '../interpreter/string-length.js';
 import {
   nanosPerSecond,
   parseDuration,
   parseTimestamp,
-  shownDuration,
-  shownTimestamp,
-  split,
-  timestampAt,
+  durationToString,
+  timestampToString,
+  splitNanos,
+  checkedTimestamp,
 } from '../interpreter/time-parsing.js';
 import type { Duration } from '../interpreter/values.js';
 import {
-  type Dictionary,
-  type List,
+  type CelMap,
+  type CelList,
   type Timestamp,
   TypeValue,
   Uint,
-  type Value,
+  type CelValue,
 } from '../interpreter/values.js';
 
-const same = (value: Value): Result => value;
-const uint = (value: bigint): Result => (isUint(value) ? new Uint(value) : uintOverflow);
+const identity = (value: CelValue): CelResult => value;
+const uint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
 /**
  * Excludes both ends of the int64 range, because a double there may have been rounded into range.
  */
 const isWithinInt = (value: number): boolean => value > -(2 ** 63) && value < 2 ** 63;
 
-const conversionError = (type: string, from = 'string'): Failure =>
-  new Failure(`type conversion error from '${from}' to '${type}'`);
+const conversionError = (type: string, from = 'string'): CelError =>
+  new CelError(`type conversion error from '${from}' to '${type}'`);
 
 /** Includes leading zeros. The limit exists because parsing a million digits is slow. */
-const digitsMax = 100;
+const maxDigits = 100;
 
 /** Reports every parse failure, including overflow, as a conversion error. */
-const orError = (value: Result, type: string): Result =>
-  value instanceof Failure ? conversionError(type) : value;
+const orError = (value: CelResult, type: string): CelResult =>
+  value instanceof CelError ? conversionError(type) : value;
 
-const intOfText = (text: string): Result =>
-  /^[+-]?\d+$/.test(text) && text.length <= digitsMax
-    ? orError(int(BigInt(text.replace('+', ''))), 'int')
+const stringToInt = (text: string): CelResult =>
+  /^[+-]?\d+$/.test(text) && text.length <= maxDigits
+    ? orError(checkedInt(BigInt(text.replace('+', ''))), 'int')
     : conversionError('int');
-const uintOfText = (text: string): Result =>
-  /^\d+$/.test(text) && text.length <= digitsMax
+const stringToUint = (text: string): CelResult =>
+  /^\d+$/.test(text) && text.length <= maxDigits
     ? orError(uint(BigInt(text)), 'uint')
     : conversionError('uint');
-const doubleOfText = (text: string): Result => {
+const stringToDouble = (text: string): CelResult => {
   const special = /^([+-]?)(?:inf|infinity)$/i.exec(text);
   if (special) return special[1] === '-' ? -Infinity : Infinity;
   if (/^nan$/i.test(text)) return NaN;
@@ -69,63 +69,66 @@ const booleans = new Map([
   ...['0', 'f', 'F', 'FALSE', 'false', 'False'].map((text) => [text, false] as const),
 ]);
 
-const fatal = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const strictUtf8Decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /**
  * The number of characters converted per unit of work. Conversions are charged as work because,
  * with a dynamically typed argument, they cost 1 regardless of length.
  */
-const convertedPerLook = 200;
+const charsPerWorkUnit = 200;
 
-const bytesOfText = (text: string): Uint8Array => {
-  look(text.length / convertedPerLook);
+const stringToBytes = (text: string): Uint8Array => {
+  chargeTraversal(text.length / charsPerWorkUnit);
   return new TextEncoder().encode(text);
 };
 
-const textOfBytes = (bytes: Uint8Array): Result => {
-  look(bytes.length / convertedPerLook);
+const bytesToString = (bytes: Uint8Array): CelResult => {
+  chargeTraversal(bytes.length / charsPerWorkUnit);
   try {
-    return fatal.decode(bytes);
+    return strictUtf8Decoder.decode(bytes);
   } catch {
-    return new Failure('invalid UTF-8 in bytes, cannot convert to string');
+    return new CelError('invalid UTF-8 in bytes, cannot convert to string');
   }
 };
 
-const to = (
+const conversionsTo = (
   name: string,
-  rows: readonly (readonly [type: string, id: string, run: Implementation])[],
-): readonly Overload[] => rows.map(([type, id, run]) => overload(id, `(${type}) -> ${name}`, run));
+  entries: readonly (readonly [type: string, id: string, run: Implementation])[],
+): readonly Overload[] =>
+  entries.map(([type, id, run]) => overload(id, `(${type}) -> ${name}`, run));
 
 const sizes: readonly (readonly [type: string, run: Implementation])[] = [
   ['bytes', (value: Uint8Array) => BigInt(value.length)],
-  ['list<A>', (value: List) => BigInt(value.size)],
-  ['map<A, B>', (value: Dictionary) => BigInt(value.size)],
-  ['string', (value: string) => BigInt(textSize(value))],
+  ['list<A>', (value: CelList) => BigInt(value.size)],
+  ['map<A, B>', (value: CelMap) => BigInt(value.size)],
+  ['string', (value: string) => BigInt(codePointLength(value))],
 ];
-const word = (type: string): string => type.replace(/<.*/, '');
+const baseTypeName = (type: string): string => type.replace(/<.*/, '');
 
-export const conversions: Library = {
+export const conversionLibrary: Library = {
   size: sizes.flatMap(([type, run]) => [
-    overload(`size_${word(type)}`, `(${type}) -> int`, run),
-    overload(`${word(type)}_size`, `${type}.() -> int`, run),
+    overload(`size_${baseTypeName(type)}`, `(${type}) -> int`, run),
+    overload(`${baseTypeName(type)}_size`, `${type}.() -> int`, run),
   ]),
-  type: [overload('type', '(A) -> type<A>', (value: Value) => new TypeValue(typeOfValue(value)))],
-  dyn: [overload('to_dyn', '(A) -> dyn', same)],
-  bool: to('bool', [
-    ['bool', 'bool_to_bool', same],
+  type: [
+    overload('type', '(A) -> type<A>', (value: CelValue) => new TypeValue(typeOfValue(value))),
+  ],
+  dyn: [overload('to_dyn', '(A) -> dyn', identity)],
+  bool: conversionsTo('bool', [
+    ['bool', 'bool_to_bool', identity],
     ['string', 'string_to_bool', (text: string) => booleans.get(text) ?? conversionError('bool')],
   ]),
-  bytes: to('bytes', [
-    ['bytes', 'bytes_to_bytes', same],
-    ['string', 'string_to_bytes', bytesOfText],
+  bytes: conversionsTo('bytes', [
+    ['bytes', 'bytes_to_bytes', identity],
+    ['string', 'string_to_bytes', stringToBytes],
   ]),
-  double: to('double', [
-    ['double', 'double_to_double', same],
+  double: conversionsTo('double', [
+    ['double', 'double_to_double', identity],
     ['int', 'int64_to_double', (value: bigint) => Number(value)],
-    ['string', 'string_to_double', doubleOfText],
+    ['string', 'string_to_double', stringToDouble],
     ['uint', 'uint64_to_double', ({ value }: Uint) => Number(value)],
   ]),
-  duration: to('duration', [
-    ['duration', 'duration_to_duration', same],
+  duration: conversionsTo('duration', [
+    ['duration', 'duration_to_duration', identity],
     // This overload is declared, but always fails.
     ['int', 'int64_to_duration', () => conversionError('google.protobuf.Duration', 'int')],
     [
@@ -134,39 +137,43 @@ export const conversions: Library = {
       (text: string) => orError(parseDuration(text), 'google.protobuf.Duration'),
     ],
   ]),
-  int: to('int', [
-    ['int', 'int64_to_int64', same],
+  int: conversionsTo('int', [
+    ['int', 'int64_to_int64', identity],
     [
       'double',
       'double_to_int64',
       (value: number) => (isWithinInt(value) ? BigInt(Math.trunc(value)) : intOverflow),
     ],
     ['duration', 'duration_to_int64', ({ nanos }: Duration) => nanos],
-    ['string', 'string_to_int64', intOfText],
-    ['timestamp', 'timestamp_to_int64', ({ nanos }: Timestamp) => BigInt(split(nanos).seconds)],
-    ['uint', 'uint64_to_int64', ({ value }: Uint) => int(value)],
+    ['string', 'string_to_int64', stringToInt],
+    [
+      'timestamp',
+      'timestamp_to_int64',
+      ({ nanos }: Timestamp) => BigInt(splitNanos(nanos).seconds),
+    ],
+    ['uint', 'uint64_to_int64', ({ value }: Uint) => checkedInt(value)],
   ]),
-  string: to('string', [
-    ['string', 'string_to_string', same],
+  string: conversionsTo('string', [
+    ['string', 'string_to_string', identity],
     ['bool', 'bool_to_string', String],
-    ['bytes', 'bytes_to_string', textOfBytes],
-    ['double', 'double_to_string', shownDouble],
-    ['duration', 'duration_to_string', shownDuration],
+    ['bytes', 'bytes_to_string', bytesToString],
+    ['double', 'double_to_string', doubleToString],
+    ['duration', 'duration_to_string', durationToString],
     ['int', 'int64_to_string', String],
-    ['timestamp', 'timestamp_to_string', shownTimestamp],
+    ['timestamp', 'timestamp_to_string', timestampToString],
     ['uint', 'uint64_to_string', ({ value }: Uint) => String(value)],
   ]),
-  timestamp: to('timestamp', [
-    ['timestamp', 'timestamp_to_timestamp', same],
-    ['int', 'int64_to_timestamp', (seconds: bigint) => timestampAt(seconds * nanosPerSecond)],
+  timestamp: conversionsTo('timestamp', [
+    ['timestamp', 'timestamp_to_timestamp', identity],
+    ['int', 'int64_to_timestamp', (seconds: bigint) => checkedTimestamp(seconds * nanosPerSecond)],
     [
       'string',
       'string_to_timestamp',
       (text: string) => orError(parseTimestamp(text), 'google.protobuf.Timestamp'),
     ],
   ]),
-  uint: to('uint', [
-    ['uint', 'uint64_to_uint64', same],
+  uint: conversionsTo('uint', [
+    ['uint', 'uint64_to_uint64', identity],
     [
       'double',
       'double_to_uint64',
@@ -174,6 +181,6 @@ export const conversions: Library = {
         value >= 0 && value < 2 ** 64 ? new Uint(BigInt(Math.trunc(value))) : uintOverflow,
     ],
     ['int', 'int64_to_uint64', uint],
-    ['string', 'string_to_uint64', uintOfText],
+    ['string', 'string_to_uint64', stringToUint],
   ]),
 };

@@ -1,11 +1,16 @@
 // The Kubernetes CEL library of named string formats, such as
 // `format.dns1123Label().validate(name)`.
-import { checkName, isLabelValue, isQualifiedName, type NameKind } from '../../apimachinery/validation/names.js';
+import {
+  checkName,
+  isLabelValue,
+  isQualifiedName,
+  type NameKind,
+} from '../../apimachinery/validation/names.js';
 import { formatCheck } from '../../schema/structural/value-validation/formats.js';
-import { overload, type Library, type Result } from '../checker/declarations.js';
-import { abstract } from '../checker/types.js';
-import { Items } from '../interpreter/collections.js';
-import { Foreign, none, Optional } from '../interpreter/values.js';
+import { overload, type Library, type CelResult } from '../checker/declarations.js';
+import { abstractType } from '../checker/types.js';
+import { ArrayList } from '../interpreter/collections.js';
+import { OpaqueValue, optionalNone, Optional } from '../interpreter/values.js';
 import { readUrl } from '../../apimachinery/go-url.js';
 
 type Check = (text: string) => readonly string[];
@@ -15,7 +20,7 @@ const name =
   (text) =>
     checkName(text, kind, isPrefix);
 
-const known =
+const openApiFormat =
   (format: string, message: string): Check =>
   (text) =>
     (formatCheck(format)?.(text) ?? true) ? [] : [message];
@@ -33,10 +38,10 @@ const checks: Readonly<Record<string, Check>> = {
     const parts = readUrl(text);
     return typeof parts === 'string' ? [parts] : [];
   },
-  uuid: known('uuid', 'does not match the UUID format'),
-  byte: known('byte', 'invalid base64'),
-  date: known('date', 'invalid date'),
-  datetime: known('date-time', 'invalid datetime'),
+  uuid: openApiFormat('uuid', 'does not match the UUID format'),
+  byte: openApiFormat('byte', 'invalid base64'),
+  date: openApiFormat('date', 'invalid date'),
+  datetime: openApiFormat('date-time', 'invalid datetime'),
 };
 
 /** The regular expression length that Kubernetes assumes for each format when it computes cost. */
@@ -46,8 +51,8 @@ const patternSizes: Readonly<Record<string, number>> = {
   ...{ uri: 1103, uuid: 70, byte: 84, date: 71, datetime: 71 },
 };
 
-class Format extends Foreign {
-  readonly type = abstract('kubernetes.NamedFormat');
+class NamedFormatValue extends OpaqueValue {
+  readonly type = abstractType('kubernetes.NamedFormat');
   readonly name: string;
   constructor(name: string) {
     super();
@@ -58,17 +63,17 @@ class Format extends Foreign {
     return patternSizes[this.name] ?? 1;
   }
 
-  equals(other: Foreign): boolean {
-    return other instanceof Format && other.name === this.name;
+  equals(other: OpaqueValue): boolean {
+    return other instanceof NamedFormatValue && other.name === this.name;
   }
 }
 
-const validate = (format: Format, text: string): Result => {
+const validate = (format: NamedFormatValue, text: string): CelResult => {
   const problems = checks[format.name]?.(text) ?? [];
-  return problems.length === 0 ? none : new Optional(new Items(problems));
+  return problems.length === 0 ? optionalNone : new Optional(new ArrayList(problems));
 };
 
-export const formats: Library = {
+export const namedFormatLibrary: Library = {
   validate: [
     overload(
       'format-validate',
@@ -80,13 +85,22 @@ export const formats: Library = {
     overload(
       'format-named',
       '(string) -> optional_type<kubernetes.NamedFormat>',
-      (given: string) => (Object.hasOwn(checks, given) ? new Optional(new Format(given)) : none),
+      (formatName: string) =>
+        Object.hasOwn(checks, formatName)
+          ? new Optional(new NamedFormatValue(formatName))
+          : optionalNone,
     ),
   ],
   ...Object.fromEntries(
-    Object.keys(checks).map((each) => [
-      `format.${each}`,
-      [overload(`format.${each}`, '() -> kubernetes.NamedFormat', () => new Format(each))],
+    Object.keys(checks).map((formatName) => [
+      `format.${formatName}`,
+      [
+        overload(
+          `format.${formatName}`,
+          '() -> kubernetes.NamedFormat',
+          () => new NamedFormatValue(formatName),
+        ),
+      ],
     ]),
   ),
 };

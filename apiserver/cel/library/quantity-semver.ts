@@ -9,59 +9,60 @@ import {
   subtractQuantities,
   type Quantity,
 } from '../../apimachinery/quantity.js';
-import { overload, type Library, type Overload, type Result } from '../checker/declarations.js';
-import { abstract } from '../checker/types.js';
-import { Failure } from '../interpreter/error-value.js';
-import { intMax, intMin } from '../interpreter/numbers.js';
-import { Foreign } from '../interpreter/values.js';
+import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
+import { abstractType } from '../checker/types.js';
+import { CelError } from '../interpreter/error-value.js';
+import { maxInt64, minInt64 } from '../interpreter/numbers.js';
+import { OpaqueValue } from '../interpreter/values.js';
 
-class Amount extends Foreign {
-  readonly type = abstract('kubernetes.Quantity');
+class QuantityValue extends OpaqueValue {
+  readonly type = abstractType('kubernetes.Quantity');
   readonly quantity: Quantity;
   constructor(quantity: Quantity) {
     super();
     this.quantity = quantity;
   }
 
-  equals(other: Foreign): boolean {
-    return other instanceof Amount && compareQuantities(this.quantity, other.quantity) === 0;
+  equals(other: OpaqueValue): boolean {
+    return other instanceof QuantityValue && compareQuantities(this.quantity, other.quantity) === 0;
   }
 }
 
-function amount(text: string): Result {
+function parseQuantityValue(text: string): CelResult {
   const quantity = parseQuantity(text);
   return quantity === undefined
-    ? new Failure(quantityError(text) ?? 'no quantity')
-    : new Amount(quantity);
+    ? new CelError(quantityError(text) ?? 'no quantity')
+    : new QuantityValue(quantity);
 }
 
-const wholeNumber = (value: bigint): Result =>
-  value > intMax || value < intMin ? new Failure('cannot convert value to integer') : value;
+const checkedInt64 = (value: bigint): CelResult =>
+  value > maxInt64 || value < minInt64 ? new CelError('cannot convert value to integer') : value;
 
-const asInteger = ({ quantity }: Amount): Result =>
+const asInteger = ({ quantity }: QuantityValue): CelResult =>
   isIntegerQuantity(quantity)
-    ? wholeNumber(quantityValue(quantity))
-    : new Failure('cannot convert value to integer');
+    ? checkedInt64(quantityValue(quantity))
+    : new CelError('cannot convert value to integer');
 
 type Combine = (first: Quantity, second: Quantity) => Quantity;
 
 /** Declares an arithmetic method that takes another quantity or an integer. */
-const combining = (id: string, combine: Combine): readonly Overload[] => [
+const arithmeticOverloads = (id: string, combine: Combine): readonly Overload[] => [
   overload(
     `quantity_${id}`,
     'kubernetes.Quantity.(kubernetes.Quantity) -> kubernetes.Quantity',
-    (first: Amount, second: Amount) => new Amount(combine(first.quantity, second.quantity)),
+    (first: QuantityValue, second: QuantityValue) =>
+      new QuantityValue(combine(first.quantity, second.quantity)),
   ),
   overload(
     `quantity_${id}_int`,
     'kubernetes.Quantity.(int) -> kubernetes.Quantity',
-    (first: Amount, second: bigint) =>
-      new Amount(combine(first.quantity, { nano: second * 10n ** 9n, format: 'DecimalSI' })),
+    (first: QuantityValue, second: bigint) =>
+      new QuantityValue(combine(first.quantity, { nano: second * 10n ** 9n, format: 'DecimalSI' })),
   ),
 ];
 
 /** Declares `isGreaterThan`, `isLessThan` and `compareTo` for a comparable type. */
-const comparing = <T>(
+const comparisonMethods = <T>(
   type: string,
   id: string,
   compare: (first: T, second: T) => number,
@@ -87,8 +88,8 @@ const comparing = <T>(
   ],
 });
 
-export const quantities: Library = {
-  quantity: [overload('string_to_quantity', '(string) -> kubernetes.Quantity', amount)],
+export const quantityLibrary: Library = {
+  quantity: [overload('string_to_quantity', '(string) -> kubernetes.Quantity', parseQuantityValue)],
   isQuantity: [
     overload(
       'is_quantity_string',
@@ -97,15 +98,17 @@ export const quantities: Library = {
     ),
   ],
   sign: [
-    overload('quantity_sign', 'kubernetes.Quantity.() -> int', ({ quantity: { nano } }: Amount) =>
-      nano > 0n ? 1n : nano < 0n ? -1n : 0n,
+    overload(
+      'quantity_sign',
+      'kubernetes.Quantity.() -> int',
+      ({ quantity: { nano } }: QuantityValue) => (nano > 0n ? 1n : nano < 0n ? -1n : 0n),
     ),
   ],
   isInteger: [
     overload(
       'quantity_is_integer',
       'kubernetes.Quantity.() -> bool',
-      (self: Amount) => typeof asInteger(self) === 'bigint',
+      (self: QuantityValue) => typeof asInteger(self) === 'bigint',
     ),
   ],
   asInteger: [overload('quantity_as_integer', 'kubernetes.Quantity.() -> int', asInteger)],
@@ -113,53 +116,53 @@ export const quantities: Library = {
     overload(
       'quantity_get_float',
       'kubernetes.Quantity.() -> double',
-      ({ quantity }: Amount) => Number(quantity.nano) / 1e9,
+      ({ quantity }: QuantityValue) => Number(quantity.nano) / 1e9,
     ),
   ],
-  add: combining('add', addQuantities),
-  sub: combining('sub', subtractQuantities),
-  ...comparing<Amount>('kubernetes.Quantity', 'quantity', (first, second) =>
+  add: arithmeticOverloads('add', addQuantities),
+  sub: arithmeticOverloads('sub', subtractQuantities),
+  ...comparisonMethods<QuantityValue>('kubernetes.Quantity', 'quantity', (first, second) =>
     compareQuantities(first.quantity, second.quantity),
   ),
 };
 
-interface Parts {
+interface SemverComponents {
   readonly numbers: readonly bigint[];
   readonly pre: readonly string[];
 }
 
-class Version extends Foreign {
-  readonly type = abstract('kubernetes.Semver');
-  readonly parts: Parts;
-  constructor(parts: Parts) {
+class SemverValue extends OpaqueValue {
+  readonly type = abstractType('kubernetes.Semver');
+  readonly parts: SemverComponents;
+  constructor(parts: SemverComponents) {
     super();
     this.parts = parts;
   }
 
-  equals(other: Foreign): boolean {
-    return other instanceof Version && compareVersions(this, other) === 0;
+  equals(other: OpaqueValue): boolean {
+    return other instanceof SemverValue && compareVersions(this, other) === 0;
   }
 }
 
 const number = String.raw`(0|[1-9]\d*)`;
-const preparing = String.raw`(?:0|[1-9]\d*|\d*[a-zA-Z-][\da-zA-Z-]*)`;
-const afterNumbers = String.raw`(?:-(${preparing}(?:\.${preparing})*))?(?:\+[\da-zA-Z-]+(?:\.[\da-zA-Z-]+)*)?`;
-const exactShape = new RegExp(String.raw`^${number}\.${number}\.${number}${afterNumbers}$`);
+const preReleaseId = String.raw`(?:0|[1-9]\d*|\d*[a-zA-Z-][\da-zA-Z-]*)`;
+const suffix = String.raw`(?:-(${preReleaseId}(?:\.${preReleaseId})*))?(?:\+[\da-zA-Z-]+(?:\.[\da-zA-Z-]+)*)?`;
+const strictPattern = new RegExp(String.raw`^${number}\.${number}\.${number}${suffix}$`);
 /**
  * The syntax accepted with normalization: `v1.02` is 1.2.0. A pre-release or build suffix requires
  * all three numbers.
  */
-const looseShape = new RegExp(String.raw`^v?(\d+)(?:\.(\d+)(?:\.(\d+)${afterNumbers})?)?$`);
+const loosePattern = new RegExp(String.raw`^v?(\d+)(?:\.(\d+)(?:\.(\d+)${suffix})?)?$`);
 
-function readVersion(text: string, isLoose = false): Result {
+function parseSemver(text: string, isLoose = false): CelResult {
   const [, major, minor = '0', patch = '0', pre] =
-    (isLoose ? looseShape : exactShape).exec(text) ?? [];
-  if (major === undefined) return new Failure('No Major.Minor.Patch elements found');
+    (isLoose ? loosePattern : strictPattern).exec(text) ?? [];
+  if (major === undefined) return new CelError('No Major.Minor.Patch elements found');
   const ids = pre === undefined ? [] : pre.split('.');
   const tooLarge = [major, minor, patch, ...ids].find(isTooLarge);
   if (tooLarge !== undefined)
-    return new Failure(`strconv.ParseUint: parsing "${tooLarge}": value out of range`);
-  return new Version({ numbers: [BigInt(major), BigInt(minor), BigInt(patch)], pre: ids });
+    return new CelError(`strconv.ParseUint: parsing "${tooLarge}": value out of range`);
+  return new SemverValue({ numbers: [BigInt(major), BigInt(minor), BigInt(patch)], pre: ids });
 }
 
 /**
@@ -174,7 +177,7 @@ function isTooLarge(id: string): boolean {
 const order = <T extends bigint | string>(first: T, second: T): number =>
   first < second ? -1 : first > second ? 1 : 0;
 
-function compareVersions({ parts: first }: Version, { parts: second }: Version): number {
+function compareVersions({ parts: first }: SemverValue, { parts: second }: SemverValue): number {
   for (const [index, number] of first.numbers.entries()) {
     const found = order(number, second.numbers[index] ?? 0n);
     if (found !== 0) return found;
@@ -194,25 +197,29 @@ function compareVersions({ parts: first }: Version, { parts: second }: Version):
 }
 
 const isVersion = (text: string, isLoose = false): boolean =>
-  !(readVersion(text, isLoose) instanceof Failure);
+  !(parseSemver(text, isLoose) instanceof CelError);
 
-const numberOf = (id: string, index: number) => [
-  overload(id, 'kubernetes.Semver.() -> int', ({ parts }: Version) => parts.numbers[index] ?? 0n),
+const componentGetter = (id: string, index: number) => [
+  overload(
+    id,
+    'kubernetes.Semver.() -> int',
+    ({ parts }: SemverValue) => parts.numbers[index] ?? 0n,
+  ),
 ];
 
-export const versions: Library = {
+export const semverLibrary: Library = {
   semver: [
     overload('string_to_semver', '(string) -> kubernetes.Semver', (text: string) =>
-      readVersion(text),
+      parseSemver(text),
     ),
-    overload('string_bool_to_semver', '(string, bool) -> kubernetes.Semver', readVersion),
+    overload('string_bool_to_semver', '(string, bool) -> kubernetes.Semver', parseSemver),
   ],
   isSemver: [
     overload('is_semver_string', '(string) -> bool', (text: string) => isVersion(text)),
     overload('is_semver_string_bool', '(string, bool) -> bool', isVersion),
   ],
-  major: numberOf('semver_major', 0),
-  minor: numberOf('semver_minor', 1),
-  patch: numberOf('semver_patch', 2),
-  ...comparing<Version>('kubernetes.Semver', 'semver', compareVersions),
+  major: componentGetter('semver_major', 0),
+  minor: componentGetter('semver_minor', 1),
+  patch: componentGetter('semver_patch', 2),
+  ...comparisonMethods<SemverValue>('kubernetes.Semver', 'semver', compareVersions),
 };

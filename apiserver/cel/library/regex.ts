@@ -1,37 +1,37 @@
 // The Kubernetes CEL regex library: `find` and `findAll`.
 import { goPattern, PatternError } from '../../schema/regex/re2.js';
-import { overload, type Library, type Result } from '../checker/declarations.js';
-import { Items } from '../interpreter/collections.js';
-import { Failure } from '../interpreter/error-value.js';
-import { look } from '../interpreter/frame.js';
-import { tooDearPattern } from './strings-core.js';
+import { overload, type Library, type CelResult } from '../checker/declarations.js';
+import { ArrayList } from '../interpreter/collections.js';
+import { CelError } from '../interpreter/error-value.js';
+import { chargeTraversal } from '../interpreter/frame.js';
+import { regexTooExpensive } from './strings-core.js';
 
-function search(text: string, pattern: string, limit: number): readonly string[] | Failure {
+function search(text: string, pattern: string, limit: number): readonly string[] | CelError {
   try {
-    return goPattern(pattern).find(text, limit) ?? tooDearPattern;
+    return goPattern(pattern).find(text, limit) ?? regexTooExpensive;
   } catch (error) {
-    if (error instanceof PatternError) return new Failure(`Illegal regex: ${error.message}`);
+    if (error instanceof PatternError) return new CelError(`Illegal regex: ${error.message}`);
     throw error;
   }
 }
 
 /** The work units charged for an abandoned search, which has used a whole time slice. */
-const effortOfDearSearch = 50_000;
-const matchesPerLook = 2;
+const abandonedSearchWorkUnits = 50_000;
+const matchesPerWorkUnit = 2;
 
-const findAll = (text: string, pattern: string, limit = -1n): Result => {
+const findAll = (text: string, pattern: string, limit = -1n): CelResult => {
   const found = search(text, pattern, limit < 0n ? Infinity : Number(limit));
-  if (found === tooDearPattern) look(effortOfDearSearch);
-  else if (!(found instanceof Failure)) look(found.length / matchesPerLook);
-  return found instanceof Failure ? found : new Items(found);
+  if (found === regexTooExpensive) chargeTraversal(abandonedSearchWorkUnits);
+  else if (!(found instanceof CelError)) chargeTraversal(found.length / matchesPerWorkUnit);
+  return found instanceof CelError ? found : new ArrayList(found);
 };
 
-const find = (text: string, pattern: string): Result => {
+const find = (text: string, pattern: string): CelResult => {
   const found = search(text, pattern, 1);
-  return found instanceof Failure ? found : (found[0] ?? '');
+  return found instanceof CelError ? found : (found[0] ?? '');
 };
 
-export const patterns: Library = {
+export const regexLibrary: Library = {
   find: [overload('string_find_string', 'string.(string) -> string', find)],
   findAll: [
     overload('string_find_all_string', 'string.(string) -> list<string>', findAll),

@@ -1,23 +1,23 @@
 // Formats values for `string.format`. As in Kubernetes, numbers use the English locale (`1,234.50`
 // and `1.5×10⁰³`), and values inside a list or map are written as CEL literals.
-import { runtimeName } from '../checker/types.js';
-import { Failure } from '../interpreter/error-value.js';
+import { runtimeTypeName } from '../checker/types.js';
+import { CelError } from '../interpreter/error-value.js';
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
-import { look } from '../interpreter/frame.js';
-import { checkCharacters } from '../interpreter/limits.js';
-import { shownDouble, shownValue } from '../interpreter/value-to-string.js';
-import { Dictionary, Duration, List, Timestamp, type Value } from '../interpreter/values.js';
+import { chargeTraversal } from '../interpreter/frame.js';
+import { checkStringLength } from '../interpreter/limits.js';
+import { doubleToString, valueToString } from '../interpreter/value-to-string.js';
+import { CelMap, Duration, CelList, Timestamp, type CelValue } from '../interpreter/values.js';
 
-export type Shown = string | Failure;
+export type FormatResult = string | CelError;
 
-const usualPrecision = 6;
+const defaultPrecision = 6;
 
-const special = (value: number): string | undefined =>
+const formatNonFinite = (value: number): string | undefined =>
   Number.isNaN(value) ? 'NaN' : Number.isFinite(value) ? undefined : value > 0 ? '∞' : '-∞';
 
-export const fixedNumber = (value: number, precision = usualPrecision): string => {
-  const shown = special(value);
-  if (shown !== undefined) return shown;
+export const formatFixed = (value: number, precision = defaultPrecision): string => {
+  const formatted = formatNonFinite(value);
+  if (formatted !== undefined) return formatted;
   const [whole = '', fraction] = toFixed(value, precision).split('.');
   const grouped = whole.replace(/\B(?=(?:\d{3})+$)/g, ',');
   return fraction === undefined ? grouped : `${grouped}.${fraction}`;
@@ -35,68 +35,71 @@ function toFixed(value: number, precision: number): string {
   return isHalf && isEven ? exact.slice(0, cut).replace(/\.$/, '') : value.toFixed(precision);
 }
 
-const raised = '⁰¹²³⁴⁵⁶⁷⁸⁹';
+const superscriptDigits = '⁰¹²³⁴⁵⁶⁷⁸⁹';
 
 /** Formats `%e`. Kubernetes treats the clause's precision as a field width, so this does too. */
-export const scientificNumber = (value: number, width = usualPrecision): string => {
-  const [digits = '', exponent = ''] = value.toExponential(usualPrecision).split('e');
+export const formatScientific = (value: number, width = defaultPrecision): string => {
+  const [digits = '', exponent = ''] = value.toExponential(defaultPrecision).split('e');
   const power = exponent
     .replace('+', '')
     .replace(/^(-?)(\d)$/, '$10$2')
     .replace('-', '⁻')
-    .replace(/\d/g, (digit) => raised[Number(digit)] ?? '');
-  return (special(value) ?? `${digits}×10${power}`).padStart(width);
+    .replace(/\d/g, (digit) => superscriptDigits[Number(digit)] ?? '');
+  return (formatNonFinite(value) ?? `${digits}×10${power}`).padStart(width);
 };
 
 /** The units of traversal work charged for formatting one value. */
-const effortOfShowing = 4;
+const workUnitsPerValue = 4;
 
-const unknown = (what: string, value: Value): Failure =>
-  new Failure(`no formatting function for ${what}${runtimeName(typeOfValue(value))}`);
+const noFormatterError = (prefix: string, value: CelValue): CelError =>
+  new CelError(`no formatting function for ${prefix}${runtimeTypeName(typeOfValue(value))}`);
 
-export function shownText(value: Value): Shown {
+export function formatAsString(value: CelValue): FormatResult {
   if (value === null) return 'null';
-  if (value instanceof List || value instanceof Dictionary) return literal(value);
-  return typeof value === 'number' ? shownDouble(value) : shownValue(value);
+  if (value instanceof CelList || value instanceof CelMap) return formatLiteral(value);
+  return typeof value === 'number' ? doubleToString(value) : valueToString(value);
 }
 
-function literal(value: Value): Shown {
-  look(effortOfShowing);
+function formatLiteral(value: CelValue): FormatResult {
+  chargeTraversal(workUnitsPerValue);
   if (value === null) return 'null';
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number')
-    return Number.isFinite(value) ? toFixed(value, usualPrecision) : `"${shownDouble(value)}"`;
-  if (value instanceof Uint8Array) return `b${JSON.stringify(shownValue(value))}`;
-  if (value instanceof Timestamp) return `timestamp("${shownValue(value)}")`;
-  if (value instanceof Duration) return `duration("${shownValue(value)}")`;
-  if (value instanceof List) return joined('[', [...value].map(literal), ']');
-  if (value instanceof Dictionary) return shownMap(value);
-  return shownValue(value) === '' ? unknown('', value) : shownValue(value);
+    return Number.isFinite(value) ? toFixed(value, defaultPrecision) : `"${doubleToString(value)}"`;
+  if (value instanceof Uint8Array) return `b${JSON.stringify(valueToString(value))}`;
+  if (value instanceof Timestamp) return `timestamp("${valueToString(value)}")`;
+  if (value instanceof Duration) return `duration("${valueToString(value)}")`;
+  if (value instanceof CelList) return joinFormatted('[', [...value].map(formatLiteral), ']');
+  if (value instanceof CelMap) return formatMap(value);
+  return valueToString(value) === '' ? noFormatterError('', value) : valueToString(value);
 }
 
-function shownMap(map: Dictionary): Shown {
-  if (map.objectType !== undefined) return unknown('', map);
-  const entries: { readonly key: string; readonly shown: Shown }[] = [];
+function formatMap(map: CelMap): FormatResult {
+  if (map.objectType !== undefined) return noFormatterError('', map);
+  const entries: { readonly key: string; readonly formatted: FormatResult }[] = [];
   for (const key of map.keys()) {
-    if (typeof key === 'number') return unknown('map key of type ', key);
+    if (typeof key === 'number') return noFormatterError('map key of type ', key);
     const value = map.get(key) ?? null;
-    const name = literal(key);
-    const shown = value instanceof Failure ? value : literal(value);
-    if (name instanceof Failure) return name;
-    entries.push({ key: name, shown: shown instanceof Failure ? shown : `${name}:${shown}` });
+    const name = formatLiteral(key);
+    const formatted = value instanceof CelError ? value : formatLiteral(value);
+    if (name instanceof CelError) return name;
+    entries.push({
+      key: name,
+      formatted: formatted instanceof CelError ? formatted : `${name}:${formatted}`,
+    });
   }
   entries.sort((first, second) => (first.key < second.key ? -1 : 1));
-  return joined(
+  return joinFormatted(
     '{',
-    entries.map(({ shown }) => shown),
+    entries.map(({ formatted }) => formatted),
     '}',
   );
 }
 
-function joined(start: string, parts: readonly Shown[], end: string): Shown {
-  const failed = parts.find((part) => part instanceof Failure);
+function joinFormatted(start: string, parts: readonly FormatResult[], end: string): FormatResult {
+  const failed = parts.find((part) => part instanceof CelError);
   if (failed) return failed;
-  const texts = parts as readonly string[]; // Safe because no element is an error.
-  checkCharacters(texts.reduce((sum, text) => sum + text.length, 0));
-  return `${start}${texts.join(', ')}${end}`;
+  const strings = parts as readonly string[]; // Safe because no element is an error.
+  checkStringLength(strings.reduce((sum, text) => sum + text.length, 0));
+  return `${start}${strings.join(', ')}${end}`;
 }

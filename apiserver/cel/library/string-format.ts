@@ -1,52 +1,62 @@
 // Implements `string.format`, as in `"%s is %.2f".format([…])`, and its compile-time validation.
-import { runtimeName, type Type } from '../checker/types.js';
-import { Failure } from '../interpreter/error-value.js';
+import { runtimeTypeName, type Type } from '../checker/types.js';
+import { CelError } from '../interpreter/error-value.js';
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
-import { checkCharacters } from '../interpreter/limits.js';
-import { Uint, type Value } from '../interpreter/values.js';
-import { fixedNumber, scientificNumber, shownText, type Shown } from './string-format-values.js';
+import { checkStringLength } from '../interpreter/limits.js';
+import { Uint, type CelValue } from '../interpreter/values.js';
+import {
+  formatFixed,
+  formatScientific,
+  formatAsString,
+  type FormatResult,
+} from './string-format-values.js';
 
-const clause = /%(?:\.(\d+))?([^]?)/g;
-const precisionMax = 100;
+const clausePattern = /%(?:\.(\d+))?([^]?)/g;
+const maxPrecision = 100;
 
 interface Clause {
   /** The names of the types that the clause accepts. If undefined, it accepts any type. */
-  readonly takes?: readonly string[];
-  readonly misfit: string;
-  readonly show: (value: Value, precision: number | undefined) => Shown;
+  readonly acceptedTypes?: readonly string[];
+  readonly typeErrorMessage: string;
+  readonly render: (value: CelValue, precision: number | undefined) => FormatResult;
 }
 
 const inBase =
   (base: number) =>
-  (value: Value): string =>
+  (value: CelValue): string =>
     // Safe because `acceptedTypes` allows only int and uint here.
     value instanceof Uint ? value.value.toString(base) : (value as bigint).toString(base);
 
-const hexadecimal = (value: Value): string =>
+const hexadecimal = (value: CelValue): string =>
   typeof value === 'string' || value instanceof Uint8Array
     ? // Safe because Buffer.from accepts both strings and bytes.
       Buffer.from(value as string).toString('hex')
     : inBase(16)(value);
 
 /** The strings that floating-point clauses accept as non-finite numbers. */
-const specials: ReadonlyMap<Value, number> = new Map([
+const nonFiniteStrings: ReadonlyMap<CelValue, number> = new Map([
   ['NaN', NaN],
   ['Infinity', Infinity],
   ['-Infinity', -Infinity],
 ]);
 
-const ofDouble =
-  (misfit: string, show: (value: number, precision?: number) => string): Clause['show'] =>
+const doubleRenderer =
+  (
+    typeErrorMessage: string,
+    render: (value: number, precision?: number) => string,
+  ): Clause['render'] =>
   (value, precision) => {
-    const number = typeof value === 'number' ? value : specials.get(value);
-    return number === undefined ? wrong(misfit, 'string') : show(number, precision);
+    const number = typeof value === 'number' ? value : nonFiniteStrings.get(value);
+    return number === undefined
+      ? formatTypeError(typeErrorMessage, 'string')
+      : render(number, precision);
   };
 
-const [wholes, doubles] = [
+const [integerTypes, doubleTypes] = [
   ['int', 'uint'],
   ['double', 'string'],
 ];
-const misfits = {
+const typeErrorMessages = {
   decimal: 'decimal clause can only be used on integers',
   octal: 'octal clause can only be used on integers',
   binary: 'only integers and bools can be formatted as binary',
@@ -58,96 +68,109 @@ const misfits = {
 
 const clauses: Readonly<Record<string, Clause>> = {
   s: {
-    takes: [
+    acceptedTypes: [
       ...['list', 'map', 'int', 'uint', 'double', 'bool', 'string', 'bytes', 'type', 'null_type'],
       ...['google.protobuf.Timestamp', 'google.protobuf.Duration'],
     ],
-    misfit: misfits.text,
-    show: shownText,
+    typeErrorMessage: typeErrorMessages.text,
+    render: formatAsString,
   },
-  d: { takes: wholes, misfit: misfits.decimal, show: inBase(10) },
-  f: { takes: doubles, misfit: misfits.fixed, show: ofDouble(misfits.fixed, fixedNumber) },
+  d: {
+    acceptedTypes: integerTypes,
+    typeErrorMessage: typeErrorMessages.decimal,
+    render: inBase(10),
+  },
+  f: {
+    acceptedTypes: doubleTypes,
+    typeErrorMessage: typeErrorMessages.fixed,
+    render: doubleRenderer(typeErrorMessages.fixed, formatFixed),
+  },
   e: {
-    takes: doubles,
-    misfit: misfits.scientific,
-    show: ofDouble(misfits.scientific, scientificNumber),
+    acceptedTypes: doubleTypes,
+    typeErrorMessage: typeErrorMessages.scientific,
+    render: doubleRenderer(typeErrorMessages.scientific, formatScientific),
   },
   b: {
-    takes: [...wholes, 'bool'],
-    misfit: misfits.binary,
-    show: (value) => (typeof value === 'boolean' ? String(Number(value)) : inBase(2)(value)),
+    acceptedTypes: [...integerTypes, 'bool'],
+    typeErrorMessage: typeErrorMessages.binary,
+    render: (value) => (typeof value === 'boolean' ? String(Number(value)) : inBase(2)(value)),
   },
-  o: { takes: wholes, misfit: misfits.octal, show: inBase(8) },
-  x: { takes: [...wholes, 'string', 'bytes'], misfit: misfits.hexadecimal, show: hexadecimal },
+  o: { acceptedTypes: integerTypes, typeErrorMessage: typeErrorMessages.octal, render: inBase(8) },
+  x: {
+    acceptedTypes: [...integerTypes, 'string', 'bytes'],
+    typeErrorMessage: typeErrorMessages.hexadecimal,
+    render: hexadecimal,
+  },
   X: {
-    takes: [...wholes, 'string', 'bytes'],
-    misfit: misfits.hexadecimal,
-    show: (value) => hexadecimal(value).toUpperCase(),
+    acceptedTypes: [...integerTypes, 'string', 'bytes'],
+    typeErrorMessage: typeErrorMessages.hexadecimal,
+    render: (value) => hexadecimal(value).toUpperCase(),
   },
 };
 
-const wrong = (misfit: string, type: string): Failure =>
-  new Failure(`error during formatting: ${misfit}, was given ${type}`);
+const formatTypeError = (typeErrorMessage: string, type: string): CelError =>
+  new CelError(`error during formatting: ${typeErrorMessage}, was given ${type}`);
 
 /** Returns the clause for a verb, or an error if the verb is missing or unknown. */
-const clauseOf = (verb: string): Clause | Failure => {
-  if (verb === '') return new Failure('unexpected end of string');
+const findClause = (verb: string): Clause | CelError => {
+  if (verb === '') return new CelError('unexpected end of string');
   return (
     (Object.hasOwn(clauses, verb) ? clauses[verb] : undefined) ??
-    new Failure(`could not parse formatting clause: unrecognized formatting clause "${verb}"`)
+    new CelError(`could not parse formatting clause: unrecognized formatting clause "${verb}"`)
   );
 };
 
-export function format(pattern: string, values: readonly Value[]): Shown {
-  let made = '';
+export function formatString(pattern: string, values: readonly CelValue[]): FormatResult {
+  let output = '';
   let from = 0;
   let next = 0;
-  for (const { 0: all, 1: precision, 2: verb = '', index } of pattern.matchAll(clause)) {
-    made += pattern.slice(from, index);
+  for (const { 0: all, 1: precision, 2: verb = '', index } of pattern.matchAll(clausePattern)) {
+    output += pattern.slice(from, index);
     from = index + all.length;
     if (all === '%%') {
-      made += '%';
+      output += '%';
       continue;
     }
     const value = values[next];
-    if (value === undefined) return new Failure(`index ${next} out of range`);
+    if (value === undefined) return new CelError(`index ${next} out of range`);
     next++;
-    const found = clauseOf(verb);
-    if (found instanceof Failure) return found;
-    const type = runtimeName(typeOfValue(value));
-    if (found.takes?.includes(type) === false) return wrong(found.misfit, type);
-    const digits = precision === undefined ? undefined : Math.min(precisionMax, Number(precision));
-    const shown = found.show(value, digits);
-    if (shown instanceof Failure) return shown;
-    made += shown;
-    checkCharacters(made.length);
+    const found = findClause(verb);
+    if (found instanceof CelError) return found;
+    const type = runtimeTypeName(typeOfValue(value));
+    if (found.acceptedTypes?.includes(type) === false)
+      return formatTypeError(found.typeErrorMessage, type);
+    const digits = precision === undefined ? undefined : Math.min(maxPrecision, Number(precision));
+    const formatted = found.render(value, digits);
+    if (formatted instanceof CelError) return formatted;
+    output += formatted;
+    checkStringLength(output.length);
   }
-  return made + pattern.slice(from);
+  return output + pattern.slice(from);
 }
 
 /**
  * Validates a format string against its argument types at compile time. In the result, `at` is the
  * index of the offending argument; it is absent if the error concerns the whole call.
  */
-export function formatMistake(
+export function validateFormatString(
   pattern: string,
-  given: readonly Type[],
+  argTypes: readonly Type[],
 ): { readonly message: string; readonly at?: number } | undefined {
   let next = 0;
-  for (const { 0: all, 2: verb = '' } of pattern.matchAll(clause)) {
+  for (const { 0: all, 2: verb = '' } of pattern.matchAll(clausePattern)) {
     if (all === '%%') continue;
-    const type = given[next];
+    const type = argTypes[next];
     if (type === undefined) return { message: `index ${next} out of range` };
-    const found = clauseOf(verb);
-    if (found instanceof Failure) return found;
-    const name = runtimeName(type);
-    if (name !== 'dyn' && found.takes?.includes(name) === false)
-      return { message: wrong(found.misfit, name).message, at: next };
+    const found = findClause(verb);
+    if (found instanceof CelError) return found;
+    const name = runtimeTypeName(type);
+    if (name !== 'dyn' && found.acceptedTypes?.includes(name) === false)
+      return { message: formatTypeError(found.typeErrorMessage, name).message, at: next };
     next++;
   }
-  return given.length > next
+  return argTypes.length > next
     ? {
-        message: `too many arguments supplied to string.format (expected ${next}, got ${given.length})`,
+        message: `too many arguments supplied to string.format (expected ${next}, got ${argTypes.length})`,
       }
     : undefined;
 }

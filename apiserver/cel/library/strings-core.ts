@@ -1,36 +1,36 @@
 // The string functions of the CEL standard library.
 import { goPattern, PatternError } from '../../schema/regex/re2.js';
-import { overload, type Library, type Result } from '../checker/declarations.js';
-import { Failure } from '../interpreter/error-value.js';
-import { firstPlace } from './substring-search.js';
+import { overload, type Library, type CelResult } from '../checker/declarations.js';
+import { CelError } from '../interpreter/error-value.js';
+import { indexOfSubstring } from './substring-search.js';
 
-export const tooDearPattern = new Failure('regular expression is too expensive for this input');
+export const regexTooExpensive = new CelError('regular expression is too expensive for this input');
 
-export function matches(text: string, pattern: string): Result {
+export function matches(text: string, pattern: string): CelResult {
   try {
-    return goPattern(pattern).matches(text) ?? tooDearPattern;
+    return goPattern(pattern).matches(text) ?? regexTooExpensive;
   } catch (error) {
-    if (error instanceof PatternError) return new Failure(error.message);
+    if (error instanceof PatternError) return new CelError(error.message);
     throw error;
   }
 }
 
-export const texts: Library = {
+export const stringCoreLibrary: Library = {
   contains: [
     overload(
       'contains_string',
       'string.(string) -> bool',
-      (text: string, part: string) => firstPlace(text, part) >= 0,
+      (text: string, search: string) => indexOfSubstring(text, search) >= 0,
     ),
   ],
   endsWith: [
-    overload('ends_with_string', 'string.(string) -> bool', (text: string, part: string) =>
-      text.endsWith(part),
+    overload('ends_with_string', 'string.(string) -> bool', (text: string, search: string) =>
+      text.endsWith(search),
     ),
   ],
   startsWith: [
-    overload('starts_with_string', 'string.(string) -> bool', (text: string, part: string) =>
-      text.startsWith(part),
+    overload('starts_with_string', 'string.(string) -> bool', (text: string, search: string) =>
+      text.startsWith(search),
     ),
   ],
   matches: [

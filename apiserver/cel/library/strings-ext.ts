@@ -1,99 +1,103 @@
 // cel-go's string extensions. Indexes count code points; strings without surrogate pairs take a
 // fast path.
-import { overload, type Library, type Result } from '../checker/declarations.js';
-import { Items } from '../interpreter/collections.js';
-import { Failure } from '../interpreter/error-value.js';
-import { checkCharacters, checkItems } from '../interpreter/limits.js';
-import { textSize } from '../interpreter/string-length.js';
-import type { List } from '../interpreter/values.js';
-import { format } from './string-format.js';
-import { firstPlace, lastPlace, piecesOf } from './substring-search.js';
+import { overload, type Library, type CelResult } from '../checker/declarations.js';
+import { ArrayList } from '../interpreter/collections.js';
+import { CelError } from '../interpreter/error-value.js';
+import { checkStringLength, checkListSize } from '../interpreter/limits.js';
+import { codePointLength } from '../interpreter/string-length.js';
+import type { CelList } from '../interpreter/values.js';
+import { formatString } from './string-format.js';
+import { indexOfSubstring, lastIndexOfSubstring, splitBySubstring } from './substring-search.js';
 
-const outOfRange = (index: bigint): Failure => new Failure(`index out of range: ${index}`);
+const outOfRange = (index: bigint): CelError => new CelError(`index out of range: ${index}`);
 
-const isPlain = (text: string): boolean => textSize(text) === text.length;
+const hasNoSurrogatePairs = (text: string): boolean => codePointLength(text) === text.length;
 /** Converts a code point index to a UTF-16 index. `toCodePointIndex` is the inverse. */
-const unitsBefore = (text: string, characters: number): number =>
-  isPlain(text) ? characters : Array.from(text).slice(0, characters).join('').length;
-const charactersBefore = (text: string, units: number): bigint =>
-  BigInt(units < 0 ? -1 : textSize(text.slice(0, units)));
+const toUtf16Index = (text: string, characters: number): number =>
+  hasNoSurrogatePairs(text) ? characters : Array.from(text).slice(0, characters).join('').length;
+const toCodePointIndex = (text: string, units: number): bigint =>
+  BigInt(units < 0 ? -1 : codePointLength(text.slice(0, units)));
 
-const charAt = (text: string, index: bigint): Result => {
-  const size = textSize(text);
+const charAt = (text: string, index: bigint): CelResult => {
+  const size = codePointLength(text);
   if (index < 0n || index > BigInt(size)) return outOfRange(index);
-  return (isPlain(text) ? text : Array.from(text))[Number(index)] ?? '';
+  return (hasNoSurrogatePairs(text) ? text : Array.from(text))[Number(index)] ?? '';
 };
 
-const indexOf = (text: string, part: string, from = 0n): Result => {
-  if (from < 0n || from > BigInt(textSize(text))) return outOfRange(from);
-  return charactersBefore(text, firstPlace(text, part, unitsBefore(text, Number(from))));
+const indexOf = (text: string, search: string, from = 0n): CelResult => {
+  if (from < 0n || from > BigInt(codePointLength(text))) return outOfRange(from);
+  return toCodePointIndex(text, indexOfSubstring(text, search, toUtf16Index(text, Number(from))));
 };
 
-const lastIndexOf = (text: string, part: string, from?: bigint): Result => {
-  if (from === undefined) return charactersBefore(text, lastPlace(text, part));
-  if (from < 0n || from > BigInt(textSize(text))) return outOfRange(from);
-  return charactersBefore(text, lastPlace(text, part, unitsBefore(text, Number(from))));
+const lastIndexOf = (text: string, search: string, from?: bigint): CelResult => {
+  if (from === undefined) return toCodePointIndex(text, lastIndexOfSubstring(text, search));
+  if (from < 0n || from > BigInt(codePointLength(text))) return outOfRange(from);
+  return toCodePointIndex(
+    text,
+    lastIndexOfSubstring(text, search, toUtf16Index(text, Number(from))),
+  );
 };
 
-const substring = (text: string, start: bigint, end?: bigint): Result => {
-  const size = BigInt(textSize(text));
+const substring = (text: string, start: bigint, end?: bigint): CelResult => {
+  const size = BigInt(codePointLength(text));
   if (end === undefined) return substringTo(text, start, size, size);
   return start > end
-    ? new Failure(`invalid substring range. start: ${start}, end: ${end}`)
+    ? new CelError(`invalid substring range. start: ${start}, end: ${end}`)
     : substringTo(text, start, end, size);
 };
 
-const substringTo = (text: string, start: bigint, end: bigint, size: bigint): Result => {
+const substringTo = (text: string, start: bigint, end: bigint, size: bigint): CelResult => {
   if (start < 0n || start > size) return outOfRange(start);
   if (end > size) return outOfRange(end);
-  return text.slice(unitsBefore(text, Number(start)), unitsBefore(text, Number(end)));
+  return text.slice(toUtf16Index(text, Number(start)), toUtf16Index(text, Number(end)));
 };
 
-const replace = (text: string, part: string, by: string, limit = -1n): Result => {
+const replace = (text: string, search: string, replacement: string, limit = -1n): CelResult => {
   if (limit === 0n) return text;
   // An empty search string matches between all characters and at both ends.
-  const pieces = part === '' ? ['', ...Array.from(text), ''] : piecesOf(text, part);
+  const pieces = search === '' ? ['', ...Array.from(text), ''] : splitBySubstring(text, search);
   const count = limit < 0n ? pieces.length - 1 : Math.min(Number(limit), pieces.length - 1);
-  checkCharacters(text.length + count * by.length);
-  if (count === pieces.length - 1) return pieces.join(by);
+  checkStringLength(text.length + count * replacement.length);
+  if (count === pieces.length - 1) return pieces.join(replacement);
   return (
-    pieces.slice(0, count + 1).join(by) +
+    pieces.slice(0, count + 1).join(replacement) +
     pieces
       .slice(count + 1)
-      .map((piece) => part + piece)
+      .map((piece) => search + piece)
       .join('')
   );
 };
 
-const split = (text: string, separator: string, limit = -1n): Result => {
-  const pieces = separator === '' ? Array.from(text) : piecesOf(text, separator);
-  checkItems(pieces.length);
-  if (limit < 0n || limit >= BigInt(pieces.length)) return new Items(pieces);
-  if (limit === 0n) return new Items([]);
-  const whole = Number(limit) - 1;
-  return new Items([...pieces.slice(0, whole), pieces.slice(whole).join(separator)]);
+const split = (text: string, separator: string, limit = -1n): CelResult => {
+  const pieces = separator === '' ? Array.from(text) : splitBySubstring(text, separator);
+  checkListSize(pieces.length);
+  if (limit < 0n || limit >= BigInt(pieces.length)) return new ArrayList(pieces);
+  if (limit === 0n) return new ArrayList([]);
+  const splitCount = Number(limit) - 1;
+  return new ArrayList([...pieces.slice(0, splitCount), pieces.slice(splitCount).join(separator)]);
 };
 
-const join = (list: List, separator = ''): Result => {
+const join = (list: CelList, separator = ''): CelResult => {
   const pieces: string[] = [];
   let size = 0;
   for (const piece of list) {
-    if (typeof piece !== 'string') return new Failure('no such overload');
+    if (typeof piece !== 'string') return new CelError('no such overload');
     size += piece.length + separator.length;
-    checkCharacters(size);
+    checkStringLength(size);
     pieces.push(piece);
   }
   return pieces.join(separator);
 };
 
 /** Go's whitespace characters, which differ from those of JavaScript's trim(). */
-const blanks = '\\t-\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000';
+const whitespace =
+  '\\t-\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000';
 /**
  * Matches from the first non-whitespace character to the last. A pattern for trailing whitespace
  * would be quadratic, because it restarts at every inner space.
  */
-const inner = new RegExp(`[^${blanks}](?:.*[^${blanks}])?`, 's');
-const trim = (text: string): string => inner.exec(text)?.[0] ?? '';
+const trimmedPattern = new RegExp(`[^${whitespace}](?:.*[^${whitespace}])?`, 's');
+const trim = (text: string): string => trimmedPattern.exec(text)?.[0] ?? '';
 
 const escapes: Readonly<Record<string, string>> = {
   '\x07': '\\a',
@@ -110,7 +114,7 @@ const escapes: Readonly<Record<string, string>> = {
 const ascii = (text: string, pattern: RegExp, change: (letters: string) => string): string =>
   text.replace(pattern, change);
 
-export const strings: Library = {
+export const stringExtLibrary: Library = {
   charAt: [overload('string_char_at_int', 'string.(int) -> string', charAt)],
   indexOf: [
     overload('string_index_of_string', 'string.(string) -> int', indexOf),
@@ -148,8 +152,8 @@ export const strings: Library = {
   ],
   trim: [overload('string_trim', 'string.() -> string', trim)],
   format: [
-    overload('string_format', 'string.(list<dyn>) -> string', (text: string, values: List) =>
-      format(text, [...values]),
+    overload('string_format', 'string.(list<dyn>) -> string', (text: string, values: CelList) =>
+      formatString(text, [...values]),
     ),
   ],
   'strings.quote': [

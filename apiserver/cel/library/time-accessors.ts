@@ -1,15 +1,15 @@
 // Accessors for the components of timestamps and durations. A time zone is an IANA name or an
 // offset such as `+02:00`, and defaults to UTC.
-import { overload, type Library, type Overload, type Result } from '../checker/declarations.js';
-import { Failure } from '../interpreter/error-value.js';
-import { split } from '../interpreter/time-parsing.js';
+import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
+import { CelError } from '../interpreter/error-value.js';
+import { splitNanos } from '../interpreter/time-parsing.js';
 import type { Duration, Timestamp } from '../interpreter/values.js';
 
 /** Returns the zone's offset in minutes east of UTC, or undefined if the zone is unknown. */
-function offsetOf(zone: string, ms: number): number | undefined {
+function zoneOffsetMinutes(zone: string, ms: number): number | undefined {
   const fixed = /^([+-]?)(\d\d):(\d\d)$/.exec(zone);
   if (fixed) return (fixed[1] === '-' ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3]));
-  const format = formatOf(zone);
+  const format = getZoneFormat(zone);
   if (format === undefined) return undefined;
   const parts = new Map(format.formatToParts(ms).map(({ type, value }) => [type, Number(value)]));
   const at = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
@@ -24,12 +24,12 @@ function offsetOf(zone: string, ms: number): number | undefined {
   return Math.round((local - ms) / 60_000);
 }
 
-const formatsMax = 64;
+const maxCachedFormats = 64;
 const formats = new Map<string, Intl.DateTimeFormat | undefined>();
 
-function formatOf(zone: string): Intl.DateTimeFormat | undefined {
+function getZoneFormat(zone: string): Intl.DateTimeFormat | undefined {
   if (formats.has(zone)) return formats.get(zone);
-  if (formats.size >= formatsMax) formats.clear();
+  if (formats.size >= maxCachedFormats) formats.clear();
   const number = 'numeric';
   let format: Intl.DateTimeFormat | undefined;
   try {
@@ -45,16 +45,16 @@ function formatOf(zone: string): Intl.DateTimeFormat | undefined {
   return format;
 }
 
-type Part = (date: Date, nanos: number) => number;
+type ComponentGetter = (date: Date, nanos: number) => number;
 
-const dayOfYear: Part = (date) =>
+const dayOfYear: ComponentGetter = (date) =>
   Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / 86_400_000);
 
-const part = (name: string, read: Part): readonly Overload[] => {
-  const at = ({ nanos }: Timestamp, zone?: string): Result => {
-    const { seconds, rest } = split(nanos);
-    const offset = zone === undefined ? 0 : offsetOf(zone, seconds * 1000);
-    if (offset === undefined) return new Failure(`unknown time zone ${zone ?? ''}`);
+const timestampAccessor = (name: string, read: ComponentGetter): readonly Overload[] => {
+  const at = ({ nanos }: Timestamp, zone?: string): CelResult => {
+    const { seconds, rest } = splitNanos(nanos);
+    const offset = zone === undefined ? 0 : zoneOffsetMinutes(zone, seconds * 1000);
+    if (offset === undefined) return new CelError(`unknown time zone ${zone ?? ''}`);
     return BigInt(read(new Date((seconds + offset * 60) * 1000), rest));
   };
   return [
@@ -63,28 +63,35 @@ const part = (name: string, read: Part): readonly Overload[] => {
   ];
 };
 
-const whole = (name: string, nanosEach: bigint): Overload =>
-  overload(`duration_to_${name}`, 'duration.() -> int', ({ nanos }: Duration) => nanos / nanosEach);
+const durationAccessor = (name: string, nanosPerUnit: bigint): Overload =>
+  overload(
+    `duration_to_${name}`,
+    'duration.() -> int',
+    ({ nanos }: Duration) => nanos / nanosPerUnit,
+  );
 
-export const calendar: Library = {
-  getFullYear: part('year', (date) => date.getUTCFullYear()),
-  getMonth: part('month', (date) => date.getUTCMonth()),
-  getDayOfYear: part('day_of_year', dayOfYear),
-  getDate: part('day_of_month_1_based', (date) => date.getUTCDate()),
-  getDayOfMonth: part('day_of_month', (date) => date.getUTCDate() - 1),
-  getDayOfWeek: part('day_of_week', (date) => date.getUTCDay()),
-  getHours: [...part('hours', (date) => date.getUTCHours()), whole('hours', 3_600_000_000_000n)],
+export const timeAccessorLibrary: Library = {
+  getFullYear: timestampAccessor('year', (date) => date.getUTCFullYear()),
+  getMonth: timestampAccessor('month', (date) => date.getUTCMonth()),
+  getDayOfYear: timestampAccessor('day_of_year', dayOfYear),
+  getDate: timestampAccessor('day_of_month_1_based', (date) => date.getUTCDate()),
+  getDayOfMonth: timestampAccessor('day_of_month', (date) => date.getUTCDate() - 1),
+  getDayOfWeek: timestampAccessor('day_of_week', (date) => date.getUTCDay()),
+  getHours: [
+    ...timestampAccessor('hours', (date) => date.getUTCHours()),
+    durationAccessor('hours', 3_600_000_000_000n),
+  ],
   getMinutes: [
-    ...part('minutes', (date) => date.getUTCMinutes()),
-    whole('minutes', 60_000_000_000n),
+    ...timestampAccessor('minutes', (date) => date.getUTCMinutes()),
+    durationAccessor('minutes', 60_000_000_000n),
   ],
   getSeconds: [
-    ...part('seconds', (date) => date.getUTCSeconds()),
-    whole('seconds', 1_000_000_000n),
+    ...timestampAccessor('seconds', (date) => date.getUTCSeconds()),
+    durationAccessor('seconds', 1_000_000_000n),
   ],
   getMilliseconds: [
-    ...part('milliseconds', (_date, nanos) => Math.floor(nanos / 1_000_000)),
+    ...timestampAccessor('milliseconds', (_date, nanos) => Math.floor(nanos / 1_000_000)),
     // Returns the whole duration in milliseconds, not only the fraction of a second.
-    whole('milliseconds', 1_000_000n),
+    durationAccessor('milliseconds', 1_000_000n),
   ],
 };

@@ -1,7 +1,7 @@
 // Lists the direct children of an AST node.
 import type { Expression } from './ast.js';
 
-export function partsOf(expression: Expression): readonly Expression[] {
+export function getAstChildren(expression: Expression): readonly Expression[] {
   switch (expression.type) {
     case 'literal':
     case 'identifier':

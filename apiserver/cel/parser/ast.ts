@@ -1,23 +1,23 @@
 // The CEL abstract syntax tree, after macros have been expanded to comprehensions.
-import type { Value } from '../interpreter/values.js';
+import type { CelValue } from '../interpreter/values.js';
 
-interface Placed {
+interface Positioned {
   /** The code point offset at which errors in this node are reported. */
   readonly at: number;
 }
 
-export interface Literal extends Placed {
+export interface Literal extends Positioned {
   readonly type: 'literal';
-  readonly value: Value;
+  readonly value: CelValue;
 }
 
-export interface Identifier extends Placed {
+export interface Identifier extends Positioned {
   readonly type: 'identifier';
   /** A leading dot, as in `.a`, refers to the outermost declaration of the name. */
   readonly name: string;
 }
 
-export interface Select extends Placed {
+export interface Select extends Positioned {
   readonly type: 'select';
   readonly operand: Expression;
   readonly field: string;
@@ -25,7 +25,7 @@ export interface Select extends Placed {
   readonly isTest: boolean;
 }
 
-export interface Call extends Placed {
+export interface Call extends Positioned {
   readonly type: 'call';
   readonly name: string;
   /** The receiver in `target.name(…)`. */
@@ -33,31 +33,31 @@ export interface Call extends Placed {
   readonly args: readonly Expression[];
 }
 
-export interface ListLiteral extends Placed {
+export interface ListLiteral extends Positioned {
   readonly type: 'list';
   readonly items: readonly Expression[];
   /** The indexes of items written as `?item`, which are omitted if they have no value. */
   readonly optional: ReadonlySet<number>;
 }
 
-export interface Entry extends Placed {
+export interface Entry extends Positioned {
   readonly key: Expression;
   readonly value: Expression;
   readonly isOptional: boolean;
 }
 
-export interface MapLiteral extends Placed {
+export interface MapLiteral extends Positioned {
   readonly type: 'map';
   readonly entries: readonly Entry[];
 }
 
-export interface Field extends Placed {
+export interface Field extends Positioned {
   readonly name: string;
   readonly value: Expression;
   readonly isOptional: boolean;
 }
 
-export interface ObjectLiteral extends Placed {
+export interface ObjectLiteral extends Positioned {
   readonly type: 'object';
   readonly name: string;
   readonly fields: readonly Field[];
@@ -67,7 +67,7 @@ export interface ObjectLiteral extends Placed {
  * A comprehension. Iterates over `range` while `condition` holds, and assigns `step` to
  * `accumulator` in each iteration.
  */
-export interface Loop extends Placed {
+export interface Comprehension extends Positioned {
   readonly type: 'loop';
   /** The list item or map key. If there is a second variable, this is the list index or map key. */
   readonly variable: string;
@@ -81,4 +81,4 @@ export interface Loop extends Placed {
 }
 
 export type Expression =
-  Literal | Identifier | Select | Call | ListLiteral | MapLiteral | ObjectLiteral | Loop;
+  Literal | Identifier | Select | Call | ListLiteral | MapLiteral | ObjectLiteral | Comprehension;

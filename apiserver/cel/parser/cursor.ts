@@ -1,12 +1,12 @@
 // The parser's position in the token stream. Error messages match those of cel-go's ANTLR parser.
-import { tokensOf, type Token } from './lexer.js';
-import type { Mistake, Source } from './source.js';
+import { tokenize, type Token } from './lexer.js';
+import type { CelIssue, Source } from './source.js';
 
 /** Thrown after an unrecoverable syntax error has been recorded. */
-export class Stop extends Error {}
+export class ParseAborted extends Error {}
 
 export class Cursor {
-  readonly mistakes: Mistake[] = [];
+  readonly mistakes: CelIssue[] = [];
   readonly #end: Token;
   readonly #tokens: readonly Token[];
   #index = 0;
@@ -16,12 +16,12 @@ export class Cursor {
   readonly #follows: (readonly string[])[] = [['<EOF>']];
 
   constructor(source: Source) {
-    this.#tokens = tokensOf(source, this.mistakes);
-    this.#end = { type: 'end', text: '<EOF>', at: source.points.length };
+    this.#tokens = tokenize(source, this.mistakes);
+    this.#end = { type: 'end', text: '<EOF>', at: source.codePoints.length };
   }
 
   /** Returns the token `count` positions ahead, or undefined past the end. */
-  after(count: number): Token | undefined {
+  peek(count: number): Token | undefined {
     return this.#tokens[this.#index + count];
   }
 
@@ -30,7 +30,7 @@ export class Cursor {
   }
 
   get token(): Token {
-    return this.after(0) ?? this.#end;
+    return this.peek(0) ?? this.#end;
   }
 
   next(): Token {
@@ -48,17 +48,17 @@ export class Cursor {
     return this.is(text) ? this.next() : undefined;
   }
 
-  mistake(at: number, message: string): void {
+  reportError(at: number, message: string): void {
     this.mistakes.push({ at, message });
   }
 
-  stop(message: string): never {
-    this.mistake(this.token.at, `Syntax error: ${message}`);
-    throw new Stop();
+  abort(message: string): never {
+    this.reportError(this.token.at, `Syntax error: ${message}`);
+    throw new ParseAborted();
   }
 
   /** Runs `read` with `follows` as the tokens that may come after each expression. */
-  before<T>(follows: readonly string[], read: () => T): T {
+  withFollowSet<T>(follows: readonly string[], read: () => T): T {
     this.#follows.push(follows);
     const found = read();
     this.#follows.pop();
@@ -75,16 +75,16 @@ export class Cursor {
     const quoted = text === '<EOF>' ? text : `'${text}'`;
     const expected =
       others.length === 0 ? quoted : `{${[text, ...others].map((it) => `'${it}'`).join(', ')}}`;
-    const after = this.#tokens[this.#index + 1];
-    if (after?.text === text) {
+    const peek = this.#tokens[this.#index + 1];
+    if (peek?.text === text) {
       const message = `Syntax error: extraneous input '${this.token.text}' expecting ${expected}`;
-      this.mistake(this.token.at, message);
+      this.reportError(this.token.at, message);
       this.#index++;
       return this.next();
     }
     const isMissing =
       others.length === 0 && this.#follows.at(-1)?.some((it) => this.is(it)) === true;
-    return this.stop(
+    return this.abort(
       isMissing && [')', ']', '}'].includes(text)
         ? `missing ${quoted} at '${this.token.text}'`
         : `mismatched input '${this.token.text}' expecting ${expected}`,

@@ -1,5 +1,5 @@
 // The CEL lexer. Like cel-go's ANTLR lexer, it reports and skips unrecognized input.
-import type { Mistake, Source } from './source.js';
+import type { CelIssue, Source } from './source.js';
 
 export type TokenType =
   'int' | 'uint' | 'double' | 'string' | 'bytes' | 'identifier' | 'quoted' | 'symbol' | 'end';
@@ -11,7 +11,7 @@ export interface Token {
 }
 
 const symbols = '== != <= >= && || [ ] { } ( ) . , - ! ? : + * / % < >'.split(' ');
-const words: ReadonlySet<string> = new Set(['in', 'true', 'false', 'null']);
+const keywords: ReadonlySet<string> = new Set(['in', 'true', 'false', 'null']);
 
 const patterns: readonly (readonly [TokenType, RegExp])[] = [
   ['double', /(?:\d+\.\d+(?:[eE][+-]?\d+)?|\d+[eE][+-]?\d+|\.\d+(?:[eE][+-]?\d+)?)/y],
@@ -39,44 +39,44 @@ function stringPattern(raw: string, plain: string): RegExp {
   return new RegExp(forms.join('|'), 'y');
 }
 
-const blank = /(?:[\t\n\f\r ]+|\/\/[^\n]*)+/y;
+const whitespaceOrComment = /(?:[\t\n\f\r ]+|\/\/[^\n]*)+/y;
 
 /**
  * An empty string followed by a third quote is an unclosed triple-quoted string, and matching it
  * scanned the rest of the input. No valid expression has one, so the lexer stops after a few.
  */
-const emptyText = /^[bBrR]*(?:""|'')$/;
-const unclosedMax = 3;
+const emptyString = /^[bBrR]*(?:""|'')$/;
+const maxUnclosedStrings = 3;
 /** The lexer stops at this many errors, which is more than are ever reported. */
-const mistakesMax = 1_000;
+const maxLexerIssues = 1_000;
 
-export function tokensOf(source: Source, mistakes: Mistake[]): readonly Token[] {
-  const { text, points } = source;
+export function tokenize(source: Source, issues: CelIssue[]): readonly Token[] {
+  const { text, codePoints } = source;
   const tokens: Token[] = [];
-  const isAscii = points.length === text.length;
+  const isAscii = codePoints.length === text.length;
   let index = 0;
   let at = 0;
   let unclosed = 0;
-  const advance = (part: string): void => {
-    index += part.length;
-    at += isAscii ? part.length : Array.from(part).length;
+  const advance = (consumed: string): void => {
+    index += consumed.length;
+    at += isAscii ? consumed.length : Array.from(consumed).length;
   };
-  while (index < text.length && unclosed < unclosedMax && mistakes.length < mistakesMax) {
-    blank.lastIndex = index;
-    const skipped = blank.exec(text)?.[0];
+  while (index < text.length && unclosed < maxUnclosedStrings && issues.length < maxLexerIssues) {
+    whitespaceOrComment.lastIndex = index;
+    const skipped = whitespaceOrComment.exec(text)?.[0];
     if (skipped !== undefined) {
       advance(skipped);
       continue;
     }
     const token = tokenAt(text, index, at);
     if (token === undefined) {
-      const wrong = unknownAt(text, index);
-      mistakes.push({ at, message: `Syntax error: token recognition error at: '${wrong}'` });
-      advance(wrong);
+      const unrecognized = unrecognizedTextAt(text, index);
+      issues.push({ at, message: `Syntax error: token recognition error at: '${unrecognized}'` });
+      advance(unrecognized);
     } else {
       tokens.push(token);
       advance(token.text);
-      if (emptyText.test(token.text) && text[index] === text[index - 1]) unclosed++;
+      if (emptyString.test(token.text) && text[index] === text[index - 1]) unclosed++;
     }
   }
   tokens.push({ type: 'end', text: '<EOF>', at });
@@ -87,7 +87,8 @@ function tokenAt(text: string, index: number, at: number): Token | undefined {
   for (const [type, pattern] of patterns) {
     pattern.lastIndex = index;
     const found = pattern.exec(text)?.[0];
-    if (found !== undefined) return { type: words.has(found) ? 'symbol' : type, text: found, at };
+    if (found !== undefined)
+      return { type: keywords.has(found) ? 'symbol' : type, text: found, at };
   }
   const symbol = symbols.find((each) => text.startsWith(each, index));
   return symbol === undefined ? undefined : { type: 'symbol', text: symbol, at };
@@ -97,7 +98,7 @@ function tokenAt(text: string, index: number, at: number): Token | undefined {
  * Returns the text to report as unrecognized: half an operator with the next character, an unclosed
  * string, or a single character.
  */
-function unknownAt(text: string, index: number): string {
+function unrecognizedTextAt(text: string, index: number): string {
   const first = String.fromCodePoint(text.codePointAt(index) ?? 0);
   if ('|&='.includes(first)) return text.slice(index, index + 2);
   if (first !== '"' && first !== "'") return first;

@@ -1,38 +1,38 @@
 // Parses literals: checks the range of numbers, and unquotes and unescapes strings and bytes.
-import { Uint, type Value } from '../interpreter/values.js';
-import { intMax, intMin, uintMax } from '../interpreter/numbers.js';
+import { Uint, type CelValue } from '../interpreter/values.js';
+import { maxInt64, minInt64, maxUint64 } from '../interpreter/numbers.js';
 import type { Token } from './lexer.js';
 
 /** The parsed value, or an error message. */
-export type Read = { readonly value: Value } | string;
+export type LiteralResult = { readonly value: CelValue } | string;
 
 /** Parses a number. `sign` is '-' if a minus sign precedes the token and is part of the literal. */
-export function readNumber({ type, text }: Token, sign = ''): Read {
+export function readNumber({ type, text }: Token, sign = ''): LiteralResult {
   if (type === 'double') {
     const value = Number(sign + text);
     return Number.isFinite(value) ? { value } : 'invalid double literal';
   }
   const digits = BigInt(type === 'uint' ? text.slice(0, -1) : text);
   if (type === 'uint')
-    return digits > uintMax ? 'invalid uint literal' : { value: new Uint(digits) };
+    return digits > maxUint64 ? 'invalid uint literal' : { value: new Uint(digits) };
   const value = sign === '' ? digits : -digits;
-  return value > intMax || value < intMin ? 'invalid int literal' : { value };
+  return value > maxInt64 || value < minInt64 ? 'invalid int literal' : { value };
 }
 
 const quotes = /^([bB]?)([rR]?)("""|'''|"|')([^]*)\3$/;
 
-export function readText({ text }: Token): Read {
+export function readStringLiteral({ text }: Token): LiteralResult {
   const [, bytes = '', raw = '', , inner = ''] = quotes.exec(text) ?? [];
   const plain = inner.replace(/\r\n?/g, '\n');
   if (bytes === '') {
-    const value = raw === '' ? unescaped(plain) : plain;
+    const value = raw === '' ? unescapeString(plain) : plain;
     return value === undefined ? 'invalid unicode code point' : { value };
   }
-  return { value: raw === '' ? unescapedBytes(plain) : new TextEncoder().encode(plain) };
+  return { value: raw === '' ? unescapeBytes(plain) : new TextEncoder().encode(plain) };
 }
 
 const escape = /\\(?:[uU]([0-9a-fA-F]+)|[xX]([0-9a-fA-F]{2})|([0-3][0-7]{2})|([^]))/g;
-const named: Readonly<Record<string, string>> = {
+const namedEscapes: Readonly<Record<string, string>> = {
   a: '\x07',
   b: '\b',
   f: '\f',
@@ -46,35 +46,35 @@ const codeOf = (hex = '', octal = ''): number =>
   hex === '' ? parseInt(octal, 8) : parseInt(hex, 16);
 
 /** Returns undefined if an escape denotes a surrogate or is beyond the Unicode range. */
-function unescaped(text: string): string | undefined {
-  const wrong: number[] = [];
+function unescapeString(text: string): string | undefined {
+  const invalidCodes: number[] = [];
   const value = text.replace(
     escape,
     (_all, unicode?: string, hex?: string, octal?: string, other = '') => {
       if (unicode === undefined && hex === undefined && octal === undefined)
-        return named[other as string] ?? String(other);
+        return namedEscapes[other as string] ?? String(other);
       const code = codeOf(unicode ?? hex, octal);
       const isCharacter = code <= 0x10ffff && !(code >= 0xd800 && code <= 0xdfff);
-      if (!isCharacter) wrong.push(code);
+      if (!isCharacter) invalidCodes.push(code);
       return isCharacter ? String.fromCodePoint(code) : '';
     },
   );
-  return wrong.length === 0 ? value : undefined;
+  return invalidCodes.length === 0 ? value : undefined;
 }
 
 /** Hex and octal escapes such as `\xff` are single bytes; everything else is encoded as UTF-8. */
-function unescapedBytes(text: string): Uint8Array {
-  const parts: Uint8Array[] = [];
+function unescapeBytes(text: string): Uint8Array {
+  const chunks: Uint8Array[] = [];
   let from = 0;
   for (const match of text.matchAll(escape)) {
     const [all, unicode, hex, octal, other = ''] = match;
-    parts.push(Buffer.from(text.slice(from, match.index)));
-    if (unicode !== undefined) parts.push(Buffer.from(String.fromCodePoint(codeOf(unicode))));
+    chunks.push(Buffer.from(text.slice(from, match.index)));
+    if (unicode !== undefined) chunks.push(Buffer.from(String.fromCodePoint(codeOf(unicode))));
     else if (hex !== undefined || octal !== undefined)
-      parts.push(Uint8Array.of(codeOf(hex, octal)));
-    else parts.push(Buffer.from(named[other] ?? other));
+      chunks.push(Uint8Array.of(codeOf(hex, octal)));
+    else chunks.push(Buffer.from(namedEscapes[other] ?? other));
     from = match.index + all.length;
   }
-  parts.push(Buffer.from(text.slice(from)));
-  return new Uint8Array(Buffer.concat(parts));
+  chunks.push(Buffer.from(text.slice(from)));
+  return new Uint8Array(Buffer.concat(chunks));
 }

@@ -1,9 +1,9 @@
 // Expands CEL macros at parse time, mostly into comprehensions. The expansions match cel-go's,
 // because costs and error messages depend on them.
-import type { Call, Expression, Identifier, Loop, Select } from './ast.js';
+import type { Call, Expression, Identifier, Comprehension, Select } from './ast.js';
 
 /** An error in a macro call, positioned at the offending argument. */
-export interface MacroMistake {
+export interface MacroIssue {
   readonly at: number;
   readonly message: string;
 }
@@ -15,11 +15,11 @@ interface MacroCall {
   readonly args: readonly Expression[];
 }
 
-type Expand = (call: MacroCall, build: Builder) => Expression | MacroMistake;
+type Expand = (call: MacroCall, build: Builder) => Expression | MacroIssue;
 
 interface Macro {
   readonly isMember: boolean;
-  readonly counts: readonly number[];
+  readonly argCounts: readonly number[];
   readonly expand: Expand;
 }
 
@@ -66,12 +66,12 @@ class Builder {
     return { ...field, at: this.#at, isTest: true };
   }
 
-  loop(parts: Omit<Loop, 'type' | 'at'>): Loop {
-    return { type: 'loop', at: this.#at, ...parts };
+  loop(fields: Omit<Comprehension, 'type' | 'at'>): Comprehension {
+    return { type: 'loop', at: this.#at, ...fields };
   }
 
   /** Binds `name` to `value` within `result`, using a comprehension with no iterations. */
-  bind(name: string, value: Expression, result: Expression): Loop {
+  bind(name: string, value: Expression, result: Expression): Comprehension {
     return this.loop({
       variable: unused,
       second: undefined,
@@ -84,8 +84,8 @@ class Builder {
     });
   }
 
-  choose(condition: Expression, yes: Expression, no: Expression): Call {
-    return this.call('_?_:_', condition, yes, no);
+  conditional(condition: Expression, whenTrue: Expression, whenFalse: Expression): Call {
+    return this.call('_?_:_', condition, whenTrue, whenFalse);
   }
 }
 
@@ -100,11 +100,14 @@ interface Variables {
 }
 
 /** Validates and returns the names of a comprehension's iteration variables. */
-function variablesOf(args: readonly Expression[], noName: string): Variables | MacroMistake {
+function variablesOf(
+  args: readonly Expression[],
+  invalidNameMessage: string,
+): Variables | MacroIssue {
   const names: string[] = [];
   for (const arg of args) {
     if (arg.type !== 'identifier' || arg.name.startsWith('.'))
-      return { at: arg.at, message: noName };
+      return { at: arg.at, message: invalidNameMessage };
     if (arg.name === accumulatorName || arg.name === oldAccumulatorName)
       return { at: arg.at, message: 'iteration variable overwrites accumulator variable' };
     if (names.includes(arg.name))
@@ -115,18 +118,18 @@ function variablesOf(args: readonly Expression[], noName: string): Variables | M
   return { variable, second };
 }
 
-type Folded = Pick<Loop, 'start' | 'condition' | 'step' | 'result'>;
+type Folded = Pick<Comprehension, 'start' | 'condition' | 'step' | 'result'>;
 
 /** Builds a comprehension's body from the arguments that follow its variables. */
 type Fold = (build: Builder, rest: readonly Expression[], names: Variables) => Folded;
 
 const noIdentifier = 'argument is not an identifier';
 const loop =
-  (variables: 1 | 2, fold: Fold, noName = 'argument must be a simple name'): Expand =>
+  (variables: 1 | 2, fold: Fold, invalidNameMessage = 'argument must be a simple name'): Expand =>
   ({ target, args }, build) => {
-    const names = variablesOf(args.slice(0, variables), noName);
+    const names = variablesOf(args.slice(0, variables), invalidNameMessage);
     // Safe because comprehension macros always have a target.
-    if ('message' in names || target === undefined) return names as MacroMistake;
+    if ('message' in names || target === undefined) return names as MacroIssue;
     const folded = fold(build, args.slice(variables), names);
     return build.loop({ ...names, range: target, accumulator: accumulatorName, ...folded });
   };
@@ -144,7 +147,7 @@ const collecting = (
   const step =
     second === undefined || first === undefined
       ? add(item)
-      : build.choose(first, add(item), build.accumulator);
+      : build.conditional(first, add(item), build.accumulator);
   return { start, condition: isTrue(build), step, result: build.accumulator };
 };
 
@@ -170,7 +173,7 @@ const exists = (build: Builder, [test]: readonly Expression[]): Folded => ({
 const existsOne = (build: Builder, [test]: readonly Expression[]): Folded => ({
   start: build.literal(0n),
   condition: isTrue(build),
-  step: build.choose(
+  step: build.conditional(
     test ?? build.accumulator,
     build.call('_+_', build.accumulator, build.literal(1n)),
     build.accumulator,
@@ -199,24 +202,24 @@ const transformMapEntry = (build: Builder, rest: readonly Expression[]): Folded 
   );
 
 /** Expands `target.optMap(v, f)` and `optFlatMap`, which evaluate `f` only if there is a value. */
-const ofOptional =
+const optionalMacro =
   (wrap: (build: Builder, value: Expression) => Expression): Expand =>
   ({ target, args: [name, value] }, build) => {
     if (target === undefined || name?.type !== 'identifier' || value === undefined)
       return { at: name?.at ?? 0, message: 'optMap() variable name must be a simple identifier' };
     const bound = build.bind(name.name, build.member(target, 'value'), value);
-    return build.choose(
+    return build.conditional(
       build.member(target, 'hasValue'),
       wrap(build, bound),
       build.call('optional.none'),
     );
   };
 
-const unsorted = ['literal', 'map', 'object'];
+const unsortableNodeTypes = ['literal', 'map', 'object'];
 
 /** Expands `list.sortBy(x, key)` to a sort by a separately computed list of keys. */
 const sortBy: Expand = ({ target, args: [name, key] }, build) => {
-  if (target !== undefined && unsorted.includes(target.type))
+  if (target !== undefined && unsortableNodeTypes.includes(target.type))
     return {
       at: target.at,
       message:
@@ -224,21 +227,21 @@ const sortBy: Expand = ({ target, args: [name, key] }, build) => {
     };
   const names = variablesOf(name === undefined ? [] : [name], noIdentifier);
   // Safe because `sortBy` always has a target and a key.
-  if ('message' in names || target === undefined || key === undefined) return names as MacroMistake;
+  if ('message' in names || target === undefined || key === undefined) return names as MacroIssue;
   const sorted = build.name('@__sortBy_input__');
   const accumulator = accumulatorName;
   const keys = build.loop({ ...names, range: sorted, accumulator, ...map(build, [key]) });
   return build.bind(sorted.name, target, build.member(sorted, '@sortByAssociatedKeys', keys));
 };
 
-const member = (counts: readonly number[], expand: Expand): Macro => ({
+const member = (argCounts: readonly number[], expand: Expand): Macro => ({
   isMember: true,
-  counts,
+  argCounts,
   expand,
 });
 
 const macros: ReadonlyMap<string, readonly Macro[]> = new Map([
-  ['has', [{ isMember: false, counts: [1], expand: has }]],
+  ['has', [{ isMember: false, argCounts: [1], expand: has }]],
   ['all', [member([2], loop(1, all)), member([3], loop(2, all))]],
   ['exists', [member([2], loop(1, exists)), member([3], loop(2, exists))]],
   ['exists_one', [member([2], loop(1, existsOne)), member([3], loop(2, existsOne))]],
@@ -254,7 +257,7 @@ const macros: ReadonlyMap<string, readonly Macro[]> = new Map([
     [
       member(
         [2],
-        ofOptional((build, value) => build.call('optional.of', value)),
+        optionalMacro((build, value) => build.call('optional.of', value)),
       ),
     ],
   ],
@@ -263,19 +266,20 @@ const macros: ReadonlyMap<string, readonly Macro[]> = new Map([
     [
       member(
         [2],
-        ofOptional((_build, value) => value),
+        optionalMacro((_build, value) => value),
       ),
     ],
   ],
 ]);
 
 /** Returns the expansion or an error, or undefined if the call is not a macro. */
-export function expandMacro(call: Call): Expression | MacroMistake | undefined {
+export function expandMacro(call: Call): Expression | MacroIssue | undefined {
   const { name, target, args, at } = call;
   const found = macros
     .get(name)
     ?.find(
-      ({ isMember, counts }) => isMember === (target !== undefined) && counts.includes(args.length),
+      ({ isMember, argCounts }) =>
+        isMember === (target !== undefined) && argCounts.includes(args.length),
     );
   return found?.expand({ at, target, args }, new Builder(at));
 }

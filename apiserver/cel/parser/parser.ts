@@ -1,24 +1,24 @@
 // A recursive descent parser for CEL. Error messages match cel-go's. Parsing stops at the first
 // unrecoverable error.
 import type { Expression } from './ast.js';
-import { Cursor, Stop } from './cursor.js';
+import { Cursor, ParseAborted } from './cursor.js';
 import { PrimaryParser } from './primary-parser.js';
-import type { Mistake, Source } from './source.js';
+import type { CelIssue, Source } from './source.js';
 
 export interface ParserLimits {
-  readonly depthMax: number;
-  readonly pointsMax: number;
+  readonly maxDepth: number;
+  readonly maxCodePoints: number;
 }
 
-const usualLimits: ParserLimits = { depthMax: 250, pointsMax: 100_000 };
+const defaultLimits: ParserLimits = { maxDepth: 250, maxCodePoints: 100_000 };
 
-export type Parsed =
-  { readonly expression: Expression } | { readonly mistakes: readonly Mistake[] };
+export type ParseResult =
+  { readonly expression: Expression } | { readonly mistakes: readonly CelIssue[] };
 
-export function parse(source: Source, limits = usualLimits): Parsed {
-  const { length } = source.points;
-  if (length > limits.pointsMax) {
-    const message = `expression code point size exceeds limit: size: ${length}, limit ${limits.pointsMax}`;
+export function parse(source: Source, limits = defaultLimits): ParseResult {
+  const { length } = source.codePoints;
+  if (length > limits.maxCodePoints) {
+    const message = `expression code point size exceeds limit: size: ${length}, limit ${limits.maxCodePoints}`;
     return { mistakes: [{ at: -1, message }] };
   }
   return new Parser(source, limits).read();
@@ -44,40 +44,40 @@ class Parser {
     });
   }
 
-  read(): Parsed {
+  read(): ParseResult {
     try {
       const expression = this.#expression();
       this.#cursor.expect('<EOF>');
       if (this.#cursor.mistakes.length === 0) return { expression };
     } catch (error) {
-      if (!(error instanceof Stop)) throw error;
+      if (!(error instanceof ParseAborted)) throw error;
     }
     return { mistakes: this.#cursor.mistakes };
   }
 
   #expression(): Expression {
-    if (++this.#depth > this.#limits.depthMax) this.#stopTooDeep();
+    if (++this.#depth > this.#limits.maxDepth) this.#stopTooDeep();
     const condition = this.#logical('||', () => this.#logical('&&', () => this.#relation()));
     const question = this.#cursor.take('?');
     if (question === undefined) {
       this.#depth--;
       return condition;
     }
-    const yes = this.#cursor.before([':'], () =>
+    const whenTrue = this.#cursor.withFollowSet([':'], () =>
       this.#logical('||', () => this.#logical('&&', () => this.#relation())),
     );
     this.#cursor.expect(':');
-    const no = this.#expression();
+    const whenFalse = this.#expression();
     this.#depth--;
-    return { type: 'call', at: question.at, name: '_?_:_', args: [condition, yes, no] };
+    return { type: 'call', at: question.at, name: '_?_:_', args: [condition, whenTrue, whenFalse] };
   }
 
   /** Parses a chain of terms joined by one logical operator, such as `a || b || c`. */
   #logical(operator: string, operand: () => Expression): Expression {
-    const row: Term[] = [{ at: -1, expression: operand() }];
+    const terms: Term[] = [{ at: -1, expression: operand() }];
     for (let found = this.#cursor.take(operator); found; found = this.#cursor.take(operator))
-      row.push({ at: found.at, expression: operand() });
-    return joined(operatorName(operator), row);
+      terms.push({ at: found.at, expression: operand() });
+    return balancedTree(operatorName(operator), terms);
   }
 
   #relation(): Expression {
@@ -90,16 +90,16 @@ class Parser {
 
   /** Tracks recursion depth as cel-go does: separately for its relation and arithmetic rules. */
   #within(rule: 'relation' | 'sum', read: () => Expression): Expression {
-    if (++this.#depths[rule] > this.#limits.depthMax) this.#stopTooDeep();
+    if (++this.#depths[rule] > this.#limits.maxDepth) this.#stopTooDeep();
     const expression = read();
     this.#depths[rule]--;
     return expression;
   }
 
   #stopTooDeep(): never {
-    const message = `expression recursion limit exceeded: ${this.#limits.depthMax}`;
+    const message = `expression recursion limit exceeded: ${this.#limits.maxDepth}`;
     this.#cursor.mistakes.push({ at: -1, message });
-    throw new Stop();
+    throw new ParseAborted();
   }
 
   #binary(
@@ -113,9 +113,9 @@ class Parser {
       this.#cursor.token.type === 'symbol' && operators.has(this.#cursor.token.text);
       count++
     ) {
-      if (count > this.#limits.depthMax) {
+      if (count > this.#limits.maxDepth) {
         this.#cursor.mistakes.push({ at: -1, message: 'max recursion depth exceeded' });
-        throw new Stop();
+        throw new ParseAborted();
       }
       const { text, at } = this.#cursor.next();
       const right = this.#within(rule, operand);
@@ -129,7 +129,7 @@ class Parser {
       const first = this.#cursor.token;
       let count = 0;
       const isNumber = (): boolean =>
-        operator === '-' && ['int', 'double'].includes(this.#cursor.after(1)?.type ?? '');
+        operator === '-' && ['int', 'double'].includes(this.#cursor.peek(1)?.type ?? '');
       while (this.#cursor.is(operator) && !isNumber()) {
         this.#cursor.next();
         count++;
@@ -145,17 +145,17 @@ class Parser {
   #member(): Expression {
     let operand = this.#primary.read();
     for (let count = 1; this.#cursor.is('.') || this.#cursor.is('['); count++) {
-      operand = this.#cursor.is('.') ? this.#select(operand) : this.#at(operand);
+      operand = this.#cursor.is('.') ? this.#select(operand) : this.#index(operand);
       // A method call counts as one more level.
       const depth = operand.type === 'call' && operand.target !== undefined ? count + 1 : count;
-      if (depth <= this.#limits.depthMax) continue;
+      if (depth <= this.#limits.maxDepth) continue;
       this.#cursor.mistakes.push({ at: -1, message: 'max recursion depth exceeded' });
-      throw new Stop();
+      throw new ParseAborted();
     }
     return operand;
   }
 
-  #at(operand: Expression): Expression {
+  #index(operand: Expression): Expression {
     const { at } = this.#cursor.next();
     const isOptional = this.#cursor.take('?') !== undefined;
     const name = isOptional ? '_[?_]' : '_[_]';
@@ -167,7 +167,7 @@ class Parser {
   #select(operand: Expression): Expression {
     const { at } = this.#cursor.next();
     const isOptional = this.#cursor.take('?') !== undefined;
-    const { text: field, type } = this.#primary.fieldName() ?? this.#primary.stopWithoutName();
+    const { text: field, type } = this.#primary.fieldName() ?? this.#primary.abortOnMissingName();
     if (isOptional) {
       const name: Expression = { type: 'literal', at, value: field };
       return { type: 'call', at, name: '_?._', args: [operand, name] };
@@ -189,10 +189,10 @@ interface Term {
  * Builds a balanced tree by joining neighboring terms repeatedly. A chain can have tens of
  * thousands of terms, and later passes walk the tree recursively.
  */
-function joined(name: string, row: readonly Term[]): Expression {
+function balancedTree(name: string, terms: readonly Term[]): Expression {
   const pairs: Term[] = [];
   let first: Term | undefined;
-  for (const term of row) {
+  for (const term of terms) {
     if (first === undefined) {
       first = term;
       continue;
@@ -203,5 +203,5 @@ function joined(name: string, row: readonly Term[]): Expression {
   }
   if (first !== undefined && pairs.length === 0) return first.expression;
   if (first !== undefined) pairs.push(first);
-  return joined(name, pairs);
+  return balancedTree(name, pairs);
 }

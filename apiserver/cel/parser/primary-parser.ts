@@ -2,7 +2,7 @@
 import type { Cursor } from './cursor.js';
 import type { Entry, Expression, Field } from './ast.js';
 import type { Token } from './lexer.js';
-import { readNumber, readText, type Read } from './literals.js';
+import { readNumber, readStringLiteral, type LiteralResult } from './literals.js';
 import { expandMacro } from './macros.js';
 
 const reserved: ReadonlySet<string> = new Set(
@@ -22,29 +22,29 @@ const constants = new Map([
   ['null', null],
 ]);
 
-const anExpression =
+const expectedInExpression =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 /** ANTLR lists the expected tokens in grammar order. */
-const anArgument = anExpression.replace("'(',", "'(', ')',");
-const anIndex = anExpression.replace("'!',", "'!', '?',");
+const expectedInArguments = expectedInExpression.replace("'(',", "'(', ')',");
+const expectedInIndex = expectedInExpression.replace("'!',", "'!', '?',");
 const beginsExpression = ({ type, text }: Token): boolean =>
   type === 'symbol'
     ? ['[', '{', '(', '.', '-', '!'].includes(text) || constants.has(text)
     : type !== 'end' && type !== 'quoted';
 
 /** The rules of the main parser, used for nested expressions. */
-interface Around {
+interface ParentParser {
   readonly expression: () => Expression;
   readonly unary: () => Expression;
 }
 
 export class PrimaryParser {
   readonly #cursor: Cursor;
-  readonly #around: Around;
+  readonly #parent: ParentParser;
 
-  constructor(cursor: Cursor, around: Around) {
+  constructor(cursor: Cursor, parent: ParentParser) {
     this.#cursor = cursor;
-    this.#around = around;
+    this.#parent = parent;
   }
 
   /** Consumes a plain or backquoted field name. Returns undefined if there is none. */
@@ -57,25 +57,27 @@ export class PrimaryParser {
   }
 
   /** Reports a missing field name after a dot. */
-  stopWithoutName(): never {
+  abortOnMissingName(): never {
     const { type, text } = this.#cursor.token;
-    return this.#cursor.stop(`no viable alternative at input '.${type === 'end' ? '' : text}'`);
+    return this.#cursor.abort(`no viable alternative at input '.${type === 'end' ? '' : text}'`);
   }
 
   /** Parses the index in `a[…]` or `a[?…]`. */
   index(isOptional: boolean): Expression {
     const { token } = this.#cursor;
-    return this.#cursor.before([']'], () =>
-      isOptional || beginsExpression(token) ? this.#around.expression() : this.#nothing(anIndex),
+    return this.#cursor.withFollowSet([']'], () =>
+      isOptional || beginsExpression(token)
+        ? this.#parent.expression()
+        : this.#recoverFromUnexpectedToken(expectedInIndex),
     );
   }
 
   /** Expands the call if it is a macro. */
   call(call: Extract<Expression, { type: 'call' }>): Expression {
-    const made = expandMacro(call);
-    if (made === undefined) return call;
-    if (!('message' in made)) return made;
-    this.#cursor.mistake(made.at, made.message);
+    const expansion = expandMacro(call);
+    if (expansion === undefined) return call;
+    if (!('message' in expansion)) return expansion;
+    this.#cursor.reportError(expansion.at, expansion.message);
     return call;
   }
 
@@ -83,7 +85,8 @@ export class PrimaryParser {
     const token = this.#cursor.token;
     const { type, text, at } = token;
     if (type === 'identifier') return this.#named('');
-    if (type === 'string' || type === 'bytes') return this.#literal(this.#cursor.next(), readText);
+    if (type === 'string' || type === 'bytes')
+      return this.#literal(this.#cursor.next(), readStringLiteral);
     if (type === 'int' || type === 'uint' || type === 'double')
       return this.#literal(this.#cursor.next(), readNumber);
     const constant = type === 'symbol' ? constants.get(text) : undefined;
@@ -95,29 +98,29 @@ export class PrimaryParser {
       return this.#literal({ ...this.#cursor.next(), at }, (number) => readNumber(number, '-'));
     if (this.#cursor.take('.')) return this.#named('.');
     if (this.#cursor.take('(')) {
-      const inner = this.#cursor.before([')'], this.#around.expression);
+      const inner = this.#cursor.withFollowSet([')'], this.#parent.expression);
       this.#cursor.expect(')');
       return inner;
     }
     if (this.#cursor.take('[')) return this.#list(at);
     if (this.#cursor.take('{')) return { type: 'map', at, entries: this.#entries() };
-    return this.#nothing();
+    return this.#recoverFromUnexpectedToken();
   }
 
-  #nothing(expected = anExpression): Expression {
+  #recoverFromUnexpectedToken(expected = expectedInExpression): Expression {
     const { text, at } = this.#cursor.token;
-    const after = this.#cursor.after(1);
+    const after = this.#cursor.peek(1);
     if (after === undefined || !beginsExpression(after))
-      return this.#cursor.stop(`mismatched input '${text}' expecting ${expected}`);
-    this.#cursor.mistake(at, `Syntax error: extraneous input '${text}' expecting ${expected}`);
+      return this.#cursor.abort(`mismatched input '${text}' expecting ${expected}`);
+    this.#cursor.reportError(at, `Syntax error: extraneous input '${text}' expecting ${expected}`);
     this.#cursor.next();
-    return this.#around.unary();
+    return this.#parent.unary();
   }
 
-  #literal(token: Token, read: (token: Token) => Read): Expression {
+  #literal(token: Token, read: (token: Token) => LiteralResult): Expression {
     const found = read(token);
     if (typeof found !== 'string') return { type: 'literal', at: token.at, value: found.value };
-    this.#cursor.mistake(token.at, found);
+    this.#cursor.reportError(token.at, found);
     return { type: 'literal', at: token.at, value: null };
   }
 
@@ -126,11 +129,11 @@ export class PrimaryParser {
     const { text, at, type } = this.#cursor.next();
     if (type !== 'identifier') {
       this.#cursor.skip(-1);
-      return this.stopWithoutName();
+      return this.abortOnMissingName();
     }
     const object = this.#objectName(dot + text);
     if (object !== undefined) return this.#object(object);
-    if (reserved.has(text)) this.#cursor.mistake(at, `reserved identifier: ${text}`);
+    if (reserved.has(text)) this.#cursor.reportError(at, `reserved identifier: ${text}`);
     const open = this.#cursor.take('(');
     if (open === undefined) return { type: 'identifier', at, name: dot + text };
     return this.call({ type: 'call', at: open.at, name: dot + text, args: this.arguments() });
@@ -144,13 +147,13 @@ export class PrimaryParser {
     let name = first;
     let read = 0;
     while (
-      this.#cursor.after(read)?.text === '.' &&
-      this.#cursor.after(read + 1)?.type === 'identifier'
+      this.#cursor.peek(read)?.text === '.' &&
+      this.#cursor.peek(read + 1)?.type === 'identifier'
     ) {
-      name += `.${this.#cursor.after(read + 1)?.text ?? ''}`;
+      name += `.${this.#cursor.peek(read + 1)?.text ?? ''}`;
       read += 2;
     }
-    const open = this.#cursor.after(read);
+    const open = this.#cursor.peek(read);
     if (open?.type !== 'symbol' || open.text !== '{') return undefined;
     this.#cursor.skip(read);
     return name;
@@ -159,15 +162,15 @@ export class PrimaryParser {
   #object(name: string): Expression {
     const { at } = this.#cursor.next();
     const fields: Field[] = [];
-    this.#until('}', () => {
+    this.#commaSeparated('}', () => {
       const isOptional = this.#cursor.take('?') !== undefined;
       const field = this.fieldName();
       if (field === undefined)
-        return this.#cursor.stop(
+        return this.#cursor.abort(
           `mismatched input '${this.#cursor.token.text}' expecting {'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}`,
         );
       const colon = this.#cursor.expect(':');
-      const value = this.#around.expression();
+      const value = this.#parent.expression();
       fields.push({ at: colon.at, name: field.text, value, isOptional });
     });
     return { type: 'object', at, name, fields };
@@ -177,9 +180,13 @@ export class PrimaryParser {
     const items: Expression[] = [];
     if (this.#cursor.take(')')) return items;
     const { token } = this.#cursor;
-    this.#cursor.before([')', ','], () => {
-      items.push(beginsExpression(token) ? this.#around.expression() : this.#nothing(anArgument));
-      while (this.#cursor.take(',')) items.push(this.#around.expression());
+    this.#cursor.withFollowSet([')', ','], () => {
+      items.push(
+        beginsExpression(token)
+          ? this.#parent.expression()
+          : this.#recoverFromUnexpectedToken(expectedInArguments),
+      );
+      while (this.#cursor.take(',')) items.push(this.#parent.expression());
     });
     this.#cursor.expect(')');
     return items;
@@ -188,35 +195,35 @@ export class PrimaryParser {
   #list(at: number): Expression {
     const items: Expression[] = [];
     const optional = new Set<number>();
-    this.#until(']', () => {
+    this.#commaSeparated(']', () => {
       if (this.#cursor.take('?')) optional.add(items.length);
-      items.push(this.#around.expression());
+      items.push(this.#parent.expression());
     });
     return { type: 'list', at, items, optional };
   }
 
   #entries(): Entry[] {
     const entries: Entry[] = [];
-    this.#until('}', () => {
+    this.#commaSeparated('}', () => {
       const isOptional = this.#cursor.take('?') !== undefined;
-      const key = this.#cursor.before([':'], this.#around.expression);
+      const key = this.#cursor.withFollowSet([':'], this.#parent.expression);
       const { at } = this.#cursor.expect(':');
-      entries.push({ at, key, value: this.#around.expression(), isOptional });
+      entries.push({ at, key, value: this.#parent.expression(), isOptional });
     });
     return entries;
   }
 
   /** Parses a comma-separated list up to `end`. Allows a trailing comma, even in an empty list. */
-  #until(end: string, readItem: () => void): void {
-    let isOver = this.#cursor.is(end) || this.#cursor.take(',') !== undefined;
-    if (!isOver)
-      this.#cursor.before([end, ','], () => {
+  #commaSeparated(end: string, readItem: () => void): void {
+    let mustEnd = this.#cursor.is(end) || this.#cursor.take(',') !== undefined;
+    if (!mustEnd)
+      this.#cursor.withFollowSet([end, ','], () => {
         do {
           readItem();
-          isOver = this.#cursor.take(',') !== undefined;
-        } while (isOver && this.#beginsItem());
+          mustEnd = this.#cursor.take(',') !== undefined;
+        } while (mustEnd && this.#beginsItem());
       });
-    if (isOver) this.#cursor.expect(end);
+    if (mustEnd) this.#cursor.expect(end);
     else this.#cursor.expect(end, ',');
   }
 

@@ -2,7 +2,7 @@
 // lazily, because a Pod has thousands.
 import type { Field, LeafKind, Type as DeclaredType } from '../../apimachinery/compiled-type.js';
 import { types, type ObjectType, type Type } from '../checker/types.js';
-import { escapedName, isWord } from './identifier-escaping.js';
+import { escapeIdentifier, isReservedWord } from './identifier-escaping.js';
 
 const leaves: Readonly<Partial<Record<LeafKind, Type>>> = {
   string: types.string,
@@ -17,25 +17,28 @@ const leaves: Readonly<Partial<Record<LeafKind, Type>>> = {
 };
 
 /** `name` is the type name shown in error messages. */
-export function declaredType({ leaf, map, list }: DeclaredType, name: string): Type {
+export function declaredTypeToCel({ leaf, map, list }: DeclaredType, name: string): Type {
   if (leaf !== undefined) return leaves[leaf] ?? types.dyn;
-  if (list !== undefined) return { kind: 'list', item: declaredType(list.item, `${name}.@idx`) };
+  if (list !== undefined)
+    return { kind: 'list', item: declaredTypeToCel(list.item, `${name}.@idx`) };
   if (map === undefined) return types.dyn;
   if (map.isStruct) return structType(map.fields, name);
-  const value = map.others && declaredType(map.others, `${name}.@elem`);
+  const value = map.others && declaredTypeToCel(map.others, `${name}.@elem`);
   return { kind: 'map', key: types.string, value: value ?? types.dyn };
 }
 
 function structType(fields: ReadonlyMap<string, Field>, name: string): ObjectType {
-  let written: ReadonlyMap<string | undefined, Field> | undefined;
+  let byEscapedName: ReadonlyMap<string | undefined, Field> | undefined;
   return {
     kind: 'object',
     name,
-    fieldType: (member) => {
-      written ??= new Map([...fields].map(([key, field]) => [escapedName(key), field]));
+    fieldType: (fieldName) => {
+      byEscapedName ??= new Map([...fields].map(([key, field]) => [escapeIdentifier(key), field]));
       // Reserved words are valid field names after a dot, as in `object.metadata.namespace`.
-      const field = written.get(member) ?? (isWord(member) ? fields.get(member) : undefined);
-      return field && declaredType(field.type, `${name}.${member}`);
+      const field =
+        byEscapedName.get(fieldName) ??
+        (isReservedWord(fieldName) ? fields.get(fieldName) : undefined);
+      return field && declaredTypeToCel(field.type, `${name}.${fieldName}`);
     },
   };
 }

@@ -1,22 +1,22 @@
 // An unordered list, whose x-kubernetes-list-type is `set` or `map`. Equality ignores order.
 // Concatenation keeps each key once, at its first position and with its last value.
-import { Items, keyText } from '../interpreter/collections.js';
-import { equal } from '../interpreter/equality.js';
-import { look } from '../interpreter/frame.js';
-import { Dictionary, List, type Value } from '../interpreter/values.js';
-import { Failure } from '../interpreter/error-value.js';
-import { escapedName } from './identifier-escaping.js';
+import { ArrayList, canonicalMapKey } from '../interpreter/collections.js';
+import { celEquals } from '../interpreter/equality.js';
+import { chargeTraversal } from '../interpreter/frame.js';
+import { CelMap, CelList, type CelValue } from '../interpreter/values.js';
+import { CelError } from '../interpreter/error-value.js';
+import { escapeIdentifier } from './identifier-escaping.js';
 
 /** The number of items per unit of work, once the list is indexed. */
-const itemsPerLook = 8;
+const itemsPerWorkUnit = 8;
 
-export class KeyedList extends List {
-  readonly #items: List;
+export class KeyedList extends CelList {
+  readonly #items: CelList;
   /** The list's map keys. Empty for a set, where each item is its own key. */
   readonly #keys: readonly string[];
-  #byKey: ReadonlyMap<string, Value> | undefined;
+  #byKey: ReadonlyMap<string, CelValue> | undefined;
 
-  constructor(items: List, keys: readonly string[]) {
+  constructor(items: CelList, keys: readonly string[]) {
     super();
     this.#items = items;
     this.#keys = keys;
@@ -26,48 +26,48 @@ export class KeyedList extends List {
     return this.#items.size;
   }
 
-  at(index: number): Value | undefined {
+  at(index: number): CelValue | undefined {
     return this.#items.at(index);
   }
 
-  override isSame(other: List): boolean {
+  override customEquals(other: CelList): boolean {
     if (other.size !== this.size) return false;
-    look(this.size / itemsPerLook);
+    chargeTraversal(this.size / itemsPerWorkUnit);
     const own = this.#indexed(this);
     for (const [key, item] of this.#indexed(other)) {
       const same = own.get(key);
-      if (same === undefined || !equal(same, item)) return false;
+      if (same === undefined || !celEquals(same, item)) return false;
     }
     return true;
   }
 
-  override joined(other: List): List {
-    look((this.size + other.size) / itemsPerLook);
+  override concat(other: CelList): CelList {
+    chargeTraversal((this.size + other.size) / itemsPerWorkUnit);
     const items = new Map(this.#indexed(this));
     for (const [key, item] of this.#indexed(other)) items.set(key, item);
-    return new KeyedList(new Items([...items.values()]), this.#keys);
+    return new KeyedList(new ArrayList([...items.values()]), this.#keys);
   }
 
   /**
    * Indexes a list by key. Lists of the same type share their `keys` array, so their cached indexes
    * can be reused.
    */
-  #indexed(list: List): ReadonlyMap<string, Value> {
+  #indexed(list: CelList): ReadonlyMap<string, CelValue> {
     if (list !== this && list instanceof KeyedList && list.#keys === this.#keys)
       return list.#indexed(list);
     if (list === this && this.#byKey !== undefined) return this.#byKey;
-    look(list.size);
-    const items = new Map<string, Value>();
+    chargeTraversal(list.size);
+    const items = new Map<string, CelValue>();
     for (const item of list) items.set(this.#keyOf(item), item);
     if (list === this) this.#byKey = items;
     return items;
   }
 
-  #keyOf(item: Value): string {
-    if (this.#keys.length === 0 || !(item instanceof Dictionary)) return keyText(item) ?? '';
+  #keyOf(item: CelValue): string {
+    if (this.#keys.length === 0 || !(item instanceof CelMap)) return canonicalMapKey(item) ?? '';
     const parts = this.#keys.map((key) => {
-      const value = item.get(escapedName(key) ?? key);
-      return (value === undefined || value instanceof Failure ? '' : keyText(value)) ?? '';
+      const value = item.get(escapeIdentifier(key) ?? key);
+      return (value === undefined || value instanceof CelError ? '' : canonicalMapKey(value)) ?? '';
     });
     return parts.length === 1 ? (parts[0] ?? '') : JSON.stringify(parts);
   }

@@ -1,8 +1,8 @@
 // Derives the actions that lesson steps wait for from console events. For example, a request and
 // its response become one action, and a member's failure is combined with its Raft role.
-import type { Fact, Time } from '../events.js';
+import type { ConsoleEvent, Time } from '../events.js';
 
-export type Deed = { readonly at: Time } & (
+export type LessonAction = { readonly at: Time } & (
   | {
       readonly type: 'answered';
       readonly verb: string;
@@ -23,7 +23,7 @@ export type Deed = { readonly at: Time } & (
   | { readonly type: 'told' }
   | {
       readonly type: 'member';
-      readonly state: Extract<Fact, { type: 'state' }>['state'];
+      readonly state: Extract<ConsoleEvent, { type: 'state' }>['state'];
       readonly led: boolean;
       /** The number of unhealthy members after this change. */
       readonly away: number;
@@ -33,45 +33,45 @@ export type Deed = { readonly at: Time } & (
   | { readonly type: 'restored' }
 );
 
-type Asked = Extract<Fact, { type: 'request' }>;
+type RequestEvent = Extract<ConsoleEvent, { type: 'request' }>;
 
 /** The maximum number of open requests to track. The oldest are dropped first. */
-const askedMax = 1000;
+const maxOpenRequests = 1000;
 
-export class Witness {
-  readonly #asked = new Map<string, Asked>();
-  readonly #away = new Set<string>();
+export class ActionDetector {
+  readonly #openRequests = new Map<string, RequestEvent>();
+  readonly #unhealthy = new Set<string>();
   #leader = '';
   #compacted: number | undefined;
 
-  hear(fact: Fact): readonly Deed[] {
-    const { at } = fact;
-    switch (fact.type) {
+  handleEvent(event: ConsoleEvent): readonly LessonAction[] {
+    const { at } = event;
+    switch (event.type) {
       case 'request': {
-        this.#asked.set(fact.id, fact);
-        const [oldest = ''] = this.#asked.keys();
-        if (this.#asked.size > askedMax) this.#asked.delete(oldest);
+        this.#openRequests.set(event.id, event);
+        const [oldest = ''] = this.#openRequests.keys();
+        if (this.#openRequests.size > maxOpenRequests) this.#openRequests.delete(oldest);
         return [];
       }
       case 'answered':
-        return this.#answered(fact);
+        return this.#onResponse(event);
       case 'ended':
-        this.#asked.delete(fact.id);
+        this.#openRequests.delete(event.id);
         return [];
       case 'changed':
-        return fact.changes.map(({ type, key, version, bytes }) => {
+        return event.changes.map(({ type, key, version, bytes }) => {
           const [, , plural = ''] = key.split('/');
           return { type, at, plural, version, bytes };
         });
       case 'told':
-        return fact.ids.length > 0 ? [{ type: 'told', at }] : [];
+        return event.ids.length > 0 ? [{ type: 'told', at }] : [];
       case 'state':
-        return [this.#state(fact)];
+        return [this.#onMemberState(event)];
       case 'pulse':
-        return this.#pulse(fact);
+        return this.#onMemberStatus(event);
       case 'copied':
       case 'restored':
-        return [{ type: fact.type, at }];
+        return [{ type: event.type, at }];
       default:
         return [];
     }
@@ -81,22 +81,30 @@ export class Witness {
    * The request stays tracked until it ends, because a watch that fails mid-stream gets a second
    * response event.
    */
-  #answered({ id, code, at }: Extract<Fact, { type: 'answered' }>): readonly Deed[] {
-    const asked = this.#asked.get(id);
-    if (asked === undefined) return [];
-    const { verb, plural, path } = asked;
-    const ms = at - asked.at;
+  #onResponse({
+    id,
+    code,
+    at,
+  }: Extract<ConsoleEvent, { type: 'answered' }>): readonly LessonAction[] {
+    const request = this.#openRequests.get(id);
+    if (request === undefined) return [];
+    const { verb, plural, path } = request;
+    const ms = at - request.at;
     return [{ type: 'answered', at, verb, plural, path: path.replace(/\?.*/, ''), code, ms }];
   }
 
-  #state({ member, state, at }: Extract<Fact, { type: 'state' }>): Deed {
-    if (state === 'runs') this.#away.delete(member);
-    else this.#away.add(member);
-    return { type: 'member', at, state, led: member === this.#leader, away: this.#away.size };
+  #onMemberState({ member, state, at }: Extract<ConsoleEvent, { type: 'state' }>): LessonAction {
+    if (state === 'runs') this.#unhealthy.delete(member);
+    else this.#unhealthy.add(member);
+    return { type: 'member', at, state, led: member === this.#leader, away: this.#unhealthy.size };
   }
 
   /** Detects a compaction once, although every member reports it. */
-  #pulse({ leader, compacted = 0, at }: Extract<Fact, { type: 'pulse' }>): readonly Deed[] {
+  #onMemberStatus({
+    leader,
+    compacted = 0,
+    at,
+  }: Extract<ConsoleEvent, { type: 'pulse' }>): readonly LessonAction[] {
     // Keep the last leader during an election, so that its failure can be attributed to the leader.
     this.#leader = leader ?? this.#leader;
     const before = this.#compacted;

@@ -1,15 +1,15 @@
 // The lesson format and the matching of step conditions. Each lesson is a data file, from which the
 // UI's drawer and docs/lessons/ are generated. A step completes when the cluster performs an
 // action, regardless of the command that caused it.
-import type { Order } from '../events.js';
-import type { Deed } from './action-detector.js';
+import type { ControlCommand } from '../events.js';
+import type { LessonAction } from './action-detector.js';
 
 export interface Lesson {
   readonly title: string;
   readonly minutes: number;
   /** The introduction, shown before the first step. */
   readonly about: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LessonStep[];
   /** Set if the lesson needs the three killable members of `frontdesk learn`. */
   readonly needs?: 'members';
   /** Set if the UI shows write latency during the lesson. */
@@ -19,14 +19,14 @@ export interface Lesson {
 }
 
 /** One step of a lesson. Its texts may use Markdown `code` and [links](https://…). */
-export interface Step {
+export interface LessonStep {
   /** Explains what is about to happen and what to look at. */
   readonly before: string;
   /** A one-line shell command. */
   readonly command: string;
   /** The equivalent control command, which the UI offers as a button. */
-  readonly order?: Order;
-  readonly until: Wanted;
+  readonly order?: ControlCommand;
+  readonly until: ActionMatcher;
   /** Explains the result. It must be true however the step was completed. */
   readonly after: string;
 }
@@ -36,18 +36,18 @@ type Match<Value> =
   Value | readonly Value[] | (Value extends number ? { readonly atLeast: number } : never);
 
 /** Matches an action that has these properties. Omitted properties match anything. */
-export type Wanted = Deed extends infer Each
-  ? Each extends Deed
+export type ActionMatcher = LessonAction extends infer Each
+  ? Each extends LessonAction
     ? { readonly type: Each['type']; readonly times?: number } & {
         readonly [Name in Exclude<keyof Each, 'type' | 'at'>]?: Match<Each[Name]>;
       }
     : never
   : never;
 
-export function isWanted(deed: Deed, wanted: Wanted): boolean {
-  const found: Readonly<Record<string, unknown>> = { ...deed };
-  return Object.entries(wanted).every(
-    ([name, match]) => name === 'times' || isMatch(found[name], match),
+export function matchesAction(action: LessonAction, matcher: ActionMatcher): boolean {
+  const properties: Readonly<Record<string, unknown>> = { ...action };
+  return Object.entries(matcher).every(
+    ([name, match]) => name === 'times' || isMatch(properties[name], match),
   );
 }
 

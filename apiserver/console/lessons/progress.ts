@@ -1,11 +1,11 @@
 // Tracks a learner's progress through a lesson. A matching action completes the current step.
 // Actions from before the step began are ignored, even if they are replayed.
 import type { Time } from '../events.js';
-import { isWanted, type Lesson } from './lesson.js';
-import type { Deed } from './action-detector.js';
+import { matchesAction, type Lesson } from './lesson.js';
+import type { LessonAction } from './action-detector.js';
 
 /** The serializable state of a lesson in progress. */
-export interface Place {
+export interface LessonPosition {
   /** The number of steps that were completed or skipped. */
   readonly step: number;
   /** The indexes of the skipped steps. */
@@ -14,46 +14,47 @@ export interface Place {
   readonly since: Time;
 }
 
-export class Progress {
+export class LessonProgress {
   readonly lesson: Lesson;
-  #place: Place;
-  #times = 0;
+  #position: LessonPosition;
+  #matchCount = 0;
 
-  constructor(lesson: Lesson, place: Place) {
+  constructor(lesson: Lesson, place: LessonPosition) {
     this.lesson = lesson;
-    this.#place = place;
+    this.#position = place;
   }
 
-  static begin(lesson: Lesson, now: Time): Progress {
-    return new Progress(lesson, { step: 0, skipped: [], since: now });
+  static begin(lesson: Lesson, now: Time): LessonProgress {
+    return new LessonProgress(lesson, { step: 0, skipped: [], since: now });
   }
 
-  get place(): Place {
-    return this.#place;
+  get place(): LessonPosition {
+    return this.#position;
   }
 
   get isOver(): boolean {
-    return this.#place.step >= this.lesson.steps.length;
+    return this.#position.step >= this.lesson.steps.length;
   }
 
   /** Returns true if the action completes the current step. */
-  hear(deed: Deed): boolean {
-    const { step, since, skipped } = this.#place;
-    const wanted = this.lesson.steps[step]?.until;
-    if (wanted === undefined || deed.at <= since || !isWanted(deed, wanted)) return false;
-    this.#times++;
-    if (this.#times < (wanted.times ?? 1)) return false;
-    this.#goTo({ step: step + 1, skipped, since: deed.at });
+  handleAction(action: LessonAction): boolean {
+    const { step, since, skipped } = this.#position;
+    const matcher = this.lesson.steps[step]?.until;
+    if (matcher === undefined || action.at <= since || !matchesAction(action, matcher))
+      return false;
+    this.#matchCount++;
+    if (this.#matchCount < (matcher.times ?? 1)) return false;
+    this.#goTo({ step: step + 1, skipped, since: action.at });
     return true;
   }
 
   skip(now: Time): void {
-    const { step, skipped } = this.#place;
+    const { step, skipped } = this.#position;
     if (!this.isOver) this.#goTo({ step: step + 1, skipped: [...skipped, step], since: now });
   }
 
-  #goTo(place: Place): void {
-    this.#place = place;
-    this.#times = 0;
+  #goTo(place: LessonPosition): void {
+    this.#position = place;
+    this.#matchCount = 0;
   }
 }

@@ -1,8 +1,8 @@
 // Measures the latency of the last write, and how much of it was spent committing the Raft log
 // entry.
-import type { Fact, Time } from '../events.js';
+import type { ConsoleEvent, Time } from '../events.js';
 
-export interface Measured {
+export interface WriteLatency {
   readonly ms: number;
   /** The time from appending the entry until it was committed. */
   readonly logMs: number;
@@ -11,59 +11,61 @@ export interface Measured {
 
 interface Write {
   readonly bytes: number;
-  readonly askedAt: Time;
+  readonly receivedAt: Time;
   entry?: { readonly at: Time; readonly index: number; readonly member: string };
   committedAt?: Time;
 }
 
-const writesMax = 100;
+const maxTrackedWrites = 100;
 
-export class Speed {
-  readonly #asked = new Map<string, Time>();
+export class WriteLatencyTracker {
+  readonly #receivedAt = new Map<string, Time>();
   readonly #writes = new Map<string, Write>();
-  last: Measured | undefined;
+  last: WriteLatency | undefined;
 
-  hear(fact: Fact): void {
-    switch (fact.type) {
+  handleEvent(event: ConsoleEvent): void {
+    switch (event.type) {
       case 'request':
-        remember(this.#asked, fact.id, fact.at);
+        setBounded(this.#receivedAt, event.id, event.at);
         return;
       case 'asks': {
-        const askedAt = this.#asked.get(fact.id);
-        if (askedAt !== undefined) remember(this.#writes, fact.id, { bytes: fact.bytes, askedAt });
+        const receivedAt = this.#receivedAt.get(event.id);
+        if (receivedAt !== undefined)
+          setBounded(this.#writes, event.id, { bytes: event.bytes, receivedAt });
         return;
       }
       case 'entry':
-        for (const id of fact.ids) {
+        for (const id of event.ids) {
           const write = this.#writes.get(id);
-          if (write) write.entry = fact;
+          if (write) write.entry = event;
         }
         return;
       case 'committed':
         for (const write of this.#writes.values()) {
           const { entry } = write;
-          if (entry?.member === fact.member && entry.index <= fact.index)
-            write.committedAt ??= fact.at;
+          if (entry?.member === event.member && entry.index <= event.index)
+            write.committedAt ??= event.at;
         }
         return;
       case 'answered':
-        this.#answered(fact.id, fact.at);
+        this.#onResponse(event.id, event.at);
         return;
       default:
     }
   }
 
-  #answered(id: string, at: Time): void {
-    const { askedAt, bytes, entry, committedAt } = this.#writes.get(id) ?? {};
-    this.#asked.delete(id);
+  #onResponse(id: string, at: Time): void {
+    const { receivedAt, bytes, entry, committedAt } = this.#writes.get(id) ?? {};
+    this.#receivedAt.delete(id);
     this.#writes.delete(id);
-    if (askedAt === undefined || bytes === undefined || !entry || committedAt === undefined) return;
-    this.last = { ms: at - askedAt, logMs: committedAt - entry.at, bytes };
+    if (receivedAt === undefined || bytes === undefined || !entry || committedAt === undefined)
+      return;
+    this.last = { ms: at - receivedAt, logMs: committedAt - entry.at, bytes };
   }
 }
 
-function remember<Value>(map: Map<string, Value>, id: string, value: Value): void {
+function setBounded<Value>(map: Map<string, Value>, id: string, value: Value): void {
   map.set(id, value);
   const [oldest = ''] = map.keys();
-  if (map.size > writesMax) map.delete(oldest);
+  if (map.size > maxTrackedWrites) map.delete(oldest);
 }

@@ -2,40 +2,40 @@
 // bar.
 import { effect } from '@preact/signals';
 import { render } from 'preact';
-import { addressWriter } from './state/url-sync.js';
-import { Bar } from './components/playback-bar.js';
-import { Desk } from './state/app-state.js';
-import { Drawer } from './components/lesson-drawer.js';
-import { Lessons } from './state/lessons.js';
-import { listen } from './state/event-source.js';
-import { followKeys, followPointer } from './components/input-handlers.js';
-import { drawn } from './components/timeline/context.js';
-import { Line } from './components/request-flow/request-flow.js';
-import { Score } from './components/timeline/timeline.js';
-import { Faults } from './components/fault-buttons.js';
-import { Tell } from './components/caption.js';
+import { createUrlUpdater } from './state/url-sync.js';
+import { PlaybackBar } from './components/playback-bar.js';
+import { AppState } from './state/app-state.js';
+import { LessonDrawer } from './components/lesson-drawer.js';
+import { LessonsState } from './state/lessons.js';
+import { connectEventSource } from './state/event-source.js';
+import { installKeyboardHandlers, installPointerHandlers } from './components/input-handlers.js';
+import { createTimelineContext } from './components/timeline/context.js';
+import { RequestFlow } from './components/request-flow/request-flow.js';
+import { Timeline } from './components/timeline/timeline.js';
+import { FaultControls } from './components/fault-buttons.js';
+import { CaptionArea } from './components/caption.js';
 
-function Page({ desk }: { readonly desk: Desk }) {
-  const { width, height, scale } = desk.layout.value;
+function Page({ app }: { readonly app: AppState }) {
+  const { width, height, scale } = app.layout.value;
   const style = { width: `${width}px`, height: `${height}px`, transform: `scale(${scale})` };
   return (
     <main style={style}>
-      {desk.isFollowing.value ? <Line desk={desk} /> : <Score desk={desk} />}
-      <Tell desk={desk} />
-      <Faults {...drawn(desk)} />
-      <Filter desk={desk} />
-      <Complaint desk={desk} />
-      <Bar desk={desk} lessons={lessons} />
+      {app.isFlowView.value ? <RequestFlow app={app} /> : <Timeline app={app} />}
+      <CaptionArea app={app} />
+      <FaultControls {...createTimelineContext(app)} />
+      <KeyFilter app={app} />
+      <ErrorBanner app={app} />
+      <PlaybackBar app={app} lessons={lessons} />
     </main>
   );
 }
 
 /** Shows the server's last error message, or a notice that the connection was lost. */
-function Complaint({ desk }: { readonly desk: Desk }) {
-  const isLost = desk.hello.value !== undefined && !desk.isConnected.value;
+function ErrorBanner({ app }: { readonly app: AppState }) {
+  const isLost = app.hello.value !== undefined && !app.isConnected.value;
   const text = isLost
     ? 'The server is gone. This is the last that was heard; the page goes on when it is back.'
-    : desk.complaint.value;
+    : app.errorMessage.value;
   if (text === '') return null;
   return (
     <p id="complaint" role="alert">
@@ -45,9 +45,9 @@ function Complaint({ desk }: { readonly desk: Desk }) {
 }
 
 /** The key filter input, which the slash key opens. Matching keys become timeline rows. */
-function Filter({ desk }: { readonly desk: Desk }) {
-  const { pad, ruler, text, left } = desk.layout.value;
-  const filter = desk.filter.value;
+function KeyFilter({ app }: { readonly app: AppState }) {
+  const { pad, ruler, text, left } = app.layout.value;
+  const filter = app.filter.value;
   if (filter === undefined) return null;
   const style = {
     left: `${pad}px`,
@@ -55,7 +55,7 @@ function Filter({ desk }: { readonly desk: Desk }) {
     width: `${Math.max(200, left - pad - 90)}px`,
     fontSize: `${text}px`,
   };
-  const folder = filter.endsWith('/') ? `/registry/${filter}` : undefined;
+  const prefix = filter.endsWith('/') ? `/registry/${filter}` : undefined;
   return (
     <>
       <input
@@ -69,16 +69,16 @@ function Filter({ desk }: { readonly desk: Desk }) {
           input?.focus();
         }}
         onInput={({ currentTarget }) => {
-          desk.open(currentTarget.value);
+          app.open(currentTarget.value);
         }}
       />
-      {folder !== undefined && (
+      {prefix !== undefined && (
         <button
           id="as-table"
           type="button"
           style={{ left: `${left - 78}px`, top: `${ruler - 11}px`, fontSize: `${text - 1}px` }}
           onClick={() => {
-            desk.choose({ type: 'table', folder });
+            app.choose({ type: 'table', folder: prefix });
           }}
         >
           As a table
@@ -88,30 +88,30 @@ function Filter({ desk }: { readonly desk: Desk }) {
   );
 }
 
-const desk = new Desk();
-const lessons = new Lessons();
+const app = new AppState();
+const lessons = new LessonsState();
 const dark = matchMedia('(prefers-color-scheme: dark)').matches;
-desk.isDark.value = dark;
+app.isDark.value = dark;
 document.documentElement.dataset['theme'] = dark ? 'dark' : 'light';
 render(
   <>
-    <Page desk={desk} />
-    <Drawer desk={desk} lessons={lessons} />
+    <Page app={app} />
+    <LessonDrawer app={app} lessons={lessons} />
   </>,
   document.body,
 );
-followKeys(desk, lessons);
-followPointer(desk);
+installKeyboardHandlers(app, lessons);
+installPointerHandlers(app);
 const fit = (): void => {
-  desk.window.value = { width: innerWidth - lessons.widthIn(innerWidth), height: innerHeight };
+  app.window.value = { width: innerWidth - lessons.widthIn(innerWidth), height: innerHeight };
 };
 addEventListener('resize', fit);
 effect(fit);
-const writeAddress = addressWriter(desk);
+const updateUrl = createUrlUpdater(app);
 const frame = (at: number): void => {
-  desk.onAnimationFrame(at);
-  writeAddress(at);
+  app.onAnimationFrame(at);
+  updateUrl(at);
   requestAnimationFrame(frame);
 };
 requestAnimationFrame(frame);
-listen(desk, lessons);
+connectEventSource(app, lessons);

@@ -1,28 +1,28 @@
 // Automatically approves kubelet client CSRs, for bootstrap and renewal, if the requesting user is
 // authorized. Equivalent to kube-controller-manager's CSR approving controller.
 import type { Attributes } from '../../auth/authorization/authorizer.js';
-import { child, text, texts } from '../../kinds/validation/field-accessors.js';
+import { getObject, getString, getStrings } from '../../kinds/validation/field-accessors.js';
 import {
-  rightsToCertificate,
-  type CertificateRight,
+  csrApprovalSubresources,
+  type CsrApprovalSubresource,
 } from '../../kinds/validation/kubelet-certificate.js';
-import { kubeletClient } from '../../kinds/validation/signer-name.js';
+import { kubeletClientSigner } from '../../kinds/validation/signer-name.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import { readCertificateRequest } from '../../pki/csr.js';
+import { parseCsr } from '../../pki/csr.js';
 import type { ControllerContext } from '../framework/types.js';
 import { controllerClient } from '../framework/client.js';
 import {
-  changeRequest,
-  followRequests,
-  group,
-  hasCondition,
-  withCondition,
+  updateCsr,
+  watchCsrs,
+  certificatesGroup,
+  hasCsrCondition,
+  addCsrCondition,
 } from './csr-helpers.js';
-import { refusalOf } from './signers.js';
+import { validateCsrForSigner } from './signers.js';
 
-const messages: Readonly<Record<CertificateRight, string>> = {
+const messages: Readonly<Record<CsrApprovalSubresource, string>> = {
   selfnodeclient: 'Auto approving self kubelet client certificate after SubjectAccessReview.',
   nodeclient: 'Auto approving kubelet client certificate after SubjectAccessReview.',
 };
@@ -31,47 +31,60 @@ const messages: Readonly<Record<CertificateRight, string>> = {
  * Returns the requester's `extra` attributes. An authorizer may depend on them, and a scoped token
  * must not obtain an unrestricted certificate.
  */
-const extraOf = (request: KubeObject): UserInfo['extra'] =>
+const getRequesterExtra = (request: KubeObject): UserInfo['extra'] =>
   Object.fromEntries(
-    Object.keys(child(request, 'spec', 'extra') ?? {}).map((key) => [
+    Object.keys(getObject(request, 'spec', 'extra') ?? {}).map((key) => [
       key,
-      texts(request, 'spec', 'extra', key),
+      getStrings(request, 'spec', 'extra', key),
     ]),
   );
 
-export const approvingName = 'certificatesigningrequest-approving-controller';
+export const csrApproverName = 'certificatesigningrequest-approving-controller';
 
-export async function startApproving(context: ControllerContext): Promise<void> {
+export async function startCsrApprover(context: ControllerContext): Promise<void> {
   const { rest, clock } = context;
   const client = controllerClient(rest, 'certificate-controller');
-  await followRequests(context, async (request) => {
-    if (text(request, 'spec', 'signerName') !== kubeletClient) return;
-    if (hasCondition(request, 'Approved') || hasCondition(request, 'Denied')) return;
-    const asked = readCertificateRequest(
-      Buffer.from(text(request, 'spec', 'request'), 'base64').toString('latin1'),
+  await watchCsrs(context, async (request) => {
+    if (getString(request, 'spec', 'signerName') !== kubeletClientSigner) return;
+    if (hasCsrCondition(request, 'Approved') || hasCsrCondition(request, 'Denied')) return;
+    const x509Request = parseCsr(
+      Buffer.from(getString(request, 'spec', 'request'), 'base64').toString('latin1'),
     );
-    const usages = texts(request, 'spec', 'usages');
-    if (asked === undefined || refusalOf(kubeletClient, asked, usages) !== undefined) return;
+    const usages = getStrings(request, 'spec', 'usages');
+    if (
+      x509Request === undefined ||
+      validateCsrForSigner(kubeletClientSigner, x509Request, usages) !== undefined
+    )
+      return;
     const user = {
-      name: text(request, 'spec', 'username'),
-      uid: text(request, 'spec', 'uid'),
-      groups: texts(request, 'spec', 'groups'),
-      extra: extraOf(request),
+      name: getString(request, 'spec', 'username'),
+      uid: getString(request, 'spec', 'uid'),
+      groups: getStrings(request, 'spec', 'groups'),
+      extra: getRequesterExtra(request),
     };
-    const may = async (subresource: string): Promise<boolean> => {
-      const about = { group, version: 'v1', plural: 'certificatesigningrequests', subresource };
-      const at = { ...about, namespace: '', name: '' };
-      const question: Attributes = { user, verb: 'create', resource: at, path: '' };
-      return (await rest.authorizer.authorize(question)).allowed;
+    const isAuthorized = async (subresource: string): Promise<boolean> => {
+      const csrResource = {
+        group: certificatesGroup,
+        version: 'v1',
+        plural: 'certificatesigningrequests',
+        subresource,
+      };
+      const target = { ...csrResource, namespace: '', name: '' };
+      const attributes: Attributes = { user, verb: 'create', resource: target, path: '' };
+      return (await rest.authorizer.authorize(attributes)).allowed;
     };
-    let right: CertificateRight | undefined;
-    for (const each of rightsToCertificate(user.name, asked))
-      if (right === undefined && (await may(each))) right = each;
-    if (right === undefined) return;
-    const approve = { type: 'Approved', reason: 'AutoApproved', message: messages[right] };
-    await changeRequest(client, request, 'approval', (now) => {
-      if (hasCondition(now, 'Denied') || hasCondition(now, 'Approved')) return false;
-      withCondition(now, approve, formatTime(clock.now()));
+    let permission: CsrApprovalSubresource | undefined;
+    for (const candidate of csrApprovalSubresources(user.name, x509Request))
+      if (permission === undefined && (await isAuthorized(candidate))) permission = candidate;
+    if (permission === undefined) return;
+    const approvedCondition = {
+      type: 'Approved',
+      reason: 'AutoApproved',
+      message: messages[permission],
+    };
+    await updateCsr(client, request, 'approval', (current) => {
+      if (hasCsrCondition(current, 'Denied') || hasCsrCondition(current, 'Approved')) return false;
+      addCsrCondition(current, approvedCondition, formatTime(clock.now()));
       return true;
     });
   });

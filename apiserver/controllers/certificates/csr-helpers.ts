@@ -1,32 +1,36 @@
 // Helpers shared by the CertificateSigningRequest (CSR) controllers.
-import { children, ensure, text } from '../../kinds/validation/field-accessors.js';
+import {
+  getObjects,
+  getOrCreateObject,
+  getString,
+} from '../../kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { cacheOf } from '../../rest/rest-deps.js';
-import { inform } from '../../storage/informer.js';
+import { startInformer } from '../../storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';
-import { unlessGone } from '../framework/client.js';
+import { ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 
-export const group = 'certificates.k8s.io';
+export const certificatesGroup = 'certificates.k8s.io';
 
 /** Calls `reconcile` for every CSR, and again whenever it changes. */
-export async function followRequests(
+export async function watchCsrs(
   context: ControllerContext,
-  work: (request: KubeObject) => Promise<void>,
+  reconcile: (request: KubeObject) => Promise<void>,
 ): Promise<void> {
   const { rest } = context;
-  const resource = rest.catalog.find(group, 'v1', 'certificatesigningrequests');
+  const resource = rest.catalog.find(certificatesGroup, 'v1', 'certificatesigningrequests');
   if (resource === undefined) return;
-  const look = async (name: string): Promise<void> => {
+  const reconcileByName = async (name: string): Promise<void> => {
     const entry = await cacheOf(rest, resource).get(name, { type: 'fresh' });
-    if (entry !== undefined) await work(entry.read());
+    if (entry !== undefined) await reconcile(entry.read());
   };
-  const queue = new WorkQueue(look, context);
-  await inform({
+  const queue = new WorkQueue(reconcileByName, context);
+  await startInformer({
     ...context,
     cache: () => cacheOf(rest, resource),
-    tell: ({ path, after }) => {
+    onChange: ({ path, after }) => {
       if (after !== undefined) queue.add(path, path);
     },
   }).synced;
@@ -36,29 +40,35 @@ export async function followRequests(
  * Updates a CSR only if its UID is unchanged. A client could otherwise replace it with an unchecked
  * CSR of the same name.
  */
-export const changeRequest = (
+export const updateCsr = (
   client: LocalClient,
-  judged: KubeObject,
+  checked: KubeObject,
   subresource: 'approval' | 'status',
-  change: (now: KubeObject) => boolean,
+  change: (current: KubeObject) => boolean,
 ): Promise<KubeObject | undefined> =>
-  unlessGone(
-    client.change(judged, (now) => now.metadata.uid === judged.metadata.uid && change(now), {
-      subresource,
-    }),
+  ignoreNotFoundOrConflict(
+    client.change(
+      checked,
+      (current) => current.metadata.uid === checked.metadata.uid && change(current),
+      {
+        subresource,
+      },
+    ),
   );
 
-export const hasCondition = (request: KubeObject, type: string): boolean =>
-  children(request, 'status', 'conditions').some((condition) => text(condition, 'type') === type);
+export const hasCsrCondition = (request: KubeObject, type: string): boolean =>
+  getObjects(request, 'status', 'conditions').some(
+    (condition) => getString(condition, 'type') === type,
+  );
 
-export function withCondition(
+export function addCsrCondition(
   request: KubeObject,
   condition: { readonly type: string; readonly reason: string; readonly message: string },
   now: string,
 ): void {
   const times = { lastUpdateTime: now, lastTransitionTime: now };
-  ensure(request, 'status')['conditions'] = [
-    ...children(request, 'status', 'conditions'),
+  getOrCreateObject(request, 'status')['conditions'] = [
+    ...getObjects(request, 'status', 'conditions'),
     { ...condition, status: 'True', ...times },
   ];
 }

@@ -1,61 +1,71 @@
 // Signs approved CSRs for the built-in signers with the server's CA. A CSR that cannot be signed
 // gets the Failed condition. Equivalent to kube-controller-manager's CSR signing controller.
 import { X509Certificate } from 'node:crypto';
-import { ensure, integer, text, texts } from '../../kinds/validation/field-accessors.js';
+import {
+  getOrCreateObject,
+  getInt,
+  getString,
+  getStrings,
+} from '../../kinds/validation/field-accessors.js';
 import { formatTime } from '../../apimachinery/time.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { readCertificateRequest, type CertificateRequest } from '../../pki/csr.js';
-import type { Granted } from '../../pki/certificates.js';
+import { parseCsr, type CertificateRequest } from '../../pki/csr.js';
+import type { CertificateTemplate } from '../../pki/certificates.js';
 import { subjectNames } from '../../pki/subject-names.js';
 import type { ControllerContext } from '../framework/types.js';
 import { controllerClient } from '../framework/client.js';
-import { changeRequest, followRequests, hasCondition, withCondition } from './csr-helpers.js';
-import { refusalOf, signers } from './signers.js';
+import { updateCsr, watchCsrs, hasCsrCondition, addCsrCondition } from './csr-helpers.js';
+import { validateCsrForSigner, signers } from './signers.js';
 
-export const signingName = 'certificatesigningrequest-signing-controller';
+export const csrSignerName = 'certificatesigningrequest-signing-controller';
 
 const yearSeconds = 365 * 24 * 3600;
 /** Certificates are backdated to tolerate clock skew on the verifying side. */
 const backdateMs = 5 * 60 * 1000;
 
-export async function startSigning(context: ControllerContext): Promise<void> {
+export async function startCsrSigner(context: ControllerContext): Promise<void> {
   const { rest, clock, signRequested } = context;
   if (signRequested === undefined) return;
   const client = controllerClient(rest, 'certificate-controller');
-  await followRequests(context, async (request) => {
-    const signerName = text(request, 'spec', 'signerName');
-    const isDue =
+  await watchCsrs(context, async (request) => {
+    const signerName = getString(request, 'spec', 'signerName');
+    const needsSigning =
       Object.hasOwn(signers, signerName) &&
-      hasCondition(request, 'Approved') &&
-      !hasCondition(request, 'Failed') &&
-      text(request, 'status', 'certificate') === '';
-    if (!isDue) return;
-    const asked = readCertificateRequest(
-      Buffer.from(text(request, 'spec', 'request'), 'base64').toString('latin1'),
+      hasCsrCondition(request, 'Approved') &&
+      !hasCsrCondition(request, 'Failed') &&
+      getString(request, 'status', 'certificate') === '';
+    if (!needsSigning) return;
+    const x509Request = parseCsr(
+      Buffer.from(getString(request, 'spec', 'request'), 'base64').toString('latin1'),
     );
-    const tell = (change: (now: KubeObject) => void) =>
-      changeRequest(client, request, 'status', (now) => {
-        change(now);
+    const updateStatus = (change: (current: KubeObject) => void) =>
+      updateCsr(client, request, 'status', (current) => {
+        change(current);
         return true;
       });
-    const why =
-      asked === undefined
+    const rejection =
+      x509Request === undefined
         ? 'unable to parse the request'
-        : refusalOf(signerName, asked, texts(request, 'spec', 'usages'));
+        : validateCsrForSigner(signerName, x509Request, getStrings(request, 'spec', 'usages'));
     const certificate =
-      asked === undefined || why !== undefined
+      x509Request === undefined || rejection !== undefined
         ? undefined
-        : await signRequested(grantOf(request, asked, clock.now()));
-    if (asked !== undefined && certificate !== undefined && isAsRead(certificate, asked)) {
-      await tell((now) => {
-        ensure(now, 'status')['certificate'] = Buffer.from(certificate).toString('base64');
+        : await signRequested(buildCertificateTemplate(request, x509Request, clock.now()));
+    if (
+      x509Request !== undefined &&
+      certificate !== undefined &&
+      subjectMatchesRequest(certificate, x509Request)
+    ) {
+      await updateStatus((current) => {
+        getOrCreateObject(current, 'status')['certificate'] =
+          Buffer.from(certificate).toString('base64');
       });
       return;
     }
-    const message = why ?? 'the subject is ambiguous';
-    await tell((now) => {
-      withCondition(
-        now,
+    const message = rejection ?? 'the subject is ambiguous';
+    await updateStatus((current) => {
+      addCsrCondition(
+        current,
         { type: 'Failed', reason: 'SignerValidationFailure', message },
         formatTime(clock.now()),
       );
@@ -63,14 +73,18 @@ export async function startSigning(context: ControllerContext): Promise<void> {
   });
 }
 
-function grantOf(request: KubeObject, asked: CertificateRequest, nowMs: number): Granted {
-  const wanted = integer(request, 'spec', 'expirationSeconds') || yearSeconds;
-  const { subject, publicKey, otherNames } = asked;
+function buildCertificateTemplate(
+  request: KubeObject,
+  x509Request: CertificateRequest,
+  nowMs: number,
+): CertificateTemplate {
+  const requestedSeconds = getInt(request, 'spec', 'expirationSeconds') || yearSeconds;
+  const { subject, publicKey, subjectAltNames } = x509Request;
   return {
-    ...{ subject, publicKey, otherNames, usages: texts(request, 'spec', 'usages') },
+    ...{ subject, publicKey, subjectAltNames, usages: getStrings(request, 'spec', 'usages') },
     validity: {
       notBeforeMs: nowMs - backdateMs,
-      notAfterMs: nowMs + Math.min(wanted, yearSeconds) * 1000,
+      notAfterMs: nowMs + Math.min(requestedSeconds, yearSeconds) * 1000,
     },
   };
 }
@@ -79,10 +93,10 @@ function grantOf(request: KubeObject, asked: CertificateRequest, nowMs: number):
  * Returns true if the authenticator will read the same common name and organizations from the
  * certificate that were validated in the request.
  */
-function isAsRead(certificate: string, asked: CertificateRequest): boolean {
+function subjectMatchesRequest(certificate: string, x509Request: CertificateRequest): boolean {
   const names = subjectNames(new X509Certificate(certificate).toLegacyObject().subject);
   return (
-    names.commonName === asked.commonName &&
-    names.organizations.join('\n') === asked.organizations.join('\n')
+    names.commonName === x509Request.commonName &&
+    names.organizations.join('\n') === x509Request.organizations.join('\n')
   );
 }

@@ -1,29 +1,34 @@
 // The built-in Kubernetes signers and the restrictions that each places on a CSR. See
 // https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers
-import { kubeletClient } from '../../kinds/validation/signer-name.js';
-import type { CertificateRequest, SortOfName } from '../../pki/csr.js';
+import { kubeletClientSigner } from '../../kinds/validation/signer-name.js';
+import type { CertificateRequest, SanType } from '../../pki/csr.js';
 
 /** Returns an error message, or undefined if the signer accepts the request. */
-type Signer = (request: CertificateRequest, usages: readonly string[]) => string | undefined;
+type SignerValidator = (
+  request: CertificateRequest,
+  usages: readonly string[],
+) => string | undefined;
 
-const signing = 'digital signature';
-const encrypting = 'key encipherment';
+const digitalSignature = 'digital signature';
+const keyEncipherment = 'key encipherment';
 
-function ofUser(usages: readonly string[]): string | undefined {
-  const wanted = 'client auth';
-  const more = usages.find((usage) => ![wanted, signing, encrypting].includes(usage));
-  if (more !== undefined) return `invalid usage for client certificate: ${more}`;
-  return usages.includes(wanted)
+function validateClientUsages(usages: readonly string[]): string | undefined {
+  const requiredUsage = 'client auth';
+  const invalidUsage = usages.find(
+    (usage) => ![requiredUsage, digitalSignature, keyEncipherment].includes(usage),
+  );
+  if (invalidUsage !== undefined) return `invalid usage for client certificate: ${invalidUsage}`;
+  return usages.includes(requiredUsage)
     ? undefined
-    : `missing required usage for client certificate: ${wanted}`;
+    : `missing required usage for client certificate: ${requiredUsage}`;
 }
 
-const foreignGroup = ({ organizations }: CertificateRequest): string | undefined =>
+const validateNodeOrganization = ({ organizations }: CertificateRequest): string | undefined =>
   organizations.length === 1 && organizations[0] === 'system:nodes'
     ? undefined
     : 'subject organization is not system:nodes';
 
-const foreignName = ({ commonName }: CertificateRequest): string | undefined =>
+const validateNodeCommonName = ({ commonName }: CertificateRequest): string | undefined =>
   commonName.startsWith('system:node:')
     ? undefined
     : 'subject common name does not begin with system:node:';
@@ -32,44 +37,45 @@ const foreignName = ({ commonName }: CertificateRequest): string | undefined =>
  * A kubelet must request exactly these usages. Key encipherment is optional, because only some key
  * types support it.
  */
-function wrongUsages(usages: readonly string[], wanted: string): string | undefined {
-  const asked = new Set(usages);
-  asked.delete(encrypting);
-  return asked.size === 2 && asked.has(signing) && asked.has(wanted)
+function validateKubeletUsages(
+  usages: readonly string[],
+  requiredUsage: string,
+): string | undefined {
+  const requested = new Set(usages);
+  requested.delete(keyEncipherment);
+  return requested.size === 2 && requested.has(digitalSignature) && requested.has(requiredUsage)
     ? undefined
-    : `usages did not match [${[signing, encrypting, wanted].sort().join(' ')}]`;
+    : `usages did not match [${[digitalSignature, keyEncipherment, requiredUsage].sort().join(' ')}]`;
 }
 
-function unwantedName(
-  { sortsOfNames }: CertificateRequest,
-  ...unwanted: readonly SortOfName[]
+function forbidSanTypes(
+  { sanTypes }: CertificateRequest,
+  ...forbidden: readonly SanType[]
 ): string | undefined {
-  const found = unwanted.find((sort) => sortsOfNames.has(sort));
+  const found = forbidden.find((sanType) => sanTypes.has(sanType));
   return found && `${found === 'other' ? '' : `${found} `}subjectAltNames are not allowed`;
 }
 
-const missingHost = ({ sortsOfNames }: CertificateRequest): string | undefined =>
-  sortsOfNames.has('DNS') || sortsOfNames.has('IP')
-    ? undefined
-    : 'DNS or IP subjectAltName is required';
+const requireDnsOrIpSan = ({ sanTypes }: CertificateRequest): string | undefined =>
+  sanTypes.has('DNS') || sanTypes.has('IP') ? undefined : 'DNS or IP subjectAltName is required';
 
-export const signers: Readonly<Record<string, Signer>> = {
-  'kubernetes.io/kube-apiserver-client': (_request, usages) => ofUser(usages),
-  [kubeletClient]: (request, usages) =>
-    foreignGroup(request) ??
-    unwantedName(request, 'DNS', 'Email', 'IP', 'URI', 'other') ??
-    foreignName(request) ??
-    wrongUsages(usages, 'client auth'),
+export const signers: Readonly<Record<string, SignerValidator>> = {
+  'kubernetes.io/kube-apiserver-client': (_request, usages) => validateClientUsages(usages),
+  [kubeletClientSigner]: (request, usages) =>
+    validateNodeOrganization(request) ??
+    forbidSanTypes(request, 'DNS', 'Email', 'IP', 'URI', 'other') ??
+    validateNodeCommonName(request) ??
+    validateKubeletUsages(usages, 'client auth'),
   'kubernetes.io/kubelet-serving': (request, usages) =>
-    foreignGroup(request) ??
-    missingHost(request) ??
-    unwantedName(request, 'Email', 'URI') ??
-    wrongUsages(usages, 'server auth') ??
-    foreignName(request),
+    validateNodeOrganization(request) ??
+    requireDnsOrIpSan(request) ??
+    forbidSanTypes(request, 'Email', 'URI') ??
+    validateKubeletUsages(usages, 'server auth') ??
+    validateNodeCommonName(request),
 };
 
 /** Returns the reason that a signer rejects a request, or undefined if it accepts it. */
-export function refusalOf(
+export function validateCsrForSigner(
   signerName: string,
   request: CertificateRequest,
   usages: readonly string[],

@@ -3,68 +3,72 @@
 // sees `Established` finds it served. Runs on every server.
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { readDefinition, type CustomDefinition } from '../../crd/crd.js';
-import { customResources, storedResources, type CustomRows } from '../../crd/served-resources.js';
-import type { DefinitionState, Resource } from '../../kinds/resource.js';
+import { parseCrd, type ParsedCrd } from '../../crd/crd.js';
+import {
+  buildCrdResources,
+  buildStoredCrdResources,
+  type CrdResources,
+} from '../../crd/served-resources.js';
+import type { CrdState, Resource } from '../../kinds/resource.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { inform } from '../../storage/informer.js';
+import { startInformer } from '../../storage/informer.js';
 
 /** Resolves when every established CRD is served. */
-export const serveDefinitions = (rest: RestDeps, signal: AbortSignal): Promise<void> =>
-  new CustomResources(rest, definitionsOf(rest), signal).follow();
+export const serveCrds = (rest: RestDeps, signal: AbortSignal): Promise<void> =>
+  new CrdServer(rest, getCrdResource(rest), signal).start();
 
-export function definitionsOf({ catalog }: RestDeps): Resource {
-  const definitions = catalog.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
-  if (definitions === undefined) throw new Error('customresourcedefinitions are not served');
-  return definitions;
+export function getCrdResource({ catalog }: RestDeps): Resource {
+  const crdResource = catalog.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
+  if (crdResource === undefined) throw new Error('customresourcedefinitions are not served');
+  return crdResource;
 }
 
 /**
  * The work factor for processing a CRD. Building the schemas and descriptors of a 40 KB CRD takes 3
  * ms, so a hundred must not be processed in one event-loop iteration.
  */
-const compileEffort = 16;
+const crdWorkFactor = 16;
 
-interface Served {
-  readonly definition: CustomDefinition;
-  readonly made: CustomRows;
+interface ServedCrd {
+  readonly definition: ParsedCrd;
+  readonly built: CrdResources;
   /** The serialized inputs of `built`, used to skip rebuilding when they are unchanged. */
   readonly source: string;
 }
 
-class CustomResources {
+class CrdServer {
   readonly #rest: RestDeps;
-  readonly #definitions: Resource;
+  readonly #crdResource: Resource;
   readonly #signal: AbortSignal;
-  readonly #served = new Map<string, Served>();
-  readonly #states = new Map<string, DefinitionState>();
+  readonly #served = new Map<string, ServedCrd>();
+  readonly #states = new Map<string, CrdState>();
   /** The built-in group versions, which a CRD must not shadow. */
   readonly #builtIn: ReadonlySet<string>;
 
-  constructor(rest: RestDeps, definitions: Resource, signal: AbortSignal) {
+  constructor(rest: RestDeps, crdResource: Resource, signal: AbortSignal) {
     this.#rest = rest;
-    this.#definitions = definitions;
+    this.#crdResource = crdResource;
     this.#signal = signal;
     this.#builtIn = new Set(rest.catalog.all().map(({ group, version }) => `${group}/${version}`));
   }
 
   /** Starts watching. Resolves once all existing CRDs have been processed. */
-  follow(): Promise<void> {
-    return inform({
-      cache: () => cacheOf(this.#rest, this.#definitions),
+  start(): Promise<void> {
+    return startInformer({
+      cache: () => cacheOf(this.#rest, this.#crdResource),
       clock: this.#rest.clock,
       signal: this.#signal,
-      effort: compileEffort,
-      tell: ({ path, after }) => {
-        this.#look(path, after);
+      costFactor: crdWorkFactor,
+      onChange: ({ path, after }) => {
+        this.#onCrdChange(path, after);
       },
     }).synced;
   }
 
-  #look(name: string, entry: StoredEntry | undefined): void {
+  #onCrdChange(name: string, entry: StoredEntry | undefined): void {
     if (entry === undefined) {
-      this.#withdraw(name);
+      this.#unregister(name);
       this.#states.delete(name);
       return;
     }
@@ -75,13 +79,13 @@ class CustomResources {
     this.#states.set(name, { key, revision, isTerminating });
     this.#serve(name, object);
     // Discovery reflects the terminating state.
-    if (isTerminating !== wasTerminating) this.#rest.catalog.renew();
+    if (isTerminating !== wasTerminating) this.#rest.catalog.bumpGeneration();
   }
 
   #serve(name: string, object: KubeObject): void {
-    const definition = readDefinition(object);
+    const definition = parseCrd(object);
     if (!definition.isEstablished) {
-      this.#withdraw(name);
+      this.#unregister(name);
       return;
     }
     const { acceptedNames } = definition;
@@ -92,43 +96,44 @@ class CustomResources {
       { ...names, categories: [...acceptedNames.categories] },
     ]);
     if (this.#served.get(name)?.source === source) return;
-    this.#withdraw(name);
+    this.#unregister(name);
     const { catalog, types, caches, convertByWebhook } = this.#rest;
     const served = { ...definition, typeKind: this.#typeKindOf(definition) };
-    const create = this.#rest.skipsConversionWebhooks === true ? storedResources : customResources;
-    const made = create(served, {
+    const create =
+      this.#rest.skipsConversionWebhooks === true ? buildStoredCrdResources : buildCrdResources;
+    const built = create(served, {
       types,
       convertByWebhook,
       definition: () => this.#states.get(name),
     });
-    for (const [type, node] of made.types) types.put(type, node);
-    const rows = made.rows.filter(
+    for (const [type, node] of built.types) types.put(type, node);
+    const resources = built.rows.filter(
       ({ group, version }) => !this.#builtIn.has(`${group}/${version}`),
     );
-    catalog.put(rows);
-    for (const row of rows) caches.for(row);
-    this.#served.set(name, { definition: served, made, source });
+    catalog.put(resources);
+    for (const resource of resources) caches.for(resource);
+    this.#served.set(name, { definition: served, built, source });
   }
 
   /**
    * Returns a unique kind for schema names. A client that can write a CRD's status could claim
    * another CRD's kind, and must not overwrite that CRD's schema.
    */
-  #typeKindOf({ group, names, typeKind }: CustomDefinition): string {
+  #typeKindOf({ group, names, typeKind }: ParsedCrd): string {
     const isTaken = [...this.#served.values()].some(
       ({ definition: other }) => other.group === group && other.typeKind === typeKind,
     );
     return isTaken ? `${typeKind}.${names.plural}` : typeKind;
   }
 
-  #withdraw(name: string): void {
+  #unregister(name: string): void {
     const served = this.#served.get(name);
     if (served === undefined) return;
     this.#served.delete(name);
     const { catalog, types, caches } = this.#rest;
-    const { definition, made } = served;
+    const { definition, built } = served;
     catalog.remove(definition.group, definition.names.plural);
-    for (const row of made.rows) caches.remove(row);
-    for (const type of made.types.keys()) types.delete(type);
+    for (const resource of built.rows) caches.remove(resource);
+    for (const type of built.types.keys()) types.delete(type);
   }
 }

@@ -4,158 +4,173 @@ import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatTime } from '../../apimachinery/time.js';
-import { isSame, removeCondition, setCondition } from '../../crd/conditions.js';
+import { isEquivalentCondition, removeCondition, setCondition } from '../../crd/conditions.js';
 import {
   establishedCondition,
-  mayLackStructure,
-  nonStructural,
-  structureCondition,
+  mayBeNonStructural,
+  nonStructuralSchemaType,
+  nonStructuralSchemaCondition,
 } from '../../crd/crd-conditions.js';
 import { approvalAnnotation, isProtectedGroup } from '../../crd/crd-strategy.js';
 import {
-  conditionOf,
+  findCrdCondition,
   isConditionTrue,
-  readDefinition,
-  type CustomDefinition,
-  type CustomNames,
+  parseCrd,
+  type ParsedCrd,
+  type CrdNames,
 } from '../../crd/crd.js';
-import { ensure, text } from '../../kinds/validation/field-accessors.js';
+import { getOrCreateObject, getString } from '../../kinds/validation/field-accessors.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
-import type { Guard } from '../../storage/preconditions.js';
-import { namesObject, settleNames } from './naming.js';
+import type { WritePrecondition } from '../../storage/preconditions.js';
+import { crdNamesToJson, computeAcceptedNames } from './naming.js';
 import type { ControllerContext } from '../framework/types.js';
-import { onlyWhile, ownClient, refOf, unlessGone } from '../framework/client.js';
+import {
+  whileUnchanged,
+  loopbackClient,
+  objectRef,
+  ignoreNotFoundOrConflict,
+} from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
-import { nothingNewer, type ToldDefinitions } from './observed-crds.js';
+import { noNewerCrds, type ObservedCrds } from './observed-crds.js';
 
-interface Known {
+interface KnownCrd {
   readonly group: string;
   /** The accepted names, as last observed or last written by this controller. */
-  accepted: CustomNames;
+  accepted: CrdNames;
 }
 
 export class CrdEstablisher {
   readonly #rest: RestDeps;
-  readonly #told: ToldDefinitions;
+  readonly #observed: ObservedCrds;
   readonly #client: LocalClient;
   readonly #queue: WorkQueue<string>;
-  readonly #known = new Map<string, Known>();
-  readonly #unsettled = new Set<string>();
+  readonly #known = new Map<string, KnownCrd>();
+  readonly #dirty = new Set<string>();
   /** The preconditions of the write in progress. */
-  #judgedBy: readonly Guard[] = [];
+  #preconditions: readonly WritePrecondition[] = [];
 
-  constructor(context: ControllerContext, told: ToldDefinitions) {
+  constructor(context: ControllerContext, observed: ObservedCrds) {
     const { rest } = context;
     this.#rest = rest;
-    this.#told = told;
-    this.#client = ownClient(rest, 'crd-names', () => this.#judgedBy);
-    const settle = async (group: string): Promise<void> => {
-      await told.synced();
-      await this.#settle(group);
+    this.#observed = observed;
+    this.#client = loopbackClient(rest, 'crd-names', () => this.#preconditions);
+    const reconcile = async (group: string): Promise<void> => {
+      await observed.synced();
+      await this.#reconcileGroup(group);
     };
     // A single worker, because each write assumes that no other is in progress.
-    this.#queue = new WorkQueue(settle, context, 1);
+    this.#queue = new WorkQueue(reconcile, context, 1);
   }
 
   /** Handles a CRD change. `object` is undefined if the CRD was deleted. */
-  look(name: string, object: KubeObject | undefined): void {
+  onCrdChange(name: string, object: KubeObject | undefined): void {
     if (object === undefined) {
-      this.#release(name);
+      this.#releaseNames(name);
       return;
     }
-    const definition = readDefinition(object);
-    const { group, acceptedNames } = definition;
+    const crd = parseCrd(object);
+    const { group, acceptedNames } = crd;
     this.#known.set(name, { group, accepted: acceptedNames });
-    if (isSettled(object, definition)) return;
-    this.#unsettled.add(name);
+    if (isUpToDate(object, crd)) return;
+    this.#dirty.add(name);
     this.#queue.add(group, group);
   }
 
   /** Frees the names of a deleted CRD and requeues the other CRDs of its group. */
-  #release(name: string): void {
-    const gone = this.#known.get(name);
+  #releaseNames(name: string): void {
+    const deleted = this.#known.get(name);
     this.#known.delete(name);
-    this.#unsettled.delete(name);
-    if (gone === undefined) return;
+    this.#dirty.delete(name);
+    if (deleted === undefined) return;
     for (const [other, { group }] of this.#known)
-      if (group === gone.group) this.#unsettled.add(other);
-    this.#queue.add(gone.group, gone.group);
+      if (group === deleted.group) this.#dirty.add(other);
+    this.#queue.add(deleted.group, deleted.group);
   }
 
-  async #settle(group: string): Promise<void> {
+  async #reconcileGroup(group: string): Promise<void> {
     for (const [name, known] of this.#known) {
-      if (known.group !== group || !this.#unsettled.has(name)) continue;
-      this.#unsettled.delete(name);
+      if (known.group !== group || !this.#dirty.has(name)) continue;
+      this.#dirty.delete(name);
       try {
-        await this.#settleOne(name);
+        await this.#reconcileCrd(name);
       } catch (error) {
-        this.#unsettled.add(name);
+        this.#dirty.add(name);
         throw error;
       }
     }
   }
 
-  async #settleOne(name: string): Promise<void> {
+  async #reconcileCrd(name: string): Promise<void> {
     const now = formatTime(this.#rest.clock.now());
     const change = (object: KubeObject): boolean => {
-      this.#judgedBy = [this.#asSeen(name)];
-      const definition = readDefinition(object);
+      this.#preconditions = [this.#noNewerCrdPrecondition(name)];
+      const crd = parseCrd(object);
       const others = [...this.#known]
-        .filter(([other, { group }]) => other !== name && group === definition.group)
+        .filter(([other, { group }]) => other !== name && group === crd.group)
         .map(([, { accepted }]) => accepted);
-      const { accepted, condition } = settleNames(
-        definition.names,
-        definition.acceptedNames,
-        others,
-      );
+      const { accepted, condition } = computeAcceptedNames(crd.names, crd.acceptedNames, others);
       const known = this.#known.get(name);
       if (known !== undefined) known.accepted = accepted;
-      const isRenamed = !equalJson(namesObject(accepted), namesObject(definition.acceptedNames));
-      if (isRenamed) ensure(object, 'status')['acceptedNames'] = namesObject(accepted);
-      const isJudged = setCondition(object, now, condition);
+      const namesChanged = !equalJson(crdNamesToJson(accepted), crdNamesToJson(crd.acceptedNames));
+      if (namesChanged)
+        getOrCreateObject(object, 'status')['acceptedNames'] = crdNamesToJson(accepted);
+      const namesConditionChanged = setCondition(object, now, condition);
       const isAccepted = condition.status === 'True';
       const established = establishedCondition(object, isAccepted);
-      const isEstablished = established !== undefined && setCondition(object, now, established);
-      const isApproved = noteApproval(object, now, definition.group);
-      const isStructureNoted = noteStructure(object, now);
-      return isRenamed || isJudged || isEstablished || isApproved || isStructureNoted;
+      const establishedChanged =
+        established !== undefined && setCondition(object, now, established);
+      const approvalChanged = updateApprovalCondition(object, now, crd.group);
+      const structuralChanged = updateStructuralCondition(object, now);
+      return (
+        namesChanged ||
+        namesConditionChanged ||
+        establishedChanged ||
+        approvalChanged ||
+        structuralChanged
+      );
     };
-    const ref = refOf(this.#told.resource, undefined, name);
-    await unlessGone(this.#client.change(ref, change, { subresource: 'status' }));
+    const ref = objectRef(this.#observed.resource, undefined, name);
+    await ignoreNotFoundOrConflict(this.#client.change(ref, change, { subresource: 'status' }));
   }
 
   /**
    * Requires that no CRD is newer than those observed, because a former leader may still be
    * accepting names.
    */
-  #asSeen(name: string): Guard {
-    return onlyWhile(this.#told.resource, name, nothingNewer(this.#rest, this.#told));
+  #noNewerCrdPrecondition(name: string): WritePrecondition {
+    return whileUnchanged(this.#observed.resource, name, noNewerCrds(this.#rest, this.#observed));
   }
 }
 
 /** Returns true if the CRD has its requested names and its conditions are up to date. */
-function isSettled(object: KubeObject, { names, acceptedNames }: CustomDefinition): boolean {
-  if (!equalJson(namesObject(names), namesObject(acceptedNames))) return false;
-  if (conditionOf(object, 'NamesAccepted') === undefined) return false;
-  const wanted = establishedCondition(object, isConditionTrue(object, 'NamesAccepted'));
-  if (wanted !== undefined && text(conditionOf(object, 'Established'), 'reason') !== wanted.reason)
+function isUpToDate(object: KubeObject, { names, acceptedNames }: ParsedCrd): boolean {
+  if (!equalJson(crdNamesToJson(names), crdNamesToJson(acceptedNames))) return false;
+  if (findCrdCondition(object, 'NamesAccepted') === undefined) return false;
+  const desired = establishedCondition(object, isConditionTrue(object, 'NamesAccepted'));
+  if (
+    desired !== undefined &&
+    getString(findCrdCondition(object, 'Established'), 'reason') !== desired.reason
+  )
     return false;
   return (
-    !mayLackStructure(object) ||
-    isSame(conditionOf(object, nonStructural), structureCondition(object))
+    !mayBeNonStructural(object) ||
+    isEquivalentCondition(
+      findCrdCondition(object, nonStructuralSchemaType),
+      nonStructuralSchemaCondition(object),
+    )
   );
 }
 
 /** Sets or removes the NonStructuralSchema condition. Returns true if it changed. */
-function noteStructure(object: KubeObject, now: string): boolean {
-  if (!mayLackStructure(object)) return false;
-  const condition = structureCondition(object);
+function updateStructuralCondition(object: KubeObject, now: string): boolean {
+  if (!mayBeNonStructural(object)) return false;
+  const condition = nonStructuralSchemaCondition(object);
   if (condition !== undefined) return setCondition(object, now, condition);
-  return removeCondition(object, nonStructural);
+  return removeCondition(object, nonStructuralSchemaType);
 }
 
 /** Sets the API approval condition on CRDs in the k8s.io and kubernetes.io groups. */
-function noteApproval(object: KubeObject, now: string, group: string): boolean {
+function updateApprovalCondition(object: KubeObject, now: string, group: string): boolean {
   if (!isProtectedGroup(group)) return false;
   const value = object.metadata.annotations?.[approvalAnnotation] ?? '';
   const isBypassed = value.startsWith('unapproved');

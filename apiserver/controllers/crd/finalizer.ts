@@ -6,27 +6,27 @@ import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatTime } from '../../apimachinery/time.js';
 import { setCondition, type Condition } from '../../crd/conditions.js';
 import { cleanupFinalizer } from '../../crd/crd-strategy.js';
-import { isConditionTrue, readDefinition } from '../../crd/crd.js';
-import { customResources } from '../../crd/served-resources.js';
-import { Catalog } from '../../kinds/resource-registry.js';
+import { isConditionTrue, parseCrd } from '../../crd/crd.js';
+import { buildCrdResources } from '../../crd/served-resources.js';
+import { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
-import { restAfter, sweep, throwObjection } from '../framework/bulk-delete.js';
+import { delayNextPass, bulkDelete, throwFirstDeletionError } from '../framework/bulk-delete.js';
 import type { ControllerContext } from '../framework/types.js';
 import {
-  changeAsSeen,
-  onlyWhile,
-  ownClient,
-  refOf,
-  unlessGone,
+  updateIfUnchanged,
+  whileUnchanged,
+  loopbackClient,
+  objectRef,
+  ignoreNotFoundOrConflict,
   type ObjectRef,
 } from '../framework/client.js';
-import type { Guard } from '../../storage/preconditions.js';
+import type { WritePrecondition } from '../../storage/preconditions.js';
 import { WorkQueue } from '../framework/work-queue.js';
 
-export class CrdCleaner {
+export class CrdFinalizer {
   readonly #rest: RestDeps;
-  readonly #definitions: Resource;
+  readonly #crdResource: Resource;
   readonly #context: ControllerContext;
   readonly #client: LocalClient;
   readonly #queue: WorkQueue<string>;
@@ -35,13 +35,13 @@ export class CrdCleaner {
    */
   readonly #waiting = new Map<string, string>();
 
-  constructor(context: ControllerContext, definitions: Resource) {
+  constructor(context: ControllerContext, crdResource: Resource) {
     const { rest, signal } = context;
     this.#rest = rest;
-    this.#definitions = definitions;
+    this.#crdResource = crdResource;
     this.#context = context;
-    this.#client = ownClient(rest, 'crd-finalizer');
-    this.#queue = new WorkQueue((name) => this.#clean(name), context);
+    this.#client = loopbackClient(rest, 'crd-finalizer');
+    this.#queue = new WorkQueue((name) => this.#finalize(name), context);
     const stop = rest.caches.observe((path) => {
       const name = this.#waiting.get(path);
       if (name !== undefined) this.#queue.add(name, name);
@@ -49,62 +49,64 @@ export class CrdCleaner {
     signal.addEventListener('abort', stop, { once: true });
   }
 
-  look(name: string, object: KubeObject): void {
-    if (isLeaving(object)) this.#queue.add(name, name);
+  onCrdChange(name: string, object: KubeObject): void {
+    if (needsFinalizing(object)) this.#queue.add(name, name);
   }
 
-  async #clean(name: string): Promise<void> {
+  async #finalize(name: string): Promise<void> {
     const { layout } = this.#rest;
-    const object = cacheOf(this.#rest, this.#definitions).at(name)?.read();
-    if (object === undefined || !isLeaving(object)) return;
-    const stored = this.#storedRow(object);
+    const object = cacheOf(this.#rest, this.#crdResource).at(name)?.read();
+    if (object === undefined || !needsFinalizing(object)) return;
+    const stored = this.#storageResource(object);
     if (!isConditionTrue(object, 'Established') || stored === undefined) {
-      await this.#release(name, object.metadata.resourceVersion, neverEstablished);
+      await this.#removeFinalizer(name, object.metadata.resourceVersion, neverEstablished);
       return;
     }
     const path = layout.path(stored);
     this.#waiting.set(path, name);
-    await this.#say(name, inProgress);
-    const seen = await cacheOf(this.#rest, this.#definitions).get(name, { type: 'fresh' });
+    await this.#updateCondition(name, inProgress);
+    const seen = await cacheOf(this.#rest, this.#crdResource).get(name, { type: 'fresh' });
     // The CRD no longer exists or a cluster reset restored it, so there is nothing to wait for.
     if (seen?.read().metadata.deletionTimestamp === undefined) {
       this.#waiting.delete(path);
       return;
     }
-    const guard = onlyWhile(this.#definitions, name, seen);
-    const left = await sweep(this.#rest, this.#clientOf(stored, guard), [stored]);
+    const precondition = whileUnchanged(this.#crdResource, name, seen);
+    const remaining = await bulkDelete(this.#rest, this.#deletionClient(stored, precondition), [
+      stored,
+    ]);
     // The removal of a remaining object queues the CRD again.
-    if (left.length > 0) {
-      await restAfter(left, this.#context);
-      throwObjection(left);
+    if (remaining.length > 0) {
+      await delayNextPass(remaining, this.#context);
+      throwFirstDeletionError(remaining);
       return;
     }
     this.#waiting.delete(path);
-    await this.#release(name, String(seen.revision), completed);
+    await this.#removeFinalizer(name, String(seen.revision), completed);
   }
 
   /**
    * Returns the served resource for the storage version, so that its watchers see the deletions. If
    * that version is not served, returns a temporary descriptor.
    */
-  #storedRow(object: KubeObject): Resource | undefined {
+  #storageResource(object: KubeObject): Resource | undefined {
     const { caches, convertByWebhook, types } = this.#rest;
-    const { stored } = customResources(readDefinition(object), {
+    const { stored } = buildCrdResources(parseCrd(object), {
       types,
       definition: () => undefined,
       convertByWebhook,
     });
     if (stored === undefined) return undefined;
-    const served = this.#servedRow(stored);
+    const served = this.#servedResource(stored);
     // Evicts any cache for the temporary descriptor, so that it is never used for a served one.
     if (served === undefined) caches.remove(stored);
     return served ?? stored;
   }
 
   /** Returns the served custom resource. Ignores a built-in resource that shadows it. */
-  #servedRow({ group, version, plural }: Resource): Resource | undefined {
-    const row = this.#rest.catalog.find(group, version, plural);
-    return row?.isCustom === true ? row : undefined;
+  #servedResource({ group, version, plural }: Resource): Resource | undefined {
+    const resource = this.#rest.catalog.find(group, version, plural);
+    return resource?.isCustom === true ? resource : undefined;
   }
 
   /**
@@ -112,43 +114,55 @@ export class CrdCleaner {
    * because an operator's webhooks are often removed before its CRDs, which could then never be
    * deleted.
    */
-  #clientOf(stored: Resource, guard: Guard): LocalClient {
-    const catalog = this.#servedRow(stored) ? this.#rest.catalog : new Catalog([stored]);
+  #deletionClient(stored: Resource, precondition: WritePrecondition): LocalClient {
+    const catalog = this.#servedResource(stored)
+      ? this.#rest.catalog
+      : new ResourceRegistry([stored]);
     const rest = { ...this.#rest, catalog, admission: new AdmissionChain([]) };
-    return ownClient(rest, 'crd-finalizer', () => [guard]);
+    return loopbackClient(rest, 'crd-finalizer', () => [precondition]);
   }
 
-  async #say(name: string, condition: Condition): Promise<void> {
+  async #updateCondition(name: string, condition: Condition): Promise<void> {
     const now = formatTime(this.#rest.clock.now());
-    const say = (object: KubeObject): boolean =>
+    const update = (object: KubeObject): boolean =>
       object.metadata.deletionTimestamp !== undefined && setCondition(object, now, condition);
-    await unlessGone(this.#client.change(this.#refOf(name), say, { subresource: 'status' }));
+    await ignoreNotFoundOrConflict(
+      this.#client.change(this.#refOf(name), update, { subresource: 'status' }),
+    );
   }
 
-  async #release(
+  async #removeFinalizer(
     name: string,
     resourceVersion: string | undefined,
     condition: Condition,
   ): Promise<void> {
     const now = formatTime(this.#rest.clock.now());
-    const release = (object: KubeObject): boolean => {
+    const removeFinalizer = (object: KubeObject): boolean => {
       setCondition(object, now, condition);
-      const kept = (object.metadata.finalizers ?? []).filter((other) => other !== cleanupFinalizer);
-      if (kept.length > 0) object.metadata.finalizers = kept;
+      const otherFinalizers = (object.metadata.finalizers ?? []).filter(
+        (other) => other !== cleanupFinalizer,
+      );
+      if (otherFinalizers.length > 0) object.metadata.finalizers = otherFinalizers;
       else delete object.metadata.finalizers;
       return true;
     };
     const options = { subresource: 'status' };
-    await changeAsSeen(this.#client, this.#refOf(name), resourceVersion, release, options);
+    await updateIfUnchanged(
+      this.#client,
+      this.#refOf(name),
+      resourceVersion,
+      removeFinalizer,
+      options,
+    );
   }
 
   #refOf(name: string): ObjectRef {
-    return refOf(this.#definitions, undefined, name);
+    return objectRef(this.#crdResource, undefined, name);
   }
 }
 
 /** Returns true if the CRD is being deleted and still has this controller's finalizer. */
-const isLeaving = ({ metadata: { deletionTimestamp, finalizers } }: KubeObject): boolean =>
+const needsFinalizing = ({ metadata: { deletionTimestamp, finalizers } }: KubeObject): boolean =>
   deletionTimestamp !== undefined && finalizers?.includes(cleanupFinalizer) === true;
 
 const inProgress: Condition = {

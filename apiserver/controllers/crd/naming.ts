@@ -4,47 +4,49 @@
 import { quote } from '../../apimachinery/api-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { Condition } from '../../crd/conditions.js';
-import type { CustomNames } from '../../crd/crd.js';
+import type { CrdNames } from '../../crd/crd.js';
 
-export interface Naming {
-  readonly accepted: CustomNames;
+export interface NamingResult {
+  readonly accepted: CrdNames;
   readonly condition: Condition;
 }
 
 /** Computes the accepted names. `others` holds those of the other CRDs in the group. */
-export function settleNames(
-  asked: CustomNames,
-  had: CustomNames,
-  others: readonly CustomNames[],
-): Naming {
+export function computeAcceptedNames(
+  requested: CrdNames,
+  current: CrdNames,
+  others: readonly CrdNames[],
+): NamingResult {
   const resources = new Set(
     others.flatMap(({ plural, singular, shortNames }) => [plural, singular, ...shortNames]),
   );
   const kinds = new Set(others.flatMap(({ kind, listKind }) => [kind, listKind]));
   let conflict: Condition | undefined;
-  const settle = (
+  const accept = (
     name: 'plural' | 'singular' | 'kind' | 'listKind',
     used: ReadonlySet<string>,
   ): string => {
-    if (asked[name] === had[name] || !used.has(asked[name])) return asked[name];
-    conflict = conflictOf(conflicts[name], [asked[name]]);
-    return had[name];
+    if (requested[name] === current[name] || !used.has(requested[name])) return requested[name];
+    conflict = conflictCondition(conflictReasons[name], [requested[name]]);
+    return current[name];
   };
-  const plural = settle('plural', resources);
-  const singular = settle('singular', resources);
-  const shortNamesHad = new Set(had.shortNames);
-  const taken = asked.shortNames.filter((name) => !shortNamesHad.has(name) && resources.has(name));
-  if (taken.length > 0) conflict = conflictOf('ShortNamesConflict', taken);
-  const kind = settle('kind', kinds);
-  const listKind = settle('listKind', kinds);
+  const plural = accept('plural', resources);
+  const singular = accept('singular', resources);
+  const currentShortNames = new Set(current.shortNames);
+  const taken = requested.shortNames.filter(
+    (name) => !currentShortNames.has(name) && resources.has(name),
+  );
+  if (taken.length > 0) conflict = conflictCondition('ShortNamesConflict', taken);
+  const kind = accept('kind', kinds);
+  const listKind = accept('listKind', kinds);
   return {
     accepted: {
       plural,
       singular,
       kind,
       listKind,
-      shortNames: taken.length > 0 ? had.shortNames : asked.shortNames,
-      categories: asked.categories,
+      shortNames: taken.length > 0 ? current.shortNames : requested.shortNames,
+      categories: requested.categories,
     },
     condition: conflict ?? {
       type: 'NamesAccepted',
@@ -55,21 +57,21 @@ export function settleNames(
   };
 }
 
-const conflicts = {
+const conflictReasons = {
   plural: 'PluralConflict',
   singular: 'SingularConflict',
   kind: 'KindConflict',
   listKind: 'ListKindConflict',
 } as const;
 
-function conflictOf(reason: string, names: readonly string[]): Condition {
-  const each = names.map((name) => `${quote(name)} is already in use`);
-  const message = each.length === 1 ? (each[0] ?? '') : `[${each.join(', ')}]`;
+function conflictCondition(reason: string, names: readonly string[]): Condition {
+  const messages = names.map((name) => `${quote(name)} is already in use`);
+  const message = messages.length === 1 ? (messages[0] ?? '') : `[${messages.join(', ')}]`;
   return { type: 'NamesAccepted', status: 'False', reason, message };
 }
 
 /** Converts names to the JSON form of `status.acceptedNames`, omitting empty fields. */
-export const namesObject = (names: CustomNames): JsonObject => ({
+export const crdNamesToJson = (names: CrdNames): JsonObject => ({
   plural: names.plural,
   ...(names.singular === '' ? {} : { singular: names.singular }),
   ...(names.shortNames.length === 0 ? {} : { shortNames: [...names.shortNames] }),

@@ -3,7 +3,7 @@ import type { Resource } from '../../kinds/resource.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import type { RangeCondition } from '../../storage/preconditions.js';
 
-export interface ToldDefinitions {
+export interface ObservedCrds {
   readonly resource: Resource;
   /** Resolves once every existing CRD has been delivered. */
   readonly synced: () => Promise<void>;
@@ -15,7 +15,7 @@ export interface ToldDefinitions {
 }
 
 /** Returns the condition that no CRD has been written since the last one observed. */
-export const nothingNewer = (
+export const noNewerCrds = (
   { layout }: RestDeps,
-  { resource, revision }: ToldDefinitions,
+  { resource, revision }: ObservedCrds,
 ): RangeCondition => ({ below: layout.prefix(resource), revision: revision() });

@@ -4,84 +4,90 @@
 // autoupdate annotation is false.
 import { seed } from '../../bootstrap/seed.js';
 import {
-  autoUpdate,
-  defaultFlowControl,
-  mandatory,
-  standingSpec,
+  autoUpdateAnnotation,
+  bootstrapFlowControlObjects,
+  mandatoryNames,
+  expectedBootstrapSpec,
 } from '../../kinds/flowcontrol/bootstrap-config.js';
-import { child, textMap } from '../../kinds/validation/field-accessors.js';
+import { getObject, getStringMap } from '../../kinds/validation/field-accessors.js';
 import type { Resource } from '../../kinds/resource.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
-import { pause } from '../../../store/index.js';
+import { sleep } from '../../../store/index.js';
 import type { ControllerContext } from '../framework/types.js';
-import { ownClient, refOf, unlessGone } from '../framework/client.js';
+import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 
 export const flowControlGroup = 'flowcontrol.apiserver.k8s.io';
 const manager = 'api-priority-and-fairness-config-producer-v1';
-const everyMs = 60_000;
+const intervalMs = 60_000;
 
 /** Runs until aborted. Startup does not wait for it, because bootstrap writes the defaults. */
-export async function keepStandingFlowControl(context: ControllerContext): Promise<void> {
-  const queue = new WorkQueue(() => restoreAll(context.rest), context, 1);
+export async function ensureDefaultFlowControl(context: ControllerContext): Promise<void> {
+  const queue = new WorkQueue(() => reconcileAll(context.rest), context, 1);
   while (!context.signal.aborted) {
     queue.add('all', undefined);
-    await pause(context.clock, everyMs, context.signal);
+    await sleep(context.clock, intervalMs, context.signal);
   }
 }
 
-async function restoreAll(rest: RestDeps): Promise<void> {
-  const all = defaultFlowControl(formatTime(rest.clock.now()));
+async function reconcileAll(rest: RestDeps): Promise<void> {
+  const all = bootstrapFlowControlObjects(formatTime(rest.clock.now()));
   for (const plural of ['prioritylevelconfigurations', 'flowschemas']) {
     const resource = rest.catalog.find(flowControlGroup, 'v1', plural);
     if (resource === undefined) continue;
     const cache = cacheOf(rest, resource);
     await cache.ready({ type: 'fresh' });
-    const wanted = new Map(
+    const desired = new Map(
       all
         .filter(({ kind }) => kind === resource.kind)
         .map((object) => [object.metadata.name ?? '', object]),
     );
     for (const entry of cache.all()) {
       await cache.slices.step(entry.sizeBytes);
-      await restore(rest, resource, entry.read(), wanted.get(entry.name));
-      wanted.delete(entry.name);
+      await reconcile(rest, resource, entry.read(), desired.get(entry.name));
+      desired.delete(entry.name);
     }
-    if (wanted.size > 0) await seed(rest, [...wanted.values()]);
+    if (desired.size > 0) await seed(rest, [...desired.values()]);
   }
 }
 
-async function restore(
+async function reconcile(
   rest: RestDeps,
   resource: Resource,
   found: KubeObject,
-  wanted: KubeObject | undefined,
+  desired: KubeObject | undefined,
 ): Promise<void> {
-  const client = ownClient(rest, manager);
+  const client = loopbackClient(rest, manager);
   const { name = '', uid = '', resourceVersion } = found.metadata;
-  const saysFollow = followsServer(found);
-  if (wanted === undefined) {
-    if (saysFollow !== true) return;
+  const annotatedAutoUpdate = parseAutoUpdate(found);
+  if (desired === undefined) {
+    if (annotatedAutoUpdate !== true) return;
     const preconditions = { uid, resourceVersion };
-    await unlessGone(client.delete(refOf(resource, undefined, name), { preconditions }));
+    await ignoreNotFoundOrConflict(
+      client.delete(objectRef(resource, undefined, name), { preconditions }),
+    );
     return;
   }
   // Without the annotation, an object is auto-updated only if its spec has never been changed.
-  const follows = mandatory.has(name) || (saysFollow ?? found.metadata.generation === 1);
-  const spec = follows ? standingSpec(wanted, found) : child(found, 'spec');
-  if (saysFollow === follows && equalJson(spec, child(found, 'spec'))) return;
-  const whole = structuredClone(found);
-  if (spec !== undefined) whole['spec'] = spec;
-  whole.metadata.annotations = { ...found.metadata.annotations, [autoUpdate]: String(follows) };
-  await unlessGone(client.update(whole));
+  const shouldAutoUpdate =
+    mandatoryNames.has(name) || (annotatedAutoUpdate ?? found.metadata.generation === 1);
+  const spec = shouldAutoUpdate ? expectedBootstrapSpec(desired, found) : getObject(found, 'spec');
+  if (annotatedAutoUpdate === shouldAutoUpdate && equalJson(spec, getObject(found, 'spec'))) return;
+  const updated = structuredClone(found);
+  if (spec !== undefined) updated['spec'] = spec;
+  updated.metadata.annotations = {
+    ...found.metadata.annotations,
+    [autoUpdateAnnotation]: String(shouldAutoUpdate),
+  };
+  await ignoreNotFoundOrConflict(client.update(updated));
 }
 
 /** Parses the autoupdate annotation. Returns undefined if it is missing or invalid. */
-function followsServer(object: KubeObject): boolean | undefined {
-  const value = textMap(object, 'metadata', 'annotations')[autoUpdate] ?? '';
+function parseAutoUpdate(object: KubeObject): boolean | undefined {
+  const value = getStringMap(object, 'metadata', 'annotations')[autoUpdateAnnotation] ?? '';
   // The values that Go's strconv.ParseBool accepts.
   if (/^(?:1|t|T|true|TRUE|True)$/.test(value)) return true;
   return /^(?:0|f|F|false|FALSE|False)$/.test(value) ? false : undefined;

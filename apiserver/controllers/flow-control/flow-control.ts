@@ -1,19 +1,19 @@
 // Starts the API Priority and Fairness (APF) controllers. They start after a short delay to keep
 // them out of server startup, when bootstrap has just written the default configuration.
-import { pause } from '../../../store/index.js';
+import { sleep } from '../../../store/index.js';
 import type { ControllerContext } from '../framework/types.js';
-import { tellOfLevels } from './schema-status.js';
-import { keepStandingFlowControl } from './default-config-ensurer.js';
+import { runFlowSchemaStatus } from './schema-status.js';
+import { ensureDefaultFlowControl } from './default-config-ensurer.js';
 
-const afterMs = 500;
+const startDelayMs = 500;
 
-const later =
+const delayed =
   (start: (context: ControllerContext) => unknown) =>
   (context: ControllerContext): void => {
-    void pause(context.clock, afterMs, context.signal).then(() =>
+    void sleep(context.clock, startDelayMs, context.signal).then(() =>
       context.signal.aborted ? undefined : start(context),
     );
   };
 
-export const startFlowControl = later(keepStandingFlowControl);
-export const startSchemaStatus = later(tellOfLevels);
+export const startFlowControl = delayed(ensureDefaultFlowControl);
+export const startFlowSchemaStatus = delayed(runFlowSchemaStatus);

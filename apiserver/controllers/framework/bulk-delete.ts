@@ -7,87 +7,88 @@ import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import type { Codec } from '../../storage/codec.js';
-import { inParallel, Slices } from '../../../runtime/scheduler/work-budget.js';
-import { guarded } from '../../storage/store-errors.js';
+import { inParallel, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
+import { mapStoreErrors } from '../../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../../storage/store-keys.js';
-import { pause, prefixEnd, StoreError, type KeyValue } from '../../../store/index.js';
+import { sleep, prefixEnd, StoreError, type KeyValue } from '../../../store/index.js';
 import type { ControllerContext } from './types.js';
-import { isRefusal, refOf, type ObjectRef } from './client.js';
+import { isWebhookDenial, objectRef, type ObjectRef } from './client.js';
 
-export interface Left {
+export interface RemainingObject {
   readonly resource: Resource;
   readonly finalizers: readonly string[];
   /** The error that rejected the deletion, such as a denial or timeout in a webhook or policy. */
-  readonly objection?: ApiError;
+  readonly deletionError?: ApiError;
 }
 
 const pageSize = 5_000;
 /**
  * After this many rejections for one resource, its other objects are skipped until the next pass.
  */
-const objectionsMax = 100;
+const maxErrorsPerResource = 100;
 
-export async function sweep(
+export async function bulkDelete(
   rest: RestDeps,
   client: LocalClient,
   kinds: readonly Resource[],
   namespace?: string,
-): Promise<Left[]> {
-  const left: Left[] = [];
-  const objections = new Map<Resource, number>();
-  const slices = new Slices();
-  await inParallel(contentOf(rest, kinds, namespace), async (ref) => {
+): Promise<RemainingObject[]> {
+  const remaining: RemainingObject[] = [];
+  const errorCounts = new Map<Resource, number>();
+  const workBudget = new WorkBudget();
+  await inParallel(listObjectRefs(rest, kinds, namespace), async (ref) => {
     const path = pathOf(ref.resource, ref.namespace, ref.name);
     const entry = cacheOf(rest, ref.resource).at(path);
-    await slices.step(entry?.sizeBytes);
+    await workBudget.step(entry?.sizeBytes);
     const { resource } = ref;
-    const finalizers = heldBy(entry);
+    const finalizers = terminatingFinalizers(entry);
     if (finalizers !== undefined) {
-      left.push({ resource, finalizers });
+      remaining.push({ resource, finalizers });
       return;
     }
-    if ((objections.get(resource) ?? 0) >= objectionsMax) return;
-    const kept = await deleteOne(rest, client, ref);
-    if (kept === undefined) return;
-    left.push(kept);
-    if (kept.objection) objections.set(resource, (objections.get(resource) ?? 0) + 1);
+    if ((errorCounts.get(resource) ?? 0) >= maxErrorsPerResource) return;
+    const survivor = await deleteOne(rest, client, ref);
+    if (survivor === undefined) return;
+    remaining.push(survivor);
+    if (survivor.deletionError) errorCounts.set(resource, (errorCounts.get(resource) ?? 0) + 1);
   });
-  return left;
+  return remaining;
 }
 
 /** Up to this many remaining objects, the next pass is not delayed. */
-const fewMax = 100;
-const restMsEach = 0.5;
-const restMaxMs = 10_000;
+const maxUndelayedObjects = 100;
+const delayPerObjectMs = 0.5;
+const maxDelayMs = 10_000;
 
 /**
  * Delays the next pass in proportion to the number of remaining objects, because each change to one
  * of them triggers another pass over all.
  */
-export async function restAfter(
-  { length }: readonly Left[],
+export async function delayNextPass(
+  { length }: readonly RemainingObject[],
   { clock, signal }: Pick<ControllerContext, 'clock' | 'signal'>,
 ): Promise<void> {
-  if (length > fewMax) await pause(clock, Math.min(length * restMsEach, restMaxMs), signal);
+  if (length > maxUndelayedObjects)
+    await sleep(clock, Math.min(length * delayPerObjectMs, maxDelayMs), signal);
 }
 
 /**
  * Throws the first deletion error, so that the work queue retries. No event signals that a webhook
  * or policy would now allow the deletion.
  */
-export function throwObjection(left: readonly Left[]): void {
-  for (const { objection } of left) if (objection !== undefined) throw objection;
+export function throwFirstDeletionError(remaining: readonly RemainingObject[]): void {
+  for (const { deletionError } of remaining) if (deletionError !== undefined) throw deletionError;
 }
 
-const mark = Buffer.from('"deletionTimestamp"');
+const deletionMarker = Buffer.from('"deletionTimestamp"');
 
 /**
  * Returns the finalizers of a terminating object, or undefined if it is not terminating or cannot
  * be decoded.
  */
-function heldBy(entry: StoredEntry | undefined): readonly string[] | undefined {
+function terminatingFinalizers(entry: StoredEntry | undefined): readonly string[] | undefined {
   try {
-    if (entry === undefined || !viewOf(entry.bytes).includes(mark)) return undefined;
+    if (entry === undefined || !viewOf(entry.bytes).includes(deletionMarker)) return undefined;
     const { deletionTimestamp, finalizers = [] } = entry.metadata;
     return deletionTimestamp === undefined ? undefined : finalizers;
   } catch {
@@ -103,20 +104,20 @@ async function deleteOne(
   rest: RestDeps,
   client: LocalClient,
   ref: ObjectRef,
-): Promise<Left | undefined> {
+): Promise<RemainingObject | undefined> {
   const { resource } = ref;
   try {
-    const left = await client.delete(ref, { propagationPolicy: 'Background' });
-    return left && { resource, finalizers: left.metadata.finalizers ?? [] };
+    const terminating = await client.delete(ref, { propagationPolicy: 'Background' });
+    return terminating && { resource, finalizers: terminating.metadata.finalizers ?? [] };
   } catch (error) {
     const code = error instanceof ApiError ? error.code : 500;
-    if (error instanceof ApiError && isRefusal(error))
-      return { resource, finalizers: [], objection: error };
+    if (error instanceof ApiError && isWebhookDenial(error))
+      return { resource, finalizers: [], deletionError: error };
     if (code === 404) return undefined;
     // An undecodable value has no finalizers, and its key would block the namespace forever.
     if (code === 500 && (await removeUnreadable(rest, ref))) return undefined;
-    if (error instanceof ApiError && !isOfAll(error))
-      return { resource, finalizers: [], objection: error };
+    if (error instanceof ApiError && !affectsAllDeletions(error))
+      return { resource, finalizers: [], deletionError: error };
     throw error;
   }
 }
@@ -125,9 +126,11 @@ async function deleteOne(
  * Returns true for an error that would affect every deletion: a failed precondition, or an
  * overloaded store. The status code is not enough, because a webhook may deny with any code.
  */
-const isOfAll = ({ code, cause, message }: ApiError): boolean =>
-  code === 409 ? message.endsWith(staleObject) : busy.has(code) && cause instanceof StoreError;
-const busy: ReadonlySet<number> = new Set([429, 503, 504]);
+const affectsAllDeletions = ({ code, cause, message }: ApiError): boolean =>
+  code === 409
+    ? message.endsWith(staleObject)
+    : overloadCodes.has(code) && cause instanceof StoreError;
+const overloadCodes: ReadonlySet<number> = new Set([429, 503, 504]);
 
 /**
  * Deletes an undecodable value directly from the store. Returns false if it decodes, is absent or
@@ -138,9 +141,9 @@ async function removeUnreadable(
   { resource, namespace, name }: ObjectRef,
 ): Promise<boolean> {
   const key = encodeKey(rest.layout.key(resource, namespace, name));
-  const [found] = (await guarded(rest.store.range({ key }))).kvs;
-  if (found === undefined || isObject(cacheOf(rest, resource).kind.codec, found)) return false;
-  const { succeeded } = await guarded(
+  const [found] = (await mapStoreErrors(rest.store.range({ key }))).kvs;
+  if (found === undefined || isDecodable(cacheOf(rest, resource).kind.codec, found)) return false;
+  const { succeeded } = await mapStoreErrors(
     rest.store.txn({
       compare: [{ key, target: 'mod', result: 'equal', number: found.modRevision }],
       success: [{ type: 'delete', key }],
@@ -150,7 +153,7 @@ async function removeUnreadable(
   return succeeded;
 }
 
-function isObject(codec: Codec, { value, modRevision }: KeyValue): boolean {
+function isDecodable(codec: Codec, { value, modRevision }: KeyValue): boolean {
   try {
     codec.decode(value, modRevision);
     return true;
@@ -159,7 +162,7 @@ function isObject(codec: Codec, { value, modRevision }: KeyValue): boolean {
   }
 }
 
-async function* contentOf(
+async function* listObjectRefs(
   rest: RestDeps,
   kinds: readonly Resource[],
   namespace: string | undefined,
@@ -168,7 +171,7 @@ async function* contentOf(
   const first = await Promise.all(
     kinds.map((resource) => {
       const prefix = rest.layout.prefix(resource, namespace);
-      return pageOf(rest, prefix, prefix);
+      return fetchKeyPage(rest, prefix, prefix);
     }),
   );
   for (const [index, resource] of kinds.entries()) {
@@ -179,7 +182,7 @@ async function* contentOf(
       page =
         next === undefined
           ? undefined
-          : await pageOf(rest, rest.layout.prefix(resource, namespace), next);
+          : await fetchKeyPage(rest, rest.layout.prefix(resource, namespace), next);
     }
   }
 }
@@ -190,16 +193,16 @@ interface Page {
   readonly next: string | undefined;
 }
 
-async function pageOf(rest: RestDeps, prefix: string, from: string): Promise<Page> {
+async function fetchKeyPage(rest: RestDeps, prefix: string, from: string): Promise<Page> {
   const end = prefixEnd(encodeKey(prefix));
   const query = { key: encodeKey(from), end, keysOnly: true, limit: pageSize };
-  const { kvs, more } = await guarded(rest.store.range(query));
+  const { kvs, more } = await mapStoreErrors(rest.store.range(query));
   const keys = kvs.map(({ key }) => decodeKey(key));
   return { keys, next: more ? `${keys.at(-1) ?? from}\0` : undefined };
 }
 
 function refAt(resource: Resource, path: string): ObjectRef {
-  if (resource.scope === 'Cluster') return refOf(resource, undefined, path);
+  if (resource.scope === 'Cluster') return objectRef(resource, undefined, path);
   const slash = path.indexOf('/');
-  return refOf(resource, path.slice(0, slash), path.slice(slash + 1));
+  return objectRef(resource, path.slice(0, slash), path.slice(slash + 1));
 }

@@ -6,9 +6,13 @@ import type { ChangeOptions, LocalClient } from '../../apimachinery/local-client
 import { apiServer, authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import type { Resource } from '../../kinds/resource.js';
 import { localClient } from '../../rest/local-client.js';
-import type { RestCall } from '../../rest/rest-request.js';
+import type { RestRequest } from '../../rest/rest-request.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
-import { unchanged, type Condition, type Guard } from '../../storage/preconditions.js';
+import {
+  requireUnchanged,
+  type Condition,
+  type WritePrecondition,
+} from '../../storage/preconditions.js';
 
 /**
  * Returns a client for a kube-controller-manager controller. It authenticates as the ServiceAccount
@@ -17,8 +21,8 @@ import { unchanged, type Condition, type Guard } from '../../storage/preconditio
 export const controllerClient = (
   rest: RestDeps,
   name: string,
-  guards?: RestCall['guards'],
-): LocalClient => localClient(rest, serviceAccount(name), { manager: name, guards });
+  preconditions?: RestRequest['guards'],
+): LocalClient => localClient(rest, serviceAccount(name), { manager: name, guards: preconditions });
 
 const serviceAccount = (name: string): UserInfo => ({
   name: `system:serviceaccount:kube-system:${name}`,
@@ -28,8 +32,11 @@ const serviceAccount = (name: string): UserInfo => ({
 });
 
 /** Returns a client with the API server's own identity, for its built-in controllers. */
-export const ownClient = (rest: RestDeps, name: string, guards?: RestCall['guards']): LocalClient =>
-  localClient(rest, apiServer, { manager: name, guards });
+export const loopbackClient = (
+  rest: RestDeps,
+  name: string,
+  preconditions?: RestRequest['guards'],
+): LocalClient => localClient(rest, apiServer, { manager: name, guards: preconditions });
 
 /** Identifies one object for a controller and its client. */
 export interface ObjectRef {
@@ -40,7 +47,7 @@ export interface ObjectRef {
   readonly name: string;
 }
 
-export const refOf = (
+export const objectRef = (
   resource: Resource,
   namespace: string | undefined,
   name: string,
@@ -57,8 +64,12 @@ export const refOf = (
  * has changed. It fences late writes from a former leader, and writes after a cluster reset has
  * restored the object. The change itself triggers another reconcile.
  */
-export const onlyWhile = (resource: Resource, name: string, seen: Condition): Guard => ({
-  ...unchanged(seen),
+export const whileUnchanged = (
+  resource: Resource,
+  name: string,
+  seen: Condition,
+): WritePrecondition => ({
+  ...requireUnchanged(seen),
   lost: () => conflict(resource, name, staleObject),
 });
 
@@ -68,34 +79,35 @@ export const onlyWhile = (resource: Resource, name: string, seen: Condition): Gu
  * another reconcile.
  * @returns the resulting resourceVersion, or undefined if the object was changed or deleted.
  */
-export async function changeAsSeen(
+export async function updateIfUnchanged(
   client: LocalClient,
   ref: ObjectRef,
   resourceVersion: string | undefined,
   change: (object: KubeObject) => boolean,
   options?: ChangeOptions,
 ): Promise<string | undefined> {
-  const changeSeen = (object: KubeObject): boolean => {
+  const changeIfUnchanged = (object: KubeObject): boolean => {
     if (object.metadata.resourceVersion === resourceVersion) return change(object);
     throw conflict(ref.resource, ref.name, staleObject);
   };
-  return (await unlessGone(client.change(ref, changeSeen, options)))?.metadata.resourceVersion;
+  return (await ignoreNotFoundOrConflict(client.change(ref, changeIfUnchanged, options)))?.metadata
+    .resourceVersion;
 }
 
 /** Recognizes a webhook denial by its message. A webhook may use any status code, including 404. */
-export const isRefusal = ({ message }: ApiError): boolean =>
+export const isWebhookDenial = ({ message }: ApiError): boolean =>
   message.startsWith('admission webhook ');
 
 /**
  * Returns undefined instead of throwing on 404 NotFound or 409 Conflict, which mean that the object
  * was deleted, changed or replaced. Webhook denials are still thrown.
  */
-export async function unlessGone<T>(call: Promise<T>): Promise<T | undefined> {
+export async function ignoreNotFoundOrConflict<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call;
   } catch (error) {
-    const isGone = error instanceof ApiError && (error.code === 404 || error.code === 409);
-    if (isGone && !isRefusal(error)) return undefined;
+    const isStale = error instanceof ApiError && (error.code === 404 || error.code === 409);
+    if (isStale && !isWebhookDenial(error)) return undefined;
     throw error;
   }
 }

@@ -2,7 +2,7 @@
 // etcd, the holder of a lease does. A partitioned leader may briefly overlap with its successor,
 // which is safe because controller writes are conditional transactions.
 import { setMaxListeners } from 'node:events';
-import type { Clock, StoreNode } from '../../../store/index.js';
+import type { Clock, MemberApi } from '../../../store/index.js';
 
 export interface Leadership {
   readonly isLeader: boolean;
@@ -17,7 +17,9 @@ export interface Leadership {
 export const alwaysLeading: Leadership = { isLeader: true, onChange: () => () => undefined };
 
 /** Ties leadership to the Raft leader, so that the controllers' reads and writes are local. */
-export const leadershipOf = (node: Pick<StoreNode, 'isLeader' | 'onLeaderChange'>): Leadership => ({
+export const raftLeadership = (
+  node: Pick<MemberApi, 'isLeader' | 'onLeaderChange'>,
+): Leadership => ({
   get isLeader() {
     return node.isLeader;
   },
@@ -27,7 +29,7 @@ export const leadershipOf = (node: Pick<StoreNode, 'isLeader' | 'onLeaderChange'
     }),
 });
 
-export interface Duty {
+export interface LeaderTask {
   readonly leadership: Leadership;
   readonly clock: Clock;
   /** Stops the task permanently. */
@@ -35,7 +37,7 @@ export interface Duty {
   /** Starts the task for one term, and resolves once it runs. It must stop when `term` aborts. */
   readonly start: (term: AbortSignal) => Promise<void>;
   /** Called when `start` fails. It is then retried. */
-  readonly failed: (error: unknown) => void;
+  readonly onError: (error: unknown) => void;
 }
 
 const retryMs = 1000;
@@ -44,7 +46,13 @@ const retryMs = 1000;
  * Runs a task from scratch in each leadership term. If this server leads now, resolves once the
  * first attempt to start it has finished.
  */
-export function whileLeading({ leadership, clock, signal, start, failed }: Duty): Promise<void> {
+export function runWhileLeader({
+  leadership,
+  clock,
+  signal,
+  start,
+  onError,
+}: LeaderTask): Promise<void> {
   let term: AbortController | undefined;
   let cancelRetry = (): void => undefined;
   const end = (): void => {
@@ -54,16 +62,16 @@ export function whileLeading({ leadership, clock, signal, start, failed }: Duty)
   };
   const begin = async (): Promise<void> => {
     if (signal.aborted || term !== undefined || !leadership.isLeader) return;
-    const mine = new AbortController();
+    const thisTerm = new AbortController();
     // The informer of every watched resource adds a listener.
-    setMaxListeners(0, mine.signal);
-    term = mine;
+    setMaxListeners(0, thisTerm.signal);
+    term = thisTerm;
     try {
-      await start(mine.signal);
+      await start(thisTerm.signal);
     } catch (error) {
-      if (mine.signal.aborted) return;
+      if (thisTerm.signal.aborted) return;
       end();
-      failed(error);
+      onError(error);
       cancelRetry = clock.after(retryMs, () => void begin());
     }
   };
@@ -83,7 +91,7 @@ export function whileLeading({ leadership, clock, signal, start, failed }: Duty)
 }
 
 /** Calls `stop` when `term` aborts, or immediately if it already has. */
-export function endWith(term: AbortSignal, stop: () => void): void {
+export function stopOnAbort(term: AbortSignal, stop: () => void): void {
   if (term.aborted) stop();
   else term.addEventListener('abort', stop, { once: true });
 }

@@ -2,7 +2,7 @@
 // to a lease and renews it. If renewal fails, it steps down well before the lease can expire, so
 // that it never overlaps with its successor.
 import {
-  pause,
+  sleep,
   StoreError,
   type Clock,
   type KeyValueStore,
@@ -32,20 +32,20 @@ export interface LeaseLeadership extends Leadership {
 
 const ttlSeconds = 15;
 /** The leader steps down if it has not renewed its lease for this long. */
-const trustedMs = 10_000;
-const renewEveryMs = 3_000;
+const renewDeadlineMs = 10_000;
+const renewIntervalMs = 3_000;
 const retryMs = 1_000;
 /** Followers also poll at this interval, in case the watch misses the deletion. */
-const lookEveryMs = 10_000;
+const pollIntervalMs = 10_000;
 
 /** Starts campaigning, and continues until the signal aborts. */
-export function leadByLease(options: LeaseOptions): LeaseLeadership {
-  const campaigner = new Campaigner(options);
-  void campaigner.run();
-  return campaigner;
+export function startLeaseElection(options: LeaseOptions): LeaseLeadership {
+  const elector = new LeaseElector(options);
+  void elector.run();
+  return elector;
 }
 
-class Campaigner implements LeaseLeadership {
+class LeaseElector implements LeaseLeadership {
   readonly settled: Promise<void>;
   #settle: () => void = () => undefined;
   readonly #options: LeaseOptions;
@@ -54,8 +54,8 @@ class Campaigner implements LeaseLeadership {
   #lease: bigint | undefined;
   #isLeader = false;
   /** On the monotonic clock. */
-  #trustedUntilMs = 0;
-  #cancelDistrust = (): void => undefined;
+  #deadlineMs = 0;
+  #cancelDeadline = (): void => undefined;
 
   constructor(options: LeaseOptions) {
     this.#options = options;
@@ -67,7 +67,7 @@ class Campaigner implements LeaseLeadership {
 
   /** Also checks the deadline, because a suspended process may resume before its timers fire. */
   get isLeader(): boolean {
-    return this.#isLeader && this.#options.clock.monotonic() < this.#trustedUntilMs;
+    return this.#isLeader && this.#options.clock.monotonic() < this.#deadlineMs;
   }
 
   onChange(listener: () => void): () => void {
@@ -85,14 +85,14 @@ class Campaigner implements LeaseLeadership {
         if (!(error instanceof StoreError)) throw error;
         await this.resign();
       }
-      this.#set(false);
+      this.#setLeader(false);
       this.#settle();
-      await pause(this.#options.clock, retryMs, signal);
+      await sleep(this.#options.clock, retryMs, signal);
     }
   }
 
   async resign(): Promise<void> {
-    this.#set(false);
+    this.#setLeader(false);
     const lease = this.#lease;
     this.#lease = undefined;
     if (lease === undefined) return;
@@ -112,7 +112,7 @@ class Campaigner implements LeaseLeadership {
     const { kvs, revision } = await store.range({ key: this.#key });
     if (kvs.length > 0) {
       this.#settle();
-      await this.#untilGone(revision);
+      await this.#waitForVacancy(revision);
       return;
     }
     const grantedAt = clock.monotonic();
@@ -128,44 +128,44 @@ class Campaigner implements LeaseLeadership {
       await this.resign();
       return;
     }
-    this.#trustUntil(grantedAt + trustedMs);
-    this.#set(true);
+    this.#extendDeadline(grantedAt + renewDeadlineMs);
+    this.#setLeader(true);
     this.#settle();
     await this.#lead(id, won.revision);
   }
 
   async #lead(lease: bigint, since: Revision): Promise<void> {
     const { store, clock, signal } = this.#options;
-    const over = new AbortController();
-    const ended = AbortSignal.any([signal, over.signal]);
-    const taken = this.#untilDeleted(since, ended).then(() => {
-      over.abort();
+    const leadershipEnded = new AbortController();
+    const ended = AbortSignal.any([signal, leadershipEnded.signal]);
+    const keyDeleted = this.#untilDeleted(since, ended).then(() => {
+      leadershipEnded.abort();
     });
-    const goesOn = (): boolean => !ended.aborted && this.isLeader;
-    while (goesOn()) {
-      await pause(clock, renewEveryMs, ended);
-      if (!goesOn()) break;
-      const askedAt = clock.monotonic();
+    const isStillLeading = (): boolean => !ended.aborted && this.isLeader;
+    while (isStillLeading()) {
+      await sleep(clock, renewIntervalMs, ended);
+      if (!isStillLeading()) break;
+      const requestedAt = clock.monotonic();
       try {
         await store.keepLeaseAlive(lease);
-        if (goesOn()) this.#trustUntil(askedAt + trustedMs);
+        if (isStillLeading()) this.#extendDeadline(requestedAt + renewDeadlineMs);
       } catch (error) {
         if (error instanceof StoreError && error.code === 'lease-not-found') break;
         // The next renewal is still before the deadline.
       }
     }
-    over.abort();
-    await taken;
+    leadershipEnded.abort();
+    await keyDeleted;
     if (!signal.aborted) await this.resign();
   }
 
-  async #untilGone(revision: Revision): Promise<void> {
+  async #waitForVacancy(revision: Revision): Promise<void> {
     const { clock, signal } = this.#options;
-    const late = new AbortController();
-    const cancel = clock.after(lookEveryMs, () => {
-      late.abort();
+    const timeout = new AbortController();
+    const cancel = clock.after(pollIntervalMs, () => {
+      timeout.abort();
     });
-    await this.#untilDeleted(revision, AbortSignal.any([signal, late.signal]));
+    await this.#untilDeleted(revision, AbortSignal.any([signal, timeout.signal]));
     cancel();
   }
 
@@ -181,17 +181,17 @@ class Campaigner implements LeaseLeadership {
     }
   }
 
-  #trustUntil(untilMs: number): void {
+  #extendDeadline(untilMs: number): void {
     const { clock } = this.#options;
-    this.#trustedUntilMs = untilMs;
-    this.#cancelDistrust();
-    this.#cancelDistrust = clock.after(Math.max(0, untilMs - clock.monotonic()), () => {
-      this.#set(false);
+    this.#deadlineMs = untilMs;
+    this.#cancelDeadline();
+    this.#cancelDeadline = clock.after(Math.max(0, untilMs - clock.monotonic()), () => {
+      this.#setLeader(false);
     });
   }
 
-  #set(isLeader: boolean): void {
-    if (!isLeader) this.#cancelDistrust();
+  #setLeader(isLeader: boolean): void {
+    if (!isLeader) this.#cancelDeadline();
     if (this.#isLeader === isLeader) return;
     this.#isLeader = isLeader;
     for (const listener of [...this.#listeners]) listener();

@@ -1,7 +1,7 @@
 // The interface that a controller implements, and the context that it receives.
 import type { ServerAddress } from '../../bootstrap/kubernetes-service.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { SignRequested } from '../../pki/pki.js';
+import type { CsrSigner } from '../../pki/pki.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import type { Clock } from '../../../store/index.js';
 
@@ -12,17 +12,17 @@ export interface Controller {
    * True for a controller that is part of the API server. It cannot be disabled, and the server is
    * not ready until it has started.
    */
-  readonly isOwn?: boolean;
+  readonly isCore?: boolean;
   /** Starts the controller. Resolves once its informers have synced. */
   readonly start: (context: ControllerContext) => Promise<void> | void;
   /**
    * The objects that the controller would create in a new cluster. They are written during
    * bootstrap.
    */
-  readonly seeds?: (settings: Settings) => readonly KubeObject[];
+  readonly seeds?: (settings: ControllerSettings) => readonly KubeObject[];
 }
 
-export interface ControllerContext extends Settings {
+export interface ControllerContext extends ControllerSettings {
   readonly rest: RestDeps;
   readonly clock: Clock;
   /** Aborts when the server stops or loses leadership. */
@@ -32,13 +32,13 @@ export interface ControllerContext extends Settings {
 }
 
 /** Settings for individual controllers. */
-export interface Settings {
+export interface ControllerSettings {
   /** The compaction interval, which is also how much history is kept. 0 disables compaction. */
   readonly compactEveryMs?: number | undefined;
   /** How long an Event is kept after its last write. 0 keeps Events forever. */
   readonly eventTtlMs?: number | undefined;
   /** Issues certificates for the built-in CSR signers. */
-  readonly signRequested?: SignRequested | undefined;
+  readonly signRequested?: CsrSigner | undefined;
   /** The endpoint of the `kubernetes` Service. */
   readonly address?: ServerAddress | undefined;
   /** The CA that verifies the server's certificate. If undefined, it is not published. */

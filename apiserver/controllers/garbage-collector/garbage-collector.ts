@@ -8,20 +8,29 @@ import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { inform, type Told } from '../../storage/informer.js';
-import { inParallel, parallelMax, Slices } from '../../../runtime/scheduler/work-budget.js';
-import { judgeOwners, type Owner } from './classify-owners.js';
+import { startInformer, type InformerEvent } from '../../storage/informer.js';
+import {
+  inParallel,
+  defaultConcurrency,
+  WorkBudget,
+} from '../../../runtime/scheduler/work-budget.js';
+import { classifyOwners, type Owner } from './classify-owners.js';
 import { OwnerGraph, type Dependent } from './owner-graph.js';
 import {
-  foreground,
-  isMarked,
-  isWaiting,
-  orphan,
-  policyOf,
-  removeReferences,
+  foregroundFinalizer,
+  mayHaveGcMetadata,
+  isInForegroundDeletion,
+  orphanFinalizer,
+  propagationPolicyOf,
+  removeOwnerReferences,
 } from './owner-references.js';
 import type { ControllerContext } from '../framework/types.js';
-import { changeAsSeen, controllerClient, refOf, unlessGone } from '../framework/client.js';
+import {
+  updateIfUnchanged,
+  controllerClient,
+  objectRef,
+  ignoreNotFoundOrConflict,
+} from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 
 export const startGarbageCollector = (context: ControllerContext): Promise<void> =>
@@ -33,11 +42,11 @@ class GarbageCollector {
   private readonly client: LocalClient;
   private readonly graph = new OwnerGraph();
   private readonly queue: WorkQueue<Dependent>;
-  private readonly slices = new Slices();
+  private readonly workBudget = new WorkBudget();
   /** The UIDs of owners in foreground deletion whose dependents have all been queued. */
-  private readonly sentFor = new Set<string>();
+  private readonly dependentsQueued = new Set<string>();
   /** The watched storage paths. All versions of a resource share one. */
-  private readonly followed = new Set<string>();
+  private readonly watchedPaths = new Set<string>();
   /** The registry's generation at the last scan for new resources. */
   private generation = 0;
 
@@ -46,70 +55,73 @@ class GarbageCollector {
     this.context = context;
     this.rest = rest;
     this.client = controllerClient(rest, 'generic-garbage-collector');
-    this.queue = new WorkQueue((item) => this.look(item), context, parallelMax);
+    this.queue = new WorkQueue((item) => this.reconcile(item), context, defaultConcurrency);
   }
 
   async start(): Promise<void> {
-    await this.followNew();
+    await this.watchNewResources();
   }
 
   /** Starts watching resources that are not watched yet. CRDs add resources at run time. */
-  private async followNew(): Promise<void> {
+  private async watchNewResources(): Promise<void> {
     const { catalog, layout } = this.rest;
     this.generation = catalog.generation;
     for (const resource of catalog.all()) {
       const path = layout.path(resource);
-      if (!isDeletable(resource) || this.followed.has(path)) continue;
+      if (!isDeletable(resource) || this.watchedPaths.has(path)) continue;
       if (this.context.signal.aborted) return;
-      this.followed.add(path);
-      await this.follow(path);
+      this.watchedPaths.add(path);
+      await this.watchPath(path);
     }
   }
 
   /** Watches by storage path, because the resource that serves it may be replaced or removed. */
-  private async follow(path: string): Promise<void> {
+  private async watchPath(path: string): Promise<void> {
     const { catalog, layout } = this.rest;
     let served: Resource | undefined;
-    const { synced, ended } = inform({
+    const { synced, ended } = startInformer({
       ...this.context,
       cache: () => {
-        const now = catalog.all().find((row) => isDeletable(row) && layout.path(row) === path);
+        const now = catalog
+          .all()
+          .find((candidate) => isDeletable(candidate) && layout.path(candidate) === path);
         served = now ?? served;
         return now && cacheOf(this.rest, now);
       },
-      tell: (change) => {
-        if (served !== undefined) this.changed(served, change);
+      onChange: (change) => {
+        if (served !== undefined) this.onChange(served, change);
       },
     });
-    void ended.then(() => this.followed.delete(path));
+    void ended.then(() => this.watchedPaths.delete(path));
     await synced;
   }
 
-  private changed(resource: Resource, { before, after }: Told): void {
-    if (this.rest.catalog.generation !== this.generation) void this.followNew();
+  private onChange(resource: Resource, { before, after }: InformerEvent): void {
+    if (this.rest.catalog.generation !== this.generation) void this.watchNewResources();
     if (after !== undefined) {
-      this.seen(resource, after, before);
+      this.onUpsert(resource, after, before);
       return;
     }
     // Skips decoding a deleted object if no object has an owner.
     if (before === undefined || this.graph.isEmpty) return;
     const { metadata } = before;
-    this.graph.set(this.itemOf(resource, before), []);
-    this.sentFor.delete(metadata.uid ?? '');
-    this.lookAtDependents(metadata.uid ?? '');
+    this.graph.set(this.toItem(resource, before), []);
+    this.dependentsQueued.delete(metadata.uid ?? '');
+    this.enqueueDependents(metadata.uid ?? '');
     // An owner in foreground deletion may have been waiting for this dependent.
     for (const reference of metadata.ownerReferences ?? []) {
-      const owner = this.itemOfOwner(reference, metadata.namespace);
+      const owner = this.resolveOwner(reference, metadata.namespace);
       if (owner !== undefined) this.queue.add(owner.id, owner);
     }
   }
 
   /** Handles an added or updated object. Decodes it only if it may have owners or GC finalizers. */
-  private seen(resource: Resource, entry: StoredEntry, before?: StoredEntry): void {
-    const concerns = isMarked(entry) || (before !== undefined && isMarked(before));
-    if (!concerns) return;
+  private onUpsert(resource: Resource, entry: StoredEntry, before?: StoredEntry): void {
+    const isRelevant =
+      mayHaveGcMetadata(entry) || (before !== undefined && mayHaveGcMetadata(before));
+    if (!isRelevant) return;
     const { metadata } = entry;
-    const item = this.itemOf(resource, entry);
+    const item = this.toItem(resource, entry);
     this.graph.set(
       item,
       (metadata.ownerReferences ?? []).map((reference) => reference.uid),
@@ -117,69 +129,71 @@ class GarbageCollector {
     this.queue.add(item.id, item);
   }
 
-  private lookAtDependents(ownerUid: string): void {
+  private enqueueDependents(ownerUid: string): void {
     for (const dependent of this.graph.dependentsOf(ownerUid)) {
       this.queue.add(dependent.id, dependent);
     }
   }
 
   /** Reconciles the current state of one object. */
-  private async look(item: Dependent): Promise<void> {
-    await this.slices.step(this.cached(item)?.sizeBytes);
-    const object = await unlessGone(this.client.get(item));
+  private async reconcile(item: Dependent): Promise<void> {
+    await this.workBudget.step(this.cached(item)?.sizeBytes);
+    const object = await ignoreNotFoundOrConflict(this.client.get(item));
     if (object === undefined) return;
     const { deletionTimestamp, finalizers = [], ownerReferences = [] } = object.metadata;
     if (deletionTimestamp !== undefined) {
-      if (finalizers.includes(orphan)) await this.orphanDependents(item, object);
-      else if (finalizers.includes(foreground)) await this.deleteDependents(item, object);
+      if (finalizers.includes(orphanFinalizer)) await this.orphanDependents(item, object);
+      else if (finalizers.includes(foregroundFinalizer)) await this.deleteDependents(item, object);
       return;
     }
-    if (ownerReferences.length > 0) await this.judge(item, object, ownerReferences);
+    if (ownerReferences.length > 0) await this.attemptToDelete(item, object, ownerReferences);
   }
 
   /**
    * Deletes the object if it has no live owner, and otherwise removes its stale owner references.
    * Both writes are conditional on its resourceVersion; a concurrent change queues it again.
    */
-  private async judge(
+  private async attemptToDelete(
     item: Dependent,
     object: KubeObject,
     references: readonly OwnerReference[],
   ): Promise<void> {
     const { uid = '', resourceVersion, namespace } = object.metadata;
-    const { useless, isAwaited } = await judgeOwners(references, (reference) =>
-      this.ownerNow(reference, namespace),
+    const { stale, hasWaitingOwner } = await classifyOwners(references, (reference) =>
+      this.fetchOwner(reference, namespace),
     );
-    if (useless.length < references.length) {
-      if (useless.length > 0) await this.dropReferences(item, object, useless);
+    if (stale.length < references.length) {
+      if (stale.length > 0) await this.dropReferences(item, object, stale);
       return;
     }
     const hasDependents = this.graph.dependentsOf(uid).length > 0;
-    const propagationPolicy = isAwaited && hasDependents ? 'Foreground' : policyOf(object);
+    const propagationPolicy =
+      hasWaitingOwner && hasDependents ? 'Foreground' : propagationPolicyOf(object);
     const preconditions = { uid, resourceVersion };
-    await unlessGone(this.client.delete(item, { propagationPolicy, preconditions }));
+    await ignoreNotFoundOrConflict(this.client.delete(item, { propagationPolicy, preconditions }));
   }
 
-  private async ownerNow(
+  private async fetchOwner(
     reference: OwnerReference,
     namespace: string | undefined,
   ): Promise<Owner | 'unknown' | undefined> {
-    const item = this.itemOfOwner(reference, namespace);
+    const item = this.resolveOwner(reference, namespace);
     if (item === undefined) return 'unknown';
-    await this.slices.step(this.cached(item)?.sizeBytes);
-    const owner = await unlessGone(this.client.get(item));
-    if (owner !== undefined) return { uid: owner.metadata.uid, isGoing: isWaiting(owner) };
+    await this.workBudget.step(this.cached(item)?.sizeBytes);
+    const owner = await ignoreNotFoundOrConflict(this.client.get(item));
+    if (owner !== undefined)
+      return { uid: owner.metadata.uid, isDeletingDependents: isInForegroundDeletion(owner) };
     // The 404 may mean that the owner's resource is no longer served.
-    return this.itemOfOwner(reference, namespace) === undefined ? 'unknown' : undefined;
+    return this.resolveOwner(reference, namespace) === undefined ? 'unknown' : undefined;
   }
 
   private async orphanDependents(item: Dependent, owner: KubeObject): Promise<void> {
     const { uid = '' } = owner.metadata;
     await inParallel(this.dependentsOf(owner), async (dependent) => {
-      await this.slices.step(this.cached(dependent)?.sizeBytes);
-      await this.change(dependent, (object) => removeReferences(object, [uid]));
+      await this.workBudget.step(this.cached(dependent)?.sizeBytes);
+      await this.change(dependent, (object) => removeOwnerReferences(object, [uid]));
     });
-    await this.removeFinalizer(item, owner, orphan);
+    await this.removeFinalizer(item, owner, orphanFinalizer);
   }
 
   /**
@@ -189,13 +203,13 @@ class GarbageCollector {
   private async deleteDependents(item: Dependent, owner: KubeObject): Promise<void> {
     const { uid = '' } = owner.metadata;
     const dependents = this.dependentsOf(owner);
-    if (!this.sentFor.has(uid)) {
-      this.sentFor.add(uid);
+    if (!this.dependentsQueued.has(uid)) {
+      this.dependentsQueued.add(uid);
       for (const dependent of dependents) this.queue.add(dependent.id, dependent);
     }
-    for (const dependent of dependents) if (await this.isInTheWay(dependent, owner)) return;
-    await this.removeFinalizer(item, owner, foreground);
-    this.sentFor.delete(uid);
+    for (const dependent of dependents) if (await this.isBlocking(dependent, owner)) return;
+    await this.removeFinalizer(item, owner, foregroundFinalizer);
+    this.dependentsQueued.delete(uid);
   }
 
   /** Returns an owner's dependents. References from other namespaces do not count. */
@@ -204,14 +218,14 @@ class GarbageCollector {
     return namespace === undefined ? all : all.filter((one) => one.namespace === namespace);
   }
 
-  private async isInTheWay(dependent: Dependent, owner: KubeObject): Promise<boolean> {
-    await this.slices.step(this.cached(dependent)?.sizeBytes);
-    const object = await unlessGone(this.client.get(dependent));
+  private async isBlocking(dependent: Dependent, owner: KubeObject): Promise<boolean> {
+    await this.workBudget.step(this.cached(dependent)?.sizeBytes);
+    const object = await ignoreNotFoundOrConflict(this.client.get(dependent));
     const reference = object?.metadata.ownerReferences?.find(
       ({ uid }) => uid === owner.metadata.uid,
     );
     if (object === undefined || reference === undefined) return false;
-    if (!isWaiting(object)) {
+    if (!isInForegroundDeletion(object)) {
       if (reference.blockOwnerDeletion !== true) return false;
       // Queues it again, because a cluster reset may have restored the owner since it was last
       // queued.
@@ -227,17 +241,17 @@ class GarbageCollector {
    * an object has few owners but may have 100,000 dependents.
    */
   private async dependsOn(object: KubeObject, uid: string | undefined): Promise<boolean> {
-    const seen = new Set<string>();
+    const onUpsert = new Set<string>();
     const pending = [object];
-    for (let below = pending.pop(); below !== undefined; below = pending.pop()) {
-      const { ownerReferences = [], namespace } = below.metadata;
+    for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
+      const { ownerReferences = [], namespace } = current.metadata;
       for (const reference of ownerReferences) {
         if (reference.uid === uid) return true;
-        if (seen.has(reference.uid)) continue;
-        seen.add(reference.uid);
-        const item = this.itemOfOwner(reference, namespace);
+        if (onUpsert.has(reference.uid)) continue;
+        onUpsert.add(reference.uid);
+        const item = this.resolveOwner(reference, namespace);
         const entry = item && this.cached(item);
-        await this.slices.step(entry?.sizeBytes);
+        await this.workBudget.step(entry?.sizeBytes);
         const owner = entry?.parse();
         if (owner?.metadata.uid === reference.uid) pending.push(owner);
       }
@@ -246,7 +260,7 @@ class GarbageCollector {
   }
 
   private async change(item: Dependent, change: (object: KubeObject) => boolean): Promise<void> {
-    await unlessGone(this.client.change(item, change));
+    await ignoreNotFoundOrConflict(this.client.change(item, change));
   }
 
   private async dropReferences(
@@ -255,8 +269,8 @@ class GarbageCollector {
     references: readonly OwnerReference[],
   ): Promise<void> {
     const uids = references.map((reference) => reference.uid);
-    const drop = (object: KubeObject): boolean => removeReferences(object, uids);
-    await changeAsSeen(this.client, item, resourceVersion, drop);
+    const drop = (object: KubeObject): boolean => removeOwnerReferences(object, uids);
+    await updateIfUnchanged(this.client, item, resourceVersion, drop);
   }
 
   /** Removes a finalizer, provided the owner is unchanged since its dependents were processed. */
@@ -265,7 +279,7 @@ class GarbageCollector {
     { metadata: { resourceVersion } }: KubeObject,
     name: string,
   ): Promise<void> {
-    await changeAsSeen(this.client, item, resourceVersion, ({ metadata }) => {
+    await updateIfUnchanged(this.client, item, resourceVersion, ({ metadata }) => {
       metadata.finalizers = (metadata.finalizers ?? []).filter((other) => other !== name);
       if (metadata.finalizers.length === 0) delete metadata.finalizers;
       return true;
@@ -276,16 +290,16 @@ class GarbageCollector {
     return cacheOf(this.rest, resource).at(pathOf(resource, namespace, name));
   }
 
-  private itemOf(resource: Resource, entry: StoredEntry): Dependent {
+  private toItem(resource: Resource, entry: StoredEntry): Dependent {
     const { namespace, name, path } = entry;
     return {
       id: `${this.rest.layout.path(resource)}/${path}`,
-      ...refOf(resource, namespace, name),
+      ...objectRef(resource, namespace, name),
     };
   }
 
   /** Resolves an owner reference. The owner is cluster-scoped or in the dependent's namespace. */
-  private itemOfOwner(
+  private resolveOwner(
     { apiVersion, kind, name }: OwnerReference,
     namespace: string | undefined,
   ): Dependent | undefined {
@@ -295,9 +309,12 @@ class GarbageCollector {
     if (resource?.verbs.includes('get') !== true) return undefined;
     const isNamespaced = resource.scope === 'Namespaced';
     if (isNamespaced && namespace === undefined) return undefined;
-    const place = isNamespaced ? namespace : undefined;
-    const path = pathOf(resource, place, name);
-    return { id: `${this.rest.layout.path(resource)}/${path}`, ...refOf(resource, place, name) };
+    const ownerNamespace = isNamespaced ? namespace : undefined;
+    const path = pathOf(resource, ownerNamespace, name);
+    return {
+      id: `${this.rest.layout.path(resource)}/${path}`,
+      ...objectRef(resource, ownerNamespace, name),
+    };
   }
 }
 

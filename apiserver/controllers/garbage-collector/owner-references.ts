@@ -4,37 +4,38 @@ import type { Propagation } from '../../rest/delete-options.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 
 /** The finalizers for the Orphan and Foreground propagation policies. */
-export const orphan = 'orphan';
-export const foreground = 'foregroundDeletion';
+export const orphanFinalizer = 'orphan';
+export const foregroundFinalizer = 'foregroundDeletion';
 
-const marks = ['"ownerReferences"', `"${orphan}"`, `"${foreground}"`].map((text) =>
-  Buffer.from(text),
+const markers = ['"ownerReferences"', `"${orphanFinalizer}"`, `"${foregroundFinalizer}"`].map(
+  (text) => Buffer.from(text),
 );
 
 /**
  * Returns true if the object may have ownerReferences or a GC finalizer, by searching its
  * serialized JSON. Unless the object is large, the bytes stay cached for later list requests.
  */
-export const isMarked = ({ text: bytes }: StoredEntry): boolean => {
+export const mayHaveGcMetadata = ({ text: bytes }: StoredEntry): boolean => {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  return marks.some((mark) => text.includes(mark));
+  return markers.some((marker) => text.includes(marker));
 };
 
-export const isWaiting = ({ metadata }: KubeObject): boolean =>
-  metadata.deletionTimestamp !== undefined && (metadata.finalizers ?? []).includes(foreground);
+export const isInForegroundDeletion = ({ metadata }: KubeObject): boolean =>
+  metadata.deletionTimestamp !== undefined &&
+  (metadata.finalizers ?? []).includes(foregroundFinalizer);
 
-export function policyOf({ metadata }: KubeObject): Propagation {
+export function propagationPolicyOf({ metadata }: KubeObject): Propagation {
   const { finalizers = [] } = metadata;
-  if (finalizers.includes(orphan)) return 'Orphan';
-  return finalizers.includes(foreground) ? 'Foreground' : 'Background';
+  if (finalizers.includes(orphanFinalizer)) return 'Orphan';
+  return finalizers.includes(foregroundFinalizer) ? 'Foreground' : 'Background';
 }
 
-export function removeReferences({ metadata }: KubeObject, uids: readonly string[]): boolean {
+export function removeOwnerReferences({ metadata }: KubeObject, uids: readonly string[]): boolean {
   const { ownerReferences = [] } = metadata;
   const removed = new Set(uids);
-  const kept = ownerReferences.filter(({ uid }) => !removed.has(uid));
-  if (kept.length === ownerReferences.length) return false;
-  if (kept.length === 0) delete metadata.ownerReferences;
-  else metadata.ownerReferences = kept;
+  const remaining = ownerReferences.filter(({ uid }) => !removed.has(uid));
+  if (remaining.length === ownerReferences.length) return false;
+  if (remaining.length === 0) delete metadata.ownerReferences;
+  else metadata.ownerReferences = remaining;
   return true;
 }

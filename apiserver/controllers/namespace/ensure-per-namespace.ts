@@ -4,56 +4,57 @@ import { ApiError } from '../../apimachinery/api-error.js';
 import type { LocalClient, ObjectLike } from '../../apimachinery/local-client-types.js';
 import { cacheOf } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { inform } from '../../storage/informer.js';
+import { startInformer } from '../../storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';
-import { unlessGone } from '../framework/client.js';
+import { ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 
-export interface InEachNamespace {
+export interface PerNamespaceObject {
   /** The object's resource, in core/v1. */
   readonly plural: string;
   readonly name: string;
   /** Creates the object if `found` is undefined, and otherwise corrects it. */
-  readonly settle: (namespace: string, found: StoredEntry | undefined) => Promise<unknown>;
+  readonly reconcile: (namespace: string, found: StoredEntry | undefined) => Promise<unknown>;
 }
 
 /**
  * Starts the controller and resolves once its informers have synced. The returned function requeues
  * every namespace.
  */
-export async function keepInEachNamespace(
+export async function ensurePerNamespace(
   context: ControllerContext,
-  { plural, name, settle }: InEachNamespace,
+  { plural, name, reconcile }: PerNamespaceObject,
 ): Promise<() => void> {
   const { rest } = context;
   const namespaces = rest.catalog.find('', 'v1', 'namespaces');
   const resource = rest.catalog.find('', 'v1', plural);
   if (namespaces === undefined || resource === undefined) return () => undefined;
-  const look = async (namespace: string): Promise<void> => {
-    const home = await cacheOf(rest, namespaces).get(namespace, { type: 'any' });
-    if (home === undefined || home.fields['status.phase'] === 'Terminating') return;
+  const reconcileNamespace = async (namespace: string): Promise<void> => {
+    const namespaceEntry = await cacheOf(rest, namespaces).get(namespace, { type: 'any' });
+    if (namespaceEntry === undefined || namespaceEntry.fields['status.phase'] === 'Terminating')
+      return;
     const found = await cacheOf(rest, resource).get(`${namespace}/${name}`, { type: 'any' });
-    await settle(namespace, found);
+    await reconcile(namespace, found);
   };
-  const queue = new WorkQueue(look, context);
-  const followed = inform({
+  const queue = new WorkQueue(reconcileNamespace, context);
+  const namespaceInformer = startInformer({
     ...context,
     cache: () => cacheOf(rest, namespaces),
-    tell: ({ path, after }) => {
+    onChange: ({ path, after }) => {
       if (after !== undefined) queue.add(path, path);
     },
   });
-  const end = `/${name}`;
-  const objects = inform({
+  const suffix = `/${name}`;
+  const objectInformer = startInformer({
     ...context,
     cache: () => cacheOf(rest, resource),
-    tell: ({ path }) => {
-      if (!path.endsWith(end)) return;
-      const namespace = path.slice(0, -end.length);
+    onChange: ({ path }) => {
+      if (!path.endsWith(suffix)) return;
+      const namespace = path.slice(0, -suffix.length);
       queue.add(namespace, namespace);
     },
   });
-  await Promise.all([followed.synced, objects.synced]);
+  await Promise.all([namespaceInformer.synced, objectInformer.synced]);
   return () => {
     for (const { name: namespace } of cacheOf(rest, namespaces).all())
       queue.add(namespace, namespace);
@@ -63,7 +64,7 @@ export async function keepInEachNamespace(
 /** Creates an object, ignoring the errors for an existing object and a terminating namespace. */
 export async function createIfMissing(client: LocalClient, object: ObjectLike): Promise<void> {
   try {
-    await unlessGone(client.create(object));
+    await ignoreNotFoundOrConflict(client.create(object));
   } catch (error) {
     if (!isTerminating(error)) throw error;
   }

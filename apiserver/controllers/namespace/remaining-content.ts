@@ -3,30 +3,34 @@
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
-import type { Left } from '../framework/bulk-delete.js';
+import type { RemainingObject } from '../framework/bulk-delete.js';
 
 /** Returns the deletable namespaced resources, with one version of each. */
-export async function namespacedKinds(rest: RestDeps): Promise<Resource[]> {
+export async function listNamespacedResources(rest: RestDeps): Promise<Resource[]> {
   const { catalog, layout } = rest;
   // Another server may already have served a new CRD and stored its objects, so sync CRDs first.
-  const definitions = catalog.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
-  if (definitions !== undefined) await cacheOf(rest, definitions).ready({ type: 'fresh' });
+  const crdResource = catalog.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
+  if (crdResource !== undefined) await cacheOf(rest, crdResource).ready({ type: 'fresh' });
   const kinds = new Map<string, Resource>();
-  for (const row of catalog.all()) {
-    if (row.scope !== 'Namespaced' || row.virtual || !row.verbs.includes('delete')) continue;
-    const path = layout.path(row);
-    if (!kinds.has(path)) kinds.set(path, row);
+  for (const resource of catalog.all()) {
+    if (resource.scope !== 'Namespaced' || resource.virtual || !resource.verbs.includes('delete'))
+      continue;
+    const path = layout.path(resource);
+    if (!kinds.has(path)) kinds.set(path, resource);
   }
   return [...kinds.values()];
 }
 
 /** The condition reason when a deletion is rejected. */
-export const deletionFailed = 'ContentDeletionFailed';
+export const contentDeletionFailedReason = 'ContentDeletionFailed';
 
 /** Returns the five conditions of a terminating namespace. */
-export function deletionConditions(left: readonly Left[], now: string): JsonObject[] {
-  const kinds = tally(left.map(({ resource }) => nameOf(resource)));
-  const finalizers = tally(left.flatMap((content) => content.finalizers));
+export function deletionConditions(
+  remaining: readonly RemainingObject[],
+  now: string,
+): JsonObject[] {
+  const kinds = tally(remaining.map(({ resource }) => nameOf(resource)));
+  const finalizers = tally(remaining.flatMap((content) => content.finalizers));
   const condition = (
     type: string,
     status: 'True' | 'False',
@@ -46,7 +50,7 @@ export function deletionConditions(left: readonly Left[], now: string): JsonObje
       'ParsedGroupVersions',
       'All legacy kube types successfully parsed',
     ),
-    condition('NamespaceDeletionContentFailure', ...contentFailure(left)),
+    condition('NamespaceDeletionContentFailure', ...contentFailure(remaining)),
     kinds.length === 0
       ? condition(
           'NamespaceContentRemaining',
@@ -76,28 +80,28 @@ export function deletionConditions(left: readonly Left[], now: string): JsonObje
   ];
 }
 
-const objectionsShown = 5;
-const objectionChars = 1_000;
+const maxReportedErrors = 5;
+const maxErrorLength = 1_000;
 
 /** Builds kube-controller-manager's failure message, which counts resource types. */
 function contentFailure(
-  left: readonly Left[],
+  remaining: readonly RemainingObject[],
 ): [status: 'True' | 'False', reason: string, message: string] {
   const kinds = new Set<Resource>();
-  const texts: string[] = [];
-  for (const { resource, objection } of left) {
-    if (objection === undefined) continue;
+  const messages: string[] = [];
+  for (const { resource, deletionError } of remaining) {
+    if (deletionError === undefined) continue;
     kinds.add(resource);
-    texts.push(objection.message.slice(0, objectionChars));
+    messages.push(deletionError.message.slice(0, maxErrorLength));
   }
-  if (texts.length === 0) {
+  if (messages.length === 0) {
     const message = 'All content successfully deleted, may be waiting on finalization';
     return ['False', 'ContentDeleted', message];
   }
-  const [first = '', ...others] = [...new Set(texts)].sort().slice(0, objectionsShown);
-  const told = others.length === 0 ? first : `[${[first, ...others].join(', ')}]`;
-  const message = `Failed to delete all resource types, ${kinds.size} remaining: ${told}`;
-  return ['True', deletionFailed, message];
+  const [first = '', ...others] = [...new Set(messages)].sort().slice(0, maxReportedErrors);
+  const summary = others.length === 0 ? first : `[${[first, ...others].join(', ')}]`;
+  const message = `Failed to delete all resource types, ${kinds.size} remaining: ${summary}`;
+  return ['True', contentDeletionFailedReason, message];
 }
 
 const nameOf = ({ plural, group }: Resource): string => `${plural}.${group}`;

@@ -4,16 +4,16 @@
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { ControllerContext } from '../framework/types.js';
-import { controllerClient, unlessGone } from '../framework/client.js';
-import { endWith } from '../framework/leader-election.js';
-import { createIfMissing, keepInEachNamespace } from './ensure-per-namespace.js';
+import { controllerClient, ignoreNotFoundOrConflict } from '../framework/client.js';
+import { stopOnAbort } from '../framework/leader-election.js';
+import { createIfMissing, ensurePerNamespace } from './ensure-per-namespace.js';
 
 const name = 'kube-root-ca.crt';
 const description = 'kubernetes.io/description';
 const purpose =
   'Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.';
 
-export const rootCaMap = (namespace: string, bundle: string): KubeObject => ({
+export const buildRootCaConfigMap = (namespace: string, bundle: string): KubeObject => ({
   kind: 'ConfigMap',
   apiVersion: 'v1',
   metadata: { name, namespace, annotations: { [description]: purpose } },
@@ -24,20 +24,20 @@ export async function startRootCaPublisher(context: ControllerContext): Promise<
   const { rest, signal, rootCa } = context;
   if (rootCa === undefined) return;
   const client = controllerClient(rest, 'root-ca-cert-publisher');
-  const lookAtAll = await keepInEachNamespace(context, {
+  const requeueAll = await ensurePerNamespace(context, {
     plural: 'configmaps',
     name,
-    settle: async (namespace, found) => {
-      const wanted = rootCaMap(namespace, rootCa.bundle);
-      if (found === undefined) return createIfMissing(client, wanted);
+    reconcile: async (namespace, found) => {
+      const desired = buildRootCaConfigMap(namespace, rootCa.bundle);
+      if (found === undefined) return createIfMissing(client, desired);
       const map = found.read();
       const isDescribed = (map.metadata.annotations?.[description] ?? '') !== '';
-      if (isDescribed && equalJson(map['data'] ?? null, wanted['data'] ?? null)) return;
-      const annotations = { ...map.metadata.annotations, ...wanted.metadata.annotations };
-      const mended = { ...map, metadata: { ...map.metadata, annotations }, data: wanted['data'] };
+      if (isDescribed && equalJson(map['data'] ?? null, desired['data'] ?? null)) return;
+      const annotations = { ...map.metadata.annotations, ...desired.metadata.annotations };
+      const updated = { ...map, metadata: { ...map.metadata, annotations }, data: desired['data'] };
       // After a conflict, the other writer's change triggers another reconcile.
-      await unlessGone(client.update(mended));
+      await ignoreNotFoundOrConflict(client.update(updated));
     },
   });
-  endWith(signal, rootCa.onChange(lookAtAll));
+  stopOnAbort(signal, rootCa.onChange(requeueAll));
 }

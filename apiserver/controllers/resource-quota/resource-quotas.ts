@@ -5,18 +5,23 @@
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatQuantity } from '../../apimachinery/quantity.js';
 import type { Resource } from '../../kinds/resource.js';
-import { child } from '../../kinds/validation/field-accessors.js';
-import { quotaLine } from '../../admission/plugins/resource-quota/usage-tracker.js';
-import type { Amounts } from '../../admission/plugins/resource-quota/evaluators.js';
-import { quotaOf, type Quota } from '../../admission/plugins/resource-quota/quota.js';
+import { getObject } from '../../kinds/validation/field-accessors.js';
+import { quotaLockKey } from '../../admission/plugins/resource-quota/usage-tracker.js';
+import type { UsageList } from '../../admission/plugins/resource-quota/evaluators.js';
+import { getQuota, type Quota } from '../../admission/plugins/resource-quota/quota.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import { namespaceOf, type StoredEntry } from '../../storage/cache/entry.js';
-import { inform } from '../../storage/informer.js';
+import { startInformer } from '../../storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';
-import { controllerClient, ownClient, refOf, unlessGone } from '../framework/client.js';
-import { endWith } from '../framework/leader-election.js';
+import {
+  controllerClient,
+  loopbackClient,
+  objectRef,
+  ignoreNotFoundOrConflict,
+} from '../framework/client.js';
+import { stopOnAbort } from '../framework/leader-election.js';
 import { WorkQueue } from '../framework/work-queue.js';
-import { usageIn } from './namespace-usage.js';
+import { computeNamespaceUsage } from './namespace-usage.js';
 
 export const quotaControllerName = 'resourcequota-controller';
 
@@ -27,11 +32,11 @@ export async function startResourceQuotas(context: ControllerContext): Promise<v
 }
 
 /** The minimum delay between a change and the recount. */
-const restMinMs = 1_000;
+const minRecountDelayMs = 1_000;
 /** The recount delay is at least this multiple of the duration of the last count. */
-const restShare = 50;
+const recountDelayFactor = 50;
 /** How often a count may lose to concurrent writers before the limits are enforced without it. */
-const triesMax = 5;
+const maxAttempts = 5;
 
 class QuotaController {
   private readonly context: ControllerContext;
@@ -41,18 +46,18 @@ class QuotaController {
   private readonly queue: WorkQueue<string>;
   /** The paths of the quotas in each namespace. */
   private readonly paths = new Map<string, Set<string>>();
-  private readonly looks = new Map<
+  private readonly scheduledRecounts = new Map<
     string,
     { readonly atMs: number; readonly cancel: () => void }
   >();
-  private lastTookMs = 0;
+  private lastCountDurationMs = 0;
 
   constructor(context: ControllerContext, quotas: Resource) {
     this.context = context;
     this.rest = context.rest;
     this.quotas = quotas;
     this.client = controllerClient(context.rest, quotaControllerName);
-    this.queue = new WorkQueue((path) => this.settle(path), context, 1);
+    this.queue = new WorkQueue((path) => this.reconcile(path), context, 1);
   }
 
   async start(): Promise<void> {
@@ -60,28 +65,28 @@ class QuotaController {
     const unobserve = this.rest.caches.observe((_kind, path) => {
       if (this.paths.size === 0) return;
       const namespace = namespaceOf(path);
-      if (this.paths.has(namespace)) this.lookLater(namespace, this.restMs);
+      if (this.paths.has(namespace)) this.scheduleRecount(namespace, this.recountDelayMs);
     });
-    endWith(signal, () => {
+    stopOnAbort(signal, () => {
       unobserve();
-      for (const { cancel } of this.looks.values()) cancel();
+      for (const { cancel } of this.scheduledRecounts.values()) cancel();
     });
-    await inform({
+    await startInformer({
       ...this.context,
       cache: () => cacheOf(this.rest, this.quotas),
-      tell: ({ path, before, after }) => {
-        this.note(path, after);
-        if (after !== undefined && (before === undefined || !quotaOf(after).isCounted))
+      onChange: ({ path, before, after }) => {
+        this.trackQuota(path, after);
+        if (after !== undefined && (before === undefined || !getQuota(after).isCounted))
           this.queue.add(path, path);
       },
     }).synced;
   }
 
-  private get restMs(): number {
-    return Math.max(restMinMs, this.lastTookMs * restShare);
+  private get recountDelayMs(): number {
+    return Math.max(minRecountDelayMs, this.lastCountDurationMs * recountDelayFactor);
   }
 
-  private note(path: string, entry: StoredEntry | undefined): void {
+  private trackQuota(path: string, entry: StoredEntry | undefined): void {
     const namespace = namespaceOf(path);
     const paths = this.paths.get(namespace) ?? new Set();
     if (entry === undefined) paths.delete(path);
@@ -90,33 +95,33 @@ class QuotaController {
     else this.paths.set(namespace, paths);
   }
 
-  private lookLater(namespace: string, delayMs: number): void {
+  private scheduleRecount(namespace: string, delayMs: number): void {
     const { clock, signal } = this.context;
     const atMs = clock.now() + delayMs;
-    const planned = this.looks.get(namespace);
+    const planned = this.scheduledRecounts.get(namespace);
     if (signal.aborted || (planned !== undefined && planned.atMs <= atMs)) return;
     planned?.cancel();
     const cancel = clock.after(delayMs, () => {
-      this.looks.delete(namespace);
+      this.scheduledRecounts.delete(namespace);
       for (const path of this.paths.get(namespace) ?? []) this.queue.add(path, path);
     });
-    this.looks.set(namespace, { atMs, cancel });
+    this.scheduledRecounts.set(namespace, { atMs, cancel });
   }
 
   /**
    * Counts a quota's usage. A write that changes the usage during the count also changes the quota,
    * which causes a conflict and a recount.
    */
-  private async settle(path: string): Promise<void> {
+  private async reconcile(path: string): Promise<void> {
     if (await this.count(path)) return;
-    const line = quotaLine(this.rest, this.quotas, namespaceOf(path)) ?? path;
+    const lockKey = quotaLockKey(this.rest, this.quotas, namespaceOf(path)) ?? path;
     // The lock blocks writers on this server, but not those on other servers.
-    const isSettled = await this.rest.objects.inTurn(async (turn) => {
-      await turn.take(line);
-      for (let tries = 0; tries < triesMax; tries++) if (await this.count(path)) return true;
+    const isCounted = await this.rest.objects.withLock(async (lock) => {
+      await lock.acquire(lockKey);
+      for (let tries = 0; tries < maxAttempts; tries++) if (await this.count(path)) return true;
       return false;
     });
-    if (!isSettled) await this.enforce(path);
+    if (!isCounted) await this.enforce(path);
   }
 
   /**
@@ -128,12 +133,12 @@ class QuotaController {
     const namespace = namespaceOf(path);
     const entry = await cacheOf(this.rest, this.quotas).get(path, { type: 'fresh' });
     if (entry === undefined) return true;
-    const quota = quotaOf(entry);
+    const quota = getQuota(entry);
     const fromMs = clock.now();
-    const { used, untilMs } = await usageIn(this.rest, namespace, quota);
-    this.lastTookMs = clock.now() - fromMs;
-    if (untilMs < Infinity) this.lookLater(namespace, untilMs - fromMs + 1);
-    if (quota.isCounted && isSame(quota, used)) return true;
+    const { used, untilMs } = await computeNamespaceUsage(this.rest, namespace, quota);
+    this.lastCountDurationMs = clock.now() - fromMs;
+    if (untilMs < Infinity) this.scheduleRecount(namespace, untilMs - fromMs + 1);
+    if (quota.isCounted && isUsageUnchanged(quota, used)) return true;
     // For a quota that was counted before, the conflicting write schedules the next recount.
     return (await this.write(entry, used)) || quota.isCounted;
   }
@@ -145,25 +150,27 @@ class QuotaController {
    * patch.
    */
   private async enforce(path: string): Promise<void> {
-    const ref = refOf(this.quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
-    const status = ownClient(this.rest, quotaControllerName).subresource(ref, 'status');
+    const ref = objectRef(this.quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
+    const status = loopbackClient(this.rest, quotaControllerName).subresource(ref, 'status');
     const limits = [{ op: 'copy', from: '/spec/hard', path: '/status/hard' }];
-    await unlessGone(status.patch(limits, { type: 'json' }));
+    await ignoreNotFoundOrConflict(status.patch(limits, { type: 'json' }));
   }
 
   /** Writes the status. Returns false if the quota has changed since it was read. */
-  private async write(entry: StoredEntry, used: Amounts): Promise<boolean> {
+  private async write(entry: StoredEntry, used: UsageList): Promise<boolean> {
     const quota = entry.parse();
-    const amounts = [...used].map(([name, amount]) => [name, formatQuantity(amount)] as const);
+    const quantities = [...used].map(
+      ([name, quantity]) => [name, formatQuantity(quantity)] as const,
+    );
     quota['status'] = {
-      hard: child(quota, 'spec', 'hard') ?? {},
-      used: Object.fromEntries(amounts),
+      hard: getObject(quota, 'spec', 'hard') ?? {},
+      used: Object.fromEntries(quantities),
     };
     const written = this.client.subresource(quota, 'status').update(quota);
-    return (await unlessGone(written)) !== undefined;
+    return (await ignoreNotFoundOrConflict(written)) !== undefined;
   }
 }
 
-const isSame = (quota: Quota, used: Amounts): boolean =>
+const isUsageUnchanged = (quota: Quota, used: UsageList): boolean =>
   quota.used.size === used.size &&
   [...used].every(([name, { nano }]) => quota.used.get(name)?.nano === nano);

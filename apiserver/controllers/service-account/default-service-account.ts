@@ -3,23 +3,23 @@
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { ControllerContext } from '../framework/types.js';
 import { controllerClient } from '../framework/client.js';
-import { createIfMissing, keepInEachNamespace } from '../namespace/ensure-per-namespace.js';
+import { createIfMissing, ensurePerNamespace } from '../namespace/ensure-per-namespace.js';
 
 const name = 'default';
 
-export const defaultAccount = (namespace: string): KubeObject => ({
+export const defaultServiceAccount = (namespace: string): KubeObject => ({
   kind: 'ServiceAccount',
   apiVersion: 'v1',
   metadata: { name, namespace },
 });
 
-export async function startDefaultAccounts(context: ControllerContext): Promise<void> {
+export async function startDefaultServiceAccounts(context: ControllerContext): Promise<void> {
   const client = controllerClient(context.rest, 'service-account-controller');
-  await keepInEachNamespace(context, {
+  await ensurePerNamespace(context, {
     plural: 'serviceaccounts',
     name,
-    settle: async (namespace, found) => {
-      if (found === undefined) await createIfMissing(client, defaultAccount(namespace));
+    reconcile: async (namespace, found) => {
+      if (found === undefined) await createIfMissing(client, defaultServiceAccount(namespace));
     },
   });
 }

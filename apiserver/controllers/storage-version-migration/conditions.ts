@@ -1,6 +1,6 @@
 // Conditions of a StorageVersionMigration and of the CRD that it migrates.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { children, text } from '../../kinds/validation/field-accessors.js';
+import { getObjects, getString } from '../../kinds/validation/field-accessors.js';
 
 export interface MetaCondition {
   readonly type: string;
@@ -19,15 +19,15 @@ export function conditionsWith(
   { observedGeneration, ...condition }: MetaCondition,
   now: string,
 ): JsonObject[] {
-  const conditions = [...children(status, 'conditions')];
-  const at = conditions.findIndex((other) => text(other, 'type') === condition.type);
+  const conditions = [...getObjects(status, 'conditions')];
+  const at = conditions.findIndex((other) => getString(other, 'type') === condition.type);
   const old = conditions[at];
-  const isTurned = old === undefined || text(old, 'status') !== condition.status;
-  const made: JsonObject = {
+  const hasTransitioned = old === undefined || getString(old, 'status') !== condition.status;
+  const updated: JsonObject = {
     ...condition,
-    lastTransitionTime: isTurned ? now : text(old, 'lastTransitionTime'),
+    lastTransitionTime: hasTransitioned ? now : getString(old, 'lastTransitionTime'),
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
   };
-  if (at < 0) return [...conditions, made];
-  return conditions.with(at, made);
+  if (at < 0) return [...conditions, updated];
+  return conditions.with(at, updated);
 }

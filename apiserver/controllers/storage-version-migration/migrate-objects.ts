@@ -6,10 +6,10 @@ import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { parseTime } from '../../apimachinery/time.js';
 import type { Resource, Verb } from '../../kinds/resource.js';
-import { child, text } from '../../kinds/validation/field-accessors.js';
+import { getObject, getString } from '../../kinds/validation/field-accessors.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { laterTurn } from '../../../runtime/scheduler/yield.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { inParallel } from '../../../runtime/scheduler/work-budget.js';
 import type { ControllerContext } from '../framework/types.js';
 
@@ -20,13 +20,13 @@ export class MigrationFailure extends Error {}
  * Concurrency is low because writes that share a log entry complete in one event-loop iteration,
  * and a migration is not urgent.
  */
-const objectsAtATime = 8;
-const verbsNeeded: readonly Verb[] = ['update', 'patch', 'list'];
+const concurrency = 8;
+const requiredVerbs: readonly Verb[] = ['update', 'patch', 'list'];
 /** How long after its creation a migration waits for its resource to be served. */
-const patienceMs = 60_000;
+const discoveryTimeoutMs = 60_000;
 
 export interface StartingVersion {
-  readonly text: string;
+  readonly resourceVersion: string;
   /** True if the version is not yet recorded in the migration's status. */
   readonly isNew: boolean;
 }
@@ -36,24 +36,25 @@ export async function startingVersion(
   { rest, clock }: ControllerContext,
   migration: KubeObject,
 ): Promise<StartingVersion> {
-  const known = text(migration, 'status', 'resourceVersion');
-  if (known !== '') return { text: known, isNew: false };
-  const row = rowOf(rest, migration);
-  if (row === undefined) {
+  const recorded = getString(migration, 'status', 'resourceVersion');
+  if (recorded !== '') return { resourceVersion: recorded, isNew: false };
+  const served = findMigratedResource(rest, migration);
+  if (served === undefined) {
     const sinceMs = clock.now() - (parseTime(migration.metadata.creationTimestamp ?? '') ?? 0);
-    if (sinceMs < patienceMs) throw new Error('the resource of a storage migration is not served');
+    if (sinceMs < discoveryTimeoutMs)
+      throw new Error('the resource of a storage migration is not served');
     throw new MigrationFailure('resource does not exist in discovery');
   }
-  if (verbsNeeded.some((verb) => !row.verbs.includes(verb))) {
-    const name = `${row.group}/${row.version}, Resource=${row.plural}`;
-    const needed = verbsNeeded.join(' ');
+  if (requiredVerbs.some((verb) => !served.verbs.includes(verb))) {
+    const name = `${served.group}/${served.version}, Resource=${served.plural}`;
+    const needed = requiredVerbs.join(' ');
     throw new MigrationFailure(
       `resource ${JSON.stringify(name)} does not support discovery operations: [${needed}]`,
     );
   }
-  const cache = cacheOf(rest, row);
+  const cache = cacheOf(rest, served);
   await cache.ready({ type: 'fresh' });
-  return { text: String(cache.revision), isNew: true };
+  return { resourceVersion: String(cache.revision), isNew: true };
 }
 
 /**
@@ -64,21 +65,22 @@ export async function migrateObjects(
   { rest, signal }: ControllerContext,
   client: LocalClient,
   migration: KubeObject,
-  isWanted: () => boolean,
+  isActive: () => boolean,
 ): Promise<void> {
-  const row = rowOf(rest, migration);
-  if (row === undefined) throw new MigrationFailure(unhandled('the resource is no longer served'));
-  const upTo = Number(text(migration, 'status', 'resourceVersion'));
-  const cache = cacheOf(rest, row);
+  const served = findMigratedResource(rest, migration);
+  if (served === undefined)
+    throw new MigrationFailure(unhandled('the resource is no longer served'));
+  const upTo = Number(getString(migration, 'status', 'resourceVersion'));
+  const cache = cacheOf(rest, served);
   await cache.ready({ type: 'at-least', revision: upTo });
   const older = cache.all().filter(({ revision }) => revision <= upTo);
-  const move = async (entry: StoredEntry): Promise<void> => {
-    if (signal.aborted || !isWanted()) return;
+  const migrate = async (entry: StoredEntry): Promise<void> => {
+    if (signal.aborted || !isActive()) return;
     // Yields before every object, however small, so that other requests are served.
-    await laterTurn();
-    await rewrite(client, row, entry);
+    await yieldToEventLoop();
+    await rewrite(client, served, entry);
   };
-  await inParallel(older, move, objectsAtATime);
+  await inParallel(older, migrate, concurrency);
   signal.throwIfAborted();
 }
 
@@ -86,38 +88,42 @@ export async function migrateObjects(
  * Finds the resource to migrate. Prefers the storage version if it is served, which avoids
  * converting objects twice.
  */
-function rowOf({ catalog }: RestDeps, migration: KubeObject): Resource | undefined {
-  const resource = child(migration, 'spec', 'resource');
-  const [group, plural] = [text(resource, 'group'), text(resource, 'resource')];
-  const all = catalog.all().filter((row) => row.group === group && row.plural === plural);
+function findMigratedResource({ catalog }: RestDeps, migration: KubeObject): Resource | undefined {
+  const resource = getObject(migration, 'spec', 'resource');
+  const [group, plural] = [getString(resource, 'group'), getString(resource, 'resource')];
+  const all = catalog.all().filter((served) => served.group === group && served.plural === plural);
   // A CRD can add a version to a built-in group with the same plural. The built-in resource wins.
-  const builtIn = all.filter((row) => row.isCustom !== true);
-  const rows = builtIn.length > 0 ? builtIn : all;
-  return rows.find((row) => apiVersionOf(group, row.version) === row.storage.apiVersion) ?? rows[0];
+  const builtIn = all.filter((served) => served.isCustom !== true);
+  const candidates = builtIn.length > 0 ? builtIn : all;
+  return (
+    candidates.find(
+      (served) => apiVersionOf(group, served.version) === served.storage.apiVersion,
+    ) ?? candidates[0]
+  );
 }
 
-const unhandled = (why: string): string => `migration encountered unhandled error: ${why}`;
+const unhandled = (message: string): string => `migration encountered unhandled error: ${message}`;
 
 /**
  * Rewrites one object. The UID and resourceVersion keep it from being recreated or written twice.
  */
-async function rewrite(client: LocalClient, row: Resource, entry: StoredEntry): Promise<void> {
+async function rewrite(client: LocalClient, served: Resource, entry: StoredEntry): Promise<void> {
   const { name, namespace, revision } = entry;
   const { uid } = entry.metadata;
-  const apiVersion = apiVersionOf(row.group, row.version);
+  const apiVersion = apiVersionOf(served.group, served.version);
   const metadata = { name, namespace, uid, resourceVersion: String(revision) };
   try {
-    await client.apply({ apiVersion, kind: row.kind, metadata });
+    await client.apply({ apiVersion, kind: served.kind, metadata });
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     // The object was changed, deleted or replaced since, so it needs no migration.
     if (error.reason === 'Conflict') return;
-    if (passing.has(error.reason)) throw error;
+    if (transientReasons.has(error.reason)) throw error;
     throw new MigrationFailure(unhandled(error.message), { cause: error });
   }
 }
 
-const passing: ReadonlySet<string> = new Set([
+const transientReasons: ReadonlySet<string> = new Set([
   'InternalError',
   'ServerTimeout',
   'ServiceUnavailable',

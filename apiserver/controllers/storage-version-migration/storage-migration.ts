@@ -5,36 +5,40 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatTime } from '../../apimachinery/time.js';
 import type { Resource } from '../../kinds/resource.js';
-import { ensure } from '../../kinds/validation/field-accessors.js';
+import { getOrCreateObject } from '../../kinds/validation/field-accessors.js';
 import {
   isConditionTrue,
   migratedResource,
 } from '../../kinds/storagemigration/storage-version-migration.js';
 import { cacheOf } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { inform, type Told } from '../../storage/informer.js';
+import { startInformer, type InformerEvent } from '../../storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';
-import { ownClient, refOf, unlessGone } from '../framework/client.js';
+import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 import { conditionsWith, type MetaCondition } from './conditions.js';
-import { markDefinition, markMigrated } from './crd-status.js';
+import { markCrdMigrating, markCrdMigrated } from './crd-status.js';
 import { MigrationFailure, migrateObjects, startingVersion } from './migrate-objects.js';
 
-export const migratorName = 'storage-version-migrator-controller';
+export const storageVersionMigratorName = 'storage-version-migrator-controller';
 
 /** The maximum number of resources migrated concurrently. */
-const parallelMax = 5;
+const maxConcurrency = 5;
 
 export async function startStorageMigrations(context: ControllerContext): Promise<void> {
   const { rest } = context;
-  const row = rest.catalog.find('storagemigration.k8s.io', 'v1beta1', 'storageversionmigrations');
-  if (row === undefined) return;
-  const migrations = new StorageMigrations(context, row);
-  await inform({
+  const migrationResource = rest.catalog.find(
+    'storagemigration.k8s.io',
+    'v1beta1',
+    'storageversionmigrations',
+  );
+  if (migrationResource === undefined) return;
+  const migrations = new StorageMigrations(context, migrationResource);
+  await startInformer({
     ...context,
-    cache: () => cacheOf(rest, row),
-    tell: (change) => {
-      migrations.look(change);
+    cache: () => cacheOf(rest, migrationResource),
+    onChange: (change) => {
+      migrations.onChange(change);
     },
   }).synced;
 }
@@ -45,20 +49,20 @@ const isDone = (migration: KubeObject): boolean =>
 
 class StorageMigrations {
   readonly #context: ControllerContext;
-  readonly #row: Resource;
+  readonly #migrationResource: Resource;
   readonly #client: LocalClient;
   readonly #queue: WorkQueue<string>;
   /** The unfinished migrations by name, for each resource such as `widgets.example.com`. */
   readonly #pending = new Map<string, Map<string, StoredEntry>>();
 
-  constructor(context: ControllerContext, row: Resource) {
+  constructor(context: ControllerContext, migrationResource: Resource) {
     this.#context = context;
-    this.#row = row;
-    this.#client = ownClient(context.rest, migratorName);
-    this.#queue = new WorkQueue((resource) => this.#advance(resource), context, parallelMax);
+    this.#migrationResource = migrationResource;
+    this.#client = loopbackClient(context.rest, storageVersionMigratorName);
+    this.#queue = new WorkQueue((resource) => this.#advance(resource), context, maxConcurrency);
   }
 
-  look({ path, before, after }: Told): void {
+  onChange({ path, before, after }: InformerEvent): void {
     const object = (after ?? before)?.read();
     if (object === undefined) return;
     const resource = migratedResource(object);
@@ -75,7 +79,7 @@ class StorageMigrations {
    */
   async #advance(resource: string): Promise<void> {
     // Reads fresh state. Finishing a migration twice would wrongly cover objects stored since.
-    await cacheOf(this.#context.rest, this.#row).ready({ type: 'fresh' });
+    await cacheOf(this.#context.rest, this.#migrationResource).ready({ type: 'fresh' });
     const pending = [...(this.#pending.get(resource)?.values() ?? [])].map((entry) => entry.read());
     for (const migration of pending) if (isDone(migration)) await this.#finish(resource, migration);
     const waiting = pending.filter((migration) => !isDone(migration));
@@ -90,9 +94,9 @@ class StorageMigrations {
 
   async #begin(resource: string, migration: KubeObject): Promise<void> {
     const { name = '' } = migration.metadata;
-    await markDefinition(this.#context, resource, name);
+    await markCrdMigrating(this.#context, resource, name);
     const message = 'The migration is running';
-    await this.#tell(migration, running('True', 'MigrationRunning', message));
+    await this.#setCondition(migration, running('True', 'MigrationRunning', message));
   }
 
   async #run(resource: string, migration: KubeObject): Promise<void> {
@@ -100,18 +104,18 @@ class StorageMigrations {
     try {
       const version = await startingVersion(this.#context, migration);
       if (version.isNew) {
-        await this.#change(migration, (status) => {
-          status['resourceVersion'] = version.text;
+        await this.#updateStatus(migration, (status) => {
+          status['resourceVersion'] = version.resourceVersion;
         });
         return;
       }
-      const isWanted = (): boolean => this.#pending.get(resource)?.has(name) === true;
-      await migrateObjects(this.#context, this.#client, migration, isWanted);
-      if (!isWanted()) return;
+      const isActive = (): boolean => this.#pending.get(resource)?.has(name) === true;
+      await migrateObjects(this.#context, this.#client, migration, isActive);
+      if (!isActive()) return;
     } catch (error) {
       if (!(error instanceof MigrationFailure)) throw error;
       const reason = 'StorageVersionMigrationFailed';
-      await this.#tell(migration, {
+      await this.#setCondition(migration, {
         type: 'Failed',
         status: 'True',
         reason,
@@ -120,35 +124,37 @@ class StorageMigrations {
       return;
     }
     const reason = 'StorageVersionMigrationSucceeded';
-    await this.#tell(migration, { type: 'Succeeded', status: 'True', reason, message: '' });
+    await this.#setCondition(migration, { type: 'Succeeded', status: 'True', reason, message: '' });
   }
 
   async #finish(resource: string, migration: KubeObject): Promise<void> {
-    await markMigrated(this.#context, resource, isConditionTrue(migration, 'Succeeded'));
-    await this.#tell(migration, {
+    await markCrdMigrated(this.#context, resource, isConditionTrue(migration, 'Succeeded'));
+    await this.#setCondition(migration, {
       ...running('False', 'MigrationCompleted', 'Migration completed'),
       observedGeneration: migration.metadata.generation,
     });
   }
 
-  #tell(migration: KubeObject, condition: MetaCondition): Promise<void> {
+  #setCondition(migration: KubeObject, condition: MetaCondition): Promise<void> {
     const now = formatTime(this.#context.clock.now());
-    return this.#change(migration, (status) => {
+    return this.#updateStatus(migration, (status) => {
       status['conditions'] = conditionsWith(status, condition, now);
     });
   }
 
-  async #change(
+  async #updateStatus(
     { metadata: { name = '', uid } }: KubeObject,
-    change: (status: ReturnType<typeof ensure>) => void,
+    change: (status: ReturnType<typeof getOrCreateObject>) => void,
   ): Promise<void> {
-    const ref = refOf(this.#row, undefined, name);
-    const changeSame = (now: KubeObject): boolean => {
+    const ref = objectRef(this.#migrationResource, undefined, name);
+    const changeIfSameUid = (now: KubeObject): boolean => {
       if (now.metadata.uid !== uid) return false;
-      change(ensure(now, 'status'));
+      change(getOrCreateObject(now, 'status'));
       return true;
     };
-    await unlessGone(this.#client.change(ref, changeSame, { subresource: 'status' }));
+    await ignoreNotFoundOrConflict(
+      this.#client.change(ref, changeIfSameUid, { subresource: 'status' }),
+    );
   }
 }
 

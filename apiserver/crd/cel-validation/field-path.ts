@@ -2,16 +2,16 @@
 // `.spec.name` or `['a-b']`.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
-const step = /\.([^.[\]]*)|\['((?:[^'\\]|\\[abfnrtv'\\])*)'\]|([^]+)/gy;
+const segmentPattern = /\.([^.[\]]*)|\['((?:[^'\\]|\\[abfnrtv'\\])*)'\]|([^]+)/gy;
 
 /**
  * Returns the path as errors print it, without a leading dot. Returns undefined if it is malformed
  * or not in the schema.
  */
-export function readFieldPath(text: string, schema: SchemaNode): string | undefined {
+export function resolveRuleFieldPath(text: string, schema: SchemaNode): string | undefined {
   let node: SchemaNode | undefined = schema;
   let path = '';
-  for (const [all, name, quoted, other] of text.matchAll(step)) {
+  for (const [all, name, quoted, other] of text.matchAll(segmentPattern)) {
     if (other !== undefined) return undefined;
     const key: string = name ?? quoted?.replace(/\\(['\\])/g, '$1') ?? all;
     const { properties, additionalProperties }: SchemaNode = node;

@@ -2,12 +2,12 @@
 // apiextensions-apiserver. Transition rules, which use `oldSelf`, run only where there is a
 // correlated old value. With ratcheting, a violation in an unchanged value is only a warning. All
 // rules on an object share one cost budget.
-import type { Result } from '../../cel/checker/declarations.js';
-import { evaluate, objectCostMax, type Compiled } from '../../cel/environment.js';
-import { Failure } from '../../cel/interpreter/error-value.js';
-import { costOfTurn } from '../../cel/interpreter/frame.js';
-import { none, Optional } from '../../cel/interpreter/values.js';
-import { valueOf } from '../../cel/schema/json-to-cel.js';
+import type { CelResult } from '../../cel/checker/declarations.js';
+import { evaluate, perObjectCostLimit, type CompiledExpression } from '../../cel/environment.js';
+import { CelError } from '../../cel/interpreter/error-value.js';
+import { costPerTimeSlice } from '../../cel/interpreter/frame.js';
+import { optionalNone, Optional } from '../../cel/interpreter/values.js';
+import { jsonToCel } from '../../cel/schema/json-to-cel.js';
 import {
   duplicate,
   duplicateWhole,
@@ -15,17 +15,17 @@ import {
   invalid,
   invalidWhole,
   required,
-  violationsMax,
+  maxFieldErrors,
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import type { Steps } from '../../apimachinery/incremental.js';
-import { fillTurn } from '../../../runtime/scheduler/yield.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
+import { chargeIteration } from '../../../runtime/scheduler/yield.js';
 import { isUnchanged, itemsByKeys } from '../../schema/structural/list-map-keys.js';
-import { compiledRules, hasRules, type CompiledRule } from './compiled-rules.js';
+import { getCompiledRules, hasRules, type CompiledRule } from './compiled-rules.js';
 
-export interface RuleCheck {
+export interface RuleValidationOptions {
   readonly schema: SchemaNode;
   /** Undefined on create. */
   readonly old: Json | undefined;
@@ -36,126 +36,149 @@ export interface RuleCheck {
  * Returns the rule violations. Yields to the event loop whenever the current time slice, which
  * other requests share, is used up.
  */
-export function* ruleErrors(object: Json, { schema, old, warn }: RuleCheck): Steps<FieldError[]> {
-  const walk: Walk = { errors: [], warn, left: objectCostMax };
-  const isComparable = old !== undefined;
+export function* validateCelRules(
+  object: Json,
+  { schema, old, warn }: RuleValidationOptions,
+): Incremental<FieldError[]> {
+  const state: ValidationState = { errors: [], warn, remainingBudget: perObjectCostLimit };
+  const isCorrelated = old !== undefined;
   yield* visit(
     {
-      isComparable,
+      isCorrelated,
       isResource: true,
-      isOld: undefined,
+      isUnchangedValue: undefined,
       path: '',
       value: object,
       old,
       node: schema,
     },
-    walk,
+    state,
   );
-  return walk.errors;
+  return state.errors;
 }
 
-interface Walk {
+interface ValidationState {
   readonly errors: FieldError[];
   readonly warn: (text: string) => void;
   /** The remaining cost budget. Evaluation stops once it is negative. */
-  left: number;
+  remainingBudget: number;
 }
 
 /**
  * A value being validated. One is created per value, so properties go before any spread: adding
  * them after one costs V8 several microseconds.
  */
-interface Place {
+interface VisitedValue {
   readonly value: Json;
   readonly old: Json | undefined;
   readonly node: SchemaNode;
   readonly path: string;
   readonly isResource: boolean;
   /** True if `old` is the correlated previous value, and not merely at the same position. */
-  readonly isComparable: boolean;
+  readonly isCorrelated: boolean;
   /** Returns true if the nearest enclosing value with a correlated old value is unchanged. */
-  readonly isOld: (() => boolean) | undefined;
+  readonly isUnchangedValue: (() => boolean) | undefined;
 }
 
 /**
  * Time estimates, in cost units, for work that the CEL budget does not cover: visiting a value,
  * starting a rule, and compiling one character.
  */
-const costOfPlace = 20;
-const costOfRule = 100;
-const costOfCompiling = 100;
+const visitCost = 20;
+const ruleStartCost = 100;
+const compileCostPerChar = 100;
 
 /** Accounts for work done, and returns true if the caller should yield to the event loop. */
-const isTurnOver = (cost: number): boolean => fillTurn(cost / costOfTurn);
+const shouldYield = (cost: number): boolean => chargeIteration(cost / costPerTimeSlice);
 
-function* visit(place: Place, walk: Walk): Steps<void> {
-  const { value, old, node } = place;
-  if (value === null || walk.left < 0 || walk.errors.length >= violationsMax) return;
+function* visit(visited: VisitedValue, state: ValidationState): Incremental<void> {
+  const { value, old, node } = visited;
+  if (value === null || state.remainingBudget < 0 || state.errors.length >= maxFieldErrors) return;
   if (!hasRules(node)) return;
-  if (isTurnOver(costOfPlace)) yield;
-  const isOld = place.isComparable && old !== undefined ? sameness(value, old, node) : place.isOld;
-  const here = { ...place, isOld };
-  if (node['x-kubernetes-validations'] !== undefined) yield* evaluateRules(here, walk);
-  if (Array.isArray(value)) yield* visitItems(value, here, walk);
-  else if (isJsonObject(value)) yield* visitMembers(value, here, walk);
+  if (shouldYield(visitCost)) yield;
+  const isUnchangedValue =
+    visited.isCorrelated && old !== undefined
+      ? memoizeUnchanged(value, old, node)
+      : visited.isUnchangedValue;
+  const here = { ...visited, isUnchangedValue };
+  if (node['x-kubernetes-validations'] !== undefined) yield* evaluateRules(here, state);
+  if (Array.isArray(value)) yield* visitItems(value, here, state);
+  else if (isJsonObject(value)) yield* visitProperties(value, here, state);
 }
 
 /** Returns a memoized comparison, because one large value may contain a thousand violations. */
-function sameness(value: Json, old: Json, node: SchemaNode): () => boolean {
+function memoizeUnchanged(value: Json, old: Json, node: SchemaNode): () => boolean {
   let isSame: boolean | undefined;
   return () => (isSame ??= isUnchanged(value, old, node));
 }
 
-function* visitItems(items: readonly Json[], place: Place, walk: Walk): Steps<void> {
-  const { node, old, path, isOld } = place;
+function* visitItems(
+  items: readonly Json[],
+  visited: VisitedValue,
+  state: ValidationState,
+): Incremental<void> {
+  const { node, old, path, isUnchangedValue } = visited;
   if (node.items === undefined || !hasRules(node.items)) return;
   const find = Array.isArray(old) ? itemsByKeys(old, node) : undefined;
   for (const [index, value] of items.entries()) {
-    const before = find?.(value);
-    const at = { value, old: before, node: node.items, path: `${path}[${index}]` };
-    const isComparable = before !== undefined;
-    yield* visit({ isComparable, isResource: embeds(node.items), isOld, ...at }, walk);
-    if (walk.left < 0) return;
+    const correlated = find?.(value);
+    const at = { value, old: correlated, node: node.items, path: `${path}[${index}]` };
+    const isCorrelated = correlated !== undefined;
+    yield* visit(
+      { isCorrelated, isResource: isEmbeddedResource(node.items), isUnchangedValue, ...at },
+      state,
+    );
+    if (state.remainingBudget < 0) return;
   }
 }
 
-const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resource'] === true;
+const isEmbeddedResource = (node: SchemaNode): boolean =>
+  node['x-kubernetes-embedded-resource'] === true;
 
-function* visitMembers(object: JsonObject, place: Place, walk: Walk): Steps<void> {
-  const { node, old, path, isOld } = place;
-  const before = isJsonObject(old) && node['x-kubernetes-map-type'] !== 'atomic' ? old : undefined;
+function* visitProperties(
+  object: JsonObject,
+  visited: VisitedValue,
+  state: ValidationState,
+): Incremental<void> {
+  const { node, old, path, isUnchangedValue } = visited;
+  const correlated =
+    isJsonObject(old) && node['x-kubernetes-map-type'] !== 'atomic' ? old : undefined;
   const { properties = {}, additionalProperties } = node;
   for (const key of Object.keys(object)) {
     const value = object[key];
     const isDeclared = Object.hasOwn(properties, key);
     const child = isDeclared ? properties[key] : additionalProperties;
     if (value === undefined || typeof child !== 'object') continue;
-    const oldValue = before && Object.hasOwn(before, key) ? before[key] : undefined;
+    const oldValue = correlated && Object.hasOwn(correlated, key) ? correlated[key] : undefined;
     const name = isDeclared ? (path === '' ? key : `${path}.${key}`) : `${path}[${key}]`;
     const at = { value, old: oldValue, node: child, path: name };
-    const isComparable = oldValue !== undefined;
-    yield* visit({ isComparable, isResource: embeds(child), isOld, ...at }, walk);
-    if (walk.left < 0) return;
+    const isCorrelated = oldValue !== undefined;
+    yield* visit(
+      { isCorrelated, isResource: isEmbeddedResource(child), isUnchangedValue, ...at },
+      state,
+    );
+    if (state.remainingBudget < 0) return;
   }
 }
 
-function* evaluateRules(place: Place, walk: Walk): Steps<void> {
-  const { value, old, node, path } = place;
-  const { type, rules } = compiledRules(node, place.isResource);
-  const self = valueOf(value, type);
-  const before = place.isComparable && old !== undefined ? valueOf(old, type) : undefined;
+function* evaluateRules(visited: VisitedValue, state: ValidationState): Incremental<void> {
+  const { value, old, node, path } = visited;
+  const { type, rules } = getCompiledRules(node, visited.isResource);
+  const self = jsonToCel(value, type);
+  const correlated = visited.isCorrelated && old !== undefined ? jsonToCel(old, type) : undefined;
   for (const rule of rules) {
-    if (isTurnOver(costOfRule + (rule.isCompiled ? 0 : rule.rule.length * costOfCompiling))) yield;
-    if (rule.usesOldSelf && before === undefined && !rule.optionalOldSelf) continue;
+    if (shouldYield(ruleStartCost + (rule.isCompiled ? 0 : rule.rule.length * compileCostPerChar)))
+      yield;
+    if (rule.usesOldSelf && correlated === undefined && !rule.optionalOldSelf) continue;
     const oldSelf = rule.optionalOldSelf
-      ? before === undefined
-        ? none
-        : optional(before)
-      : (before ?? null);
-    const problem = yield* evaluateRule(rule, { self, oldSelf }, place, walk);
+      ? correlated === undefined
+        ? optionalNone
+        : optional(correlated)
+      : (correlated ?? null);
+    const problem = yield* evaluateRule(rule, { self, oldSelf }, visited, state);
     if (problem !== undefined)
-      walk.errors.push(invalid(path === '' ? '<nil>' : path, node.type ?? '', problem));
-    if (walk.left < 0) return;
+      state.errors.push(invalid(path === '' ? '<nil>' : path, node.type ?? '', problem));
+    if (state.remainingBudget < 0) return;
   }
 }
 
@@ -165,114 +188,119 @@ function* evaluateRules(place: Place, walk: Walk): Steps<void> {
  */
 function* evaluateRule(
   rule: CompiledRule,
-  values: Values,
-  place: Place,
-  walk: Walk,
-): Steps<string | undefined> {
+  values: RuleVariables,
+  visited: VisitedValue,
+  state: ValidationState,
+): Incremental<string | undefined> {
   if (typeof rule.program === 'string') return `rule compile error: ${rule.program}`;
-  const outcome = yield* spend(walk, rule.program, values);
+  const outcome = yield* evaluateAndCharge(state, rule.program, values);
   if (outcome === undefined) {
-    walk.left = -1;
-    return `'operation cancelled: actual cost limit exceeded': no further validation rules will be run due to call cost exceeds limit for rule: ${nameOf(rule)}`;
+    state.remainingBudget = -1;
+    return `'operation cancelled: actual cost limit exceeded': no further validation rules will be run due to call cost exceeds limit for rule: ${describeRule(rule)}`;
   }
-  if (walk.left < 0)
+  if (state.remainingBudget < 0)
     return 'validation failed due to running out of cost budget, no further validation rules will be run';
-  if (outcome instanceof Failure) return failureOf(outcome, rule);
+  if (outcome instanceof CelError) return evaluationErrorMessage(outcome, rule);
   if (outcome === true) return undefined;
-  const detail = yield* messageOf(rule, values, walk);
+  const detail = yield* violationMessage(rule, values, state);
   if (typeof detail !== 'string') return detail.problem;
-  tellViolation(place, rule, detail, walk);
+  reportViolation(visited, rule, detail, state);
   return undefined;
 }
 
-const noOldSelf = new Failure('no such attribute(s): oldSelf');
+const noOldSelf = new CelError('no such attribute(s): oldSelf');
 
 /**
  * kube-apiserver passes messageExpression the plain old value even with optionalOldSelf, so calling
  * `oldSelf.value()` there fails.
  */
-function valuesOfMessage({ self, oldSelf }: Values): Values {
+function messageVariables({ self, oldSelf }: RuleVariables): RuleVariables {
   if (!(oldSelf instanceof Optional)) return { self, oldSelf };
   return { self, oldSelf: oldSelf.value === undefined ? noOldSelf : oldSelf.value };
 }
 
-const optional = (value: ReturnType<typeof valueOf>): Optional | Failure =>
-  value instanceof Failure ? value : new Optional(value);
+const optional = (value: ReturnType<typeof jsonToCel>): Optional | CelError =>
+  value instanceof CelError ? value : new Optional(value);
 
-interface Values {
-  readonly self: Result;
-  readonly oldSelf: Result;
+interface RuleVariables {
+  readonly self: CelResult;
+  readonly oldSelf: CelResult;
 }
 
 /** Evaluates a program and charges its cost. Returns undefined if it exceeds the per-call limit. */
-function* spend(
-  walk: Walk,
-  program: Compiled,
-  { self, oldSelf }: Values,
-): Steps<Result | undefined> {
-  const outcome = yield* evaluate(program.begin({ self, oldSelf }));
+function* evaluateAndCharge(
+  state: ValidationState,
+  program: CompiledExpression,
+  { self, oldSelf }: RuleVariables,
+): Incremental<CelResult | undefined> {
+  const outcome = yield* evaluate(program.startEvaluation({ self, oldSelf }));
   if (outcome === 'over budget') return undefined;
-  walk.left -= outcome.cost;
-  if (isTurnOver(outcome.cost)) yield;
+  state.remainingBudget -= outcome.cost;
+  if (shouldYield(outcome.cost)) yield;
   return outcome.result;
 }
 
-const nameOf = ({ rule, message }: CompiledRule): string =>
+const describeRule = ({ rule, message }: CompiledRule): string =>
   (message === '' ? rule : message).trim();
 
-const failureOf = ({ message }: Failure, rule: CompiledRule): string =>
+const evaluationErrorMessage = ({ message }: CelError, rule: CompiledRule): string =>
   message.startsWith('no such overload')
-    ? `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${nameOf(rule)}`
-    : `${message} evaluating rule: ${nameOf(rule)}`;
+    ? `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${describeRule(rule)}`
+    : `${message} evaluating rule: ${describeRule(rule)}`;
 
 const messageOutOfBudget =
   'messageExpression evaluation failed due to running out of cost budget, no further validation rules will be run';
-const messageBytesMax = 5 * 1024;
+const maxMessageBytes = 5 * 1024;
 
 /** Returns a violation's message, or a `problem` if messageExpression exceeded a cost limit. */
-function* messageOf(
+function* violationMessage(
   rule: CompiledRule,
-  values: Values,
-  walk: Walk,
-): Steps<string | { readonly problem: string }> {
+  values: RuleVariables,
+  state: ValidationState,
+): Incremental<string | { readonly problem: string }> {
   const program = rule.messageProgram;
   if (program !== undefined && typeof program !== 'string') {
-    const made = yield* spend(walk, program, valuesOfMessage(values));
-    if (made === undefined) {
-      walk.left = -1;
+    const result = yield* evaluateAndCharge(state, program, messageVariables(values));
+    if (result === undefined) {
+      state.remainingBudget = -1;
       const name = JSON.stringify(rule.messageExpression);
       return {
         problem: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${name}`,
       };
     }
-    if (walk.left < 0) return { problem: messageOutOfBudget };
-    const text = typeof made === 'string' ? made.trim() : '';
-    if (text !== '' && text.length <= messageBytesMax && !/[\n\r]/.test(text)) return text;
+    if (state.remainingBudget < 0) return { problem: messageOutOfBudget };
+    const text = typeof result === 'string' ? result.trim() : '';
+    if (text !== '' && text.length <= maxMessageBytes && !/[\n\r]/.test(text)) return text;
   }
-  return rule.message === '' ? `failed rule: ${nameOf(rule)}` : nameOf(rule);
+  return rule.message === '' ? `failed rule: ${describeRule(rule)}` : describeRule(rule);
 }
 
 /**
  * These fields are never ratcheted. The old and new objects are compared in the same version, so a
  * change to them cannot be detected.
  */
-const alwaysNew: ReadonlySet<string> = new Set(['apiVersion', 'kind']);
+const neverRatcheted: ReadonlySet<string> = new Set(['apiVersion', 'kind']);
 
-function tellViolation(place: Place, rule: CompiledRule, detail: string, walk: Walk): void {
-  const { path, node, value } = place;
-  const below =
+function reportViolation(
+  visited: VisitedValue,
+  rule: CompiledRule,
+  detail: string,
+  state: ValidationState,
+): void {
+  const { path, node, value } = visited;
+  const suffix =
     rule.path === '' ? '' : path === '' || rule.path.startsWith('[') ? rule.path : `.${rule.path}`;
-  const field = path + below === '' ? '<nil>' : path + below;
-  const error = errorOf(field, isWhole(node) ? undefined : value, detail, rule.reason);
-  if (!rule.usesOldSelf && !alwaysNew.has(path) && place.isOld?.() === true)
-    walk.warn(`${error.field}: ${error.message}`);
-  else walk.errors.push(error);
+  const field = path + suffix === '' ? '<nil>' : path + suffix;
+  const error = buildFieldError(field, isContainer(node) ? undefined : value, detail, rule.reason);
+  if (!rule.usesOldSelf && !neverRatcheted.has(path) && visited.isUnchangedValue?.() === true)
+    state.warn(`${error.field}: ${error.message}`);
+  else state.errors.push(error);
 }
 
-const isWhole = ({ type }: SchemaNode): boolean => type === 'object' || type === 'array';
+const isContainer = ({ type }: SchemaNode): boolean => type === 'object' || type === 'array';
 
 /** Builds the field error for a rule's `reason`. `value` is undefined for an object or list. */
-function errorOf(
+function buildFieldError(
   field: string,
   value: Json | undefined,
   detail: string,

@@ -8,37 +8,38 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import { isReadableUrl } from '../../apimachinery/webhook-url.js';
+import { isParsableUrl } from '../../apimachinery/webhook-url.js';
 import { isDns1035Label } from '../../apimachinery/validation/names.js';
-import { repeats } from '../../apimachinery/duplicate-tracker.js';
+import { createDuplicateTracker } from '../../apimachinery/duplicate-tracker.js';
 import {
-  child,
+  getObject,
   isSet,
-  optionalInteger,
-  text,
-  texts,
+  getOptionalInt,
+  getString,
+  getStrings,
 } from '../../kinds/validation/field-accessors.js';
 
 const strategies = ['None', 'Webhook'];
 const reviewVersions = ['v1', 'v1beta1'];
 
-export function checkConversion(
+export function validateCrdConversion(
   conversion: JsonObject | undefined,
   path: string,
   errors: FieldError[],
 ): void {
   if (conversion === undefined) return;
-  const strategy = text(conversion, 'strategy');
-  const webhook = child(conversion, 'webhook');
+  const strategy = getString(conversion, 'strategy');
+  const webhook = getObject(conversion, 'webhook');
   if (strategy === '') errors.push(required(`${path}.strategy`));
   else if (!strategies.includes(strategy))
     errors.push(unsupported(`${path}.strategy`, strategy, strategies));
-  const versions = texts(webhook, 'conversionReviewVersions');
-  const client = child(webhook, 'clientConfig');
+  const versions = getStrings(webhook, 'conversionReviewVersions');
+  const client = getObject(webhook, 'clientConfig');
   if (strategy !== 'Webhook') {
-    const why = 'should not be set when strategy is not set to Webhook';
-    if (client !== undefined) errors.push(forbiddenField(`${path}.webhookClientConfig`, why));
-    if (versions.length > 0) errors.push(forbiddenField(`${path}.conversionReviewVersions`, why));
+    const message = 'should not be set when strategy is not set to Webhook';
+    if (client !== undefined) errors.push(forbiddenField(`${path}.webhookClientConfig`, message));
+    if (versions.length > 0)
+      errors.push(forbiddenField(`${path}.conversionReviewVersions`, message));
     return;
   }
   if (client === undefined)
@@ -50,51 +51,51 @@ export function checkConversion(
 }
 
 function checkClient(client: JsonObject, path: string, errors: FieldError[]): void {
-  const service = child(client, 'service');
+  const service = getObject(client, 'service');
   if (isSet(client, 'url') === (service !== undefined)) {
     errors.push(required(path, 'exactly one of url or service is required'));
     return;
   }
-  if (service === undefined) checkUrl(text(client, 'url'), `${path}.url`, errors);
+  if (service === undefined) checkUrl(getString(client, 'url'), `${path}.url`, errors);
   else checkService(service, `${path}.service`, errors);
 }
 
 function checkUrl(value: string, field: string, errors: FieldError[]): void {
-  const form = 'desired format: https://host[/path]';
-  if (!isReadableUrl(value)) {
+  const formatHint = 'desired format: https://host[/path]';
+  if (!isParsableUrl(value)) {
     errors.push(
-      required(field, `url must be a valid URL: parse ${JSON.stringify(value)}; ${form}`),
+      required(field, `url must be a valid URL: parse ${JSON.stringify(value)}; ${formatHint}`),
     );
     return;
   }
   const url = new URL(value);
   if (url.protocol !== 'https:') {
     const found = JSON.stringify(url.protocol.replace(/:$/, ''));
-    const why = `'https' is the only allowed URL scheme; ${form}`;
+    const message = `'https' is the only allowed URL scheme; ${formatHint}`;
     // Safe because `found` is a JSON string.
-    errors.push(invalid(field, JSON.parse(found) as Json, why));
+    errors.push(invalid(field, JSON.parse(found) as Json, message));
   }
-  if (url.host === '') errors.push(invalid(field, '', `host must be specified; ${form}`));
+  if (url.host === '') errors.push(invalid(field, '', `host must be specified; ${formatHint}`));
   const parts: readonly (readonly [string, string])[] = [
     [url.username, 'user information is not permitted in the URL'],
     [url.hash, 'fragments are not permitted in the URL'],
     [url.search, 'query parameters are not permitted in the URL'],
   ];
-  for (const [part, why] of parts)
-    if (part !== '') errors.push(invalid(field, part.replace(/^[#?]/, ''), why));
+  for (const [part, message] of parts)
+    if (part !== '') errors.push(invalid(field, part.replace(/^[#?]/, ''), message));
 }
 
 function checkService(service: JsonObject, path: string, errors: FieldError[]): void {
-  if (text(service, 'name') === '')
+  if (getString(service, 'name') === '')
     errors.push(required(`${path}.name`, 'service name is required'));
-  if (text(service, 'namespace') === '')
+  if (getString(service, 'namespace') === '')
     errors.push(required(`${path}.namespace`, 'service namespace is required'));
-  const port = optionalInteger(service, 'port') ?? 443;
+  const port = getOptionalInt(service, 'port') ?? 443;
   if (port < 1 || port > 65535)
     errors.push(
       invalid(`${path}.port`, port, 'port is not valid: must be between 1 and 65535, inclusive'),
     );
-  const urlPath = text(service, 'path');
+  const urlPath = getString(service, 'path');
   if (urlPath !== '' && !urlPath.startsWith('/'))
     errors.push(invalid(`${path}.path`, urlPath, "must start with a '/'"));
 }
@@ -108,7 +109,7 @@ function checkReviewVersions(
     errors.push(required(field));
     return;
   }
-  const isRepeated = repeats();
+  const isRepeated = createDuplicateTracker();
   for (const [index, version] of versions.entries()) {
     if (isRepeated(version)) {
       errors.push(invalid(`${field}[${index}]`, version, 'duplicate version'));

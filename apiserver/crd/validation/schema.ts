@@ -7,12 +7,15 @@ import {
 } from '../../apimachinery/validation/field-error.js';
 import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import type { Steps } from '../../apimachinery/incremental.js';
-import { child, children } from '../../kinds/validation/field-accessors.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
+import { getObject, getObjects } from '../../kinds/validation/field-accessors.js';
 import { defaultErrors } from '../../schema/structural/structural-defaults.js';
-import { hasForeignKeywords, keywordErrors } from '../../schema/structural/structural-keywords.js';
+import {
+  hasUnsupportedKeywords,
+  keywordErrors,
+} from '../../schema/structural/structural-keywords.js';
 import { structuralErrors } from '../../schema/structural/structural.js';
-import { definitionRuleErrors } from '../cel-validation/validate-crd-rules.js';
+import { validateSchemaRules } from '../cel-validation/validate-crd-rules.js';
 
 /**
  * The keywords allowed at the root when the status subresource is enabled, mapped to the Go field
@@ -47,39 +50,39 @@ const rootKeywords: Readonly<Record<string, string>> = {
  * The schemas that passed validation, and so can have their CEL rules checked, with their field
  * paths.
  */
-const sound = new WeakMap<SchemaNode, string>();
+const validSchemaPaths = new WeakMap<SchemaNode, string>();
 
 /** Validates the CEL rules of a CRD whose schemas have been through `validateCrdSchema`. */
-export function* schemaRuleErrors(object: KubeObject): Steps<FieldError[]> {
+export function* validateCrdRules(object: KubeObject): Incremental<FieldError[]> {
   const errors: FieldError[] = [];
-  for (const version of children(object, 'spec', 'versions')) {
+  for (const version of getObjects(object, 'spec', 'versions')) {
     // Safe because only validated schemas are used below.
-    const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
-    const path = schema && sound.get(schema);
+    const schema = getObject(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
+    const path = schema && validSchemaPaths.get(schema);
     if (schema !== undefined && path !== undefined)
-      errors.push(...(yield* definitionRuleErrors(schema, path)));
+      errors.push(...(yield* validateSchemaRules(schema, path)));
   }
   return errors;
 }
 
-export function checkSchema(
+export function validateCrdSchema(
   value: JsonObject | undefined,
   path: string,
-  isStatusApart: boolean,
+  hasStatusSubresource: boolean,
   errors: FieldError[],
 ): void {
   if (value === undefined) return;
   // Safe because the value was decoded as JSONSchemaProps.
   const schema = value as Json as SchemaNode;
-  if (isStatusApart) checkRoot(schema, path, errors);
+  if (hasStatusSubresource) checkRoot(schema, path, errors);
   if (schema['nullable'] === true)
     errors.push(forbiddenField(`${path}.nullable`, 'nullable cannot be true at the root'));
   const keywords = keywordErrors(schema, path);
-  if (keywords.length === 0 || !hasForeignKeywords(schema, path)) {
+  if (keywords.length === 0 || !hasUnsupportedKeywords(schema, path)) {
     const structural = structuralErrors(schema, path);
     const found = structural.length === 0 ? defaultErrors(schema, path) : structural;
     errors.push(...found);
-    if (found.length === 0 && keywords.length === 0) sound.set(schema, path);
+    if (found.length === 0 && keywords.length === 0) validSchemaPaths.set(schema, path);
   }
   errors.push(...keywords);
 }

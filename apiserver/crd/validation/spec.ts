@@ -14,34 +14,43 @@ import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-objec
 import { isDns1035Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { formatCheck } from '../../schema/structural/value-validation/formats.js';
-import { type Fact, facts, list, optional } from '../../kinds/validation/validators.js';
-import { Place } from '../../kinds/validation/validation-context.js';
+import {
+  type FieldValidator,
+  objectValidator,
+  list,
+  ifNonEmpty,
+} from '../../kinds/validation/validators.js';
+import { ValidationContext } from '../../kinds/validation/validation-context.js';
 import { dns1035Label, format } from '../../kinds/validation/value-validators.js';
 import {
-  child,
-  children,
-  flag,
-  optionalText,
-  text,
+  getObject,
+  getObjects,
+  getBool,
+  getOptionalString,
+  getString,
 } from '../../kinds/validation/field-accessors.js';
-import { checkConversion } from './conversion.js';
-import { checkSchema } from './schema.js';
-import { checkColumn, checkSelectableFields, checkSubresources } from './version.js';
+import { validateCrdConversion } from './conversion.js';
+import { validateCrdSchema } from './schema.js';
+import {
+  validatePrinterColumn,
+  validateSelectableFields,
+  validateCrdSubresources,
+} from './version.js';
 
-export function checkSpec(object: KubeObject): FieldError[] {
-  const spec = child(object, 'spec');
+export function validateCrdSpec(object: KubeObject): FieldError[] {
+  const spec = getObject(object, 'spec');
   if (spec === undefined) return [];
   // validateCrdSize() reports this case.
-  if (hasMoreObjects(spec['versions'], objectsMax)) return [];
+  if (hasMoreObjects(spec['versions'], maxJsonObjects)) return [];
   const errors: FieldError[] = [];
-  checkGroup(text(spec, 'group'), errors);
-  checkScope(text(spec, 'scope'), errors);
-  checkVersions(children(spec, 'versions'), errors);
-  const names = child(spec, 'names');
+  checkGroup(getString(spec, 'group'), errors);
+  checkScope(getString(spec, 'scope'), errors);
+  checkVersions(getObjects(spec, 'versions'), errors);
+  const names = getObject(spec, 'names');
   for (const key of ['plural', 'singular', 'kind', 'listKind'])
-    if (text(names, key) === '') errors.push(required(`spec.names.${key}`));
-  errors.push(...checkNames(names, 'spec.names'));
-  checkConversion(child(spec, 'conversion'), 'spec.conversion', errors);
+    if (getString(names, key) === '') errors.push(required(`spec.names.${key}`));
+  errors.push(...validateCrdNames(names, 'spec.names'));
+  validateCrdConversion(getObject(spec, 'conversion'), 'spec.conversion', errors);
   return errors;
 }
 
@@ -49,27 +58,27 @@ export function checkSpec(object: KubeObject): FieldError[] {
  * Limits CRD size, because walking the schemas blocks the event loop. A CRD with this many
  * documented fields would exceed the store's size limit anyway.
  */
-const objectsMax = 50_000;
+const maxJsonObjects = 50_000;
 
 /**
  * Rejects an oversized CRD. An existing one is accepted while its versions are unchanged, so that
  * its labels and finalizers can be updated and it can be deleted.
  */
-export function checkSize(object: KubeObject, old: KubeObject | undefined): FieldError[] {
-  const versions = child(object, 'spec')?.['versions'];
-  if (!hasMoreObjects(versions, objectsMax)) return [];
-  if (old !== undefined && equalJson(versions, child(old, 'spec')?.['versions'])) return [];
-  return [invalidWhole('spec.versions', `must have at most ${objectsMax} JSON objects`)];
+export function validateCrdSize(object: KubeObject, old: KubeObject | undefined): FieldError[] {
+  const versions = getObject(object, 'spec')?.['versions'];
+  if (!hasMoreObjects(versions, maxJsonObjects)) return [];
+  if (old !== undefined && equalJson(versions, getObject(old, 'spec')?.['versions'])) return [];
+  return [invalidWhole('spec.versions', `must have at most ${maxJsonObjects} JSON objects`)];
 }
 
 /** Returns true if `value` contains more than `max` JSON objects. Stops counting at the limit. */
 function hasMoreObjects(value: Json | undefined, max: number): boolean {
-  const left = [value];
+  const pending = [value];
   let count = 0;
-  for (let next = left.pop(); next !== undefined; next = left.pop()) {
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     if (typeof next !== 'object' || next === null) continue;
     if (!Array.isArray(next) && ++count > max) return true;
-    for (const inner of Object.values(next)) if (typeof inner === 'object') left.push(inner);
+    for (const inner of Object.values(next)) if (typeof inner === 'object') pending.push(inner);
   }
   return false;
 }
@@ -90,17 +99,17 @@ function checkScope(scope: string, errors: FieldError[]): void {
   else if (!scopes.includes(scope)) errors.push(unsupported('spec.scope', scope, scopes));
 }
 
-const nameFormat = (lead = ''): Fact =>
-  optional(
+const nameFormat = (messagePrefix = ''): FieldValidator =>
+  ifNonEmpty(
     format((name) => {
-      const problems = isDns1035Label(lead === '' ? name : name.toLowerCase());
-      return problems.length === 0 ? [] : [lead + problems.join(',')];
+      const problems = isDns1035Label(messagePrefix === '' ? name : name.toLowerCase());
+      return problems.length === 0 ? [] : [messagePrefix + problems.join(',')];
     }),
   );
 const mixedCase = nameFormat('may have mixed case, but should otherwise match: ');
 
 /** Validates `spec.names` or `status.acceptedNames`. Empty names are reported by the caller. */
-const definitionNames = facts(
+const namesValidator = objectValidator(
   {
     plural: nameFormat(),
     singular: nameFormat(),
@@ -109,16 +118,16 @@ const definitionNames = facts(
     shortNames: list(dns1035Label),
   },
   (names, at) => {
-    const kind = text(names, 'kind');
-    if (kind !== '' && kind === text(names, 'listKind'))
+    const kind = getString(names, 'kind');
+    if (kind !== '' && kind === getString(names, 'listKind'))
       at.invalid('listKind', kind, 'kind and listKind may not be the same');
   },
   { categories: list(dns1035Label) },
 );
 
-export function checkNames(names: JsonObject | undefined, path: string): FieldError[] {
-  const at = new Place(undefined, path);
-  definitionNames(names, at);
+export function validateCrdNames(names: JsonObject | undefined, path: string): FieldError[] {
+  const at = new ValidationContext(undefined, path);
+  namesValidator(names, at);
   return at.errors;
 }
 
@@ -127,49 +136,60 @@ function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): v
   const isSchemaShared = shared('schema');
   for (const [index, version] of versions.entries()) {
     const path = `spec.versions[${index}]`;
-    if (child(version, 'schema', 'openAPIV3Schema') === undefined)
+    if (getObject(version, 'schema', 'openAPIV3Schema') === undefined)
       errors.push(required(`${path}.schema.openAPIV3Schema`, 'schemas are required'));
-    const problems = isDns1035Label(text(version, 'name'));
+    const problems = isDns1035Label(getString(version, 'name'));
     if (problems.length > 0)
-      errors.push(invalid(`${path}.name`, text(version, 'name'), problems.join(',')));
+      errors.push(invalid(`${path}.name`, getString(version, 'name'), problems.join(',')));
     checkDeprecation(version, path, errors);
   }
-  const isStatusOn = versions.map((version) => hasStatus(version));
-  eachPart(versions, isSchemaShared, 'schema', 'validation', (part, path, index) => {
-    const status = isSchemaShared ? isStatusOn.includes(true) : isStatusOn[index];
-    checkSchema(child(part, 'openAPIV3Schema'), `${path}.openAPIV3Schema`, status === true, errors);
+  const hasStatusByVersion = versions.map((version) => hasStatus(version));
+  forEachVersionField(versions, isSchemaShared, 'schema', 'validation', (part, path, index) => {
+    const status = isSchemaShared ? hasStatusByVersion.includes(true) : hasStatusByVersion[index];
+    validateCrdSchema(
+      getObject(part, 'openAPIV3Schema'),
+      `${path}.openAPIV3Schema`,
+      status === true,
+      errors,
+    );
   });
-  eachPart(versions, shared('subresources'), 'subresources', 'subresources', (part, path) => {
-    checkSubresources(part, path, errors);
-  });
+  forEachVersionField(
+    versions,
+    shared('subresources'),
+    'subresources',
+    'subresources',
+    (part, path) => {
+      validateCrdSubresources(part, path, errors);
+    },
+  );
   const columns = 'additionalPrinterColumns';
   const columnOwners = shared(columns) ? versions.slice(0, 1) : versions;
   for (const [index, version] of columnOwners.entries()) {
     const path = shared(columns) ? `spec.${columns}` : `spec.versions[${index}].${columns}`;
-    for (const [at, column] of children(version, columns).entries())
-      checkColumn(column, `${path}[${at}]`, errors);
+    for (const [at, column] of getObjects(version, columns).entries())
+      validatePrinterColumn(column, `${path}[${at}]`, errors);
   }
   const fields = 'selectableFields';
   const fieldOwners = shared(fields) ? versions.slice(0, 1) : versions;
   for (const [index, version] of fieldOwners.entries()) {
     const path = shared(fields) ? `spec.${fields}` : `spec.versions[${index}].${fields}`;
-    checkSelectableFields(version, path, errors);
+    validateSelectableFields(version, path, errors);
   }
-  checkSet(versions, errors);
+  checkVersionList(versions, errors);
 }
 
 /** Visits a field of each version, or visits it once if all versions share it. */
-function eachPart(
+function forEachVersionField(
   versions: readonly JsonObject[],
-  isSharedPart: boolean,
+  isSharedField: boolean,
   key: string,
   sharedKey: string,
   visit: (part: JsonObject, path: string, index: number) => void,
 ): void {
   for (const [index, version] of versions.entries()) {
-    const part = child(version, key);
-    if (part === undefined || (isSharedPart && index > 0)) continue;
-    visit(part, isSharedPart ? `spec.${sharedKey}` : `spec.versions[${index}].${key}`, index);
+    const part = getObject(version, key);
+    if (part === undefined || (isSharedField && index > 0)) continue;
+    visit(part, isSharedField ? `spec.${sharedKey}` : `spec.versions[${index}].${key}`, index);
   }
 }
 
@@ -181,51 +201,51 @@ const isShared = (versions: readonly JsonObject[], key: string): boolean =>
   });
 
 const hasStatus = (version: JsonObject): boolean =>
-  child(version, 'subresources', 'status') !== undefined;
+  getObject(version, 'subresources', 'status') !== undefined;
 
 function checkDeprecation(version: JsonObject, path: string, errors: FieldError[]): void {
-  const warning = optionalText(version, 'deprecationWarning');
+  const warning = getOptionalString(version, 'deprecationWarning');
   if (warning === undefined) return;
   const field = `${path}.deprecationWarning`;
-  const say = (what: string): void => {
-    errors.push(invalid(field, warning, what));
+  const report = (message: string): void => {
+    errors.push(invalid(field, warning, message));
   };
-  if (!flag(version, 'deprecated')) {
-    say('can only be set for deprecated versions');
+  if (!getBool(version, 'deprecated')) {
+    report('can only be set for deprecated versions');
     return;
   }
-  if (Buffer.byteLength(warning) > 256) say('must be <= 256 characters long');
-  if (warning === '') say('must not be an empty string');
+  if (Buffer.byteLength(warning) > 256) report('must be <= 256 characters long');
+  if (warning === '') report('must not be an empty string');
   const at = Array.from(warning).findIndex(
     (character) => !/^[ \p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(character),
   );
   if (at >= 0)
-    say(
+    report(
       `must only contain printable UTF-8 characters; non-printable character found at index ${at}`,
     );
 }
 
-function checkSet(versions: readonly JsonObject[], errors: FieldError[]): void {
-  const names = versions.map((version) => text(version, 'name'));
+function checkVersionList(versions: readonly JsonObject[], errors: FieldError[]): void {
+  const names = versions.map((version) => getString(version, 'name'));
   const field = 'spec.versions';
   // Safe because the versions are JSON. They are only printed in the error.
   const value = versions as readonly Json[] as Json[];
   if (new Set(names).size !== names.length)
     errors.push(invalid(field, value, 'must contain unique version names'));
-  if (versions.filter((version) => flag(version, 'storage')).length !== 1)
+  if (versions.filter((version) => getBool(version, 'storage')).length !== 1)
     errors.push(invalid(field, value, 'must have exactly one version marked as storage version'));
-  if (versions.length > versionsMax) errors.push(tooMany(field, versions.length, versionsMax));
+  if (versions.length > maxVersions) errors.push(tooMany(field, versions.length, maxVersions));
 }
 
 /** Each served version needs a watch cache, an OpenAPI document and a resource descriptor. */
-const versionsMax = 100;
+const maxVersions = 100;
 
 /** Returns warnings for unrecognized formats. As in kube-apiserver, they are allowed. */
 export function schemaWarnings(object: KubeObject): string[] {
   const found = new Set<string>();
-  for (const version of children(object, 'spec', 'versions')) {
+  for (const version of getObjects(object, 'spec', 'versions')) {
     // Safe because the value was decoded as JSONSchemaProps.
-    const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
+    const schema = getObject(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
     if (schema !== undefined) collectFormats(schema, found);
   }
   return [...found].map((format) => `unrecognized format ${JSON.stringify(format)}`);

@@ -7,26 +7,26 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { repeats } from '../../apimachinery/duplicate-tracker.js';
+import { createDuplicateTracker } from '../../apimachinery/duplicate-tracker.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { child, children, text } from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../../kinds/validation/field-accessors.js';
 
-export function checkSubresources(
+export function validateCrdSubresources(
   subresources: JsonObject,
   path: string,
   errors: FieldError[],
 ): void {
-  const scale = child(subresources, 'scale');
+  const scale = getObject(subresources, 'scale');
   if (scale === undefined) return;
   checkScalePath(
-    text(scale, 'specReplicasPath'),
+    getString(scale, 'specReplicasPath'),
     `${path}.scale.specReplicasPath`,
     '.spec',
     errors,
   );
-  const statusPath = text(scale, 'statusReplicasPath');
+  const statusPath = getString(scale, 'statusReplicasPath');
   checkScalePath(statusPath, `${path}.scale.statusReplicasPath`, '.status', errors);
-  const selector = text(scale, 'labelSelectorPath');
+  const selector = getString(scale, 'labelSelectorPath');
   const field = `${path}.scale.labelSelectorPath`;
   if (selector === '' || !isSimplePath(selector, field, errors)) return;
   if (!selector.startsWith('.spec.') && !selector.startsWith('.status.'))
@@ -57,33 +57,39 @@ const columnFormats = [
   'password',
 ];
 
-export function checkColumn(column: JsonObject, path: string, errors: FieldError[]): void {
-  if (text(column, 'name') === '') errors.push(required(`${path}.name`));
-  const type = text(column, 'type');
+export function validatePrinterColumn(
+  column: JsonObject,
+  path: string,
+  errors: FieldError[],
+): void {
+  if (getString(column, 'name') === '') errors.push(required(`${path}.name`));
+  const type = getString(column, 'type');
   const types = `must be one of ${columnTypes.join(',')}`;
   if (type === '') errors.push(required(`${path}.type`, types));
   else if (!columnTypes.includes(type)) errors.push(invalid(`${path}.type`, type, types));
-  const format = text(column, 'format');
+  const format = getString(column, 'format');
   if (format !== '' && !columnFormats.includes(format))
     errors.push(invalid(`${path}.format`, format, `must be one of ${columnFormats.join(',')}`));
-  const jsonPath = text(column, 'jsonPath');
+  const jsonPath = getString(column, 'jsonPath');
   if (jsonPath === '') errors.push(required(`${path}.JSONPath`));
   else isSimplePath(jsonPath, `${path}.JSONPath`, errors);
 }
 
-const selectableFieldsMax = 8;
+const maxSelectableFields = 8;
 
-export function checkSelectableFields(
+export function validateSelectableFields(
   version: JsonObject,
   path: string,
   errors: FieldError[],
 ): void {
-  const fields = children(version, 'selectableFields').map((field) => text(field, 'jsonPath'));
+  const fields = getObjects(version, 'selectableFields').map((field) =>
+    getString(field, 'jsonPath'),
+  );
   if (fields.length === 0) return;
   // Safe because the value was decoded as JSONSchemaProps.
-  const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
+  const schema = getObject(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
   if (schema === undefined) return;
-  const isRepeated = repeats();
+  const isRepeated = createDuplicateTracker();
   for (const [index, jsonPath] of fields.entries()) {
     const field = `${path}[${index}].jsonPath`;
     if (jsonPath === '') {
@@ -108,7 +114,7 @@ export function checkSelectableFields(
     if (isRepeated(jsonPath)) errors.push(duplicate(field, jsonPath));
   }
   const count = new Set(fields).size;
-  if (count > selectableFieldsMax) errors.push(tooMany(path, count, selectableFieldsMax));
+  if (count > maxSelectableFields) errors.push(tooMany(path, count, maxSelectableFields));
 }
 
 const selectableTypes = ['string', 'boolean', 'integer'];

@@ -4,13 +4,13 @@ import { flagGroups } from './help-groups.js';
 
 /** The help of a flag that is wider than this starts on the next line. */
 const leftColumn = 34;
-const widthMin = 60;
+const minWidth = 60;
 /** Tables with at most this many flags are printed without headings. */
-const flatMax = 12;
+const maxUngroupedFlags = 12;
 
-const isIdle = ({ help }: Flag<unknown>): boolean => /^accepted and not /i.test(help);
-const isRefused = ({ help }: Flag<unknown>): boolean => /^not implemented/i.test(help);
-const isWithoutUse = (flag: Flag<unknown>): boolean => isIdle(flag) || isRefused(flag);
+const isIgnored = ({ help }: Flag<unknown>): boolean => /^accepted and not /i.test(help);
+const isUnsupported = ({ help }: Flag<unknown>): boolean => /^not implemented/i.test(help);
+const hasNoEffect = (flag: Flag<unknown>): boolean => isIgnored(flag) || isUnsupported(flag);
 
 export function describeFlags(table: FlagTable, width: number): string {
   return Object.entries(table)
@@ -20,38 +20,39 @@ export function describeFlags(table: FlagTable, width: number): string {
 
 /** Formats each group under its heading. Ignored and unsupported flags are listed by name only. */
 export function describeGroups(table: FlagTable, width: number): string {
-  if (Object.keys(table).length <= flatMax) return describeFlags(table, width);
+  if (Object.keys(table).length <= maxUngroupedFlags) return describeFlags(table, width);
   const titled = groupsOf(table).map(
     ({ title, rows }) => `${title}:\n${describeFlags(rows, width)}`,
   );
-  const named = (title: string, isWanted: (flag: Flag<unknown>) => boolean): string[] => {
-    const rows = Object.entries(table).filter(([, flag]) => isWanted(flag));
+  const named = (title: string, predicate: (flag: Flag<unknown>) => boolean): string[] => {
+    const rows = Object.entries(table).filter(([, flag]) => predicate(flag));
     const names = rows.map(([name]) => `--${name}`).join(', ');
     return rows.length === 0 ? [] : [`${title}:\n  ${wrap(names, width - 2).join('\n  ')}`];
   };
   return [
     ...titled,
-    ...named('Accepted for compatibility and ignored', isIdle),
-    ...named('Not implemented (rejected if set)', isRefused),
+    ...named('Accepted for compatibility and ignored', isIgnored),
+    ...named('Not implemented (rejected if set)', isUnsupported),
   ].join('\n\n');
 }
 
-interface ShownGroup {
+interface HelpSection {
   readonly title: string;
   readonly rows: FlagTable;
 }
 
 /** Groups the flags, leaving out those that are ignored or unsupported. */
-export function groupsOf(table: FlagTable): readonly ShownGroup[] {
-  const left = new Map(Object.entries(table).filter(([, flag]) => !isWithoutUse(flag)));
-  const take = (title: string, isWanted: (name: string) => boolean): ShownGroup => {
-    const rows = [...left].filter(([name]) => isWanted(name));
+export function groupsOf(table: FlagTable): readonly HelpSection[] {
+  const left = new Map(Object.entries(table).filter(([, flag]) => !hasNoEffect(flag)));
+  const take = (title: string, predicate: (name: string) => boolean): HelpSection => {
+    const rows = [...left].filter(([name]) => predicate(name));
     for (const [name] of rows) left.delete(name);
     return { title, rows: Object.fromEntries(rows) };
   };
   const groups = flagGroups.map(({ title, names }) => {
-    const group = take(title, (name) => names.some((pattern) => fits(name, pattern)));
-    const rank = (name: string): number => names.findIndex((pattern) => fits(name, pattern));
+    const group = take(title, (name) => names.some((pattern) => matchesPattern(name, pattern)));
+    const rank = (name: string): number =>
+      names.findIndex((pattern) => matchesPattern(name, pattern));
     const rows = Object.entries(group.rows).sort(([a], [b]) => rank(a) - rank(b));
     return { title, rows: Object.fromEntries(rows) };
   });
@@ -59,7 +60,7 @@ export function groupsOf(table: FlagTable): readonly ShownGroup[] {
 }
 
 /** A trailing `*`, as in `peer-*`, matches any suffix. */
-const fits = (name: string, pattern: string): boolean =>
+const matchesPattern = (name: string, pattern: string): boolean =>
   pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
 function describeFlag(name: string, flag: Flag<unknown>, width: number): string {
@@ -68,13 +69,13 @@ function describeFlag(name: string, flag: Flag<unknown>, width: number): string 
   const left = `  ${short}--${name}${value === '' ? '' : ` ${value}`}`;
   const hasDefault = fallback !== undefined && fallback !== '' && value !== '';
   const text = hasDefault ? `${help} (default ${fallback})` : help;
-  const lines = wrap(text, Math.max(width, widthMin) - leftColumn);
+  const lines = wrap(text, Math.max(width, minWidth) - leftColumn);
   const [first = '', ...rest] = lines.map((line) => `${' '.repeat(leftColumn)}${line}`);
-  const shown =
+  const firstLines =
     left.length + 2 <= leftColumn
       ? [`${left.padEnd(leftColumn)}${first.trimStart()}`]
       : [left, first];
-  return [...shown, ...rest].join('\n');
+  return [...firstLines, ...rest].join('\n');
 }
 
 export function wrap(text: string, width: number): string[] {

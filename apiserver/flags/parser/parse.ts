@@ -35,7 +35,7 @@ export class UsageError extends Error {
 export interface Parsed<Table extends FlagTable> {
   readonly flags: FlagValues<Table>;
   /** The positional arguments, in order. */
-  readonly words: readonly string[];
+  readonly positionals: readonly string[];
 }
 
 export function parseArguments<Table extends FlagTable>(
@@ -44,13 +44,13 @@ export function parseArguments<Table extends FlagTable>(
   env: Readonly<Record<string, string | undefined>> = {},
   envPrefix = 'FRONTDESK_',
 ): Parsed<Table> {
-  const texts = new Map<string, string>();
+  const rawValues = new Map<string, string>();
   for (const [name, flag] of Object.entries(table)) {
-    const text = env[variableOf(name, envPrefix)] ?? flag.fallback;
-    if (text !== undefined) texts.set(name, text);
+    const text = env[envVariableName(name, envPrefix)] ?? flag.fallback;
+    if (text !== undefined) rawValues.set(name, text);
   }
-  const words = readWords(table, argv, texts);
-  return { flags: valuesOf(table, texts), words };
+  const positionals = readArguments(table, argv, rawValues);
+  return { flags: valuesOf(table, rawValues), positionals };
 }
 
 /**
@@ -59,69 +59,69 @@ export function parseArguments<Table extends FlagTable>(
  */
 export function valuesOf<Table extends FlagTable>(
   table: Table,
-  texts: ReadonlyMap<string, string>,
+  rawValues: ReadonlyMap<string, string>,
 ): FlagValues<Table> {
   const values: Record<string, unknown> = {};
   for (const [name, flag] of Object.entries(table)) {
-    const text = texts.get(name);
+    const text = rawValues.get(name);
     values[name] = text === undefined ? undefined : parseValue(name, flag, text);
   }
   // Safe because each value was returned by its own flag's parser.
   return values as FlagValues<Table>;
 }
 
-function readWords(
+function readArguments(
   table: FlagTable,
   argv: readonly string[],
-  texts: Map<string, string>,
+  rawValues: Map<string, string>,
 ): string[] {
-  const words: string[] = [];
-  const given = new Set<string>();
+  const positionals: string[] = [];
+  const seen = new Set<string>();
   const take = (name: string, text: string): void => {
     const before =
-      table[name]?.isRepeated === true && given.has(name) ? texts.get(name) : undefined;
-    texts.set(name, before === undefined ? text : `${before},${text}`);
-    given.add(name);
+      table[name]?.isRepeated === true && seen.has(name) ? rawValues.get(name) : undefined;
+    rawValues.set(name, before === undefined ? text : `${before},${text}`);
+    seen.add(name);
   };
   for (let i = 0; i < argv.length; i++) {
-    const word = argv[i] ?? '';
-    if (word === '--') return [...words, ...argv.slice(i + 1)];
-    if (word === '-' || !word.startsWith('-')) {
-      words.push(word);
+    const argument = argv[i] ?? '';
+    if (argument === '--') return [...positionals, ...argv.slice(i + 1)];
+    if (argument === '-' || !argument.startsWith('-')) {
+      positionals.push(argument);
       continue;
     }
-    const { name, text } = splitFlag(word, table);
+    const { name, text } = splitFlag(argument, table);
     const flag = Object.hasOwn(table, name) ? table[name] : undefined;
     if (flag === undefined) {
-      const advice = didYouMean(name, Object.keys(table), '--');
-      throw new UsageError(`unknown flag: ${word.split('=')[0] ?? word}${advice}`);
+      const suggestion = didYouMean(name, Object.keys(table), '--');
+      throw new UsageError(`unknown flag: ${argument.split('=')[0] ?? argument}${suggestion}`);
     }
     if (text !== undefined) take(name, text);
     else if (flag.value === '') take(name, 'true');
-    else if (flag.value === 'BOOL' && !isTruth.test(argv[i + 1] ?? '')) take(name, 'true');
+    else if (flag.value === 'BOOL' && !booleanLiteral.test(argv[i + 1] ?? '')) take(name, 'true');
     else {
       const next = argv[++i];
       if (next === undefined) throw new UsageError(`flag needs a value: --${name}`);
       take(name, next);
     }
   }
-  return words;
+  return positionals;
 }
 
 /** The values that may follow a `BOOL` flag. Without one, the flag is true. */
-const isTruth = /^(?:[01tf]|true|false)$/i;
+const booleanLiteral = /^(?:[01tf]|true|false)$/i;
 
 /** Splits `--name`, `--name=value`, `-n`, `-n=value` or `-nvalue`. */
-function splitFlag(word: string, table: FlagTable): { name: string; text: string | undefined } {
-  if (word.startsWith('--')) {
-    const equals = word.indexOf('=');
+function splitFlag(argument: string, table: FlagTable): { name: string; text: string | undefined } {
+  if (argument.startsWith('--')) {
+    const equals = argument.indexOf('=');
     return equals < 0
-      ? { name: word.slice(2), text: undefined }
-      : { name: word.slice(2, equals), text: word.slice(equals + 1) };
+      ? { name: argument.slice(2), text: undefined }
+      : { name: argument.slice(2, equals), text: argument.slice(equals + 1) };
   }
-  const found = Object.entries(table).find(([, { letter }]) => letter === word.charAt(1));
-  const name = found?.[0] ?? word.slice(1);
-  const rest = word.slice(2);
+  const found = Object.entries(table).find(([, { letter }]) => letter === argument.charAt(1));
+  const name = found?.[0] ?? argument.slice(1);
+  const rest = argument.slice(2);
   return { name, text: rest === '' ? undefined : rest.replace(/^=/, '') };
 }
 
@@ -129,13 +129,13 @@ function parseValue(name: string, flag: Flag<unknown>, text: string): unknown {
   try {
     return flag.parse(text);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`invalid value ${JSON.stringify(text)} for --${name}: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new UsageError(`invalid value ${JSON.stringify(text)} for --${name}: ${reason}`);
   }
 }
 
 /** Returns the value of a flag that has a default and is therefore always set. */
-export function must<Values extends object, Name extends keyof Values & string>(
+export function requireFlag<Values extends object, Name extends keyof Values & string>(
   values: Values,
   name: Name,
 ): NonNullable<Values[Name]> {
@@ -145,5 +145,5 @@ export function must<Values extends object, Name extends keyof Values & string>(
 }
 
 /** --data-dir -> FRONTDESK_DATA_DIR */
-export const variableOf = (name: string, prefix = 'FRONTDESK_'): string =>
+export const envVariableName = (name: string, prefix = 'FRONTDESK_'): string =>
   `${prefix}${name.toUpperCase().replaceAll('-', '_')}`;

@@ -1,28 +1,28 @@
 // Suggests the closest known name for a mistyped one.
 
 /** Longer input is not a typo, and the edit distance takes quadratic time. */
-const lengthMax = 64;
+const maxLength = 64;
 
 /**
  * Returns the closest name within an edit distance of a third of the input's length, and at most
  * three. Returns undefined if there is none.
  */
 export function closestTo(word: string, names: readonly string[]): string | undefined {
-  if (word.length > lengthMax) return undefined;
-  const nearest = Math.min(3, Math.floor(word.length / 3));
-  const distances = names.map((name) => ({ name, distance: slips(word, name) }));
+  if (word.length > maxLength) return undefined;
+  const maxDistance = Math.min(3, Math.floor(word.length / 3));
+  const distances = names.map((name) => ({ name, distance: editDistance(word, name) }));
   const [best] = distances.sort((a, b) => a.distance - b.distance);
-  return best !== undefined && best.distance <= nearest ? best.name : undefined;
+  return best !== undefined && best.distance <= maxDistance ? best.name : undefined;
 }
 
 /** Returns a message suffix such as `; did you mean --secure-port?`, or an empty string. */
-export function didYouMean(word: string, names: readonly string[], mark = ''): string {
+export function didYouMean(word: string, names: readonly string[], prefix = ''): string {
   const found = closestTo(word, names);
-  return found === undefined ? '' : `; did you mean ${mark}${found}?`;
+  return found === undefined ? '' : `; did you mean ${prefix}${found}?`;
 }
 
 /** Counts insertions, deletions, substitutions and adjacent swaps (optimal string alignment). */
-function slips(from: string, to: string): number {
+function editDistance(from: string, to: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let i = 1; i <= from.length; i++) {

@@ -11,11 +11,11 @@ export interface NamedPeer {
 
 /** Parses a possibly empty list of `http://host:port` or `unix://path` URLs. */
 export function urls(value: string): readonly string[] {
-  return [...new Set(list(value).map(urlOf))].sort();
+  return [...new Set(list(value).map(parseUrl))].sort();
 }
 
 /** Like `urls`, but requires at least one URL. */
-export function someUrls(value: string): readonly string[] {
+export function nonEmptyUrls(value: string): readonly string[] {
   const found = urls(value);
   if (found.length === 0) throw new Error('expected a URL such as http://127.0.0.1:2379');
   return found;
@@ -34,8 +34,8 @@ export function bindUrls(value: string): readonly string[] {
   return found;
 }
 
-export function someBindUrls(value: string): readonly string[] {
-  someUrls(value);
+export function nonEmptyBindUrls(value: string): readonly string[] {
+  nonEmptyUrls(value);
   return bindUrls(value);
 }
 
@@ -46,12 +46,12 @@ export function initialCluster(value: string): readonly NamedPeer[] {
     const equals = item.indexOf('=');
     const name = item.slice(0, equals).trim();
     if (equals < 0 || name === '') throw new Error('expected name=http://host:port,…');
-    peers.set(name, [...(peers.get(name) ?? []), urlOf(item.slice(equals + 1).trim())]);
+    peers.set(name, [...(peers.get(name) ?? []), parseUrl(item.slice(equals + 1).trim())]);
   }
   if (peers.size === 0) throw new Error('expected name=http://host:port,…');
   const all = [...peers.values()].flat();
-  const twice = all.find((url, index) => all.indexOf(url) < index);
-  if (twice !== undefined) throw new Error(`duplicate URL ${twice} in the cluster`);
+  const duplicate = all.find((url, index) => all.indexOf(url) < index);
+  if (duplicate !== undefined) throw new Error(`duplicate URL ${duplicate} in the cluster`);
   return [...peers].map(([name, found]) => ({ name, peerUrls: [...found].sort() }));
 }
 
@@ -70,7 +70,7 @@ export const isSecure = (url: string): boolean => /^(https|unixs):/.test(url);
 export const isSocketFile = (url: string): boolean => /^unixs?:/.test(url);
 
 /** Avoids the URL class, which drops the scheme's default port. */
-function urlOf(text: string): string {
+function parseUrl(text: string): string {
   const match = /^([a-z]+):\/\/([^/?#]*)(.*)$/.exec(text);
   const [, scheme = '', address = '', rest = ''] = match ?? [];
   if (match === null) throw new Error(schemeError(text));

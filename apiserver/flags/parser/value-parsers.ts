@@ -1,6 +1,6 @@
 // Parsers for flag values. Each one throws an Error that describes why its input is invalid.
 import { isIP } from 'node:net';
-import { goDuration } from '../../apimachinery/duration.js';
+import { parseGoDuration } from '../../apimachinery/duration.js';
 import { pluginOrder } from '../admission-plugin-order.js';
 
 export function nonEmpty(value: string): string {
@@ -63,7 +63,7 @@ export function ipAddress(value: string): string {
 }
 
 /** As upstream: the `kubernetes` Service takes the first address, and other Services need more. */
-const addressBitsMin = 3;
+const minAddressBits = 3;
 
 /** Parses one CIDR, or an IPv4 and an IPv6 CIDR. */
 export function ipRanges(value: string): readonly string[] {
@@ -75,8 +75,8 @@ export function ipRanges(value: string): readonly string[] {
     if (family === 0 || !/^\d+$/.test(bits) || Number(bits) > max) {
       throw new Error('expected a range such as 10.0.0.0/24');
     }
-    if (Number(bits) > max - addressBitsMin) {
-      throw new Error(`the range must have at least ${2 ** addressBitsMin} addresses`);
+    if (Number(bits) > max - minAddressBits) {
+      throw new Error(`the range must have at least ${2 ** minAddressBits} addresses`);
     }
   }
   const families = new Set(ranges.map((range) => isIP(range.split('/')[0] ?? '')));
@@ -99,7 +99,7 @@ export function portRange(value: string): readonly [number, number] {
 export const durationIn =
   (minMs: number, maxMs: number) =>
   (value: string): number => {
-    const ms = goDuration(value);
+    const ms = parseGoDuration(value);
     if (ms === undefined) throw new Error('expected a duration such as 1m30s');
     if (ms < minMs || ms > maxMs) {
       throw new Error(`must be between ${minMs / 1000}s and ${maxMs / 1000}s`);
@@ -128,9 +128,9 @@ export const authorizationTypes = [
 export type AuthorizationMode = (typeof authorizationTypes)[number];
 
 export function authorizationModes(value: string): readonly AuthorizationMode[] {
-  const asked = list(value);
-  const chosen = asked.flatMap((name) => authorizationTypes.filter((type) => type === name));
-  if (chosen.length < asked.length || asked.length === 0)
+  const requested = list(value);
+  const chosen = requested.flatMap((name) => authorizationTypes.filter((type) => type === name));
+  if (chosen.length < requested.length || requested.length === 0)
     throw new Error(`expected a list of ${authorizationTypes.join(', ')}`);
   if (new Set(chosen).size < chosen.length) throw new Error('a mode is specified more than once');
   return chosen;

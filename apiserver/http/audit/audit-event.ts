@@ -9,12 +9,12 @@ import {
 import { formatMicroTime } from '../../apimachinery/time.js';
 import { unauthenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
-import type { ListForm } from '../response/list-body.js';
-import type { AuditNotes, Call } from '../request-context.js';
+import type { ListLayout } from '../response/list-body.js';
+import type { AuditRecorder, RequestContext } from '../request-context.js';
 import type { HttpRequest } from '../transport/types.js';
 import type { RequestInfo } from '../filters/request-info.js';
 import type { AuditLog } from './audit-log.js';
-import type { Auditing, AuditStage } from './policy.js';
+import type { AuditConfig, AuditStage } from './policy.js';
 import { sourceIps, type Source } from './source-ips.js';
 
 /**
@@ -22,36 +22,36 @@ import { sourceIps, type Source } from './source-ips.js';
  * backlogged AuditLog. Larger objects are omitted and marked with the annotation of
  * kube-apiserver's truncating backend.
  */
-const bodyBytesMax = 3.5 * 1024 * 1024;
+const maxBodyBytes = 3.5 * 1024 * 1024;
 /** Limits client-controlled strings, which could otherwise flood the log. */
-const textLengthMax = 1024;
-const truncated = 'audit.k8s.io/truncated';
+const maxStringLength = 1024;
+const truncatedAnnotation = 'audit.k8s.io/truncated';
 
 /** The request fields that an event needs, for both network and loopback requests. */
-export type Audited = Pick<
-  Call,
+export type AuditedRequest = Pick<
+  RequestContext,
   | 'auditId'
   | 'user'
   | 'impersonator'
   | 'userAgent'
-  | 'isAllowed'
+  | 'isAuthorized'
   | 'code'
   | 'receivedAtMs'
   | 'clock'
 > & { readonly request: Source & Pick<HttpRequest, 'url'> };
 
-export class AuditRecord implements AuditNotes {
-  readonly auditing: Auditing;
+export class AuditRecord implements AuditRecorder {
+  readonly auditing: AuditConfig;
   readonly #annotations: Record<string, string> = {};
   #requestObject: string | undefined;
   #responseObject: string | undefined;
   #status: Status | undefined;
-  #answer: Uint8Array | undefined;
-  #sentVersion: string | undefined;
-  #sentName: string | undefined;
+  #responseBytes: Uint8Array | undefined;
+  #requestVersion: string | undefined;
+  #requestName: string | undefined;
   readonly #info: RequestInfo;
 
-  constructor(auditing: Auditing, info: RequestInfo) {
+  constructor(auditing: AuditConfig, info: RequestInfo) {
     this.auditing = auditing;
     this.#info = info;
   }
@@ -65,60 +65,63 @@ export class AuditRecord implements AuditNotes {
    * Records the decoded request body, so that whitespace, YAML or unknown fields cannot hide
    * anything from the log's reader.
    */
-  sent(value: Json): void {
+  recordRequest(value: Json): void {
     const { level, omitsManagedFields } = this.auditing;
-    this.#sentVersion ??= ofMetadata(value, 'resourceVersion');
-    this.#sentName ??= ofMetadata(value, 'name');
+    this.#requestVersion ??= getMetadataString(value, 'resourceVersion');
+    this.#requestName ??= getMetadataString(value, 'name');
     if (level !== 'Request' && level !== 'RequestResponse') return;
     const text = stringifyJson(omitsManagedFields ? withoutManagedFields(value) : value);
     if (this.#fits(Buffer.byteLength(text))) this.#requestObject ??= text;
   }
 
-  answered(object: Uint8Array): void {
-    this.#answer = object;
+  recordResponse(object: Uint8Array): void {
+    this.#responseBytes = object;
     if (this.auditing.level === 'RequestResponse' && this.#fits(object.length))
-      this.#responseObject = this.#textOf(object);
+      this.#responseObject = this.#serialize(object);
   }
 
-  answeredList({ kind, apiVersion, itemStart }: ListForm, { revision, entries }: ListPage): void {
+  recordListResponse(
+    { kind, apiVersion, itemStart }: ListLayout,
+    { revision, entries }: ListPage,
+  ): void {
     if (this.auditing.level !== 'RequestResponse') return;
-    const texts: string[] = [];
+    const items: string[] = [];
     let size = 0;
     for (const { bytes } of entries) {
       size += bytes.length + 1;
       if (!this.#fits(size)) return;
-      texts.push(`{${this.#textOf(bytes).slice(itemStart + 1)}`);
+      items.push(`{${this.#serialize(bytes).slice(itemStart + 1)}`);
     }
-    const head = { kind, apiVersion, metadata: { resourceVersion: String(revision) } };
-    this.#responseObject = `${JSON.stringify(head).slice(0, -1)},"items":[${texts.join()}]}`;
+    const listHeader = { kind, apiVersion, metadata: { resourceVersion: String(revision) } };
+    this.#responseObject = `${JSON.stringify(listHeader).slice(0, -1)},"items":[${items.join()}]}`;
   }
 
-  #textOf(object: Uint8Array): string {
+  #serialize(object: Uint8Array): string {
     return this.auditing.omitsManagedFields
       ? textWithoutManagedFields(object)
       : Buffer.from(object).toString();
   }
 
-  answeredStatus(status: Status): void {
+  recordStatus(status: Status): void {
     this.#status = status;
     if (this.auditing.level === 'RequestResponse') this.#responseObject = JSON.stringify(status);
   }
 
   #fits(bytes: number): boolean {
-    if (bytes > bodyBytesMax) this.annotate(truncated, 'true');
-    return bytes <= bodyBytesMax;
+    if (bytes > maxBodyBytes) this.annotate(truncatedAnnotation, 'true');
+    return bytes <= maxBodyBytes;
   }
 
-  line(call: Audited, stage: AuditStage, log: AuditLog): string {
+  toLine(context: AuditedRequest, stage: AuditStage, log: AuditLog): string {
     const objects = stage === 'RequestReceived' ? '' : this.#objects();
-    const isPadded = isLongForNothing(call);
-    const isCut = objects.length > (isPadded ? textLengthMax : log.room);
-    if (isCut) this.annotate(truncated, 'true');
+    const shouldTruncate = isOversizedUntrusted(context);
+    const omitsObjects = objects.length > (shouldTruncate ? maxStringLength : log.maxObjectChars);
+    if (omitsObjects) this.annotate(truncatedAnnotation, 'true');
     const event = JSON.stringify(
-      this.#eventOf(call, stage, log),
-      isPadded ? withoutPadding : undefined,
+      this.#eventOf(context, stage, log),
+      shouldTruncate ? truncateStrings : undefined,
     );
-    return `${event.slice(0, -1)}${isCut ? '' : objects}}\n`;
+    return `${event.slice(0, -1)}${omitsObjects ? '' : objects}}\n`;
   }
 
   #objects(): string {
@@ -129,29 +132,29 @@ export class AuditRecord implements AuditNotes {
     ].join('');
   }
 
-  #eventOf(call: Audited, stage: AuditStage, log: AuditLog): object {
-    const sender = call.impersonator ?? call.user;
-    const isAnswered = stage !== 'RequestReceived';
+  #eventOf(context: AuditedRequest, stage: AuditStage, log: AuditLog): object {
+    const authenticatedUser = context.impersonator ?? context.user;
+    const hasResponse = stage !== 'RequestReceived';
     // A Status embedded in an Event has no kind or apiVersion.
     const status = { ...this.#status, kind: undefined, apiVersion: undefined };
     return {
       kind: 'Event',
       apiVersion: 'audit.k8s.io/v1',
       level: this.auditing.level,
-      auditID: call.auditId,
+      auditID: context.auditId,
       stage,
-      requestURI: call.request.url,
+      requestURI: context.request.url,
       verb: this.#info.verb,
-      user: userOf(sender),
-      ...(call.impersonator === undefined ? {} : { impersonatedUser: userOf(call.user) }),
-      ...metadataOf(call.user),
-      sourceIPs: sourceIps(call.request),
-      userAgent: shortened(call.userAgent),
-      ...objectRefOf(this.#info, call.isAllowed ? this.#written(this.#info) : {}),
-      ...(isAnswered && { responseStatus: { metadata: {}, ...status, code: call.code } }),
-      requestReceivedTimestamp: formatMicroTime(Math.floor(call.receivedAtMs)),
-      stageTimestamp: log.stamp(call.clock.now()),
-      ...(isAnswered &&
+      user: userOf(authenticatedUser),
+      ...(context.impersonator === undefined ? {} : { impersonatedUser: userOf(context.user) }),
+      ...authenticationMetadata(context.user),
+      sourceIPs: sourceIps(context.request),
+      userAgent: truncate(context.userAgent),
+      ...objectRefOf(this.#info, context.isAuthorized ? this.#writtenRef(this.#info) : {}),
+      ...(hasResponse && { responseStatus: { metadata: {}, ...status, code: context.code } }),
+      requestReceivedTimestamp: formatMicroTime(Math.floor(context.receivedAtMs)),
+      stageTimestamp: log.stamp(context.clock.now()),
+      ...(hasResponse &&
         Object.keys(this.#annotations).length > 0 && { annotations: this.#annotations }),
     };
   }
@@ -160,19 +163,19 @@ export class AuditRecord implements AuditNotes {
    * Finds the name of a written object. For a create it is only in the request body, the response
    * or the error.
    */
-  #written(info: RequestInfo): Written {
+  #writtenRef(info: RequestInfo): WrittenRef {
     const writes = info.verb === 'create' || info.verb === 'update';
     if (info.type === 'path' || info.subresource !== '' || !writes) return {};
-    const resourceVersion = this.#sentVersion ?? '';
-    if (this.#answer === undefined)
-      return { name: this.#status?.details?.name ?? this.#sentName, resourceVersion };
+    const resourceVersion = this.#requestVersion ?? '';
+    if (this.#responseBytes === undefined)
+      return { name: this.#status?.details?.name ?? this.#requestName, resourceVersion };
     // Safe because stored metadata has these fields.
-    const { name, uid } = JSON.parse(metadataText(this.#answer)) as Written;
+    const { name, uid } = JSON.parse(metadataText(this.#responseBytes)) as WrittenRef;
     return { name, uid, resourceVersion };
   }
 }
 
-interface Written {
+interface WrittenRef {
   readonly name?: string | undefined;
   readonly uid?: string | undefined;
   /** The resourceVersion that the client sent. */
@@ -180,10 +183,10 @@ interface Written {
 }
 
 /** Reads a metadata field from a body that has not been validated yet. */
-function ofMetadata(value: Json, member: string): string | undefined {
+function getMetadataString(value: Json, field: string): string | undefined {
   const metadata = isJsonObject(value) ? value['metadata'] : undefined;
-  const text = isJsonObject(metadata) ? metadata[member] : undefined;
-  return typeof text === 'string' ? shortened(text) : undefined;
+  const text = isJsonObject(metadata) ? metadata[field] : undefined;
+  return typeof text === 'string' ? truncate(text) : undefined;
 }
 
 /** The body may also be a patch or an options object, without metadata. */
@@ -196,15 +199,15 @@ function withoutManagedFields(value: Json): Json {
  * Returns true for a long URL in an unauthorized or anonymous request, whose event is truncated.
  * The URL is repeated in several fields, and Node.js accepts up to 60 KB of it.
  */
-const isLongForNothing = ({ request, isAllowed, user }: Audited): boolean =>
-  (request.url ?? '').length > textLengthMax &&
-  (!isAllowed || user.groups.includes(unauthenticatedGroup));
+const isOversizedUntrusted = ({ request, isAuthorized, user }: AuditedRequest): boolean =>
+  (request.url ?? '').length > maxStringLength &&
+  (!isAuthorized || user.groups.includes(unauthenticatedGroup));
 
-const withoutPadding = (_: string, value: unknown): unknown =>
-  typeof value === 'string' ? shortened(value) : value;
+const truncateStrings = (_: string, value: unknown): unknown =>
+  typeof value === 'string' ? truncate(value) : value;
 
-const shortened = (text: string): string =>
-  text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax)}...TRUNCATED`;
+const truncate = (text: string): string =>
+  text.length <= maxStringLength ? text : `${text.slice(0, maxStringLength)}...TRUNCATED`;
 
 const userOf = ({ name, uid, groups, extra }: UserInfo): object => ({
   ...(name === '' ? {} : { username: name }),
@@ -214,12 +217,12 @@ const userOf = ({ name, uid, groups, extra }: UserInfo): object => ({
 });
 
 /** Records the constraint that allowed a constrained impersonation. */
-const metadataOf = ({ impersonation }: UserInfo): object =>
+const authenticationMetadata = ({ impersonation }: UserInfo): object =>
   impersonation === undefined
     ? {}
     : { authenticationMetadata: { impersonationConstraint: impersonation.constraint } };
 
-function objectRefOf(info: RequestInfo, written: Written): object {
+function objectRefOf(info: RequestInfo, written: WrittenRef): object {
   if (info.type === 'path') return {};
   const { plural, namespace, name, group, version, subresource } = info;
   const filled = Object.entries({

@@ -3,21 +3,21 @@
 import type { Writable } from 'node:stream';
 import type { AuditPolicy } from './policy.js';
 
-const queueBytesMax = 16 * 1024 * 1024;
+const maxQueueBytes = 16 * 1024 * 1024;
 /**
  * Above this backlog, events omit large objects. Otherwise a client could read a few large objects
  * at once to get the events of its other requests dropped.
  */
-const busyBytes = queueBytesMax / 2;
-const shortLength = 8 * 1024;
+const backlogThresholdBytes = maxQueueBytes / 2;
+const maxObjectCharsUnderLoad = 8 * 1024;
 
 export class AuditLog {
   readonly policy: AuditPolicy;
   dropped = 0;
   readonly #sink: Writable;
-  readonly #open = new Set<Promise<unknown>>();
-  #stampedMs = 0;
-  #stampedInIt = 0;
+  readonly #pending = new Set<Promise<unknown>>();
+  #lastStampMs = 0;
+  #sequence = 0;
 
   constructor(sink: Writable, policy: AuditPolicy) {
     this.#sink = sink;
@@ -31,8 +31,8 @@ export class AuditLog {
   /**
    * The number of characters of request and response objects that an event may currently include.
    */
-  get room(): number {
-    return this.#sink.writableLength > busyBytes ? shortLength : Infinity;
+  get maxObjectChars(): number {
+    return this.#sink.writableLength > backlogThresholdBytes ? maxObjectCharsUnderLoad : Infinity;
   }
 
   /**
@@ -41,30 +41,30 @@ export class AuditLog {
    */
   stamp(nowMs: number): string {
     const ms = Math.floor(nowMs);
-    this.#stampedInIt = ms === this.#stampedMs ? Math.min(this.#stampedInIt + 1, 999) : 0;
-    this.#stampedMs = ms;
-    const micros = String(this.#stampedInIt).padStart(3, '0');
+    this.#sequence = ms === this.#lastStampMs ? Math.min(this.#sequence + 1, 999) : 0;
+    this.#lastStampMs = ms;
+    const micros = String(this.#sequence).padStart(3, '0');
     return new Date(ms).toISOString().replace('Z', `${micros}Z`);
   }
 
   write(line: string): void {
-    if (this.#sink.destroyed || this.#sink.writableLength > queueBytesMax) this.dropped++;
+    if (this.#sink.destroyed || this.#sink.writableLength > maxQueueBytes) this.dropped++;
     else this.#sink.write(line);
   }
 
   /** Tracks work that ends by writing an event and that no listener waits for at shutdown. */
-  async expect<T>(work: Promise<T>): Promise<T> {
-    this.#open.add(work);
+  async track<T>(work: Promise<T>): Promise<T> {
+    this.#pending.add(work);
     try {
       return await work;
     } finally {
-      this.#open.delete(work);
+      this.#pending.delete(work);
     }
   }
 
   /** Resolves when all currently tracked work has settled. */
   settled(): Promise<unknown> {
-    return Promise.allSettled(this.#open);
+    return Promise.allSettled(this.#pending);
   }
 
   close(): Promise<void> {

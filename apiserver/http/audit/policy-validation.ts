@@ -1,6 +1,6 @@
 // Validates an audit policy with kube-apiserver's error messages. Without validation, a rule that
 // matches nothing or too much would go unnoticed.
-import { children, text, texts } from '../../kinds/validation/field-accessors.js';
+import { getObjects, getString, getStrings } from '../../kinds/validation/field-accessors.js';
 import {
   invalid,
   required,
@@ -13,57 +13,60 @@ import { isDns1123Subdomain } from '../../apimachinery/validation/names.js';
 export const levels = ['None', 'Metadata', 'Request', 'RequestResponse'] as const;
 export const stages = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic'] as const;
 
-export const policyFaults = (policy: JsonObject): readonly FieldError[] => [
-  ...stageFaults(policy, 'omitStages'),
-  ...children(policy, 'rules').flatMap((rule, index) => ruleFaults(rule, `rules[${index}]`)),
+export const validateAuditPolicy = (policy: JsonObject): readonly FieldError[] => [
+  ...validateOmitStages(policy, 'omitStages'),
+  ...getObjects(policy, 'rules').flatMap((rule, index) => validateRule(rule, `rules[${index}]`)),
 ];
 
-const ruleFaults = (rule: JsonObject, field: string): readonly FieldError[] => [
-  ...levelFaults(text(rule, 'level'), `${field}.level`),
-  ...pathFaults(rule, `${field}.nonResourceURLs`),
-  ...children(rule, 'resources').flatMap((row) => resourceFaults(row, `${field}.resources`)),
-  ...stageFaults(rule, `${field}.omitStages`),
+const validateRule = (rule: JsonObject, field: string): readonly FieldError[] => [
+  ...validateLevel(getString(rule, 'level'), `${field}.level`),
+  ...validateNonResourceUrls(rule, `${field}.nonResourceURLs`),
+  ...getObjects(rule, 'resources').flatMap((groupResources) =>
+    validateGroupResources(groupResources, `${field}.resources`),
+  ),
+  ...validateOmitStages(rule, `${field}.omitStages`),
 ];
 
-function levelFaults(level: string, field: string): readonly FieldError[] {
+function validateLevel(level: string, field: string): readonly FieldError[] {
   if (level === '') return [required(field)];
   return levels.some((each) => each === level) ? [] : [unsupported(field, level, levels)];
 }
 
-function pathFaults(rule: JsonObject, field: string): readonly FieldError[] {
-  const paths = texts(rule, 'nonResourceURLs');
-  const hasOthers = children(rule, 'resources').length + texts(rule, 'namespaces').length > 0;
+function validateNonResourceUrls(rule: JsonObject, field: string): readonly FieldError[] {
+  const paths = getStrings(rule, 'nonResourceURLs');
+  const hasOthers =
+    getObjects(rule, 'resources').length + getStrings(rule, 'namespaces').length > 0;
   if (paths.length > 0 && hasOthers) {
-    const why = 'rules cannot apply to both regular resources and non-resource URLs';
-    return [invalid(field, [...paths], why)];
+    const message = 'rules cannot apply to both regular resources and non-resource URLs';
+    return [invalid(field, [...paths], message)];
   }
   return paths.flatMap((path, index) => {
-    const why = pathFault(path);
-    return why === undefined ? [] : [invalid(`${field}[${index}]`, path, why)];
+    const message = checkNonResourceUrl(path);
+    return message === undefined ? [] : [invalid(`${field}[${index}]`, path, message)];
   });
 }
 
-function pathFault(path: string): string | undefined {
+function checkNonResourceUrl(path: string): string | undefined {
   if (path === '*') return undefined;
   if (!path.startsWith('/')) return "non-resource URL rules must begin with a '/' character";
   if (!path.slice(0, -1).includes('*')) return undefined;
   return "non-resource URL wildcards '*' must be the final character of the rule";
 }
 
-function resourceFaults(row: JsonObject, field: string): readonly FieldError[] {
-  const group = text(row, 'group');
-  const names = texts(row, 'resourceNames');
-  const groupFaults = group === '' || group === '*' ? [] : isDns1123Subdomain(group);
-  const isOfNone = names.length > 0 && texts(row, 'resources').length === 0;
-  const why = 'using resourceNames requires at least one resource';
+function validateGroupResources(groupResources: JsonObject, field: string): readonly FieldError[] {
+  const group = getString(groupResources, 'group');
+  const names = getStrings(groupResources, 'resourceNames');
+  const groupErrors = group === '' || group === '*' ? [] : isDns1123Subdomain(group);
+  const lacksResources = names.length > 0 && getStrings(groupResources, 'resources').length === 0;
+  const message = 'using resourceNames requires at least one resource';
   return [
-    ...groupFaults.map((fault) => invalid(`${field}.group`, group, fault)),
-    ...(isOfNone ? [invalid(`${field}.resourceNames`, [...names], why)] : []),
+    ...groupErrors.map((error) => invalid(`${field}.group`, group, error)),
+    ...(lacksResources ? [invalid(`${field}.resourceNames`, [...names], message)] : []),
   ];
 }
 
-const stageFaults = (parent: JsonObject, field: string): readonly FieldError[] =>
-  texts(parent, 'omitStages').flatMap((name, index) => {
+const validateOmitStages = (parent: JsonObject, field: string): readonly FieldError[] =>
+  getStrings(parent, 'omitStages').flatMap((name, index) => {
     if (stages.some((each) => each === name)) return [];
     return [invalid(`${field}[${index}]`, name, `allowed stages are ${stages.join(',')}`)];
   });

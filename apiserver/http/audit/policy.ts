@@ -1,26 +1,31 @@
 // Parses and evaluates an audit policy (audit.k8s.io/v1). The first matching rule sets a request's
 // audit level.
-import { children, flag, text, texts } from '../../kinds/validation/field-accessors.js';
+import {
+  getObjects,
+  getBool,
+  getString,
+  getStrings,
+} from '../../kinds/validation/field-accessors.js';
 import { struct, unknownFields, type Shape } from '../../apimachinery/config-file.js';
-import { linesOf } from '../../apimachinery/validation/field-error.js';
+import { formatFieldErrors } from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { parseYamlDocument } from '../../apimachinery/yaml/yaml.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import type { RequestInfo } from '../filters/request-info.js';
-import { levels, policyFaults, stages } from './policy-validation.js';
+import { levels, validateAuditPolicy, stages } from './policy-validation.js';
 
 export type AuditLevel = (typeof levels)[number];
 export type AuditStage = (typeof stages)[number];
 
-export interface Auditing {
+export interface AuditConfig {
   readonly level: AuditLevel;
   readonly omitted: readonly AuditStage[];
   readonly omitsManagedFields: boolean;
 }
 
-export type AuditPolicy = (user: UserInfo, info: RequestInfo) => Auditing;
+export type AuditPolicy = (user: UserInfo, info: RequestInfo) => AuditConfig;
 
-const nothing: Auditing = { level: 'None', omitted: [], omitsManagedFields: false };
+const noAudit: AuditConfig = { level: 'None', omitted: [], omitsManagedFields: false };
 
 /** Logs only metadata for sensitive resources, and request and response bodies for all others. */
 export const defaultPolicy: JsonObject = {
@@ -40,7 +45,7 @@ export const defaultPolicy: JsonObject = {
 const names: Shape = { list: 'string' };
 const perRule = { omitStages: names, omitManagedFields: 'bool' } as const;
 
-const shape = struct('Policy', {
+const schema = struct('Policy', {
   ...perRule,
   metadata: 'any',
   rules: {
@@ -61,7 +66,7 @@ const shape = struct('Policy', {
  */
 export function parseAuditPolicy(
   source: string,
-  tell: (mistakes: readonly string[]) => void = () => undefined,
+  onUnknownFields: (unknown: readonly string[]) => void = () => undefined,
 ): AuditPolicy {
   const policy = parseYamlDocument(source);
   if (
@@ -70,55 +75,58 @@ export function parseAuditPolicy(
     policy['apiVersion'] !== 'audit.k8s.io/v1'
   )
     throw new Error('expected a Policy of audit.k8s.io/v1');
-  if (children(policy, 'rules').length === 0) throw new Error('the policy has no rules');
-  const mistakes = unknownFields(policy, shape);
-  if (mistakes.length > 0) tell(mistakes);
-  const faults = policyFaults(policy);
-  if (faults.length > 0) throw new Error(linesOf(faults));
-  return auditPolicyOf(policy);
+  if (getObjects(policy, 'rules').length === 0) throw new Error('the policy has no rules');
+  const unknown = unknownFields(policy, schema);
+  if (unknown.length > 0) onUnknownFields(unknown);
+  const errors = validateAuditPolicy(policy);
+  if (errors.length > 0) throw new Error(formatFieldErrors(errors));
+  return compileAuditPolicy(policy);
 }
 
-export function auditPolicyOf(policy: JsonObject): AuditPolicy {
-  const shared = stagesOf(policy);
-  const omitsAll = flag(policy, 'omitManagedFields');
-  const rules = children(policy, 'rules').map((rule) => {
+export function compileAuditPolicy(policy: JsonObject): AuditPolicy {
+  const shared = omittedStages(policy);
+  const omitsAll = getBool(policy, 'omitManagedFields');
+  const rules = getObjects(policy, 'rules').map((rule) => {
     const level = levels.find((name) => name === rule['level']) ?? 'None';
-    const omitted = [...shared, ...stagesOf(rule)];
+    const omitted = [...shared, ...omittedStages(rule)];
     const omitsManagedFields =
-      rule['omitManagedFields'] === undefined ? omitsAll : flag(rule, 'omitManagedFields');
-    return { fits: testOf(rule), auditing: { level, omitted, omitsManagedFields } };
+      rule['omitManagedFields'] === undefined ? omitsAll : getBool(rule, 'omitManagedFields');
+    return { fits: compileRule(rule), auditing: { level, omitted, omitsManagedFields } };
   });
-  return (user, info) => rules.find(({ fits }) => fits(user, info))?.auditing ?? nothing;
+  return (user, info) => rules.find(({ fits }) => fits(user, info))?.auditing ?? noAudit;
 }
 
-function stagesOf(parent: JsonObject): readonly AuditStage[] {
-  const omitted = texts(parent, 'omitStages');
+function omittedStages(parent: JsonObject): readonly AuditStage[] {
+  const omitted = getStrings(parent, 'omitStages');
   return stages.filter((stage) => omitted.includes(stage));
 }
 
-type Test = (user: UserInfo, info: RequestInfo) => boolean;
+type RuleMatcher = (user: UserInfo, info: RequestInfo) => boolean;
 
 /** Compiles a rule. An absent list matches everything. */
-function testOf(rule: JsonObject): Test {
+function compileRule(rule: JsonObject): RuleMatcher {
   const [users, groups, verbs] = ['users', 'userGroups', 'verbs'].map((field) =>
-    texts(rule, field),
+    getStrings(rule, field),
   );
-  const fits = (list: readonly string[] = [], ...values: readonly string[]): boolean =>
+  const includesAny = (list: readonly string[] = [], ...values: readonly string[]): boolean =>
     list.length === 0 || values.some((value) => list.includes(value));
-  const about = subjectOf(rule);
+  const matchesTarget = compileTargetMatcher(rule);
   return (user, info) =>
-    fits(users, user.name) && fits(groups, ...user.groups) && fits(verbs, info.verb) && about(info);
+    includesAny(users, user.name) &&
+    includesAny(groups, ...user.groups) &&
+    includesAny(verbs, info.verb) &&
+    matchesTarget(info);
 }
 
-function subjectOf(rule: JsonObject): (info: RequestInfo) => boolean {
-  const resources = children(rule, 'resources');
-  const namespaces = texts(rule, 'namespaces');
-  const paths = texts(rule, 'nonResourceURLs');
+function compileTargetMatcher(rule: JsonObject): (info: RequestInfo) => boolean {
+  const resources = getObjects(rule, 'resources');
+  const namespaces = getStrings(rule, 'namespaces');
+  const paths = getStrings(rule, 'nonResourceURLs');
   if (resources.length > 0 || namespaces.length > 0)
     return (info) =>
       info.type === 'resource' &&
       (namespaces.length === 0 || namespaces.includes(info.namespace)) &&
-      (resources.length === 0 || resources.some((each) => isMeant(each, info)));
+      (resources.length === 0 || resources.some((each) => matchesGroupResources(each, info)));
   if (paths.length === 0) return () => true;
   return (info) =>
     info.type === 'path' &&
@@ -131,13 +139,16 @@ function subjectOf(rule: JsonObject): (info: RequestInfo) => boolean {
  * `pods` matches the resource only, `pods/log` one subresource, and `pods/*` the resource and all
  * its subresources. A `*` before `/status` matches that subresource of every resource.
  */
-function isMeant(row: JsonObject, info: RequestInfo): boolean {
-  const group = text(row, 'group');
+function matchesGroupResources(groupResources: JsonObject, info: RequestInfo): boolean {
+  const group = getString(groupResources, 'group');
   if (info.type !== 'resource' || (group !== '*' && group !== info.group)) return false;
   const { plural, subresource, name } = info;
-  const [names, kinds] = [texts(row, 'resourceNames'), texts(row, 'resources')];
-  const own = subresource === '' ? [plural] : [`${plural}/${subresource}`, `*/${subresource}`];
+  const [names, kinds] = [
+    getStrings(groupResources, 'resourceNames'),
+    getStrings(groupResources, 'resources'),
+  ];
+  const patterns = subresource === '' ? [plural] : [`${plural}/${subresource}`, `*/${subresource}`];
   const isKind =
-    kinds.length === 0 || ['*', `${plural}/*`, ...own].some((kind) => kinds.includes(kind));
+    kinds.length === 0 || ['*', `${plural}/*`, ...patterns].some((kind) => kinds.includes(kind));
   return isKind && (names.length === 0 || names.includes(name));
 }

@@ -1,16 +1,16 @@
 // Records a response for the audit log. Lists are recorded only for deletecollection, where they
 // are the only record of what was deleted.
-import type { RestCall, RestReply } from '../../rest/rest-request.js';
-import { listFormOf } from '../response/list-body.js';
-import type { AuditNotes } from '../request-context.js';
+import type { RestRequest, RestReply } from '../../rest/rest-request.js';
+import { getListLayout } from '../response/list-body.js';
+import type { AuditRecorder } from '../request-context.js';
 
-export function noteReply(
-  notes: AuditNotes,
+export function recordReply(
+  notes: AuditRecorder,
   reply: RestReply,
-  { verb, resource }: Pick<RestCall, 'verb' | 'resource'>,
+  { verb, resource }: Pick<RestRequest, 'verb' | 'resource'>,
 ): void {
-  if (reply.type === 'object') notes.answered(reply.entry.bytes);
-  if (reply.type === 'status') notes.answeredStatus(reply.status);
+  if (reply.type === 'object') notes.recordResponse(reply.entry.bytes);
+  if (reply.type === 'status') notes.recordStatus(reply.status);
   if (reply.type === 'list' && verb === 'deletecollection')
-    notes.answeredList(listFormOf(resource), reply.page);
+    notes.recordListResponse(getListLayout(resource), reply.page);
 }

@@ -1,46 +1,49 @@
 // Routes non-resource requests. Health, version and discovery are served here, because clients
 // request them immediately. The other routes are loaded shortly after startup, or on first use.
-import type { Call, Reply } from '../request-context.js';
-import type { AppParts, AppHandler } from './non-resource-routes.js';
+import type { RequestContext, Reply } from '../request-context.js';
+import type { NonResourceDeps, NonResourceHandler } from './non-resource-routes.js';
 import { healthReply, isHealthPath, type HealthChecks } from './healthz.js';
 import { jsonReply } from '../response/json-body.js';
-import { noSuchPage } from '../response/text-reply.js';
-import { noSuchMethod } from './resource-routes.js';
+import { notFoundReply } from '../response/text-reply.js';
+import { methodNotAllowedError } from './resource-routes.js';
 import { versionInfo } from './version.js';
 
 /** Returns undefined if the path does not exist. */
-export type DiscoveryHandler = (call: Call) => Reply | undefined;
+export type DiscoveryHandler = (context: RequestContext) => Reply | undefined;
 
-export interface PathParts {
+export interface CoreRoutesDeps {
   readonly health: HealthChecks;
   readonly discovery: DiscoveryHandler;
-  readonly app: AppParts;
+  readonly app: NonResourceDeps;
 }
 
-export const loadApp = () => import('./non-resource-routes.js');
+export const loadNonResourceRoutes = () => import('./non-resource-routes.js');
 
-export class PathRoutes {
-  readonly #parts: PathParts;
-  #app: Promise<AppHandler> | undefined;
+export class CoreRoutes {
+  readonly #deps: CoreRoutesDeps;
+  #nonResourceHandler: Promise<NonResourceHandler> | undefined;
 
-  constructor(parts: PathParts) {
-    this.#parts = parts;
+  constructor(deps: CoreRoutesDeps) {
+    this.#deps = deps;
   }
 
-  async handle(call: Call): Promise<Reply> {
-    const { path, verb } = call.info;
-    const reads = verb === 'get' || verb === 'head';
-    if (isHealthPath(path)) return (await healthReply(call, this.#parts.health)) ?? noSuchPage();
+  async handle(context: RequestContext): Promise<Reply> {
+    const { path, verb } = context.info;
+    const isRead = verb === 'get' || verb === 'head';
+    if (isHealthPath(path))
+      return (await healthReply(context, this.#deps.health)) ?? notFoundReply();
     if (path === '/version' || path === '/version/') {
-      if (!reads) throw noSuchMethod();
-      return jsonReply(call, versionInfo());
+      if (!isRead) throw methodNotAllowedError();
+      return jsonReply(context, versionInfo());
     }
     if (path === '/api' || path === '/apis' || /^\/apis?\//.test(path)) {
-      if (!reads) throw noSuchMethod();
-      return this.#parts.discovery(call) ?? noSuchPage();
+      if (!isRead) throw methodNotAllowedError();
+      return this.#deps.discovery(context) ?? notFoundReply();
     }
-    this.#app ??= loadApp().then(({ createApp }) => createApp(this.#parts.app));
-    const app = await this.#app;
-    return app(call);
+    this.#nonResourceHandler ??= loadNonResourceRoutes().then(
+      ({ createNonResourceRoutes: createApp }) => createApp(this.#deps.app),
+    );
+    const app = await this.#nonResourceHandler;
+    return app(context);
   }
 }

@@ -3,7 +3,7 @@
 // text.
 import { createHash } from 'node:crypto';
 import { apiVersionOf, parseApiVersion, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Catalog } from '../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Resource, Subresource } from '../../kinds/resource.js';
 import { bodyOf } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
@@ -13,7 +13,7 @@ import {
   type DocumentRequest,
 } from '../response/cached-document.js';
 import { encodeJson } from '../response/protobuf-cache.js';
-import { clausesOf, negotiateStatus, type Format } from '../response/negotiate.js';
+import { parseAccept, negotiateStatus, type Format } from '../response/negotiate.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 
 type AggregatedVersion = 'v2' | 'v2beta1';
@@ -23,13 +23,13 @@ const encoder = new TextEncoder();
 
 /** Serves the discovery documents under /api and /apis. */
 export class Discovery {
-  readonly #catalog: Catalog;
+  readonly #catalog: ResourceRegistry;
   readonly #serverAddress: string;
   #generation = -1;
   #documents = new Map<string, CachedDocument | undefined>();
 
   /** `serverAddress` is the host:port advertised in /api. */
-  constructor(catalog: Catalog, serverAddress: string) {
+  constructor(catalog: ResourceRegistry, serverAddress: string) {
     this.#catalog = catalog;
     this.#serverAddress = serverAddress;
   }
@@ -38,7 +38,7 @@ export class Discovery {
    * Serves /api, /api/v1, /apis, /apis/GROUP or /apis/GROUP/VERSION, with or without a trailing
    * slash. Returns undefined if the document does not exist.
    */
-  answer(path: string, request: DocumentRequest): DocumentReply | undefined {
+  serve(path: string, request: DocumentRequest): DocumentReply | undefined {
     if (this.#generation !== this.#catalog.generation) {
       this.#documents = new Map();
       this.#generation = this.#catalog.generation;
@@ -56,12 +56,12 @@ export class Discovery {
   }
 
   #document(key: string, make: () => CachedDocument | undefined): CachedDocument | undefined {
-    const known = this.#documents.get(key);
-    if (known !== undefined) return known;
-    const made = make();
+    const cached = this.#documents.get(key);
+    if (cached !== undefined) return cached;
+    const document = make();
     // Misses are not cached, because clients can request unlimited distinct paths.
-    if (made !== undefined) this.#documents.set(key, made);
-    return made;
+    if (document !== undefined) this.#documents.set(key, document);
+    return document;
   }
 
   #plain(page: string, format: Format): CachedDocument | undefined {
@@ -105,17 +105,17 @@ export class Discovery {
     };
   }
 
-  #group(wanted: string): JsonObject | undefined {
-    const group = this.#catalog.groups().find(({ name }) => name === wanted);
-    return group && { kind: 'APIGroup', apiVersion: 'v1', ...groupOf(wanted, group.versions) };
+  #group(groupName: string): JsonObject | undefined {
+    const group = this.#catalog.groups().find(({ name }) => name === groupName);
+    return group && { kind: 'APIGroup', apiVersion: 'v1', ...groupOf(groupName, group.versions) };
   }
 
   #resourceList(group: string, version: string): JsonObject | undefined {
-    const rows = this.#catalog.version(group, version);
-    if (rows.length === 0) return undefined;
-    const resources = rows.flatMap((row) => [
-      resourceEntry(row),
-      ...subresourcesOf(row).map((subresource) => subresourceEntry(row, subresource)),
+    const served = this.#catalog.version(group, version);
+    if (served.length === 0) return undefined;
+    const resources = served.flatMap((resource) => [
+      resourceEntry(resource),
+      ...subresourcesOf(resource).map((subresource) => subresourceEntry(resource, subresource)),
     ]);
     return {
       kind: 'APIResourceList',
@@ -160,7 +160,7 @@ const encode = (value: JsonObject): Uint8Array => encoder.encode(`${JSON.stringi
  */
 function aggregatedVersion(accept: string | undefined): AggregatedVersion | undefined {
   if (accept?.includes('apidiscovery.k8s.io') !== true) return undefined;
-  for (const { type, subtype, parameters } of clausesOf(accept)) {
+  for (const { type, subtype, parameters } of parseAccept(accept)) {
     const isJson =
       (type === 'application' && (subtype === 'json' || subtype === '*')) || type === '*';
     if (!isJson) continue;
@@ -183,53 +183,53 @@ const subresourcesOf = ({ subresources, isCustom }: Resource): readonly Subresou
   return isCustom === true ? all : all.sort((a, b) => (a.name < b.name ? -1 : 1));
 };
 
-const writes: ReadonlySet<string> = new Set(['create', 'patch', 'update']);
+const writeVerbs: ReadonlySet<string> = new Set(['create', 'patch', 'update']);
 
 /** While its CRD is terminating, a custom resource can only be read and deleted. */
 const verbsOf = ({ verbs, definition }: Resource): string[] => {
-  const isGoing = definition?.()?.isTerminating === true;
-  return (isGoing ? verbs.filter((verb) => !writes.has(verb)) : [...verbs]).sort();
+  const isTerminating = definition?.()?.isTerminating === true;
+  return (isTerminating ? verbs.filter((verb) => !writeVerbs.has(verb)) : [...verbs]).sort();
 };
 
-function resourceEntry(row: Resource): JsonObject {
+function resourceEntry(resource: Resource): JsonObject {
   return {
-    name: row.plural,
-    singularName: row.singular,
-    namespaced: row.scope === 'Namespaced',
-    kind: row.kind,
-    verbs: verbsOf(row),
-    ...(row.shortNames.length === 0 ? {} : { shortNames: [...row.shortNames] }),
-    ...(row.categories.length === 0 ? {} : { categories: [...row.categories] }),
-    ...(row.virtual ? {} : { storageVersionHash: storageVersionHash(row) }),
+    name: resource.plural,
+    singularName: resource.singular,
+    namespaced: resource.scope === 'Namespaced',
+    kind: resource.kind,
+    verbs: verbsOf(resource),
+    ...(resource.shortNames.length === 0 ? {} : { shortNames: [...resource.shortNames] }),
+    ...(resource.categories.length === 0 ? {} : { categories: [...resource.categories] }),
+    ...(resource.virtual ? {} : { storageVersionHash: storageVersionHash(resource) }),
   };
 }
 
-function subresourceEntry(row: Resource, { name, kind, verbs }: Subresource): JsonObject {
-  const isOwnGroup = kind.group === row.group && kind.version === row.version;
+function subresourceEntry(resource: Resource, { name, kind, verbs }: Subresource): JsonObject {
+  const isOwnGroup = kind.group === resource.group && kind.version === resource.version;
   return {
-    name: `${row.plural}/${name}`,
+    name: `${resource.plural}/${name}`,
     singularName: '',
-    namespaced: row.scope === 'Namespaced',
+    namespaced: resource.scope === 'Namespaced',
     ...(isOwnGroup ? {} : { group: kind.group, version: kind.version }),
     kind: kind.kind,
     verbs: subresourceVerbs(name, verbs),
   };
 }
 
-function aggregatedEntry(row: Resource): JsonObject {
-  const subresources = subresourcesOf(row).map(({ name, kind, verbs }) => ({
+function aggregatedEntry(resource: Resource): JsonObject {
+  const subresources = subresourcesOf(resource).map(({ name, kind, verbs }) => ({
     subresource: name,
     responseKind: { ...kind },
     verbs: subresourceVerbs(name, verbs),
   }));
   return {
-    resource: row.plural,
-    responseKind: { group: row.group, version: row.version, kind: row.kind },
-    scope: row.scope,
-    singularResource: row.singular,
-    verbs: verbsOf(row),
-    ...(row.shortNames.length === 0 ? {} : { shortNames: [...row.shortNames] }),
-    ...(row.categories.length === 0 ? {} : { categories: [...row.categories] }),
+    resource: resource.plural,
+    responseKind: { group: resource.group, version: resource.version, kind: resource.kind },
+    scope: resource.scope,
+    singularResource: resource.singular,
+    verbs: verbsOf(resource),
+    ...(resource.shortNames.length === 0 ? {} : { shortNames: [...resource.shortNames] }),
+    ...(resource.categories.length === 0 ? {} : { categories: [...resource.categories] }),
     ...(subresources.length === 0 ? {} : { subresources }),
   };
 }

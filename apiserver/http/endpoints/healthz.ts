@@ -2,7 +2,7 @@
 // every check, ?exclude=NAME skips one, and /livez/NAME runs a single one. Failure reasons are
 // withheld from the response.
 import { textReply } from '../response/text-reply.js';
-import type { Call, Reply } from '../request-context.js';
+import type { RequestContext, Reply } from '../request-context.js';
 
 export interface HealthCheck {
   readonly name: string;
@@ -22,11 +22,14 @@ const endpoints = /^\/(healthz|livez|readyz)(?:\/(.*))?$/;
 
 export const isHealthPath = (path: string): boolean => endpoints.test(path);
 
-export async function healthReply(call: Call, checks: HealthChecks): Promise<Reply | undefined> {
-  const [, endpoint = '', name = ''] = endpoints.exec(call.info.path) ?? [];
-  const more = { livez: [], healthz: checks.healthz, readyz: checks.readyz }[endpoint] ?? [];
-  const list = [...checks.livez, ...more];
-  if (name === '') return summary(endpoint, list, call.query);
+export async function healthReply(
+  context: RequestContext,
+  checks: HealthChecks,
+): Promise<Reply | undefined> {
+  const [, endpoint = '', name = ''] = endpoints.exec(context.info.path) ?? [];
+  const additional = { livez: [], healthz: checks.healthz, readyz: checks.readyz }[endpoint] ?? [];
+  const list = [...checks.livez, ...additional];
+  if (name === '') return summary(endpoint, list, context.query);
   // A check can be requested by name under any of the endpoints.
   const all = [...checks.livez, ...checks.readyz];
   const check = all.find((candidate) => candidate.name === name);

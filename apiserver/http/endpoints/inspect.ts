@@ -18,7 +18,7 @@ import { summarizeKeys } from '../../storage/key-summary.js';
 import { toApiError } from '../../storage/store-errors.js';
 import { isProtobuf, protobufToJson } from '../../storage/stored-protobuf.js';
 import { isEncrypted, type DecryptingStore } from '../../storage/decryption-state.js';
-import type { Call, Output, Reply } from '../request-context.js';
+import type { RequestContext, Output, Reply } from '../request-context.js';
 import { ChunkBuilder } from '../response/chunk-builder.js';
 import { indentChunks, jsonReply, prefersPretty } from '../response/json-body.js';
 
@@ -35,48 +35,49 @@ export interface InspectDeps {
 }
 
 export async function inspectReply(
-  call: Call,
+  context: RequestContext,
   deps: InspectDeps,
   authorizer: Authorizer,
 ): Promise<Reply> {
-  if (!(await isAdministrator(authorizer, call.user)))
+  if (!(await isAdministrator(authorizer, context.user)))
     throw forbidden({ group: '', plural: 'keys' }, '', 'only administrators may inspect the store');
   try {
-    return await answer(call, deps);
+    return await routeInspect(context, deps);
   } catch (error) {
     throw toApiError(error);
   }
 }
 
-async function answer(call: Call, deps: InspectDeps): Promise<Reply> {
+async function routeInspect(context: RequestContext, deps: InspectDeps): Promise<Reply> {
   const { store, keyRoot } = deps;
-  if (call.query.get('summary') === '1')
-    return jsonReply(call, await summarizeKeys(store, keyRoot));
-  const key = call.query.get('history');
-  if (key !== null) return history(call, deps, encoder.encode(key));
-  const prefix = call.query.get('prefix') ?? `${keyRoot}/`;
+  if (context.query.get('summary') === '1')
+    return jsonReply(context, await summarizeKeys(store, keyRoot));
+  const key = context.query.get('history');
+  if (key !== null) return history(context, deps, encoder.encode(key));
+  const prefix = context.query.get('prefix') ?? `${keyRoot}/`;
   if (prefix === '') throw badRequest('prefix must not be empty');
-  const watch = call.query.get('watch');
-  if (watch !== null && watch !== '0' && watch !== 'false') return follow(call, deps, prefix);
-  return list(call, deps, encoder.encode(prefix));
+  const watch = context.query.get('watch');
+  if (watch !== null && watch !== '0' && watch !== 'false')
+    return watchReply(context, deps, prefix);
+  return list(context, deps, encoder.encode(prefix));
 }
 
 /**
  * Returns `{...head, [name]: rows}`. Rows are formatted as the client reads the response, because
  * formatting 10,000 values at once would block the event loop for half a second.
  */
-function inParts<Row>(
-  call: Call,
-  head: object,
+function streamRows<Row>(
+  context: RequestContext,
+  fields: object,
   name: string,
   rows: readonly Row[],
-  shown: (row: Row) => string,
+  format: (row: Row) => string,
 ): Reply {
   const chunks = (function* () {
     const builder = new ChunkBuilder();
-    builder.text(`${JSON.stringify(head).slice(0, -1)},${JSON.stringify(name)}:[`);
+    builder.text(`${JSON.stringify(fields).slice(0, -1)},${JSON.stringify(name)}:[`);
     for (const [index, row] of rows.entries()) {
-      builder.text(`${index === 0 ? '' : ','}${shown(row)}`);
+      builder.text(`${index === 0 ? '' : ','}${format(row)}`);
       if (builder.isFull) yield builder.take();
     }
     builder.text(']}\n');
@@ -86,11 +87,11 @@ function inParts<Row>(
     type: 'chunks',
     code: 200,
     contentType: 'application/json',
-    chunks: prefersPretty(call) ? indentChunks(chunks) : chunks,
+    chunks: prefersPretty(context) ? indentChunks(chunks) : chunks,
   };
 }
 
-function show(kv: KeyValue, { apiStore }: InspectDeps): string {
+function formatKeyValue(kv: KeyValue, { apiStore }: InspectDeps): string {
   const plain = isEncrypted(kv.value) ? (apiStore.decrypt?.(kv) ?? kv.value) : kv.value;
   const json = jsonLine(protobufToJson(plain));
   const encryption = encryptionPrefix.exec(decoder.decode(kv.value.subarray(0, 256)))?.[0];
@@ -113,53 +114,61 @@ function show(kv: KeyValue, { apiStore }: InspectDeps): string {
 
 /** Returns JSON text without line breaks, or undefined if the bytes are not JSON. */
 function jsonLine(bytes: Uint8Array): string | undefined {
-  const text = decoder.decode(bytes);
+  const json = decoder.decode(bytes);
   try {
-    JSON.parse(text);
+    JSON.parse(json);
     // A line break in valid JSON is always whitespace between tokens.
-    return text.replace(/[\r\n]/g, '');
+    return json.replace(/[\r\n]/g, '');
   } catch {
     return undefined;
   }
 }
 
-async function list(call: Call, deps: InspectDeps, prefix: Uint8Array): Promise<Reply> {
-  const limit = Math.min(Number(call.query.get('limit')) || maxKeys, maxKeys);
+async function list(
+  context: RequestContext,
+  deps: InspectDeps,
+  prefix: Uint8Array,
+): Promise<Reply> {
+  const limit = Math.min(Number(context.query.get('limit')) || maxKeys, maxKeys);
   const { revision, kvs, count } = await deps.store.range({
     key: prefix,
     end: prefixEnd(prefix),
     limit,
   });
-  return inParts(call, { revision, count }, 'keys', kvs, (kv) => show(kv, deps));
+  return streamRows(context, { revision, count }, 'keys', kvs, (kv) => formatKeyValue(kv, deps));
 }
 
-interface PastEvent extends WatchEvent {
+interface HistoryEvent extends WatchEvent {
   readonly revision: number;
 }
 
-const showPast = ({ type, revision, kv }: PastEvent, deps: InspectDeps): string =>
-  `{"type":"${type}","revision":${revision}${type === 'put' ? `,"kv":${show(kv, deps)}` : ''}}`;
+const formatHistoryEvent = ({ type, revision, kv }: HistoryEvent, deps: InspectDeps): string =>
+  `{"type":"${type}","revision":${revision}${type === 'put' ? `,"kv":${formatKeyValue(kv, deps)}` : ''}}`;
 
 /** Watches from the oldest retained revision until it reaches the current one. */
-async function history(call: Call, deps: InspectDeps, key: Uint8Array): Promise<Reply> {
+async function history(
+  context: RequestContext,
+  deps: InspectDeps,
+  key: Uint8Array,
+): Promise<Reply> {
   const { store } = deps;
   const { compactRevision, revision } = await store.status();
   const stop = new AbortController();
-  const events: PastEvent[] = [];
+  const events: HistoryEvent[] = [];
   const watch = store.watch(
     { key, startRevision: compactRevision + 1, progress: true },
-    AbortSignal.any([call.signal, stop.signal]),
+    AbortSignal.any([context.signal, stop.signal]),
   );
   for await (const batch of watch) {
     for (const event of batch.events) events.push({ ...event, revision: batch.revision });
     if (batch.revision >= revision || events.length >= maxKeys) break;
   }
   stop.abort();
-  const head = { key: decoder.decode(key), revision, compactRevision };
-  return inParts(call, head, 'events', events, (event) => showPast(event, deps));
+  const fields = { key: decoder.decode(key), revision, compactRevision };
+  return streamRows(context, fields, 'events', events, (event) => formatHistoryEvent(event, deps));
 }
 
-function follow(call: Call, deps: InspectDeps, prefix: string): Reply {
+function watchReply(context: RequestContext, deps: InspectDeps, prefix: string): Reply {
   return {
     type: 'stream',
     code: 200,
@@ -172,7 +181,7 @@ function follow(call: Call, deps: InspectDeps, prefix: string): Reply {
       const query = {
         key: encoder.encode(prefix),
         end: prefixEnd(encoder.encode(prefix)),
-        prevKv: call.query.get('before') === '1',
+        prevKv: context.query.get('before') === '1',
       };
       void pump(deps, query, output, stop.signal);
     },
@@ -188,10 +197,12 @@ async function pump(
   try {
     for await (const { revision, events } of deps.store.watch(query, signal)) {
       for (const { type, kv, prevKv } of events) {
-        const shown =
-          type === 'put' ? show(kv, deps) : JSON.stringify({ key: decoder.decode(kv.key) });
-        const before = prevKv === undefined ? '' : `,"before":${show(prevKv, deps)}`;
-        const line = `{"type":"${type}","revision":${revision},"kv":${shown}${before}}\n`;
+        const formatted =
+          type === 'put'
+            ? formatKeyValue(kv, deps)
+            : JSON.stringify({ key: decoder.decode(kv.key) });
+        const before = prevKv === undefined ? '' : `,"before":${formatKeyValue(prevKv, deps)}`;
+        const line = `{"type":"${type}","revision":${revision},"kv":${formatted}${before}}\n`;
         if (!output.write(encoder.encode(line))) await output.drained();
       }
     }

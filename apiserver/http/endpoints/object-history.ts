@@ -3,25 +3,25 @@
 // retained revision and the object at that revision. Each change follows, oldest first, with its
 // author if this server knows it.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { demandAlso } from '../../auth/authorization/impersonation.js';
+import { requireAuthorized } from '../../auth/authorization/impersonation.js';
 import { ApiError, badRequest, noSuchResource } from '../../apimachinery/api-error.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
-import { Slices } from '../../../runtime/scheduler/work-budget.js';
-import { guarded } from '../../storage/store-errors.js';
+import { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
+import { mapStoreErrors } from '../../storage/store-errors.js';
 import type { KeyValue, StoreStatus } from '../../../store/index.js';
-import type { Call, Output, Reply } from '../request-context.js';
-import { checkPlace } from './resource-routes.js';
+import type { RequestContext, Output, Reply } from '../request-context.js';
+import { checkResourceScope } from './resource-routes.js';
 import { parseRequestInfo, type ResourceInfo } from '../filters/request-info.js';
 
-export interface ChangesParts {
+export interface ObjectHistoryDeps {
   readonly deps: RestDeps;
   readonly authorizer: Authorizer;
   readonly timeline: Timeline;
 }
 
-interface Place {
+interface ObjectLocation {
   readonly resource: Resource;
   readonly key: string;
 }
@@ -29,62 +29,78 @@ interface Place {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-export async function changesReply(call: Call, parts: ChangesParts): Promise<Reply> {
-  const path = call.query.get('of') ?? '';
+export async function objectHistoryReply(
+  context: RequestContext,
+  historyDeps: ObjectHistoryDeps,
+): Promise<Reply> {
+  const path = context.query.get('of') ?? '';
   const info = parseRequestInfo('GET', path, '');
   if (info.type === 'path' || info.name === '' || info.subresource !== '')
     throw badRequest(`of must be the path of an object, not ${JSON.stringify(path)}`);
-  await demandAlso(parts.authorizer, { user: call.user, verb: 'get', resource: info, path });
-  const place = findPlace(parts.deps, info);
-  const status = await guarded(parts.deps.store.status());
+  await requireAuthorized(historyDeps.authorizer, {
+    user: context.user,
+    verb: 'get',
+    resource: info,
+    path,
+  });
+  const location = locateObject(historyDeps.deps, info);
+  const status = await mapStoreErrors(historyDeps.deps.store.status());
   const oldest = Math.max(1, status.compactRevision);
-  const { kvs } = await guarded(
-    parts.deps.store.range({ key: encoder.encode(place.key), revision: oldest }),
+  const { kvs } = await mapStoreErrors(
+    historyDeps.deps.store.range({ key: encoder.encode(location.key), revision: oldest }),
   );
   return {
     type: 'stream',
     code: 200,
     contentType: 'application/json',
     start: (output) => {
-      void tell({ ...parts, output, place, first: kvs[0], status, oldest });
+      void streamHistory({ ...historyDeps, output, location, first: kvs[0], status, oldest });
     },
   };
 }
 
-function findPlace({ catalog, layout }: RestDeps, info: ResourceInfo): Place {
+function locateObject({ catalog, layout }: RestDeps, info: ResourceInfo): ObjectLocation {
   const { group, version, plural, namespace, name } = info;
   const resource = catalog.find(group, version, plural);
   if (resource === undefined || resource.virtual) throw noSuchResource();
-  checkPlace(resource, info);
+  checkResourceScope(resource, info);
   return { resource, key: layout.key(resource, namespace, name) };
 }
 
-interface Told extends ChangesParts {
+interface HistoryStream extends ObjectHistoryDeps {
   readonly output: Output;
-  readonly place: Place;
+  readonly location: ObjectLocation;
   readonly first: KeyValue | undefined;
   readonly status: StoreStatus;
   readonly oldest: number;
 }
 
-async function tell({ output, place, first, status, oldest, deps, timeline }: Told): Promise<void> {
+async function streamHistory({
+  output,
+  location,
+  first,
+  status,
+  oldest,
+  deps,
+  timeline,
+}: HistoryStream): Promise<void> {
   const { revision } = status;
-  const cache = cacheOf(deps, place.resource);
-  const slices = new Slices();
+  const cache = cacheOf(deps, location.resource);
+  const budget = new WorkBudget();
   const stop = new AbortController();
   output.onClose(() => {
     stop.abort();
   });
   const write = async (line: object, kv?: KeyValue): Promise<void> => {
-    await slices.step(kv?.value.length);
-    const object = kv && decoder.decode(cache.entry(place.key, kv.modRevision, kv.value).bytes);
-    const head = JSON.stringify(line);
-    const text = object === undefined ? head : `${head.slice(0, -1)},"object":${object}}`;
-    if (!output.write(encoder.encode(`${text}\n`))) await output.drained();
+    await budget.step(kv?.value.length);
+    const object = kv && decoder.decode(cache.entry(location.key, kv.modRevision, kv.value).bytes);
+    const fields = JSON.stringify(line);
+    const json = object === undefined ? fields : `${fields.slice(0, -1)},"object":${object}}`;
+    if (!output.write(encoder.encode(`${json}\n`))) await output.drained();
   };
   try {
     await write({ revision, oldest }, first);
-    const key = encoder.encode(place.key);
+    const key = encoder.encode(location.key);
     const query = { key, startRevision: oldest + 1, progress: true };
     for await (const batch of deps.store.watch(query, stop.signal)) {
       if (batch.revision > revision) break;

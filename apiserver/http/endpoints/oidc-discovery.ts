@@ -1,13 +1,13 @@
 // Serves the OIDC discovery document (OpenID Connect Discovery 1.0) and the JWKS (RFC 7517), with
 // which other services verify ServiceAccount tokens.
-import type { AccountKey } from '../../auth/authentication/service-account/keys.js';
-import type { Call, Reply } from '../request-context.js';
+import type { ServiceAccountKey } from '../../auth/authentication/service-account/keys.js';
+import type { RequestContext, Reply } from '../request-context.js';
 import { jsonReply } from '../response/json-body.js';
 
-export interface OpenIdParts {
+export interface OidcDiscoveryDeps {
   readonly issuer: () => string;
   readonly jwksUrl: () => string;
-  readonly keys: () => readonly AccountKey[];
+  readonly keys: () => readonly ServiceAccountKey[];
 }
 
 export const jwksPath = '/openid/v1/jwks';
@@ -15,14 +15,17 @@ export const jwksPath = '/openid/v1/jwks';
 /** Clients may cache both documents for an hour. */
 const headers = { 'Cache-Control': 'public, max-age=3600' };
 
-const reply = (call: Call, document: object, contentType: string): Reply => ({
-  ...jsonReply(call, document),
+const reply = (context: RequestContext, document: object, contentType: string): Reply => ({
+  ...jsonReply(context, document),
   ...{ contentType, headers },
 });
 
-export const configurationReply = (call: Call, { issuer, jwksUrl, keys }: OpenIdParts): Reply =>
+export const oidcConfigurationReply = (
+  context: RequestContext,
+  { issuer, jwksUrl, keys }: OidcDiscoveryDeps,
+): Reply =>
   reply(
-    call,
+    context,
     {
       issuer: issuer(),
       jwks_uri: jwksUrl(),
@@ -35,13 +38,13 @@ export const configurationReply = (call: Call, { issuer, jwksUrl, keys }: OpenId
     'application/json',
   );
 
-export const jwksReply = (call: Call, { keys }: OpenIdParts): Reply =>
+export const jwksReply = (context: RequestContext, { keys }: OidcDiscoveryDeps): Reply =>
   reply(
-    call,
+    context,
     {
       keys: keys().map(({ id, algorithm, publicKey }) => {
-        const { kty, crv, ...numbers } = publicKey.export({ format: 'jwk' });
-        return { use: 'sig', kty, kid: id, crv, alg: algorithm, ...numbers };
+        const { kty, crv, ...keyParameters } = publicKey.export({ format: 'jwk' });
+        return { use: 'sig', kty, kid: id, crv, alg: algorithm, ...keyParameters };
       }),
     },
     'application/jwk-set+json',

@@ -1,22 +1,22 @@
 // Routes resource requests. It looks up the resource, checks the URL and method against it, calls
 // the REST layer and renders the result in the negotiated format.
 import { ApiError, noSuchResource } from '../../apimachinery/api-error.js';
-import type { Catalog } from '../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Resource, Verb } from '../../kinds/resource.js';
-import type { Rest, RestCall } from '../../rest/rest-request.js';
+import type { Rest, RestRequest } from '../../rest/rest-request.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import { shareTurn } from '../../../runtime/scheduler/yield.js';
+import { yieldIfOverBudget } from '../../../runtime/scheduler/yield.js';
 import type { Tracer } from '../../../store/index.js';
-import { noteReply } from '../audit/reply.js';
+import { recordReply } from '../audit/reply.js';
 import { contentTypeOf, receiveBody } from '../request-body.js';
-import { BodyForms, type Body } from '../request-body-decoders.js';
-import type { Call, Reply } from '../request-context.js';
+import { RequestBodyDecoder, type DecodedBody } from '../request-body-decoders.js';
+import type { RequestContext, Reply } from '../request-context.js';
 import { Negotiator } from '../response/negotiate.js';
-import { render, type RenderParts } from '../response/render.js';
+import { render, type RenderDeps } from '../response/render.js';
 import { isLongRunning, type ResourceInfo } from '../filters/request-info.js';
 import { warningHeader } from '../response/warning.js';
 
-export const noSuchMethod = (): ApiError =>
+export const methodNotAllowedError = (): ApiError =>
   new ApiError(
     405,
     'MethodNotAllowed',
@@ -35,63 +35,63 @@ const verbs: ReadonlySet<string> = new Set<Verb>([
   'watch',
 ]);
 const isVerb = (verb: string): verb is Verb => verbs.has(verb);
-const writesBody = new Set<Verb>(['create', 'update', 'patch', 'delete', 'deletecollection']);
+const verbsWithBody = new Set<Verb>(['create', 'update', 'patch', 'delete', 'deletecollection']);
 
 export class ResourceRoutes {
-  readonly #catalog: Catalog;
+  readonly #catalog: ResourceRegistry;
   readonly #rest: Rest;
-  readonly #parts: RenderParts & { readonly trace: Tracer };
-  readonly #tellWarning: (text: string) => void;
+  readonly #deps: RenderDeps & { readonly trace: Tracer };
+  readonly #onWarning: (text: string) => void;
   readonly #negotiator = new Negotiator();
-  readonly #forms = new BodyForms();
+  readonly #bodyDecoder = new RequestBodyDecoder();
 
   /** @param onWarning receives each API warning, because many clients do not display them */
   constructor(
-    catalog: Catalog,
+    catalog: ResourceRegistry,
     rest: Rest,
-    parts: RenderParts & { readonly trace: Tracer },
-    tellWarning: (text: string) => void,
+    deps: RenderDeps & { readonly trace: Tracer },
+    onWarning: (text: string) => void,
   ) {
     this.#catalog = catalog;
     this.#rest = rest;
-    this.#parts = parts;
-    this.#tellWarning = tellWarning;
+    this.#deps = deps;
+    this.#onWarning = onWarning;
   }
 
-  async handle(call: Call, info: ResourceInfo): Promise<Reply> {
+  async handle(context: RequestContext, info: ResourceInfo): Promise<Reply> {
     const resource = this.#catalog.find(info.group, info.version, info.plural);
     if (resource === undefined) throw noSuchResource();
-    const verb = checkForm(resource, info);
-    call.isServed = true;
-    const media = this.#negotiator.choose(call.request.headers.accept, {
+    const verb = resolveVerb(resource, info);
+    context.isServed = true;
+    const media = this.#negotiator.choose(context.request.headers.accept, {
       tables: !resource.virtual,
       protobuf: resource.isCustom !== true,
     });
     // Long-running requests hold no APF seat, so their bodies are not buffered.
-    const takesBody = writesBody.has(verb) && !isLongRunning(info);
-    const sent = takesBody ? await receiveBody(call) : noBody;
+    const takesBody = verbsWithBody.has(verb) && !isLongRunning(info);
+    const rawBody = takesBody ? await receiveBody(context) : noBody;
     // Bodies that arrive together would otherwise all be processed in one event-loop iteration.
-    const waits = shareTurn(sent.length);
-    if (waits !== undefined) await waits;
-    const read = this.#forms.read(sent, contentTypeOf(call));
-    const body = read instanceof Promise ? await read : read;
-    if (call.isTold && sent.length > 0) {
+    const yielded = yieldIfOverBudget(rawBody.length);
+    if (yielded !== undefined) await yielded;
+    const decoded = this.#bodyDecoder.read(rawBody, contentTypeOf(context));
+    const body = decoded instanceof Promise ? await decoded : decoded;
+    if (context.isTraced && rawBody.length > 0) {
       const { bytes, contentType } = body;
-      this.#parts.trace.mark?.('sent', { id: call.auditId, contentType, body: bytes });
+      this.#deps.trace.mark?.('sent', { id: context.auditId, contentType, body: bytes });
     }
-    if (verb === 'watch') this.#countWatch(call, resource);
-    const asked = { resource, verb, body, tellWarning: this.#tellWarning };
-    const reply = await this.#rest.handle(new HttpRestCall(call, info, asked));
-    if (call.record) noteReply(call.record, reply, asked);
+    if (verb === 'watch') this.#countWatch(context, resource);
+    const resolved = { resource, verb, body, onWarning: this.#onWarning };
+    const reply = await this.#rest.handle(new HttpRestRequest(context, info, resolved));
+    if (context.record) recordReply(context.record, reply, resolved);
     const subresource = info.subresource === '' ? undefined : info.subresource;
-    return render(call, reply, { resource, subresource, media }, this.#parts);
+    return render(context, reply, { resource, subresource, media }, this.#deps);
   }
 
-  #countWatch(call: Call, { group, version, plural }: Resource): void {
-    const { longRunning } = this.#parts.metrics;
+  #countWatch(context: RequestContext, { group, version, plural }: Resource): void {
+    const { longRunning } = this.#deps.metrics;
     const key = `${group}/${version}/${plural}`;
     longRunning.set(key, (longRunning.get(key) ?? 0) + 1);
-    call.onFinish(() => {
+    context.onFinish(() => {
       longRunning.set(key, (longRunning.get(key) ?? 1) - 1);
     });
   }
@@ -103,42 +103,43 @@ const noBody = new Uint8Array(0);
  * Returns the verb if the resource supports it at this URL. Like a router, it checks the path (404)
  * before the method (405).
  */
-function checkForm(resource: Resource, info: ResourceInfo): Verb {
+function resolveVerb(resource: Resource, info: ResourceInfo): Verb {
   const { namespace, name, subresource, rest } = info;
   const isNamespaced = resource.scope === 'Namespaced';
-  checkPlace(resource, info);
+  checkResourceScope(resource, info);
   if (rest.length > 0 && subresource !== 'proxy') throw noSuchResource();
   if (subresource !== '') return subresourceVerb(resource, info);
   // Create-only resources, such as reviews and bindings, have no named or all-namespaces path.
-  const isOnlySent = resource.verbs.every((verb) => verb === 'create');
-  if (isOnlySent && (name !== '' || (isNamespaced && namespace === ''))) throw noSuchResource();
+  const isCreateOnly = resource.verbs.every((verb) => verb === 'create');
+  if (isCreateOnly && (name !== '' || (isNamespaced && namespace === ''))) throw noSuchResource();
   // Only list and watch work across namespaces. Other verbs get 404 for custom resources and 405
   // for built-in ones.
-  const looks = info.verb === 'list' || info.verb === 'watch';
-  if (isNamespaced && namespace === '' && !looks && !resource.virtual) {
-    throw resource.isCustom === true ? noSuchResource() : noSuchMethod();
+  const isListOrWatch = info.verb === 'list' || info.verb === 'watch';
+  if (isNamespaced && namespace === '' && !isListOrWatch && !resource.virtual) {
+    throw resource.isCustom === true ? noSuchResource() : methodNotAllowedError();
   }
-  if (name !== '' && info.verb === 'create') throw noSuchMethod();
-  if (name === '' && (info.verb === 'update' || info.verb === 'patch')) throw noSuchMethod();
-  if (!isVerb(info.verb) || !resource.verbs.includes(info.verb)) throw noSuchMethod();
+  if (name !== '' && info.verb === 'create') throw methodNotAllowedError();
+  if (name === '' && (info.verb === 'update' || info.verb === 'patch'))
+    throw methodNotAllowedError();
+  if (!isVerb(info.verb) || !resource.verbs.includes(info.verb)) throw methodNotAllowedError();
   return info.verb;
 }
 
-const belowNoName = /\/namespaces\/\/./;
+const emptyNamespacePattern = /\/namespaces\/\/./;
 
 /**
  * Throws 404 if the URL does not fit the resource's scope. A cluster-scoped resource must not be
  * reachable under a namespace, or permissions in that namespace would apply to it. A Namespace
  * counts as being in itself.
  */
-export function checkPlace({ group, scope }: Resource, info: ResourceInfo): void {
+export function checkResourceScope({ group, scope }: Resource, info: ResourceInfo): void {
   const { plural, namespace, name, verb, path } = info;
   // The core group is served only under /api.
   if (group === '' && path.startsWith('/apis/')) throw noSuchResource();
   const isItself = plural === 'namespaces' && group === '' && namespace === name;
   const isFound =
     scope === 'Cluster'
-      ? isItself || (namespace === '' && !belowNoName.test(path))
+      ? isItself || (namespace === '' && !emptyNamespacePattern.test(path))
       : name === '' || namespace !== '' || verb === 'watch';
   if (!isFound) throw noSuchResource();
 }
@@ -149,21 +150,21 @@ function subresourceVerb(resource: Resource, info: ResourceInfo): Verb {
     : undefined;
   if (subresource === undefined) throw noSuchResource();
   const { verb } = info;
-  if (!isVerb(verb)) throw noSuchMethod();
+  if (!isVerb(verb)) throw methodNotAllowedError();
   const served: readonly string[] = subresource.verbs;
-  if (!served.includes('connect') && !served.includes(verb)) throw noSuchMethod();
+  if (!served.includes('connect') && !served.includes(verb)) throw methodNotAllowedError();
   return verb;
 }
 
-interface Asked {
+interface ResolvedRequest {
   readonly resource: Resource;
   readonly verb: Verb;
-  readonly body: Body;
-  readonly tellWarning: (text: string) => void;
+  readonly body: DecodedBody;
+  readonly onWarning: (text: string) => void;
 }
 
 /** Adapts an HTTP request to the REST layer. Fields that few verbs need are computed lazily. */
-class HttpRestCall implements RestCall {
+class HttpRestRequest implements RestRequest {
   readonly verb: Verb;
   readonly resource: Resource;
   readonly subresource: string | undefined;
@@ -171,11 +172,15 @@ class HttpRestCall implements RestCall {
   readonly name: string | undefined;
   readonly body: Uint8Array;
   readonly contentType: string;
-  readonly #call: Call;
-  readonly #tellWarning: (text: string) => void;
+  readonly #context: RequestContext;
+  readonly #onWarning: (text: string) => void;
   #query: URLSearchParams | undefined;
 
-  constructor(call: Call, info: ResourceInfo, { resource, verb, body, tellWarning }: Asked) {
+  constructor(
+    context: RequestContext,
+    info: ResourceInfo,
+    { resource, verb, body, onWarning }: ResolvedRequest,
+  ) {
     const { subresource, namespace, name } = info;
     this.verb = verb;
     this.resource = resource;
@@ -184,40 +189,40 @@ class HttpRestCall implements RestCall {
     this.name = name === '' ? undefined : name;
     this.body = body.bytes;
     this.contentType = body.contentType;
-    this.#call = call;
-    this.#tellWarning = tellWarning;
+    this.#context = context;
+    this.#onWarning = onWarning;
   }
 
   get id(): string | undefined {
-    return this.#call.isTold ? this.#call.auditId : undefined;
+    return this.#context.isTraced ? this.#context.auditId : undefined;
   }
 
   get query(): URLSearchParams {
-    this.#query ??= this.verb === 'watch' ? withNameSelector(this) : this.#call.query;
+    this.#query ??= this.verb === 'watch' ? withNameSelector(this) : this.#context.query;
     return this.#query;
   }
 
   /** The query as the client sent it, for `withNameSelector`. */
-  get sentQuery(): URLSearchParams {
-    return this.#call.query;
+  get originalQuery(): URLSearchParams {
+    return this.#context.query;
   }
 
   get user(): UserInfo {
-    return this.#call.user;
+    return this.#context.user;
   }
 
   get userAgent(): string {
-    const { userAgent } = this.#call;
+    const { userAgent } = this.#context;
     const slash = userAgent.indexOf('/');
     return slash < 0 ? userAgent : userAgent.slice(0, slash);
   }
 
   get signal(): AbortSignal {
-    return this.#call.signal;
+    return this.#context.signal;
   }
 
-  get annotate(): RestCall['annotate'] {
-    const { record } = this.#call;
+  get annotate(): RestRequest['annotate'] {
+    const { record } = this.#context;
     return (
       record &&
       ((key, value) => {
@@ -226,30 +231,30 @@ class HttpRestCall implements RestCall {
     );
   }
 
-  get noteBody(): RestCall['noteBody'] {
-    const { record } = this.#call;
+  get noteBody(): RestRequest['noteBody'] {
+    const { record } = this.#context;
     return (
       record &&
       ((value) => {
-        record.sent(value);
+        record.recordRequest(value);
       })
     );
   }
 
   get warn(): (text: string) => void {
     return (text) => {
-      const header = warningHeader(text, this.#call.warnings);
-      if (header !== undefined) this.#call.warnings.push(header);
-      this.#tellWarning(text);
+      const header = warningHeader(text, this.#context.warnings);
+      if (header !== undefined) this.#context.warnings.push(header);
+      this.#onWarning(text);
     };
   }
 }
 
 /** Translates the legacy /watch/.../NAME path into a collection watch with a field selector. */
-function withNameSelector({ name, sentQuery }: HttpRestCall): URLSearchParams {
-  if (name === undefined) return sentQuery;
-  const query = new URLSearchParams(sentQuery);
-  const given = query.get('fieldSelector') ?? '';
-  query.set('fieldSelector', `${given}${given === '' ? '' : ','}metadata.name=${name}`);
+function withNameSelector({ name, originalQuery }: HttpRestRequest): URLSearchParams {
+  if (name === undefined) return originalQuery;
+  const query = new URLSearchParams(originalQuery);
+  const selector = query.get('fieldSelector') ?? '';
+  query.set('fieldSelector', `${selector}${selector === '' ? '' : ','}metadata.name=${name}`);
   return query;
 }

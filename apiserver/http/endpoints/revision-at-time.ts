@@ -2,33 +2,36 @@
 // the revision at that time.
 import { badRequest, gone } from '../../apimachinery/api-error.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
-import { guarded } from '../../storage/store-errors.js';
+import { mapStoreErrors } from '../../storage/store-errors.js';
 import type { KeyValueStore } from '../../../store/index.js';
 import { jsonReply } from '../response/json-body.js';
-import type { Call, Reply } from '../request-context.js';
+import type { RequestContext, Reply } from '../request-context.js';
 
-export interface MomentParts {
+export interface RevisionAtTimeDeps {
   readonly store: KeyValueStore;
   readonly timeline: Timeline;
 }
 
-export async function momentReply(call: Call, { store, timeline }: MomentParts): Promise<Reply> {
-  const { revision, compactRevision } = await guarded(store.status());
+export async function revisionAtTimeReply(
+  context: RequestContext,
+  { store, timeline }: RevisionAtTimeDeps,
+): Promise<Reply> {
+  const { revision, compactRevision } = await mapStoreErrors(store.status());
   const oldest = Math.max(1, compactRevision);
-  const reach = { revision, oldest, oldestTime: textOf(timeline.timeOf(oldest)) };
-  const time = call.query.get('time');
-  if (time === null) return jsonReply(call, reach);
+  const range = { revision, oldest, oldestTime: toIsoString(timeline.timeOf(oldest)) };
+  const time = context.query.get('time');
+  if (time === null) return jsonReply(context, range);
   const timeMs = Date.parse(time);
   if (Number.isNaN(timeMs)) throw badRequest(`invalid time ${JSON.stringify(time)}`);
   const then = timeline.revisionAt(timeMs);
   if (then === undefined)
     throw gone(
-      `this server has recorded times only since ${textOf(timeline.beginMs) ?? 'now'}: specify a revision instead, ${oldest} or later`,
+      `this server has recorded times only since ${toIsoString(timeline.beginMs) ?? 'now'}: specify a revision instead, ${oldest} or later`,
     );
   if (then < oldest)
     throw gone(`the history at that time has been compacted: the oldest revision is ${oldest}`);
-  return jsonReply(call, { ...reach, then });
+  return jsonReply(context, { ...range, then });
 }
 
-const textOf = (timeMs: number | undefined): string | undefined =>
+const toIsoString = (timeMs: number | undefined): string | undefined =>
   timeMs === undefined ? undefined : new Date(timeMs).toISOString();

@@ -3,83 +3,86 @@
 import type { AuditLog } from '../audit/audit-log.js';
 import type { AuditStage } from '../audit/policy.js';
 import { AuditRecord } from '../audit/audit-event.js';
-import { nameSelected } from '../../auth/authorization/request-selectors.js';
+import { nameFromFieldSelector } from '../../auth/authorization/request-selectors.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { Call, Stage } from '../request-context.js';
-import { inspectedBy } from './authorize.js';
+import type { RequestContext, Filter } from '../request-context.js';
+import { inspectedObject } from './authorize.js';
 import { isLongRunning, type RequestInfo } from './request-info.js';
 
 export const audit =
-  (log: AuditLog | undefined): Stage =>
-  (call) => {
-    if (log !== undefined) begin(log, call);
+  (log: AuditLog | undefined): Filter =>
+  (context) => {
+    if (log !== undefined) begin(log, context);
   };
 
 /**
  * Wraps a filter so that requests which it rejects before the user is known are audited too, with a
  * single event. Such requests may be attempts to guess a token.
  */
-export const auditRefusals =
-  (log: AuditLog | undefined, stage: Stage): Stage =>
-  (call) => {
-    if (log === undefined) return stage(call);
-    const refused = (error: unknown): never => {
-      call.user = unknown;
-      noteRefused(log, call);
+export const withFailedAuthenticationAudit =
+  (log: AuditLog | undefined, filter: Filter): Filter =>
+  (context) => {
+    if (log === undefined) return filter(context);
+    const onRejected = (error: unknown): never => {
+      context.user = unknownUser;
+      auditRejection(log, context);
       throw error;
     };
     try {
-      return stage(call)?.catch(refused);
+      return filter(context)?.catch(onRejected);
     } catch (error) {
-      return refused(error);
+      return onRejected(error);
     }
   };
 
-const unknown: UserInfo = { name: '', uid: '', groups: [], extra: {} };
+const unknownUser: UserInfo = { name: '', uid: '', groups: [], extra: {} };
 
-function noteRefused(log: AuditLog, call: Call): void {
-  const info = aimOf(call);
-  const auditing = log.policy(call.user, info);
+function auditRejection(log: AuditLog, context: RequestContext): void {
+  const info = auditedRequestInfo(context);
+  const auditing = log.policy(context.user, info);
   if (auditing.level === 'None' || auditing.omitted.includes('ResponseStarted')) return;
   const record = new AuditRecord(auditing, info);
-  call.record = record;
-  call.onAnswer(() => {
-    log.write(record.line(call, 'ResponseStarted', log));
+  context.record = record;
+  context.onReply(() => {
+    log.write(record.toLine(context, 'ResponseStarted', log));
   });
 }
 
-function begin(log: AuditLog, call: Call): void {
-  const info = aimOf(call);
-  const auditing = log.policy(call.user, info);
+function begin(log: AuditLog, context: RequestContext): void {
+  const info = auditedRequestInfo(context);
+  const auditing = log.policy(context.user, info);
   if (auditing.level === 'None') return;
   const record = new AuditRecord(auditing, info);
-  call.record = record;
-  for (const [key, value] of Object.entries(call.tokenNotes?.annotations ?? {}))
+  context.record = record;
+  for (const [key, value] of Object.entries(context.tokenNotes?.annotations ?? {}))
     record.annotate(key, value);
   const write = (stage: AuditStage): void => {
-    if (!auditing.omitted.includes(stage)) log.write(record.line(call, stage, log));
+    if (!auditing.omitted.includes(stage)) log.write(record.toLine(context, stage, log));
   };
   write('RequestReceived');
   // Wait for the handler too, so that a client cannot hide the outcome by disconnecting.
-  call.onOver(() => {
+  context.onSettled(() => {
     write('ResponseComplete');
   });
-  if (isLongRunning(call.info)) followStart(call, write);
+  if (isLongRunning(context.info)) auditResponseStart(context, write);
 }
 
 /**
  * Treats a list that selects one name, or a history request, as a read of that object. Otherwise a
  * policy rule for the object would miss it.
  */
-function aimOf(call: Call): RequestInfo {
-  const { info, search } = call;
-  if (info.type === 'path') return inspectedBy(call) ?? info;
+function auditedRequestInfo(context: RequestContext): RequestInfo {
+  const { info, search } = context;
+  if (info.type === 'path') return inspectedObject(context) ?? info;
   if (info.name !== '' || search === '') return info;
-  return { ...info, name: nameSelected(info.verb, call.query.get('fieldSelector') ?? '') };
+  return {
+    ...info,
+    name: nameFromFieldSelector(info.verb, context.query.get('fieldSelector') ?? ''),
+  };
 }
 
-const followStart = (call: Call, write: (stage: AuditStage) => void): void => {
-  call.onAnswer(() => {
+const auditResponseStart = (context: RequestContext, write: (stage: AuditStage) => void): void => {
+  context.onReply(() => {
     write('ResponseStarted');
   });
 };

@@ -5,48 +5,48 @@ import type { Authenticator, Identity } from '../../auth/authentication/authenti
 import { isPublicPath } from '../../auth/authorization/authorizer.js';
 import { anonymous } from '../../apimachinery/user-info.js';
 import { warningHeader } from '../response/warning.js';
-import type { Call, Stage } from '../request-context.js';
+import type { RequestContext, Filter } from '../request-context.js';
 
 /** A set allows anonymous requests for exactly those paths. */
 export type AnonymousMode = 'public-paths' | 'all' | 'none' | ReadonlySet<string>;
 
 export const authenticate =
-  (authenticator: Authenticator, mode: AnonymousMode): Stage =>
-  (call) => {
-    const identity = authenticator.identify(call.socket, call.request);
+  (authenticator: Authenticator, mode: AnonymousMode): Filter =>
+  (context) => {
+    const identity = authenticator.identify(context.socket, context.request);
     if (!(identity instanceof Promise)) {
-      admit(call, identity, mode);
+      applyIdentity(context, identity, mode);
       return;
     }
     return identity.then((found) => {
-      admit(call, found, mode);
+      applyIdentity(context, found, mode);
     });
   };
 
-function admit(call: Call, identity: Identity, mode: AnonymousMode): void {
+function applyIdentity(context: RequestContext, identity: Identity, mode: AnonymousMode): void {
   if (identity.type === 'user') {
-    call.user = identity.user;
-    call.tokenNotes = identity.notes;
-    for (const text of identity.notes?.warnings ?? []) warn(call, text);
+    context.user = identity.user;
+    context.tokenNotes = identity.notes;
+    for (const message of identity.notes?.warnings ?? []) warn(context, message);
     return;
   }
-  if (hasLostToken(call)) warn(call, lostToken);
-  if (identity.type === 'refused' || !isLetIn(call, mode)) throw unauthorized();
-  call.user = anonymous;
+  if (hasSpaceBeforeToken(context)) warn(context, extraSpaceWarning);
+  if (identity.type === 'refused' || !allowsAnonymous(context, mode)) throw unauthorized();
+  context.user = anonymous;
 }
 
-function warn({ warnings }: Call, text: string): void {
-  const header = warningHeader(text, warnings);
+function warn({ warnings }: RequestContext, message: string): void {
+  const header = warningHeader(message, warnings);
   if (header !== undefined) warnings.push(header);
 }
 
 /** As in kube-apiserver, a token after two spaces is ignored. */
-const hasLostToken = ({ request: { headers } }: Call): boolean =>
+const hasSpaceBeforeToken = ({ request: { headers } }: RequestContext): boolean =>
   /^\s*bearer  /i.test(headers.authorization ?? '');
-const lostToken =
+const extraSpaceWarning =
   'the provided Authorization header contains extra space before the bearer token, and is ignored';
 
-function isLetIn({ info }: Call, mode: AnonymousMode): boolean {
+function allowsAnonymous({ info }: RequestContext, mode: AnonymousMode): boolean {
   if (typeof mode === 'object') return mode.has(info.path);
   return (
     mode === 'all' || (mode === 'public-paths' && info.type === 'path' && isPublicPath(info.path))

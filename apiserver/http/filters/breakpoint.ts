@@ -1,27 +1,27 @@
 // The breakpoint filter. It pauses a write before admission when the console's fault injector asks
 // for that.
-import type { Obstacles } from '../../../store/index.js';
-import { guarded } from '../../storage/store-errors.js';
-import type { Call, Stage } from '../request-context.js';
-import { isReading } from './request-info.js';
+import type { FaultInjector } from '../../../store/index.js';
+import { mapStoreErrors } from '../../storage/store-errors.js';
+import type { RequestContext, Filter } from '../request-context.js';
+import { isReadOnlyRequest } from './request-info.js';
 
 /** Components write these resources continuously, so they are never paused. */
-const heartbeats: ReadonlySet<string> = new Set(['leases', 'events']);
+const backgroundResources: ReadonlySet<string> = new Set(['leases', 'events']);
 
-export const hold =
-  (obstacles: Obstacles | undefined): Stage =>
-  (call) => {
-    if (obstacles === undefined || !isWrite(call)) return;
-    const { auditId: id } = call;
-    if (!obstacles.meet(id, call.userAgent)) return;
-    call.isTold = true;
-    call.onFinish(() => {
-      obstacles.forget(id);
+export const breakpoint =
+  (faultInjector: FaultInjector | undefined): Filter =>
+  (context) => {
+    if (faultInjector === undefined || !isWrite(context)) return;
+    const { auditId: id } = context;
+    if (!faultInjector.track(id, context.userAgent)) return;
+    context.isTraced = true;
+    context.onFinish(() => {
+      faultInjector.forget(id);
     });
-    const held = obstacles.at('admission', id);
+    const paused = faultInjector.at('admission', id);
     // Map the error, because a client that disconnects while paused is not a server error.
-    return held && guarded(held);
+    return paused && mapStoreErrors(paused);
   };
 
-const isWrite = ({ info }: Call): boolean =>
-  info.type === 'resource' && !isReading(info) && !heartbeats.has(info.plural);
+const isWrite = ({ info }: RequestContext): boolean =>
+  info.type === 'resource' && !isReadOnlyRequest(info) && !backgroundResources.has(info.plural);

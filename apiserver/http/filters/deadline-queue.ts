@@ -1,7 +1,7 @@
 // Tracks deadlines that share one duration, using a single timer for the earliest. A timer per
 // request would cost more than authenticating it.
 import type { Clock } from '../../../store/index.js';
-import { Slots } from './slot-array.js';
+import { SlotArray } from './slot-array.js';
 
 interface Deadline {
   readonly dueMs: number;
@@ -9,27 +9,27 @@ interface Deadline {
 }
 
 export class DeadlineQueue {
-  readonly #lifeMs: number;
-  readonly #open = new Slots<Deadline & { slot: number }>();
+  readonly #durationMs: number;
+  readonly #pending = new SlotArray<Deadline & { slot: number }>();
   #isArmed = false;
 
-  constructor(lifeMs: number) {
-    this.#lifeMs = lifeMs;
+  constructor(durationMs: number) {
+    this.#durationMs = durationMs;
   }
 
   get size(): number {
-    return this.#open.size;
+    return this.#pending.size;
   }
 
   /** Runs `expire` once after the queue's duration. Returns a function that cancels it. */
   add(clock: Clock, expire: () => void): () => void {
-    const deadline = { dueMs: clock.monotonic() + this.#lifeMs, expire, slot: 0 };
-    deadline.slot = this.#open.add(deadline);
+    const deadline = { dueMs: clock.monotonic() + this.#durationMs, expire, slot: 0 };
+    deadline.slot = this.#pending.add(deadline);
     // A new deadline is never earlier than the one that the timer is set for.
-    if (!this.#isArmed) this.#arm(clock, this.#lifeMs);
+    if (!this.#isArmed) this.#arm(clock, this.#durationMs);
     return () => {
       if (deadline.slot < 0) return;
-      this.#open.delete(deadline.slot);
+      this.#pending.delete(deadline.slot);
       deadline.slot = -1;
     };
   }
@@ -46,7 +46,7 @@ export class DeadlineQueue {
     const nowMs = clock.monotonic();
     let nextMs = Infinity;
     // A timer may fire slightly early relative to the monotonic clock.
-    const due = this.#open.items().filter(({ dueMs }) => {
+    const due = this.#pending.items().filter(({ dueMs }) => {
       if (dueMs - nowMs <= 1) return true;
       nextMs = Math.min(nextMs, dueMs);
       return false;
@@ -56,7 +56,7 @@ export class DeadlineQueue {
     for (const deadline of due) {
       // An earlier callback may have cancelled this deadline.
       if (deadline.slot < 0) continue;
-      this.#open.delete(deadline.slot);
+      this.#pending.delete(deadline.slot);
       deadline.slot = -1;
       deadline.expire();
     }

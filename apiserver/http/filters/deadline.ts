@@ -2,8 +2,8 @@
 // 504. Work that has already started may still complete. Watches have their own timeout.
 import { badRequest, timeout, type ApiError } from '../../apimachinery/api-error.js';
 import type { Clock } from '../../../store/index.js';
-import { goDuration } from '../../apimachinery/duration.js';
-import type { Call, Stage } from '../request-context.js';
+import { parseGoDuration } from '../../apimachinery/duration.js';
+import type { RequestContext, Filter } from '../request-context.js';
 import { DeadlineQueue } from './deadline-queue.js';
 import { statusReply } from './error-to-status.js';
 import { isLongRunning } from './request-info.js';
@@ -12,34 +12,36 @@ import { isLongRunning } from './request-info.js';
  * @param pausableClock stops while a request is held at a breakpoint; defaults to the request's
  * clock
  */
-export function setDeadline(requestTimeoutMs: number, patience?: Clock): Stage {
+export function setDeadline(requestTimeoutMs: number, pausableClock?: Clock): Filter {
   const defaults = new DeadlineQueue(requestTimeoutMs);
-  return (call) => {
-    if (isLongRunning(call.info)) return;
-    const askedMs = askedTimeoutMs(call) ?? requestTimeoutMs;
+  return (context) => {
+    if (isLongRunning(context.info)) return;
+    const timeoutMs = requestedTimeoutMs(context) ?? requestTimeoutMs;
     const expire = (): void => {
-      if (call.isAnswered) return;
-      call.abort();
-      call.answer(statusReply(call, tooLate()));
+      if (context.hasReply) return;
+      context.abort();
+      context.setReply(statusReply(context, timeoutError()));
     };
-    call.allowedMs = askedMs;
-    if (askedMs >= requestTimeoutMs) call.onFinish(defaults.add(patience ?? call.clock, expire));
-    else if (patience) call.onFinish(new DeadlineQueue(askedMs).add(patience, expire));
-    else call.onFinish(call.clock.after(askedMs, expire));
+    context.timeoutMs = timeoutMs;
+    if (timeoutMs >= requestTimeoutMs)
+      context.onFinish(defaults.add(pausableClock ?? context.clock, expire));
+    else if (pausableClock)
+      context.onFinish(new DeadlineQueue(timeoutMs).add(pausableClock, expire));
+    else context.onFinish(context.clock.after(timeoutMs, expire));
   };
 }
 
-const tooLate = (): ApiError =>
+const timeoutError = (): ApiError =>
   timeout('Timeout: request did not complete within the allotted timeout');
 
-function askedTimeoutMs(call: Call): number | undefined {
-  if (!call.search.includes('timeout=')) return undefined;
-  const text = call.query.get('timeout');
-  if (text === null || text === '') return undefined;
-  const ms = goDuration(text);
+function requestedTimeoutMs(context: RequestContext): number | undefined {
+  if (!context.search.includes('timeout=')) return undefined;
+  const raw = context.query.get('timeout');
+  if (raw === null || raw === '') return undefined;
+  const ms = parseGoDuration(raw);
   if (ms === undefined) {
     throw badRequest(
-      `invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(text)}`,
+      `invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(raw)}`,
     );
   }
   return ms > 0 ? ms : undefined;

@@ -3,11 +3,11 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { badRequest } from '../../apimachinery/api-error.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { extraIn, headerTexts } from '../../auth/authentication/request-header.js';
-import { actAs } from '../../auth/authorization/impersonation.js';
+import { extraFromHeaders, decodeHeaderValues } from '../../auth/authentication/request-header.js';
+import { authorizeImpersonation } from '../../auth/authorization/impersonation.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { Call, Stage } from '../request-context.js';
-import { attributesOf } from './authorize.js';
+import type { RequestContext, Filter } from '../request-context.js';
+import { authorizationAttributes } from './authorize.js';
 
 const headerPrefix = 'impersonate-';
 const userHeader = 'impersonate-user';
@@ -17,10 +17,10 @@ const extraPrefix = 'impersonate-extra-';
 
 /** `allowConstrained` enables constrained impersonation, which is granted per action. */
 export const impersonate =
-  (authorizer: Authorizer, byAction: boolean): Stage =>
-  (call) =>
-    mentionsImpersonation(call.request.headers)
-      ? changeUser(authorizer, byAction, call)
+  (authorizer: Authorizer, allowConstrained: boolean): Filter =>
+  (context) =>
+    mentionsImpersonation(context.request.headers)
+      ? applyImpersonation(authorizer, allowConstrained, context)
       : undefined;
 
 /**
@@ -32,12 +32,21 @@ function mentionsImpersonation(headers: IncomingHttpHeaders): boolean {
   return false;
 }
 
-async function changeUser(authorizer: Authorizer, byAction: boolean, call: Call): Promise<void> {
-  const target = readTarget(call.request.headersDistinct);
+async function applyImpersonation(
+  authorizer: Authorizer,
+  allowConstrained: boolean,
+  context: RequestContext,
+): Promise<void> {
+  const target = readTarget(context.request.headersDistinct);
   if (target === undefined) return;
-  const sender = call.user;
-  call.user = await actAs(authorizer, attributesOf(call), target, byAction);
-  call.impersonator = sender;
+  const impersonator = context.user;
+  context.user = await authorizeImpersonation(
+    authorizer,
+    authorizationAttributes(context),
+    target,
+    allowConstrained,
+  );
+  context.impersonator = impersonator;
 }
 
 /**
@@ -45,28 +54,28 @@ async function changeUser(authorizer: Authorizer, byAction: boolean, call: Call)
  * wins.
  */
 function readTarget(distinct: NodeJS.Dict<string[]>): UserInfo | undefined {
-  const [name = ''] = headerTexts(distinct[userHeader]);
-  const groups = headerTexts(distinct[groupHeader]);
-  const [uid = ''] = headerTexts(distinct[uidHeader]);
-  const extra = extraIn(distinct, [extraPrefix]);
+  const [name = ''] = decodeHeaderValues(distinct[userHeader]);
+  const groups = decodeHeaderValues(distinct[groupHeader]);
+  const [uid = ''] = decodeHeaderValues(distinct[uidHeader]);
+  const extra = extraFromHeaders(distinct, [extraPrefix]);
   if (name !== '') return { name, uid, groups, extra };
   if (groups.length > 0 || uid !== '' || Object.keys(extra).length > 0) {
-    const shown = `&user.DefaultInfo{Name:"", UID:${JSON.stringify(uid)}, Groups:${goTexts(groups)}, Extra:${goExtra(extra)}}`;
-    throw badRequest(`requested ${shown} without impersonating a user name`);
+    const formatted = `&user.DefaultInfo{Name:"", UID:${JSON.stringify(uid)}, Groups:${goStrings(groups)}, Extra:${goExtra(extra)}}`;
+    throw badRequest(`requested ${formatted} without impersonating a user name`);
   }
   return undefined;
 }
 
 /** Formats a string slice like Go's %#v. */
-const goTexts = (values: readonly string[]): string =>
+const goStrings = (values: readonly string[]): string =>
   values.length === 0
     ? '[]string(nil)'
     : `[]string{${values.map((value) => JSON.stringify(value)).join(', ')}}`;
 
 function goExtra(extra: UserInfo['extra']): string {
   const entries = Object.entries(extra).sort(([a], [b]) => (a < b ? -1 : 1));
-  const shown = entries.map(([key, values]) => `${JSON.stringify(key)}:${goTexts(values)}`);
+  const formatted = entries.map(([key, values]) => `${JSON.stringify(key)}:${goStrings(values)}`);
   return entries.length === 0
     ? 'map[string][]string(nil)'
-    : `map[string][]string{${shown.join(', ')}}`;
+    : `map[string][]string{${formatted.join(', ')}}`;
 }

@@ -3,70 +3,71 @@
 // unlimited work by disconnecting early. A watch releases its seats once it has started, and other
 // long-running requests need none.
 import { tooManyRequests } from '../../apimachinery/api-error.js';
-import type { Call, Stage } from '../request-context.js';
-import { arrivingMs } from '../flow-control/slow-client-seats.js';
-import type { Fairness } from '../flow-control/controller.js';
+import type { RequestContext, Filter } from '../request-context.js';
+import { slowClientThresholdMs } from '../flow-control/slow-client-seats.js';
+import type { FlowController } from '../flow-control/controller.js';
 import type { Ticket } from '../flow-control/priority-level.js';
 import { DeadlineQueue } from './deadline-queue.js';
-import { isLongRunning, isReading } from './request-info.js';
+import { isLongRunning, isReadOnlyRequest } from './request-info.js';
 import type { RequestMetrics } from './request-metrics.js';
 
 const retryAfterSeconds = 1;
 /** The fraction of its timeout that a request may spend queued. */
-const waitPart = 1 / 4;
+const maxQueueFraction = 1 / 4;
 
-export function takeSeat(
-  fairness: Fairness,
+export function priorityAndFairness(
+  flowControl: FlowController,
   metrics: RequestMetrics,
   requestTimeoutMs: number,
-): Stage {
+): Filter {
   const { inFlight, rejected } = metrics;
-  const usual = new DeadlineQueue(requestTimeoutMs * waitPart);
-  const soon = new DeadlineQueue(arrivingMs);
-  const afterPatience = ({ clock, allowedMs = Infinity }: Call, expire: () => void) =>
-    allowedMs < requestTimeoutMs
-      ? clock.after(allowedMs * waitPart, expire)
-      : usual.add(clock, expire);
-  return (call) => {
-    const { info, clock } = call;
-    const watches = info.verb === 'watch';
-    if (isLongRunning(info) && !watches) return;
-    const kind = isReading(info) ? 'readOnly' : 'mutating';
-    const ticket = fairness.enter(call, clock.monotonic());
-    call.ticket = ticket;
-    const refuse = (): Error => {
+  const queueDeadlines = new DeadlineQueue(requestTimeoutMs * maxQueueFraction);
+  const evictionTimers = new DeadlineQueue(slowClientThresholdMs);
+  const startQueueTimer = ({ clock, timeoutMs = Infinity }: RequestContext, expire: () => void) =>
+    timeoutMs < requestTimeoutMs
+      ? clock.after(timeoutMs * maxQueueFraction, expire)
+      : queueDeadlines.add(clock, expire);
+  return (context) => {
+    const { info, clock } = context;
+    const isWatch = info.verb === 'watch';
+    if (isLongRunning(info) && !isWatch) return;
+    const kind = isReadOnlyRequest(info) ? 'readOnly' : 'mutating';
+    const ticket = flowControl.enter(context, clock.monotonic());
+    context.ticket = ticket;
+    const rejectRequest = (): Error => {
       rejected[kind]++;
       return tooManyRequests('Too many requests, please try again later.', retryAfterSeconds);
     };
     const begin = (): void => {
-      call.beginWork();
-      if (!watches) inFlight[kind]++;
+      context.beginWork();
+      if (!isWatch) inFlight[kind]++;
     };
-    if (!ticket.level.isExempt) call.arrives = arrivalOf(ticket, fairness, clock, refuse);
+    if (!ticket.level.isExempt)
+      context.beginClientWait = clientWaitHook(ticket, flowControl, clock, rejectRequest);
     const leave = (): void => {
-      if (ticket.state === 'running' && !watches) inFlight[kind]--;
-      fairness.leave(ticket, clock.monotonic());
+      if (ticket.state === 'running' && !isWatch) inFlight[kind]--;
+      flowControl.leave(ticket, clock.monotonic());
     };
-    if (ticket.state === 'over') throw refuse();
-    const isBegun = ticket.state === 'running';
-    if (isBegun) begin();
+    if (ticket.state === 'over') throw rejectRequest();
+    const isRunning = ticket.state === 'running';
+    if (isRunning) begin();
     // This runs immediately if the client has already disconnected.
-    call.onFinish(() => {
+    context.onFinish(() => {
       if (ticket.state === 'waiting') leave();
     });
-    call.onOver(leave);
-    if (watches) call.onAnswer(leave);
-    if (isBegun) return;
-    lookForRoom(call, ticket, fairness, soon);
+    context.onSettled(leave);
+    if (isWatch) context.onReply(leave);
+    if (isRunning) return;
+    evictWhileQueued(context, ticket, flowControl, evictionTimers);
     return new Promise((resolve, reject) => {
-      const forget = afterPatience(call, () => {
-        fairness.leave(ticket, clock.monotonic(), 'time-out');
-        reject(refuse());
+      const cancel = startQueueTimer(context, () => {
+        flowControl.leave(ticket, clock.monotonic(), 'time-out');
+        reject(rejectRequest());
       });
       // If the client disconnects while queued, this promise never settles.
-      call.onFinish(forget);
+      context.onFinish(cancel);
       ticket.wake = () => {
-        forget();
+        cancel();
         begin();
         resolve();
       };
@@ -78,33 +79,33 @@ export function takeSeat(
  * Periodically tries to evict stalled requests. The current seat holders may not count as stalled
  * until later.
  */
-function lookForRoom(
-  call: Call,
+function evictWhileQueued(
+  context: RequestContext,
   ticket: Ticket,
-  { arrivals }: Fairness,
-  soon: DeadlineQueue,
+  { slowClients }: FlowController,
+  evictionTimers: DeadlineQueue,
 ): void {
-  let forget: (() => void) | undefined;
-  const look = (): void => {
+  let cancel: (() => void) | undefined;
+  const attempt = (): void => {
     if (ticket.state !== 'waiting') return;
-    arrivals.makeRoomFor(ticket, call.clock.monotonic());
-    forget = soon.add(call.clock, look);
+    slowClients.evictFor(ticket, context.clock.monotonic());
+    cancel = evictionTimers.add(context.clock, attempt);
   };
-  look();
-  call.onFinish(() => {
-    forget?.();
+  attempt();
+  context.onFinish(() => {
+    cancel?.();
   });
 }
 
 /** Builds the hook through which a request that waits for its client can be evicted. */
-const arrivalOf =
+const clientWaitHook =
   (
     ticket: Ticket,
-    { arrivals }: Fairness,
-    clock: Call['clock'],
-    refuse: () => Error,
-  ): Call['arrives'] =>
-  (giveUp) =>
-    arrivals.add(ticket, clock.monotonic(), () => {
-      giveUp(refuse);
+    { slowClients }: FlowController,
+    clock: RequestContext['clock'],
+    rejectRequest: () => Error,
+  ): RequestContext['beginClientWait'] =>
+  (evict) =>
+    slowClients.add(ticket, clock.monotonic(), () => {
+      evict(rejectRequest);
     });

@@ -1,33 +1,33 @@
 // Tracks running and recently finished requests, so that the log can name the likely causes when
 // the event loop was blocked.
-import type { Call } from '../request-context.js';
+import type { RequestContext } from '../request-context.js';
 import { isLongRunning } from './request-info.js';
-import { Slots } from './slot-array.js';
+import { SlotArray } from './slot-array.js';
 
-interface Ended {
+interface FinishedRequest {
   readonly method: string;
   readonly path: string;
   readonly startedAtMs: number;
   readonly endedAtMs: number;
 }
 
-const endedMax = 64;
-const namedMax = 5;
+const maxFinished = 64;
+const maxReported = 5;
 
 export class RecentRequests {
-  readonly #open = new Slots<Call>();
+  readonly #running = new SlotArray<RequestContext>();
   /** A ring buffer whose oldest entry is at `#next`. */
-  readonly #ended: Ended[] = [];
+  readonly #finished: FinishedRequest[] = [];
   #next = 0;
 
-  begin(call: Call): number {
-    return this.#open.add(call);
+  begin(context: RequestContext): number {
+    return this.#running.add(context);
   }
 
-  end(slot: number, call: Call, nowMs: number): void {
-    this.#open.delete(slot);
-    this.#ended[this.#next] = endedAt(call, nowMs);
-    this.#next = (this.#next + 1) % endedMax;
+  end(slot: number, context: RequestContext, nowMs: number): void {
+    this.#running.delete(slot);
+    this.#finished[this.#next] = toFinished(context, nowMs);
+    this.#next = (this.#next + 1) % maxFinished;
   }
 
   /**
@@ -35,18 +35,21 @@ export class RecentRequests {
    * The longest come first, because requests that were merely delayed are shorter.
    */
   namesSince(sinceMs: number): string[] {
-    const open = this.#open.items().filter(({ info }) => !isLongRunning(info));
+    const running = this.#running.items().filter(({ info }) => !isLongRunning(info));
     const names = [
-      ...this.#ended.filter(({ endedAtMs }) => endedAtMs >= sinceMs),
-      ...open.map((call) => endedAt(call, call.clock.monotonic())),
+      ...this.#finished.filter(({ endedAtMs }) => endedAtMs >= sinceMs),
+      ...running.map((context) => toFinished(context, context.clock.monotonic())),
     ]
       .sort((a, b) => b.endedAtMs - b.startedAtMs - (a.endedAtMs - a.startedAtMs))
       .map(({ method, path }) => `${method} ${path}`);
-    return [...new Set(names)].slice(0, namedMax);
+    return [...new Set(names)].slice(0, maxReported);
   }
 }
 
-const endedAt = ({ method, rawPath, startedAtMs }: Call, endedAtMs: number): Ended => ({
+const toFinished = (
+  { method, rawPath, startedAtMs }: RequestContext,
+  endedAtMs: number,
+): FinishedRequest => ({
   method,
   path: rawPath,
   startedAtMs,

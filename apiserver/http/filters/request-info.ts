@@ -44,22 +44,29 @@ const verbs: ReadonlyMap<string, readonly [one: string, all: string]> = new Map(
 /** `search` is the query string without '?'. Throws a 400 error if the path cannot be decoded. */
 export function parseRequestInfo(method: string, rawPath: string, search: string): RequestInfo {
   const path = decodePath(rawPath);
-  const parts = path.slice(1, path.endsWith('/') ? -1 : undefined).split('/');
-  const [root, group = ''] = parts[0] === 'api' ? ['api'] : parts;
+  const segments = path.slice(1, path.endsWith('/') ? -1 : undefined).split('/');
+  const [root, group = ''] = segments[0] === 'api' ? ['api'] : segments;
   const version = root === 'api' ? 1 : 2;
-  const prefix = prefixes.find((word) => word === parts[version + 1]);
+  const prefix = prefixes.find((word) => word === segments[version + 1]);
   // The index of the first segment after the version and any legacy prefix.
-  let at = version + (prefix === undefined ? 1 : 2);
-  if ((root !== 'api' && root !== 'apis') || parts.length <= at)
+  let index = version + (prefix === undefined ? 1 : 2);
+  if ((root !== 'api' && root !== 'apis') || segments.length <= index)
     return { type: 'path', verb: method.toLowerCase(), path };
-  const namespace = parts[at] === 'namespaces' ? (parts[at + 1] ?? '') : '';
-  if (namespace !== '' && !isOfNamespace(parts[at + 2])) at += 2;
-  const [plural = '', name = ''] = parts.slice(at, at + 2);
+  const namespace = segments[index] === 'namespaces' ? (segments[index + 1] ?? '') : '';
+  if (namespace !== '' && !isNamespaceSubresource(segments[index + 2])) index += 2;
+  const [plural = '', name = ''] = segments.slice(index, index + 2);
   // Under /proxy/, everything after the name belongs to the proxied request.
-  const subresource = prefix === 'proxy' ? '' : (parts[at + 2] ?? '');
-  const rest = parts.slice(prefix === 'proxy' ? at + 2 : at + 3);
+  const subresource = prefix === 'proxy' ? '' : (segments[index + 2] ?? '');
+  const rest = segments.slice(prefix === 'proxy' ? index + 2 : index + 3);
   const verb = prefix ?? verbOf(method, name, search);
-  const resource = { group, version: parts[version] ?? '', namespace, plural, subresource, name };
+  const resource = {
+    group,
+    version: segments[version] ?? '',
+    namespace,
+    plural,
+    subresource,
+    name,
+  };
   return { type: 'resource', verb, path, ...resource, rest };
 }
 
@@ -69,20 +76,20 @@ const prefixes = ['watch', 'proxy'] as const;
 function verbOf(method: string, name: string, search: string): string {
   const [one, all] = verbs.get(method) ?? ['', ''];
   if (name !== '') return one;
-  return all === 'list' && asksForWatch(search) ? 'watch' : all;
+  return all === 'list' && hasWatchParameter(search) ? 'watch' : all;
 }
 
 /**
  * Returns true if the segment after a Namespace's name is absent or a subresource of the Namespace
  * itself.
  */
-const isOfNamespace = (part: string | undefined): boolean =>
-  part === undefined || part === 'status' || part === 'finalize';
+const isNamespaceSubresource = (segment: string | undefined): boolean =>
+  segment === undefined || segment === 'status' || segment === 'finalize';
 
 /**
  * Parses `watch` as Kubernetes parses boolean parameters: any value except `false` and `0` is true.
  */
-function asksForWatch(search: string): boolean {
+function hasWatchParameter(search: string): boolean {
   const match = /(?:^|&)watch(?:=([^&]*))?(?:&|$)/.exec(search);
   if (match === null) return false;
   const value = (match[1] ?? '').toLowerCase();
@@ -98,9 +105,9 @@ function decodePath(rawPath: string): string {
   }
 }
 
-const readingVerbs: ReadonlySet<string> = new Set(['get', 'list', 'watch', 'head', 'options']);
+const readOnlyVerbs: ReadonlySet<string> = new Set(['get', 'list', 'watch', 'head', 'options']);
 
-export const isReading = ({ verb }: RequestInfo): boolean => readingVerbs.has(verb);
+export const isReadOnlyRequest = ({ verb }: RequestInfo): boolean => readOnlyVerbs.has(verb);
 
 /** Long-running requests have no deadline and do not count as in flight. */
 export function isLongRunning(info: RequestInfo): boolean {

@@ -1,6 +1,6 @@
 // Counts and times requests in plain numbers, so that recording costs one map lookup and needs no
 // library. The /metrics endpoint exports them under upstream's names.
-import type { Call, Stage } from '../request-context.js';
+import type { RequestContext, Filter } from '../request-context.js';
 import { RecentRequests } from './recent-requests.js';
 import { isLongRunning, type RequestInfo } from './request-info.js';
 
@@ -30,7 +30,7 @@ export interface KindCount {
  * Built-in resources produce about 1,000 series. Beyond this limit, new series are merged into one
  * per verb.
  */
-const seriesMax = 2000;
+const maxSeries = 2000;
 
 export class RequestMetrics {
   readonly inFlight: KindCount = { readOnly: 0, mutating: 0 };
@@ -46,9 +46,9 @@ export class RequestMetrics {
     return this.#series.values();
   }
 
-  record(call: Call, seconds: number): void {
-    const series = this.#seriesOf(call);
-    series.countByCode.set(call.code, (series.countByCode.get(call.code) ?? 0) + 1);
+  record(context: RequestContext, seconds: number): void {
+    const series = this.#seriesOf(context);
+    series.countByCode.set(context.code, (series.countByCode.get(context.code) ?? 0) + 1);
     series.count++;
     series.sumSeconds += seconds;
     let bucket = 0;
@@ -56,35 +56,37 @@ export class RequestMetrics {
     series.buckets[bucket] = (series.buckets[bucket] ?? 0) + 1;
   }
 
-  #seriesOf(call: Call): RequestSeries {
-    const { info } = call;
-    const verb = verbOf(call);
+  #seriesOf(context: RequestContext): RequestSeries {
+    const { info } = context;
+    const verb = verbOf(context);
     // Paths that are not served share one series, because the client controls their names.
-    const place =
-      info.type === 'resource' && call.isServed
+    const target =
+      info.type === 'resource' && context.isServed
         ? `${info.group}/${info.version}/${info.plural}/${info.subresource}/${scopeOf(info)}`
-        : `///${ownPaths.has(info.path) ? info.path : ''}/`;
-    const key = `${verb} ${dryRunOf(call)} ${place}`;
-    const known = this.#series.get(key);
-    if (known !== undefined) return known;
-    return this.#series.size < seriesMax ? this.#open(key, call, verb) : this.#rest(verb);
+        : `///${labeledPaths.has(info.path) ? info.path : ''}/`;
+    const key = `${verb} ${dryRunOf(context)} ${target}`;
+    const existing = this.#series.get(key);
+    if (existing !== undefined) return existing;
+    return this.#series.size < maxSeries
+      ? this.#createSeries(key, context, verb)
+      : this.#overflowSeries(verb);
   }
 
-  #rest(verb: string): RequestSeries {
+  #overflowSeries(verb: string): RequestSeries {
     const key = `${verb} rest`;
-    const known = this.#series.get(key);
-    if (known !== undefined) return known;
+    const existing = this.#series.get(key);
+    if (existing !== undefined) return existing;
     const series = newSeries({ verb, resource: 'others' });
     this.#series.set(key, series);
     return series;
   }
 
-  #open(key: string, call: Call, verb: string): RequestSeries {
-    const { info } = call;
+  #createSeries(key: string, context: RequestContext, verb: string): RequestSeries {
+    const { info } = context;
     const series = newSeries({
       verb,
-      dry_run: dryRunOf(call),
-      ...(info.type === 'resource' && call.isServed
+      dry_run: dryRunOf(context),
+      ...(info.type === 'resource' && context.isServed
         ? {
             group: info.group,
             version: info.version,
@@ -92,7 +94,7 @@ export class RequestMetrics {
             subresource: info.subresource,
             scope: scopeOf(info),
           }
-        : { subresource: ownPaths.has(info.path) ? info.path : '' }),
+        : { subresource: labeledPaths.has(info.path) ? info.path : '' }),
     });
     this.#series.set(key, series);
     return series;
@@ -100,7 +102,7 @@ export class RequestMetrics {
 }
 
 /** Upstream labels these endpoints by their path. */
-const ownPaths: ReadonlySet<string> = new Set(['/healthz', '/livez', '/metrics', '/readyz']);
+const labeledPaths: ReadonlySet<string> = new Set(['/healthz', '/livez', '/metrics', '/readyz']);
 
 const noLabels = {
   component: 'apiserver',
@@ -128,7 +130,7 @@ const countedMethods: ReadonlySet<string> = new Set(['DELETE', 'PATCH', 'POST', 
 const applyMediaType = 'application/apply-patch+yaml';
 
 /** Returns upstream's `verb` label: the HTTP method, refined to WATCH, CONNECT, LIST or APPLY. */
-function verbOf({ method, info, request }: Call): string {
+function verbOf({ method, info, request }: RequestContext): string {
   if (info.verb === 'watch') return 'WATCH';
   if (info.type === 'resource' && isLongRunning(info)) return 'CONNECT';
   if (method === 'GET' || method === 'HEAD') return info.verb === 'list' ? 'LIST' : 'GET';
@@ -136,9 +138,9 @@ function verbOf({ method, info, request }: Call): string {
   return countedMethods.has(method) ? method : 'other';
 }
 
-function dryRunOf(call: Call): string {
-  if (!call.search.includes('dryRun')) return '';
-  const values = call.query.getAll('dryRun');
+function dryRunOf(context: RequestContext): string {
+  if (!context.search.includes('dryRun')) return '';
+  const values = context.query.getAll('dryRun');
   if (values.length === 0) return '';
   return values.every((value) => value === 'All') ? 'All' : 'invalid';
 }
@@ -150,12 +152,12 @@ function scopeOf(info: RequestInfo): string {
 }
 
 export const recordMetrics =
-  (metrics: RequestMetrics): Stage =>
-  (call) => {
-    const place = metrics.recent.begin(call);
-    call.onFinish(() => {
-      const nowMs = call.clock.monotonic();
-      metrics.recent.end(place, call, nowMs);
-      metrics.record(call, (nowMs - call.startedAtMs) / 1000);
+  (metrics: RequestMetrics): Filter =>
+  (context) => {
+    const slot = metrics.recent.begin(context);
+    context.onFinish(() => {
+      const nowMs = context.clock.monotonic();
+      metrics.recent.end(slot, context, nowMs);
+      metrics.record(context, (nowMs - context.startedAtMs) / 1000);
     });
   };

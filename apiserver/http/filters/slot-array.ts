@@ -2,7 +2,7 @@
 // leaves a chain of obsolete hash tables that retain their items until the next full GC, which cost
 // a tenth of the time of a GET.
 
-export class Slots<T extends object> {
+export class SlotArray<T extends object> {
   readonly #items: (T | undefined)[] = [];
   readonly #free: number[] = [];
 

@@ -2,19 +2,19 @@
 // kubectl, which prefixes every request with the path of the server URL. Reads are authorized as
 // usual, and writes are rejected.
 import { ApiError, badRequest } from '../../apimachinery/api-error.js';
-import type { Stage } from '../request-context.js';
-import { isReading, type RequestInfo } from './request-info.js';
+import type { Filter } from '../request-context.js';
+import { isReadOnlyRequest, type RequestInfo } from './request-info.js';
 
 const prefix = '/at/';
 
-export interface Moment {
+export interface RevisionPath {
   /** Undefined for the current state. */
   readonly revision: number | undefined;
   /** The path without the `/at/REVISION` prefix. */
   readonly path: string;
 }
 
-export function momentOf(path: string): Moment {
+export function parseRevisionPrefix(path: string): RevisionPath {
   const [, digits = '', rest = ''] = path.startsWith(prefix)
     ? (/^\/at\/(\d+)(\/.*)?$/.exec(path) ?? [])
     : [];
@@ -32,7 +32,7 @@ const reviewGroups: ReadonlySet<string> = new Set([
 ]);
 
 const isWrite = (info: RequestInfo): boolean =>
-  info.type !== 'path' && !isReading(info) && !reviewGroups.has(info.group);
+  info.type !== 'path' && !isReadOnlyRequest(info) && !reviewGroups.has(info.group);
 
 export function rejectWriteToBackup(info: RequestInfo): void {
   if (!isWrite(info)) return;
@@ -41,7 +41,7 @@ export function rejectWriteToBackup(info: RequestInfo): void {
   throw new ApiError(405, 'MethodNotAllowed', message, { details: {} });
 }
 
-export const keepPast: Stage = ({ revision, info }) => {
+export const rejectHistoricalWrites: Filter = ({ revision, info }) => {
   if (revision === undefined || !isWrite(info)) return;
   throw new ApiError(
     405,

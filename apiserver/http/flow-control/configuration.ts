@@ -1,16 +1,21 @@
 // Resolves FlowSchemas and PriorityLevelConfigurations into each level's seat limits and the
 // schemas whose level exists. Missing mandatory objects are replaced by their built-in defaults
 // (KEP-1040).
-import { child, integer, optionalInteger, text } from '../../kinds/validation/field-accessors.js';
-import { mandatory } from '../../kinds/flowcontrol/bootstrap-config.js';
+import {
+  getObject,
+  getInt,
+  getOptionalInt,
+  getString,
+} from '../../kinds/validation/field-accessors.js';
+import { mandatoryNames } from '../../kinds/flowcontrol/bootstrap-config.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { mastersGroup } from '../../apimachinery/user-info.js';
-import { isReading } from '../filters/request-info.js';
-import { inOrder, type FlowSchema } from './flow-schema.js';
-import type { LevelPlan } from './priority-level-config.js';
+import { isReadOnlyRequest } from '../filters/request-info.js';
+import { compareFlowSchemas, type FlowSchema } from './flow-schema.js';
+import type { PriorityLevelConfig } from './priority-level-config.js';
 
-export interface Plan {
-  readonly levels: readonly LevelPlan[];
+export interface FlowControlConfig {
+  readonly levels: readonly PriorityLevelConfig[];
   /** In matching order. */
   readonly schemas: readonly FlowSchema[];
 }
@@ -25,39 +30,49 @@ export interface FlowObjects {
  * `bootstrap` holds the built-in objects, which have no UIDs. A stored object of the same name
  * overrides one.
  */
-export function planOf(seats: number, found: FlowObjects, standing: FlowObjects): Plan {
-  const levels = withStanding(found.levels, standing.levels, ({ metadata }) => metadata.name);
+export function resolveFlowControlConfig(
+  seats: number,
+  stored: FlowObjects,
+  bootstrap: FlowObjects,
+): FlowControlConfig {
+  const levels = withBootstrap(stored.levels, bootstrap.levels, ({ metadata }) => metadata.name);
   const sum = levels.reduce((all, level) => all + sharesOf(level), 0);
-  const plans = levels.map((level) => planLevel(level, seats, sum));
-  const names = new Set(plans.map(({ name }) => name));
-  const schemas = withStanding(found.schemas, standing.schemas, ({ name }) => name);
-  return { levels: plans, schemas: schemas.filter(({ level }) => names.has(level)).sort(inOrder) };
+  const configs = levels.map((level) => resolveLevel(level, seats, sum));
+  const names = new Set(configs.map(({ name }) => name));
+  const schemas = withBootstrap(stored.schemas, bootstrap.schemas, ({ name }) => name);
+  return {
+    levels: configs,
+    schemas: schemas.filter(({ level }) => names.has(level)).sort(compareFlowSchemas),
+  };
 }
 
 /**
  * Uses all bootstrap objects until stored ones are known, and after that only missing mandatory
  * ones.
  */
-function withStanding<T>(
-  found: readonly T[],
-  standing: readonly T[],
+function withBootstrap<T>(
+  stored: readonly T[],
+  bootstrap: readonly T[],
   nameOf: (one: T) => string | undefined,
 ): readonly T[] {
-  if (found.length === 0) return standing;
-  const names = new Set(found.map(nameOf));
-  const lacking = standing.filter(
-    (one) => mandatory.has(nameOf(one) ?? '') && !names.has(nameOf(one)),
+  if (stored.length === 0) return bootstrap;
+  const names = new Set(stored.map(nameOf));
+  const missing = bootstrap.filter(
+    (one) => mandatoryNames.has(nameOf(one) ?? '') && !names.has(nameOf(one)),
   );
-  return [...found, ...lacking];
+  return [...stored, ...missing];
 }
 
 /**
  * The configuration without APF: max-in-flight limits for read-only and mutating requests, with
  * system:masters exempt.
  */
-export function simplePlan(readingMax: number, writingMax: number): Plan {
-  const shape = { queues: 0, handSize: 0, queueLengthMax: 0 };
-  const limited = (name: string, max: number): LevelPlan => ({
+export function maxInFlightConfig(
+  maxReadOnlyInFlight: number,
+  maxMutatingInFlight: number,
+): FlowControlConfig {
+  const shape = { queues: 0, handSize: 0, maxQueueLength: 0 };
+  const limited = (name: string, max: number): PriorityLevelConfig => ({
     ...{ name, uid: undefined, isExempt: false, shape },
     limits: { nominal: max, lower: max, upper: max },
   });
@@ -66,44 +81,50 @@ export function simplePlan(readingMax: number, writingMax: number): Plan {
     ...{ name: level, uid: undefined, level, precedence: 0, distinguish: () => '', matches },
   });
   return {
-    levels: [exempt, limited('readOnly', readingMax), limited('mutating', writingMax)],
+    levels: [
+      exempt,
+      limited('readOnly', maxReadOnlyInFlight),
+      limited('mutating', maxMutatingInFlight),
+    ],
     schemas: [
       schema('exempt', ({ groups }) => groups.includes(mastersGroup)),
-      schema('readOnly', (_user, info) => isReading(info)),
+      schema('readOnly', (_user, info) => isReadOnlyRequest(info)),
       schema('mutating', () => true),
     ],
   };
 }
 
-const isExempt = (level: KubeObject): boolean => text(level, 'spec', 'type') === 'Exempt';
+const isExempt = (level: KubeObject): boolean => getString(level, 'spec', 'type') === 'Exempt';
 
 /** The `exempt` and `limited` sections use the same names for their two common fields. */
-const termsOf = (level: KubeObject) => child(level, 'spec', isExempt(level) ? 'exempt' : 'limited');
+const levelSpec = (level: KubeObject) =>
+  getObject(level, 'spec', isExempt(level) ? 'exempt' : 'limited');
 
-const sharesOf = (level: KubeObject): number => integer(termsOf(level), 'nominalConcurrencyShares');
+const sharesOf = (level: KubeObject): number =>
+  getInt(levelSpec(level), 'nominalConcurrencyShares');
 
-const handMax = 60;
+const maxHandSize = 60;
 
-function planLevel(level: KubeObject, seats: number, sharesSum: number): LevelPlan {
-  const terms = termsOf(level);
+function resolveLevel(level: KubeObject, seats: number, sharesSum: number): PriorityLevelConfig {
+  const spec = levelSpec(level);
   const nominal = sharesSum === 0 ? 0 : Math.ceil((seats * sharesOf(level)) / sharesSum);
-  const part = (percent: number): number => Math.round((nominal * percent) / 100);
-  const borrowing = optionalInteger(terms, 'borrowingLimitPercent');
-  const queuing = child(terms, 'limitResponse', 'queuing');
+  const percentOfNominal = (percent: number): number => Math.round((nominal * percent) / 100);
+  const borrowing = getOptionalInt(spec, 'borrowingLimitPercent');
+  const queuing = getObject(spec, 'limitResponse', 'queuing');
   return {
     name: level.metadata.name ?? '',
     uid: level.metadata.uid,
     isExempt: isExempt(level),
     limits: {
       nominal,
-      lower: nominal - part(integer(terms, 'lendablePercent')),
-      upper: nominal + (borrowing === undefined ? seats : part(borrowing)),
+      lower: nominal - percentOfNominal(getInt(spec, 'lendablePercent')),
+      upper: nominal + (borrowing === undefined ? seats : percentOfNominal(borrowing)),
     },
     shape: {
-      queues: integer(queuing, 'queues'),
+      queues: getInt(queuing, 'queues'),
       // Validation now rejects larger values, but an older server may have stored one.
-      handSize: Math.min(integer(queuing, 'handSize'), handMax),
-      queueLengthMax: integer(queuing, 'queueLengthLimit'),
+      handSize: Math.min(getInt(queuing, 'handSize'), maxHandSize),
+      maxQueueLength: getInt(queuing, 'queueLengthLimit'),
     },
   };
 }

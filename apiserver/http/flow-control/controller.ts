@@ -3,127 +3,134 @@
 // --enable-priority-and-fairness=false, there are just two limited levels, for read-only and
 // mutating requests.
 import assert from 'node:assert/strict';
-import type { Catalog } from '../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
-import { inform } from '../../storage/informer.js';
+import { startInformer } from '../../storage/informer.js';
 import type { RequestInfo } from '../filters/request-info.js';
-import { Slots } from '../filters/slot-array.js';
-import { Arrivals } from './slow-client-seats.js';
-import { planOf, simplePlan, type FlowObjects, type Plan } from './configuration.js';
-import { Counts } from './counters.js';
-import { seatsOf, tellingMs, type Known } from './work-estimator.js';
-import { readFlowSchema, type Asked, type FlowSchema } from './flow-schema.js';
+import { SlotArray } from '../filters/slot-array.js';
+import { SlowClientSeats } from './slow-client-seats.js';
+import {
+  resolveFlowControlConfig,
+  maxInFlightConfig,
+  type FlowObjects,
+  type FlowControlConfig,
+} from './configuration.js';
+import { FlowCounters } from './counters.js';
+import { estimateSeats, estimateWatchFanOutMs, type WorkStats } from './work-estimator.js';
+import { readFlowSchema, type RequestDigest, type FlowSchema } from './flow-schema.js';
 import { dealHand } from './shuffle-sharding.js';
-import { Level, type Flow, type Ticket } from './priority-level.js';
+import { PriorityLevel, type Flow, type Ticket } from './priority-level.js';
 import { SeatPool } from './seat-pool.js';
 
-export interface FairnessParts {
-  readonly readingMax: number;
-  readonly writingMax: number;
-  readonly isFair: boolean;
+export interface FlowControllerDeps {
+  readonly maxReadOnlyInFlight: number;
+  readonly maxMutatingInFlight: number;
+  readonly isApfEnabled: boolean;
   /** The built-in objects, which apply until the stored ones have been loaded. */
-  readonly standing: readonly KubeObject[];
-  readonly known: Known;
+  readonly bootstrap: readonly KubeObject[];
+  readonly workStats: WorkStats;
   /** Returns the number of requests that hold seats while waiting for a webhook. */
-  readonly away: () => number;
+  readonly pendingExternalCalls: () => number;
 }
 
-export interface Followed {
-  readonly catalog: Catalog;
+export interface ConfigWatchDeps {
+  readonly catalog: ResourceRegistry;
   readonly caches: WatchCaches;
   readonly signal: AbortSignal;
 }
 
 /** A FlowSchema with its priority level, counters and cached flows. */
-interface Way {
+interface Route {
   readonly schema: FlowSchema;
-  readonly level: Level;
-  readonly counts: Counts;
+  readonly level: PriorityLevel;
+  readonly counts: FlowCounters;
   readonly flows: Map<string, Flow>;
 }
 
 /** The maximum number of flows (users or namespaces) cached per route. */
-const flowsMax = 1000;
+const maxCachedFlows = 1000;
 /**
  * Seats of requests that wait for webhooks count as free, up to this multiple of the mutating
  * limit.
  */
-const awayMax = 4;
+const maxExternalWaitFactor = 4;
 const group = 'flowcontrol.apiserver.k8s.io';
 
-export class Fairness {
-  readonly arrivals = new Arrivals();
-  readonly #parts: FairnessParts;
+export class FlowController {
+  readonly slowClients = new SlowClientSeats();
+  readonly #deps: FlowControllerDeps;
   readonly #seats: number;
   readonly #pool: SeatPool;
-  readonly #open = new Slots<Ticket>();
-  readonly #standing: FlowObjects;
-  #levels: readonly Level[] = [];
-  #ways: readonly Way[] = [];
+  readonly #tickets = new SlotArray<Ticket>();
+  readonly #bootstrap: FlowObjects;
+  #levels: readonly PriorityLevel[] = [];
+  #routes: readonly Route[] = [];
   /** Returns the changed objects. Undefined if the configuration is up to date. */
   #changed: (() => FlowObjects) | undefined;
 
-  constructor(parts: FairnessParts) {
-    this.#parts = parts;
-    this.#seats = parts.readingMax + parts.writingMax;
-    this.#pool = new SeatPool(() => Math.min(parts.away(), awayMax * parts.writingMax));
-    const ofKind = (kind: string) => parts.standing.filter((object) => object.kind === kind);
-    this.#standing = {
+  constructor(deps: FlowControllerDeps) {
+    this.#deps = deps;
+    this.#seats = deps.maxReadOnlyInFlight + deps.maxMutatingInFlight;
+    this.#pool = new SeatPool(() =>
+      Math.min(deps.pendingExternalCalls(), maxExternalWaitFactor * deps.maxMutatingInFlight),
+    );
+    const ofKind = (kind: string) => deps.bootstrap.filter((object) => object.kind === kind);
+    this.#bootstrap = {
       levels: ofKind('PriorityLevelConfiguration'),
       schemas: ofKind('FlowSchema').map(readFlowSchema),
     };
-    this.#adopt(
-      parts.isFair
-        ? planOf(this.#seats, { levels: [], schemas: [] }, this.#standing)
-        : simplePlan(parts.readingMax, parts.writingMax),
+    this.#applyConfig(
+      deps.isApfEnabled
+        ? resolveFlowControlConfig(this.#seats, { levels: [], schemas: [] }, this.#bootstrap)
+        : maxInFlightConfig(deps.maxReadOnlyInFlight, deps.maxMutatingInFlight),
     );
   }
 
-  get levels(): readonly Level[] {
+  get levels(): readonly PriorityLevel[] {
     return this.#levels;
   }
 
-  get counts(): readonly Counts[] {
-    return this.#ways.map(({ counts }) => counts);
+  get counts(): readonly FlowCounters[] {
+    return this.#routes.map(({ counts }) => counts);
   }
 
   /** All executing and queued requests. */
-  get open(): readonly Ticket[] {
-    return this.#open.items();
+  get tickets(): readonly Ticket[] {
+    return this.#tickets.items();
   }
 
   /** Watches the stored APF objects and applies them once both informers have synced. */
-  follow({ catalog, caches, signal }: Followed): void {
-    if (!this.#parts.isFair) return;
+  watchConfig({ catalog, caches, signal }: ConfigWatchDeps): void {
+    if (!this.#deps.isApfEnabled) return;
     const levels = new Map<string, KubeObject>();
     const schemas = new Map<string, FlowSchema>();
-    let isKnown = false;
-    const found = (): FlowObjects => ({
+    let hasSynced = false;
+    const objects = (): FlowObjects => ({
       levels: [...levels.values()],
       schemas: [...schemas.values()],
     });
-    const follow = <T>(plural: string, all: Map<string, T>, read: (object: KubeObject) => T) =>
-      inform({
+    const watchConfig = <T>(plural: string, all: Map<string, T>, read: (object: KubeObject) => T) =>
+      startInformer({
         ...{ clock: caches.clock, signal },
         cache: () => {
-          const row = catalog.find(group, 'v1', plural);
-          return row && caches.for(row);
+          const resource = catalog.find(group, 'v1', plural);
+          return resource && caches.for(resource);
         },
-        tell: ({ path, after }) => {
+        onChange: ({ path, after }) => {
           if (after === undefined) all.delete(path);
           else all.set(path, read(after.read()));
-          if (isKnown) this.#changed = found;
+          if (hasSynced) this.#changed = objects;
         },
       }).synced;
     const synced = [
-      follow('prioritylevelconfigurations', levels, (object) => object),
-      follow('flowschemas', schemas, readFlowSchema),
+      watchConfig('prioritylevelconfigurations', levels, (object) => object),
+      watchConfig('flowschemas', schemas, readFlowSchema),
     ];
     void Promise.all(synced).then(() => {
-      isKnown = true;
-      this.#changed = found;
+      hasSynced = true;
+      this.#changed = objects;
     });
   }
 
@@ -131,20 +138,20 @@ export class Fairness {
    * Classifies a request, then starts, queues or rejects it. A rejected ticket has the state
    * 'over'.
    */
-  enter(asked: Asked, nowMs: number): Ticket {
+  enter(request: RequestDigest, nowMs: number): Ticket {
     if (this.#changed !== undefined) this.#update(this.#changed(), nowMs);
-    const { info } = asked;
-    let { user } = asked;
-    let way = this.#wayOf(user, info);
+    const { info } = request;
+    let { user } = request;
+    let route = this.#classify(user, info);
     // Constrained impersonation of an exempt user does not make the impersonating user exempt.
-    if (way.level.isExempt && user.impersonation !== undefined) {
+    if (route.level.isExempt && user.impersonation !== undefined) {
       user = user.impersonation.sender;
-      way = this.#wayOf(user, info);
+      route = this.#classify(user, info);
     }
-    const { level } = way;
-    const seats = level.isExempt ? 1 : this.#seatsOf(asked, level);
-    const ticket = level.enter(flowOf(way, user, info), seats, asked, nowMs);
-    if (ticket.state !== 'over') ticket.slot = this.#open.add(ticket);
+    const { level } = route;
+    const seats = level.isExempt ? 1 : this.#seatsOf(request, level);
+    const ticket = level.enter(getFlow(route, user, info), seats, request, nowMs);
+    if (ticket.state !== 'over') ticket.slot = this.#tickets.add(ticket);
     // Other queued requests may be able to start by now.
     if (level.waiting > 0) level.dispatch(nowMs);
     return ticket;
@@ -154,22 +161,22 @@ export class Fairness {
    * Without APF there are no queues, so a body of unknown length takes one seat. Most such bodies
    * are short, and a larger estimate would get other requests rejected immediately.
    */
-  #seatsOf({ info, search, bodyBytes }: Asked, { limits }: Level): number {
-    const { isFair, known } = this.#parts;
-    const sent = isFair ? bodyBytes : (bodyBytes ?? 0);
-    return seatsOf({ info, search, bodyBytes: sent }, limits.nominal, known);
+  #seatsOf({ info, search, bodyBytes }: RequestDigest, { limits }: PriorityLevel): number {
+    const { isApfEnabled, workStats: existing } = this.#deps;
+    const assumedBytes = isApfEnabled ? bodyBytes : (bodyBytes ?? 0);
+    return estimateSeats({ info, search, bodyBytes: assumedBytes }, limits.nominal, existing);
   }
 
   /** Releases a request that has finished, timed out in its queue or been cancelled. Idempotent. */
-  leave(ticket: Ticket, nowMs: number, why: 'time-out' | 'cancelled' = 'cancelled'): void {
+  leave(ticket: Ticket, nowMs: number, reason: 'time-out' | 'cancelled' = 'cancelled'): void {
     if (ticket.state === 'over') return;
-    this.#open.delete(ticket.slot);
+    this.#tickets.delete(ticket.slot);
     const { level } = ticket;
     level.leave(
       ticket,
       nowMs,
-      why,
-      level.isExempt ? 0 : tellingMs(ticket.asked.info, this.#parts.known),
+      reason,
+      level.isExempt ? 0 : estimateWatchFanOutMs(ticket.request.info, this.#deps.workStats),
     );
     this.dispatch(nowMs);
   }
@@ -180,60 +187,61 @@ export class Fairness {
   dispatch(nowMs: number): void {
     const waiting = this.#levels.filter((level) => level.waiting > 0);
     if (waiting.length === 0) return;
-    for (const level of waiting) if (level.hasLess) level.dispatch(nowMs);
+    for (const level of waiting) if (level.isBelowNominal) level.dispatch(nowMs);
     for (const level of waiting) level.dispatch(nowMs);
   }
 
   /** A request that matches no schema uses the last one, which is catch-all. */
-  #wayOf(user: UserInfo, info: RequestInfo): Way {
-    for (const way of this.#ways) if (way.schema.matches(user, info)) return way;
-    const last = this.#ways.at(-1);
+  #classify(user: UserInfo, info: RequestInfo): Route {
+    for (const route of this.#routes) if (route.schema.matches(user, info)) return route;
+    const last = this.#routes.at(-1);
     assert(last !== undefined, 'at least one FlowSchema is configured');
     return last;
   }
 
-  #update(found: FlowObjects, nowMs: number): void {
+  #update(objects: FlowObjects, nowMs: number): void {
     this.#changed = undefined;
-    this.#adopt(planOf(this.#seats, found, this.#standing));
+    this.#applyConfig(resolveFlowControlConfig(this.#seats, objects, this.#bootstrap));
     this.dispatch(nowMs);
   }
 
-  #adopt({ levels, schemas }: Plan): void {
+  #applyConfig({ levels, schemas }: FlowControlConfig): void {
     const before = new Map(this.#levels.map((level) => [level.name, level]));
-    const now = levels.map((plan) => {
-      const known = before.get(plan.name);
+    const current = levels.map((config) => {
+      const existing = before.get(config.name);
       const level =
-        known?.isExempt === plan.isExempt && !known.isEnding
-          ? known
-          : new Level(plan.name, plan.isExempt, this.#pool);
-      level.adopt(plan);
+        existing?.isExempt === config.isExempt && !existing.isQuiescing
+          ? existing
+          : new PriorityLevel(config.name, config.isExempt, this.#pool);
+      level.applyConfig(config);
       return level;
     });
-    const ending = this.#levels.filter((level) => !now.includes(level) && !level.isIdle);
-    for (const level of ending) level.end();
-    this.#levels = [...now, ...ending];
-    this.#pool.deal(
+    const quiescing = this.#levels.filter((level) => !current.includes(level) && !level.isIdle);
+    for (const level of quiescing) level.quiesce();
+    this.#levels = [...current, ...quiescing];
+    this.#pool.configure(
       this.#seats,
       this.#levels.filter(({ isExempt }) => !isExempt),
     );
-    const ways = new Map(this.#ways.map((way) => [way.counts.schema, way]));
-    this.#ways = schemas.flatMap((schema) => {
-      const level = now.find(({ name }) => name === schema.level);
+    const routes = new Map(this.#routes.map((route) => [route.counts.schema, route]));
+    this.#routes = schemas.flatMap((schema) => {
+      const level = current.find(({ name }) => name === schema.level);
       if (level === undefined) return [];
-      const known = ways.get(schema.name);
-      const counts = known?.level === level ? known.counts : new Counts(schema.name, level.name);
+      const existing = routes.get(schema.name);
+      const counts =
+        existing?.level === level ? existing.counts : new FlowCounters(schema.name, level.name);
       return [{ schema, level, counts, flows: new Map<string, Flow>() }];
     });
   }
 }
 
-function flowOf(way: Way, user: UserInfo, info: RequestInfo): Flow {
-  const { schema, level, counts, flows } = way;
+function getFlow(route: Route, user: UserInfo, info: RequestInfo): Flow {
+  const { schema, level, counts, flows } = route;
   const { queues, handSize } = level.shape;
   const distinguisher = queues > 1 ? schema.distinguish(user, info) : '';
-  const known = flows.get(distinguisher);
-  if (known !== undefined) return known;
-  if (flows.size >= flowsMax) flows.clear();
+  const existing = flows.get(distinguisher);
+  if (existing !== undefined) return existing;
+  if (flows.size >= maxCachedFlows) flows.clear();
   const hand = dealHand(`${schema.name}\0${distinguisher}`, queues, handSize);
   const flow = { schema, distinguisher, hand, counts };
   flows.set(distinguisher, flow);

@@ -1,12 +1,12 @@
 // APF counters for one FlowSchema and priority level. They are plain numbers, because every request
 // updates them.
 
-export type Refusal = 'queue-full' | 'concurrency-limit' | 'time-out' | 'cancelled';
+export type RejectReason = 'queue-full' | 'concurrency-limit' | 'time-out' | 'cancelled';
 
 /** Histogram bucket bounds in seconds, the same as kube-apiserver's. */
 export const timeBuckets = [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30];
 
-export class Times {
+export class DurationHistogram {
   count = 0;
   sumSeconds = 0;
   /** Non-cumulative counts, with one extra bucket for +Inf. */
@@ -14,15 +14,15 @@ export class Times {
 
   add(ms: number): void {
     const seconds = ms / 1000;
-    let at = 0;
-    while (at < timeBuckets.length && seconds > (timeBuckets[at] ?? 0)) at++;
-    this.buckets[at] = (this.buckets[at] ?? 0) + 1;
+    let index = 0;
+    while (index < timeBuckets.length && seconds > (timeBuckets[index] ?? 0)) index++;
+    this.buckets[index] = (this.buckets[index] ?? 0) + 1;
     this.count++;
     this.sumSeconds += seconds;
   }
 }
 
-export class Counts {
+export class FlowCounters {
   readonly schema: string;
   readonly level: string;
   running = 0;
@@ -30,12 +30,12 @@ export class Counts {
   waiting = 0;
   seatsWaiting = 0;
   dispatched = 0;
-  readonly refused: Record<Refusal, number> = {
+  readonly rejected: Record<RejectReason, number> = {
     ...{ 'queue-full': 0, 'concurrency-limit': 0, 'time-out': 0, cancelled: 0 },
   };
-  readonly waits = new Times();
-  readonly vainWaits = new Times();
-  readonly runs = new Times();
+  readonly waits = new DurationHistogram();
+  readonly rejectedWaits = new DurationHistogram();
+  readonly runs = new DurationHistogram();
 
   constructor(schema: string, level: string) {
     this.schema = schema;
@@ -49,14 +49,14 @@ export class Counts {
     this.waits.add(waitedMs);
   }
 
-  end(seats: number, tookMs: number): void {
+  end(seats: number, durationMs: number): void {
     this.running--;
     this.seatsUsed -= seats;
-    this.runs.add(tookMs);
+    this.runs.add(durationMs);
   }
 
-  refuse(why: Refusal, waitedMs: number): void {
-    this.refused[why]++;
-    this.vainWaits.add(waitedMs);
+  reject(reason: RejectReason, waitedMs: number): void {
+    this.rejected[reason]++;
+    this.rejectedWaits.add(waitedMs);
   }
 }

@@ -2,80 +2,88 @@
 // requests, with kube-apiserver's columns.
 import { formatTime } from '../../apimachinery/time.js';
 import { textReply } from '../response/text-reply.js';
-import type { Call, Reply } from '../request-context.js';
-import type { Fairness } from './controller.js';
-import type { Level, Queue, Ticket } from './priority-level.js';
+import type { RequestContext, Reply } from '../request-context.js';
+import type { FlowController } from './controller.js';
+import type { PriorityLevel, Queue, Ticket } from './priority-level.js';
 
 type Columns<T> = Readonly<Record<string, (row: T) => string | number | boolean>>;
 
-const refusedBy = ({ counts }: Fairness, level: Level, why: readonly string[]): number =>
+const countRejected = (
+  { counts }: FlowController,
+  level: PriorityLevel,
+  reasons: readonly string[],
+): number =>
   counts
     .filter((one) => one.level === level.name)
-    .flatMap(({ refused }) => Object.entries(refused))
-    .reduce((sum, [reason, count]) => sum + (why.includes(reason) ? count : 0), 0);
+    .flatMap(({ rejected }) => Object.entries(rejected))
+    .reduce((sum, [reason, count]) => sum + (reasons.includes(reason) ? count : 0), 0);
 
-const levelColumns = (fairness: Fairness): Columns<Level> => ({
+const levelColumns = (flowControl: FlowController): Columns<PriorityLevel> => ({
   PriorityLevelName: ({ name }) => name,
   ActiveQueues: ({ queues }) => queues.filter(isActive).length,
   IsIdle: ({ isIdle, isExempt }) => isIdle && !isExempt,
-  IsQuiescing: ({ isEnding }) => isEnding,
+  IsQuiescing: ({ isQuiescing }) => isQuiescing,
   WaitingRequests: ({ waiting }) => waiting,
   ExecutingRequests: ({ running }) => running,
   DispatchedRequests: ({ name }) =>
-    fairness.counts
+    flowControl.counts
       .filter(({ level }) => level === name)
       .reduce((sum, { dispatched }) => sum + dispatched, 0),
-  RejectedRequests: (level) => refusedBy(fairness, level, ['queue-full', 'concurrency-limit']),
-  TimedoutRequests: (level) => refusedBy(fairness, level, ['time-out']),
-  CancelledRequests: (level) => refusedBy(fairness, level, ['cancelled']),
+  RejectedRequests: (level) =>
+    countRejected(flowControl, level, ['queue-full', 'concurrency-limit']),
+  TimedoutRequests: (level) => countRejected(flowControl, level, ['time-out']),
+  CancelledRequests: (level) => countRejected(flowControl, level, ['cancelled']),
 });
 
 const isActive = ({ running, waiting }: Queue): boolean => running + waiting.length > 0;
 
-const queueColumns: Columns<readonly [Level, Queue]> = {
+const queueColumns: Columns<readonly [PriorityLevel, Queue]> = {
   PriorityLevelName: ([{ name }]) => name,
   Index: ([, { index }]) => index,
   PendingRequests: ([, { waiting }]) => waiting.length,
   ExecutingRequests: ([, { running }]) => running,
   SeatsInUse: ([, { seatsUsed }]) => seatsUsed,
-  NextDispatchR: ([, { clockMs }]) => `${(clockMs / 1000).toFixed(8)}ss`,
+  NextDispatchR: ([, { virtualTimeMs }]) => `${(virtualTimeMs / 1000).toFixed(8)}ss`,
 };
 
 /** `formatAt` formats a monotonic timestamp as wall-clock time. */
-const requestColumns = (at: (ms: number) => string): Columns<Ticket> => ({
+const requestColumns = (formatAt: (ms: number) => string): Columns<Ticket> => ({
   PriorityLevelName: ({ level }) => level.name,
   FlowSchemaName: ({ flow }) => flow.schema.name,
   QueueIndex: ({ queue }) => queue?.index ?? -1,
   RequestIndexInQueue: (ticket) => ticket.queue?.waiting.indexOf(ticket) ?? -1,
   FlowDistingsher: ({ flow }) => flow.distinguisher,
-  ArriveTime: ({ arrivedMs }) => at(arrivedMs),
+  ArriveTime: ({ arrivedMs }) => formatAt(arrivedMs),
   InitialSeats: ({ seats }) => seats,
-  StartTime: ({ state, startedMs }) => (state === 'running' ? at(startedMs) : ''),
+  StartTime: ({ state, startedMs }) => (state === 'running' ? formatAt(startedMs) : ''),
 });
 
 const detailColumns: Columns<Ticket> = {
-  UserName: ({ asked }) => asked.user.name,
-  Verb: ({ asked }) => asked.info.verb,
-  APIPath: ({ asked }) => asked.info.path,
+  UserName: ({ request }) => request.user.name,
+  Verb: ({ request }) => request.info.verb,
+  APIPath: ({ request }) => request.info.path,
 };
 
 /** Returns undefined if the path names no dump. */
-export function dumpReply(call: Call, fairness: Fairness): Reply | undefined {
-  const { clock, info, query } = call;
-  const at = (ms: number): string => formatTime(clock.now() - (clock.monotonic() - ms));
+export function dumpReply(context: RequestContext, flowControl: FlowController): Reply | undefined {
+  const { clock, info, query } = context;
+  const formatAt = (ms: number): string => formatTime(clock.now() - (clock.monotonic() - ms));
   switch (info.path.split('/').at(-1)) {
     case 'dump_priority_levels':
-      return textReply(200, table(levelColumns(fairness), fairness.levels));
+      return textReply(200, table(levelColumns(flowControl), flowControl.levels));
     case 'dump_queues': {
       // Queues that have never been used are omitted, because they are all identical.
-      const queues = fairness.levels.flatMap((level) =>
+      const queues = flowControl.levels.flatMap((level) =>
         level.queues.map((queue) => [level, queue] as const),
       );
       return textReply(200, table(queueColumns, queues));
     }
     case 'dump_requests': {
       const details = query.has('includeRequestDetails') ? detailColumns : {};
-      return textReply(200, table({ ...requestColumns(at), ...details }, fairness.open));
+      return textReply(
+        200,
+        table({ ...requestColumns(formatAt), ...details }, flowControl.tickets),
+      );
     }
     default:
       return undefined;
@@ -88,15 +96,15 @@ function table<T>(columns: Columns<T>, rows: readonly T[]): string {
   const cells = [
     names,
     ...rows.map((row) => Object.values(columns).map((read) => String(read(row)))),
-  ].map((line) => line.map((cell, at) => (at < names.length - 1 ? `${cell},` : cell)));
-  const widths = names.map((_name, at) =>
-    cells.reduce((most, line) => Math.max(most, line[at]?.length ?? 0), 0),
+  ].map((line) => line.map((cell, index) => (index < names.length - 1 ? `${cell},` : cell)));
+  const widths = names.map((_name, index) =>
+    cells.reduce((widest, line) => Math.max(widest, line[index]?.length ?? 0), 0),
   );
   return cells
     .map(
       (line) =>
         `${line
-          .map((cell, at) => cell.padEnd(widths[at] ?? 0))
+          .map((cell, index) => cell.padEnd(widths[index] ?? 0))
           .join(' ')
           .trimEnd()}\n`,
     )

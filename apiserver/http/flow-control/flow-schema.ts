@@ -1,14 +1,20 @@
 // Compiles a FlowSchema (KEP-1040) into fast predicates. Every request is tested against the
 // schemas in order until one matches.
-import { children, flag, integer, text, texts } from '../../kinds/validation/field-accessors.js';
+import {
+  getObjects,
+  getBool,
+  getInt,
+  getString,
+  getStrings,
+} from '../../kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import type { PathInfo, RequestInfo, ResourceInfo } from '../filters/request-info.js';
 
-type Test<T> = (value: T) => boolean;
+type Predicate<T> = (value: T) => boolean;
 
 /** The request attributes that APF uses for classification and work estimation. */
-export interface Asked {
+export interface RequestDigest {
   readonly user: UserInfo;
   readonly info: RequestInfo;
   /** The query string without the leading '?'. */
@@ -29,21 +35,21 @@ export interface FlowSchema {
 }
 
 export function readFlowSchema(object: KubeObject): FlowSchema {
-  const rules = children(object, 'spec', 'rules').map(readRule);
-  const method = text(object, 'spec', 'distinguisherMethod', 'type');
+  const rules = getObjects(object, 'spec', 'rules').map(readRule);
+  const method = getString(object, 'spec', 'distinguisherMethod', 'type');
   return {
     name: object.metadata.name ?? '',
     uid: object.metadata.uid,
-    level: text(object, 'spec', 'priorityLevelConfiguration', 'name'),
-    precedence: integer(object, 'spec', 'matchingPrecedence'),
+    level: getString(object, 'spec', 'priorityLevelConfiguration', 'name'),
+    precedence: getInt(object, 'spec', 'matchingPrecedence'),
     distinguish: distinguishers[method] ?? (() => ''),
     matches: (user, info) =>
       rules.some(
         ({ subjects, resources, paths }) =>
-          subjects.some((fits) => fits(user)) &&
+          subjects.some((matches) => matches(user)) &&
           (info.type === 'resource'
-            ? resources.some((fits) => fits(info))
-            : paths.some((fits) => fits(info))),
+            ? resources.some((matches) => matches(info))
+            : paths.some((matches) => matches(info))),
       ),
   };
 }
@@ -54,43 +60,43 @@ const distinguishers: Readonly<Record<string, FlowSchema['distinguish']>> = {
 };
 
 /** Compares schemas by matchingPrecedence, then by name. */
-export const inOrder = (a: FlowSchema, b: FlowSchema): number =>
+export const compareFlowSchemas = (a: FlowSchema, b: FlowSchema): number =>
   a.precedence - b.precedence || (a.name < b.name ? -1 : 1);
 
 const readRule = (rule: JsonObject) => ({
-  subjects: children(rule, 'subjects').map(readSubject),
-  resources: children(rule, 'resourceRules').map(readResourceRule),
-  paths: children(rule, 'nonResourceRules').map(readPathRule),
+  subjects: getObjects(rule, 'subjects').map(readSubject),
+  resources: getObjects(rule, 'resourceRules').map(readResourceRule),
+  paths: getObjects(rule, 'nonResourceRules').map(readPathRule),
 });
 
-function readSubject(subject: JsonObject): Test<UserInfo> {
-  switch (text(subject, 'kind')) {
+function readSubject(subject: JsonObject): Predicate<UserInfo> {
+  switch (getString(subject, 'kind')) {
     case 'User': {
-      const isNamed = oneOf([text(subject, 'user', 'name')]);
+      const isNamed = oneOf([getString(subject, 'user', 'name')]);
       return ({ name }) => isNamed(name);
     }
     case 'Group': {
-      const wanted = text(subject, 'group', 'name');
-      return wanted === '*' ? () => true : ({ groups }) => groups.includes(wanted);
+      const expected = getString(subject, 'group', 'name');
+      return expected === '*' ? () => true : ({ groups }) => groups.includes(expected);
     }
     case 'ServiceAccount': {
-      const name = text(subject, 'serviceAccount', 'name');
-      const below = `system:serviceaccount:${text(subject, 'serviceAccount', 'namespace')}:`;
+      const name = getString(subject, 'serviceAccount', 'name');
+      const prefix = `system:serviceaccount:${getString(subject, 'serviceAccount', 'namespace')}:`;
       return name === '*'
-        ? (user) => user.name.startsWith(below)
-        : (user) => user.name === below + name;
+        ? (user) => user.name.startsWith(prefix)
+        : (user) => user.name === prefix + name;
     }
     default:
       return () => false;
   }
 }
 
-function readResourceRule(rule: JsonObject): Test<ResourceInfo> {
-  const verb = oneOf(texts(rule, 'verbs'));
-  const group = oneOf(texts(rule, 'apiGroups'));
-  const resource = oneOf(texts(rule, 'resources'));
-  const namespace = oneOf(texts(rule, 'namespaces'));
-  const clusterScope = flag(rule, 'clusterScope');
+function readResourceRule(rule: JsonObject): Predicate<ResourceInfo> {
+  const verb = oneOf(getStrings(rule, 'verbs'));
+  const group = oneOf(getStrings(rule, 'apiGroups'));
+  const resource = oneOf(getStrings(rule, 'resources'));
+  const namespace = oneOf(getStrings(rule, 'namespaces'));
+  const clusterScope = getBool(rule, 'clusterScope');
   return (info) =>
     verb(info.verb) &&
     resource(info.subresource === '' ? info.plural : `${info.plural}/${info.subresource}`) &&
@@ -98,16 +104,16 @@ function readResourceRule(rule: JsonObject): Test<ResourceInfo> {
     (info.namespace === '' ? clusterScope : namespace(info.namespace));
 }
 
-function readPathRule(rule: JsonObject): Test<PathInfo> {
-  const verb = oneOf(texts(rule, 'verbs'));
-  const urls = texts(rule, 'nonResourceURLs');
+function readPathRule(rule: JsonObject): Predicate<PathInfo> {
+  const verb = oneOf(getStrings(rule, 'verbs'));
+  const urls = getStrings(rule, 'nonResourceURLs');
   const isAll = urls.includes('*');
   // A URL also matches the paths below it, with or without a trailing `*`.
-  const tops = urls.map((url) => `${url.replace(/\*$/, '').replace(/\/$/, '')}/`);
+  const prefixes = urls.map((url) => `${url.replace(/\*$/, '').replace(/\/$/, '')}/`);
   return (info) =>
     verb(info.verb) &&
-    (isAll || urls.includes(info.path) || tops.some((top) => info.path.startsWith(top)));
+    (isAll || urls.includes(info.path) || prefixes.some((prefix) => info.path.startsWith(prefix)));
 }
 
-const oneOf = (wanted: readonly string[]): Test<string> =>
-  wanted.includes('*') ? () => true : (value) => wanted.includes(value);
+const oneOf = (expected: readonly string[]): Predicate<string> =>
+  expected.includes('*') ? () => true : (value) => expected.includes(value);

@@ -1,14 +1,19 @@
 // The APF metrics, under upstream's names.
 import type { MetricFamily } from '../../../store/index.js';
-import { timeBuckets, type Counts, type Refusal, type Times } from './counters.js';
-import type { Fairness } from './controller.js';
-import type { Level } from './priority-level.js';
+import {
+  timeBuckets,
+  type FlowCounters,
+  type RejectReason,
+  type DurationHistogram,
+} from './counters.js';
+import type { FlowController } from './controller.js';
+import type { PriorityLevel } from './priority-level.js';
 
 const prefix = 'apiserver_flowcontrol_';
 
-type Rows<T> = readonly (readonly [name: string, help: string, read: (of: T) => number])[];
+type GaugeSpecs<T> = readonly (readonly [name: string, help: string, read: (of: T) => number])[];
 
-const ofLevels: Rows<Level> = [
+const levelGauges: GaugeSpecs<PriorityLevel> = [
   [
     'nominal_limit_seats',
     'Nominal number of seats of a priority level.',
@@ -26,7 +31,7 @@ const ofLevels: Rows<Level> = [
   ],
 ];
 
-const ofSchemas: Rows<Counts> = [
+const schemaGauges: GaugeSpecs<FlowCounters> = [
   ['current_executing_requests', 'Number of executing requests.', ({ running }) => running],
   [
     'current_executing_seats',
@@ -41,35 +46,40 @@ const ofSchemas: Rows<Counts> = [
   ],
 ];
 
-const refusals: readonly Refusal[] = ['queue-full', 'concurrency-limit', 'time-out', 'cancelled'];
+const rejectReasons: readonly RejectReason[] = [
+  'queue-full',
+  'concurrency-limit',
+  'time-out',
+  'cancelled',
+];
 
-export function flowFamilies({ levels, counts }: Fairness): MetricFamily[] {
+export function flowControlMetrics({ levels, counts }: FlowController): MetricFamily[] {
   const limited = levels.filter(({ isExempt }) => !isExempt);
   return [
-    ...ofLevels.map(([name, help, read]) =>
+    ...levelGauges.map(([name, help, read]) =>
       family('gauge', name, help, limited, (level) => [
         [{ priority_level: level.name }, read(level)],
       ]),
     ),
-    ...ofSchemas.map(([name, help, read]) =>
-      family('gauge', name, help, counts, (one) => [[labelsOf(one), read(one)]]),
+    ...schemaGauges.map(([name, help, read]) =>
+      family('gauge', name, help, counts, (counters) => [[labelsOf(counters), read(counters)]]),
     ),
     family(
       'counter',
       'dispatched_requests_total',
       'Number of requests dispatched for execution.',
       counts,
-      (one) => [[labelsOf(one), one.dispatched]],
+      (counters) => [[labelsOf(counters), counters.dispatched]],
     ),
     family(
       'counter',
       'rejected_requests_total',
       'Number of rejected requests, by reason.',
       counts,
-      (one) =>
-        refusals
-          .filter((reason) => one.refused[reason] > 0)
-          .map((reason) => [{ ...labelsOf(one), reason }, one.refused[reason]]),
+      (counters) =>
+        rejectReasons
+          .filter((reason) => counters.rejected[reason] > 0)
+          .map((reason) => [{ ...labelsOf(counters), reason }, counters.rejected[reason]]),
     ),
   ];
 }
@@ -89,15 +99,18 @@ const family = <T>(
   lines: items.flatMap(samplesOf).map(([labels, value]) => ({ suffix: '', labels, value })),
 });
 
-const labelsOf = ({ schema, level }: Counts) => ({ priority_level: level, flow_schema: schema });
+const labelsOf = ({ schema, level }: FlowCounters) => ({
+  priority_level: level,
+  flow_schema: schema,
+});
 
 /** Returns the APF wait and execution time histograms. */
-export function flowTimes({ counts }: Fairness): MetricFamily[] {
-  const waits = counts.flatMap((one) => [
-    ...linesOf(one.waits, { execute: 'true', ...labelsOf(one) }),
-    ...linesOf(one.vainWaits, { execute: 'false', ...labelsOf(one) }),
+export function flowControlHistograms({ counts }: FlowController): MetricFamily[] {
+  const waits = counts.flatMap((counters) => [
+    ...histogramLines(counters.waits, { execute: 'true', ...labelsOf(counters) }),
+    ...histogramLines(counters.rejectedWaits, { execute: 'false', ...labelsOf(counters) }),
   ]);
-  const runs = counts.flatMap((one) => linesOf(one.runs, labelsOf(one)));
+  const runs = counts.flatMap((counters) => histogramLines(counters.runs, labelsOf(counters)));
   const histogram = (name: string, help: string, lines: MetricFamily['lines']): MetricFamily => ({
     ...{ name: prefix + name, type: 'histogram', help, lines },
   });
@@ -111,17 +124,17 @@ export function flowTimes({ counts }: Fairness): MetricFamily[] {
   ];
 }
 
-function linesOf(
-  { count, sumSeconds, buckets }: Times,
+function histogramLines(
+  { count, sumSeconds, buckets }: DurationHistogram,
   labels: Readonly<Record<string, string>>,
 ): MetricFamily['lines'] {
   if (count === 0) return [];
-  let below = 0;
+  let cumulative = 0;
   const bounds = [...timeBuckets.map(String), '+Inf'];
   return [
-    ...bounds.map((le, at) => {
-      below += buckets[at] ?? 0;
-      return { suffix: '_bucket' as const, labels: { ...labels, le }, value: below };
+    ...bounds.map((le, index) => {
+      cumulative += buckets[index] ?? 0;
+      return { suffix: '_bucket' as const, labels: { ...labels, le }, value: cumulative };
     }),
     { suffix: '_sum', labels, value: sumSeconds },
     { suffix: '_count', labels, value: count },

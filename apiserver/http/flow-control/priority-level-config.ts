@@ -1,19 +1,19 @@
 // The effective settings of a PriorityLevelConfiguration on this server.
 import type { SeatLimits } from './seat-pool.js';
 
-export interface LevelPlan {
+export interface PriorityLevelConfig {
   readonly name: string;
   /** Undefined for a built-in default that is not stored. */
   readonly uid: string | undefined;
   /** Requests of an exempt level need no seats. */
   readonly isExempt: boolean;
   readonly limits: SeatLimits;
-  readonly shape: LevelShape;
+  readonly shape: QueuingConfig;
 }
 
-export interface LevelShape {
+export interface QueuingConfig {
   /** If 0, a request that finds no free seat is rejected. */
   readonly queues: number;
   readonly handSize: number;
-  readonly queueLengthMax: number;
+  readonly maxQueueLength: number;
 }

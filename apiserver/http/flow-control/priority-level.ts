@@ -2,17 +2,17 @@
 // waits in one of its flow's queues. Each queue has a virtual clock that advances by the seat time
 // it uses and starts no earlier than that of the last queue served; the lowest clock goes next. A
 // one-seat request from a queue with nothing executing may bypass the seat pool.
-import type { Counts } from './counters.js';
-import type { Asked, FlowSchema } from './flow-schema.js';
-import type { LevelPlan, LevelShape } from './priority-level-config.js';
-import type { Holder, SeatLimits, SeatPool } from './seat-pool.js';
+import type { FlowCounters } from './counters.js';
+import type { RequestDigest, FlowSchema } from './flow-schema.js';
+import type { PriorityLevelConfig, QueuingConfig } from './priority-level-config.js';
+import type { SeatHolder, SeatLimits, SeatPool } from './seat-pool.js';
 
 export interface Flow {
   readonly schema: FlowSchema;
   readonly distinguisher: string;
   /** The indexes of the flow's queues in the level. */
   readonly hand: readonly number[];
-  readonly counts: Counts;
+  readonly counts: FlowCounters;
 }
 
 export interface Queue {
@@ -21,17 +21,17 @@ export interface Queue {
   running: number;
   seatsUsed: number;
   /** The sum of the start times of the executing requests, weighted by their seats. */
-  beganMs: number;
+  weightedStartMs: number;
   /** The virtual start time of the next request, in seat-milliseconds. */
-  clockMs: number;
+  virtualTimeMs: number;
 }
 
 /** The state of one request in a priority level. */
 export interface Ticket {
-  readonly level: Level;
+  readonly level: PriorityLevel;
   readonly flow: Flow;
   readonly seats: number;
-  readonly asked: Asked;
+  readonly request: RequestDigest;
   /** Undefined if the level has no queues. */
   readonly queue: Queue | undefined;
   /** The arrival time. All times in this file are monotonic. */
@@ -39,7 +39,7 @@ export interface Ticket {
   state: 'waiting' | 'running' | 'over';
   startedMs: number;
   /** True if the request executes without taking a seat from the pool. */
-  isBeside: boolean;
+  bypassesPool: boolean;
   /** The request's index in the controller's list of tickets. */
   slot: number;
   /** Called when a queued request is dispatched. */
@@ -49,25 +49,25 @@ export interface Ticket {
 /** The execution time that is assumed for a request until it finishes. */
 const expectedMs = 3;
 
-export class Level implements Holder {
+export class PriorityLevel implements SeatHolder {
   readonly name: string;
   readonly isExempt: boolean;
   readonly #pool: SeatPool;
   uid: string | undefined;
   limits: SeatLimits = { nominal: 0, lower: 0, upper: 0 };
-  shape: LevelShape = { queues: 0, handSize: 0, queueLengthMax: 0 };
+  shape: QueuingConfig = { queues: 0, handSize: 0, maxQueueLength: 0 };
   /** True if the level's configuration was deleted and it only drains its remaining requests. */
-  isEnding = false;
+  isQuiescing = false;
   seatsUsed = 0;
   waiting = 0;
   running = 0;
   /** The number of executing requests that bypassed the seat pool. */
-  #beside = 0;
-  #clockMs = 0;
+  #bypassCount = 0;
+  #virtualTimeMs = 0;
   /** Queues by index. They are created lazily, because a level may be configured with millions. */
   #queues = new Map<number, Queue>();
-  #queuesMax = 1000;
-  readonly #filled = new Set<Queue>();
+  #pruneThreshold = 1000;
+  readonly #nonEmptyQueues = new Set<Queue>();
 
   constructor(name: string, isExempt: boolean, pool: SeatPool) {
     this.name = name;
@@ -84,12 +84,12 @@ export class Level implements Holder {
     return this.waiting === 0 && this.running === 0;
   }
 
-  get hasLess(): boolean {
+  get isBelowNominal(): boolean {
     return this.seatsUsed < this.limits.nominal;
   }
 
   /** Applies a new configuration. Requests that are already queued stay in their old queues. */
-  adopt({ uid, limits, shape }: LevelPlan): void {
+  applyConfig({ uid, limits, shape }: PriorityLevelConfig): void {
     if (shape.queues !== this.shape.queues) this.#queues = new Map();
     this.uid = uid;
     this.limits = limits;
@@ -97,29 +97,29 @@ export class Level implements Holder {
   }
 
   /** Lets existing requests finish and makes all of the level's seats lendable. */
-  end(): void {
-    this.isEnding = true;
+  quiesce(): void {
+    this.isQuiescing = true;
     this.limits = { ...this.limits, lower: 0 };
   }
 
   /** Returns a ticket in the state 'running', 'waiting', or 'over' if the request is rejected. */
-  enter(flow: Flow, seats: number, asked: Asked, nowMs: number): Ticket {
-    const queue = this.#queueOf(flow);
+  enter(flow: Flow, seats: number, request: RequestDigest, nowMs: number): Ticket {
+    const queue = this.#chooseQueue(flow);
     const ticket: Ticket = {
-      ...{ level: this, flow, seats, asked, queue },
+      ...{ level: this, flow, seats, request, queue },
       arrivedMs: nowMs,
       startedMs: nowMs,
       state: 'waiting',
-      isBeside: false,
+      bypassesPool: false,
       slot: 0,
       wake: undefined,
     };
-    if (this.#mayBegin(ticket)) this.#run(ticket, nowMs);
-    else if (queue === undefined) this.#refuse(ticket, 'concurrency-limit');
-    else if (queue.waiting.length >= this.shape.queueLengthMax) this.#refuse(ticket, 'queue-full');
+    if (this.#tryStart(ticket)) this.#run(ticket, nowMs);
+    else if (queue === undefined) this.#reject(ticket, 'concurrency-limit');
+    else if (queue.waiting.length >= this.shape.maxQueueLength) this.#reject(ticket, 'queue-full');
     else {
       queue.waiting.push(ticket);
-      this.#filled.add(queue);
+      this.#nonEmptyQueues.add(queue);
       this.waiting++;
       flow.counts.waiting++;
       flow.counts.seatsWaiting += seats;
@@ -131,24 +131,24 @@ export class Level implements Holder {
    * Removes a request that has finished, timed out or been cancelled. `extraMs` is additional seat
    * time to charge to its queue.
    */
-  leave(ticket: Ticket, nowMs: number, why: 'time-out' | 'cancelled', extraMs = 0): void {
+  leave(ticket: Ticket, nowMs: number, reason: 'time-out' | 'cancelled', extraMs = 0): void {
     const { state, queue, seats, flow } = ticket;
     ticket.state = 'over';
     if (state === 'running') {
       this.running--;
-      if (ticket.isBeside) this.#beside--;
-      else if (!this.isExempt) this.#pool.give(this, seats);
+      if (ticket.bypassesPool) this.#bypassCount--;
+      else if (!this.isExempt) this.#pool.release(this, seats);
       flow.counts.end(seats, nowMs - ticket.startedMs);
       if (queue === undefined) return;
       queue.running--;
       queue.seatsUsed -= seats;
-      queue.beganMs -= ticket.startedMs * seats;
-      queue.clockMs += (nowMs - ticket.startedMs - expectedMs) * seats + extraMs;
+      queue.weightedStartMs -= ticket.startedMs * seats;
+      queue.virtualTimeMs += (nowMs - ticket.startedMs - expectedMs) * seats + extraMs;
       const [next] = queue.waiting;
-      if (next !== undefined && this.#mayGoBeside(next)) this.#call(next, nowMs);
+      if (next !== undefined && this.#tryBypass(next)) this.#startQueued(next, nowMs);
     } else if (state === 'waiting') {
-      this.#takeOut(ticket);
-      flow.counts.refuse(why, nowMs - ticket.arrivedMs);
+      this.#dequeue(ticket);
+      flow.counts.reject(reason, nowMs - ticket.arrivedMs);
     }
   }
 
@@ -157,29 +157,29 @@ export class Level implements Holder {
     while (this.waiting > 0) {
       const next = this.#next(nowMs);
       if (next === undefined || !this.#pool.take(this, next.seats)) return;
-      this.#call(next, nowMs);
+      this.#startQueued(next, nowMs);
     }
   }
 
   /** Dequeues a request, starts it and wakes its caller. */
-  #call(ticket: Ticket, nowMs: number): void {
-    this.#takeOut(ticket);
+  #startQueued(ticket: Ticket, nowMs: number): void {
+    this.#dequeue(ticket);
     this.#run(ticket, nowMs);
     ticket.wake?.();
   }
 
-  #mayBegin(ticket: Ticket): boolean {
+  #tryStart(ticket: Ticket): boolean {
     if (this.isExempt) return true;
     if (this.waiting === 0 && this.#pool.take(this, ticket.seats)) return true;
-    return ticket.queue?.waiting.length === 0 && this.#mayGoBeside(ticket);
+    return ticket.queue?.waiting.length === 0 && this.#tryBypass(ticket);
   }
 
-  #mayGoBeside(ticket: Ticket): boolean {
+  #tryBypass(ticket: Ticket): boolean {
     const { queue, seats } = ticket;
     if (queue === undefined || queue.running > 0 || seats > 1) return false;
-    if (this.#beside >= this.limits.nominal) return false;
-    this.#beside++;
-    ticket.isBeside = true;
+    if (this.#bypassCount >= this.limits.nominal) return false;
+    this.#bypassCount++;
+    ticket.bypassesPool = true;
     return true;
   }
 
@@ -190,23 +190,23 @@ export class Level implements Holder {
     this.running++;
     flow.counts.begin(seats, nowMs - ticket.arrivedMs);
     if (queue === undefined) return;
-    this.#clockMs = Math.max(this.#clockMs, queue.clockMs);
-    queue.clockMs = this.#clockMs + expectedMs * seats;
+    this.#virtualTimeMs = Math.max(this.#virtualTimeMs, queue.virtualTimeMs);
+    queue.virtualTimeMs = this.#virtualTimeMs + expectedMs * seats;
     queue.running++;
     queue.seatsUsed += seats;
-    queue.beganMs += nowMs * seats;
+    queue.weightedStartMs += nowMs * seats;
   }
 
-  #refuse(ticket: Ticket, why: 'queue-full' | 'concurrency-limit'): void {
+  #reject(ticket: Ticket, reason: 'queue-full' | 'concurrency-limit'): void {
     ticket.state = 'over';
-    ticket.flow.counts.refuse(why, 0);
+    ticket.flow.counts.reject(reason, 0);
   }
 
-  #takeOut(ticket: Ticket): void {
+  #dequeue(ticket: Ticket): void {
     const { queue, flow, seats } = ticket;
     if (queue === undefined) return;
     queue.waiting.splice(queue.waiting.indexOf(ticket), 1);
-    if (queue.waiting.length === 0) this.#filled.delete(queue);
+    if (queue.waiting.length === 0) this.#nonEmptyQueues.delete(queue);
     this.waiting--;
     flow.counts.waiting--;
     flow.counts.seatsWaiting -= seats;
@@ -214,26 +214,34 @@ export class Level implements Holder {
 
   #next(nowMs: number): Ticket | undefined {
     let first: Queue | undefined;
-    for (const queue of this.#filled)
-      if (first === undefined || clockAt(queue, nowMs) < clockAt(first, nowMs)) first = queue;
+    for (const queue of this.#nonEmptyQueues)
+      if (first === undefined || virtualTimeAt(queue, nowMs) < virtualTimeAt(first, nowMs))
+        first = queue;
     return first?.waiting[0];
   }
 
-  #open(index: number): Queue {
-    if (this.#queues.size >= this.#queuesMax) {
+  #createQueue(index: number): Queue {
+    if (this.#queues.size >= this.#pruneThreshold) {
       for (const [other, queue] of this.#queues) if (isUnused(queue)) this.#queues.delete(other);
-      this.#queuesMax = Math.max(1000, this.#queues.size * 2);
+      this.#pruneThreshold = Math.max(1000, this.#queues.size * 2);
     }
-    const queue = { index, waiting: [], running: 0, seatsUsed: 0, beganMs: 0, clockMs: 0 };
+    const queue = {
+      index,
+      waiting: [],
+      running: 0,
+      seatsUsed: 0,
+      weightedStartMs: 0,
+      virtualTimeMs: 0,
+    };
     this.#queues.set(index, queue);
     return queue;
   }
 
   /** Returns the least loaded queue in the flow's hand. */
-  #queueOf({ hand }: Flow): Queue | undefined {
+  #chooseQueue({ hand }: Flow): Queue | undefined {
     let found: Queue | undefined;
     for (const index of hand) {
-      const queue = this.#queues.get(index) ?? this.#open(index);
+      const queue = this.#queues.get(index) ?? this.#createQueue(index);
       if (isUnused(queue)) return queue;
       if (found === undefined || isEmptier(queue, found)) found = queue;
     }
@@ -245,8 +253,10 @@ export class Level implements Holder {
  * Returns a queue's virtual time including the elapsed time of its executing requests, some of
  * which run for a minute.
  */
-const clockAt = ({ clockMs, seatsUsed, beganMs }: Queue, nowMs: number): number =>
-  clockMs + Math.max(0, (nowMs - expectedMs) * seatsUsed - beganMs);
+const virtualTimeAt = (
+  { virtualTimeMs, seatsUsed, weightedStartMs }: Queue,
+  nowMs: number,
+): number => virtualTimeMs + Math.max(0, (nowMs - expectedMs) * seatsUsed - weightedStartMs);
 
 const isUnused = ({ running, waiting }: Queue): boolean => running + waiting.length === 0;
 

@@ -13,7 +13,7 @@ export interface SeatLimits {
 }
 
 /** The pool's view of a priority level. */
-export interface Holder {
+export interface SeatHolder {
   readonly limits: SeatLimits;
   seatsUsed: number;
   /** The number of queued requests. */
@@ -21,9 +21,9 @@ export interface Holder {
 }
 
 export class SeatPool {
-  readonly #away: () => number;
+  readonly #pendingExternalCalls: () => number;
   #total = 0;
-  #holders: readonly Holder[] = [];
+  #holders: readonly SeatHolder[] = [];
   /** Seats that are in use or reserved for a level that does not lend them. */
   #reserved = 0;
 
@@ -31,49 +31,49 @@ export class SeatPool {
    * @param pendingExternalCalls counts the requests that wait for a webhook, whose seats count as
    * free
    */
-  constructor(away: () => number = () => 0) {
-    this.#away = away;
+  constructor(pendingExternalCalls: () => number = () => 0) {
+    this.#pendingExternalCalls = pendingExternalCalls;
   }
 
   /** Replaces the total and the set of levels after a configuration change. */
-  deal(total: number, holders: readonly Holder[]): void {
+  configure(total: number, holders: readonly SeatHolder[]): void {
     this.#total = total;
     this.#holders = holders;
     this.#reserved = holders.reduce((sum, holder) => sum + reservedBy(holder), 0);
   }
 
   /** Takes seats for a level. Returns false if they are not available now. */
-  take(holder: Holder, seats: number): boolean {
+  take(holder: SeatHolder, seats: number): boolean {
     if (!this.#mayTake(holder, seats)) return false;
     this.#change(holder, seats);
     return true;
   }
 
-  give(holder: Holder, seats: number): void {
+  release(holder: SeatHolder, seats: number): void {
     this.#change(holder, -seats);
   }
 
-  #mayTake(holder: Holder, seats: number): boolean {
+  #mayTake(holder: SeatHolder, seats: number): boolean {
     const { limits, seatsUsed } = holder;
-    const used = seatsUsed + seats - this.#away();
+    const used = seatsUsed + seats - this.#pendingExternalCalls();
     // A request that is wider than the level's limit may run if the level is otherwise idle.
     if (used <= limits.lower || seatsUsed === 0) return true;
     if (used > limits.upper) return false;
-    const more = Math.max(seatsUsed + seats, limits.lower) - reservedBy(holder);
-    if (this.#reserved + more - this.#away() > this.#total) return false;
+    const additional = Math.max(seatsUsed + seats, limits.lower) - reservedBy(holder);
+    if (this.#reserved + additional - this.#pendingExternalCalls() > this.#total) return false;
     return (
-      used <= limits.nominal || !this.#holders.some((other) => other !== holder && lacks(other))
+      used <= limits.nominal || !this.#holders.some((other) => other !== holder && isStarved(other))
     );
   }
 
-  #change(holder: Holder, seats: number): void {
+  #change(holder: SeatHolder, seats: number): void {
     this.#reserved -= reservedBy(holder);
     holder.seatsUsed += seats;
     this.#reserved += reservedBy(holder);
   }
 }
 
-const reservedBy = ({ limits, seatsUsed }: Holder): number => Math.max(seatsUsed, limits.lower);
+const reservedBy = ({ limits, seatsUsed }: SeatHolder): number => Math.max(seatsUsed, limits.lower);
 
-const lacks = ({ limits, seatsUsed, waiting }: Holder): boolean =>
+const isStarved = ({ limits, seatsUsed, waiting }: SeatHolder): boolean =>
   waiting > 0 && seatsUsed < limits.nominal;

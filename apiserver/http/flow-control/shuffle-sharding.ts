@@ -5,11 +5,11 @@
 export function dealHand(flow: string, queues: number, size: number): readonly number[] {
   const hand: number[] = [];
   const taken: number[] = [];
-  let state = hashOf(flow);
-  for (let left = queues; hand.length < Math.min(size, queues); left--) {
-    state = mixed(state + 0x9e3779b9);
+  let state = fnv1a(flow);
+  for (let remaining = queues; hand.length < Math.min(size, queues); remaining--) {
+    state = mix(state + 0x9e3779b9);
     // Pick the n-th of the remaining queues.
-    let card = state % left;
+    let card = state % remaining;
     for (const earlier of taken) if (card >= earlier) card++;
     hand.push(card);
     taken.push(card);
@@ -19,15 +19,15 @@ export function dealHand(flow: string, queues: number, size: number): readonly n
 }
 
 /** Computes the 32-bit FNV-1a hash. */
-function hashOf(text: string): number {
+function fnv1a(input: string): number {
   let hash = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++)
-    hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193) >>> 0;
+  for (let index = 0; index < input.length; index++)
+    hash = Math.imul(hash ^ input.charCodeAt(index), 0x01000193) >>> 0;
   return hash;
 }
 
 /** The MurmurHash3 finalizer, which spreads nearby values over all 32 bits. */
-function mixed(value: number): number {
+function mix(value: number): number {
   let bits = value >>> 0;
   bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);

@@ -1,57 +1,57 @@
 // The APF work estimator. A request takes one seat, a list takes one per 100 objects scanned, and a
 // write takes one per 256 KiB of body. Seats therefore also bound the total memory of requests.
 import type { RequestInfo, ResourceInfo } from '../filters/request-info.js';
-import type { Asked } from './flow-schema.js';
+import type { RequestDigest } from './flow-schema.js';
 
 const objectsPerSeat = 100;
 const bytesPerSeat = 256 * 1024;
-const seatsMax = 10;
+const maxSeats = 10;
 /** The maximum fraction of a level's nominal seats that one request can take. */
-const partMax = 0.15;
+const maxLevelFraction = 0.15;
 
 const watchersPerSeat = 10;
 const eventMs = 5;
 
 /** Object and watcher counts, as far as they are available synchronously. */
-export interface Known {
+export interface WorkStats {
   /** Returns the number of objects that a list would scan, up to `max`, or 0 if it is unknown. */
   readonly objects: (info: ResourceInfo, max: number) => number;
   readonly watchers: (info: ResourceInfo) => number;
 }
 
 /** Returns the seats that a request needs. `nominal` is the nominal limit of its priority level. */
-export function seatsOf(
-  { info, search, bodyBytes = Infinity }: Omit<Asked, 'user'>,
+export function estimateSeats(
+  { info, search, bodyBytes = Infinity }: Omit<RequestDigest, 'user'>,
   nominal: number,
-  known: Known,
+  stats: WorkStats,
 ): number {
   if (info.type === 'path') return 1;
-  const most = Math.max(1, Math.min(seatsMax, Math.floor(nominal * partMax)));
-  if (bodyBytes > bytesPerSeat) return Math.min(most, Math.ceil(bodyBytes / bytesPerSeat));
-  const asked = search.includes('%') ? withPlainNames(search) : search;
-  const lists = info.verb === 'list' || (info.verb === 'watch' && asked.includes('sendInitial'));
-  if (!lists || info.name !== '') return 1;
+  const seatLimit = Math.max(1, Math.min(maxSeats, Math.floor(nominal * maxLevelFraction)));
+  if (bodyBytes > bytesPerSeat) return Math.min(seatLimit, Math.ceil(bodyBytes / bytesPerSeat));
+  const query = search.includes('%') ? normalizeQuery(search) : search;
+  const isList = info.verb === 'list' || (info.verb === 'watch' && query.includes('sendInitial'));
+  if (!isList || info.name !== '') return 1;
   // A list with a selector may scan every object regardless of its limit.
-  const limit = asked.includes('Selector=') ? Infinity : limitOf(asked);
-  const objects = known.objects(info, Math.min(limit, most * objectsPerSeat));
+  const limit = query.includes('Selector=') ? Infinity : limitOf(query);
+  const objects = stats.objects(info, Math.min(limit, seatLimit * objectsPerSeat));
   return Math.max(1, Math.ceil(objects / objectsPerSeat));
 }
 
 /** Decodes the query, so that `labelSelecto%72=` is recognized as a selector. */
-const withPlainNames = (search: string): string => new URLSearchParams(search).toString();
+const normalizeQuery = (search: string): string => new URLSearchParams(search).toString();
 
 function limitOf(search: string): number {
   const limit = Number(/(?:^|&)limit=(\d+)/.exec(search)?.[1] ?? 0);
   return limit === 0 ? Infinity : limit;
 }
 
-const changes: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
+const mutatingVerbs: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
 
 /**
  * Estimates the additional seat time for delivering a write to its watchers after the request ends.
  */
-export function tellingMs(info: RequestInfo, { watchers }: Known): number {
-  if (info.type === 'path' || !changes.has(info.verb)) return 0;
+export function estimateWatchFanOutMs(info: RequestInfo, { watchers }: WorkStats): number {
+  if (info.type === 'path' || !mutatingVerbs.has(info.verb)) return 0;
   const count = watchers(info);
   return count < watchersPerSeat ? 0 : Math.ceil(count / watchersPerSeat) * eventMs;
 }

@@ -3,21 +3,21 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 import {
   metric,
-  metricsText,
+  formatMetrics,
   type KeyValueStore,
   type MetricFamily,
-  type StoreNode,
+  type MemberApi,
   type StoreStatus,
 } from '../../../store/index.js';
 import type { Reply } from '../request-context.js';
-import type { Fairness } from '../flow-control/controller.js';
-import { flowFamilies, flowTimes } from '../flow-control/metrics.js';
+import type { FlowController } from '../flow-control/controller.js';
+import { flowControlMetrics, flowControlHistograms } from '../flow-control/metrics.js';
 import { metricsPage } from './request-metrics-writer.js';
 import { RuntimeMetrics } from './runtime-metrics.js';
 import type { KindCount, RequestMetrics } from '../filters/request-metrics.js';
 
-export interface MetricsParts {
-  readonly fairness: Fairness;
+export interface MetricsDeps {
+  readonly fairness: FlowController;
   readonly requests: RequestMetrics;
   readonly store: KeyValueStore;
   /** Returns the number of stored objects by `plural.group`. */
@@ -26,30 +26,30 @@ export interface MetricsParts {
   /** Returns the authentication and authorization metrics. */
   readonly access: () => readonly MetricFamily[];
   /** Undefined if the store runs in another process. */
-  readonly node: StoreNode | undefined;
+  readonly node: MemberApi | undefined;
   /** Aborts when the cluster shuts down. */
   readonly lifetime: AbortSignal;
 }
 
-export function metricsPrinter(parts: MetricsParts): () => Promise<Reply> {
+export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
   const registry = new Registry();
-  const runtime = new RuntimeMetrics(parts.lifetime);
+  const runtime = new RuntimeMetrics(deps.lifetime);
   return async () => {
     const families = [
       ...(await runtime.families()),
-      ...requestFamilies(parts),
-      ...flowFamilies(parts.fairness),
-      ...(await storeFamilies(parts.store)),
-      ...snapshotFamilies(parts.node),
-      await objectsFamily(parts),
+      ...requestFamilies(deps),
+      ...flowControlMetrics(deps.fairness),
+      ...(await storeFamilies(deps.store)),
+      ...snapshotFamilies(deps.node),
+      await objectsFamily(deps),
     ];
     // Rebuild the registry for each scrape, because label names are derived from the samples.
     registry.clear();
     for (const family of families) addTo(registry, family);
     registry.registerMetric(runtime.collections);
-    const others = metricsText([...flowTimes(parts.fairness), ...parts.access()]);
+    const others = formatMetrics([...flowControlHistograms(deps.fairness), ...deps.access()]);
     const rest = `${await registry.metrics()}\n${others}\n`;
-    const chunks = metricsPage(rest, parts.requests);
+    const chunks = metricsPage(rest, deps.requests);
     return { type: 'chunks', code: 200, contentType: registry.contentType, chunks };
   };
 }
@@ -68,7 +68,7 @@ function addTo(registry: Registry, { type, name, help, lines }: MetricFamily): v
   }
 }
 
-function requestFamilies({ requests, auditDropped }: MetricsParts): MetricFamily[] {
+function requestFamilies({ requests, auditDropped }: MetricsDeps): MetricFamily[] {
   return [
     family(
       'gauge',
@@ -86,13 +86,13 @@ function requestFamilies({ requests, auditDropped }: MetricsParts): MetricFamily
       'gauge',
       'apiserver_longrunning_requests',
       'Number of open watches.',
-      byPlace(requests.longRunning, 'resource', { verb: 'WATCH' }),
+      byGroupVersion(requests.longRunning, 'resource', { verb: 'WATCH' }),
     ),
     family(
       'counter',
       'apiserver_watch_events_total',
       'Events sent to watchers.',
-      byPlace(requests.watchEvents, 'kind'),
+      byGroupVersion(requests.watchEvents, 'kind'),
     ),
     metric(
       'counter',
@@ -123,21 +123,21 @@ const byKind = ({ readOnly, mutating }: KindCount): Sample[] => [
 ];
 
 /** Builds samples from counts that are keyed by `group/version/name`. */
-const byPlace = (
+const byGroupVersion = (
   counts: ReadonlyMap<string, number>,
   label: string,
-  more: Readonly<Record<string, string>> = {},
+  extraLabels: Readonly<Record<string, string>> = {},
 ): Sample[] =>
-  [...counts].map(([place, count]) => {
-    const [group = '', version = '', name = ''] = place.split('/');
-    return [{ ...more, group, version, [label]: name }, count];
+  [...counts].map(([key, count]) => {
+    const [group = '', version = '', name = ''] = key.split('/');
+    return [{ ...extraLabels, group, version, [label]: name }, count];
   });
 
 /**
  * Returns the member's snapshot metrics, which etcd does not have. They exist only if snapshots are
  * scheduled.
  */
-const snapshotFamilies = (node: StoreNode | undefined): MetricFamily[] =>
+const snapshotFamilies = (node: MemberApi | undefined): MetricFamily[] =>
   (node?.metrics() ?? []).filter(({ name }) => name.startsWith('frontdesk_snapshot_'));
 
 const storeGauges: readonly [name: string, help: string, read: (status: StoreStatus) => number][] =
@@ -170,7 +170,7 @@ async function storeFamilies(store: KeyValueStore): Promise<MetricFamily[]> {
   );
 }
 
-async function objectsFamily({ storedObjects }: MetricsParts): Promise<MetricFamily> {
+async function objectsFamily({ storedObjects }: MetricsDeps): Promise<MetricFamily> {
   const counts = await storedObjects().catch(() => new Map<string, number>());
   const samples = [...counts].map(([resource, count]): Sample => [{ resource }, count]);
   return family('gauge', 'apiserver_storage_objects', 'Objects stored, by resource.', samples);

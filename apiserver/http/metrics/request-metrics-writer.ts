@@ -29,17 +29,17 @@ export function* metricsPage(rest: string, { series }: RequestMetrics): Generato
     `\n# HELP ${duration} Time from the first byte of a request to the last of its response.\n# TYPE ${duration} histogram\n`,
   );
   for (const each of all) {
-    builder.text(histogramOf(each));
+    builder.text(formatHistogram(each));
     if (builder.isFull) yield builder.take();
   }
   yield builder.take();
 }
 
-function histogramOf({ labels, count, sumSeconds, buckets }: RequestSeries): string {
-  let below = 0;
-  const lines = durationBuckets.map((bound, at) => {
-    below += buckets[at] ?? 0;
-    return `${duration}_bucket{${labels},le="${bound}"} ${below}\n`;
+function formatHistogram({ labels, count, sumSeconds, buckets }: RequestSeries): string {
+  let cumulative = 0;
+  const lines = durationBuckets.map((bound, index) => {
+    cumulative += buckets[index] ?? 0;
+    return `${duration}_bucket{${labels},le="${bound}"} ${cumulative}\n`;
   });
   return (
     lines.join('') +

@@ -65,13 +65,8 @@ function kindOf(entry: PerformanceEntry): string {
 
 function cpuFamilies(): MetricFamily[] {
   const { user, system } = process.cpuUsage();
-  const seconds = (whose: string, value: number): MetricFamily =>
-    metric(
-      'counter',
-      `process_cpu_${whose}_seconds_total`,
-      `Total ${whose} CPU time.`,
-      value / 1e6,
-    );
+  const seconds = (mode: string, value: number): MetricFamily =>
+    metric('counter', `process_cpu_${mode}_seconds_total`, `Total ${mode} CPU time.`, value / 1e6);
   return [seconds('user', user), seconds('system', system)];
 }
 
@@ -93,8 +88,8 @@ async function currentLag(): Promise<MetricFamily> {
  */
 function activityFamilies(): MetricFamily[] {
   const namesFrom = (method: string): string[] => {
-    const ask: unknown = Reflect.get(process, method);
-    const found: unknown = typeof ask === 'function' ? Reflect.apply(ask, process, []) : [];
+    const getter: unknown = Reflect.get(process, method);
+    const found: unknown = typeof getter === 'function' ? Reflect.apply(getter, process, []) : [];
     return Array.isArray(found) ? found.map(classOf) : [];
   };
   return [
@@ -105,27 +100,27 @@ function activityFamilies(): MetricFamily[] {
 }
 
 function classOf(value: unknown): string {
-  const made: unknown = Reflect.get(Object(value), 'constructor');
-  return typeof made === 'function' ? made.name : '';
+  const constructorFunction: unknown = Reflect.get(Object(value), 'constructor');
+  return typeof constructorFunction === 'function' ? constructorFunction.name : '';
 }
 
-function countedByType(what: string, names: readonly string[]): MetricFamily[] {
+function countedByType(category: string, names: readonly string[]): MetricFamily[] {
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
-  const name = `nodejs_active_${what}`;
+  const name = `nodejs_active_${category}`;
   return [
-    gauges(name, `Active ${what} by type.`, 'type', counts),
-    metric('gauge', `${name}_total`, `Active ${what}.`, names.length),
+    gauges(name, `Active ${category} by type.`, 'type', counts),
+    metric('gauge', `${name}_total`, `Active ${category}.`, names.length),
   ];
 }
 
 function heapFamilies(): MetricFamily[] {
   const { heapTotal, heapUsed, external } = process.memoryUsage();
   const spaces = getHeapSpaceStatistics();
-  const ofSpaces = (what: string, sizeOf: (space: (typeof spaces)[number]) => number) =>
+  const ofSpaces = (measure: string, sizeOf: (space: (typeof spaces)[number]) => number) =>
     gauges(
-      `nodejs_heap_space_size_${what}_bytes`,
-      `Size of the heap's spaces: ${what}.`,
+      `nodejs_heap_space_size_${measure}_bytes`,
+      `Size of the heap's spaces: ${measure}.`,
       'space',
       new Map(spaces.map((space) => [space.space_name.replace(/_space$/, ''), sizeOf(space)])),
     );

@@ -10,10 +10,10 @@ export const publishedType = (name: SchemaName, types: TypeRegistry): SchemaNode
   types.isBuiltIn(name) ? types.get(name) : types.derived(published, name);
 
 const published = (name: SchemaName, types: TypeRegistry): SchemaNode =>
-  withHeader(withResources(types.get(name)));
+  withTypeAndObjectMeta(expandEmbeddedResources(types.get(name)));
 
 /** Overrides whatever the CRD declares for these three properties, as upstream does. */
-const withHeader = (node: SchemaNode): SchemaNode => ({
+const withTypeAndObjectMeta = (node: SchemaNode): SchemaNode => ({
   ...node,
   properties: {
     ...node.properties,
@@ -24,28 +24,30 @@ const withHeader = (node: SchemaNode): SchemaNode => ({
 });
 
 /** Returns the same node if it contains no embedded resource. */
-function withResources(node: SchemaNode): SchemaNode {
+function expandEmbeddedResources(node: SchemaNode): SchemaNode {
   const { additionalProperties, items, properties } = node;
-  let made = node;
+  let result = node;
   if (properties !== undefined) {
-    const inner = Object.entries(properties).map(([name, child]) => [name, inside(child)] as const);
+    const inner = Object.entries(properties).map(
+      ([name, child]) => [name, expandChild(child)] as const,
+    );
     if (inner.some(([name, child]) => child !== properties[name]))
-      made = { ...made, properties: Object.fromEntries(inner) };
+      result = { ...result, properties: Object.fromEntries(inner) };
   }
   if (items !== undefined) {
-    const child = inside(items);
-    if (child !== items) made = { ...made, items: child };
+    const child = expandChild(items);
+    if (child !== items) result = { ...result, items: child };
   }
   if (typeof additionalProperties === 'object') {
-    const child = inside(additionalProperties);
-    if (child !== additionalProperties) made = { ...made, additionalProperties: child };
+    const child = expandChild(additionalProperties);
+    if (child !== additionalProperties) result = { ...result, additionalProperties: child };
   }
-  return made;
+  return result;
 }
 
-function inside(node: SchemaNode): SchemaNode {
-  const made = withResources(node);
-  if (node['x-kubernetes-embedded-resource'] !== true) return made;
+function expandChild(node: SchemaNode): SchemaNode {
+  const result = expandEmbeddedResources(node);
+  if (node['x-kubernetes-embedded-resource'] !== true) return result;
   const required = [...new Set([...(node.required ?? []), 'kind', 'apiVersion'])];
-  return { ...withHeader(made), required };
+  return { ...withTypeAndObjectMeta(result), required };
 }

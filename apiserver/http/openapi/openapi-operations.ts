@@ -19,7 +19,7 @@ export interface Operation {
   /** Undefined if the operation has no request body. */
   readonly body: OperationBody | undefined;
   /** The response schema, or undefined for a plain string. */
-  readonly answer: SchemaName | undefined;
+  readonly responseSchema: SchemaName | undefined;
   readonly codes: readonly number[];
 }
 
@@ -42,53 +42,57 @@ const deleteOptions: SchemaName = `${meta}.DeleteOptions`;
 const status: SchemaName = `${meta}.Status`;
 
 /** Returns the schema name of a resource's list kind. */
-export const listSchema = (row: Resource): SchemaName => `${row.schema}List`;
+export const listSchema = (resource: Resource): SchemaName => `${resource.schema}List`;
 
 /** Returns all paths of one group version. */
-export function pathsOf(rows: readonly Resource[]): ApiPath[] {
-  return rows.flatMap((row) => [
-    ...collectionPaths(row),
-    ...objectPaths(row),
-    ...Object.values(row.subresources).flatMap((it) => subresourcePaths(row, it)),
+export function buildApiPaths(resources: readonly Resource[]): ApiPath[] {
+  return resources.flatMap((resource) => [
+    ...collectionPaths(resource),
+    ...objectPaths(resource),
+    ...Object.values(resource.subresources).flatMap((it) => subresourcePaths(resource, it)),
   ]);
 }
 
-export const rootOf = (group: string, version: string): string =>
+export const groupVersionPath = (group: string, version: string): string =>
   group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
 
-function collectionPaths(row: Resource): ApiPath[] {
-  const root = rootOf(row.group, row.version);
-  const isNamespaced = row.scope === 'Namespaced';
+function collectionPaths(resource: Resource): ApiPath[] {
+  const root = groupVersionPath(resource.group, resource.version);
+  const isNamespaced = resource.scope === 'Namespaced';
   const base = isNamespaced ? `${root}/namespaces/{namespace}` : root;
   const operations = (['list', 'create', 'deletecollection'] as const)
-    .filter((verb) => row.verbs.includes(verb))
-    .map((verb) => operation(row, verb, isNamespaced ? 'Namespaced' : ''));
-  const paths = [apiPath(`${base}/${row.plural}`, isNamespaced ? ['namespace'] : [], operations)];
-  if (isNamespaced && row.verbs.includes('list'))
+    .filter((verb) => resource.verbs.includes(verb))
+    .map((verb) => operation(resource, verb, isNamespaced ? 'Namespaced' : ''));
+  const paths = [
+    apiPath(`${base}/${resource.plural}`, isNamespaced ? ['namespace'] : [], operations),
+  ];
+  if (isNamespaced && resource.verbs.includes('list'))
     paths.push(
       apiPath(
-        `${root}/${row.plural}`,
+        `${root}/${resource.plural}`,
         [],
-        [{ ...operation(row, 'list', ''), id: allNamespacesId(row) }],
+        [{ ...operation(resource, 'list', ''), id: allNamespacesId(resource) }],
       ),
     );
   return paths.filter((it) => it.operations.length > 0);
 }
 
-function objectPaths(row: Resource): ApiPath[] {
+function objectPaths(resource: Resource): ApiPath[] {
   const operations = (['get', 'update', 'patch', 'delete'] as const)
-    .filter((verb) => row.verbs.includes(verb))
-    .map((verb) => operation(row, verb, row.scope === 'Namespaced' ? 'Namespaced' : ''));
-  return operations.length === 0 ? [] : [apiPath(objectPath(row), objectNames(row), operations)];
+    .filter((verb) => resource.verbs.includes(verb))
+    .map((verb) => operation(resource, verb, resource.scope === 'Namespaced' ? 'Namespaced' : ''));
+  return operations.length === 0
+    ? []
+    : [apiPath(objectPath(resource), objectNames(resource), operations)];
 }
 
-const objectPath = (row: Resource): string =>
-  row.scope === 'Namespaced'
-    ? `${rootOf(row.group, row.version)}/namespaces/{namespace}/${row.plural}/{name}`
-    : `${rootOf(row.group, row.version)}/${row.plural}/{name}`;
+const objectPath = (resource: Resource): string =>
+  resource.scope === 'Namespaced'
+    ? `${groupVersionPath(resource.group, resource.version)}/namespaces/{namespace}/${resource.plural}/{name}`
+    : `${groupVersionPath(resource.group, resource.version)}/${resource.plural}/{name}`;
 
-const objectNames = (row: Resource): string[] =>
-  row.scope === 'Namespaced' ? ['name', 'namespace'] : ['name'];
+const objectNames = (resource: Resource): string[] =>
+  resource.scope === 'Namespaced' ? ['name', 'namespace'] : ['name'];
 
 function apiPath(
   path: string,
@@ -98,87 +102,87 @@ function apiPath(
   return { path, parameters: parametersNamed([...names, 'pretty']), operations };
 }
 
-interface VerbFacts {
+interface VerbSpec {
   readonly method: Method;
   readonly action: string;
   /** The first word of the operation ID. */
-  readonly word: string;
+  readonly idPrefix: string;
   readonly codes: readonly number[];
-  readonly says: (kind: string) => string;
+  readonly describe: (kind: string) => string;
 }
 
-const facts: Readonly<Record<Exclude<Verb, 'watch'>, VerbFacts>> = {
+const verbSpecs: Readonly<Record<Exclude<Verb, 'watch'>, VerbSpec>> = {
   list: {
     method: 'get',
     action: 'list',
-    word: 'list',
+    idPrefix: 'list',
     codes: [200],
-    says: (kind) => `List or watch objects of kind ${kind}.`,
+    describe: (kind) => `List or watch objects of kind ${kind}.`,
   },
   create: {
     method: 'post',
     action: 'post',
-    word: 'create',
+    idPrefix: 'create',
     codes: [200, 201, 202],
-    says: (kind) => `Create an object of kind ${kind}.`,
+    describe: (kind) => `Create an object of kind ${kind}.`,
   },
   deletecollection: {
     method: 'delete',
     action: 'deletecollection',
-    word: 'delete',
+    idPrefix: 'delete',
     codes: [200],
-    says: (kind) => `Delete the objects of kind ${kind} that match the selectors.`,
+    describe: (kind) => `Delete the objects of kind ${kind} that match the selectors.`,
   },
   get: {
     method: 'get',
     action: 'get',
-    word: 'read',
+    idPrefix: 'read',
     codes: [200],
-    says: (kind) => `Read one object of kind ${kind}.`,
+    describe: (kind) => `Read one object of kind ${kind}.`,
   },
   update: {
     method: 'put',
     action: 'put',
-    word: 'replace',
+    idPrefix: 'replace',
     codes: [200, 201],
-    says: (kind) => `Replace one object of kind ${kind}.`,
+    describe: (kind) => `Replace one object of kind ${kind}.`,
   },
   patch: {
     method: 'patch',
     action: 'patch',
-    word: 'patch',
+    idPrefix: 'patch',
     codes: [200, 201],
-    says: (kind) => `Partially update one object of kind ${kind}.`,
+    describe: (kind) => `Partially update one object of kind ${kind}.`,
   },
   delete: {
     method: 'delete',
     action: 'delete',
-    word: 'delete',
+    idPrefix: 'delete',
     codes: [200, 202],
-    says: (kind) => `Delete one object of kind ${kind}.`,
+    describe: (kind) => `Delete one object of kind ${kind}.`,
   },
 };
 
-function operation(row: Resource, verb: Exclude<Verb, 'watch'>, scope: string): Operation {
-  const { method, action, word, codes, says } = facts[verb];
+function operation(resource: Resource, verb: Exclude<Verb, 'watch'>, scope: string): Operation {
+  const { method, action, idPrefix, codes, describe } = verbSpecs[verb];
   const middle = verb === 'deletecollection' ? 'Collection' : '';
-  const { group, version, kind } = row;
+  const { group, version, kind } = resource;
   return {
     method,
     action,
-    id: `${word}${groupWord(group)}${upper(version)}${middle}${scope}${kind}`,
-    tag: tagOf(row),
-    description: says(kind),
+    id: `${idPrefix}${groupIdPart(group)}${capitalize(version)}${middle}${scope}${kind}`,
+    tag: tagOf(resource),
+    description: describe(kind),
     kind: { group, version, kind },
     parameters: queryParameters(action),
-    body: bodyOf(verb, row.schema, row),
-    answer: answerOf(verb, row),
+    body: bodyOf(verb, resource.schema, resource),
+    responseSchema: responseSchemaOf(verb, resource),
     codes,
   };
 }
 
-const allNamespacesId = (row: Resource): string =>
-  `list${groupWord(row.group)}${upper(row.version)}${row.kind}ForAllNamespaces`;
+const allNamespacesId = (resource: Resource): string =>
+  `list${groupIdPart(resource.group)}${capitalize(resource.version)}${resource.kind}ForAllNamespaces`;
 
 const anyType = ['*/*'];
 
@@ -193,7 +197,7 @@ const customPatchTypes = [
 ];
 const patchTypes = [...customPatchTypes, 'application/strategic-merge-patch+json'];
 
-function bodyOf(verb: Verb, schema: SchemaName, row: Resource): OperationBody | undefined {
+function bodyOf(verb: Verb, schema: SchemaName, resource: Resource): OperationBody | undefined {
   switch (verb) {
     case 'create':
     case 'update':
@@ -202,7 +206,7 @@ function bodyOf(verb: Verb, schema: SchemaName, row: Resource): OperationBody | 
       return {
         schema: patchSchema,
         isRequired: true,
-        mediaTypes: row.isCustom === true ? customPatchTypes : patchTypes,
+        mediaTypes: resource.isCustom === true ? customPatchTypes : patchTypes,
       };
     case 'delete':
     case 'deletecollection':
@@ -212,34 +216,34 @@ function bodyOf(verb: Verb, schema: SchemaName, row: Resource): OperationBody | 
   }
 }
 
-function answerOf(verb: Verb, row: Resource): SchemaName {
-  if (verb === 'list') return listSchema(row);
+function responseSchemaOf(verb: Verb, resource: Resource): SchemaName {
+  if (verb === 'list') return listSchema(resource);
   if (verb === 'deletecollection') return status;
-  return verb === 'delete' && row.returnsDeletedObject !== true ? status : row.schema;
+  return verb === 'delete' && resource.returnsDeletedObject !== true ? status : resource.schema;
 }
 
-function subresourcePaths(row: Resource, subresource: Subresource): ApiPath[] {
-  const path = `${objectPath(row)}/${subresource.name}`;
-  const names = objectNames(row);
-  if (subresource.verbs[0] === 'connect') return connectPaths(row, subresource, path, names);
+function subresourcePaths(resource: Resource, subresource: Subresource): ApiPath[] {
+  const path = `${objectPath(resource)}/${subresource.name}`;
+  const names = objectNames(resource);
+  if (subresource.verbs[0] === 'connect') return connectPaths(resource, subresource, path, names);
   const { schema, kind } = subresource;
-  const scope = row.scope === 'Namespaced' ? 'Namespaced' : '';
+  const scope = resource.scope === 'Namespaced' ? 'Namespaced' : '';
   const operations = subresource.verbs.flatMap((verb) => {
     if (verb === 'watch' || verb === 'connect') return [];
-    const { method, action, word, codes, says } = facts[verb];
-    const made: Operation = {
+    const { method, action, idPrefix, codes, describe } = verbSpecs[verb];
+    const result: Operation = {
       method,
       action,
-      id: `${word}${groupWord(row.group)}${upper(row.version)}${scope}${row.kind}${upper(subresource.name)}`,
-      tag: tagOf(row),
-      description: `${says(row.kind).slice(0, -1)}: its ${subresource.name}.`,
+      id: `${idPrefix}${groupIdPart(resource.group)}${capitalize(resource.version)}${scope}${resource.kind}${capitalize(subresource.name)}`,
+      tag: tagOf(resource),
+      description: `${describe(resource.kind).slice(0, -1)}: its ${subresource.name}.`,
       kind,
       parameters: queryParameters(action),
-      body: bodyOf(verb, schema ?? row.schema, row),
-      answer: subresource.name === 'log' ? undefined : (schema ?? row.schema),
+      body: bodyOf(verb, schema ?? resource.schema, resource),
+      responseSchema: subresource.name === 'log' ? undefined : (schema ?? resource.schema),
       codes,
     };
-    return [made];
+    return [result];
   });
   return [apiPath(path, names, operations)];
 }
@@ -256,7 +260,7 @@ const proxyMethods: readonly Method[] = [
 ];
 
 function connectPaths(
-  row: Resource,
+  resource: Resource,
   { name, kind }: Subresource,
   path: string,
   names: readonly string[],
@@ -266,13 +270,13 @@ function connectPaths(
     methods.map((method) => ({
       method,
       action: 'connect',
-      id: `connect${groupWord(row.group)}${upper(row.version)}${upper(method)}${row.scope === 'Namespaced' ? 'Namespaced' : ''}${row.kind}${upper(name)}${suffix}`,
-      tag: tagOf(row),
-      description: `Connect ${method.toUpperCase()} requests to the ${name} of one ${row.kind}.`,
+      id: `connect${groupIdPart(resource.group)}${capitalize(resource.version)}${capitalize(method)}${resource.scope === 'Namespaced' ? 'Namespaced' : ''}${resource.kind}${capitalize(name)}${suffix}`,
+      tag: tagOf(resource),
+      description: `Connect ${method.toUpperCase()} requests to the ${name} of one ${resource.kind}.`,
       kind,
       parameters: [],
       body: undefined,
-      answer: undefined,
+      responseSchema: undefined,
       codes: [200],
     }));
   const paths = [apiPath(path, names, make(''))];
@@ -280,22 +284,22 @@ function connectPaths(
   return paths;
 }
 
-const upper = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
+const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
 
 /**
  * Formats a group for operation IDs: `rbac.authorization.k8s.io` becomes `RbacAuthorization`, and
  * '' becomes `Core`.
  */
-const groupWord = (group: string): string =>
+const groupIdPart = (group: string): string =>
   group === ''
     ? 'Core'
     : group
         .replace(/\.k8s\.io$/, '')
         .split(/[.-]/)
-        .map(upper)
+        .map(capitalize)
         .join('');
 
 function tagOf({ group, version }: Resource): string {
-  const word = groupWord(group);
+  const word = groupIdPart(group);
   return `${word.slice(0, 1).toLowerCase()}${word.slice(1)}_${version}`;
 }

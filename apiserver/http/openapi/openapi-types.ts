@@ -1,14 +1,14 @@
 // Collects the schema definitions that a set of resources needs and converts them to OpenAPI v2 or
 // v3, with descriptions. The internal `x-markers` keyword is not published.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { listTexts, type Descriptions } from '../../schema/field-descriptions.js';
+import { listDescriptions, type Descriptions } from '../../schema/field-descriptions.js';
 import type { Resource, SchemaName } from '../../kinds/resource.js';
 import { refName, refTo, type TypeRegistry } from '../../schema/type-registry.js';
-import type { Pace } from './document-builder.js';
+import type { ByteBudget } from './document-builder.js';
 import { publishedType } from './openapi-crd.js';
 import { listSchema } from './openapi-operations.js';
 
-export type Dialect = 'v2' | 'v3';
+export type OpenApiVersion = 'v2' | 'v3';
 
 type Node = Readonly<Record<string, unknown>>;
 type MutableNode = Record<string, unknown>;
@@ -17,7 +17,7 @@ const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 const groupVersionKind = 'x-kubernetes-group-version-kind';
 const selectableFields = 'x-kubernetes-selectable-fields';
 
-const alwaysThere: readonly SchemaName[] = [
+const commonDefinitions: readonly SchemaName[] = [
   `${meta}.DeleteOptions`,
   `${meta}.ListMeta`,
   `${meta}.ObjectMeta`,
@@ -30,9 +30,9 @@ const alwaysThere: readonly SchemaName[] = [
  * Returns the definitions that the resources reference, directly or transitively, sorted by name.
  */
 export async function definitionsFor(
-  rows: readonly Resource[],
+  resources: readonly Resource[],
   types: TypeRegistry,
-  pace: Pace,
+  budget: ByteBudget,
 ): Promise<ReadonlyMap<SchemaName, SchemaNode>> {
   const found = new Map<SchemaName, SchemaNode>();
   let visited = 0;
@@ -48,17 +48,17 @@ export async function definitionsFor(
     if (name !== undefined) visitName(name);
     for (const child of childrenOf(node)) visit(child);
   };
-  alwaysThere.forEach(visitName);
-  for (const row of rows) {
-    visitName(row.schema);
-    for (const { schema } of Object.values(row.subresources))
+  commonDefinitions.forEach(visitName);
+  for (const resource of resources) {
+    visitName(resource.schema);
+    for (const { schema } of Object.values(resource.subresources))
       if (schema !== undefined) visitName(schema);
-    const list = listSchema(row);
-    if (row.verbs.includes('list')) {
+    const list = listSchema(resource);
+    if (resource.verbs.includes('list')) {
       if (types.has(list)) visitName(list);
-      else found.set(list, listNode(row, found.get(row.schema)));
+      else found.set(list, listNode(resource, found.get(resource.schema)));
     }
-    await pace.spend(visited * nodeBytes);
+    await budget.spend(visited * nodeBytes);
     visited = 0;
   }
   return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -74,18 +74,18 @@ function* childrenOf(node: SchemaNode): Iterable<SchemaNode> {
 }
 
 /** Builds the list schema of a custom resource, which a CRD does not define. */
-function listNode(row: Resource, type: SchemaNode | undefined): SchemaNode {
-  const { group, version, kind, listKind, plural, schema } = row;
+function listNode(resource: Resource, type: SchemaNode | undefined): SchemaNode {
+  const { group, version, kind, listKind, plural, schema } = resource;
   const selectable = type?.[selectableFields];
   return {
-    description: listTexts.type(listKind, kind),
+    description: listDescriptions.type(listKind, kind),
     type: 'object',
     required: ['items'],
     properties: {
       apiVersion: { type: 'string' },
-      items: { description: listTexts.items(plural), type: 'array', items: refTo(schema) },
+      items: { description: listDescriptions.items(plural), type: 'array', items: refTo(schema) },
       kind: { type: 'string' },
-      metadata: { description: listTexts.metadata, ...refTo(`${meta}.ListMeta`) },
+      metadata: { description: listDescriptions.metadata, ...refTo(`${meta}.ListMeta`) },
     },
     'x-kubernetes-group-version-kind': [{ group, version, kind: listKind }],
     ...(selectable === undefined ? {} : { [selectableFields]: selectable }),
@@ -112,31 +112,31 @@ const isBareIntOrString = (node: SchemaNode): boolean =>
   !(Array.isArray(node['allOf']) && node['allOf'].some((it: SchemaNode) => 'anyOf' in it));
 
 /** Returns the description for a field whose schema has none. */
-type FieldText = (field: string) => string | undefined;
+type FieldDescriber = (field: string) => string | undefined;
 
 export class TypeWriter {
-  readonly #dialect: Dialect;
+  readonly #openApiVersion: OpenApiVersion;
   readonly #types: TypeRegistry;
   readonly #descriptions: Descriptions;
-  readonly #customText: FieldText;
+  readonly #describeCustomField: FieldDescriber;
 
-  constructor(dialect: Dialect, types: TypeRegistry, descriptions: Descriptions) {
-    this.#dialect = dialect;
+  constructor(openApiVersion: OpenApiVersion, types: TypeRegistry, descriptions: Descriptions) {
+    this.#openApiVersion = openApiVersion;
     this.#types = types;
     this.#descriptions = descriptions;
-    this.#customText = (field) => descriptions.ofCustomField(field);
+    this.#describeCustomField = (field) => descriptions.ofCustomField(field);
   }
 
   ref(name: SchemaName): Node {
     return {
-      $ref: `${this.#dialect === 'v3' ? '#/components/schemas/' : '#/definitions/'}${name}`,
+      $ref: `${this.#openApiVersion === 'v3' ? '#/components/schemas/' : '#/definitions/'}${name}`,
     };
   }
 
   definition(name: SchemaName, node: SchemaNode): Node {
     if (!this.#types.isBuiltIn(name)) return this.#customDefinition(node);
     const text = this.#descriptions.ofType(name);
-    const union = this.#dialect === 'v3' ? unions[name] : undefined;
+    const union = this.#openApiVersion === 'v3' ? unions[name] : undefined;
     return {
       ...(text === undefined ? {} : { description: text }),
       ...(union ?? this.#node(node, (field) => this.#descriptions.ofField(name, field))),
@@ -147,12 +147,13 @@ export class TypeWriter {
    * OpenAPI v2 clients reject unlisted properties, so an open object lists none, not even metadata.
    */
   #customDefinition(node: SchemaNode): Node {
-    if (this.#dialect === 'v3' || !isOpen(node)) return this.#node(node, this.#customText);
-    const kept = [groupVersionKind, selectableFields].filter((keyword) => keyword in node);
-    return { type: 'object', ...Object.fromEntries(kept.map((it) => [it, node[it]])) };
+    if (this.#openApiVersion === 'v3' || !isOpen(node))
+      return this.#node(node, this.#describeCustomField);
+    const retained = [groupVersionKind, selectableFields].filter((keyword) => keyword in node);
+    return { type: 'object', ...Object.fromEntries(retained.map((it) => [it, node[it]])) };
   }
 
-  #node(node: SchemaNode, fieldText?: FieldText): Node {
+  #node(node: SchemaNode, describeField?: FieldDescriber): Node {
     const name = refName(node);
     const result: MutableNode = {};
     for (const [keyword, value] of Object.entries(node))
@@ -161,48 +162,48 @@ export class TypeWriter {
     const { properties, items, additionalProperties } = node;
     if (properties !== undefined && 'properties' in result) {
       const isResource = node['x-kubernetes-embedded-resource'] === true;
-      const text = isResource ? this.#customText : fieldText;
+      const text = isResource ? this.#describeCustomField : describeField;
       result['properties'] = this.#properties(properties, text);
-      if (this.#dialect === 'v2') withoutNullable(result, properties);
+      if (this.#openApiVersion === 'v2') withoutNullable(result, properties);
     }
     if (items !== undefined && 'items' in result) result['items'] = this.#node(items);
     if (typeof additionalProperties === 'object' && 'additionalProperties' in result)
       result['additionalProperties'] = this.#node(additionalProperties);
-    if (this.#dialect === 'v3' && isBareIntOrString(node)) result['anyOf'] = intOrString;
+    if (this.#openApiVersion === 'v3' && isBareIntOrString(node)) result['anyOf'] = intOrString;
     return result;
   }
 
   #properties(
     properties: NonNullable<SchemaNode['properties']>,
-    textOf: FieldText = () => undefined,
+    describeField: FieldDescriber = () => undefined,
   ): Node {
-    const made = Object.entries(properties).map(([field, child]) => {
+    const entries = Object.entries(properties).map(([field, child]) => {
       const node = this.#node(child);
-      const text = 'description' in node ? undefined : textOf(field);
+      const text = 'description' in node ? undefined : describeField(field);
       return [field, text === undefined ? node : this.#described(node, text)] as const;
     });
-    return Object.fromEntries(made);
+    return Object.fromEntries(entries);
   }
 
   /** OpenAPI v3 ignores siblings of `$ref`, so the reference moves into allOf. */
   #described(node: Node, description: string): Node {
-    if (this.#dialect === 'v2' || !('$ref' in node)) return { description, ...node };
+    if (this.#openApiVersion === 'v2' || !('$ref' in node)) return { description, ...node };
     return { description, allOf: [node] };
   }
 
-  #reference(name: SchemaName, beside: MutableNode): Node {
+  #reference(name: SchemaName, siblings: MutableNode): Node {
     const ref = this.ref(name);
-    delete beside['$ref'];
-    if (Object.keys(beside).length === 0) return ref;
-    return this.#dialect === 'v2' ? { ...beside, ...ref } : { ...beside, allOf: [ref] };
+    delete siblings['$ref'];
+    if (Object.keys(siblings).length === 0) return ref;
+    return this.#openApiVersion === 'v2' ? { ...siblings, ...ref } : { ...siblings, allOf: [ref] };
   }
 
   #keeps(keyword: string, node: SchemaNode): boolean {
     if (keyword === 'x-markers') return false;
-    if (this.#dialect === 'v3') return true;
+    if (this.#openApiVersion === 'v3') return true;
     if (onlyInV3.has(keyword)) return false;
     // OpenAPI v2 clients treat the listed properties as exhaustive.
-    return !(isOpen(node) && openDrops.has(keyword));
+    return !(isOpen(node) && droppedWhenOpen.has(keyword));
   }
 }
 
@@ -216,9 +217,9 @@ function withoutNullable(
 ): void {
   const required = result['required'];
   if (!Array.isArray(required)) return;
-  const left = required.filter((field: string) => properties[field]?.['nullable'] !== true);
-  if (left.length === required.length) return;
-  if (left.length > 0) result['required'] = left;
+  const remaining = required.filter((field: string) => properties[field]?.['nullable'] !== true);
+  if (remaining.length === required.length) return;
+  if (remaining.length > 0) result['required'] = remaining;
   else delete result['required'];
 }
 
@@ -238,7 +239,7 @@ const onlyInV3 = new Set([
   'not',
   'x-kubernetes-validations',
 ]);
-const openDrops = new Set([
+const droppedWhenOpen = new Set([
   'additionalProperties',
   'enum',
   'items',

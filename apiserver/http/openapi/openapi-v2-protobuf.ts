@@ -103,11 +103,11 @@ class OperationWriter {
       writer.nested(8, () => {
         this.#parameter(parameter);
       });
-    this.#schemas.texts(7, it.consumes);
-    this.#schemas.texts(6, it.produces);
+    this.#schemas.strings(7, it.consumes);
+    this.#schemas.strings(6, it.produces);
     writer.text(5, it.operationId);
     writer.text(3, it.description);
-    this.#schemas.texts(1, it.tags);
+    this.#schemas.strings(1, it.tags);
   }
 
   #response({ description, schema }: { description: string; schema?: SwaggerNode }): void {
@@ -122,9 +122,9 @@ class OperationWriter {
 
   #parameter(parameter: SwaggerParameter): void {
     const writer = this.#writer;
-    const known = this.#parameters.get(parameter);
-    if (known !== undefined) {
-      writer.raw(known);
+    const cached = this.#parameters.get(parameter);
+    if (cached !== undefined) {
+      writer.raw(cached);
       return;
     }
     const before = writer.bytes().length;

@@ -3,18 +3,18 @@
 // rebuilt after the resource catalog changes.
 import { notAcceptable } from '../../apimachinery/api-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import type { Catalog } from '../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Descriptions } from '../../schema/field-descriptions.js';
 import type { Resource, SchemaName } from '../../kinds/resource.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
-import { clausesOf } from '../response/negotiate.js';
+import { parseAccept } from '../response/negotiate.js';
 import type {
   CachedDocument,
   DocumentReply,
   DocumentRequest,
 } from '../response/cached-document.js';
-import { DocumentBuilder, Pace, unlessFailed } from './document-builder.js';
-import { pathsOf, type ApiPath, type Operation } from './openapi-operations.js';
+import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.js';
+import { buildApiPaths, type ApiPath, type Operation } from './openapi-operations.js';
 import type { Parameter } from './openapi-parameters.js';
 import { definitionsFor, TypeWriter } from './openapi-types.js';
 import { SwaggerEncoder } from './openapi-v2-protobuf.js';
@@ -32,7 +32,7 @@ const protobufV1 = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
 const protobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
 export class OpenApiV2 {
-  readonly #catalog: Catalog;
+  readonly #catalog: ResourceRegistry;
   readonly #types: TypeRegistry;
   readonly #writer: TypeWriter;
   readonly #head: SwaggerHead;
@@ -42,7 +42,12 @@ export class OpenApiV2 {
   readonly #documents = new Map<string, Promise<CachedDocument>>();
 
   /** `version` is the server's gitVersion. */
-  constructor(catalog: Catalog, types: TypeRegistry, descriptions: Descriptions, version: string) {
+  constructor(
+    catalog: ResourceRegistry,
+    types: TypeRegistry,
+    descriptions: Descriptions,
+    version: string,
+  ) {
     this.#catalog = catalog;
     this.#types = types;
     this.#writer = new TypeWriter('v2', types, descriptions);
@@ -58,9 +63,9 @@ export class OpenApiV2 {
     }
     let document = this.#documents.get(mediaType);
     if (document === undefined) {
-      const made = mediaType === json ? this.#makeJson() : this.#makeProtobuf();
-      document = unlessFailed(made, () => {
-        if (this.#documents.get(mediaType) === made) this.#documents.delete(mediaType);
+      const built = mediaType === json ? this.#makeJson() : this.#makeProtobuf();
+      document = evictOnFailure(built, () => {
+        if (this.#documents.get(mediaType) === built) this.#documents.delete(mediaType);
       });
       this.#documents.set(mediaType, document);
     }
@@ -68,32 +73,36 @@ export class OpenApiV2 {
   }
 
   async #makeJson(): Promise<CachedDocument> {
-    const pace = new Pace();
-    const rows = this.#catalog.all();
-    const definitions = await definitionsFor(rows, this.#types, pace);
-    const out = new DocumentBuilder(pace);
+    const budget = new ByteBudget();
+    const resources = this.#catalog.all();
+    const definitions = await definitionsFor(resources, this.#types, budget);
+    const out = new DocumentBuilder(budget);
     await out.add(`${JSON.stringify(this.#head).slice(0, -1)},"paths":{`);
-    await out.members(this.#paths(rows));
+    await out.addProperties(this.#paths(resources));
     await out.add('},"definitions":{');
-    await out.members(this.#definitions(definitions));
+    await out.addProperties(this.#definitions(definitions));
     await out.add('}}');
     return out.finish(json);
   }
 
   async #makeProtobuf(): Promise<CachedDocument> {
-    const pace = new Pace();
-    const rows = this.#catalog.all();
-    const definitions = await definitionsFor(rows, this.#types, pace);
+    const budget = new ByteBudget();
+    const resources = this.#catalog.all();
+    const definitions = await definitionsFor(resources, this.#types, budget);
     const encoder = new SwaggerEncoder();
     const parts = {
-      paths: await gathered(this.#paths(rows), (name, path) => encoder.path(name, path), pace),
-      definitions: await gathered(
+      paths: await encodeEntries(
+        this.#paths(resources),
+        (name, path) => encoder.path(name, path),
+        budget,
+      ),
+      definitions: await encodeEntries(
         this.#definitions(definitions),
         (name, node) => encoder.definition(name, node),
-        pace,
+        budget,
       ),
     };
-    const out = new DocumentBuilder(pace);
+    const out = new DocumentBuilder(budget);
     await out.add(encoder.head(this.#head));
     for (const part of ['paths', 'definitions'] as const) {
       await out.add(encoder.opening(part, parts[part]));
@@ -102,8 +111,9 @@ export class OpenApiV2 {
     return out.finish(protobuf);
   }
 
-  *#paths(rows: readonly Resource[]): Iterable<readonly [string, SwaggerPath]> {
-    for (const row of rows) for (const path of pathsOf([row])) yield [path.path, this.#path(path)];
+  *#paths(resources: readonly Resource[]): Iterable<readonly [string, SwaggerPath]> {
+    for (const resource of resources)
+      for (const path of buildApiPaths([resource])) yield [path.path, this.#path(path)];
   }
 
   *#definitions(
@@ -124,17 +134,19 @@ export class OpenApiV2 {
    * identity.
    */
   #parameter(parameter: Parameter): SwaggerParameter {
-    let made = this.#parameters.get(parameter);
-    if (made === undefined) {
-      made = parameterFrom(parameter);
-      this.#parameters.set(parameter, made);
+    let built = this.#parameters.get(parameter);
+    if (built === undefined) {
+      built = parameterFrom(parameter);
+      this.#parameters.set(parameter, built);
     }
-    return made;
+    return built;
   }
 
   #operation(operation: Operation): SwaggerOperation {
-    const { tag, description, id, parameters, body, codes, action, kind, answer } = operation;
-    const schema = answer === undefined ? { type: 'string' } : this.#writer.ref(answer);
+    const { tag, description, id, parameters, body, codes, action, kind, responseSchema } =
+      operation;
+    const schema =
+      responseSchema === undefined ? { type: 'string' } : this.#writer.ref(responseSchema);
     const bodyParameter: SwaggerParameter[] =
       body === undefined
         ? []
@@ -152,7 +164,8 @@ export class OpenApiV2 {
     return {
       description,
       consumes: body?.mediaTypes ?? ['*/*'],
-      produces: action === 'list' ? [...answerTypes, `${json};stream=watch`] : answerTypes,
+      produces:
+        action === 'list' ? [...responseMediaTypes, `${json};stream=watch`] : responseMediaTypes,
       tags: [tag],
       operationId: id,
       parameters: [...bodyParameter, ...parameters.map((it) => this.#parameter(it))],
@@ -165,7 +178,7 @@ export class OpenApiV2 {
 
 /** Throws a 406 error if the client accepts neither format. */
 function mediaTypeFor(accept: string | undefined): typeof json | typeof protobuf {
-  for (const { type, subtype } of clausesOf(
+  for (const { type, subtype } of parseAccept(
     accept === undefined || accept === '' ? '*/*' : accept,
   )) {
     const media = `${type}/${subtype}`;
@@ -175,21 +188,21 @@ function mediaTypeFor(accept: string | undefined): typeof json | typeof protobuf
   throw notAcceptable([json, protobuf]);
 }
 
-async function gathered<T>(
+async function encodeEntries<T>(
   entries: Iterable<readonly [string, T]>,
   encode: (name: string, value: T) => Uint8Array,
-  pace: Pace,
+  budget: ByteBudget,
 ): Promise<readonly Uint8Array[]> {
-  const made: Uint8Array[] = [];
+  const built: Uint8Array[] = [];
   for (const [name, value] of entries) {
     const bytes = encode(name, value);
-    made.push(bytes);
-    await pace.spend(bytes.length);
+    built.push(bytes);
+    await budget.spend(bytes.length);
   }
-  return made;
+  return built;
 }
 
-const answerTypes = [json, 'application/yaml'];
+const responseMediaTypes = [json, 'application/yaml'];
 
 const parameterFrom = ({ name, in: where, type, description }: Parameter): SwaggerParameter => ({
   uniqueItems: true,

@@ -2,7 +2,7 @@
 // contains its document's hash, so clients cache documents indefinitely and fetch only those that
 // changed.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import type { Catalog } from '../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Descriptions } from '../../schema/field-descriptions.js';
 import type { Resource, SchemaName } from '../../kinds/resource.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
@@ -11,10 +11,10 @@ import {
   type DocumentReply,
   type DocumentRequest,
 } from '../response/cached-document.js';
-import { DocumentBuilder, Pace, unlessFailed } from './document-builder.js';
+import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.js';
 import {
-  pathsOf,
-  rootOf,
+  buildApiPaths,
+  groupVersionPath,
   type ApiPath,
   type Operation,
   type OperationBody,
@@ -25,7 +25,7 @@ import { definitionsFor, TypeWriter } from './openapi-types.js';
 const json = 'application/json';
 const encoder = new TextEncoder();
 
-const linkOf = (root: string, { hash }: CachedDocument): string =>
+const documentUrl = (root: string, { hash }: CachedDocument): string =>
   `/openapi/v3${root}?hash=${hash}`;
 
 interface VersionDocument {
@@ -34,25 +34,30 @@ interface VersionDocument {
   readonly document: CachedDocument;
 }
 
-interface Known {
+interface CacheEntry {
   /** The catalog generation for which the document is valid. */
   readonly generation: number;
-  readonly made: Promise<VersionDocument>;
+  readonly built: Promise<VersionDocument>;
 }
 
 export class OpenApiV3 {
-  readonly #catalog: Catalog;
+  readonly #catalog: ResourceRegistry;
   readonly #types: TypeRegistry;
   readonly #writer: TypeWriter;
   readonly #version: string;
-  readonly #documents = new Map<string, Known>();
-  readonly #schemaTexts = new WeakMap<SchemaNode, string>();
-  readonly #parameterTexts = new WeakMap<readonly Parameter[], string>();
+  readonly #documents = new Map<string, CacheEntry>();
+  readonly #schemaJsonCache = new WeakMap<SchemaNode, string>();
+  readonly #parameterJsonCache = new WeakMap<readonly Parameter[], string>();
   #index: Promise<CachedDocument> | undefined;
   #generation = -1;
 
   /** `version` is the server's gitVersion. */
-  constructor(catalog: Catalog, types: TypeRegistry, descriptions: Descriptions, version: string) {
+  constructor(
+    catalog: ResourceRegistry,
+    types: TypeRegistry,
+    descriptions: Descriptions,
+    version: string,
+  ) {
     this.#catalog = catalog;
     this.#types = types;
     this.#writer = new TypeWriter('v3', types, descriptions);
@@ -74,17 +79,17 @@ export class OpenApiV3 {
     const version = this.#catalog
       .groups()
       .flatMap(({ name, versions }) => versions.map((it) => ({ group: name, version: it })))
-      .find(({ group, version: it }) => rootOf(group, it) === page);
+      .find(({ group, version: it }) => groupVersionPath(group, it) === page);
     if (version === undefined) return undefined;
     const document = await this.#documentOf(version.group, version.version);
     if (hash === null || hash === '') {
       await document.prepare(request);
       return document.replyTagged(request, { 'Cache-Control': 'no-cache, private' });
     }
-    if (hash !== document.hash) return document.movedTo(linkOf(page, document));
+    if (hash !== document.hash) return document.movedTo(documentUrl(page, document));
     // A URL with the current hash always has this content, so clients may cache it indefinitely.
     await document.prepare(request);
-    const headers = { 'Cache-Control': 'public, immutable', Expires: expiresFar };
+    const headers = { 'Cache-Control': 'public, immutable', Expires: farFutureExpiry };
     return document.replyTagged(request, headers);
   }
 
@@ -95,17 +100,17 @@ export class OpenApiV3 {
     const served = new Set(
       this.#catalog
         .groups()
-        .flatMap(({ name, versions }) => versions.map((it) => rootOf(name, it))),
+        .flatMap(({ name, versions }) => versions.map((it) => groupVersionPath(name, it))),
     );
     for (const root of this.#documents.keys()) if (!served.has(root)) this.#documents.delete(root);
   }
 
   #currentIndex(): Promise<CachedDocument> {
     if (this.#index !== undefined) return this.#index;
-    const made = this.#makeIndex();
-    this.#index = made;
-    return unlessFailed(made, () => {
-      if (this.#index === made) this.#index = undefined;
+    const built = this.#makeIndex();
+    this.#index = built;
+    return evictOnFailure(built, () => {
+      if (this.#index === built) this.#index = undefined;
     });
   }
 
@@ -113,62 +118,64 @@ export class OpenApiV3 {
     const paths: Record<string, unknown> = {};
     for (const { name, versions } of this.#catalog.groups())
       for (const version of versions) {
-        const root = rootOf(name, version);
+        const root = groupVersionPath(name, version);
         const document = await this.#documentOf(name, version);
-        paths[root.slice(1)] = { serverRelativeURL: linkOf(root, document) };
+        paths[root.slice(1)] = { serverRelativeURL: documentUrl(root, document) };
       }
     return new CachedDocument(encoder.encode(JSON.stringify({ paths })), json);
   }
 
   async #documentOf(group: string, version: string): Promise<CachedDocument> {
-    const root = rootOf(group, version);
-    let known = this.#documents.get(root);
-    if (known?.generation !== this.#generation) {
-      const made = this.#make(this.#catalog.version(group, version), known?.made);
-      const fresh = { generation: this.#generation, made };
+    const root = groupVersionPath(group, version);
+    let cached = this.#documents.get(root);
+    if (cached?.generation !== this.#generation) {
+      const built = this.#make(this.#catalog.version(group, version), cached?.built);
+      const fresh = { generation: this.#generation, built };
       this.#documents.set(root, fresh);
-      known = fresh;
-      void unlessFailed(made, () => {
+      cached = fresh;
+      void evictOnFailure(built, () => {
         if (this.#documents.get(root) === fresh) this.#documents.delete(root);
       });
     }
-    return (await known.made).document;
+    return (await cached.built).document;
   }
 
   /** Rebuilds the document only if a resource or type of this group version has changed. */
   async #make(
-    rows: readonly Resource[],
+    resources: readonly Resource[],
     before: Promise<VersionDocument> | undefined,
   ): Promise<VersionDocument> {
-    const pace = new Pace();
-    const known = await before?.catch(() => undefined);
-    const definitions = await definitionsFor(rows, this.#types, pace);
-    const isUnchanged = known !== undefined && isSame(known, rows, definitions);
-    const document = isUnchanged ? known.document : await this.#write(rows, definitions, pace);
-    return { rows, definitions, document };
+    const budget = new ByteBudget();
+    const cached = await before?.catch(() => undefined);
+    const definitions = await definitionsFor(resources, this.#types, budget);
+    const isUnchanged = cached !== undefined && isSame(cached, resources, definitions);
+    const document = isUnchanged
+      ? cached.document
+      : await this.#write(resources, definitions, budget);
+    return { rows: resources, definitions, document };
   }
 
   /**
    * Assembles the document from cached JSON, because types and parameters recur in many documents.
    */
   async #write(
-    rows: readonly Resource[],
+    resources: readonly Resource[],
     definitions: ReadonlyMap<SchemaName, SchemaNode>,
-    pace: Pace,
+    budget: ByteBudget,
   ): Promise<CachedDocument> {
-    const out = new DocumentBuilder(pace);
+    const out = new DocumentBuilder(budget);
     const info = JSON.stringify({ title: 'Kubernetes', version: this.#version });
     await out.add(`{"openapi":"3.0.0","info":${info},"paths":{`);
-    await out.members(this.#paths(rows));
+    await out.addProperties(this.#paths(resources));
     await out.add('},"components":{"schemas":{');
-    await out.members(this.#schemas(definitions));
+    await out.addProperties(this.#schemas(definitions));
     await out.add(`},"securitySchemes":${security}}}`);
     return out.finish(json);
   }
 
-  *#paths(rows: readonly Resource[]): Iterable<readonly [string, string]> {
-    for (const row of rows)
-      for (const path of pathsOf([row])) yield [path.path, this.#pathJson(path)];
+  *#paths(resources: readonly Resource[]): Iterable<readonly [string, string]> {
+    for (const resource of resources)
+      for (const path of buildApiPaths([resource])) yield [path.path, this.#pathJson(path)];
   }
 
   *#schemas(definitions: ReadonlyMap<SchemaName, SchemaNode>): Iterable<readonly [string, string]> {
@@ -176,26 +183,26 @@ export class OpenApiV3 {
   }
 
   #schemaJson(name: SchemaName, node: SchemaNode): string {
-    let text = this.#schemaTexts.get(node);
-    if (text === undefined) {
-      text = JSON.stringify(this.#writer.definition(name, node));
-      this.#schemaTexts.set(node, text);
+    let serialized = this.#schemaJsonCache.get(node);
+    if (serialized === undefined) {
+      serialized = JSON.stringify(this.#writer.definition(name, node));
+      this.#schemaJsonCache.set(node, serialized);
     }
-    return text;
+    return serialized;
   }
 
   #pathJson({ parameters, operations }: ApiPath): string {
-    const members = operations.map((it) => `"${it.method}":${this.#operationJson(it)}`);
-    return `{${members.join(',')},"parameters":${this.#parametersJson(parameters)}}`;
+    const properties = operations.map((it) => `"${it.method}":${this.#operationJson(it)}`);
+    return `{${properties.join(',')},"parameters":${this.#parametersJson(parameters)}}`;
   }
 
   #parametersJson(parameters: readonly Parameter[]): string {
-    let text = this.#parameterTexts.get(parameters);
-    if (text === undefined) {
-      text = JSON.stringify(parameters.map(parameterOf));
-      this.#parameterTexts.set(parameters, text);
+    let serialized = this.#parameterJsonCache.get(parameters);
+    if (serialized === undefined) {
+      serialized = JSON.stringify(parameters.map(parameterOf));
+      this.#parameterJsonCache.set(parameters, serialized);
     }
-    return text;
+    return serialized;
   }
 
   #operationJson(operation: Operation): string {
@@ -225,12 +232,13 @@ export class OpenApiV3 {
     };
   }
 
-  #response({ answer, action }: Operation, code: number): object {
+  #response({ responseSchema, action }: Operation, code: number): object {
     const description = describeCode(code);
-    if (answer === undefined)
+    if (responseSchema === undefined)
       return { description, content: { '*/*': { schema: { type: 'string' } } } };
-    const content = { schema: this.#writer.ref(answer) };
-    const mediaTypes = action === 'list' ? [...answerTypes, `${json};stream=watch`] : answerTypes;
+    const content = { schema: this.#writer.ref(responseSchema) };
+    const mediaTypes =
+      action === 'list' ? [...responseMediaTypes, `${json};stream=watch`] : responseMediaTypes;
     return { description, content: Object.fromEntries(mediaTypes.map((type) => [type, content])) };
   }
 }
@@ -244,9 +252,9 @@ const security = JSON.stringify({
   },
 });
 
-const expiresFar = 'Fri, 31 Dec 2100 23:59:59 GMT';
+const farFutureExpiry = 'Fri, 31 Dec 2100 23:59:59 GMT';
 
-const answerTypes = [json, 'application/yaml'];
+const responseMediaTypes = [json, 'application/yaml'];
 
 const codeNames: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created', 202: 'Accepted' };
 
@@ -261,15 +269,15 @@ const parameterOf = ({ name, in: where, type, description }: Parameter): object 
 });
 
 function isSame(
-  known: VersionDocument,
-  rows: readonly Resource[],
+  cached: VersionDocument,
+  resources: readonly Resource[],
   definitions: ReadonlyMap<SchemaName, SchemaNode>,
 ): boolean {
-  if (known.rows.length !== rows.length || known.definitions.size !== definitions.size)
+  if (cached.rows.length !== resources.length || cached.definitions.size !== definitions.size)
     return false;
-  if (rows.some((row, index) => row !== known.rows[index])) return false;
+  if (resources.some((resource, index) => resource !== cached.rows[index])) return false;
   // A custom resource's list schema is a new object each time, and its resource was compared above.
   return [...definitions].every(
-    ([name, node]) => known.definitions.get(name) === node || name.endsWith('List'),
+    ([name, node]) => cached.definitions.get(name) === node || name.endsWith('List'),
   );
 }

@@ -44,7 +44,7 @@ export class SwaggerSchemaWriter {
     });
   }
 
-  texts(field: number, values: readonly unknown[]): void {
+  strings(field: number, values: readonly unknown[]): void {
     for (const value of values.toReversed()) this.writer.text(field, String(value));
   }
 
@@ -64,7 +64,7 @@ const asNode = (value: unknown): SwaggerNode =>
 
 const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-const textField =
+const stringField =
   (field: number): KeywordWriter =>
   (out, value) => {
     if (typeof value === 'string') out.writer.text(field, value);
@@ -82,7 +82,7 @@ const doubleField =
     if (typeof value === 'number') out.writer.double(field, value);
   };
 
-const flagField =
+const boolField =
   (field: number): KeywordWriter =>
   (out, value) => {
     out.writer.flag(field, value === true);
@@ -95,26 +95,26 @@ const anyField =
   };
 
 const schemaKeywords: Readonly<Record<string, KeywordWriter>> = {
-  $ref: textField(1),
-  format: textField(2),
-  title: textField(3),
-  description: textField(4),
+  $ref: stringField(1),
+  format: stringField(2),
+  title: stringField(3),
+  description: stringField(4),
   default: anyField(5),
   multipleOf: doubleField(6),
   maximum: doubleField(7),
-  exclusiveMaximum: flagField(8),
+  exclusiveMaximum: boolField(8),
   minimum: doubleField(9),
-  exclusiveMinimum: flagField(10),
+  exclusiveMinimum: boolField(10),
   maxLength: integerField(11),
   minLength: integerField(12),
-  pattern: textField(13),
+  pattern: stringField(13),
   maxItems: integerField(14),
   minItems: integerField(15),
-  uniqueItems: flagField(16),
+  uniqueItems: boolField(16),
   maxProperties: integerField(17),
   minProperties: integerField(18),
   required: (out, value) => {
-    out.texts(19, asList(value));
+    out.strings(19, asList(value));
   },
   enum: (out, value) => {
     for (const item of asList(value).toReversed()) out.any(20, item);

@@ -6,7 +6,8 @@ export function acceptsGzip(acceptEncoding: string | readonly string[] | undefin
     .some((clause) => {
       const [coding = '', ...parameters] = clause.trim().toLowerCase().split(';');
       return (
-        coding.trim() === 'gzip' && !parameters.some((text) => /^\s*q=0(?:\.0*)?\s*$/.test(text))
+        coding.trim() === 'gzip' &&
+        !parameters.some((parameter) => /^\s*q=0(?:\.0*)?\s*$/.test(parameter))
       );
     });
 }

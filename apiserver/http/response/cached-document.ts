@@ -15,17 +15,17 @@ export interface DocumentRequest {
 export type DocumentReply = Extract<Reply, { type: 'bytes' }>;
 
 /** As for other responses, smaller bodies are not worth compressing. */
-const gzipBytesMin = 128 * 1024;
+const minGzipBytes = 128 * 1024;
 
-const nothing = new Uint8Array(0);
-const pack = promisify(gzip);
+const emptyBody = new Uint8Array(0);
+const gzipAsync = promisify(gzip);
 
 export class CachedDocument {
   readonly bytes: Uint8Array;
   readonly contentType: string;
   #hash: string | undefined;
-  #packed: Uint8Array | undefined;
-  #packing: Promise<Uint8Array> | undefined;
+  #compressed: Uint8Array | undefined;
+  #compressing: Promise<Uint8Array> | undefined;
 
   /** `hash` is the value of the `hash` getter, if it has already been computed. */
   constructor(bytes: Uint8Array, contentType: string, hash?: string) {
@@ -42,20 +42,20 @@ export class CachedDocument {
 
   /** Compresses a large document off the event loop. Call it before `reply` or `replyTagged`. */
   async prepare(request: DocumentRequest): Promise<this> {
-    if (this.#packed === undefined && this.#packs(request))
-      this.#packed = await (this.#packing ??= pack(this.bytes));
+    if (this.#compressed === undefined && this.#shouldCompress(request))
+      this.#compressed = await (this.#compressing ??= gzipAsync(this.bytes));
     return this;
   }
 
   /** Builds a response without an ETag, which is never a 304. */
   reply(request: DocumentRequest, headers: Headers = {}): DocumentReply {
-    const packs = this.#packs(request);
+    const useGzip = this.#shouldCompress(request);
     return {
       type: 'bytes',
       code: 200,
       contentType: this.contentType,
-      body: packs ? this.#gzip() : this.bytes,
-      headers: packs ? { ...headers, 'Content-Encoding': 'gzip' } : headers,
+      body: useGzip ? this.#gzip() : this.bytes,
+      headers: useGzip ? { ...headers, 'Content-Encoding': 'gzip' } : headers,
     };
   }
 
@@ -63,22 +63,28 @@ export class CachedDocument {
     const tag = `"${this.hash}"`;
     const all = { Vary: 'Accept', ETag: tag, ...headers };
     if (!matchesTag(request.ifNoneMatch, tag)) return this.reply(request, all);
-    return { type: 'bytes', code: 304, contentType: this.contentType, body: nothing, headers: all };
+    return {
+      type: 'bytes',
+      code: 304,
+      contentType: this.contentType,
+      body: emptyBody,
+      headers: all,
+    };
   }
 
   /** Builds a 301 redirect, for a request that names an outdated hash. */
   movedTo(url: string): DocumentReply {
     const headers = { Vary: 'Accept', ETag: `"${this.hash}"`, Location: url };
-    return { type: 'bytes', code: 301, contentType: this.contentType, body: nothing, headers };
+    return { type: 'bytes', code: 301, contentType: this.contentType, body: emptyBody, headers };
   }
 
-  #packs({ acceptEncoding }: DocumentRequest): boolean {
-    return this.bytes.length >= gzipBytesMin && acceptsGzip(acceptEncoding);
+  #shouldCompress({ acceptEncoding }: DocumentRequest): boolean {
+    return this.bytes.length >= minGzipBytes && acceptsGzip(acceptEncoding);
   }
 
   #gzip(): Uint8Array {
-    this.#packed ??= gzipSync(this.bytes);
-    return this.#packed;
+    this.#compressed ??= gzipSync(this.bytes);
+    return this.#compressed;
   }
 }
 

@@ -1,21 +1,21 @@
 // Collects strings and bytes into buffers sized for efficient socket writes.
 
 const chunkBytes = 128 * 1024;
-const bytesPerUnitMax = 3;
+const maxBytesPerCodeUnit = 3;
 /** The maximum size of a varint length below 4 GiB. */
-const lengthBytesMax = 5;
+const maxLengthBytes = 5;
 
 export class ChunkBuilder {
   #chunk = Buffer.allocUnsafe(chunkBytes);
   #used = 0;
-  readonly #isLent: boolean;
+  readonly #reuseBuffer: boolean;
 
   /**
    * With `reuseBuffer`, a chunk from `take` is valid only until the next append. Touching fresh
    * memory costs more than copying into it.
    */
-  constructor(isLent = false) {
-    this.#isLent = isLent;
+  constructor(reuseBuffer = false) {
+    this.#reuseBuffer = reuseBuffer;
   }
 
   /** True once there is enough data for one write. */
@@ -24,7 +24,7 @@ export class ChunkBuilder {
   }
 
   text(text: string): void {
-    this.#reserve(text.length * bytesPerUnitMax);
+    this.#reserve(text.length * maxBytesPerCodeUnit);
     this.#used += this.#chunk.write(text, this.#used);
   }
 
@@ -36,7 +36,7 @@ export class ChunkBuilder {
 
   /** Appends a length-delimited protobuf field. `number` must be below 16. */
   field(number: number, content: Uint8Array): void {
-    this.#reserve(lengthBytesMax + 1 + content.length);
+    this.#reserve(maxLengthBytes + 1 + content.length);
     this.#chunk[this.#used++] = number * 8 + 2;
     let rest = content.length;
     for (; rest >= 0x80; rest >>>= 7) this.#chunk[this.#used++] = (rest & 0x7f) | 0x80;
@@ -48,7 +48,7 @@ export class ChunkBuilder {
   /** Returns the collected bytes and resets the builder. */
   take(): Uint8Array {
     const taken = this.#chunk.subarray(0, this.#used);
-    if (!this.#isLent) this.#chunk = Buffer.allocUnsafe(chunkBytes);
+    if (!this.#reuseBuffer) this.#chunk = Buffer.allocUnsafe(chunkBytes);
     this.#used = 0;
     return taken;
   }

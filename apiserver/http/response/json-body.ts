@@ -1,23 +1,23 @@
 // Builds JSON response bodies, either compact with a trailing newline (like Go's encoder) or
 // pretty-printed. Pretty-printing works on serialized JSON, so it preserves numbers and key order.
 import { stringifyJson } from '../../apimachinery/json/json.js';
-import type { Call, Reply } from '../request-context.js';
+import type { RequestContext, Reply } from '../request-context.js';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const newline = 0x0a;
 
-export function bodyOf(value: object, pretty = false): Uint8Array {
+export function encodeJsonBody(value: object, pretty = false): Uint8Array {
   // Safe because Status objects and documents are plain JSON with readonly fields.
-  const text = stringifyJson(value as Parameters<typeof stringifyJson>[0]);
-  return encoder.encode(pretty ? indentText(text) : `${text}\n`);
+  const json = stringifyJson(value as Parameters<typeof stringifyJson>[0]);
+  return encoder.encode(pretty ? indentJson(json) : `${json}\n`);
 }
 
-export const jsonReply = (call: Call, document: object, code = 200): Reply => ({
+export const jsonReply = (context: RequestContext, document: object, code = 200): Reply => ({
   type: 'bytes',
   code,
   contentType: 'application/json',
-  body: bodyOf(document, prefersPretty(call)),
+  body: encodeJsonBody(document, prefersPretty(context)),
 });
 
 /**
@@ -36,18 +36,18 @@ export function withNewline(bytes: Uint8Array): Uint8Array {
 }
 
 export const indentBytes = (bytes: Uint8Array): Uint8Array =>
-  encoder.encode(indentText(decoder.decode(bytes)));
+  encoder.encode(indentJson(decoder.decode(bytes)));
 
 /**
  * Returns true if ?pretty= or the User-Agent calls for indented JSON, like apiserver's
  * isPrettyPrint.
  */
-export function prefersPretty(call: Call): boolean {
-  if (call.search.includes('pretty=')) {
-    const value = call.query.get('pretty') ?? '';
+export function prefersPretty(context: RequestContext): boolean {
+  if (context.search.includes('pretty=')) {
+    const value = context.query.get('pretty') ?? '';
     if (value !== '') return ['1', 't', 'true', 'TRUE', 'True', 'T'].includes(value);
   }
-  const { userAgent } = call;
+  const { userAgent } = context;
   return (
     userAgent.startsWith('curl') ||
     userAgent.startsWith('Wget') ||
@@ -56,9 +56,9 @@ export function prefersPretty(call: Call): boolean {
 }
 
 /** Matches one JSON token. Strings match whole, so punctuation inside them is not reformatted. */
-const pieces = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^"{}[\],:\s]+/g;
+const tokenPattern = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^"{}[\],:\s]+/g;
 
-export const indentText = (json: string): string => new Indenter().indent(json);
+export const indentJson = (json: string): string => new Indenter().indent(json);
 
 /** Indents a sequence of chunks, which must be split at token boundaries. */
 export function* indentChunks(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
@@ -72,7 +72,7 @@ export function* indentParts(json: Uint8Array): Generator<Uint8Array> {
 }
 
 /** About a few milliseconds of work. */
-const piecesPerPart = 20_000;
+const tokensPerPart = 20_000;
 
 /** Indents one JSON document, which may be supplied in several parts. */
 class Indenter {
@@ -88,18 +88,18 @@ class Indenter {
     const breakLine = (): void => {
       out.push('\n', '  '.repeat(this.#depth));
     };
-    for (const [piece] of json.matchAll(pieces)) {
-      const closes = piece === '}' || piece === ']';
+    for (const [token] of json.matchAll(tokenPattern)) {
+      const closes = token === '}' || token === ']';
       if (closes) this.#depth--;
       // Empty objects and arrays stay on one line.
       if (closes ? !this.#opened : this.#opened) breakLine();
       this.#opened = false;
-      out.push(piece === ':' ? ': ' : piece);
-      if (piece === '{' || piece === '[') {
+      out.push(token === ':' ? ': ' : token);
+      if (token === '{' || token === '[') {
         this.#depth++;
         this.#opened = true;
-      } else if (piece === ',') breakLine();
-      if (out.length < piecesPerPart) continue;
+      } else if (token === ',') breakLine();
+      if (out.length < tokensPerPart) continue;
       yield out.join('');
       out = [];
     }

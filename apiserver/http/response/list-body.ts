@@ -6,16 +6,16 @@ import type { Clock } from '../../../store/index.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { apiVersionOf } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import type { Resource } from '../../kinds/resource.js';
 import { ChunkBuilder } from './chunk-builder.js';
 
-export interface ListHead {
+export interface ListTypeMeta {
   readonly kind: string;
   readonly apiVersion: string;
 }
 
-export interface ListForm extends ListHead {
+export interface ListLayout extends ListTypeMeta {
   /**
    * The offset of an item in its entry's bytes: the comma after kind and apiVersion, or the opening
    * brace.
@@ -27,10 +27,10 @@ export interface ListForm extends ListHead {
  * Items of built-in kinds omit kind and apiVersion, as in Go's typed lists, and clients infer them
  * from the list. Custom resources keep both.
  */
-export function listFormOf({ group, version, kind, listKind, isCustom }: Resource): ListForm {
+export function getListLayout({ group, version, kind, listKind, isCustom }: Resource): ListLayout {
   const apiVersion = apiVersionOf(group, version);
-  const head = `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)}`;
-  return { kind: listKind, apiVersion, itemStart: isCustom === true ? 0 : head.length };
+  const prefix = `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)}`;
+  return { kind: listKind, apiVersion, itemStart: isCustom === true ? 0 : prefix.length };
 }
 
 const encoder = new TextEncoder();
@@ -40,37 +40,37 @@ const openBrace = 0x7b;
  * The work between two clock checks. Bytes count too, because defaulting can make a small object
  * large.
  */
-const entriesPerLook = 100;
-const bytesPerLook = 64 * 1024;
-const sliceMsMax = 8;
+const entriesPerClockCheck = 100;
+const bytesPerClockCheck = 64 * 1024;
+const maxSliceMs = 8;
 const chunkBytes = 128 * 1024;
-const tail = encoder.encode(']}\n');
+const suffix = encoder.encode(']}\n');
 
 export interface ListBody {
   readonly chunks: Iterable<Uint8Array>;
   /** The same chunks in one reused buffer. Each is valid only until the next is requested. */
-  readonly lentChunks: Iterable<Uint8Array>;
+  readonly reusedChunks: Iterable<Uint8Array>;
   readonly length: number;
 }
 
-export function listBody(form: ListForm, page: ListPage): ListBody {
-  const head = encoder.encode(headOf(form, page));
-  const { itemStart } = form;
+export function listBody(layout: ListLayout, page: ListPage): ListBody {
+  const prefix = encoder.encode(listPrefix(layout, page));
+  const { itemStart } = layout;
   const items = page.entries.map(({ bytes }) => bytes.subarray(itemStart));
-  let length = head.length + tail.length + Math.max(0, items.length - 1);
+  let length = prefix.length + suffix.length + Math.max(0, items.length - 1);
   for (const item of items) length += item.length;
-  return { length, chunks: chunksOf(head, items), lentChunks: chunksOf(head, items, true) };
+  return { length, chunks: joinItems(prefix, items), reusedChunks: joinItems(prefix, items, true) };
 }
 
 /** Lazily builds a list in which `write` produces each item from its entry's bytes. */
-export function* writtenList(
-  form: ListHead,
+export function* transformedListChunks(
+  layout: ListTypeMeta,
   page: ListPage,
   write: (builder: ChunkBuilder, bytes: Uint8Array) => void,
-  isLent = false,
+  reuseBuffer = false,
 ): Generator<Uint8Array> {
-  const builder = new ChunkBuilder(isLent);
-  builder.text(headOf(form, page));
+  const builder = new ChunkBuilder(reuseBuffer);
+  builder.text(listPrefix(layout, page));
   let isFirst = true;
   for (const entry of page.entries) {
     if (!isFirst) builder.text(',');
@@ -78,7 +78,7 @@ export function* writtenList(
     write(builder, entry.bytes);
     if (builder.isFull || entry.isGrown === true) yield builder.take();
   }
-  builder.bytes(tail);
+  builder.bytes(suffix);
   yield builder.take();
 }
 
@@ -86,21 +86,21 @@ export function* writtenList(
  * Like `listBody`, but serializes each entry only after the client has read the previous ones, and
  * does not retain the bytes.
  */
-export const passedList = (
-  form: ListForm,
+export const lazyListBody = (
+  layout: ListLayout,
   page: ListPage,
-): Pick<ListBody, 'chunks' | 'lentChunks'> => {
+): Pick<ListBody, 'chunks' | 'reusedChunks'> => {
   const write = (builder: ChunkBuilder, bytes: Uint8Array): void => {
     builder.text('{');
-    builder.bytes(bytes.subarray(form.itemStart + 1));
+    builder.bytes(bytes.subarray(layout.itemStart + 1));
   };
   return {
-    chunks: writtenList(form, page, write),
-    lentChunks: writtenList(form, page, write, true),
+    chunks: transformedListChunks(layout, page, write),
+    reusedChunks: transformedListChunks(layout, page, write, true),
   };
 };
 
-const headOf = ({ kind, apiVersion }: ListHead, page: ListPage): string =>
+const listPrefix = ({ kind, apiVersion }: ListTypeMeta, page: ListPage): string =>
   `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},` +
   `"metadata":${stringifyJson(listMetadata(page))},"items":[`;
 
@@ -109,13 +109,13 @@ const headOf = ({ kind, apiVersion }: ListHead, page: ListPage): string =>
  * first use, so the first list after many writes would otherwise block the event loop. Stops and
  * returns false at the first entry whose bytes are not cached.
  */
-export function finishEntries({ entries }: ListPage, clock: Clock): boolean | Promise<boolean> {
-  const steps = finishing(entries, clock);
+export function serializeEntries({ entries }: ListPage, clock: Clock): boolean | Promise<boolean> {
+  const steps = serializeSteps(entries, clock);
   const { done, value } = steps.next();
-  return done === true ? value : finishLater(steps);
+  return done === true ? value : continueSerializing(steps);
 }
 
-async function finishLater(steps: Steps<boolean>): Promise<boolean> {
+async function continueSerializing(steps: Incremental<boolean>): Promise<boolean> {
   for (;;) {
     await nextTurn();
     const { done, value } = steps.next();
@@ -123,7 +123,7 @@ async function finishLater(steps: Steps<boolean>): Promise<boolean> {
   }
 }
 
-function* finishing(entries: ListPage['entries'], clock: Clock): Steps<boolean> {
+function* serializeSteps(entries: ListPage['entries'], clock: Clock): Incremental<boolean> {
   let sinceMs = clock.monotonic();
   let [count, size] = [0, 0];
   for (const entry of entries) {
@@ -133,9 +133,9 @@ function* finishing(entries: ListPage['entries'], clock: Clock): Steps<boolean> 
     if (entry.isGrown === true) return false;
     count += 1;
     size += length;
-    if (count < entriesPerLook && size < bytesPerLook) continue;
+    if (count < entriesPerClockCheck && size < bytesPerClockCheck) continue;
     [count, size] = [0, 0];
-    if (clock.monotonic() - sinceMs < sliceMsMax) continue;
+    if (clock.monotonic() - sinceMs < maxSliceMs) continue;
     yield;
     sinceMs = clock.monotonic();
   }
@@ -152,20 +152,20 @@ export function listMetadata(page: ListPage): Record<string, string | number> {
   };
 }
 
-function* chunksOf(
-  head: Uint8Array,
+function* joinItems(
+  prefix: Uint8Array,
   items: readonly Uint8Array[],
-  isLent = false,
+  reuseBuffer = false,
 ): Generator<Uint8Array> {
   let chunk = Buffer.allocUnsafe(chunkBytes);
-  chunk.set(head);
-  let used = head.length;
+  chunk.set(prefix);
+  let used = prefix.length;
   for (const [index, item] of items.entries()) {
     if (used + item.length + 1 > chunkBytes) {
       yield chunk.subarray(0, used);
       const needed = Math.max(chunkBytes, item.length + 1);
       // Touching 35 MB of fresh memory costs more than copying into it.
-      if (!isLent || needed > chunk.length) chunk = Buffer.allocUnsafe(needed);
+      if (!reuseBuffer || needed > chunk.length) chunk = Buffer.allocUnsafe(needed);
       used = 0;
     }
     if (index > 0) chunk[used++] = comma;
@@ -174,5 +174,5 @@ function* chunksOf(
     used += item.length;
   }
   yield chunk.subarray(0, used);
-  yield tail;
+  yield suffix;
 }

@@ -23,7 +23,7 @@ export interface MediaChoice {
  * The optional representations of a resource. JSON, YAML and PartialObjectMetadata are always
  * available.
  */
-export interface Offers {
+export interface SupportedFormats {
   readonly tables: boolean;
   readonly protobuf: boolean;
 }
@@ -37,23 +37,23 @@ interface Clause {
 
 const servable = ['application/json', 'application/yaml', protobufMediaType];
 const plainJson: MediaChoice = { format: 'json', as: undefined, version: 'v1', pretty: false };
-const acceptBytesMax = 4096;
+const maxCachedAcceptBytes = 4096;
 
 /** A small cache suffices, because clients repeat a few Accept headers. */
-const choicesKept = 256;
+const maxCachedChoices = 256;
 
 export class Negotiator {
   readonly #choices = new Map<string, MediaChoice | undefined>();
 
   /** Throws a 406 error if no clause can be served. */
-  choose(accept: string | undefined, offers: Offers): MediaChoice {
+  choose(accept: string | undefined, supported: SupportedFormats): MediaChoice {
     if (accept === undefined || accept === '' || accept === 'application/json') return plainJson;
-    const key = `${offers.tables ? 't' : ''}${offers.protobuf ? 'p' : ''} ${accept}`;
+    const key = `${supported.tables ? 't' : ''}${supported.protobuf ? 'p' : ''} ${accept}`;
     let choice = this.#choices.get(key);
     if (choice === undefined && !this.#choices.has(key)) {
-      choice = negotiate(accept, offers);
-      if (this.#choices.size >= choicesKept) this.#choices.clear();
-      if (accept.length <= acceptBytesMax) this.#choices.set(key, choice);
+      choice = negotiate(accept, supported);
+      if (this.#choices.size >= maxCachedChoices) this.#choices.clear();
+      if (accept.length <= maxCachedAcceptBytes) this.#choices.set(key, choice);
     }
     if (choice === undefined) throw notAcceptable(servable);
     return choice;
@@ -62,12 +62,12 @@ export class Negotiator {
 
 export function negotiate(
   accept: string,
-  offers: Offers,
-  isMeant: (clause: Clause) => boolean = () => true,
+  supported: SupportedFormats,
+  isEligible: (clause: Clause) => boolean = () => true,
 ): MediaChoice | undefined {
-  for (const clause of clausesOf(accept).filter(isMeant)) {
+  for (const clause of parseAccept(accept).filter(isEligible)) {
     const format = formatOf(clause);
-    const choice = format && choiceOf(clause, format, offers);
+    const choice = format && toMediaChoice(clause, format, supported);
     if (choice) return choice;
   }
   return undefined;
@@ -86,7 +86,7 @@ const isPlainClause = ({ parameters: { as, g, v } }: Clause): boolean =>
   as === undefined && g === undefined && v === undefined;
 
 /** Parses an Accept header and sorts it by q, then by specificity, then in the order sent. */
-export function clausesOf(accept: string): Clause[] {
+export function parseAccept(accept: string): Clause[] {
   const clauses = accept
     .split(',')
     .map(parseClause)
@@ -96,8 +96,8 @@ export function clausesOf(accept: string): Clause[] {
   return clauses.sort((a, b) => b.q - a.q || rank(a) - rank(b));
 }
 
-function parseClause(text: string): Clause | undefined {
-  const [range = '', ...rest] = text.split(';').map((part) => part.trim());
+function parseClause(raw: string): Clause | undefined {
+  const [range = '', ...rest] = raw.split(';').map((part) => part.trim());
   const [type = '', subtype = ''] = range.toLowerCase().split('/');
   if (type === '') return undefined;
   const parameters: Record<string, string> = {};
@@ -126,10 +126,10 @@ function formatOf({ type, subtype }: Clause): Format | undefined {
   return subtype === 'yaml' || subtype === 'x-yaml' ? 'yaml' : undefined;
 }
 
-function choiceOf(
+function toMediaChoice(
   clause: Clause,
   format: Format,
-  { tables, protobuf }: Offers,
+  { tables, protobuf }: SupportedFormats,
 ): MediaChoice | undefined {
   const { as, g, v, pretty, stream } = clause.parameters;
   if (stream !== undefined && stream !== '' && stream !== 'watch') return undefined;

@@ -5,12 +5,12 @@ import type { ChunkBuilder } from './chunk-builder.js';
 
 const closeBrace = 0x7d;
 
-const heads = {
-  v1: headOf('v1'),
-  v1beta1: headOf('v1beta1'),
+const prefixes = {
+  v1: buildPrefix('v1'),
+  v1beta1: buildPrefix('v1beta1'),
 } as const;
 
-function headOf(version: string): Uint8Array {
+function buildPrefix(version: string): Uint8Array {
   return Buffer.from(
     `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":`,
   );
@@ -22,17 +22,17 @@ export function writePartialMetadata(
   metadata: Uint8Array,
   version: 'v1' | 'v1beta1',
 ): void {
-  builder.bytes(heads[version]);
+  builder.bytes(prefixes[version]);
   builder.bytes(metadata);
   builder.text('}');
 }
 
 export function partialMetadata(object: Uint8Array, version: 'v1' | 'v1beta1'): Uint8Array {
-  const head = heads[version];
+  const prefix = prefixes[version];
   const [start, end] = metadataSpans(object).metadata;
-  const bytes = Buffer.allocUnsafe(head.length + (end - start) + 1);
-  bytes.set(head);
-  bytes.set(object.subarray(start, end), head.length);
+  const bytes = Buffer.allocUnsafe(prefix.length + (end - start) + 1);
+  bytes.set(prefix);
+  bytes.set(object.subarray(start, end), prefix.length);
   bytes[bytes.length - 1] = closeBrace;
   return bytes;
 }

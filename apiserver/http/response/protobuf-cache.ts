@@ -2,11 +2,15 @@
 // request the same objects, so an encoding is retained while its entry is alive and the cache has
 // capacity.
 import assert from 'node:assert/strict';
-import { parseOwnJson } from '../../apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.js';
-import { inLaterTurns, largeBytes, laterTurn } from '../../../runtime/scheduler/yield.js';
+import {
+  runIncrementally,
+  largeObjectBytes,
+  yieldToEventLoop,
+} from '../../../runtime/scheduler/yield.js';
 import {
   encodeAs,
   encodeInSteps,
@@ -15,67 +19,69 @@ import {
 } from '../../schema/protobuf/encode.js';
 
 /** The capacity of one cache, split evenly between its two generations. */
-const keptBytesMax = 64 * 1024 * 1024;
+const maxCachedBytes = 64 * 1024 * 1024;
 
 /** Converts an entry to protobuf in two steps, because each is slow for a large object. */
-export interface EntryForm {
+export interface EntryEncoder {
   readonly read: (json: Uint8Array) => JsonObject;
   readonly write: (object: JsonObject) => Encoded;
   /** An incremental version of `write`. Absent if the result is never large. */
-  readonly writeInSteps?: (object: JsonObject) => Steps<Encoded>;
+  readonly writeInSteps?: (object: JsonObject) => Incremental<Encoded>;
 }
 
 /** A cache keyed by the identity of an entry's serialized JSON, which is immutable. */
-export class EncodedEntries {
-  readonly #form: EntryForm;
+export class ProtobufCache {
+  readonly #encoder: EntryEncoder;
   #recent = new WeakMap<Uint8Array, Encoded>();
   #recentBytes = 0;
   /** The previous generation, which is dropped when `#recent` fills up. */
   #earlier = new WeakMap<Uint8Array, Encoded>();
   /** Large encodings in progress. Hundreds of watches may request the same one at once. */
-  readonly #making = new Map<Uint8Array, Promise<Encoded>>();
+  readonly #pending = new Map<Uint8Array, Promise<Encoded>>();
 
-  constructor(form: EntryForm) {
-    this.#form = form;
+  constructor(encoder: EntryEncoder) {
+    this.#encoder = encoder;
   }
 
   get(json: Uint8Array): Encoded {
-    const { read, write } = this.#form;
-    return this.#recent.get(json) ?? this.#keep(json, this.#earlier.get(json) ?? write(read(json)));
+    const { read, write } = this.#encoder;
+    return (
+      this.#recent.get(json) ?? this.#store(json, this.#earlier.get(json) ?? write(read(json)))
+    );
   }
 
   /**
    * Returns true if the entry is large and not cached, so that it should be encoded incrementally.
    */
-  isLong(json: Uint8Array): boolean {
-    return json.length > largeBytes && !this.#recent.has(json) && !this.#earlier.has(json);
+  isExpensive(json: Uint8Array): boolean {
+    return json.length > largeObjectBytes && !this.#recent.has(json) && !this.#earlier.has(json);
   }
 
   /** Like `get`, but encodes a large entry incrementally and only once for concurrent callers. */
-  async getInTurns(json: Uint8Array): Promise<Encoded> {
-    if (!this.isLong(json)) return this.get(json);
-    const known = this.#making.get(json);
-    if (known !== undefined) return known;
-    const making = this.#make(json);
-    this.#making.set(json, making);
+  async getIncrementally(json: Uint8Array): Promise<Encoded> {
+    if (!this.isExpensive(json)) return this.get(json);
+    const pending = this.#pending.get(json);
+    if (pending !== undefined) return pending;
+    const encoding = this.#encode(json);
+    this.#pending.set(json, encoding);
     try {
-      return await making;
+      return await encoding;
     } finally {
-      this.#making.delete(json);
+      this.#pending.delete(json);
     }
   }
 
-  async #make(json: Uint8Array): Promise<Encoded> {
-    await laterTurn();
-    const { read, write, writeInSteps } = this.#form;
+  async #encode(json: Uint8Array): Promise<Encoded> {
+    await yieldToEventLoop();
+    const { read, write, writeInSteps } = this.#encoder;
     const object = read(json);
-    await laterTurn();
-    const encoded = writeInSteps ? await inLaterTurns(writeInSteps(object)) : write(object);
-    return this.#keep(json, encoded);
+    await yieldToEventLoop();
+    const encoded = writeInSteps ? await runIncrementally(writeInSteps(object)) : write(object);
+    return this.#store(json, encoded);
   }
 
-  #keep(json: Uint8Array, encoded: Encoded): Encoded {
-    if (this.#recentBytes + encoded.message.length > keptBytesMax / 2) {
+  #store(json: Uint8Array, encoded: Encoded): Encoded {
+    if (this.#recentBytes + encoded.message.length > maxCachedBytes / 2) {
       this.#earlier = this.#recent;
       this.#recent = new WeakMap();
       this.#recentBytes = 0;
@@ -89,9 +95,9 @@ export class EncodedEntries {
 const decoder = new TextDecoder();
 
 // Safe because every response body is a JSON object.
-const parse = (text: string): JsonObject => parseOwnJson(text) as JsonObject;
+const parse = (json: string): JsonObject => parseTrustedJson(json) as JsonObject;
 
-const ownedKey = '"fieldsV1":';
+const fieldsV1Key = '"fieldsV1":';
 
 /**
  * Parses the given span: an object or its metadata. The fieldsV1 values make up half of many
@@ -99,22 +105,22 @@ const ownedKey = '"fieldsV1":';
  * serialized again.
  */
 function read(json: Buffer, [start, end]: Span, managed: Span): JsonObject {
-  const texts: string[] = [];
+  const rawFields: string[] = [];
   let rest = '';
   let from = start;
-  for (let at = json.indexOf(ownedKey, managed[0]); at >= 0 && at < managed[1];) {
-    const valueStart = at + ownedKey.length;
+  for (let at = json.indexOf(fieldsV1Key, managed[0]); at >= 0 && at < managed[1];) {
+    const valueStart = at + fieldsV1Key.length;
     const valueEnd = skipValue(json, valueStart);
     rest += `${json.toString('utf8', from, valueStart)}0`;
-    texts.push(json.toString('utf8', valueStart, valueEnd));
+    rawFields.push(json.toString('utf8', valueStart, valueEnd));
     from = valueEnd;
-    at = json.indexOf(ownedKey, from);
+    at = json.indexOf(fieldsV1Key, from);
   }
   const object = parse(rest + json.toString('utf8', from, end));
   const metadata = isJsonObject(object['metadata']) ? object['metadata'] : object;
   const entries = metadata['managedFields'];
   for (const entry of Array.isArray(entries) ? entries : [])
-    if (isJsonObject(entry) && entry['fieldsV1'] === 0) entry['fieldsV1'] = texts.shift();
+    if (isJsonObject(entry) && entry['fieldsV1'] === 0) entry['fieldsV1'] = rawFields.shift();
   return object;
 }
 
@@ -134,20 +140,20 @@ function writeObject(object: JsonObject): Encoded {
   return encoded;
 }
 
-function* writeObjectInSteps(object: JsonObject): Steps<Encoded> {
+function* writeObjectInSteps(object: JsonObject): Incremental<Encoded> {
   const encoded = yield* encodeInSteps(object);
   assert(encoded !== undefined, 'protobuf is negotiated only for kinds that support it');
   return encoded;
 }
 
-export const wholeObjects: EntryForm = {
+export const fullObjectEncoder: EntryEncoder = {
   read: readObject,
   write: writeObject,
   writeInSteps: writeObjectInSteps,
 };
 
 /** Encodes PartialObjectMetadata without parsing the rest of the object. */
-export const metadataAlone = (version: 'v1' | 'v1beta1'): EntryForm => ({
+export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
   read: (json) => {
     const { metadata, managedFields = [0, 0] } = metadataSpans(json);
     return read(viewOf(json), metadata, managedFields);

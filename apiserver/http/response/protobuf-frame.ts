@@ -4,10 +4,10 @@ import type { WatchEventType } from '../../storage/cache/watch-cache-types.js';
 import { BackwardsWriter } from '../../schema/protobuf/wire-writer.js';
 
 /** Space for the length prefix, the event type and the field tags. */
-const headBytesMax = 64;
+const maxHeaderBytes = 64;
 
 export function protobufFrame(type: WatchEventType, body: Uint8Array): Uint8Array {
-  const writer = new BackwardsWriter(body.length + headBytesMax);
+  const writer = new BackwardsWriter(body.length + maxHeaderBytes);
   writer.nested(2, () => {
     writer.raw(body);
     writer.opening(1, body.length);

@@ -3,37 +3,37 @@
 // evicted from the cache in the meantime are encoded again.
 import type { Clock } from '../../../store/index.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
-import { largeBytes, laterTurn } from '../../../runtime/scheduler/yield.js';
+import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, envelopeOf, type Envelope } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
 import type { Reply } from '../request-context.js';
 import { ChunkBuilder } from './chunk-builder.js';
-import { listMetadata, type ListHead } from './list-body.js';
-import type { EncodedEntries } from './protobuf-cache.js';
+import { listMetadata, type ListTypeMeta } from './list-body.js';
+import type { ProtobufCache } from './protobuf-cache.js';
 
-const sliceMsMax = 8;
+const maxSliceMs = 8;
 
 /** Lists up to this size are sent in one write. */
-const wholeBytesMax = 64 * 1024;
+const maxSingleWriteBytes = 64 * 1024;
 
-export interface ProtobufList extends ListHead {
+export interface ProtobufList extends ListTypeMeta {
   readonly page: ListPage;
-  readonly entries: EncodedEntries;
+  readonly entries: ProtobufCache;
 }
 
 export async function protobufListReply(list: ProtobufList, clock: Clock): Promise<Reply> {
   const { apiVersion, kind, page } = list;
-  const fields = fieldsOf(list);
+  const fields = fieldNumbers(list);
   const metadata = encodeAs('meta.v1.ListMeta', listMetadata(page));
-  const messageBytes = sizeOfField(metadata.length) + (await itemsBytes(list, clock));
+  const messageBytes = sizeOfField(metadata.length) + (await measureItems(list, clock));
   const envelope = envelopeOf(apiVersion, kind, messageBytes);
   const length = envelope.head.length + messageBytes + envelope.tail.length;
-  const chunks = (isLent: boolean): Iterable<Uint8Array> =>
-    chunksOf(list, envelope, [fields, metadata], new ChunkBuilder(isLent));
-  const answer = { code: 200, contentType: protobufMediaType };
-  return length > wholeBytesMax
-    ? { type: 'chunks', ...answer, chunks: chunks(false), lentChunks: chunks(true), length }
-    : { type: 'bytes', ...answer, body: Buffer.concat([...chunks(false)]) };
+  const chunks = (reuseBuffer: boolean): Iterable<Uint8Array> =>
+    encodeChunks(list, envelope, [fields, metadata], new ChunkBuilder(reuseBuffer));
+  const base = { code: 200, contentType: protobufMediaType };
+  return length > maxSingleWriteBytes
+    ? { type: 'chunks', ...base, chunks: chunks(false), reusedChunks: chunks(true), length }
+    : { type: 'bytes', ...base, body: Buffer.concat([...chunks(false)]) };
 }
 
 interface ListFields {
@@ -42,24 +42,24 @@ interface ListFields {
 }
 
 /** All lists have these two fields, but meta.k8s.io/v1beta1 swaps their numbers. */
-const fieldsOf = ({ apiVersion }: ListHead): ListFields =>
+const fieldNumbers = ({ apiVersion }: ListTypeMeta): ListFields =>
   apiVersion === 'meta.k8s.io/v1beta1' ? { metadata: 2, items: 1 } : { metadata: 1, items: 2 };
 
-async function itemsBytes({ page, entries }: ProtobufList, clock: Clock): Promise<number> {
+async function measureItems({ page, entries }: ProtobufList, clock: Clock): Promise<number> {
   let total = 0;
   let sinceMs = clock.monotonic();
   for (const { bytes } of page.entries) {
     const { message } =
-      bytes.length > largeBytes ? await entries.getInTurns(bytes) : entries.get(bytes);
+      bytes.length > largeObjectBytes ? await entries.getIncrementally(bytes) : entries.get(bytes);
     total += sizeOfField(message.length);
-    if (clock.monotonic() - sinceMs < sliceMsMax) continue;
-    await laterTurn();
+    if (clock.monotonic() - sinceMs < maxSliceMs) continue;
+    await yieldToEventLoop();
     sinceMs = clock.monotonic();
   }
   return total;
 }
 
-function* chunksOf(
+function* encodeChunks(
   { page, entries }: ProtobufList,
   envelope: Envelope,
   [fields, metadata]: readonly [ListFields, Uint8Array],

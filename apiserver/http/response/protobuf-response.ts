@@ -1,66 +1,66 @@
 // Renders responses as application/vnd.kubernetes.protobuf, as render.ts does for JSON. Each server
 // has one instance, which caches the encoded objects.
 import type { Resource } from '../../kinds/resource.js';
-import { largeBytes } from '../../../runtime/scheduler/yield.js';
+import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
 import { bodyOf as protobufBodyOf, type Encoded } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
 import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 import type { RestReply } from '../../rest/rest-request.js';
-import type { Call, Reply } from '../request-context.js';
-import { bodyOf } from './json-body.js';
-import { listFormOf } from './list-body.js';
+import type { RequestContext, Reply } from '../request-context.js';
+import { encodeJsonBody } from './json-body.js';
+import { getListLayout } from './list-body.js';
 import type { MediaChoice } from './negotiate.js';
-import { EncodedEntries, encodeJson, metadataAlone, wholeObjects } from './protobuf-cache.js';
+import { ProtobufCache, encodeJson, metadataEncoder, fullObjectEncoder } from './protobuf-cache.js';
 import { protobufFrame } from './protobuf-frame.js';
 import { protobufListReply } from './protobuf-list.js';
-import type { WatchForm } from './watch-stream.js';
+import type { WatchEncoder } from './watch-stream.js';
 
 /** The resource being returned and the negotiated media type. */
-interface Asked {
+interface RenderTarget {
   readonly resource: Resource;
   readonly media: MediaChoice;
 }
 
-export class ProtobufAnswers {
-  readonly #objects = new EncodedEntries(wholeObjects);
+export class ProtobufRenderer {
+  readonly #objects = new ProtobufCache(fullObjectEncoder);
   readonly #metadata = {
-    v1: new EncodedEntries(metadataAlone('v1')),
-    v1beta1: new EncodedEntries(metadataAlone('v1beta1')),
+    v1: new ProtobufCache(metadataEncoder('v1')),
+    v1beta1: new ProtobufCache(metadataEncoder('v1beta1')),
   };
 
-  answer(
-    call: Call,
+  render(
+    context: RequestContext,
     reply: Exclude<RestReply, { type: 'watch' | 'nothing' }>,
-    { media, resource }: Asked,
+    { media, resource }: RenderTarget,
   ): Reply | Promise<Reply> {
-    const entries = this.#entriesOf(media);
+    const entries = this.#cacheFor(media);
     switch (reply.type) {
       case 'object': {
         const { code, entry } = reply;
-        const answer = (object: Encoded): Reply => bytesReply(code, protobufBodyOf(object));
-        return entry.bytes.length > largeBytes
-          ? entries.getInTurns(entry.bytes).then(answer)
-          : answer(entries.get(entry.bytes));
+        const render = (object: Encoded): Reply => bytesReply(code, protobufBodyOf(object));
+        return entry.bytes.length > largeObjectBytes
+          ? entries.getIncrementally(entry.bytes).then(render)
+          : render(entries.get(entry.bytes));
       }
       case 'list': {
         const apiVersion = `meta.k8s.io/${media.version}`;
-        const head =
+        const typeMeta =
           media.as === undefined
-            ? listFormOf(resource)
+            ? getListLayout(resource)
             : { kind: 'PartialObjectMetadataList', apiVersion };
-        return protobufListReply({ ...head, page: reply.page, entries }, call.clock);
+        return protobufListReply({ ...typeMeta, page: reply.page, entries }, context.clock);
       }
       case 'status':
-        return statusInProtobuf(reply.code, reply.status);
+        return protobufStatusReply(reply.code, reply.status);
     }
   }
 
-  watchForm(media: MediaChoice): WatchForm {
-    const entries = this.#entriesOf(media);
-    const form = media.as === undefined ? 'protobuf' : `protobuf/metadata/${media.version}`;
-    const frameOf = (event: WatchFrameEvent, object: Encoded): Uint8Array => {
+  watchEncoder(media: MediaChoice): WatchEncoder {
+    const entries = this.#cacheFor(media);
+    const cacheKey = media.as === undefined ? 'protobuf' : `protobuf/metadata/${media.version}`;
+    const buildFrame = (event: WatchFrameEvent, object: Encoded): Uint8Array => {
       const frame = protobufFrame(event.type, protobufBodyOf(object));
-      event.frames.set(form, frame);
+      event.frames.set(cacheKey, frame);
       return frame;
     };
     const write = (event: WatchFrameEvent): Uint8Array => {
@@ -68,25 +68,30 @@ export class ProtobufAnswers {
       // An ERROR event carries a Status, even if PartialObjectMetadata was requested.
       const encode = (): Encoded =>
         event.type === 'ERROR' ? encodeJson(bytes) : entries.get(bytes);
-      return event.frames.get(form) ?? frameOf(event, encode());
+      return event.frames.get(cacheKey) ?? buildFrame(event, encode());
     };
     const prepare = (event: WatchFrameEvent): Promise<unknown> | undefined =>
-      event.type === 'ERROR' || event.frames.has(form) || !entries.isLong(event.object.bytes)
+      event.type === 'ERROR' ||
+      event.frames.has(cacheKey) ||
+      !entries.isExpensive(event.object.bytes)
         ? undefined
         : entries
-            .getInTurns(event.object.bytes)
-            .then((object) => event.frames.get(form) ?? frameOf(event, object));
+            .getIncrementally(event.object.bytes)
+            .then((object) => event.frames.get(cacheKey) ?? buildFrame(event, object));
     return Object.assign(write, { prepare });
   }
 
-  #entriesOf({ as, version }: MediaChoice): EncodedEntries {
+  #cacheFor({ as, version }: MediaChoice): ProtobufCache {
     return as === undefined ? this.#objects : this.#metadata[version];
   }
 }
 
 /** Encodes a Status response, for success or failure. */
-export const statusInProtobuf = (code: number, status: object): Extract<Reply, { type: 'bytes' }> =>
-  bytesReply(code, protobufBodyOf(encodeJson(bodyOf(status))));
+export const protobufStatusReply = (
+  code: number,
+  status: object,
+): Extract<Reply, { type: 'bytes' }> =>
+  bytesReply(code, protobufBodyOf(encodeJson(encodeJsonBody(status))));
 
 const bytesReply = (code: number, body: Uint8Array): Extract<Reply, { type: 'bytes' }> => ({
   type: 'bytes',

@@ -5,22 +5,32 @@ import { notAcceptable } from '../../apimachinery/api-error.js';
 import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { RestReply } from '../../rest/rest-request.js';
-import { largeBytes, laterTurn, shareTurn } from '../../../runtime/scheduler/yield.js';
+import {
+  largeObjectBytes,
+  yieldToEventLoop,
+  yieldIfOverBudget,
+} from '../../../runtime/scheduler/yield.js';
 import type { ListPage, WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import type { Call, Reply } from '../request-context.js';
+import type { RequestContext, Reply } from '../request-context.js';
 import {
-  bodyOf,
+  encodeJsonBody,
   indentBytes,
   indentChunks,
   indentParts,
   prefersPretty,
   withNewline,
 } from './json-body.js';
-import { finishEntries, listBody, listFormOf, passedList, writtenList } from './list-body.js';
+import {
+  serializeEntries,
+  listBody,
+  getListLayout,
+  lazyListBody,
+  transformedListChunks,
+} from './list-body.js';
 import type { MediaChoice } from './negotiate.js';
 import { partialMetadata, writePartialMetadata } from './partial-metadata.js';
-import type { ProtobufAnswers } from './protobuf-response.js';
+import type { ProtobufRenderer } from './protobuf-response.js';
 import type { RequestMetrics } from '../filters/request-metrics.js';
 import {
   parseIncludeObject,
@@ -29,32 +39,32 @@ import {
   tableOfObject,
   type TableOptions,
 } from './table.js';
-import { runWatch, sharedFrame, type WatchForm } from './watch-stream.js';
-import { yamlList, yamlMembers, yamlOf } from './yaml-body.js';
+import { runWatch, sharedFrame, type WatchEncoder } from './watch-stream.js';
+import { yamlList, yamlFieldChunks, jsonToYaml } from './yaml-body.js';
 
-export interface RenderParts {
+export interface RenderDeps {
   readonly metrics: RequestMetrics;
-  readonly protobuf: ProtobufAnswers;
-  readonly watchTimeoutMinMs: number;
+  readonly protobuf: ProtobufRenderer;
+  readonly minWatchTimeoutMs: number;
   /** Returns a uniform random number in [0, 1). */
   readonly random: () => number;
 }
 
 /** The resource being returned, which determines the kinds and table columns. */
-export interface Rendered {
+export interface RenderTarget {
   readonly resource: Resource;
   readonly subresource: string | undefined;
   readonly media: MediaChoice;
 }
 
-const nothing: Reply = { type: 'bytes', code: 204, contentType: '', body: new Uint8Array() };
+const noContent: Reply = { type: 'bytes', code: 204, contentType: '', body: new Uint8Array() };
 
 /** YAML has no framing for watch events. */
 const watchable = ['application/json', protobufMediaType].map((type) => `${type};stream=watch`);
 
 /** Longer lists that need conversion are generated as the client reads them. */
-const wholeListMax = 100;
-const wholeListBytesMax = 1024 * 1024;
+const maxBufferedItems = 100;
+const maxBufferedBytes = 1024 * 1024;
 
 const sizeOf = ({ entries }: ListPage): number =>
   entries.reduce((total, { bytes }) => total + bytes.length, 0);
@@ -62,58 +72,64 @@ const sizeOf = ({ entries }: ListPage): number =>
 /**
  * Objects up to this size are copied to append the newline, instead of being written in two parts.
  */
-const copiedBytesMax = 64 * 1024;
+const maxCopiedBytes = 64 * 1024;
 
 export function render(
-  call: Call,
+  context: RequestContext,
   reply: RestReply,
-  what: Rendered,
-  parts: RenderParts,
+  target: RenderTarget,
+  deps: RenderDeps,
 ): Reply | Promise<Reply> {
-  if (reply.type === 'nothing') return nothing;
-  if (what.media.format === 'protobuf' && reply.type !== 'watch')
-    return parts.protobuf.answer(call, reply, what);
+  if (reply.type === 'nothing') return noContent;
+  if (target.media.format === 'protobuf' && reply.type !== 'watch')
+    return deps.protobuf.render(context, reply, target);
   switch (reply.type) {
     case 'object':
-      return objectInTurn(call, reply.code, reply.entry.bytes, what);
+      return scheduleObjectReply(context, reply.code, reply.entry.bytes, target);
     case 'list': {
-      const areKept = finishEntries(reply.page, call.clock);
-      return typeof areKept === 'boolean'
-        ? listInTurn(call, reply.page, what, areKept)
-        : areKept.then((areKept) => listInTurn(call, reply.page, what, areKept));
+      const areCached = serializeEntries(reply.page, context.clock);
+      return typeof areCached === 'boolean'
+        ? scheduleListReply(context, reply.page, target, areCached)
+        : areCached.then((areCached) => scheduleListReply(context, reply.page, target, areCached));
     }
     case 'status':
-      return finish(call, reply.code, bodyOf(reply.status), what.media);
+      return formatReply(context, reply.code, encodeJsonBody(reply.status), target.media);
     case 'watch':
-      return watchReply(call, reply, what, parts);
+      return watchReply(context, reply, target, deps);
   }
 }
 
 /** Yields to the event loop before converting a large object. */
-function objectInTurn(
-  call: Call,
+function scheduleObjectReply(
+  context: RequestContext,
   code: number,
   bytes: Uint8Array,
-  what: Rendered,
+  target: RenderTarget,
 ): Reply | Promise<Reply> {
   const isReady =
-    bytes.length <= largeBytes || (what.media.as === undefined && isPlain(call, what.media));
-  if (isReady) return objectReply(call, code, bytes, what);
-  return laterTurn().then(() => objectReply(call, code, bytes, what));
+    bytes.length <= largeObjectBytes ||
+    (target.media.as === undefined && isCompactJson(context, target.media));
+  if (isReady) return objectReply(context, code, bytes, target);
+  return yieldToEventLoop().then(() => objectReply(context, code, bytes, target));
 }
 
-function objectReply(call: Call, code: number, bytes: Uint8Array, what: Rendered): Reply {
-  const { media, resource } = what;
+function objectReply(
+  context: RequestContext,
+  code: number,
+  bytes: Uint8Array,
+  target: RenderTarget,
+): Reply {
+  const { media, resource } = target;
   switch (media.as) {
     case undefined:
-      return finish(call, code, bytes, media);
+      return formatReply(context, code, bytes, media);
     case 'Table': {
-      const table = tableOfObject(resource, { bytes }, tableOptions(call, what));
-      return finish(call, code, table, media);
+      const table = tableOfObject(resource, { bytes }, tableOptions(context, target));
+      return formatReply(context, code, table, media);
     }
     case 'PartialObjectMetadata':
     case 'PartialObjectMetadataList':
-      return finish(call, code, partialMetadata(bytes, media.version), media);
+      return formatReply(context, code, partialMetadata(bytes, media.version), media);
   }
 }
 
@@ -121,39 +137,45 @@ function objectReply(call: Call, code: number, bytes: Uint8Array, what: Rendered
  * Yields before converting a list if needed. The first chunk is built immediately, so many
  * concurrent requests would otherwise all do that in one event-loop iteration.
  */
-function listInTurn(
-  call: Call,
+function scheduleListReply(
+  context: RequestContext,
   page: ListPage,
-  what: Rendered,
-  areKept: boolean,
+  target: RenderTarget,
+  areCached: boolean,
 ): Reply | Promise<Reply> {
-  const answer = (): Reply => listReply(call, page, what, areKept);
-  if (what.media.as === undefined && isPlain(call, what.media)) return answer();
+  const build = (): Reply => listReply(context, page, target, areCached);
+  if (target.media.as === undefined && isCompactJson(context, target.media)) return build();
   // Measuring uncached entries would serialize all of them at once.
-  const bytes = areKept ? sizeOf(page) : Infinity;
-  const turn = bytes > largeBytes ? laterTurn() : shareTurn(bytes);
-  return turn?.then(answer) ?? answer();
+  const bytes = areCached ? sizeOf(page) : Infinity;
+  const yielded = bytes > largeObjectBytes ? yieldToEventLoop() : yieldIfOverBudget(bytes);
+  return yielded?.then(build) ?? build();
 }
 
 /** If `areCached` is false, the entries must not all be serialized at the same time. */
-function listReply(call: Call, page: ListPage, what: Rendered, areKept: boolean): Reply {
-  const { media, resource } = what;
+function listReply(
+  context: RequestContext,
+  page: ListPage,
+  target: RenderTarget,
+  areCached: boolean,
+): Reply {
+  const { media, resource } = target;
   const { version } = media;
-  const isLong = !areKept || page.entries.length > wholeListMax || sizeOf(page) > wholeListBytesMax;
+  const isLong =
+    !areCached || page.entries.length > maxBufferedItems || sizeOf(page) > maxBufferedBytes;
   if (media.as === undefined) {
-    const form = listFormOf(resource);
-    const body = areKept ? listBody(form, page) : passedList(form, page);
-    if (isPlain(call, media)) {
+    const layout = getListLayout(resource);
+    const body = areCached ? listBody(layout, page) : lazyListBody(layout, page);
+    if (isCompactJson(context, media)) {
       return { type: 'chunks', code: 200, contentType: 'application/json', ...body };
     }
     return isLong
-      ? longReply(call, body.chunks, what)
-      : finish(call, 200, Buffer.concat([...body.chunks]), media);
+      ? streamedListReply(context, body.chunks, target)
+      : formatReply(context, 200, Buffer.concat([...body.chunks]), media);
   }
   const chunks =
     media.as === 'Table'
-      ? tableChunks(resource, page, tableOptions(call, what))
-      : writtenList(
+      ? tableChunks(resource, page, tableOptions(context, target))
+      : transformedListChunks(
           { kind: 'PartialObjectMetadataList', apiVersion: `meta.k8s.io/${version}` },
           page,
           (builder, bytes) => {
@@ -162,43 +184,47 @@ function listReply(call: Call, page: ListPage, what: Rendered, areKept: boolean)
           },
         );
   return isLong
-    ? longReply(call, chunks, what)
-    : finish(call, 200, Buffer.concat([...chunks]), media);
+    ? streamedListReply(context, chunks, target)
+    : formatReply(context, 200, Buffer.concat([...chunks]), media);
 }
 
 /**
  * Streams a list, generating each chunk after the client has read the previous one. The chunks in
  * `json` must end between items.
  */
-function longReply(call: Call, json: Iterable<Uint8Array>, { media }: Rendered): Reply {
+function streamedListReply(
+  context: RequestContext,
+  json: Iterable<Uint8Array>,
+  { media }: RenderTarget,
+): Reply {
   if (media.format === 'yaml') {
     const chunks = yamlList(json, media.as === 'Table' ? 'rows' : 'items');
     return { type: 'chunks', code: 200, contentType: 'application/yaml', chunks };
   }
-  const chunks = isPlain(call, media) ? json : indentChunks(json);
+  const chunks = isCompactJson(context, media) ? json : indentChunks(json);
   return { type: 'chunks', code: 200, contentType: 'application/json', chunks };
 }
 
 function watchReply(
-  call: Call,
+  context: RequestContext,
   reply: Extract<RestReply, { type: 'watch' }>,
-  what: Rendered,
-  { metrics, protobuf, watchTimeoutMinMs, random }: RenderParts,
+  target: RenderTarget,
+  { metrics, protobuf, minWatchTimeoutMs, random }: RenderDeps,
 ): Reply {
-  const { media, resource } = what;
+  const { media, resource } = target;
   if (media.format === 'yaml') throw notAcceptable(watchable);
   const isProtobuf = media.format === 'protobuf';
-  const timeoutMs = reply.timeoutMs ?? watchTimeoutMinMs * (1 + random());
-  const form = isProtobuf ? protobuf.watchForm(media) : watchForm(call, what);
+  const timeoutMs = reply.timeoutMs ?? minWatchTimeoutMs * (1 + random());
+  const encoder = isProtobuf ? protobuf.watchEncoder(media) : jsonWatchEncoder(context, target);
   const series = `${resource.group}/${resource.version}/${resource.kind}`;
   return {
     type: 'stream',
     code: 200,
     contentType: isProtobuf ? `${protobufMediaType};stream=watch` : 'application/json',
     start: (output) => {
-      runWatch(call, output, {
+      runWatch(context, output, {
         timeoutMs,
-        form,
+        encoder,
         feed: reply.start,
         onEvents: (count) => {
           metrics.watchEvents.set(series, (metrics.watchEvents.get(series) ?? 0) + count);
@@ -208,15 +234,15 @@ function watchReply(
   };
 }
 
-function watchForm(call: Call, what: Rendered): WatchForm {
-  const { media, resource } = what;
+function jsonWatchEncoder(context: RequestContext, target: RenderTarget): WatchEncoder {
+  const { media, resource } = target;
   switch (media.as) {
     case undefined:
       return (event) => sharedFrame(event, 'json', (bytes) => bytes);
     case 'Table': {
-      const { version, includeObject, subresource } = tableOptions(call, what);
+      const { version, includeObject, subresource } = tableOptions(context, target);
       return (event: WatchFrameEvent, isFirst) => {
-        const options = { version, includeObject, subresource, nowMs: call.clock.now() };
+        const options = { version, includeObject, subresource, nowMs: context.clock.now() };
         return tableOfEvent(resource, event, options, isFirst);
       };
     }
@@ -229,29 +255,37 @@ function watchForm(call: Call, what: Rendered): WatchForm {
   }
 }
 
-const tableOptions = (call: Call, { media, subresource }: Rendered): TableOptions => ({
+const tableOptions = (
+  context: RequestContext,
+  { media, subresource }: RenderTarget,
+): TableOptions => ({
   version: media.version,
-  includeObject: parseIncludeObject(call.query.get('includeObject')),
-  nowMs: call.clock.now(),
+  includeObject: parseIncludeObject(context.query.get('includeObject')),
+  nowMs: context.clock.now(),
   subresource,
 });
 
-const isPlain = (call: Call, { format, pretty }: MediaChoice): boolean =>
-  format === 'json' && !pretty && !prefersPretty(call);
+const isCompactJson = (context: RequestContext, { format, pretty }: MediaChoice): boolean =>
+  format === 'json' && !pretty && !prefersPretty(context);
 
 /** Formats `json`, which is compact serialized JSON, for the response. */
-function finish(call: Call, code: number, json: Uint8Array, media: MediaChoice): Reply {
+function formatReply(
+  context: RequestContext,
+  code: number,
+  json: Uint8Array,
+  media: MediaChoice,
+): Reply {
   if (media.format === 'yaml') {
     const contentType = 'application/yaml';
-    return json.length > largeBytes
-      ? { type: 'chunks', code, contentType, chunks: yamlMembers(json) }
-      : { type: 'bytes', code, contentType, body: yamlOf(json) };
+    return json.length > largeObjectBytes
+      ? { type: 'chunks', code, contentType, chunks: yamlFieldChunks(json) }
+      : { type: 'bytes', code, contentType, body: jsonToYaml(json) };
   }
   const contentType = 'application/json';
-  if (!isPlain(call, media))
-    return json.length > largeBytes
+  if (!isCompactJson(context, media))
+    return json.length > largeObjectBytes
       ? { type: 'chunks', code, contentType, chunks: indentParts(json) }
       : { type: 'bytes', code, contentType, body: indentBytes(json) };
-  const isEnded = json[json.length - 1] === 0x0a || json.length > copiedBytesMax;
-  return { type: 'bytes', code, contentType, body: isEnded ? json : withNewline(json) };
+  const needsNoCopy = json[json.length - 1] === 0x0a || json.length > maxCopiedBytes;
+  return { type: 'bytes', code, contentType, body: needsNoCopy ? json : withNewline(json) };
 }

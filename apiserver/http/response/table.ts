@@ -2,7 +2,7 @@
 // are built from the entries' serialized JSON, which is embedded unchanged for
 // `includeObject=Object`.
 import { badRequest } from '../../apimachinery/api-error.js';
-import { parseOwnJson, stringifyJson } from '../../apimachinery/json/json.js';
+import { parseTrustedJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import {
   metadataSpans,
@@ -57,8 +57,8 @@ export const tableOfList = (
  * The maximum input parsed per chunk, however short the rows are. Each row also counts as
  * `rowOverheadBytes`.
  */
-const bytesReadMax = 1024 * 1024;
-const bytesOfRow = 10 * 1024;
+const maxBytesPerChunk = 1024 * 1024;
+const rowOverheadBytes = 10 * 1024;
 
 /**
  * Generates a Table lazily. Ten thousand Pods take a quarter of a second, which must not block
@@ -72,15 +72,15 @@ export function* tableChunks(
   const columns = columnsFor(resource, options);
   const builder = new ChunkBuilder();
   const metadata = stringifyJson(listMetadata(page));
-  builder.text(`${tableHead(metadata, definitionsOf(columns), options)}[`);
+  builder.text(`${tablePrefix(metadata, definitionsOf(columns), options)}[`);
   let isFirst = true;
   let bytesRead = 0;
   for (const entry of inRowOrder(resource, page.entries)) {
     if (!isFirst) builder.text(',');
     isFirst = false;
     writeRow(builder, { resource, columns, options }, entry);
-    bytesRead += entry.bytes.length + bytesOfRow;
-    if (!builder.isFull && bytesRead < bytesReadMax && entry.isGrown !== true) continue;
+    bytesRead += entry.bytes.length + rowOverheadBytes;
+    if (!builder.isFull && bytesRead < maxBytesPerChunk && entry.isGrown !== true) continue;
     bytesRead = 0;
     yield builder.take();
   }
@@ -96,27 +96,29 @@ function inRowOrder(resource: Resource, entries: readonly ListedEntry[]): readon
   const { rowOrder } = resource;
   if (rowOrder === undefined) return entries;
   const size = entries.reduce((sum, { bytes }) => sum + bytes.length, 0);
-  if (size > bytesReadMax) return entries;
-  const placeOf = (entry: ListedEntry): number =>
-    rowOrder(shownPart(resource, entry, metadataSpans(entry.bytes)));
+  if (size > maxBytesPerChunk) return entries;
+  const sortKeyOf = (entry: ListedEntry): number =>
+    rowOrder(parseForCells(resource, entry, metadataSpans(entry.bytes)));
   return entries
-    .map((entry) => ({ entry, place: placeOf(entry) }))
+    .map((entry) => ({ entry, place: sortKeyOf(entry) }))
     .sort((a, b) => a.place - b.place)
     .map(({ entry }) => entry);
 }
 
-interface RowForm {
+interface RowContext {
   readonly resource: Resource;
   readonly columns: readonly Column[];
   readonly options: TableOptions;
 }
 
 /** Writes a row, embedding the object's bytes without serializing them again. */
-function writeRow(builder: ChunkBuilder, form: RowForm, entry: ListedEntry): void {
-  const { includeObject, version } = form.options;
+function writeRow(builder: ChunkBuilder, rowContext: RowContext, entry: ListedEntry): void {
+  const { includeObject, version } = rowContext.options;
   const { bytes } = entry;
   const spans = metadataSpans(bytes);
-  builder.text(`${rowHead(form, shownPart(form.resource, entry, spans))},"object":`);
+  builder.text(
+    `${rowPrefix(rowContext, parseForCells(rowContext.resource, entry, spans))},"object":`,
+  );
   switch (includeObject) {
     case 'None':
       builder.text('null}');
@@ -135,11 +137,11 @@ function writeRow(builder: ChunkBuilder, form: RowForm, entry: ListedEntry): voi
  * Parses an object for its cells. Built-in columns never show managedFields, so those are skipped,
  * but CRD columns may show any field.
  */
-function shownPart(resource: Resource, entry: ListedEntry, spans: MetadataSpans): JsonObject {
+function parseForCells(resource: Resource, entry: ListedEntry, spans: MetadataSpans): JsonObject {
   const { bytes, isGrown } = entry;
   // Reuse the parsed object if defaulting has made it large, because parsing it again is slow.
-  const known = isGrown === true ? entry.read?.() : undefined;
-  if (known !== undefined) return known;
+  const cached = isGrown === true ? entry.read?.() : undefined;
+  if (cached !== undefined) return cached;
   return parseEntry(
     resource.isCustom === true ? decoder.decode(bytes) : textWithoutManagedFields(bytes, spans),
   );
@@ -155,16 +157,16 @@ export function tableOfEvent(
   options: TableOptions,
   isFirst: boolean,
 ): Uint8Array {
-  const form = `table/${options.version}/${options.includeObject}/${isFirst ? 'columns' : ''}`;
-  const known = event.frames.get(form);
-  if (known !== undefined) return known;
+  const cacheKey = `table/${options.version}/${options.includeObject}/${isFirst ? 'columns' : ''}`;
+  const cached = event.frames.get(cacheKey);
+  if (cached !== undefined) return cached;
   // An ERROR event carries a Status, which is sent unconverted.
   const body =
     event.type === 'ERROR'
       ? decoder.decode(event.object.bytes)
       : objectTable(resource, event.object, options, isFirst);
   const frame = encoder.encode(`{"type":"${event.type}","object":${body}}\n`);
-  event.frames.set(form, frame);
+  event.frames.set(cacheKey, frame);
   return frame;
 }
 
@@ -176,17 +178,17 @@ function objectTable(
 ): string {
   const { bytes } = entry;
   const spans = metadataSpans(bytes);
-  const object = shownPart(resource, entry, spans);
+  const object = parseForCells(resource, entry, spans);
   const version = metadataOf(object)['resourceVersion'];
   const metadata = typeof version === 'string' ? { resourceVersion: version } : {};
   const columns = columnsFor(resource, options);
-  const row = `${rowHead({ resource, columns, options }, object)},"object":${rowObject(bytes, spans, options)}}`;
+  const row = `${rowPrefix({ resource, columns, options }, object)},"object":${rowObject(bytes, spans, options)}}`;
   const definitions = withColumns ? definitionsOf(columns) : 'null';
-  return `${tableHead(JSON.stringify(metadata), definitions, options)}[${row}]}`;
+  return `${tablePrefix(JSON.stringify(metadata), definitions, options)}[${row}]}`;
 }
 
 /** Returns the JSON of a Table up to the value of `rows`. */
-const tableHead = (metadata: string, definitions: string, { version }: TableOptions): string =>
+const tablePrefix = (metadata: string, definitions: string, { version }: TableOptions): string =>
   `{"kind":"Table","apiVersion":"meta.k8s.io/${version}","metadata":${metadata},` +
   `"columnDefinitions":${definitions},"rows":`;
 
@@ -205,14 +207,15 @@ const definitionsOf = (columns: readonly Column[]): string =>
   );
 
 /** Returns the JSON of a row up to its `object` field. */
-function rowHead({ resource, columns, options }: RowForm, object: JsonObject): string {
+function rowPrefix({ resource, columns, options }: RowContext, object: JsonObject): string {
   const cells = columns.map((column) => {
     const cell = column.cell(object, options.nowMs);
     return cell === undefined ? '<none>' : cell;
   });
   const conditions = resource.rowConditions?.(object);
-  const shown = conditions === undefined ? '' : `,"conditions":${JSON.stringify(conditions)}`;
-  return `{"cells":${JSON.stringify(cells)}${shown}`;
+  const conditionsJson =
+    conditions === undefined ? '' : `,"conditions":${JSON.stringify(conditions)}`;
+  return `{"cells":${JSON.stringify(cells)}${conditionsJson}`;
 }
 
 function rowObject(
@@ -222,8 +225,8 @@ function rowObject(
 ): string {
   if (includeObject === 'Object') return decoder.decode(bytes);
   if (includeObject === 'None') return 'null';
-  const text = decoder.decode(bytes.subarray(...metadata));
-  return `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":${text}}`;
+  const json = decoder.decode(bytes.subarray(...metadata));
+  return `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":${json}}`;
 }
 
 const metadataOf = (object: JsonObject): JsonObject => {
@@ -231,7 +234,7 @@ const metadataOf = (object: JsonObject): JsonObject => {
   return isJsonObject(metadata) ? metadata : {};
 };
 
-function parseEntry(text: string): JsonObject {
-  const value = parseOwnJson(text);
+function parseEntry(json: string): JsonObject {
+  const value = parseTrustedJson(json);
   return isJsonObject(value) ? value : {};
 }

@@ -12,4 +12,4 @@ export const textReply = (code: number, text: string): Reply => ({
 });
 
 /** The response of Go's ServeMux for an unregistered path. */
-export const noSuchPage = (): Reply => textReply(404, '404 page not found\n');
+export const notFoundReply = (): Reply => textReply(404, '404 page not found\n');

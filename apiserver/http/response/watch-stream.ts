@@ -1,46 +1,46 @@
 // Streams watch events, one `{"type":...,"object":...}` frame per line. Each frame is encoded once
 // per format and shared by all watchers. A client that stops reading is disconnected.
 import type { Stop, WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
-import { laterTurn } from '../../../runtime/scheduler/yield.js';
-import type { Call, Output } from '../request-context.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import type { RequestContext, Output } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
-import { drained } from './wait-for-drain.js';
+import { waitForDrain } from './wait-for-drain.js';
 
 export interface OutputLimits {
   /** The number of buffered bytes at which a watch pauses until the client catches up. */
-  readonly watchQueueBytesMax: number;
+  readonly maxWatchQueueBytes: number;
   /** How long buffered data may stay unread before the client is disconnected. */
-  readonly unreadMaxMs: number;
+  readonly maxUnreadMs: number;
 }
 
 /**
  * Encodes an event as a complete frame and caches it on the event. Tables send their columns only
  * with the first.
  */
-export interface WatchForm {
+export interface WatchEncoder {
   (event: WatchFrameEvent, isFirst: boolean): Uint8Array;
   /** Encodes a large frame incrementally. Resolves once the frame is cached on the event. */
   readonly prepare?: (event: WatchFrameEvent) => Promise<unknown> | undefined;
 }
 
 const encoder = new TextEncoder();
-const headOf = (type: string): Uint8Array => encoder.encode(`{"type":"${type}","object":`);
-const heads: Readonly<Record<WatchFrameEvent['type'], Uint8Array>> = {
-  ADDED: headOf('ADDED'),
-  MODIFIED: headOf('MODIFIED'),
-  DELETED: headOf('DELETED'),
-  BOOKMARK: headOf('BOOKMARK'),
-  ERROR: headOf('ERROR'),
+const buildPrefix = (type: string): Uint8Array => encoder.encode(`{"type":"${type}","object":`);
+const prefixes: Readonly<Record<WatchFrameEvent['type'], Uint8Array>> = {
+  ADDED: buildPrefix('ADDED'),
+  MODIFIED: buildPrefix('MODIFIED'),
+  DELETED: buildPrefix('DELETED'),
+  BOOKMARK: buildPrefix('BOOKMARK'),
+  ERROR: buildPrefix('ERROR'),
 };
-const tail = encoder.encode('}\n');
+const suffix = encoder.encode('}\n');
 
 /** Wraps a serialized object as `{"type":"ADDED","object":...}` followed by a newline. */
-export function frameOf(type: WatchFrameEvent['type'], object: Uint8Array): Uint8Array {
-  const head = heads[type];
-  const frame = Buffer.allocUnsafe(head.length + object.length + tail.length);
-  frame.set(head);
-  frame.set(object, head.length);
-  frame.set(tail, head.length + object.length);
+export function jsonWatchFrame(type: WatchFrameEvent['type'], object: Uint8Array): Uint8Array {
+  const prefix = prefixes[type];
+  const frame = Buffer.allocUnsafe(prefix.length + object.length + suffix.length);
+  frame.set(prefix);
+  frame.set(object, prefix.length);
+  frame.set(suffix, prefix.length + object.length);
   return frame;
 }
 
@@ -52,100 +52,100 @@ const pieceBytes = 64 * 1024;
 
 /** A streaming response with backpressure. It disconnects a client that stops reading. */
 export class WatchOutput implements Output {
-  readonly #call: Call;
+  readonly #context: RequestContext;
   readonly #response: HttpResponse;
   readonly #limits: OutputLimits;
   /** Data that is queued until the client has read the previous pieces. */
-  #rest: Uint8Array[] = [];
+  #queue: Uint8Array[] = [];
   #isEnding = false;
 
-  constructor(call: Call, limits: OutputLimits) {
-    this.#call = call;
-    this.#response = call.response;
+  constructor(context: RequestContext, limits: OutputLimits) {
+    this.#context = context;
+    this.#response = context.response;
     this.#limits = limits;
   }
 
   write(bytes: Uint8Array): boolean {
-    if (this.#isOver) return false;
-    if (this.#rest.length === 0 && bytes.length <= pieceBytes) this.#response.write(bytes);
-    else if (this.#rest.push(bytes) === 1) this.#writeRest();
+    if (this.#isClosed) return false;
+    if (this.#queue.length === 0 && bytes.length <= pieceBytes) this.#response.write(bytes);
+    else if (this.#queue.push(bytes) === 1) this.#flushQueue();
     return (
-      this.#rest.length === 0 && this.#response.writableLength < this.#limits.watchQueueBytesMax
+      this.#queue.length === 0 && this.#response.writableLength < this.#limits.maxWatchQueueBytes
     );
   }
 
   end(): void {
-    if (this.#isOver) return;
+    if (this.#isClosed) return;
     this.#isEnding = true;
-    if (this.#rest.length === 0) this.#response.end();
-    this.#call.onFinish(this.#cutLater());
+    if (this.#queue.length === 0) this.#response.end();
+    this.#context.onFinish(this.#startStallTimer());
   }
 
   async drained(): Promise<void> {
     if (!this.#isBehind()) return;
-    const cancel = this.#cutLater();
-    while (this.#isBehind()) await drained(this.#response);
+    const cancel = this.#startStallTimer();
+    while (this.#isBehind()) await waitForDrain(this.#response);
     cancel();
   }
 
-  get #isOver(): boolean {
+  get #isClosed(): boolean {
     return this.#isEnding || this.#response.writableEnded || this.#response.destroyed;
   }
 
   #isBehind(): boolean {
     if (this.#response.destroyed) return false;
-    return this.#rest.length > 0 || this.#response.writableNeedDrain;
+    return this.#queue.length > 0 || this.#response.writableNeedDrain;
   }
 
-  readonly #writeRest = (): void => {
-    for (let [line] = this.#rest; line !== undefined; [line] = this.#rest) {
+  readonly #flushQueue = (): void => {
+    for (let [line] = this.#queue; line !== undefined; [line] = this.#queue) {
       if (this.#response.writableNeedDrain) {
-        this.#response.once('drain', this.#writeRest);
+        this.#response.once('drain', this.#flushQueue);
         return;
       }
       this.#response.write(line.subarray(0, pieceBytes));
-      if (line.length > pieceBytes) this.#rest[0] = line.subarray(pieceBytes);
-      else this.#rest.shift();
+      if (line.length > pieceBytes) this.#queue[0] = line.subarray(pieceBytes);
+      else this.#queue.shift();
     }
     if (this.#isEnding) this.#response.end();
   };
 
   onClose(task: () => void): void {
-    this.#call.onFinish(task);
+    this.#context.onFinish(task);
   }
 
-  #cutLater(): Stop {
-    return this.#call.clock.after(this.#limits.unreadMaxMs, () => {
-      this.#call.cut();
+  #startStallTimer(): Stop {
+    return this.#context.clock.after(this.#limits.maxUnreadMs, () => {
+      this.#context.disconnect();
     });
   }
 }
 
 export interface WatchTask {
   readonly timeoutMs: number;
-  readonly form: WatchForm;
+  readonly encoder: WatchEncoder;
   readonly feed: (sink: WatchSink) => Stop;
   readonly onEvents: (count: number) => void;
 }
 
 /** Runs a watch until it times out, the server ends it or the client disconnects. */
-export function runWatch(call: Call, output: Output, task: WatchTask): void {
-  new RunningWatch(call, output, task).begin();
+export function runWatch(context: RequestContext, output: Output, task: WatchTask): void {
+  new RunningWatch(context, output, task).begin();
 }
 
-interface Preparing {
+interface PendingFrame {
   readonly index: number;
-  readonly made: Promise<unknown>;
+  readonly ready: Promise<unknown>;
 }
 
 /** Returns the first event that needs asynchronous encoding. */
-function firstOf(
+function findPendingFrame(
   events: readonly WatchFrameEvent[],
-  prepare: NonNullable<WatchForm['prepare']>,
-): Preparing | undefined {
+  prepare: NonNullable<WatchEncoder['prepare']>,
+): PendingFrame | undefined {
   for (const [index, event] of events.entries()) {
-    const made = prepare(event);
-    if (made !== undefined) return { index, made };
+    const ready = prepare(event);
+    if (ready !== undefined) return { index, ready };
   }
   return undefined;
 }
@@ -156,15 +156,15 @@ class RunningWatch implements WatchSink {
   readonly #task: WatchTask;
   readonly #cancelTimeout: Stop;
   #stopFeed: Stop | undefined;
-  #isOver = false;
+  #isClosed = false;
   #isFirst = true;
   #preparing: Promise<void> | undefined;
 
-  constructor(call: Call, output: Output, task: WatchTask) {
-    this.id = call.auditId;
+  constructor(context: RequestContext, output: Output, task: WatchTask) {
+    this.id = context.auditId;
     this.#output = output;
     this.#task = task;
-    this.#cancelTimeout = call.clock.after(task.timeoutMs, () => {
+    this.#cancelTimeout = context.clock.after(task.timeoutMs, () => {
       this.end();
     });
     output.onClose(() => {
@@ -175,15 +175,15 @@ class RunningWatch implements WatchSink {
   begin(): void {
     const stopFeed = this.#task.feed(this);
     // The feed may have ended the watch before returning its stop function.
-    if (this.#isOver) stopFeed();
+    if (this.#isClosed) stopFeed();
     else this.#stopFeed = stopFeed;
   }
 
   send(events: readonly WatchFrameEvent[]): boolean {
-    if (this.#isOver) return false;
+    if (this.#isClosed) return false;
     this.#task.onEvents(events.length);
-    const { prepare } = this.#task.form;
-    const first = prepare && firstOf(events, prepare);
+    const { prepare } = this.#task.encoder;
+    const first = prepare && findPendingFrame(events, prepare);
     if (first === undefined) return this.#write(events);
     this.#preparing = this.#writeLater(events, first, prepare);
     return false;
@@ -192,19 +192,19 @@ class RunningWatch implements WatchSink {
   /** Encodes all large frames before writing any, so that nothing else is sent in between. */
   async #writeLater(
     events: readonly WatchFrameEvent[],
-    { index, made }: Preparing,
-    prepare: WatchForm['prepare'],
+    { index, ready }: PendingFrame,
+    prepare: WatchEncoder['prepare'],
   ): Promise<void> {
-    await made;
+    await ready;
     for (const event of events.slice(index + 1)) await prepare?.(event);
     // Yield, because all watchers of the object have awaited the same promise.
-    await laterTurn();
-    if (!this.#isOver) this.#write(events);
+    await yieldToEventLoop();
+    if (!this.#isClosed) this.#write(events);
   }
 
   #write(events: readonly WatchFrameEvent[]): boolean {
     const lines = events.map((event) => {
-      const line = this.#task.form(event, this.#isFirst);
+      const line = this.#task.encoder(event, this.#isFirst);
       this.#isFirst = false;
       return line;
     });
@@ -225,8 +225,8 @@ class RunningWatch implements WatchSink {
   }
 
   #finish(): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#cancelTimeout();
     this.#stopFeed?.();
   }
@@ -235,15 +235,15 @@ class RunningWatch implements WatchSink {
 /** Returns the event's frame, encoding it only once per format. */
 export function sharedFrame(
   event: WatchFrameEvent,
-  form: string,
+  cacheKey: string,
   encode: (object: Uint8Array) => Uint8Array,
 ): Uint8Array {
-  let frame = event.frames.get(form);
+  let frame = event.frames.get(cacheKey);
   if (frame === undefined) {
     // An ERROR event carries a Status, which is sent unconverted.
     const { bytes } = event.object;
-    frame = frameOf(event.type, event.type === 'ERROR' ? bytes : encode(bytes));
-    event.frames.set(form, frame);
+    frame = jsonWatchFrame(event.type, event.type === 'ERROR' ? bytes : encode(bytes));
+    event.frames.set(cacheKey, frame);
   }
   return frame;
 }

@@ -1,20 +1,20 @@
 // Converts JSON response bodies to YAML for clients that ask for application/yaml.
-import { parseOwnJson } from '../../apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
-import { largeBytes } from '../../../runtime/scheduler/yield.js';
+import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-export const yamlOf = (json: Uint8Array): Uint8Array =>
-  encoder.encode(stringifyYaml(parseOwnJson(decoder.decode(json))));
+export const jsonToYaml = (json: Uint8Array): Uint8Array =>
+  encoder.encode(stringifyYaml(parseTrustedJson(decoder.decode(json))));
 
 /** Converts a large object one field at a time, so that the caller can yield in between. */
-export function* yamlMembers(json: Uint8Array): Generator<Uint8Array> {
-  const value = parseOwnJson(decoder.decode(json)) as JsonObject; // Safe because only objects are large.
+export function* yamlFieldChunks(json: Uint8Array): Generator<Uint8Array> {
+  const value = parseTrustedJson(decoder.decode(json)) as JsonObject; // Safe because only objects are large.
   for (const key of Object.keys(value).sort())
-    yield encoder.encode(membersText(value, (name) => name === key));
+    yield encoder.encode(stringifyFields(value, (name) => name === key));
 }
 
 /**
@@ -31,24 +31,24 @@ export function* yamlList(chunks: Iterable<Uint8Array>, key: string): Generator<
     const items = isLast ? text.slice(0, -listEnd.length) : text;
     let some: Json | undefined;
     if (rest === undefined) {
-      const { [key]: first, ...others } = parseOwnJson(`${items}]}`) as JsonObject; // Safe because a list is an object.
+      const { [key]: first, ...others } = parseTrustedJson(`${items}]}`) as JsonObject; // Safe because a list is an object.
       [some, rest] = [first, others];
-      yield encoder.encode(membersText(others, (name) => name < key));
-    } else some = parseOwnJson(`[${items.startsWith(',') ? items.slice(1) : items}]`);
+      yield encoder.encode(stringifyFields(others, (name) => name < key));
+    } else some = parseTrustedJson(`[${items.startsWith(',') ? items.slice(1) : items}]`);
     if (!Array.isArray(some) || some.length === 0) continue;
     // The empty chunk lets the caller yield between parsing a large object and writing it.
-    if (text.length > largeBytes) yield nothing;
+    if (text.length > largeObjectBytes) yield emptyChunk;
     yield encoder.encode(`${hasItems ? '' : `${key}:\n`}${stringifyYaml(some)}`);
     hasItems = true;
   }
   const none = hasItems ? '' : `${key}: []\n`;
-  yield encoder.encode(none + membersText(rest ?? {}, (name) => name > key));
+  yield encoder.encode(none + stringifyFields(rest ?? {}, (name) => name > key));
 }
 
-const nothing = new Uint8Array();
+const emptyChunk = new Uint8Array();
 const listEnd = ']}\n';
 
-function membersText(value: JsonObject, isIncluded: (name: string) => boolean): string {
-  const members = Object.entries(value).filter(([name]) => isIncluded(name));
-  return members.length === 0 ? '' : stringifyYaml(Object.fromEntries(members));
+function stringifyFields(value: JsonObject, isIncluded: (name: string) => boolean): string {
+  const fields = Object.entries(value).filter(([name]) => isIncluded(name));
+  return fields.length === 0 ? '' : stringifyYaml(Object.fromEntries(fields));
 }

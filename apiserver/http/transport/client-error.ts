@@ -11,20 +11,20 @@ import type { HttpResponse } from './types.js';
 const lingerMs = 500;
 
 /** A proxy or impersonating client sends one header per group, and a user may have hundreds. */
-export const headersMax = 2_000;
+export const maxHeaderCount = 2_000;
 
 /**
  * Wraps `handler` so that requests with too many headers are rejected. Node.js silently drops the
  * excess. A proxy's identity headers follow its client's headers, and without them the request
  * would run as the proxy itself.
  */
-export function wholeHeadsOnly<Rest extends readonly unknown[]>(
+export function withHeaderLimit<Rest extends readonly unknown[]>(
   server: Server,
-  use: (request: IncomingMessage, ...rest: Rest) => void,
+  handler: (request: IncomingMessage, ...rest: Rest) => void,
 ): (request: IncomingMessage, ...rest: Rest) => void {
-  server.maxHeadersCount = headersMax + 1;
+  server.maxHeadersCount = maxHeaderCount + 1;
   return (request, ...rest) => {
-    if (request.rawHeaders.length <= 2 * headersMax) use(request, ...rest);
+    if (request.rawHeaders.length <= 2 * maxHeaderCount) handler(request, ...rest);
     else server.emit('clientError', tooManyHeaders(), request.socket);
   };
 }
@@ -37,38 +37,48 @@ const tooManyHeaders = (): Error =>
  * handshake. A response would be delivered after a slow handshake and be mistaken for the response
  * to the client's first, valid request.
  */
-const withoutAnswer = new Set(['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT']);
+const silentErrorCodes = new Set(['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT']);
 
-const statusOf: Readonly<Record<string, string>> = {
+const statusByErrorCode: Readonly<Record<string, string>> = {
   HPE_HEADER_OVERFLOW: '431 Request Header Fields Too Large',
   HPE_CHUNK_EXTENSIONS_OVERFLOW: '413 Request Entity Too Large',
   ERR_HTTP_REQUEST_TIMEOUT: '408 Request Timeout',
 };
 
 /** The error code when a client sends plain HTTP to the TLS port. */
-const inTheClear = 'ERR_SSL_HTTP_REQUEST';
+const plainHttpErrorCode = 'ERR_SSL_HTTP_REQUEST';
 
 /**
  * `response` is the one in progress or pending on this connection. Once it has started, nothing
  * else may be written.
  */
-export function refuseBrokenRequest(
+export function handleClientError(
   error: NodeJS.ErrnoException,
   socket: Duplex,
   clock: Clock,
-  answer: Pick<HttpResponse, 'headersSent' | 'req' | 'shouldKeepAlive'> | undefined,
+  response: Pick<HttpResponse, 'headersSent' | 'req' | 'shouldKeepAlive'> | undefined,
 ): void {
   const { code = '' } = error;
   // Safe because Node.js keeps the underlying TCP socket in `_parent`.
   const { _parent: plain } = socket as { _parent?: Duplex };
-  if (code === inTheClear && plain?.writable === true) {
-    finish(plain, clock, '400 Bad Request', 'Client sent an HTTP request to an HTTPS server.\n');
+  if (code === plainHttpErrorCode && plain?.writable === true) {
+    respondAndClose(
+      plain,
+      clock,
+      '400 Bad Request',
+      'Client sent an HTTP request to an HTTPS server.\n',
+    );
     return;
   }
   // Go's connection pool opens spare connections. It could take a 408 on one of them as the
   // response to the request that it is about to send.
   const isUnused = socket instanceof Socket && socket.bytesRead === 0;
-  if (answer?.headersSent === true || !socket.writable || withoutAnswer.has(code) || isUnused) {
+  if (
+    response?.headersSent === true ||
+    !socket.writable ||
+    silentErrorCodes.has(code) ||
+    isUnused
+  ) {
     socket.destroy();
     return;
   }
@@ -76,17 +86,17 @@ export function refuseBrokenRequest(
   socket.resume();
   // The request was complete and is being executed. Trailing bytes, such as a body without a
   // declared length, must not change its response.
-  if (answer?.req?.complete === true) {
-    answer.shouldKeepAlive = false;
+  if (response?.req?.complete === true) {
+    response.shouldKeepAlive = false;
     return;
   }
-  const status = statusOf[code] ?? '400 Bad Request';
-  finish(socket, clock, status, status);
+  const status = statusByErrorCode[code] ?? '400 Bad Request';
+  respondAndClose(socket, clock, status, status);
 }
 
-function finish(socket: Duplex, clock: Clock, status: string, text: string): void {
+function respondAndClose(socket: Duplex, clock: Clock, status: string, body: string): void {
   socket.end(
-    `HTTP/1.1 ${status}\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: ${text.length}\r\nConnection: close\r\n\r\n${text}`,
+    `HTTP/1.1 ${status}\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n${body}`,
   );
   const cancel = clock.after(lingerMs, () => {
     socket.destroy();

@@ -12,12 +12,12 @@ export class Http2Request implements HttpRequest {
   readonly socket: Socket;
   readonly #stream: ServerHttp2Stream;
   /** Alternating header names and values. */
-  readonly #sent: readonly string[];
+  readonly #rawHeaders: readonly string[];
 
   constructor(
     stream: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
-    sent: readonly string[],
+    rawHeaders: readonly string[],
     socket: Socket,
   ) {
     this.method = pseudoHeader(headers, ':method');
@@ -25,7 +25,7 @@ export class Http2Request implements HttpRequest {
     this.headers = headers;
     this.socket = socket;
     this.#stream = stream;
-    this.#sent = sent;
+    this.#rawHeaders = rawHeaders;
     // Mark a body of unknown length as HTTP/1.1 does, so that readers need only one check.
     if (!stream.endAfterHeaders && headers['content-length'] === undefined) {
       headers['transfer-encoding'] = 'chunked';
@@ -35,8 +35,8 @@ export class Http2Request implements HttpRequest {
   get headersDistinct(): NodeJS.Dict<string[]> {
     // Safe because the object is empty.
     const distinct = Object.create(null) as NodeJS.Dict<string[]>;
-    for (let i = 0; i + 1 < this.#sent.length; i += 2) {
-      (distinct[this.#sent[i] ?? ''] ??= []).push(this.#sent[i + 1] ?? '');
+    for (let i = 0; i + 1 < this.#rawHeaders.length; i += 2) {
+      (distinct[this.#rawHeaders[i] ?? ''] ??= []).push(this.#rawHeaders[i + 1] ?? '');
     }
     return distinct;
   }
@@ -62,20 +62,20 @@ export class Http2Request implements HttpRequest {
 }
 
 /** Turns the stream itself into a response by adding `writeHead` and `flushHeaders`. */
-export const responseOf = (stream: ServerHttp2Stream): HttpResponse =>
+export const toHttpResponse = (stream: ServerHttp2Stream): HttpResponse =>
   Object.assign(stream, responseMethods);
 
 /**
  * Node.js rejects higher codes over HTTP/2. A webhook may deny with any code, which the Status body
  * still carries.
  */
-const highestCode = 599;
+const maxStatusCode = 599;
 
 const responseMethods = {
   writeHead(this: ServerHttp2Stream, code: number, headers: OutgoingHttpHeaders): void {
     // The client has disconnected, so further writes are discarded.
     if (this.closed || this.destroyed) return;
-    this.respond({ ':status': Math.min(code, highestCode), ...headers });
+    this.respond({ ':status': Math.min(code, maxStatusCode), ...headers });
   },
   flushHeaders(): void {
     // `writeHead` has already sent the headers.

@@ -12,68 +12,68 @@ import type { Server } from 'node:https';
 import { setImmediate } from 'node:timers';
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '../../../store/index.js';
-import { headersMax } from './client-error.js';
+import { maxHeaderCount } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
-import { Http2Request, responseOf } from './http2-adapter.js';
+import { Http2Request, toHttpResponse } from './http2-adapter.js';
 import { DeadlineQueue } from '../filters/deadline-queue.js';
 
 export interface Http2Limits {
-  readonly streamsPerConnectionMax: number;
+  readonly maxStreamsPerConnection: number;
   /**
    * The limit across all connections. A stream costs memory just as an HTTP/1.1 connection does.
    */
-  readonly streamsMax: number;
-  readonly headerBytesMax: number;
+  readonly maxStreams: number;
+  readonly maxHeaderBytes: number;
   readonly idleTimeoutMs: number;
 }
 
-type Begin = (request: HttpRequest, response: HttpResponse) => void;
+type RequestListener = (request: HttpRequest, response: HttpResponse) => void;
 
 /** The flow-control windows for request bodies, per stream and per connection. */
 const streamWindowBytes = 256 * 1024;
 const connectionWindowBytes = 1024 * 1024;
 /** The memory limit per session, including pending output. Above it, new streams are refused. */
-const memoryMbMax = 64;
+const maxSessionMemoryMb = 64;
 /**
  * The keepalive ping interval, which is also the ping timeout. Node.js may never notice a client
  * that disappears during a two-way transfer, and its requests would then run forever.
  */
-const pingEveryMs = 150_000;
+const pingIntervalMs = 150_000;
 /**
  * The burst and rate limits for PING and SETTINGS frames, equal to nghttp2's limits for resets.
  * nghttp2 counts these frames only while their acknowledgements are queued, which does not happen
  * when Node.js reads little at a time.
  */
-const callsAtOnceMax = 1_000;
-const callsPerSecondMax = 33;
+const maxControlFrameBurst = 1_000;
+const maxControlFramesPerSecond = 33;
 /** How long a client may take to close the connection after GOAWAY. */
-const goodbyeMs = 1000;
+const goAwayGraceMs = 1000;
 
 interface Connection {
   readonly session: ServerHttp2Session;
   readonly socket: TLSSocket;
-  open: number;
-  stopIdle: () => void;
+  openStreams: number;
+  cancelIdleTimer: () => void;
 }
 
 export class Http2Connections {
   readonly #limits: Http2Limits;
   readonly #clock: Clock;
-  readonly #begin: Begin;
+  readonly #onRequest: RequestListener;
   readonly #connections = new Set<Connection>();
   readonly #idle: DeadlineQueue;
-  readonly #pings = new DeadlineQueue(pingEveryMs);
-  #open = 0;
+  readonly #pings = new DeadlineQueue(pingIntervalMs);
+  #openStreams = 0;
 
-  constructor(limits: Http2Limits, clock: Clock, begin: Begin) {
+  constructor(limits: Http2Limits, clock: Clock, onRequest: RequestListener) {
     this.#limits = limits;
     this.#clock = clock;
-    this.#begin = begin;
+    this.#onRequest = onRequest;
     this.#idle = new DeadlineQueue(limits.idleTimeoutMs);
   }
 
   /** Takes over the server's new connections that negotiate HTTP/2. */
-  takeFrom(server: Server): void {
+  attach(server: Server): void {
     const others = server.listeners('secureConnection');
     server.removeAllListeners('secureConnection');
     server.on('secureConnection', (socket) => {
@@ -83,7 +83,7 @@ export class Http2Connections {
   }
 
   /** Sends GOAWAY on all connections. Each closes when its last stream ends. */
-  sayGoodbye(): void {
+  sendGoAway(): void {
     for (const { session } of this.#connections) session.close();
   }
 
@@ -92,35 +92,40 @@ export class Http2Connections {
   }
 
   #accept(socket: TLSSocket): void {
-    const { streamsPerConnectionMax: maxConcurrentStreams, headerBytesMax } = this.#limits;
+    const { maxStreamsPerConnection: maxConcurrentStreams, maxHeaderBytes } = this.#limits;
     const session = performServerHandshake(socket, {
-      maxSessionMemory: memoryMbMax,
-      maxHeaderListPairs: headersMax,
+      maxSessionMemory: maxSessionMemoryMb,
+      maxHeaderListPairs: maxHeaderCount,
       settings: {
         maxConcurrentStreams,
-        maxHeaderListSize: headerBytesMax,
+        maxHeaderListSize: maxHeaderBytes,
         initialWindowSize: streamWindowBytes,
       },
     });
     session.setLocalWindowSize(connectionWindowBytes);
-    const connection: Connection = { session, socket, open: 0, stopIdle: () => undefined };
+    const connection: Connection = {
+      session,
+      socket,
+      openStreams: 0,
+      cancelIdleTimer: () => undefined,
+    };
     this.#connections.add(connection);
-    this.#rest(connection);
-    this.#pingLater(connection);
-    this.#limitCalls(connection);
+    this.#startIdleTimer(connection);
+    this.#schedulePing(connection);
+    this.#limitControlFrames(connection);
     // A protocol error has already closed the connection.
     session.on('error', () => undefined);
     const serve = (
       stream: ServerHttp2Stream,
       headers: IncomingHttpHeaders,
       _flags: number,
-      sent: readonly string[],
+      rawHeaders: readonly string[],
     ): void => {
-      this.#serve(connection, stream, headers, sent);
+      this.#serve(connection, stream, headers, rawHeaders);
     };
     session.on('stream', serve);
     socket.once('close', () => {
-      connection.stopIdle();
+      connection.cancelIdleTimer();
       this.#connections.delete(connection);
     });
   }
@@ -129,22 +134,22 @@ export class Http2Connections {
     connection: Connection,
     stream: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
-    sent: readonly string[],
+    rawHeaders: readonly string[],
   ): void {
     // A client that disconnects mid-request is not a server error.
     stream.on('error', () => undefined);
     if (stream.destroyed || stream.closed) return;
-    if (this.#open >= this.#limits.streamsMax) {
+    if (this.#openStreams >= this.#limits.maxStreams) {
       stream.close(constants.NGHTTP2_REFUSED_STREAM);
       return;
     }
-    connection.stopIdle();
-    connection.open++;
-    this.#open++;
+    connection.cancelIdleTimer();
+    connection.openStreams++;
+    this.#openStreams++;
     stream.once('close', () => {
-      connection.open--;
-      this.#open--;
-      if (connection.open === 0) this.#rest(connection);
+      connection.openStreams--;
+      this.#openStreams--;
+      if (connection.openStreams === 0) this.#startIdleTimer(connection);
     });
     if (!stream.endAfterHeaders) {
       if (headers.expect === '100-continue') stream.additionalHeaders({ ':status': 100 });
@@ -153,36 +158,43 @@ export class Http2Connections {
         if (!stream.readableEnded) stream.close();
       });
     }
-    this.#begin(new Http2Request(stream, headers, sent, connection.socket), responseOf(stream));
+    this.#onRequest(
+      new Http2Request(stream, headers, rawHeaders, connection.socket),
+      toHttpResponse(stream),
+    );
   }
 
-  #limitCalls({ session, socket }: Connection): void {
-    let left = callsAtOnceMax;
+  #limitControlFrames({ session, socket }: Connection): void {
+    let tokens = maxControlFrameBurst;
     let sinceMs = this.#clock.monotonic();
     const count = (): void => {
       const nowMs = this.#clock.monotonic();
-      left = Math.min(callsAtOnceMax, left + ((nowMs - sinceMs) * callsPerSecondMax) / 1000) - 1;
+      tokens =
+        Math.min(
+          maxControlFrameBurst,
+          tokens + ((nowMs - sinceMs) * maxControlFramesPerSecond) / 1000,
+        ) - 1;
       sinceMs = nowMs;
       // Defer, because Node.js 20 loops forever if a session is destroyed while it is dispatching
       // frames.
-      if (left < 0) setImmediate(() => socket.destroy());
+      if (tokens < 0) setImmediate(() => socket.destroy());
     };
     session.on('ping', count);
     session.on('remoteSettings', count);
   }
 
-  #pingLater(connection: Connection): void {
+  #schedulePing(connection: Connection): void {
     const { session, socket } = connection;
     const stop = this.#pings.add(this.#clock, () => {
       socket.off('close', stop);
       this.#ping(session, socket, () => {
-        this.#pingLater(connection);
+        this.#schedulePing(connection);
       });
     });
     socket.once('close', stop);
   }
 
-  #ping(session: ServerHttp2Session, socket: TLSSocket, isThere: () => void): void {
+  #ping(session: ServerHttp2Session, socket: TLSSocket, onAck: () => void): void {
     const stop = this.#pings.add(this.#clock, () => {
       socket.destroy();
     });
@@ -192,16 +204,16 @@ export class Http2Connections {
       if (error !== null) return;
       stop();
       socket.off('close', stop);
-      isThere();
+      onAck();
     });
   }
 
-  #rest(connection: Connection): void {
+  #startIdleTimer(connection: Connection): void {
     if (connection.socket.destroyed) return;
-    connection.stopIdle = this.#idle.add(this.#clock, () => {
+    connection.cancelIdleTimer = this.#idle.add(this.#clock, () => {
       const { session, socket } = connection;
       session.close();
-      const cancel = this.#clock.after(goodbyeMs, () => {
+      const cancel = this.#clock.after(goAwayGraceMs, () => {
         socket.destroy();
       });
       socket.once('close', cancel);

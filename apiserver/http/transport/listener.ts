@@ -8,26 +8,26 @@ import type { Duplex } from 'node:stream';
 import type { SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import {
-  askWhenSilent,
-  Handshakes,
-  Turnstile,
+  enableTcpKeepalive,
+  HandshakeQueue,
+  RequestGate,
   withPipelining,
   type Clock,
   serverTlsOptions,
   trustIntermediateCas,
 } from '../../../store/index.js';
 import type { KeyPair } from '../../pki/certificates.js';
-import { refuseBrokenRequest, wholeHeadsOnly } from './client-error.js';
-import { Call, type Handler } from '../request-context.js';
-import { endEmptyBody } from './skip-empty-body.js';
+import { handleClientError, withHeaderLimit } from './client-error.js';
+import { RequestContext, type Handler } from '../request-context.js';
+import { skipEmptyBody } from './skip-empty-body.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { Http2Connections } from './http2.js';
-import { headBytes } from '../request-headers.js';
+import { requestHeaderBytes } from '../request-headers.js';
 import { writeReply } from '../response/write-response.js';
 import { DeadlineQueue } from '../filters/deadline-queue.js';
 import type { FailureLog } from '../filters/error-to-status.js';
-import { Slots } from '../filters/slot-array.js';
-import { answerUpgrades } from './upgrade.js';
+import { SlotArray } from '../filters/slot-array.js';
+import { handleUpgrades } from './upgrade.js';
 
 export interface ListenerConfig {
   readonly bindAddress: string;
@@ -35,51 +35,51 @@ export interface ListenerConfig {
   readonly port: number;
   readonly serving: KeyPair;
   /** The client CA certificates, in PEM. */
-  readonly clientAuthorities: readonly string[];
-  readonly connectionsMax: number;
+  readonly clientCas: readonly string[];
+  readonly maxConnections: number;
   readonly requestTimeoutMs: number;
   /** 0 disables HTTP/2. */
-  readonly http2StreamsMax: number;
+  readonly maxHttp2Streams: number;
 }
 
-const headerBytesMax = 64 * 1024;
+const maxHeaderBytes = 64 * 1024;
 const headersTimeoutMs = 10_000;
 const idleTimeoutMs = 90_000;
-const arrivingMax = 4096; // The OS queues connections until they are accepted.
-const watchQueueBytesMax = 1024 * 1024;
+const listenBacklog = 4096; // The OS queues connections until they are accepted.
+const maxWatchQueueBytes = 1024 * 1024;
 /** How long requests may take to finish once the listener closes. Watches end immediately. */
 const closeGraceMs = 300;
 /** Additional time while responses are still being sent, because a busy client reads them late. */
 const sendingGraceMs = 2_000;
-const closeAgainMs = 50;
+const closeRetryMs = 50;
 
 const tlsOptionsOf = ({ key, certificate }: KeyPair, ca: readonly string[]): SecureContextOptions =>
   serverTlsOptions({ key, cert: certificate, ca, minVersion: 'TLSv1.2' });
 
 export class Listener {
   readonly #server: Server;
-  #secrets: SecureContextOptions;
+  #tlsOptions: SecureContextOptions;
   readonly #clock: Clock;
   /** The deadlines by which clients must have read their responses. */
-  readonly #sending: DeadlineQueue;
-  readonly #sendingMaxMs: number;
-  readonly #open = new Slots<HttpResponse>();
+  readonly #writeDeadlines: DeadlineQueue;
+  readonly #writeTimeoutMs: number;
+  readonly #responses = new SlotArray<HttpResponse>();
   /** The open responses that are streams, which can be ended cleanly at any point. */
   readonly #streams = new WeakSet<HttpResponse>();
   #http2: Http2Connections | undefined;
-  #handshakes: Handshakes | undefined;
+  #handshakes: HandshakeQueue | undefined;
   #isClosing = false;
   #onIdle: (() => void) | undefined;
 
   private constructor(
     server: Server,
-    { serving, clientAuthorities, requestTimeoutMs }: ListenerConfig,
+    { serving, clientCas, requestTimeoutMs }: ListenerConfig,
     clock: Clock,
   ) {
     this.#server = server;
-    this.#secrets = tlsOptionsOf(serving, clientAuthorities);
-    this.#sendingMaxMs = requestTimeoutMs;
-    this.#sending = new DeadlineQueue(requestTimeoutMs);
+    this.#tlsOptions = tlsOptionsOf(serving, clientCas);
+    this.#writeTimeoutMs = requestTimeoutMs;
+    this.#writeDeadlines = new DeadlineQueue(requestTimeoutMs);
     this.#clock = clock;
   }
 
@@ -92,49 +92,49 @@ export class Listener {
   ): Promise<Listener> {
     const server = withPipelining(
       createServer({
-        ...tlsOptionsOf(config.serving, config.clientAuthorities),
+        ...tlsOptionsOf(config.serving, config.clientCas),
         requestCert: true,
         // A client without a valid certificate may have a token, so authentication decides.
         rejectUnauthorized: false,
         handshakeTimeout: headersTimeoutMs,
-        maxHeaderSize: headerBytesMax,
+        maxHeaderSize: maxHeaderBytes,
         headersTimeout: headersTimeoutMs,
         requestTimeout: config.requestTimeoutMs + headersTimeoutMs,
         keepAliveTimeout: idleTimeoutMs,
         connectionsCheckingInterval: 5000,
         noDelay: true,
-        ALPNProtocols: [...(config.http2StreamsMax > 0 ? ['h2'] : []), 'http/1.1'],
+        ALPNProtocols: [...(config.maxHttp2Streams > 0 ? ['h2'] : []), 'http/1.1'],
       }),
     );
     trustIntermediateCas(server);
-    server.maxConnections = config.connectionsMax;
-    server.on('connection', askWhenSilent);
+    server.maxConnections = config.maxConnections;
+    server.on('connection', enableTcpKeepalive);
     const listener = new Listener(server, config, clock);
-    const turnstile = new Turnstile();
+    const requestGate = new RequestGate();
     const begin = (request: HttpRequest, response: HttpResponse): void => {
-      turnstile.enter(request.socket, headBytes(request), () => {
+      requestGate.enter(request.socket, requestHeaderBytes(request), () => {
         // The client may have disconnected while queued, and its certificate is then unavailable.
         if (response.destroyed || request.socket.destroyed) return;
         void listener.#serve(request, response, handler, failures);
       });
     };
-    const take = (request: IncomingMessage, response: ServerResponse): void => {
+    const onHttp1Request = (request: IncomingMessage, response: ServerResponse): void => {
       // A client that disconnects mid-request is not a server error.
       response.on('error', () => response.destroy());
       if (listener.#isClosing) response.setHeader('Connection', 'close');
-      endEmptyBody(request);
+      skipEmptyBody(request);
       begin(request, response);
     };
-    server.on('request', wholeHeadsOnly(server, take));
-    answerUpgrades(server, begin);
-    if (config.http2StreamsMax > 0) listener.#http2 = offerHttp2(server, config, clock, begin);
-    listener.#handshakes = new Handshakes(server, clock, headersTimeoutMs);
+    server.on('request', withHeaderLimit(server, onHttp1Request));
+    handleUpgrades(server, begin);
+    if (config.maxHttp2Streams > 0) listener.#http2 = enableHttp2(server, config, clock, begin);
+    listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
     server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
-      refuseBrokenRequest(error, socket, clock, listener.#answerOn(socket));
+      handleClientError(error, socket, clock, listener.#responseOn(socket));
     });
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
-      server.listen(config.port, config.bindAddress, arrivingMax, () => {
+      server.listen(config.port, config.bindAddress, listenBacklog, () => {
         server.off('error', reject);
         resolve();
       });
@@ -148,12 +148,12 @@ export class Listener {
   }
 
   /** Replaces the serving certificate and the client CAs for new connections. */
-  secure(serving: KeyPair, clientAuthorities: readonly string[]): void {
-    const secrets = tlsOptionsOf(serving, clientAuthorities);
+  reloadTls(serving: KeyPair, clientCas: readonly string[]): void {
+    const tlsOptions = tlsOptionsOf(serving, clientCas);
     // Skip unchanged options, because OpenSSL would parse all keys again.
-    if (isDeepStrictEqual(secrets, this.#secrets)) return;
-    this.#secrets = secrets;
-    this.#server.setSecureContext(secrets);
+    if (isDeepStrictEqual(tlsOptions, this.#tlsOptions)) return;
+    this.#tlsOptions = tlsOptions;
+    this.#server.setSecureContext(tlsOptions);
     trustIntermediateCas(this.#server);
   }
 
@@ -166,8 +166,8 @@ export class Listener {
     this.#isClosing = true;
     this.#server.on('connection', (socket: Socket) => socket.destroy());
     this.#handshakes?.close();
-    this.#http2?.sayGoodbye();
-    for (const response of this.#open.items())
+    this.#http2?.sendGoAway();
+    for (const response of this.#responses.items())
       if (response.headersSent && this.#streams.has(response)) response.end();
     await this.#responsesDone();
     await new Promise<void>((resolve) => {
@@ -179,8 +179,8 @@ export class Listener {
       // Repeat, because a connection is tracked by the server only after its TLS handshake.
       const closeAll = (): void => {
         this.#server.closeAllConnections();
-        for (const response of this.#open.items()) response.destroy();
-        cancel = this.#clock.after(closeAgainMs, () => {
+        for (const response of this.#responses.items()) response.destroy();
+        cancel = this.#clock.after(closeRetryMs, () => {
           this.#http2?.destroy();
           closeAll();
         });
@@ -189,16 +189,16 @@ export class Listener {
     });
   }
 
-  #answerOn(socket: Duplex): HttpResponse | undefined {
-    for (const response of this.#open.items()) if (response.socket === socket) return response;
+  #responseOn(socket: Duplex): HttpResponse | undefined {
+    for (const response of this.#responses.items()) if (response.socket === socket) return response;
     return undefined;
   }
 
   #responsesDone(): Promise<void> {
-    if (this.#open.size === 0) return Promise.resolve();
+    if (this.#responses.size === 0) return Promise.resolve();
     return new Promise((resolve) => {
       let cancel = this.#clock.after(closeGraceMs, () => {
-        if (this.#open.items().some(({ headersSent }) => headersSent))
+        if (this.#responses.items().some(({ headersSent }) => headersSent))
           cancel = this.#clock.after(sendingGraceMs, resolve);
         else resolve();
       });
@@ -213,10 +213,10 @@ export class Listener {
    * Disconnects a client that does not read its response, which would otherwise hold its seats and
    * buffers forever.
    */
-  #limitSending(call: Call): void {
-    call.onFinish(
-      this.#sending.add(this.#clock, () => {
-        call.cut();
+  #setWriteDeadline(context: RequestContext): void {
+    context.onFinish(
+      this.#writeDeadlines.add(this.#clock, () => {
+        context.disconnect();
       }),
     );
   }
@@ -227,33 +227,33 @@ export class Listener {
     handler: Handler,
     failures: FailureLog,
   ): Promise<void> {
-    const call = new Call(request, response, this.#clock);
-    const slot = this.#open.add(response);
-    call.onFinish(() => {
-      this.#open.delete(slot);
-      if (this.#open.size === 0) this.#onIdle?.();
+    const context = new RequestContext(request, response, this.#clock);
+    const slot = this.#responses.add(response);
+    context.onFinish(() => {
+      this.#responses.delete(slot);
+      if (this.#responses.size === 0) this.#onIdle?.();
     });
     try {
-      const reply = await handler(call);
+      const reply = await handler(context);
       if (reply.type === 'stream') this.#streams.add(response);
-      else this.#limitSending(call);
-      await writeReply(call, reply, { watchQueueBytesMax, unreadMaxMs: this.#sendingMaxMs });
+      else this.#setWriteDeadline(context);
+      await writeReply(context, reply, { maxWatchQueueBytes, maxUnreadMs: this.#writeTimeoutMs });
     } catch (error) {
       if (response.destroyed) return;
-      failures('response failed', error, call);
-      call.cut();
+      failures('response failed', error, context);
+      context.disconnect();
     }
   }
 }
 
-function offerHttp2(
+function enableHttp2(
   server: Server,
-  { http2StreamsMax: streamsPerConnectionMax, connectionsMax: streamsMax }: ListenerConfig,
+  { maxHttp2Streams: maxStreamsPerConnection, maxConnections: maxStreams }: ListenerConfig,
   clock: Clock,
   begin: (request: HttpRequest, response: HttpResponse) => void,
 ): Http2Connections {
-  const limits = { streamsPerConnectionMax, streamsMax, headerBytesMax, idleTimeoutMs };
+  const limits = { maxStreamsPerConnection, maxStreams, maxHeaderBytes, idleTimeoutMs };
   const http2 = new Http2Connections(limits, clock, begin);
-  http2.takeFrom(server);
+  http2.attach(server);
   return http2;
 }

@@ -12,15 +12,15 @@ interface StreamState {
 }
 
 /** Marks the body as fully read if the request declares none. */
-export function endEmptyBody(request: IncomingMessage): void {
+export function skipEmptyBody(request: IncomingMessage): void {
   const { headers } = request;
   if (headers['content-length'] !== undefined || headers['transfer-encoding'] !== undefined) return;
   // Safe because these are Node's internal fields, and their presence is checked below.
-  const insides = request as unknown as { _dumped: boolean; _readableState?: StreamState };
-  const state = insides._readableState;
+  const internals = request as unknown as { _dumped: boolean; _readableState?: StreamState };
+  const state = internals._readableState;
   // Skip the optimization if this Node.js version has different internals.
   if (state?.endEmitted !== false) return;
-  insides._dumped = true;
+  internals._dumped = true;
   state.ended = true;
   state.endEmitted = true;
   state.destroyed = true;

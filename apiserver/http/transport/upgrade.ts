@@ -4,33 +4,33 @@ import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 import { offeredProtocols } from '../../auth/authentication/websocket-token.js';
-import { isOwed } from '../../../store/index.js';
-import { wholeHeadsOnly } from './client-error.js';
+import { hasActiveResponse } from '../../../store/index.js';
+import { withHeaderLimit } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
-import { WebSocketResponse, webSocketAnswer } from './websocket.js';
+import { WebSocketResponse, webSocketAcceptKey } from './websocket.js';
 
-export function answerUpgrades(
+export function handleUpgrades(
   server: Server,
   begin: (request: HttpRequest, response: HttpResponse) => void,
 ): void {
-  const take = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
+  const onUpgrade = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
     // Do not upgrade while earlier pipelined responses are pending, because the output would
     // interleave.
-    const answer = isOwed(socket) ? undefined : webSocketAnswer(request);
-    if (answer !== undefined) {
+    const acceptKey = hasActiveResponse(socket) ? undefined : webSocketAcceptKey(request);
+    if (acceptKey !== undefined) {
       const [protocol] = offeredProtocols(request.headers['sec-websocket-protocol']).others;
-      begin(request, new WebSocketResponse(socket, answer, protocol, early));
+      begin(request, new WebSocketResponse(socket, acceptKey, protocol, early));
       return;
     }
     // For any other protocol, parse the request again without its Upgrade header. Close the
     // connection afterwards, because each reparse leaves listeners on the socket.
-    socket.unshift(Buffer.concat([headWithoutUpgrade(request), early]));
+    socket.unshift(Buffer.concat([headersWithoutUpgrade(request), early]));
     server.emit('secureConnection', socket);
   };
-  server.on('upgrade', wholeHeadsOnly(server, take));
+  server.on('upgrade', withHeaderLimit(server, onUpgrade));
 }
 
-function headWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage): Buffer {
+function headersWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage): Buffer {
   const lines = [`${method} ${url} HTTP/1.1`, 'Connection: close'];
   for (let i = 0; i + 1 < rawHeaders.length; i += 2) {
     const [name = '', value = ''] = rawHeaders.slice(i, i + 2);

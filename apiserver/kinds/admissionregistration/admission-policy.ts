@@ -4,37 +4,51 @@ import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isQualifiedName } from '../../apimachinery/validation/names.js';
 import {
   column,
-  countOf,
+  countCell,
   integerColumn,
   objectAt,
-  pairOf,
-  selectorText,
-  textAt,
-  textOr,
+  pairCell,
+  formatLabelSelector,
+  scalarAt,
+  scalarOr,
   withNameAndAge,
 } from '../columns/cells.js';
 import { mutatingPolicyErrors, validatingPolicyErrors } from './cel-validation.js';
 import type { Kind } from '../kind.js';
 import { paramKind, paramRef, variables } from './policy-params.js';
-import { always, defaults, each } from '../validation/defaults.js';
+import { defaultObject, defaults, each } from '../validation/defaults.js';
 import {
-  against,
+  createValidator,
   all,
-  facts,
-  given,
+  objectValidator,
+  ifSet,
   list,
-  optional,
-  present,
-  required,
-  type Rule,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
+  type ObjectValidator,
   struct,
   unique,
 } from '../validation/validators.js';
-import { asText, child, children, isEmpty, isSet, text } from '../validation/field-accessors.js';
+import {
+  asString,
+  getObject,
+  getObjects,
+  isEmpty,
+  isSet,
+  getString,
+} from '../validation/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import { withStatus } from '../validation/status.js';
-import { format, labelSelector, listThat, oneOf, subdomain, textThat } from '../validation/value-validators.js';
-import { expression, matchConditions } from './webhook-configuration/match-conditions.js';
+import {
+  format,
+  labelSelector,
+  listWhere,
+  oneOf,
+  subdomain,
+  stringWhere,
+} from '../validation/value-validators.js';
+import { nonBlankExpression, matchConditions } from './webhook-configuration/match-conditions.js';
 import { matchRule } from './webhook-configuration/match-rules.js';
 
 const resourceRules = each({ scope: '*' });
@@ -49,7 +63,7 @@ const matchDefaults = defaults({
 const namedRule = all(matchRule, { resourceNames: list(unique) });
 
 /** Validates MatchResources, which selects the requests that a policy or binding applies to. */
-const match = {
+const matchResourcesFields = {
   namespaceSelector: labelSelector,
   objectSelector: labelSelector,
   resourceRules: list(namedRule),
@@ -58,36 +72,38 @@ const match = {
 
 const notBlank = 'must be non-empty if specified';
 
-const validation = facts({
-  expression: expression('expression is not specified'),
-  message: optional(
+const validation = objectValidator({
+  expression: nonBlankExpression('expression is not specified'),
+  message: ifNonEmpty(
     format((message) => {
       if (message.trim() === '') return [notBlank];
       return message.trim().includes('\n') ? ['must not contain line breaks'] : [];
     }),
   ),
-  messageExpression: optional(textThat((written) => written.trim() !== '', notBlank)),
-  reason: given(oneOf('Forbidden', 'Invalid', 'RequestEntityTooLarge')),
+  messageExpression: ifNonEmpty(stringWhere((source) => source.trim() !== '', notBlank)),
+  reason: ifSet(oneOf('Forbidden', 'Invalid', 'RequestEntityTooLarge')),
 });
 
 /** The scope is the policy name, because the key in the audit log is `<policy name>/<key>`. */
-const auditAnnotation = facts<string>({
+const auditAnnotation = objectValidator<string>({
   key: [
     (key, at) => {
-      if (at.scope === '') at.invalid('', asText(key), 'requires metadata.name be non-empty');
+      if (at.scope === '') at.invalid('', asString(key), 'requires metadata.name be non-empty');
       else
-        for (const why of isQualifiedName(`${at.scope}/${asText(key)}`))
-          at.invalid('', `${at.scope}/${asText(key)}`, why);
+        for (const detail of isQualifiedName(`${at.scope}/${asString(key)}`))
+          at.invalid('', `${at.scope}/${asString(key)}`, detail);
     },
     unique,
   ],
-  valueExpression: expression('valueExpression is not specified'),
+  valueExpression: nonBlankExpression('valueExpression is not specified'),
 });
 
-const policySpec = facts(
+const policySpec = objectValidator(
   {
     paramKind,
-    matchConstraints: present(facts(match, { resourceRules: required() })),
+    matchConstraints: mustBeSet(
+      objectValidator(matchResourcesFields, { resourceRules: mustBeNonEmpty() }),
+    ),
     matchConditions,
     variables,
   },
@@ -99,64 +115,66 @@ const policySpec = facts(
   { validations: list(validation) },
 );
 
-const bindingSpec = facts({
-  policyName: required(subdomain),
+const bindingSpec = objectValidator({
+  policyName: mustBeNonEmpty(subdomain),
   paramRef,
-  matchResources: facts(match),
-  validationActions: required(
+  matchResources: objectValidator(matchResourcesFields),
+  validationActions: mustBeNonEmpty(
     'at least one validation action is required',
-    listThat(
+    listWhere(
       (actions) => !(actions.includes('Deny') && actions.includes('Warn')),
       'must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)',
     ),
   ),
 });
 
-function paramRefText(binding: JsonObject): string {
+function formatParamRef(binding: JsonObject): string {
   const reference = objectAt(binding, 'spec', 'paramRef');
-  const name = textAt(reference, 'name');
-  if (name !== '') return `${textOr('*', reference, 'namespace')}/${name}`;
-  return isSet(reference, 'selector') ? selectorText(objectAt(reference, 'selector')) : '<unset>';
+  const name = scalarAt(reference, 'name');
+  if (name !== '') return `${scalarOr('*', reference, 'namespace')}/${name}`;
+  return isSet(reference, 'selector')
+    ? formatLabelSelector(objectAt(reference, 'selector'))
+    : '<unset>';
 }
 
-const policyFacts = (rules: 'Validations' | 'Mutations'): Kind => ({
+const policyKindBase = (rules: 'Validations' | 'Mutations'): Kind => ({
   categories: ['api-extensions'],
   hasGeneration: true,
   allowUnconditionalUpdate: false,
   columns: withNameAndAge(
-    integerColumn(rules, 'Number of rules.', countOf(`spec.${rules.toLowerCase()}`)),
+    integerColumn(rules, 'Number of rules.', countCell(`spec.${rules.toLowerCase()}`)),
     column(
       'ParamKind',
       'Kind of the parameter objects.',
-      pairOf('spec.paramKind', ['apiVersion', 'kind'], '<unset>'),
+      pairCell('spec.paramKind', ['apiVersion', 'kind'], '<unset>'),
     ),
   ),
 });
 
-const bindingFacts: Kind = {
+const bindingKindBase: Kind = {
   categories: ['api-extensions'],
   hasGeneration: true,
   allowUnconditionalUpdate: false,
   columns: withNameAndAge(
     column('PolicyName', 'Policy that is bound.', 'spec.policyName'),
-    column('ParamRef', 'Reference to the parameter objects.', paramRefText),
+    column('ParamRef', 'Reference to the parameter objects.', formatParamRef),
   ),
 };
 
 const patchTypes = { ApplyConfiguration: 'applyConfiguration', JSONPatch: 'jsonPatch' };
 
-const checkMutations: Rule = (spec, at) => {
-  const mutations = children(spec, 'mutations');
+const checkMutations: ObjectValidator = (spec, at) => {
+  const mutations = getObjects(spec, 'mutations');
   if (mutations.length === 0) at.required('mutations', 'mutations must contain at least one item');
   at.each('mutations', mutations, (mutation, at) => {
-    const type = textAt(mutation, 'patchType');
+    const type = scalarAt(mutation, 'patchType');
     const field = Object.entries(patchTypes).find(([name]) => name === type)?.[1];
     if (field === undefined) {
       if (type === '') at.required('patchType');
       else at.unsupported('patchType', type, Object.keys(patchTypes));
       return;
     }
-    if (textAt(mutation, field, 'expression').trim() === '')
+    if (scalarAt(mutation, field, 'expression').trim() === '')
       at.required(`${field}.expression`, 'expression is not specified');
   });
 };
@@ -164,16 +182,20 @@ const checkMutations: Rule = (spec, at) => {
 const commonDefaults = { failurePolicy: 'Fail', matchConstraints: matchDefaults };
 
 export const mutatingAdmissionPolicy: Kind = {
-  ...policyFacts('Mutations'),
+  ...policyKindBase('Mutations'),
   rules: mutatingPolicyErrors,
 
-  applyDefaults: defaults({ spec: always({ ...commonDefaults, reinvocationPolicy: 'Never' }) }),
-  validate: against({
+  applyDefaults: defaults({
+    spec: defaultObject({ ...commonDefaults, reinvocationPolicy: 'Never' }),
+  }),
+  validate: createValidator({
     spec: struct(
-      facts(
+      objectValidator(
         {
           paramKind,
-          matchConstraints: present(facts(match, { resourceRules: required() })),
+          matchConstraints: mustBeSet(
+            objectValidator(matchResourcesFields, { resourceRules: mustBeNonEmpty() }),
+          ),
           matchConditions,
           variables,
         },
@@ -184,35 +206,41 @@ export const mutatingAdmissionPolicy: Kind = {
 };
 
 export const mutatingAdmissionPolicyBinding: Kind = {
-  ...bindingFacts,
+  ...bindingKindBase,
 
   applyDefaults: defaults({ spec: defaults({ matchResources: matchDefaults }) }),
-  validate: against({
+  validate: createValidator({
     spec: struct(
-      facts({ policyName: required(subdomain), paramRef, matchResources: facts(match) }),
+      objectValidator({
+        policyName: mustBeNonEmpty(subdomain),
+        paramRef,
+        matchResources: objectValidator(matchResourcesFields),
+      }),
     ),
   }),
 };
 
 export const validatingAdmissionPolicy: Kind = {
-  ...policyFacts('Validations'),
+  ...policyKindBase('Validations'),
   rules: validatingPolicyErrors,
 
   applyDefaults: defaults({
-    spec: always(commonDefaults),
+    spec: defaultObject(commonDefaults),
   }),
   ...withStatus(),
-  validate: against({ spec: struct(policySpec) }, (policy, at) => {
-    at.with(text(policy, 'metadata', 'name')).check(
+  validate: createValidator({ spec: struct(policySpec) }, (policy, at) => {
+    at.with(getString(policy, 'metadata', 'name')).check(
       'spec.auditAnnotations',
-      child(policy, 'spec')?.['auditAnnotations'],
+      getObject(policy, 'spec')?.['auditAnnotations'],
       list(auditAnnotation),
     );
   }),
-  validateStatusUpdate: against({
+  validateStatusUpdate: createValidator({
     status: {
       typeChecking: {
-        expressionWarnings: list(facts({ warning: required(), fieldRef: required() })),
+        expressionWarnings: list(
+          objectValidator({ warning: mustBeNonEmpty(), fieldRef: mustBeNonEmpty() }),
+        ),
       },
       conditions: metaConditions,
     },
@@ -220,8 +248,8 @@ export const validatingAdmissionPolicy: Kind = {
 };
 
 export const validatingAdmissionPolicyBinding: Kind = {
-  ...bindingFacts,
+  ...bindingKindBase,
 
   applyDefaults: defaults({ spec: defaults({ matchResources: matchDefaults }) }),
-  validate: against({ spec: struct(bindingSpec) }),
+  validate: createValidator({ spec: struct(bindingSpec) }),
 };

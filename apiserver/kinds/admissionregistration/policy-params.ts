@@ -1,22 +1,27 @@
 // Validates the `paramKind`, `paramRef` and `variables` of admission policies and bindings.
 import { isIdentifier } from '../../cel/parser/primary-parser.js';
 import { isDns1035Label } from '../../apimachinery/validation/names.js';
-import { type Fact, facts, list, required } from '../validation/validators.js';
-import { asText, isSet, text } from '../validation/field-accessors.js';
+import {
+  type FieldValidator,
+  objectValidator,
+  list,
+  mustBeNonEmpty,
+} from '../validation/validators.js';
+import { asString, isSet, getString } from '../validation/field-accessors.js';
 import {
   dns1035Label,
   format,
   oneOf,
   subdomain,
-  textThat,
+  stringWhere,
 } from '../validation/value-validators.js';
-import { expression } from './webhook-configuration/match-conditions.js';
+import { nonBlankExpression } from './webhook-configuration/match-conditions.js';
 
 /** Accepts `v1` or `example.com/v1`. */
-const apiVersion: Fact = (value, at) => {
-  const [group = '', version, ...more] = asText(value).split('/');
+const apiVersion: FieldValidator = (value, at) => {
+  const [group = '', version, ...more] = asString(value).split('/');
   if (more.length > 0) {
-    at.invalid('', asText(value), `unexpected GroupVersion string: ${asText(value)}`);
+    at.invalid('', asString(value), `unexpected GroupVersion string: ${asString(value)}`);
     return;
   }
   if (version === undefined) {
@@ -29,24 +34,24 @@ const apiVersion: Fact = (value, at) => {
 
 const kindName = format((kind) =>
   isDns1035Label(kind.toLowerCase()).map(
-    (why) => `may have mixed case, but should otherwise match: ${why}`,
+    (detail) => `may have mixed case, but should otherwise match: ${detail}`,
   ),
 );
 
-export const paramKind = { apiVersion: required(apiVersion), kind: required(kindName) };
+export const paramKind = { apiVersion: mustBeNonEmpty(apiVersion), kind: mustBeNonEmpty(kindName) };
 
 export const variables = list(
-  facts({
-    name: required(
+  objectValidator({
+    name: mustBeNonEmpty(
       'name is not specified',
-      textThat(isIdentifier, 'must be a valid CEL identifier'),
+      stringWhere(isIdentifier, 'must be a valid CEL identifier'),
     ),
-    expression: expression('expression is not specified'),
+    expression: nonBlankExpression('expression is not specified'),
   }),
 );
 
-export const paramRef = facts((reference, at) => {
-  const isNamed = text(reference, 'name') !== '';
+export const paramRef = objectValidator((reference, at) => {
+  const isNamed = getString(reference, 'name') !== '';
   if (isNamed && isSet(reference, 'selector'))
     for (const field of ['name', 'selector'])
       at.forbidden(field, 'name and selector are mutually exclusive');
@@ -55,6 +60,6 @@ export const paramRef = facts((reference, at) => {
   at.check(
     'parameterNotFoundAction',
     reference['parameterNotFoundAction'],
-    required(oneOf('Deny', 'Allow')),
+    mustBeNonEmpty(oneOf('Deny', 'Allow')),
   );
 });

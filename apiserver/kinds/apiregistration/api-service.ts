@@ -1,26 +1,33 @@
 // Strategy for APIService. A local APIService has no `spec.service`; an aggregated one names the
 // Service that backs it.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, conditionOf, pairOf, textAt, withNameAndAge } from '../columns/cells.js';
+import { column, findCondition, pairCell, scalarAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults } from '../validation/defaults.js';
-import { against, facts, list, required, type Rule, struct } from '../validation/validators.js';
-import { child, flag, isSet, text } from '../validation/field-accessors.js';
+import {
+  createValidator,
+  objectValidator,
+  list,
+  mustBeNonEmpty,
+  type ObjectValidator,
+  struct,
+} from '../validation/validators.js';
+import { getObject, getBool, isSet, getString } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { between, oneOf } from '../validation/value-validators.js';
 
-const spec = facts(
+const spec = objectValidator(
   {
     groupPriorityMinimum: between(1, 20_000, 'must be positive and less than 20000'),
     versionPriority: between(1, 1000, 'must be positive and less than 1000'),
     service: {
-      namespace: required(),
-      name: required(),
+      namespace: mustBeNonEmpty(),
+      name: mustBeNonEmpty(),
       port: between(1, 65_535, 'port is not valid: must be between 1 and 65535, inclusive'),
     },
   },
   (spec, at) => {
-    if (!isSet(spec, 'service') && flag(spec, 'insecureSkipTLSVerify'))
+    if (!isSet(spec, 'service') && getBool(spec, 'insecureSkipTLSVerify'))
       at.invalid(
         'insecureSkipTLSVerify',
         true,
@@ -29,10 +36,10 @@ const spec = facts(
   },
 );
 
-const checkName: Rule = (object, at) => {
-  const spec = child(object, 'spec');
-  const expected = `${text(spec, 'version')}.${text(spec, 'group')}`;
-  const name = text(object, 'metadata', 'name');
+const checkName: ObjectValidator = (object, at) => {
+  const spec = getObject(object, 'spec');
+  const expected = `${getString(spec, 'version')}.${getString(spec, 'group')}`;
+  const name = getString(object, 'metadata', 'name');
   if (name !== expected)
     at.invalid(
       'metadata.name',
@@ -41,11 +48,11 @@ const checkName: Rule = (object, at) => {
     );
 };
 
-function availability(apiService: JsonObject): string {
-  const condition = conditionOf(apiService, 'Available');
+function formatAvailability(apiService: JsonObject): string {
+  const condition = findCondition(apiService, 'Available');
   if (condition === undefined) return 'Unknown';
-  const status = textAt(condition, 'status');
-  return status === 'True' ? status : `${status} (${textAt(condition, 'reason')})`;
+  const status = scalarAt(condition, 'status');
+  return status === 'True' ? status : `${status} (${scalarAt(condition, 'reason')})`;
 }
 
 export const apiService: Kind = {
@@ -55,16 +62,16 @@ export const apiService: Kind = {
     column(
       'Service',
       'Service that backs the API, or Local if this server serves it.',
-      pairOf('spec.service', ['namespace', 'name'], 'Local'),
+      pairCell('spec.service', ['namespace', 'name'], 'Local'),
     ),
-    column('Available', 'Whether the API is available.', availability),
+    column('Available', 'Whether the API is available.', formatAvailability),
   ),
 
   name: 'path-segment',
   applyDefaults: defaults({ spec: defaults({ service: defaults({ port: 443 }) }) }),
   ...withStatus(),
-  validate: against(checkName, { spec: struct(spec) }),
-  validateStatusUpdate: against({
+  validate: createValidator(checkName, { spec: struct(spec) }),
+  validateStatusUpdate: createValidator({
     status: { conditions: list({ status: oneOf('True', 'False', 'Unknown') }) },
   }),
   allowUnconditionalUpdate: false,

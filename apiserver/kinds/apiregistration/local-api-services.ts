@@ -1,7 +1,7 @@
 // Builds the APIService objects for locally served groups, which `kubectl get apiservices` shows as
 // Local. The caller persists them. Priorities are modeled on kube-apiserver's aggregator.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { Catalog } from '../resource-registry.js';
+import type { ResourceRegistry } from '../resource-registry.js';
 
 const corePriority = 18000;
 const customPriority = 1000;
@@ -11,7 +11,7 @@ const customVersionPriority = 100;
  * Marks automatically managed APIServices. With 'onstart', the object is created at server startup.
  * With 'true', it is created and deleted along with its group version.
  */
-export const managedLabel = 'kube-aggregator.kubernetes.io/automanaged';
+export const autoManagedLabel = 'kube-aggregator.kubernetes.io/automanaged';
 
 export interface GroupVersion {
   readonly group: string;
@@ -22,13 +22,13 @@ export interface GroupVersion {
  * Returns an APIService for each group version outside apiregistration.k8s.io. `now` (RFC 3339) is
  * the transition time of the Available condition.
  */
-export function localApiServices(catalog: Catalog, now: string): KubeObject[] {
+export function localApiServices(catalog: ResourceRegistry, now: string): KubeObject[] {
   return catalog
     .groups()
     .filter(({ name }) => name !== 'apiregistration.k8s.io')
     .flatMap(({ name: group, versions }, index) =>
       versions.map((version, position) =>
-        apiService({ group, version }, now, {
+        buildApiService({ group, version }, now, {
           managed: 'onstart',
           groupPriorityMinimum: Math.max(corePriority - index * 100, customPriority),
           versionPriority: (versions.length - position) * 15,
@@ -38,27 +38,27 @@ export function localApiServices(catalog: Catalog, now: string): KubeObject[] {
 }
 
 /** Returns the APIService for a group version that is served by CRDs. */
-export const customApiService = (served: GroupVersion, now: string): KubeObject =>
-  apiService(served, now, {
+export const customApiService = (groupVersion: GroupVersion, now: string): KubeObject =>
+  buildApiService(groupVersion, now, {
     managed: 'true',
     groupPriorityMinimum: customPriority,
     versionPriority: customVersionPriority,
   });
 
-interface Standing {
+interface ApiServiceOptions {
   readonly managed: 'onstart' | 'true';
   readonly groupPriorityMinimum: number;
   readonly versionPriority: number;
 }
 
-const apiService = (
+const buildApiService = (
   { group, version }: GroupVersion,
   now: string,
-  { managed, ...priorities }: Standing,
+  { managed, ...priorities }: ApiServiceOptions,
 ): KubeObject => ({
   apiVersion: 'apiregistration.k8s.io/v1',
   kind: 'APIService',
-  metadata: { name: `${version}.${group}`, labels: { [managedLabel]: managed } },
+  metadata: { name: `${version}.${group}`, labels: { [autoManagedLabel]: managed } },
   spec: { ...(group === '' ? {} : { group }), version, ...priorities },
   status: {
     conditions: [

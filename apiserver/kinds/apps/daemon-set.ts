@@ -4,39 +4,49 @@ import type { Json, KubeObject } from '../../apimachinery/kube-object.js';
 import {
   column,
   integerColumn,
-  labelsOf,
-  selectingTemplateColumns,
+  labelsCell,
+  workloadWideColumns,
   withNameAndAge,
 } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { templateDefaults } from '../core/pod/defaults.js';
-import { alwaysRestarts, podTemplateSpec } from '../core/pod/template.js';
+import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
 import { workloadWarnings } from '../core/pod/warnings.js';
 import { dependingOn } from '../validation/union-validators.js';
-import { atMostAll, countOrPercent, isNone } from '../validation/int-or-percent.js';
-import { always, defaults, when, whenEmpty } from '../validation/defaults.js';
-import { against, facts, immutable, required, struct } from '../validation/validators.js';
-import { child } from '../validation/field-accessors.js';
-import { checkCounters, withStatus } from '../validation/status.js';
+import {
+  atMost100Percent,
+  intOrPercent,
+  isZeroIntOrPercent,
+} from '../validation/int-or-percent.js';
+import { defaultObject, defaults, when, whenEmpty } from '../validation/defaults.js';
+import {
+  createValidator,
+  objectValidator,
+  immutable,
+  mustBeNonEmpty,
+  struct,
+} from '../validation/validators.js';
+import { getObject } from '../validation/field-accessors.js';
+import { statusCountersValidator, withStatus } from '../validation/status.js';
 import { selectsTemplate } from '../validation/template-selector.js';
 import { notNegative } from '../validation/value-validators.js';
 
-const rollingUpdate = facts(
-  { maxUnavailable: [countOrPercent, atMostAll], maxSurge: [countOrPercent, atMostAll] },
+const rollingUpdate = objectValidator(
+  { maxUnavailable: [intOrPercent, atMost100Percent], maxSurge: [intOrPercent, atMost100Percent] },
   ({ maxUnavailable, maxSurge }, at) => {
-    if (!isNone(maxUnavailable) && !isNone(maxSurge))
+    if (!isZeroIntOrPercent(maxUnavailable) && !isZeroIntOrPercent(maxSurge))
       at.invalid('maxSurge', maxSurge, 'may not be set when maxUnavailable is non-zero');
-    if (isNone(maxUnavailable) && isNone(maxSurge))
+    if (isZeroIntOrPercent(maxUnavailable) && isZeroIntOrPercent(maxSurge))
       at.required('maxUnavailable', 'cannot be 0 when maxSurge is 0');
   },
 );
 
-const daemonSetSpec = facts(selectsTemplate('daemonset'), {
-  template: [podTemplateSpec, alwaysRestarts('DaemonSet')],
+const daemonSetSpec = objectValidator(selectsTemplate('daemonset'), {
+  template: [podTemplateSpec, longRunningTemplate('DaemonSet')],
   minReadySeconds: notNegative,
   revisionHistoryLimit: notNegative,
-  updateStrategy: facts(
-    dependingOn('type', { RollingUpdate: { rollingUpdate: required(rollingUpdate) } }),
+  updateStrategy: objectValidator(
+    dependingOn('type', { RollingUpdate: { rollingUpdate: mustBeNonEmpty(rollingUpdate) } }),
   ),
 });
 
@@ -50,16 +60,19 @@ const status = withStatus({
 /**
  * Counts changes to the Pod template. Before apps/v1 this was the field `spec.templateGeneration`.
  */
-const templateCount = 'deprecated.daemonset.template.generation';
+const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
 
-const templatesOf = ({ metadata }: KubeObject): number =>
-  Math.max(1, Math.trunc(Number(metadata.annotations?.[templateCount]) || 1));
+const getTemplateGeneration = ({ metadata }: KubeObject): number =>
+  Math.max(1, Math.trunc(Number(metadata.annotations?.[templateGenerationAnnotation]) || 1));
 
-function countTemplate({ metadata }: KubeObject, count: number): void {
-  metadata.annotations = { ...metadata.annotations, [templateCount]: String(count) };
+function setTemplateGeneration({ metadata }: KubeObject, generation: number): void {
+  metadata.annotations = {
+    ...metadata.annotations,
+    [templateGenerationAnnotation]: String(generation),
+  };
 }
 
-const templateOf = (set: KubeObject): Json => child(set, 'spec')?.['template'] ?? null;
+const getTemplate = (set: KubeObject): Json => getObject(set, 'spec')?.['template'] ?? null;
 
 export const daemonSet: Kind = {
   shortNames: ['ds'],
@@ -82,19 +95,19 @@ export const daemonSet: Kind = {
     column(
       'Node Selector',
       'Node selector of the pod template.',
-      labelsOf('spec.template.spec.nodeSelector'),
+      labelsCell('spec.template.spec.nodeSelector'),
     ),
-    ...selectingTemplateColumns,
+    ...workloadWideColumns,
   ),
 
   applyDefaults: defaults({
-    spec: always({
+    spec: defaultObject({
       template: templateDefaults,
-      updateStrategy: always({
+      updateStrategy: defaultObject({
         type: whenEmpty('RollingUpdate'),
         rollingUpdate: when(
           ({ type }) => type === 'RollingUpdate',
-          always({ maxUnavailable: 1, maxSurge: 0 }),
+          defaultObject({ maxUnavailable: 1, maxSurge: 0 }),
         ),
       }),
       revisionHistoryLimit: 10,
@@ -102,19 +115,19 @@ export const daemonSet: Kind = {
   }),
   prepareForCreate: (set, context) => {
     status.prepareForCreate?.(set, context);
-    countTemplate(set, templatesOf(set));
+    setTemplateGeneration(set, getTemplateGeneration(set));
   },
   prepareForUpdate: (next, old, context) => {
     status.prepareForUpdate?.(next, old, context);
-    const isChanged = !equalJson(templateOf(next), templateOf(old));
-    countTemplate(next, templatesOf(old) + (isChanged ? 1 : 0));
+    const isChanged = !equalJson(getTemplate(next), getTemplate(old));
+    setTemplateGeneration(next, getTemplateGeneration(old) + (isChanged ? 1 : 0));
   },
   prepareForStatusUpdate: (next, old) => {
-    countTemplate(next, templatesOf(old));
+    setTemplateGeneration(next, getTemplateGeneration(old));
   },
-  validate: against({ spec: struct(daemonSetSpec) }),
+  validate: createValidator({ spec: struct(daemonSetSpec) }),
   validateUpdate: immutable('spec.selector'),
-  validateStatusUpdate: checkCounters([
+  validateStatusUpdate: statusCountersValidator([
     'currentNumberScheduled',
     'numberMisscheduled',
     'desiredNumberScheduled',

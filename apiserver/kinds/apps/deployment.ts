@@ -1,54 +1,63 @@
 // Strategy for Deployment.
 import {
   column,
-  numberOf,
+  numberCell,
   podTemplateColumns,
-  readyOfWanted,
-  selectorOf,
+  readyReplicasCell,
+  selectorCell,
   withNameAndAge,
 } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { templateDefaults } from '../core/pod/defaults.js';
-import { alwaysRestarts, podTemplateSpec } from '../core/pod/template.js';
+import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
 import { workloadWarnings } from '../core/pod/warnings.js';
 import { dependingOn, noneOf } from '../validation/union-validators.js';
-import { atMostAll, countOrPercent, isNone } from '../validation/int-or-percent.js';
-import { always, defaults, when, whenEmpty } from '../validation/defaults.js';
-import { against, facts, immutable, struct } from '../validation/validators.js';
-import { integer, optionalInteger } from '../validation/field-accessors.js';
-import { availableAreReady, checkCounters, ofReplicas, withStatus } from '../validation/status.js';
+import {
+  atMost100Percent,
+  intOrPercent,
+  isZeroIntOrPercent,
+} from '../validation/int-or-percent.js';
+import { defaultObject, defaults, when, whenEmpty } from '../validation/defaults.js';
+import { createValidator, objectValidator, immutable, struct } from '../validation/validators.js';
+import { getInt, getOptionalInt } from '../validation/field-accessors.js';
+import {
+  availableBoundedByReady,
+  statusCountersValidator,
+  boundedByReplicas,
+  withStatus,
+} from '../validation/status.js';
 import { selectsTemplate } from '../validation/template-selector.js';
 import { notNegative } from '../validation/value-validators.js';
 
-const rollingUpdate = facts(
-  { maxUnavailable: countOrPercent, maxSurge: countOrPercent },
+const rollingUpdate = objectValidator(
+  { maxUnavailable: intOrPercent, maxSurge: intOrPercent },
   ({ maxUnavailable, maxSurge }, at) => {
-    if (isNone(maxUnavailable) && isNone(maxSurge))
+    if (isZeroIntOrPercent(maxUnavailable) && isZeroIntOrPercent(maxSurge))
       at.invalid('maxUnavailable', maxUnavailable ?? 0, 'may not be 0 when `maxSurge` is 0');
   },
-  { maxUnavailable: atMostAll },
+  { maxUnavailable: atMost100Percent },
 );
 
-const strategy = facts(
+const strategy = objectValidator(
   dependingOn('type', {
     Recreate: noneOf(['rollingUpdate'], "may not be specified when strategy `type` is 'Recreate'"),
     otherwise: { rollingUpdate },
   }),
 );
 
-const deploymentSpec = facts(
+const deploymentSpec = objectValidator(
   { replicas: notNegative },
   selectsTemplate('deployment'),
   {
-    template: [podTemplateSpec, alwaysRestarts('ReplicaSet')],
+    template: [podTemplateSpec, longRunningTemplate('ReplicaSet')],
     strategy,
     minReadySeconds: notNegative,
     revisionHistoryLimit: notNegative,
     progressDeadlineSeconds: notNegative,
   },
   (spec, at) => {
-    const deadline = optionalInteger(spec, 'progressDeadlineSeconds');
-    if (deadline !== undefined && deadline <= integer(spec, 'minReadySeconds'))
+    const deadline = getOptionalInt(spec, 'progressDeadlineSeconds');
+    if (deadline !== undefined && deadline <= getInt(spec, 'minReadySeconds'))
       at.invalid('progressDeadlineSeconds', deadline, 'must be greater than minReadySeconds');
   },
 );
@@ -57,31 +66,31 @@ export const deployment: Kind = {
   shortNames: ['deploy'],
   categories: ['all'],
   hasGeneration: true,
-  countsMetadata: 'annotations',
+  generationIncludes: 'annotations',
   columns: withNameAndAge(
-    column('Ready', 'Ready pods out of the desired number.', readyOfWanted),
+    column('Ready', 'Ready pods out of the desired number.', readyReplicasCell),
     column(
       'Up-to-date',
       'Pods made from the current template.',
-      numberOf('status.updatedReplicas'),
+      numberCell('status.updatedReplicas'),
     ),
     column(
       'Available',
       'Pods that have been ready for minReadySeconds.',
-      numberOf('status.availableReplicas'),
+      numberCell('status.availableReplicas'),
     ),
-    ...podTemplateColumns(['spec', 'template'], selectorOf('spec.selector', '')),
+    ...podTemplateColumns(['spec', 'template'], selectorCell('spec.selector', '')),
   ),
 
   applyDefaults: defaults({
-    spec: always({
+    spec: defaultObject({
       template: templateDefaults,
       replicas: 1,
-      strategy: always({
+      strategy: defaultObject({
         type: whenEmpty('RollingUpdate'),
         rollingUpdate: when(
           ({ type }) => type === 'RollingUpdate',
-          always({ maxUnavailable: '25%', maxSurge: '25%' }),
+          defaultObject({ maxUnavailable: '25%', maxSurge: '25%' }),
         ),
       }),
       revisionHistoryLimit: 10,
@@ -89,10 +98,10 @@ export const deployment: Kind = {
     }),
   }),
   ...withStatus(),
-  validate: against({ spec: struct(deploymentSpec) }),
+  validate: createValidator({ spec: struct(deploymentSpec) }),
   // The selector is immutable in apps/v1, because a change would orphan the existing ReplicaSets.
   validateUpdate: immutable('spec.selector'),
-  validateStatusUpdate: checkCounters(
+  validateStatusUpdate: statusCountersValidator(
     [
       'observedGeneration',
       'replicas',
@@ -104,8 +113,8 @@ export const deployment: Kind = {
       'collisionCount',
     ],
     [
-      ...ofReplicas('updatedReplicas', 'readyReplicas', 'availableReplicas'),
-      availableAreReady('cannot be greater than readyReplicas'),
+      ...boundedByReplicas('updatedReplicas', 'readyReplicas', 'availableReplicas'),
+      availableBoundedByReady('cannot be greater than readyReplicas'),
     ],
   ),
   warnings: workloadWarnings,

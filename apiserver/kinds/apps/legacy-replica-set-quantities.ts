@@ -2,34 +2,40 @@
 // its ReplicaSet by comparing Pod templates, and creates new ones endlessly if they differ. So a
 // value that an earlier frontdesk version stored in a Deployment must survive in its ReplicaSets.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { child, children } from '../validation/field-accessors.js';
+import { getObject, getObjects } from '../validation/field-accessors.js';
 
-export const isOfDeployment = ({ kind, metadata: { ownerReferences = [] } }: KubeObject): boolean =>
+export const isOwnedByDeployment = ({
+  kind,
+  metadata: { ownerReferences = [] },
+}: KubeObject): boolean =>
   kind === 'ReplicaSet' &&
   ownerReferences.some((owner) => owner.kind === 'Deployment' && owner.controller === true);
 
 /** Wraps a defaulter that rounds quantities to milli precision, and restores the finer values. */
-export const keepingAmounts =
-  (fill: (set: KubeObject) => unknown) =>
-  (set: KubeObject): void => {
-    const lists = isOfDeployment(set) ? amountsIn(child(set, 'spec', 'template', 'spec')) : [];
-    const kept = lists.map((list) => ({ list, amounts: Object.entries(list).filter(isSmall) }));
-    fill(set);
-    for (const { list, amounts } of kept) for (const [name, amount] of amounts) list[name] = amount;
+export const preservingSubMilliQuantities =
+  (applyDefaults: (replicaSet: KubeObject) => unknown) =>
+  (replicaSet: KubeObject): void => {
+    const lists = isOwnedByDeployment(replicaSet)
+      ? resourceListsIn(getObject(replicaSet, 'spec', 'template', 'spec'))
+      : [];
+    const saved = lists.map((list) => ({ list, amounts: Object.entries(list).filter(isSubMilli) }));
+    applyDefaults(replicaSet);
+    for (const { list, amounts } of saved)
+      for (const [name, quantity] of amounts) list[name] = quantity;
   };
 
-const isSmall = ([, amount]: [string, unknown]): boolean =>
-  typeof amount === 'string' && /^\d{1,30}[nu]$/.test(amount);
+const isSubMilli = ([, quantity]: [string, unknown]): boolean =>
+  typeof quantity === 'string' && /^\d{1,30}[nu]$/.test(quantity);
 
-function amountsIn(spec: JsonObject | undefined): readonly JsonObject[] {
-  const owners = [spec, ...children(spec, 'containers'), ...children(spec, 'initContainers')];
-  for (const volume of children(spec, 'volumes')) {
-    const claim = child(volume, 'ephemeral', 'volumeClaimTemplate', 'spec');
-    if (claim !== undefined) owners.push(claim);
+function resourceListsIn(spec: JsonObject | undefined): readonly JsonObject[] {
+  const owners = [spec, ...getObjects(spec, 'containers'), ...getObjects(spec, 'initContainers')];
+  for (const volume of getObjects(spec, 'volumes')) {
+    const pvcSpec = getObject(volume, 'ephemeral', 'volumeClaimTemplate', 'spec');
+    if (pvcSpec !== undefined) owners.push(pvcSpec);
   }
   const lists = owners.flatMap((owner) => [
-    child(owner, 'resources', 'limits'),
-    child(owner, 'resources', 'requests'),
+    getObject(owner, 'resources', 'limits'),
+    getObject(owner, 'resources', 'requests'),
   ]);
-  return [child(spec, 'overhead'), ...lists].filter((list) => list !== undefined);
+  return [getObject(spec, 'overhead'), ...lists].filter((list) => list !== undefined);
 }

@@ -1,21 +1,26 @@
 // Strategy for ReplicaSet.
-import { replicaColumns, selectingTemplateColumns } from '../columns/cells.js';
+import { replicaColumns, workloadWideColumns } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { keepingAmounts } from './legacy-replica-set-quantities.js';
+import { preservingSubMilliQuantities } from './legacy-replica-set-quantities.js';
 import { templateDefaults } from '../core/pod/defaults.js';
-import { alwaysRestarts, podTemplateSpec } from '../core/pod/template.js';
+import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
 import { workloadWarnings } from '../core/pod/warnings.js';
-import { always, defaults } from '../validation/defaults.js';
-import { against, facts, immutable, struct } from '../validation/validators.js';
-import { availableAreReady, checkCounters, ofReplicas, withStatus } from '../validation/status.js';
+import { defaultObject, defaults } from '../validation/defaults.js';
+import { createValidator, objectValidator, immutable, struct } from '../validation/validators.js';
+import {
+  availableBoundedByReady,
+  statusCountersValidator,
+  boundedByReplicas,
+  withStatus,
+} from '../validation/status.js';
 import { selectsTemplate } from '../validation/template-selector.js';
 import { notNegative } from '../validation/value-validators.js';
 
-const replicaSetSpec = facts(
+const replicaSetSpec = objectValidator(
   { replicas: notNegative, minReadySeconds: notNegative },
   // kube-apiserver's message also says "deployment" for a ReplicaSet.
   selectsTemplate('deployment'),
-  { template: [podTemplateSpec, alwaysRestarts('ReplicaSet')] },
+  { template: [podTemplateSpec, longRunningTemplate('ReplicaSet')] },
 );
 
 const replicaCounters = [
@@ -27,24 +32,24 @@ const replicaCounters = [
   'terminatingReplicas',
 ];
 
-export const checkReplicaStatus = checkCounters(replicaCounters, [
-  ...ofReplicas('fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'),
-  availableAreReady('cannot be greater than readyReplicas'),
+export const validateReplicaStatus = statusCountersValidator(replicaCounters, [
+  ...boundedByReplicas('fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'),
+  availableBoundedByReady('cannot be greater than readyReplicas'),
 ]);
 
 export const replicaSet: Kind = {
   shortNames: ['rs'],
   categories: ['all'],
   hasGeneration: true,
-  columns: [...replicaColumns, ...selectingTemplateColumns],
+  columns: [...replicaColumns, ...workloadWideColumns],
   selectableFields: { 'status.replicas': '0' },
 
-  applyDefaults: keepingAmounts(
-    defaults({ spec: always({ replicas: 1, template: templateDefaults }) }),
+  applyDefaults: preservingSubMilliQuantities(
+    defaults({ spec: defaultObject({ replicas: 1, template: templateDefaults }) }),
   ),
   ...withStatus({ replicas: 0 }),
-  validate: against({ spec: struct(replicaSetSpec) }),
+  validate: createValidator({ spec: struct(replicaSetSpec) }),
   validateUpdate: immutable('spec.selector'),
-  validateStatusUpdate: checkReplicaStatus,
+  validateStatusUpdate: validateReplicaStatus,
   warnings: workloadWarnings,
 };

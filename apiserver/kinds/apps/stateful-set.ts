@@ -1,53 +1,76 @@
 // Strategy for StatefulSet.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { column, podTemplateColumns, readyOfWanted, withNameAndAge } from '../columns/cells.js';
+import { column, podTemplateColumns, readyReplicasCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { templateDefaults } from '../core/pod/defaults.js';
-import { claimSpec } from '../core/persistent-volume-claim/claim-spec.js';
-import { settleSources } from '../core/persistent-volume-claim/data-source.js';
-import { alwaysRestarts, podTemplateSpec } from '../core/pod/template.js';
-import { claimSpecDefaults } from '../core/pod/volume-defaults.js';
+import { pvcSpec } from '../core/persistent-volume-claim/claim-spec.js';
+import { normalizeDataSources } from '../core/persistent-volume-claim/data-source.js';
+import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
+import { pvcSpecDefaults } from '../core/pod/volume-defaults.js';
 import { workloadWarnings } from '../core/pod/warnings.js';
 import { dependingOn } from '../validation/union-validators.js';
-import { atMostAll, countOrPercent, isNone } from '../validation/int-or-percent.js';
-import { always, defaults, eachLong, when, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  againstOld,
-  facts,
-  given,
+  atMost100Percent,
+  intOrPercent,
+  isZeroIntOrPercent,
+} from '../validation/int-or-percent.js';
+import { defaultObject, defaults, eachLarge, when, whenEmpty } from '../validation/defaults.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  objectValidator,
+  ifSet,
   list,
-  optional,
-  type Rule,
+  ifNonEmpty,
+  type ObjectValidator,
   struct,
 } from '../validation/validators.js';
-import { child, children, sameMeaning, text, withFieldsOf } from '../validation/field-accessors.js';
-import { claimFractions } from '../validation/deprecation-warnings.js';
-import { availableAreReady, checkCounters, ofReplicas, withStatus } from '../validation/status.js';
+import {
+  getObject,
+  getObjects,
+  semanticDeepEqual,
+  getString,
+  withFieldsFrom,
+} from '../validation/field-accessors.js';
+import { fractionalPvcWarnings } from '../validation/deprecation-warnings.js';
+import {
+  availableBoundedByReady,
+  statusCountersValidator,
+  boundedByReplicas,
+  withStatus,
+} from '../validation/status.js';
 import { selectsTemplate } from '../validation/template-selector.js';
-import { dnsLabel, notNegative, oneOf, refused, textThat } from '../validation/value-validators.js';
+import {
+  dnsLabel,
+  notNegative,
+  oneOf,
+  alwaysInvalid,
+  stringWhere,
+} from '../validation/value-validators.js';
 
 const claimTemplateDefaults = {
   apiVersion: whenEmpty('v1'),
   kind: whenEmpty('PersistentVolumeClaim'),
-  spec: claimSpecDefaults,
-  status: always({ phase: whenEmpty('Pending') }),
+  spec: pvcSpecDefaults,
+  status: defaultObject({ phase: whenEmpty('Pending') }),
 };
 
-const rollingUpdate = facts({
+const rollingUpdate = objectValidator({
   partition: notNegative,
-  maxUnavailable: given(
-    countOrPercent,
+  maxUnavailable: ifSet(
+    intOrPercent,
     (value, at) => {
-      if (isNone(value)) at.invalid('', value, 'cannot be 0');
+      if (isZeroIntOrPercent(value)) at.invalid('', value, 'cannot be 0');
     },
-    atMostAll,
+    atMost100Percent,
   ),
 });
 
-const updateStrategy = facts(
+const updateStrategy = objectValidator(
   dependingOn('type', {
-    OnDelete: { rollingUpdate: given(refused("only allowed for updateStrategy 'RollingUpdate'")) },
+    OnDelete: {
+      rollingUpdate: ifSet(alwaysInvalid("only allowed for updateStrategy 'RollingUpdate'")),
+    },
     otherwise: { rollingUpdate },
   }),
 );
@@ -59,23 +82,28 @@ const retention = oneOf('Retain', 'Delete');
  * replacing any of the same name. The hostname and subdomain are cleared, because the controller
  * sets them.
  */
-function asMade(spec: JsonObject): JsonObject | undefined {
-  const template = child(spec, 'template');
-  const podSpec = child(template, 'spec');
+function effectivePodTemplate(spec: JsonObject): JsonObject | undefined {
+  const template = getObject(spec, 'template');
+  const podSpec = getObject(template, 'spec');
   const names = new Set(
-    children(spec, 'volumeClaimTemplates').map((claim) => text(claim, 'metadata', 'name')),
+    getObjects(spec, 'volumeClaimTemplates').map((claim) => getString(claim, 'metadata', 'name')),
   );
   if (template === undefined || podSpec === undefined) return template;
-  const named = { ...podSpec, hostname: '', subdomain: '' };
-  if (names.size === 0) return { ...template, spec: named };
-  const claimed = [...names].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  const own = children(podSpec, 'volumes').filter((volume) => !names.has(text(volume, 'name')));
-  return { ...template, spec: { ...named, volumes: [...claimed, ...own] } };
+  const baseSpec = { ...podSpec, hostname: '', subdomain: '' };
+  if (names.size === 0) return { ...template, spec: baseSpec };
+  const pvcVolumes = [...names].map((name) => ({
+    name,
+    persistentVolumeClaim: { claimName: name },
+  }));
+  const otherVolumes = getObjects(podSpec, 'volumes').filter(
+    (volume) => !names.has(getString(volume, 'name')),
+  );
+  return { ...template, spec: { ...baseSpec, volumes: [...pvcVolumes, ...otherVolumes] } };
 }
 
-const statefulSetSpec = facts(
+const statefulSetSpec = objectValidator(
   {
-    podManagementPolicy: textThat(
+    podManagementPolicy: stringWhere(
       (policy) => ['OrderedReady', 'Parallel'].includes(policy),
       "must be 'OrderedReady' or 'Parallel'",
     ),
@@ -88,11 +116,11 @@ const statefulSetSpec = facts(
   },
   selectsTemplate('statefulset'),
   (spec, at) => {
-    at.check('template', asMade(spec), podTemplateSpec);
+    at.check('template', effectivePodTemplate(spec), podTemplateSpec);
   },
   {
-    template: alwaysRestarts('StatefulSet'),
-    volumeClaimTemplates: list(facts({ spec: struct(claimSpec) })),
+    template: longRunningTemplate('StatefulSet'),
+    volumeClaimTemplates: list(objectValidator({ spec: struct(pvcSpec) })),
   },
 );
 
@@ -110,19 +138,19 @@ const mutable = [
  * Normalizes PVC templates for comparison, because an earlier frontdesk version applied the
  * PVC-only data source normalization to them.
  */
-const withClaimsAsMade = (spec: JsonObject): JsonObject => ({
+const normalizePvcTemplates = (spec: JsonObject): JsonObject => ({
   ...spec,
-  volumeClaimTemplates: children(spec, 'volumeClaimTemplates').map((claim) => {
-    const made = { ...child(claim, 'spec') };
-    settleSources(made);
-    return { ...claim, spec: made };
+  volumeClaimTemplates: getObjects(spec, 'volumeClaimTemplates').map((claim) => {
+    const normalized = { ...getObject(claim, 'spec') };
+    normalizeDataSources(normalized);
+    return { ...claim, spec: normalized };
   }),
 });
 
-const checkUpdate: Rule<KubeObject> = (set, at) => {
-  const oldSpec = child(at.scope, 'spec') ?? {};
-  const next = withFieldsOf(child(set, 'spec'), oldSpec, ...mutable);
-  if (sameMeaning(withClaimsAsMade(next), withClaimsAsMade(oldSpec))) return;
+const checkUpdate: ObjectValidator<KubeObject> = (set, at) => {
+  const oldSpec = getObject(at.scope, 'spec') ?? {};
+  const next = withFieldsFrom(getObject(set, 'spec'), oldSpec, ...mutable);
+  if (semanticDeepEqual(normalizePvcTemplates(next), normalizePvcTemplates(oldSpec))) return;
   const listed = mutable.map((field) => `'${field}'`);
   const last = listed.pop() ?? '';
   at.forbidden(
@@ -136,34 +164,34 @@ export const statefulSet: Kind = {
   categories: ['all'],
   hasGeneration: true,
   columns: withNameAndAge(
-    column('Ready', 'Ready pods out of the desired number.', readyOfWanted),
+    column('Ready', 'Ready pods out of the desired number.', readyReplicasCell),
     ...podTemplateColumns(['spec', 'template']),
   ),
 
   name: 'dns-label',
   applyDefaults: defaults({
-    spec: always({
+    spec: defaultObject({
       template: templateDefaults,
       podManagementPolicy: whenEmpty('OrderedReady'),
-      updateStrategy: always(
+      updateStrategy: defaultObject(
         { rollingUpdate: when(({ type = '' }) => type === '', {}) },
         { type: whenEmpty('RollingUpdate') },
         { rollingUpdate: when(({ type }) => type === 'RollingUpdate', defaults({ partition: 0 })) },
       ),
-      persistentVolumeClaimRetentionPolicy: always({
+      persistentVolumeClaimRetentionPolicy: defaultObject({
         whenDeleted: whenEmpty('Retain'),
         whenScaled: whenEmpty('Retain'),
       }),
       replicas: 1,
       revisionHistoryLimit: 10,
-      volumeClaimTemplates: eachLong(claimTemplateDefaults),
+      volumeClaimTemplates: eachLarge(claimTemplateDefaults),
     }),
   }),
   ...withStatus({ replicas: 0, availableReplicas: 0 }),
-  validate: against({ spec: struct(statefulSetSpec) }),
-  validateCreate: against({ spec: { serviceName: optional(dnsLabel) } }),
-  validateUpdate: againstOld(checkUpdate),
-  validateStatusUpdate: checkCounters(
+  validate: createValidator({ spec: struct(statefulSetSpec) }),
+  validateCreate: createValidator({ spec: { serviceName: ifNonEmpty(dnsLabel) } }),
+  validateUpdate: createUpdateValidator(checkUpdate),
+  validateStatusUpdate: statusCountersValidator(
     [
       'replicas',
       'readyReplicas',
@@ -174,16 +202,21 @@ export const statefulSet: Kind = {
       'collisionCount',
     ],
     [
-      ...ofReplicas('readyReplicas', 'currentReplicas', 'updatedReplicas', 'availableReplicas'),
-      availableAreReady('cannot be greater than status.readyReplicas'),
+      ...boundedByReplicas(
+        'readyReplicas',
+        'currentReplicas',
+        'updatedReplicas',
+        'availableReplicas',
+      ),
+      availableBoundedByReady('cannot be greater than status.readyReplicas'),
     ],
   ),
   warnings: (set, old) => [
     ...workloadWarnings(set, old),
-    ...children(set, 'spec', 'volumeClaimTemplates').flatMap((claim, at) => {
+    ...getObjects(set, 'spec', 'volumeClaimTemplates').flatMap((claim, at) => {
       // kube-apiserver's path includes `.Spec` only on update.
       const path = `spec.volumeClaimTemplates[${at}]${old === undefined ? '' : '.Spec'}`;
-      return claimFractions(child(claim, 'spec'), path);
+      return fractionalPvcWarnings(getObject(claim, 'spec'), path);
     }),
   ],
 };

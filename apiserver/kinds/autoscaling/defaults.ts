@@ -1,12 +1,14 @@
 // Defaults for an autoscaling/v2 HPA. Without metrics, it targets 80% CPU utilization.
 import { cloneJson } from '../../apimachinery/json/json.js';
-import { always, defaults, each } from '../validation/defaults.js';
+import { defaultObject, defaults, each } from '../validation/defaults.js';
 import { isEmpty } from '../validation/field-accessors.js';
-import { canonical } from '../validation/quantities.js';
+import { canonicalQuantity } from '../validation/quantities.js';
 
 const averageUtilization = 80;
 
-const source = defaults({ target: defaults({ value: canonical, averageValue: canonical }) });
+const source = defaults({
+  target: defaults({ value: canonicalQuantity, averageValue: canonicalQuantity }),
+});
 const sources = each({
   object: source,
   pods: source,
@@ -22,12 +24,12 @@ const cpu = {
   resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization } },
 };
 
-export const scalerDefaults = defaults({
-  spec: always({
+export const hpaDefaults = defaults({
+  spec: defaultObject({
     minReplicas: 1,
     metrics: (metrics) => sources(isEmpty(metrics) ? [cloneJson(cpu)] : metrics),
     behavior: defaults({
-      scaleUp: always({
+      scaleUp: defaultObject({
         stabilizationWindowSeconds: 0,
         selectPolicy: 'Max',
         policies: [
@@ -35,7 +37,7 @@ export const scalerDefaults = defaults({
           { type: 'Percent', value: 100, periodSeconds },
         ],
       }),
-      scaleDown: always({
+      scaleDown: defaultObject({
         selectPolicy: 'Max',
         policies: [{ type: 'Percent', value: 100, periodSeconds }],
       }),

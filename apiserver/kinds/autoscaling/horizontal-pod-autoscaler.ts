@@ -1,31 +1,31 @@
 // Strategy for HorizontalPodAutoscaler (HPA). autoscaling/v1 has only a CPU target; v2 adds metrics
 // and scaling behavior.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { anyField, notBoth } from '../validation/union-validators.js';
+import { atLeastOneOf, notBoth } from '../validation/union-validators.js';
 import {
-  against,
-  againstOld,
-  facts,
-  given,
+  createValidator,
+  createUpdateValidator,
+  objectValidator,
+  ifSet,
   list,
-  required,
-  type Rule,
+  mustBeNonEmpty,
+  type ObjectValidator,
   struct,
 } from '../validation/validators.js';
 import {
-  child,
-  children,
+  getObject,
+  getObjects,
   copyField,
-  integer,
+  getInt,
   isSet,
-  optionalInteger,
-  text,
+  getOptionalInt,
+  getString,
 } from '../validation/field-accessors.js';
 import type { Kind } from '../kind.js';
-import { changedAsV2, judgedAsV2 } from './validate-as-v2.js';
-import { scalerColumns, scalerV1Columns } from './columns.js';
-import { scalerDefaults } from './defaults.js';
-import { metricTypes, scalerToStored, scalerToV1, sourceOf } from './v1-conversion.js';
+import { mutateAsV2, validateAsV2 } from './validate-as-v2.js';
+import { hpaColumns, hpaV1Columns } from './columns.js';
+import { hpaDefaults } from './defaults.js';
+import { metricTypes, hpaToStored, hpaToV1, metricSourceField } from './v1-conversion.js';
 import { clearStatus, keepStatus } from '../validation/status.js';
 import {
   atLeast,
@@ -35,40 +35,40 @@ import {
   pathSegment,
   positiveQuantity,
   quantityNotNegative,
-  textThat,
+  stringWhere,
 } from '../validation/value-validators.js';
 
-const crossVersionReference = facts({
-  kind: required(pathSegment),
-  name: required(pathSegment),
+const crossVersionReference = objectValidator({
+  kind: mustBeNonEmpty(pathSegment),
+  name: mustBeNonEmpty(pathSegment),
 });
 
 const targetTypes = ['Utilization', 'Value', 'AverageValue'];
 
-const metricTarget = facts({
-  type: required(
+const metricTarget = objectValidator({
+  type: mustBeNonEmpty(
     'must specify a metric target type',
-    textThat(
+    stringWhere(
       (type) => targetTypes.includes(type),
       'must be either Utilization, Value, or AverageValue',
     ),
   ),
   value: positiveQuantity('must be positive'),
   averageValue: positiveQuantity('must be positive'),
-  averageUtilization: given(atLeast(1, 'must be greater than 0')),
+  averageUtilization: ifSet(atLeast(1, 'must be greater than 0')),
 });
 
-const objectTarget = facts(
+const objectTarget = objectValidator(
   metricTarget,
-  anyField(['averageValue', 'value'], 'must set either a target value or averageValue'),
+  atLeastOneOf(['averageValue', 'value'], 'must set either a target value or averageValue'),
 );
-const podsTarget = facts(
+const podsTarget = objectValidator(
   metricTarget,
-  anyField(['averageValue'], 'must specify a positive target averageValue'),
+  atLeastOneOf(['averageValue'], 'must specify a positive target averageValue'),
 );
-const resourceTarget = facts(
+const resourceTarget = objectValidator(
   metricTarget,
-  anyField(
+  atLeastOneOf(
     ['averageUtilization', 'averageValue'],
     'must set either a target raw value or a target utilization',
   ),
@@ -77,9 +77,9 @@ const resourceTarget = facts(
     'may not set both a target raw value and a target utilization',
   ),
 );
-const externalTarget = facts(
+const externalTarget = objectValidator(
   metricTarget,
-  anyField(
+  atLeastOneOf(
     ['averageValue', 'value'],
     'must set either a target value for metric or a per-pod target',
   ),
@@ -89,31 +89,31 @@ const externalTarget = facts(
   ),
 );
 
-const metric = struct({ name: required('must specify a metric name', pathSegment) });
+const metric = struct({ name: mustBeNonEmpty('must specify a metric name', pathSegment) });
 
 const metricSources = {
-  object: facts({
+  object: objectValidator({
     describedObject: struct(crossVersionReference),
     metric,
     target: struct(objectTarget),
   }),
-  pods: facts({ metric, target: struct(podsTarget) }),
-  resource: facts({
-    name: required('must specify a resource name'),
+  pods: objectValidator({ metric, target: struct(podsTarget) }),
+  resource: objectValidator({
+    name: mustBeNonEmpty('must specify a resource name'),
     target: struct(resourceTarget),
   }),
-  external: facts({ metric, target: struct(externalTarget) }),
-  containerResource: facts({
-    name: required('must specify a resource name'),
-    container: required('must specify a container'),
+  external: objectValidator({ metric, target: struct(externalTarget) }),
+  containerResource: objectValidator({
+    name: mustBeNonEmpty('must specify a resource name'),
+    container: mustBeNonEmpty('must specify a container'),
     target: struct(resourceTarget),
   }),
 };
 
 /** A metric must set exactly the source field that its `type` names. */
-const checkSource: Rule = (metric, at) => {
-  const type = text(metric, 'type');
-  const source = sourceOf(metric);
+const checkSource: ObjectValidator = (metric, at) => {
+  const type = getString(metric, 'type');
+  const source = metricSourceField(metric);
   if (source === undefined) {
     at.unsupported('type', type, Object.keys(metricTypes));
     return;
@@ -126,31 +126,36 @@ const checkSource: Rule = (metric, at) => {
   at.check(source, metric[source], metricSources[source]);
 };
 
-const scalingPolicy = facts({
+const scalingPolicy = objectValidator({
   type: oneOf('Percent', 'Pods'),
   value: atLeast(1, 'must be greater than zero'),
   periodSeconds: [atLeast(1, 'must be greater than zero'), atMost(1800)],
 });
 
-const scalingRules = facts({
+const scalingRules = objectValidator({
   stabilizationWindowSeconds: [atLeast(0, 'must be greater than or equal to zero'), atMost(3600)],
-  tolerance: given(quantityNotNegative),
-  selectPolicy: given(oneOf('Disabled', 'Max', 'Min')),
-  policies: required('must specify at least one Policy', list(scalingPolicy)),
+  tolerance: ifSet(quantityNotNegative),
+  selectPolicy: ifSet(oneOf('Disabled', 'Max', 'Min')),
+  policies: mustBeNonEmpty('must specify at least one Policy', list(scalingPolicy)),
 });
 
-const scalerSpec = facts(
+const hpaSpec = objectValidator(
   {
-    minReplicas: given(atLeast(1)),
+    minReplicas: ifSet(atLeast(1)),
     maxReplicas: atLeast(1, 'must be greater than 0'),
   },
   (spec, at) => {
-    const max = integer(spec, 'maxReplicas');
-    if (max < (optionalInteger(spec, 'minReplicas') ?? max))
+    const max = getInt(spec, 'maxReplicas');
+    if (max < (getOptionalInt(spec, 'minReplicas') ?? max))
       at.invalid('maxReplicas', max, 'must be greater than or equal to `minReplicas`');
-    const fromNone = ['Object', 'External'];
-    const isZero = optionalInteger(spec, 'minReplicas') === 0;
-    if (isZero && !children(spec, 'metrics').some((one) => fromNone.includes(text(one, 'type'))))
+    const scaleToZeroTypes = ['Object', 'External'];
+    const isZero = getOptionalInt(spec, 'minReplicas') === 0;
+    if (
+      isZero &&
+      !getObjects(spec, 'metrics').some((item) =>
+        scaleToZeroTypes.includes(getString(item, 'type')),
+      )
+    )
       at.forbidden(
         'metrics',
         'must specify at least one Object or External metric to support scaling to zero replicas',
@@ -158,55 +163,59 @@ const scalerSpec = facts(
   },
   {
     scaleTargetRef: struct(crossVersionReference),
-    metrics: list(facts({ type: required('must specify a metric source type') }, checkSource)),
+    metrics: list(
+      objectValidator({ type: mustBeNonEmpty('must specify a metric source type') }, checkSource),
+    ),
     behavior: { scaleUp: scalingRules, scaleDown: scalingRules },
   },
 );
 
 /** Every scalable kind except ReplicationController belongs to a named API group. */
-const targetInGroup = struct(
-  facts((target, at) => {
-    const version = text(target, 'apiVersion');
-    if (text(target, 'kind') !== 'ReplicationController' && !version.includes('/'))
+const targetHasGroup = struct(
+  objectValidator((target, at) => {
+    const version = getString(target, 'apiVersion');
+    if (getString(target, 'kind') !== 'ReplicationController' && !version.includes('/'))
       at.invalid('apiVersion', version, 'apiVersion must specify API group');
   }),
 );
 
 const targetPath = ['spec', 'scaleTargetRef'] as const;
 
-const changedTargetInGroup: Rule<KubeObject> = (scaler, at) => {
-  const target = child(scaler, ...targetPath);
-  const old = child(at.scope, ...targetPath);
-  if (['apiVersion', 'kind'].some((field) => text(target, field) !== text(old, field)))
-    at.check(targetPath.join('.'), target, targetInGroup);
+const checkChangedTargetHasGroup: ObjectValidator<KubeObject> = (hpa, at) => {
+  const target = getObject(hpa, ...targetPath);
+  const old = getObject(at.scope, ...targetPath);
+  if (['apiVersion', 'kind'].some((field) => getString(target, field) !== getString(old, field)))
+    at.check(targetPath.join('.'), target, targetHasGroup);
 };
 
 export const horizontalPodAutoscaler: Kind = {
   shortNames: ['hpa'],
   categories: ['all'],
-  columns: scalerColumns,
+  columns: hpaColumns,
   storedVersion: 'autoscaling/v2',
-  upgrade: (hpa) => (hpa.apiVersion === 'autoscaling/v1' ? scalerToStored(hpa) : hpa),
+  upgrade: (hpa) => (hpa.apiVersion === 'autoscaling/v1' ? hpaToStored(hpa) : hpa),
   versions: {
     v1: {
-      columns: scalerV1Columns,
-      conversion: { fromStored: scalerToV1, toStored: scalerToStored },
+      columns: hpaV1Columns,
+      conversion: { fromStored: hpaToV1, toStored: hpaToStored },
     },
   },
 
-  applyDefaults: changedAsV2(scalerDefaults),
-  prepareForCreate: (scaler) => {
-    changedAsV2(clearStatus({ desiredReplicas: 0 }))(scaler);
+  applyDefaults: mutateAsV2(hpaDefaults),
+  prepareForCreate: (hpa) => {
+    mutateAsV2(clearStatus({ desiredReplicas: 0 }))(hpa);
   },
-  prepareForUpdate: changedAsV2(keepStatus),
+  prepareForUpdate: mutateAsV2(keepStatus),
   // In v1, parts of the spec are annotations, which a status update could otherwise change.
-  prepareForStatusUpdate: changedAsV2((scaler, old) => {
-    copyField(scaler, old, 'spec');
+  prepareForStatusUpdate: mutateAsV2((hpa, old) => {
+    copyField(hpa, old, 'spec');
   }),
-  validate: judgedAsV2(against({ spec: struct(scalerSpec) })),
-  validateCreate: judgedAsV2(against({ spec: struct({ scaleTargetRef: targetInGroup }) })),
-  validateUpdate: judgedAsV2(againstOld(changedTargetInGroup)),
-  validateStatusUpdate: judgedAsV2(
-    against({ status: { currentReplicas: notNegative, desiredReplicas: notNegative } }),
+  validate: validateAsV2(createValidator({ spec: struct(hpaSpec) })),
+  validateCreate: validateAsV2(
+    createValidator({ spec: struct({ scaleTargetRef: targetHasGroup }) }),
+  ),
+  validateUpdate: validateAsV2(createUpdateValidator(checkChangedTargetHasGroup)),
+  validateStatusUpdate: validateAsV2(
+    createValidator({ status: { currentReplicas: notNegative, desiredReplicas: notNegative } }),
   ),
 };

@@ -7,11 +7,11 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import { child, ensure, text } from '../validation/field-accessors.js';
-import { fitting } from './annotation-decoding.js';
+import { getObject, getOrCreateObject, getString } from '../validation/field-accessors.js';
+import { dropUndecodableFields } from './annotation-decoding.js';
 
 const prefix = 'autoscaling.alpha.kubernetes.io/';
-const keys = {
+const annotationKeys = {
   metrics: `${prefix}metrics`,
   currentMetrics: `${prefix}current-metrics`,
   conditions: `${prefix}conditions`,
@@ -31,8 +31,8 @@ export const metricTypes: Readonly<Record<string, Source>> = {
   Resource: 'resource',
 };
 
-export const sourceOf = (metric: JsonObject): Source | undefined =>
-  ownValue(metricTypes, text(metric, 'type'));
+export const metricSourceField = (metric: JsonObject): Source | undefined =>
+  ownValue(metricTypes, getString(metric, 'type'));
 
 /** Selects a metric's target (in the spec) or its current value (in the status). */
 type Side = 'target' | 'current';
@@ -41,7 +41,10 @@ type Side = 'target' | 'current';
  * Lists each flat v1 field of a metric source, followed by the nested v2 object that holds it (''
  * for the source itself) and its v2 name.
  */
-const flatNames = (field: string, side: Side): readonly (readonly [string, string, string])[] => [
+const flatFieldMappings = (
+  field: string,
+  side: Side,
+): readonly (readonly [string, string, string])[] => [
   ['name', '', 'name'],
   ['container', '', 'container'],
   ...(field === 'object' ? [['target', '', 'describedObject'] as const] : []),
@@ -52,13 +55,14 @@ const flatNames = (field: string, side: Side): readonly (readonly [string, strin
   [`${side}AverageUtilization`, side, 'averageUtilization'],
 ];
 
-const items = (value: Json | undefined): JsonObject[] =>
+const asObjects = (value: Json | undefined): JsonObject[] =>
   Array.isArray(value) ? value.filter(isJsonObject) : [];
 
-const some = (list: Json[]): Json[] | undefined => (list.length === 0 ? undefined : list);
+const undefinedIfEmpty = (list: Json[]): Json[] | undefined =>
+  list.length === 0 ? undefined : list;
 
 /** Drops null and undefined fields. */
-const present = (fields: JsonObject): JsonObject =>
+const omitNil = (fields: JsonObject): JsonObject =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => (value ?? null) !== null));
 
 const without = <Value>(
@@ -69,30 +73,30 @@ const without = <Value>(
 
 /** Converts v2's `{metric, target|current, describedObject}` to v1's flat fields. */
 function flatten(metric: JsonObject, side: Side): JsonObject {
-  const field = sourceOf(metric) ?? '';
-  const source = child(metric, field);
+  const field = metricSourceField(metric) ?? '';
+  const source = getObject(metric, field);
   if (source === undefined) return metric;
   const flat: JsonObject = {};
-  for (const [name, part, member] of flatNames(field, side)) {
-    flat[name] = (part === '' ? source : child(source, part))?.[member];
+  for (const [name, parentKey, key] of flatFieldMappings(field, side)) {
+    flat[name] = (parentKey === '' ? source : getObject(source, parentKey))?.[key];
     // The value of an object metric is not optional in v1, so kube-apiserver writes "0".
-    if (field === 'object' && member === 'value') flat[name] ??= '0';
+    if (field === 'object' && key === 'value') flat[name] ??= '0';
   }
-  return { type: metric['type'], [field]: present(flat) };
+  return { type: metric['type'], [field]: omitNil(flat) };
 }
 
 function unflatten(metric: JsonObject, side: Side): JsonObject {
-  const field = sourceOf(metric) ?? '';
-  const flat = child(metric, field);
+  const field = metricSourceField(metric) ?? '';
+  const flat = getObject(metric, field);
   if (flat === undefined) return metric;
   const source: JsonObject = {};
-  for (const [name, part, member] of flatNames(field, side)) {
+  for (const [name, parentKey, key] of flatFieldMappings(field, side)) {
     const value = flat[name] ?? undefined;
-    const isFiller = field === 'object' && member === 'value' && value === '0';
-    if (value === undefined || (isFiller && flat['averageValue'] !== undefined)) continue;
-    (part === '' ? source : ensure(source, part))[member] = value;
+    const isPlaceholder = field === 'object' && key === 'value' && value === '0';
+    if (value === undefined || (isPlaceholder && flat['averageValue'] !== undefined)) continue;
+    (parentKey === '' ? source : getOrCreateObject(source, parentKey))[key] = value;
   }
-  const values = child(source, side) ?? {};
+  const values = getObject(source, side) ?? {};
   source[side] = side === 'target' ? { type: targetType(values), ...values } : values;
   return { type: metric['type'], [field]: source };
 }
@@ -103,8 +107,8 @@ function targetType(target: JsonObject): string {
 }
 
 function cpuPercent(metric: JsonObject, side: Side): Json | undefined {
-  const source = metric['type'] === 'Resource' ? child(metric, 'resource') : undefined;
-  return source?.['name'] === 'cpu' ? child(source, side)?.['averageUtilization'] : undefined;
+  const source = metric['type'] === 'Resource' ? getObject(metric, 'resource') : undefined;
+  return source?.['name'] === 'cpu' ? getObject(source, side)?.['averageUtilization'] : undefined;
 }
 
 const firstCpuPercent = (metrics: readonly JsonObject[], side: Side): Json | undefined =>
@@ -132,25 +136,25 @@ function parse(json: Json | undefined): Json | undefined {
 }
 
 /** Replaces all round-trip annotations with the provided ones. */
-function annotated(
+function withRoundTripAnnotations(
   { annotations = {}, ...rest }: KubeObject['metadata'],
-  ours: Readonly<Record<string, string>>,
+  roundTrip: Readonly<Record<string, string>>,
 ): KubeObject['metadata'] {
-  const all = { ...without(annotations, ...Object.values(keys)), ...ours };
+  const all = { ...without(annotations, ...Object.values(annotationKeys)), ...roundTrip };
   return Object.keys(all).length === 0 ? rest : { ...rest, annotations: all };
 }
 
 /** kube-apiserver writes this annotation with Go's field names, and unset fields as null. */
 function behaviorAnnotation(behavior: JsonObject | undefined): JsonObject | undefined {
-  const rulesOf = (rules: JsonObject | undefined): Json =>
+  const convertRules = (rules: JsonObject | undefined): Json =>
     rules === undefined
       ? null
       : {
           StabilizationWindowSeconds: rules['stabilizationWindowSeconds'] ?? null,
           SelectPolicy: rules['selectPolicy'] ?? null,
           Policies:
-            some(
-              items(rules['policies']).map(({ type = '', value = 0, periodSeconds = 0 }) => ({
+            undefinedIfEmpty(
+              asObjects(rules['policies']).map(({ type = '', value = 0, periodSeconds = 0 }) => ({
                 Type: type,
                 Value: value,
                 PeriodSeconds: periodSeconds,
@@ -160,43 +164,45 @@ function behaviorAnnotation(behavior: JsonObject | undefined): JsonObject | unde
         };
   return (
     behavior && {
-      ScaleUp: rulesOf(child(behavior, 'scaleUp')),
-      ScaleDown: rulesOf(child(behavior, 'scaleDown')),
+      ScaleUp: convertRules(getObject(behavior, 'scaleUp')),
+      ScaleDown: convertRules(getObject(behavior, 'scaleDown')),
     }
   );
 }
 
 /** Converts a v2 HPA to v1. */
-export function scalerToV1(stored: KubeObject): KubeObject {
-  const spec = child(stored, 'spec');
-  const status = child(stored, 'status');
-  const metrics = items(spec?.['metrics']);
-  const current = items(status?.['currentMetrics']);
+export function hpaToV1(stored: KubeObject): KubeObject {
+  const spec = getObject(stored, 'spec');
+  const status = getObject(stored, 'status');
+  const metrics = asObjects(spec?.['metrics']);
+  const current = asObjects(status?.['currentMetrics']);
   const others = metrics.filter((metric) => cpuPercent(metric, 'target') === undefined);
-  const carried = {
-    [keys.metrics]: some(others.map((metric) => flatten(metric, 'target'))),
-    [keys.currentMetrics]: some(current.map((metric) => flatten(metric, 'current'))),
-    [keys.conditions]: some(items(status?.['conditions'])),
-    [keys.behavior]: behaviorAnnotation(child(spec, 'behavior')),
+  const v2OnlyFields = {
+    [annotationKeys.metrics]: undefinedIfEmpty(others.map((metric) => flatten(metric, 'target'))),
+    [annotationKeys.currentMetrics]: undefinedIfEmpty(
+      current.map((metric) => flatten(metric, 'current')),
+    ),
+    [annotationKeys.conditions]: undefinedIfEmpty(asObjects(status?.['conditions'])),
+    [annotationKeys.behavior]: behaviorAnnotation(getObject(spec, 'behavior')),
   };
-  const ours: Record<string, string> = {};
-  for (const [key, value] of Object.entries(carried))
-    if (value !== undefined) ours[key] = JSON.stringify(value);
+  const roundTrip: Record<string, string> = {};
+  for (const [key, value] of Object.entries(v2OnlyFields))
+    if (value !== undefined) roundTrip[key] = JSON.stringify(value);
   return {
     ...without(stored, 'spec', 'status'),
     apiVersion: 'autoscaling/v1',
     kind: stored.kind,
-    metadata: annotated(stored.metadata, ours),
-    ...present({
+    metadata: withRoundTripAnnotations(stored.metadata, roundTrip),
+    ...omitNil({
       spec:
         spec &&
-        present({
+        omitNil({
           ...without(spec, 'metrics', 'behavior'),
           targetCPUUtilizationPercentage: firstCpuPercent(metrics, 'target'),
         }),
       status:
         status &&
-        present({
+        omitNil({
           currentReplicas: 0,
           ...without(status, 'currentMetrics', 'conditions'),
           currentCPUUtilizationPercentage: firstCpuPercent(current, 'current'),
@@ -206,54 +212,61 @@ export function scalerToV1(stored: KubeObject): KubeObject {
 }
 
 /** Converts a v1 HPA to v2. Without any metric, the implicit 80% CPU target becomes explicit. */
-export const scalerToStored = (object: KubeObject): KubeObject => ({
-  ...scalerFromV1(object),
+export const hpaToStored = (object: KubeObject): KubeObject => ({
+  ...hpaFromV1(object),
   apiVersion: 'autoscaling/v2',
   kind: object.kind,
 });
 
 /** Converts the spec and status of any JSON object from v1 to v2. Table columns also use it. */
-export function scalerFromV1(object: JsonObject): KubeObject {
-  const metadata: KubeObject['metadata'] = child(object, 'metadata') ?? {};
-  const carried = (key: keyof typeof keys): Json | undefined =>
-    parse(metadata.annotations?.[keys[key]]);
-  const spec = child(object, 'spec');
-  const status = child(object, 'status');
+export function hpaFromV1(object: JsonObject): KubeObject {
+  const metadata: KubeObject['metadata'] = getObject(object, 'metadata') ?? {};
+  const readAnnotation = (key: keyof typeof annotationKeys): Json | undefined =>
+    parse(metadata.annotations?.[annotationKeys[key]]);
+  const spec = getObject(object, 'spec');
+  const status = getObject(object, 'status');
   return {
     ...object,
     apiVersion: 'autoscaling/v1',
     kind: 'HorizontalPodAutoscaler',
-    metadata: annotated(metadata, {}),
-    ...present({
-      spec: spec && specToV2(spec, carried),
-      status: status && statusToV2(status, carried),
+    metadata: withRoundTripAnnotations(metadata, {}),
+    ...omitNil({
+      spec: spec && specToV2(spec, readAnnotation),
+      status: status && statusToV2(status, readAnnotation),
     }),
   };
 }
 
-type Carried = (key: keyof typeof keys) => Json | undefined;
+type AnnotationReader = (key: keyof typeof annotationKeys) => Json | undefined;
 
-function specToV2(spec: JsonObject, carried: Carried): JsonObject {
+function specToV2(spec: JsonObject, readAnnotation: AnnotationReader): JsonObject {
   const { targetCPUUtilizationPercentage: percent, ...rest } = spec;
-  const others = items(carried('metrics')).map((metric) => unflatten(metric, 'target'));
-  const behavior = withSmallNames(carried('behavior'));
-  const kept = fitting('Spec', { metrics: others, behavior });
-  const metrics = items(kept['metrics']);
+  const others = asObjects(readAnnotation('metrics')).map((metric) => unflatten(metric, 'target'));
+  const behavior = lowercaseKeys(readAnnotation('behavior'));
+  const decoded = dropUndecodableFields('Spec', { metrics: others, behavior });
+  const metrics = asObjects(decoded['metrics']);
   if (percent !== undefined || metrics.length === 0)
     metrics.unshift(cpuMetric('target', percent === undefined ? defaultCpuPercent : percent));
-  return present({ ...rest, ...kept, metrics });
+  return omitNil({ ...rest, ...decoded, metrics });
 }
 
-function statusToV2(status: JsonObject, carried: Carried): JsonObject {
+function statusToV2(status: JsonObject, readAnnotation: AnnotationReader): JsonObject {
   const { currentCPUUtilizationPercentage: percent, currentReplicas, ...rest } = status;
-  const measured = items(carried('currentMetrics')).map((metric) => unflatten(metric, 'current'));
-  const conditions = carried('conditions');
-  const kept = fitting('Status', { currentMetrics: measured, conditions });
-  const currentMetrics = items(kept['currentMetrics']);
+  const measured = asObjects(readAnnotation('currentMetrics')).map((metric) =>
+    unflatten(metric, 'current'),
+  );
+  const conditions = readAnnotation('conditions');
+  const decoded = dropUndecodableFields('Status', { currentMetrics: measured, conditions });
+  const currentMetrics = asObjects(decoded['currentMetrics']);
   if (currentMetrics.length === 0 && percent !== undefined)
     currentMetrics.push(cpuMetric('current', percent));
   const replicas = currentReplicas === 0 ? {} : { currentReplicas };
-  return present({ ...replicas, ...rest, ...kept, currentMetrics: some(currentMetrics) });
+  return omitNil({
+    ...replicas,
+    ...rest,
+    ...decoded,
+    currentMetrics: undefinedIfEmpty(currentMetrics),
+  });
 }
 
 /** The nesting depth of the fields in `spec.behavior`. */
@@ -262,15 +275,15 @@ const behaviorDepth = 4;
 /**
  * Lowercases the first letter of each key, because the annotation has Go field names (`ScaleUp`).
  */
-function withSmallNames(value: Json | undefined, depth = behaviorDepth): Json | undefined {
+function lowercaseKeys(value: Json | undefined, depth = behaviorDepth): Json | undefined {
   if (depth === 0) return value;
-  if (Array.isArray(value)) return value.map((item) => withSmallNames(item, depth - 1) ?? null);
+  if (Array.isArray(value)) return value.map((item) => lowercaseKeys(item, depth - 1) ?? null);
   if (!isJsonObject(value)) return value;
-  const small = Object.entries(value)
+  const entries = Object.entries(value)
     .filter(([, inner]) => inner !== null)
     .map(([name, inner]) => [
       name.charAt(0).toLowerCase() + name.slice(1),
-      withSmallNames(inner, depth - 1),
+      lowercaseKeys(inner, depth - 1),
     ]);
-  return Object.fromEntries(small) as JsonObject; // Safe because all entries come from JSON values.
+  return Object.fromEntries(entries) as JsonObject; // Safe because all entries come from JSON values.
 }

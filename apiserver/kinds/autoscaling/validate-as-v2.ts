@@ -3,25 +3,25 @@
 import type { FieldError } from '../../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { copyField } from '../validation/field-accessors.js';
-import { scalerToStored, scalerToV1 } from './v1-conversion.js';
+import { hpaToStored, hpaToV1 } from './v1-conversion.js';
 
-const isV1 = (scaler: KubeObject): boolean => scaler.apiVersion === 'autoscaling/v1';
-const asV2 = (scaler: KubeObject): KubeObject => (isV1(scaler) ? scalerToStored(scaler) : scaler);
+const isV1 = (hpa: KubeObject): boolean => hpa.apiVersion === 'autoscaling/v1';
+const asV2 = (hpa: KubeObject): KubeObject => (isV1(hpa) ? hpaToStored(hpa) : hpa);
 
 /** Wraps a function that mutates a v2 HPA, so that it also accepts v1. */
-export const changedAsV2 =
-  (change: (scaler: KubeObject, old: KubeObject) => unknown) =>
-  (scaler: KubeObject, old = scaler): void => {
-    const whole = asV2(scaler);
-    change(whole, asV2(old));
-    if (whole === scaler) return;
-    const changed = scalerToV1(whole);
-    for (const field of ['spec', 'status']) copyField(scaler, changed, field);
-    copyField(scaler.metadata, changed.metadata, 'annotations');
+export const mutateAsV2 =
+  (mutate: (hpa: KubeObject, old: KubeObject) => unknown) =>
+  (hpa: KubeObject, old = hpa): void => {
+    const v2 = asV2(hpa);
+    mutate(v2, asV2(old));
+    if (v2 === hpa) return;
+    const changed = hpaToV1(v2);
+    for (const field of ['spec', 'status']) copyField(hpa, changed, field);
+    copyField(hpa.metadata, changed.metadata, 'annotations');
   };
 
 /** Wraps a function that validates a v2 HPA, so that it also accepts v1. */
-export const judgedAsV2 =
-  (judge: (scaler: KubeObject, old: KubeObject) => FieldError[]) =>
-  (scaler: KubeObject, old = scaler): FieldError[] =>
-    judge(asV2(scaler), asV2(old));
+export const validateAsV2 =
+  (validate: (hpa: KubeObject, old: KubeObject) => FieldError[]) =>
+  (hpa: KubeObject, old = hpa): FieldError[] =>
+    validate(asV2(hpa), asV2(old));

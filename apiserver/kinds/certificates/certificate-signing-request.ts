@@ -4,40 +4,47 @@
 import { ownValue } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { pemBlocks } from '../../apimachinery/pem.js';
-import { ageColumn, column, conditionOf, nameColumn, textAt, textOf } from '../columns/cells.js';
+import {
+  ageColumn,
+  column,
+  findCondition,
+  nameColumn,
+  scalarAt,
+  stringCell,
+} from '../columns/cells.js';
 import { humanDuration } from '../columns/duration.js';
 import type { Kind } from '../kind.js';
 import type { StrategyContext } from '../resource.js';
 import { isCertificateRequest } from '../../pki/csr.js';
-import { certificateProblem } from '../validation/certificate-data.js';
+import { validateIssuedCertificate } from '../validation/certificate-data.js';
 import {
-  against,
-  againstOld,
-  facts,
-  given,
+  createValidator,
+  createUpdateValidator,
+  objectValidator,
+  ifSet,
   list,
-  required,
-  type Rule,
+  mustBeNonEmpty,
+  type ObjectValidator,
   struct,
   unique,
 } from '../validation/validators.js';
 import {
-  asText,
-  child,
-  children,
+  asString,
+  getObject,
+  getObjects,
   copyField,
-  ensure,
-  integer,
+  getOrCreateObject,
+  getInt,
   isSet,
-  text,
+  getString,
 } from '../validation/field-accessors.js';
 import { signerName } from '../validation/signer-name.js';
 import { clearStatus, keepStatus } from '../validation/status.js';
-import { atLeast, oneOf, textThat } from '../validation/value-validators.js';
+import { atLeast, oneOf, stringWhere } from '../validation/value-validators.js';
 
 function prepareForCreate(request: KubeObject, context: StrategyContext): void {
   clearStatus()(request);
-  const spec = ensure(request, 'spec');
+  const spec = getOrCreateObject(request, 'spec');
   const { requester } = context;
   spec['username'] = requester?.name ?? context.user;
   for (const key of ['uid', 'groups', 'extra']) Reflect.deleteProperty(spec, key);
@@ -49,84 +56,91 @@ function prepareForCreate(request: KubeObject, context: StrategyContext): void {
     spec['extra'] = Object.fromEntries(extra.map(([key, values]) => [key, [...values]]));
 }
 
-const spec = facts({
+const spec = objectValidator({
   request: (value, at) => {
-    const [block] = pemBlocks(Buffer.from(asText(value), 'base64').toString('latin1'));
+    const [block] = pemBlocks(Buffer.from(asString(value), 'base64').toString('latin1'));
     if (block?.label !== 'CERTIFICATE REQUEST')
       at.invalid('', value ?? null, 'PEM block type must be CERTIFICATE REQUEST');
     else if (!isCertificateRequest(Buffer.from(block.content, 'base64')))
       at.invalid('', value ?? null, 'x509: malformed certificate request');
   },
-  usages: required(list(unique)),
+  usages: mustBeNonEmpty(list(unique)),
   signerName: [
     signerName,
-    textThat(
+    stringWhere(
       (name) => name !== 'kubernetes.io/legacy-unknown',
       'the legacy signerName is not allowed via this API version',
     ),
   ],
-  expirationSeconds: given(
+  expirationSeconds: ifSet(
     atLeast(600, 'may not specify a duration less than 600 seconds (10 minutes)'),
   ),
 });
 
-const conditionsOf = (request: JsonObject): readonly JsonObject[] =>
-  children(request, 'status', 'conditions');
-const ofType = (request: JsonObject, type: string): readonly JsonObject[] =>
-  conditionsOf(request).filter((condition) => text(condition, 'type') === type);
+const getConditions = (request: JsonObject): readonly JsonObject[] =>
+  getObjects(request, 'status', 'conditions');
+const conditionsOfType = (request: JsonObject, type: string): readonly JsonObject[] =>
+  getConditions(request).filter((condition) => getString(condition, 'type') === type);
 
-const decisions = ['Approved', 'Denied'] as const;
-const final = [...decisions, 'Failed'] as const;
-const isFinal = (type: string): boolean => final.some((it) => it === type);
+const approvalTypes = ['Approved', 'Denied'] as const;
+const terminalTypes = [...approvalTypes, 'Failed'] as const;
+const isTerminal = (type: string): boolean => terminalTypes.some((it) => it === type);
 
 /**
  * Fills in missing condition timestamps. A condition whose status has not changed keeps its
  * `lastTransitionTime`.
  */
-export function stampConditions(request: KubeObject, old: KubeObject, now: string): void {
-  const meaningOf = (condition: JsonObject): string =>
-    `${text(condition, 'type')}=${text(condition, 'status')}`;
+export function populateConditionTimestamps(
+  request: KubeObject,
+  old: KubeObject,
+  now: string,
+): void {
+  const conditionKey = (condition: JsonObject): string =>
+    `${getString(condition, 'type')}=${getString(condition, 'status')}`;
   const before = new Map(
-    conditionsOf(old)
+    getConditions(old)
       .toReversed()
-      .map((condition) => [meaningOf(condition), text(condition, 'lastTransitionTime')]),
+      .map((condition) => [conditionKey(condition), getString(condition, 'lastTransitionTime')]),
   );
-  for (const condition of conditionsOf(request)) {
-    if (text(condition, 'lastUpdateTime') === '') condition['lastUpdateTime'] = now;
-    if (text(condition, 'lastTransitionTime') !== '') continue;
-    condition['lastTransitionTime'] = before.get(meaningOf(condition)) || now;
+  for (const condition of getConditions(request)) {
+    if (getString(condition, 'lastUpdateTime') === '') condition['lastUpdateTime'] = now;
+    if (getString(condition, 'lastTransitionTime') !== '') continue;
+    condition['lastTransitionTime'] = before.get(conditionKey(condition)) || now;
   }
 }
 
-const finalStatus = required(oneOf('True'));
-const anyStatus = required(oneOf('False', 'True', 'Unknown'));
-const rivals: Readonly<Record<string, string>> = { Approved: 'Denied', Denied: 'Approved' };
+const terminalStatus = mustBeNonEmpty(oneOf('True'));
+const anyStatus = mustBeNonEmpty(oneOf('False', 'True', 'Unknown'));
+const conflictingTypes: Readonly<Record<string, string>> = {
+  Approved: 'Denied',
+  Denied: 'Approved',
+};
 
-const checkConditions: Rule<KubeObject> = (request, at) => {
+const checkConditions: ObjectValidator<KubeObject> = (request, at) => {
   const seen = new Set<string>();
-  let second = '';
-  at.each('status.conditions', conditionsOf(request), (condition, at) => {
-    const type = text(condition, 'type');
-    at.check('type', type, required());
-    at.check('status', condition['status'], isFinal(type) ? finalStatus : anyStatus);
-    const rival = ownValue(rivals, type);
-    if (rival !== undefined && seen.has(rival)) second = type;
+  let conflictType = '';
+  at.each('status.conditions', getConditions(request), (condition, at) => {
+    const type = getString(condition, 'type');
+    at.check('type', type, mustBeNonEmpty());
+    at.check('status', condition['status'], isTerminal(type) ? terminalStatus : anyStatus);
+    const conflicting = ownValue(conflictingTypes, type);
+    if (conflicting !== undefined && seen.has(conflicting)) conflictType = type;
     if (seen.has(type)) at.duplicate('type', type);
     seen.add(type);
   });
-  if (second !== '')
+  if (conflictType !== '')
     at.invalid(
       'status.conditions',
-      second,
+      conflictType,
       'Approved and Denied conditions are mutually exclusive',
     );
-  for (const type of final)
-    if (ofType(request, type).length < ofType(at.scope, type).length)
+  for (const type of terminalTypes)
+    if (conditionsOfType(request, type).length < conditionsOfType(at.scope, type).length)
       at.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`);
 };
 
 /** Validates an update to /approval, which changes only the conditions. */
-export const validateApproval = againstOld(checkConditions);
+export const validateApproval = createUpdateValidator(checkConditions);
 
 /**
  * /status cannot change Approved or Denied conditions. If their number is unchanged, the old ones
@@ -137,41 +151,43 @@ function prepareForStatusUpdate(
   old: KubeObject,
   { now }: StrategyContext,
 ): void {
-  const status = child(request, 'status');
-  for (const type of decisions) {
-    const before = ofType(old, type);
-    if (status === undefined || ofType(request, type).length !== before.length) continue;
-    const kept = [...before];
-    status['conditions'] = conditionsOf(request).map((condition) =>
-      text(condition, 'type') === type ? { ...(kept.shift() ?? condition) } : condition,
+  const status = getObject(request, 'status');
+  for (const type of approvalTypes) {
+    const before = conditionsOfType(old, type);
+    if (status === undefined || conditionsOfType(request, type).length !== before.length) continue;
+    const oldConditions = [...before];
+    status['conditions'] = getConditions(request).map((condition) =>
+      getString(condition, 'type') === type
+        ? { ...(oldConditions.shift() ?? condition) }
+        : condition,
     );
-    if (conditionsOf(request).length === 0) Reflect.deleteProperty(status, 'conditions');
+    if (getConditions(request).length === 0) Reflect.deleteProperty(status, 'conditions');
   }
-  stampConditions(request, old, now);
+  populateConditionTimestamps(request, old, now);
 }
 
-const checkDecisionsKept: Rule<KubeObject> = (request, at) => {
-  for (const type of decisions)
-    if (ofType(request, type).length > ofType(at.scope, type).length)
+const checkNoApprovalAdded: ObjectValidator<KubeObject> = (request, at) => {
+  for (const type of approvalTypes)
+    if (conditionsOfType(request, type).length > conditionsOfType(at.scope, type).length)
       at.forbidden('status.conditions', `updates may not add a condition of type "${type}"`);
 };
 
-const checkCertificate: Rule<KubeObject> = (request, at) => {
-  const before = text(at.scope, 'status', 'certificate');
-  const after = text(request, 'status', 'certificate');
+const checkCertificate: ObjectValidator<KubeObject> = (request, at) => {
+  const before = getString(at.scope, 'status', 'certificate');
+  const after = getString(request, 'status', 'certificate');
   if (after === before) return;
-  const problem = certificateProblem(after);
-  if (problem !== undefined) at.invalid('status.certificate', '<certificate data>', problem);
+  const error = validateIssuedCertificate(after);
+  if (error !== undefined) at.invalid('status.certificate', '<certificate data>', error);
   if (before !== '')
     at.forbidden('status.certificate', 'updates may not modify existing certificate content');
 };
 
-function requestState(request: JsonObject): string {
-  const has = (type: string): boolean => conditionOf(request, type) !== undefined;
-  const words = [has('Denied') ? 'Denied' : has('Approved') ? 'Approved' : 'Pending'];
-  if (has('Failed')) words.push('Failed');
-  if (textAt(request, 'status', 'certificate') !== '') words.push('Issued');
-  return words.join(',');
+function formatCsrStatus(request: JsonObject): string {
+  const has = (type: string): boolean => findCondition(request, type) !== undefined;
+  const states = [has('Denied') ? 'Denied' : has('Approved') ? 'Approved' : 'Pending'];
+  if (has('Failed')) states.push('Failed');
+  if (scalarAt(request, 'status', 'certificate') !== '') states.push('Issued');
+  return states.join(',');
 }
 
 export const certificateSigningRequest: Kind = {
@@ -179,25 +195,29 @@ export const certificateSigningRequest: Kind = {
   columns: [
     nameColumn,
     ageColumn,
-    column('SignerName', 'Name of the requested signer.', textOf('spec.signerName', '<none>')),
+    column('SignerName', 'Name of the requested signer.', stringCell('spec.signerName', '<none>')),
     column('Requestor', 'User that created the request.', 'spec.username'),
     column('RequestedDuration', 'Requested validity period of the certificate.', (item) =>
       isSet(item, 'spec', 'expirationSeconds')
-        ? humanDuration(integer(item, 'spec', 'expirationSeconds') * 1000)
+        ? humanDuration(getInt(item, 'spec', 'expirationSeconds') * 1000)
         : '<none>',
     ),
-    column('Condition', 'Pending, Approved, Denied, Failed, Issued.', requestState),
+    column('Condition', 'Pending, Approved, Denied, Failed, Issued.', formatCsrStatus),
   ],
   selectableFields: { 'spec.signerName': '' },
 
   name: 'path-segment',
   prepareForCreate,
-  keepsSpec: true,
+  hasImmutableSpec: true,
   prepareForUpdate: (request, old) => {
     copyField(request, old, 'spec');
     keepStatus(request, old);
   },
-  validate: against({ spec: struct(spec) }),
+  validate: createValidator({ spec: struct(spec) }),
   prepareForStatusUpdate,
-  validateStatusUpdate: againstOld(checkConditions, checkDecisionsKept, checkCertificate),
+  validateStatusUpdate: createUpdateValidator(
+    checkConditions,
+    checkNoApprovalAdded,
+    checkCertificate,
+  ),
 };

@@ -2,11 +2,11 @@
 // fields, and formatters shared by many kinds. Cell formats follow kube-apiserver's printers.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Column } from '../resource.js';
-import { children, integer, texts, valueAt } from '../validation/field-accessors.js';
-import { since } from './duration.js';
+import { getObjects, getInt, getStrings, valueAt } from '../validation/field-accessors.js';
+import { formatAge } from './duration.js';
 
 /** Formats the string, number or boolean at the path. Returns '' for anything else. */
-export function textAt(object: JsonObject | undefined, ...path: readonly string[]): string {
+export function scalarAt(object: JsonObject | undefined, ...path: readonly string[]): string {
   const value = valueAt(object, path);
   if (typeof value === 'string') return value;
   return typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean'
@@ -14,8 +14,11 @@ export function textAt(object: JsonObject | undefined, ...path: readonly string[
     : '';
 }
 
-export const textOr = (fallback: string, object: JsonObject, ...path: readonly string[]): string =>
-  textAt(object, ...path) || fallback;
+export const scalarOr = (
+  fallback: string,
+  object: JsonObject,
+  ...path: readonly string[]
+): string => scalarAt(object, ...path) || fallback;
 
 export function objectAt(object: JsonObject | undefined, ...path: readonly string[]): JsonObject {
   const value = valueAt(object, path);
@@ -23,60 +26,61 @@ export function objectAt(object: JsonObject | undefined, ...path: readonly strin
 }
 
 /** Finds the condition of this type in `status.conditions`. */
-export function conditionOf(object: JsonObject, type: string): JsonObject | undefined {
-  return children(object, 'status', 'conditions').find((item) => textAt(item, 'type') === type);
+export function findCondition(object: JsonObject, type: string): JsonObject | undefined {
+  return getObjects(object, 'status', 'conditions').find((item) => scalarAt(item, 'type') === type);
 }
 
-const ageOf = (object: JsonObject, nowMs: number): string =>
-  since(textAt(object, 'metadata', 'creationTimestamp'), nowMs);
+const ageCell = (object: JsonObject, nowMs: number): string =>
+  formatAge(scalarAt(object, 'metadata', 'creationTimestamp'), nowMs);
 
 /** Formats a LabelSelector with its requirements sorted by key: `app=web,!old,tier in (a,b)`. */
-export function selectorText(selector: JsonObject): string {
-  const parts: [key: string, text: string][] = [];
+export function formatLabelSelector(selector: JsonObject): string {
+  const requirements: [key: string, text: string][] = [];
   const labels = objectAt(selector, 'matchLabels');
-  for (const key of Object.keys(labels)) parts.push([key, `${key}=${textAt(labels, key)}`]);
-  for (const rule of children(selector, 'matchExpressions')) {
-    const key = textAt(rule, 'key');
-    const values = texts(rule, 'values').toSorted().join(',');
-    const operator = textAt(rule, 'operator');
-    if (operator === 'In') parts.push([key, `${key} in (${values})`]);
-    else if (operator === 'NotIn') parts.push([key, `${key} notin (${values})`]);
-    else if (operator === 'Exists') parts.push([key, key]);
-    else parts.push([key, `!${key}`]);
+  for (const key of Object.keys(labels))
+    requirements.push([key, `${key}=${scalarAt(labels, key)}`]);
+  for (const expression of getObjects(selector, 'matchExpressions')) {
+    const key = scalarAt(expression, 'key');
+    const values = getStrings(expression, 'values').toSorted().join(',');
+    const operator = scalarAt(expression, 'operator');
+    if (operator === 'In') requirements.push([key, `${key} in (${values})`]);
+    else if (operator === 'NotIn') requirements.push([key, `${key} notin (${values})`]);
+    else if (operator === 'Exists') requirements.push([key, key]);
+    else requirements.push([key, `!${key}`]);
   }
-  parts.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
-  return parts.map(([, text]) => text).join(',');
+  requirements.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  return requirements.map(([, text]) => text).join(',');
 }
 
 /**
  * Joins at most `max` items and appends ` + N more...`. Pass the total as `count` if `items` is
  * already truncated.
  */
-export function someOf(
+export function joinTruncated(
   items: readonly string[],
   max: number,
   whenEmpty: string,
   count = items.length,
 ): string {
   if (count === 0) return whenEmpty;
-  const shown = items.slice(0, max).join(',');
-  return count > max ? `${shown} + ${count - max} more...` : shown;
+  const joined = items.slice(0, max).join(',');
+  return count > max ? `${joined} + ${count - max} more...` : joined;
 }
 
 /** Returns a cell that shows the scalar at a path such as `status.phase`. */
-export function textOf(path: string, whenEmpty = ''): (object: JsonObject) => string {
+export function stringCell(path: string, whenEmpty = ''): (object: JsonObject) => string {
   const names = path.split('.');
-  return (object) => textOr(whenEmpty, object, ...names);
+  return (object) => scalarOr(whenEmpty, object, ...names);
 }
 
 /** Returns a cell that shows the number at a path, or 0 if it is unset. */
-export function numberOf(path: string): (object: JsonObject) => number {
+export function numberCell(path: string): (object: JsonObject) => number {
   const names = path.split('.');
   return (object) => Number(valueAt(object, names) ?? 0);
 }
 
 /** Returns a cell that shows the size of the list or map at a path. */
-export function countOf(path: string): (object: JsonObject) => number {
+export function countCell(path: string): (object: JsonObject) => number {
   const names = path.split('.');
   return (object) => {
     const value = valueAt(object, names);
@@ -85,23 +89,23 @@ export function countOf(path: string): (object: JsonObject) => number {
 }
 
 /** Returns a cell that shows the labels at a path as `a=1,b=2`, sorted by key. */
-export function labelsOf(path: string): (object: JsonObject) => string {
+export function labelsCell(path: string): (object: JsonObject) => string {
   const names = path.split('.');
   return (object) => {
     const labels = objectAt(object, ...names);
     const keys = Object.keys(labels).sort();
-    return keys.map((key) => `${key}=${textAt(labels, key)}`).join(',') || '<none>';
+    return keys.map((key) => `${key}=${scalarAt(labels, key)}`).join(',') || '<none>';
   };
 }
 
 /** Returns a cell that shows the LabelSelector at a path. */
-export function selectorOf(path: string, whenEmpty = '<none>'): (object: JsonObject) => string {
+export function selectorCell(path: string, whenEmpty = '<none>'): (object: JsonObject) => string {
   const names = path.split('.');
-  return (object) => selectorText(objectAt(object, ...names)) || whenEmpty;
+  return (object) => formatLabelSelector(objectAt(object, ...names)) || whenEmpty;
 }
 
 /** Returns a cell that joins two fields of the object at a path, such as `namespace/name`. */
-export function pairOf(
+export function pairCell(
   path: string,
   [first, second]: readonly [string, string],
   whenAbsent = '/',
@@ -109,11 +113,11 @@ export function pairOf(
   const names = path.split('.');
   return (object) =>
     (valueAt(object, names) ?? null) !== null
-      ? `${textAt(object, ...names, first)}/${textAt(object, ...names, second)}`
+      ? `${scalarAt(object, ...names, first)}/${scalarAt(object, ...names, second)}`
       : whenAbsent;
 }
 
-export const boolText = (value: Json | undefined): string =>
+export const formatBool = (value: Json | undefined): string =>
   value === true ? 'True' : value === false ? 'False' : '<unset>';
 
 type Cell = Column['cell'];
@@ -132,13 +136,15 @@ export function column(
   options: ColumnOptions = {},
 ): Column {
   const { type = 'string', format = '', wide = false } = options;
-  const read = typeof cell === 'string' ? textOf(cell) : cell;
+  const read = typeof cell === 'string' ? stringCell(cell) : cell;
   return { name, type, format, description, priority: wide ? 1 : 0, cell: read };
 }
 
 /** `cell` is a function or the path of a numeric field. */
 export const integerColumn = (name: string, description: string, cell: Cell | string): Column =>
-  column(name, description, typeof cell === 'string' ? numberOf(cell) : cell, { type: 'integer' });
+  column(name, description, typeof cell === 'string' ? numberCell(cell) : cell, {
+    type: 'integer',
+  });
 
 /** Creates a column that is shown only with `-o wide`. */
 export const wide = (name: string, description: string, cell: Cell | string): Column =>
@@ -151,18 +157,18 @@ export const nameColumn: Column = column(
   { format: 'name' },
 );
 
-export const ageColumn: Column = column('Age', 'Time since the object was created.', ageOf);
+export const ageColumn: Column = column('Age', 'Time since the object was created.', ageCell);
 
 /** Adds the Name and Age columns. Age follows the default columns and precedes the wide ones. */
-export const withNameAndAge = (...own: readonly Column[]): readonly Column[] => [
+export const withNameAndAge = (...columns: readonly Column[]): readonly Column[] => [
   nameColumn,
-  ...own.filter(({ priority }) => priority === 0),
+  ...columns.filter(({ priority }) => priority === 0),
   ageColumn,
-  ...own.filter(({ priority }) => priority > 0),
+  ...columns.filter(({ priority }) => priority > 0),
 ];
 
 /** Columns for kinds that define none, such as Role and LimitRange. */
-export const plainColumns: readonly Column[] = [
+export const defaultColumns: readonly Column[] = [
   nameColumn,
   column('Created At', 'When the object was created.', 'metadata.creationTimestamp', {
     type: 'date',
@@ -174,23 +180,23 @@ export function podTemplateColumns(
   path: readonly [string, ...string[]],
   selector?: (object: JsonObject) => string,
 ): Column[] {
-  const each =
+  const containerCell =
     (field: string) =>
     (object: JsonObject): string =>
-      children(object, ...path, 'spec', 'containers')
-        .map((container) => textAt(container, field))
+      getObjects(object, ...path, 'spec', 'containers')
+        .map((container) => scalarAt(container, field))
         .join(',');
   const columns = [
-    wide('Containers', 'Names of the containers in the pod template.', each('name')),
-    wide('Images', 'Images of the containers in the pod template.', each('image')),
+    wide('Containers', 'Names of the containers in the pod template.', containerCell('name')),
+    wide('Images', 'Images of the containers in the pod template.', containerCell('image')),
   ];
   if (selector !== undefined)
     columns.push(wide('Selector', 'Label selector for the pods.', selector));
   return columns;
 }
 
-export const readyOfWanted = (item: JsonObject): string =>
-  `${integer(item, 'status', 'readyReplicas')}/${integer(item, 'spec', 'replicas')}`;
+export const readyReplicasCell = (item: JsonObject): string =>
+  `${getInt(item, 'status', 'readyReplicas')}/${getInt(item, 'spec', 'replicas')}`;
 
 /** Columns for kinds that maintain a number of Pod replicas. */
 export const replicaColumns: readonly Column[] = withNameAndAge(
@@ -200,9 +206,9 @@ export const replicaColumns: readonly Column[] = withNameAndAge(
 );
 
 /** Wide columns for workloads that have `spec.template` and a LabelSelector in `spec.selector`. */
-export const selectingTemplateColumns = podTemplateColumns(
+export const workloadWideColumns = podTemplateColumns(
   ['spec', 'template'],
-  selectorOf('spec.selector'),
+  selectorCell('spec.selector'),
 );
 
 /** Columns for the Scale subresource. */

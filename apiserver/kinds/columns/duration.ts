@@ -1,46 +1,49 @@
 // Formats durations as `kubectl get` shows them, such as `47h` or `2d3h`. Values are truncated,
 // never rounded.
 
-const sizes = { s: 1, m: 60, h: 3_600, d: 86_400, y: 365 * 86_400 };
-type Unit = keyof typeof sizes;
+const unitSeconds = { s: 1, m: 60, h: 3_600, d: 86_400, y: 365 * 86_400 };
+type Unit = keyof typeof unitSeconds;
 
 /** Each entry gives the units for durations shorter than `below` seconds. */
-const spans: readonly (readonly [below: number, unit: Unit, rest?: Unit])[] = [
-  [2 * sizes.m, 's'],
-  [10 * sizes.m, 'm', 's'],
-  [3 * sizes.h, 'm'],
-  [8 * sizes.h, 'h', 'm'],
-  [2 * sizes.d, 'h'],
-  [8 * sizes.d, 'd', 'h'],
-  [2 * sizes.y, 'd'],
-  [8 * sizes.y, 'y', 'd'],
+const ranges: readonly (readonly [below: number, unit: Unit, rest?: Unit])[] = [
+  [2 * unitSeconds.m, 's'],
+  [10 * unitSeconds.m, 'm', 's'],
+  [3 * unitSeconds.h, 'm'],
+  [8 * unitSeconds.h, 'h', 'm'],
+  [2 * unitSeconds.d, 'h'],
+  [8 * unitSeconds.d, 'd', 'h'],
+  [2 * unitSeconds.y, 'd'],
+  [8 * unitSeconds.y, 'y', 'd'],
   [Infinity, 'y'],
 ];
-const shortSpans: typeof spans = [
-  [sizes.m, 's'],
-  [sizes.h, 'm'],
-  [sizes.d, 'h'],
-  [sizes.y, 'd'],
+const shortRanges: typeof ranges = [
+  [unitSeconds.m, 's'],
+  [unitSeconds.h, 'm'],
+  [unitSeconds.d, 'h'],
+  [unitSeconds.y, 'd'],
   [Infinity, 'y'],
 ];
 
-export const humanDuration = (ms: number): string => told(ms, spans);
+export const humanDuration = (ms: number): string => formatDuration(ms, ranges);
 
 /** Formats a duration in a single unit. */
-export const shortHumanDuration = (ms: number): string => told(ms, shortSpans);
+export const shortHumanDuration = (ms: number): string => formatDuration(ms, shortRanges);
 
-function told(ms: number, by: typeof spans): string {
+function formatDuration(ms: number, table: typeof ranges): string {
   const seconds = Math.trunc(ms / 1_000);
   // Tolerates one second of clock skew between machines.
   if (seconds < -1) return '<invalid>';
   if (seconds <= 0) return '0s';
-  const [, unit, rest] = by.find(([below]) => seconds < below) ?? [0, 'y'];
-  const left = rest === undefined ? 0 : Math.floor((seconds % sizes[unit]) / sizes[rest]);
-  return `${Math.floor(seconds / sizes[unit])}${unit}${left === 0 ? '' : `${left}${rest}`}`;
+  const [, unit, minorUnit] = table.find(([below]) => seconds < below) ?? [0, 'y'];
+  const remainder =
+    minorUnit === undefined
+      ? 0
+      : Math.floor((seconds % unitSeconds[unit]) / unitSeconds[minorUnit]);
+  return `${Math.floor(seconds / unitSeconds[unit])}${unit}${remainder === 0 ? '' : `${remainder}${minorUnit}`}`;
 }
 
 /** Formats the time elapsed since a timestamp such as `2026-01-01T00:00:00Z`. */
-export function since(timestamp: string, nowMs: number): string {
+export function formatAge(timestamp: string, nowMs: number): string {
   const thenMs = Date.parse(timestamp);
   return Number.isNaN(thenMs) ? '<unknown>' : humanDuration(nowMs - thenMs);
 }

@@ -1,22 +1,22 @@
 // Strategy for Lease.
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { against, facts, given, optional } from '../validation/validators.js';
-import { text } from '../validation/field-accessors.js';
+import { createValidator, objectValidator, ifSet, ifNonEmpty } from '../validation/validators.js';
+import { getString } from '../validation/field-accessors.js';
 import { atLeast, notNegative, oneOf, qualifiedName } from '../validation/value-validators.js';
 
-const spec = facts(
+const spec = objectValidator(
   {
-    leaseDurationSeconds: given(atLeast(1, 'must be greater than 0')),
-    leaseTransitions: given(notNegative),
+    leaseDurationSeconds: ifSet(atLeast(1, 'must be greater than 0')),
+    leaseTransitions: ifSet(notNegative),
   },
   (spec, at) => {
-    const strategy = text(spec, 'strategy');
-    const known = 'OldestEmulationVersion';
+    const strategy = getString(spec, 'strategy');
+    const builtInStrategy = 'OldestEmulationVersion';
     // kube-apiserver also reports the path `spec.strategy.strategy`.
     if (strategy.includes('/')) at.check('strategy.strategy', strategy, qualifiedName);
-    else at.check('strategy.strategy', strategy, optional(oneOf(known)));
-    if (text(spec, 'preferredHolder') !== '' && strategy === '')
+    else at.check('strategy.strategy', strategy, ifNonEmpty(oneOf(builtInStrategy)));
+    if (getString(spec, 'preferredHolder') !== '' && strategy === '')
       at.forbidden('preferredHolder', 'may only be specified if `strategy` is defined');
   },
 );
@@ -26,7 +26,7 @@ export const lease: Kind = {
     column('Holder', 'Identity of the current holder.', 'spec.holderIdentity'),
   ),
 
-  validate: against({ spec }),
+  validate: createValidator({ spec }),
   allowCreateOnUpdate: true,
   allowUnconditionalUpdate: false,
 };

@@ -1,16 +1,16 @@
 // Strategy for ComponentStatus, which is computed on each request and cannot be written or watched.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, nameColumn, textAt } from '../columns/cells.js';
+import { column, nameColumn, scalarAt } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { children } from '../validation/field-accessors.js';
+import { getObjects } from '../validation/field-accessors.js';
 
-const healthy = (component: JsonObject): JsonObject | undefined =>
-  children(component, 'conditions').find((item) => textAt(item, 'type') === 'Healthy');
+const healthyCondition = (component: JsonObject): JsonObject | undefined =>
+  getObjects(component, 'conditions').find((item) => scalarAt(item, 'type') === 'Healthy');
 
-function health(component: JsonObject): string {
-  const condition = healthy(component);
+function formatHealth(component: JsonObject): string {
+  const condition = healthyCondition(component);
   if (condition === undefined) return 'Unknown';
-  return textAt(condition, 'status') === 'True' ? 'Healthy' : 'Unhealthy';
+  return scalarAt(condition, 'status') === 'True' ? 'Healthy' : 'Unhealthy';
 }
 
 export const componentStatus: Kind = {
@@ -19,8 +19,12 @@ export const componentStatus: Kind = {
   deprecationWarning: 'v1 ComponentStatus is deprecated in v1.19+',
   columns: [
     nameColumn,
-    column('Status', 'Whether the component is healthy.', health),
-    column('Message', 'Message from the health check.', (item) => textAt(healthy(item), 'message')),
-    column('Error', 'Error from the health check.', (item) => textAt(healthy(item), 'error')),
+    column('Status', 'Whether the component is healthy.', formatHealth),
+    column('Message', 'Message from the health check.', (item) =>
+      scalarAt(healthyCondition(item), 'message'),
+    ),
+    column('Error', 'Error from the health check.', (item) =>
+      scalarAt(healthyCondition(item), 'error'),
+    ),
   ],
 };

@@ -1,12 +1,16 @@
 // Strategy for ConfigMap. Validates keys, the 1 MiB size limit and the `immutable` field.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { column, countOf, withNameAndAge } from '../columns/cells.js';
+import { column, countCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { against, againstOld, type Rule } from '../validation/validators.js';
-import { flag, sameMeaning, textMap } from '../validation/field-accessors.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  type ObjectValidator,
+} from '../validation/validators.js';
+import { getBool, semanticDeepEqual, getStringMap } from '../validation/field-accessors.js';
 import { configMapKey } from '../validation/value-validators.js';
 
-export const dataBytesMax = 1024 * 1024;
+export const maxDataBytes = 1024 * 1024;
 
 /** Returns the decoded length of valid base64 without decoding it. */
 export function decodedBytes(value: string): number {
@@ -14,10 +18,10 @@ export function decodedBytes(value: string): number {
   return Math.floor((value.length * 3) / 4) - padding;
 }
 
-const checkData: Rule = (object, at) => {
-  const binary = textMap(object, 'binaryData');
+const checkData: ObjectValidator = (object, at) => {
+  const binary = getStringMap(object, 'binaryData');
   let bytes = 0;
-  const data = textMap(object, 'data');
+  const data = getStringMap(object, 'data');
   for (const key of Object.keys(data)) {
     at.check(`data[${key}]`, key, configMapKey);
     if (Object.hasOwn(binary, key))
@@ -28,18 +32,18 @@ const checkData: Rule = (object, at) => {
     at.check(`binaryData[${key}]`, key, configMapKey);
     bytes += decodedBytes(binary[key] ?? '');
   }
-  if (bytes > dataBytesMax) at.tooLong('', dataBytesMax);
+  if (bytes > maxDataBytes) at.tooLong('', maxDataBytes);
 };
 
 /** Forbids changes to these fields, and to `immutable` itself, once `immutable` is true. */
-export const keptWhenImmutable =
-  (...fields: readonly string[]): Rule<KubeObject> =>
+export const frozenWhenImmutable =
+  (...fields: readonly string[]): ObjectValidator<KubeObject> =>
   (object, at) => {
-    const why = 'field is immutable when `immutable` is set';
-    if (!flag(at.scope, 'immutable')) return;
-    if (!flag(object, 'immutable')) at.forbidden('immutable', why);
+    const detail = 'field is immutable when `immutable` is set';
+    if (!getBool(at.scope, 'immutable')) return;
+    if (!getBool(object, 'immutable')) at.forbidden('immutable', detail);
     for (const field of fields)
-      if (!sameMeaning(object[field], at.scope[field])) at.forbidden(field, why);
+      if (!semanticDeepEqual(object[field], at.scope[field])) at.forbidden(field, detail);
   };
 
 export const configMap: Kind = {
@@ -48,10 +52,10 @@ export const configMap: Kind = {
     column(
       'Data',
       'Number of entries.',
-      (item) => countOf('data')(item) + countOf('binaryData')(item),
+      (item) => countCell('data')(item) + countCell('binaryData')(item),
     ),
   ),
 
-  validate: against(checkData),
-  validateUpdate: againstOld(keptWhenImmutable('data', 'binaryData')),
+  validate: createValidator(checkData),
+  validateUpdate: createUpdateValidator(frozenWhenImmutable('data', 'binaryData')),
 };

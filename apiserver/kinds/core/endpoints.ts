@@ -1,18 +1,18 @@
 // Strategy for Endpoints, the addresses behind a Service, grouped into subsets that share ports.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, someOf, textAt, withNameAndAge } from '../columns/cells.js';
+import { column, joinTruncated, scalarAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults, each, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  type Fact,
-  facts,
-  given,
+  createValidator,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
   list,
-  optional,
-  required,
+  ifNonEmpty,
+  mustBeNonEmpty,
 } from '../validation/validators.js';
-import { children, isEmpty } from '../validation/field-accessors.js';
+import { getObjects, isEmpty } from '../validation/field-accessors.js';
 import {
   dnsLabel,
   ip,
@@ -20,20 +20,20 @@ import {
   qualifiedName,
   subdomain,
 } from '../validation/value-validators.js';
-import { notSpecial } from './service/special-addresses.js';
+import { nonSpecialIp } from './service/special-addresses.js';
 
-const address = facts(
-  { ip, hostname: optional(dnsLabel), nodeName: given(subdomain) },
-  { ip: notSpecial },
+const address = objectValidator(
+  { ip, hostname: ifNonEmpty(dnsLabel), nodeName: ifSet(subdomain) },
+  { ip: nonSpecialIp },
 );
 
 /** A port name is required if the subset has more than one port. */
-const portsWith = (name: Fact): Fact =>
-  list({ name, port: portNumber, appProtocol: given(qualifiedName) });
-const onlyPort = portsWith(optional(dnsLabel));
-const severalPorts = portsWith(required(dnsLabel));
+const portsValidator = (name: FieldValidator): FieldValidator =>
+  list({ name, port: portNumber, appProtocol: ifSet(qualifiedName) });
+const singlePort = portsValidator(ifNonEmpty(dnsLabel));
+const multiplePorts = portsValidator(mustBeNonEmpty(dnsLabel));
 
-const subset = facts(
+const subset = objectValidator(
   (subset, at) => {
     if (isEmpty(subset['addresses']) && isEmpty(subset['notReadyAddresses']))
       at.required('', 'must specify `addresses` or `notReadyAddresses`');
@@ -42,7 +42,7 @@ const subset = facts(
     addresses: list(address),
     notReadyAddresses: list(address),
     ports: (ports, at) => {
-      (Array.isArray(ports) && ports.length > 1 ? severalPorts : onlyPort)(ports, at);
+      (Array.isArray(ports) && ports.length > 1 ? multiplePorts : singlePort)(ports, at);
     },
   },
 );
@@ -50,23 +50,23 @@ const subset = facts(
 const joinHostPort = (host: string, port: string): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 
-const shownMax = 3;
+const maxDisplayed = 3;
 
 /** There can be millions of address and port pairs, so only the displayed ones are formatted. */
-function endpointAddresses(endpoints: JsonObject): string {
-  const subsets = children(endpoints, 'subsets');
-  const first: string[] = [];
+function formatEndpoints(endpoints: JsonObject): string {
+  const subsets = getObjects(endpoints, 'subsets');
+  const displayed: string[] = [];
   let count = 0;
   for (const subset of subsets) {
-    const [addresses, ports] = [children(subset, 'addresses'), children(subset, 'ports')];
+    const [addresses, ports] = [getObjects(subset, 'addresses'), getObjects(subset, 'ports')];
     count += addresses.length * Math.max(ports.length, 1);
-    if (first.length >= shownMax) continue;
-    const hosts = addresses.slice(0, shownMax).map((address) => textAt(address, 'ip'));
-    if (ports.length === 0) first.push(...hosts);
-    for (const port of ports.slice(0, shownMax))
-      for (const host of hosts) first.push(joinHostPort(host, textAt(port, 'port')));
+    if (displayed.length >= maxDisplayed) continue;
+    const hosts = addresses.slice(0, maxDisplayed).map((address) => scalarAt(address, 'ip'));
+    if (ports.length === 0) displayed.push(...hosts);
+    for (const port of ports.slice(0, maxDisplayed))
+      for (const host of hosts) displayed.push(joinHostPort(host, scalarAt(port, 'port')));
   }
-  return subsets.length === 0 ? '<none>' : someOf(first, shownMax, '', count);
+  return subsets.length === 0 ? '<none>' : joinTruncated(displayed, maxDisplayed, '', count);
 }
 
 export const endpoints: Kind = {
@@ -74,12 +74,12 @@ export const endpoints: Kind = {
   kubernetesPath: 'services/endpoints',
   deprecationWarning: 'v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice',
   columns: withNameAndAge(
-    column('Endpoints', 'Addresses and ports behind the service.', endpointAddresses),
+    column('Endpoints', 'Addresses and ports behind the service.', formatEndpoints),
   ),
 
   applyDefaults: defaults({
     subsets: each({ ports: each({ protocol: whenEmpty('TCP') }) }),
   }),
-  validate: against({ subsets: list(subset) }),
+  validate: createValidator({ subsets: list(subset) }),
   allowCreateOnUpdate: true,
 };

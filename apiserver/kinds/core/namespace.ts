@@ -3,11 +3,24 @@
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { always, defaults, whenEmpty } from '../validation/defaults.js';
-import { against, all, atList, list, type Rule } from '../validation/validators.js';
-import { child, copyField, ensure, isSet, text, texts } from '../validation/field-accessors.js';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
+import {
+  createValidator,
+  all,
+  reportAtList,
+  list,
+  type ObjectValidator,
+} from '../validation/validators.js';
+import {
+  getObject,
+  copyField,
+  getOrCreateObject,
+  isSet,
+  getString,
+  getStrings,
+} from '../validation/field-accessors.js';
 import { keepStatus } from '../validation/status.js';
-import { qualifiedName, textThat } from '../validation/value-validators.js';
+import { qualifiedName, stringWhere } from '../validation/value-validators.js';
 
 const nameLabel = 'kubernetes.io/metadata.name';
 const finalizer = 'kubernetes';
@@ -22,26 +35,26 @@ function labelWithName({ metadata }: KubeObject): void {
 
 function prepareForCreate(namespace: KubeObject): void {
   namespace['status'] = { phase: 'Active' };
-  const spec = ensure(namespace, 'spec');
-  const finalizers = texts(spec, 'finalizers');
+  const spec = getOrCreateObject(namespace, 'spec');
+  const finalizers = getStrings(spec, 'finalizers');
   if (!finalizers.includes(finalizer)) spec['finalizers'] = [...finalizers, finalizer];
   labelWithName(namespace);
 }
 
-const statusDefaults = defaults({ status: always({ phase: whenEmpty('Active') }) });
+const statusDefaults = defaults({ status: defaultObject({ phase: whenEmpty('Active') }) });
 
 /** `spec.finalizers` can be changed only through /finalize. */
 function prepareForUpdate(namespace: KubeObject, old: KubeObject): void {
   keepStatus(namespace, old);
-  const spec: JsonObject = ensure(namespace, 'spec');
-  copyField(spec, child(old, 'spec'), 'finalizers');
+  const spec: JsonObject = getOrCreateObject(namespace, 'spec');
+  copyField(spec, getObject(old, 'spec'), 'finalizers');
 }
 
 const standardFinalizers = ['kubernetes', 'orphan', 'foregroundDeletion'];
 
 const finalizerName = all(
   qualifiedName,
-  textThat(
+  stringWhere(
     (name) => name.includes('/') || standardFinalizers.includes(name),
     'name is neither a standard finalizer name nor is it fully qualified',
   ),
@@ -51,14 +64,22 @@ const finalizerName = all(
  * Validates an update to /finalize. A finalizer that no controller removes would block deletion
  * forever.
  */
-export const finalizerErrors = against({ spec: { finalizers: list(finalizerName) } });
+export const validateNamespaceFinalizers = createValidator({
+  spec: { finalizers: list(finalizerName) },
+});
 
-const checkPhase: Rule = (namespace, at) => {
-  const phase = text(namespace, 'status', 'phase');
+const checkPhase: ObjectValidator = (namespace, at) => {
+  const phase = getString(namespace, 'status', 'phase');
   const isDeleted = isSet(namespace, 'metadata', 'deletionTimestamp');
-  const [only, when] = isDeleted ? ['Terminating', 'not empty'] : ['Active', 'empty'];
-  if (phase !== only)
-    at.invalid('status.Phase', phase, `may only be '${only}' if \`deletionTimestamp\` is ${when}`);
+  const [expectedPhase, timestampState] = isDeleted
+    ? ['Terminating', 'not empty']
+    : ['Active', 'empty'];
+  if (phase !== expectedPhase)
+    at.invalid(
+      'status.Phase',
+      phase,
+      `may only be '${expectedPhase}' if \`deletionTimestamp\` is ${timestampState}`,
+    );
 };
 
 export const namespace: Kind = {
@@ -73,6 +94,6 @@ export const namespace: Kind = {
   },
   prepareForCreate,
   prepareForUpdate,
-  validate: against({ spec: { finalizers: list(atList(finalizerName)) } }),
-  validateStatusUpdate: against(checkPhase),
+  validate: createValidator({ spec: { finalizers: list(reportAtList(finalizerName)) } }),
+  validateStatusUpdate: createValidator(checkPhase),
 };

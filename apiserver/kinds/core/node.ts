@@ -6,70 +6,72 @@ import { isLabelValue } from '../../apimachinery/validation/names.js';
 import {
   ageColumn,
   column,
-  conditionOf,
+  findCondition,
   nameColumn,
   objectAt,
-  textAt,
-  textOf,
-  textOr,
+  scalarAt,
+  stringCell,
+  scalarOr,
   wide,
 } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { always, defaults, omitEmpty, whenEmpty } from '../validation/defaults.js';
+import { defaultObject, defaults, omitEmpty, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  againstOld,
+  createValidator,
+  createUpdateValidator,
   all,
-  facts,
+  objectValidator,
   isRepeated,
   list,
-  required,
-  type Rule,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../validation/validators.js';
 import {
-  asText,
-  child,
-  children,
-  flag,
-  sameMeaning,
-  text,
-  texts,
+  asString,
+  getObject,
+  getObjects,
+  getBool,
+  semanticDeepEqual,
+  getString,
+  getStrings,
 } from '../validation/field-accessors.js';
-import { canonicalAmounts, quantities } from '../validation/quantities.js';
-import { checkAmount } from '../validation/resource-list.js';
+import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
+import { checkResourceQuantity } from '../validation/resource-list.js';
 import { keepStatus } from '../validation/status.js';
-import { format, listThat, cidr, qualifiedName } from '../validation/value-validators.js';
-import { familyOf } from '../networking/service-cidr.js';
+import { format, listWhere, cidr, qualifiedName } from '../validation/value-validators.js';
+import { cidrFamily } from '../networking/service-cidr.js';
 
 const nodeDefaults = defaults({
-  spec: always({
+  spec: defaultObject({
     // `podCIDR` mirrors the first entry of `podCIDRs` for old clients.
     podCIDRs: (cidrs, { podCIDR }) =>
-      asText(podCIDR) === '' || (Array.isArray(cidrs) && cidrs[0] === podCIDR)
+      asString(podCIDR) === '' || (Array.isArray(cidrs) && cidrs[0] === podCIDR)
         ? cidrs
         : [podCIDR ?? ''],
-    podCIDR: whenEmpty((spec) => texts(spec, 'podCIDRs')[0]),
+    podCIDR: whenEmpty((spec) => getStrings(spec, 'podCIDRs')[0]),
     unschedulable: omitEmpty,
   }),
   status: defaults({
-    capacity: canonicalAmounts,
-    allocatable: (amounts, { capacity }) =>
-      amounts === undefined && isJsonObject(capacity) ? { ...capacity } : canonicalAmounts(amounts),
+    capacity: canonicalResourceList,
+    allocatable: (allocatable, { capacity }) =>
+      allocatable === undefined && isJsonObject(capacity)
+        ? { ...capacity }
+        : canonicalResourceList(allocatable),
   }),
 });
 
-const taint = facts(
+const taint = objectValidator(
   {
     key: qualifiedName,
     value: format((value) => {
-      const problems = isLabelValue(value);
-      return problems.length > 0 ? [problems.join(';')] : [];
+      const errors = isLabelValue(value);
+      return errors.length > 0 ? [errors.join(';')] : [];
     }),
-    effect: required(),
+    effect: mustBeNonEmpty(),
   },
   (taint, at) => {
-    if (isRepeated(`${text(taint, 'key')}:${text(taint, 'effect')}`, at))
+    if (isRepeated(`${getString(taint, 'key')}:${getString(taint, 'effect')}`, at))
       at.duplicate('', taint, 'taints must be unique by key and effect pair');
   },
 );
@@ -77,35 +79,36 @@ const taints = list(taint);
 
 const podCidrs = all(
   list(all(cidr, unique)),
-  listThat(
-    (cidrs) => cidrs.length < 2 || (cidrs.length === 2 && new Set(cidrs.map(familyOf)).size === 2),
+  listWhere(
+    (cidrs) =>
+      cidrs.length < 2 || (cidrs.length === 2 && new Set(cidrs.map(cidrFamily)).size === 2),
     'may specify no more than one CIDR for each IP family',
   ),
 );
 
-const checkQuantities: Rule = (status, at) => {
+const checkQuantities: ObjectValidator = (status, at) => {
   for (const key of ['capacity', 'allocatable'])
-    for (const [name, quantity] of quantities(child(status, key)))
+    for (const [name, quantity] of quantityEntries(getObject(status, key)))
       at.check(`${key}.${name}`, name, (_name, at) => {
-        checkAmount(name, quantity, at);
+        checkResourceQuantity(name, quantity, at);
       });
 };
 
-const featureShape = /^[A-Z][a-zA-Z0-9]*(?:\/[a-zA-Z][a-zA-Z0-9]*)*$/;
-const featureMax = 253;
+const featureNamePattern = /^[A-Z][a-zA-Z0-9]*(?:\/[a-zA-Z][a-zA-Z0-9]*)*$/;
+const maxFeatureNameLength = 253;
 
 /** Validates `status.declaredFeatures`, the sorted list of features that the kubelet supports. */
-const checkFeatures: Rule = (status, at) => {
-  const features = texts(status, 'declaredFeatures');
+const checkFeatures: ObjectValidator = (status, at) => {
+  const features = getStrings(status, 'declaredFeatures');
   at.each('declaredFeatures', features, (feature, at, index) => {
     const before = features[index - 1];
     const name = `invalid feature name ${quote(feature)}`;
     if (feature === before) at.duplicate('', feature);
     else if (before !== undefined && feature < before)
       at.invalid('', feature, 'list must be sorted alphabetically');
-    if (feature.length > featureMax)
-      at.invalid('', feature, `${name}: must be no more than ${featureMax} characters`);
-    else if (!featureShape.test(feature))
+    if (feature.length > maxFeatureNameLength)
+      at.invalid('', feature, `${name}: must be no more than ${maxFeatureNameLength} characters`);
+    else if (!featureNamePattern.test(feature))
       at.invalid(
         '',
         feature,
@@ -114,56 +117,56 @@ const checkFeatures: Rule = (status, at) => {
   });
 };
 
-const nodeFacts = facts(
+const nodeFields = objectValidator(
   (node, at) => {
     // kube-apiserver also reports taint errors under `metadata.taints`.
-    at.check('metadata.taints', child(node, 'spec')?.['taints'], taints);
+    at.check('metadata.taints', getObject(node, 'spec')?.['taints'], taints);
   },
-  { status: facts(checkQuantities, checkFeatures), spec: { podCIDRs: podCidrs } },
+  { status: objectValidator(checkQuantities, checkFeatures), spec: { podCIDRs: podCidrs } },
 );
-const validate = against(nodeFacts);
+const validate = createValidator(nodeFields);
 
 const addresses = list(
-  facts((address, at) => {
-    if (isRepeated(`${text(address, 'type')}/${text(address, 'address')}`, at))
+  objectValidator((address, at) => {
+    if (isRepeated(`${getString(address, 'type')}/${getString(address, 'address')}`, at))
       at.duplicate('', address);
   }),
 );
 
-const validateUpdate = againstOld((node, at) => {
-  const spec = child(node, 'spec');
-  const oldSpec = child(at.scope, 'spec');
-  const why = (field: string): string =>
+const validateUpdate = createUpdateValidator((node, at) => {
+  const spec = getObject(node, 'spec');
+  const oldSpec = getObject(at.scope, 'spec');
+  const immutableMessage = (field: string): string =>
     `node updates may not change ${field} except from "" to valid`;
   if (
-    texts(oldSpec, 'podCIDRs').length > 0 &&
-    !sameMeaning(spec?.['podCIDRs'], oldSpec?.['podCIDRs'])
+    getStrings(oldSpec, 'podCIDRs').length > 0 &&
+    !semanticDeepEqual(spec?.['podCIDRs'], oldSpec?.['podCIDRs'])
   )
-    at.forbidden('spec.podCIDRs', why('podCIDR'));
-  const provider = text(oldSpec, 'providerID');
-  if (provider !== '' && provider !== text(spec, 'providerID'))
-    at.forbidden('spec.providerID', why('providerID'));
-  if (text(spec, 'externalID') !== text(oldSpec, 'externalID'))
+    at.forbidden('spec.podCIDRs', immutableMessage('podCIDR'));
+  const provider = getString(oldSpec, 'providerID');
+  if (provider !== '' && provider !== getString(spec, 'providerID'))
+    at.forbidden('spec.providerID', immutableMessage('providerID'));
+  if (getString(spec, 'externalID') !== getString(oldSpec, 'externalID'))
     at.forbidden('spec.externalID', 'may not be updated');
-  at.check('status.addresses', child(node, 'status')?.['addresses'], addresses);
+  at.check('status.addresses', getObject(node, 'status')?.['addresses'], addresses);
 });
 
-function nodeStatus(node: JsonObject): string {
-  const ready = conditionOf(node, 'Ready');
-  const words = [
-    ready === undefined ? 'Unknown' : textAt(ready, 'status') === 'True' ? 'Ready' : 'NotReady',
+function formatNodeStatus(node: JsonObject): string {
+  const ready = findCondition(node, 'Ready');
+  const states = [
+    ready === undefined ? 'Unknown' : scalarAt(ready, 'status') === 'True' ? 'Ready' : 'NotReady',
   ];
-  if (flag(node, 'spec', 'unschedulable')) words.push('SchedulingDisabled');
-  return words.join(',');
+  if (getBool(node, 'spec', 'unschedulable')) states.push('SchedulingDisabled');
+  return states.join(',');
 }
 
 const rolePrefix = 'node-role.kubernetes.io/';
 
-function nodeRoles(node: JsonObject): string {
+function formatNodeRoles(node: JsonObject): string {
   const labels = objectAt(node, 'metadata', 'labels');
   const roles = new Set<string>();
   for (const key of Object.keys(labels)) {
-    const value = textAt(labels, key);
+    const value = scalarAt(labels, key);
     if (key.startsWith(rolePrefix) && key.length > rolePrefix.length)
       roles.add(key.slice(rolePrefix.length));
     else if (key === 'kubernetes.io/role' && value !== '') roles.add(value);
@@ -174,18 +177,18 @@ function nodeRoles(node: JsonObject): string {
 const nodeAddress =
   (type: string) =>
   (node: JsonObject): string =>
-    textOr(
+    scalarOr(
       '<none>',
-      children(node, 'status', 'addresses').find((item) => textAt(item, 'type') === type) ?? {},
+      getObjects(node, 'status', 'addresses').find((item) => scalarAt(item, 'type') === type) ?? {},
       'address',
     );
 
-const nodeInfo = (field: string) => textOf(`status.nodeInfo.${field}`, '<unknown>');
+const nodeInfo = (field: string) => stringCell(`status.nodeInfo.${field}`, '<unknown>');
 
-function kernelText(node: JsonObject): string {
+function formatKernel(node: JsonObject): string {
   const { kernelVersion, architecture } = objectAt(node, 'status', 'nodeInfo');
-  const kernel = asText(kernelVersion) || '<unknown>';
-  return asText(architecture) === '' ? kernel : `${kernel} (${asText(architecture)})`;
+  const kernel = asString(kernelVersion) || '<unknown>';
+  return asString(architecture) === '' ? kernel : `${kernel} (${asString(architecture)})`;
 }
 
 export const node: Kind = {
@@ -193,14 +196,14 @@ export const node: Kind = {
   kubernetesPath: 'minions',
   columns: [
     nameColumn,
-    column('Status', 'Whether the node is ready and schedulable.', nodeStatus),
-    column('Roles', 'Roles of the node, from its labels.', nodeRoles),
+    column('Status', 'Whether the node is ready and schedulable.', formatNodeStatus),
+    column('Roles', 'Roles of the node, from its labels.', formatNodeRoles),
     ageColumn,
     column('Version', 'Version of the kubelet.', 'status.nodeInfo.kubeletVersion'),
     wide('Internal-IP', 'Address inside the cluster network.', nodeAddress('InternalIP')),
     wide('External-IP', 'Address reachable from outside.', nodeAddress('ExternalIP')),
     wide('OS-Image', 'Operating system of the node.', nodeInfo('osImage')),
-    wide('Kernel-Version', 'Kernel version and architecture of the node.', kernelText),
+    wide('Kernel-Version', 'Kernel version and architecture of the node.', formatKernel),
     wide(
       'Container-Runtime',
       'Runtime that runs the containers.',

@@ -1,45 +1,56 @@
 // Strategy for PersistentVolume (PV). A PV has exactly one volume source, which is immutable.
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { column, pairOf, textOf, wide, withNameAndAge } from '../columns/cells.js';
+import { column, pairCell, stringCell, wide, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { StrategyContext } from '../resource.js';
-import { compatibleModes, positiveAmount } from './persistent-volume-claim/claim-spec.js';
-import { accessModes, classOf, phaseOf } from './persistent-volume-claim/columns.js';
+import {
+  compatibleAccessModes,
+  positiveStorageQuantity,
+} from './persistent-volume-claim/claim-spec.js';
+import {
+  formatAccessModes,
+  getStorageClassName,
+  formatVolumePhase,
+} from './persistent-volume-claim/columns.js';
 import { nodeSelector } from './pod/node-selector.js';
 import { pathWithoutBacksteps } from './pod/paths.js';
-import { difference } from '../validation/diff.js';
+import { formatDiff } from '../validation/diff.js';
 import { volumeSourceDefaults } from './pod/volume-defaults.js';
-import { oneVolumeType, sharedSources as shared, sourcesWithSecret } from './pod/volume-sources.js';
-import { oneField } from '../validation/union-validators.js';
-import { always, defaults, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  againstOld,
-  type Fact,
-  facts,
-  given,
-  optional,
-  required,
-  type Rule,
+  volumeSourceMessages,
+  sharedSources as shared,
+  sourcesWithSecret,
+} from './pod/volume-sources.js';
+import { exactlyOneOf } from '../validation/union-validators.js';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
   struct,
-  unchanged,
+  immutableFields,
 } from '../validation/validators.js';
 import {
-  child,
-  ensure,
+  getObject,
+  getOrCreateObject,
   isSet,
-  sameMeaning,
-  text,
-  texts,
-  withFieldsOf,
+  semanticDeepEqual,
+  getString,
+  getStrings,
+  withFieldsFrom,
 } from '../validation/field-accessors.js';
-import { canonicalAmounts } from '../validation/quantities.js';
-import { volumeWarnings } from '../validation/deprecation-warnings.js';
+import { canonicalResourceList } from '../validation/quantities.js';
+import { persistentVolumeWarnings } from '../validation/deprecation-warnings.js';
 import { keepStatus } from '../validation/status.js';
 import { csiDriverName, subdomain } from '../validation/value-validators.js';
 
-const inNamespace = facts({ name: required(), namespace: required() });
-const { cinder, storageos } = sourcesWithSecret(inNamespace);
+const secretReference = objectValidator({ name: mustBeNonEmpty(), namespace: mustBeNonEmpty() });
+const { cinder, storageos } = sourcesWithSecret(secretReference);
 
 /** Listed in the order in which kube-apiserver checks them. */
 const sources = {
@@ -62,51 +73,51 @@ const sources = {
   portworxVolume: shared.portworxVolume,
   azureDisk: shared.azureDisk,
   scaleIO: shared.scaleIO,
-  local: facts({ path: required(pathWithoutBacksteps) }),
+  local: objectValidator({ path: mustBeNonEmpty(pathWithoutBacksteps) }),
   storageos,
-  csi: facts({
+  csi: objectValidator({
     driver: csiDriverName,
-    volumeHandle: required(),
-    controllerPublishSecretRef: inNamespace,
-    controllerExpandSecretRef: inNamespace,
-    nodePublishSecretRef: inNamespace,
-    nodeExpandSecretRef: inNamespace,
+    volumeHandle: mustBeNonEmpty(),
+    controllerPublishSecretRef: secretReference,
+    controllerExpandSecretRef: secretReference,
+    nodePublishSecretRef: secretReference,
+    nodeExpandSecretRef: secretReference,
   }),
 };
 
-const capacity: Fact = (value, at) => {
-  const amounts = isJsonObject(value) ? value : {};
-  const names = Object.keys(amounts);
+const capacity: FieldValidator = (value, at) => {
+  const resources = isJsonObject(value) ? value : {};
+  const names = Object.keys(resources);
   if (names.length === 0) at.required();
   if (names.length !== 1 || names[0] !== 'storage')
-    at.unsupported('', names.length === 0 ? '' : JSON.stringify(amounts), ['storage']);
-  for (const name of names) at.check(`[${name}]`, amounts[name], positiveAmount);
+    at.unsupported('', names.length === 0 ? '' : JSON.stringify(resources), ['storage']);
+  for (const name of names) at.check(`[${name}]`, resources[name], positiveStorageQuantity);
 };
 
-const checkSource: Rule = (spec, at) => {
+const checkSource: ObjectValidator = (spec, at) => {
   if (isSet(spec, 'local') && !isSet(spec, 'nodeAffinity'))
     at.required('nodeAffinity', 'Local volume requires node affinity');
-  const isRoot = /^\/(?:\.?\/)*\.?$/.test(text(spec, 'hostPath', 'path'));
-  if (isRoot && text(spec, 'persistentVolumeReclaimPolicy') === 'Recycle')
+  const isRoot = /^\/(?:\.?\/)*\.?$/.test(getString(spec, 'hostPath', 'path'));
+  if (isRoot && getString(spec, 'persistentVolumeReclaimPolicy') === 'Recycle')
     at.forbidden(
       'persistentVolumeReclaimPolicy',
       "may not be 'recycle' for a hostPath mount of '/'",
     );
 };
 
-const volumeSpec = facts(
+const volumeSpec = objectValidator(
   {
-    accessModes: [required(), compatibleModes],
+    accessModes: [mustBeNonEmpty(), compatibleAccessModes],
     capacity,
     nodeAffinity: {
-      required: required('must specify required node constraints', nodeSelector),
+      required: mustBeNonEmpty('must specify required node constraints', nodeSelector),
     },
   },
-  oneField(sources, oneVolumeType),
+  exactlyOneOf(sources, volumeSourceMessages),
   checkSource,
   {
-    storageClassName: optional(subdomain),
-    volumeAttributesClassName: given(required('an empty string is disallowed', subdomain)),
+    storageClassName: ifNonEmpty(subdomain),
+    volumeAttributesClassName: ifSet(mustBeNonEmpty('an empty string is disallowed', subdomain)),
   },
   (spec, at) => {
     if (isSet(spec, 'volumeAttributesClassName') && !isSet(spec, 'csi'))
@@ -114,29 +125,29 @@ const volumeSpec = facts(
   },
 );
 
-const sourceOf = (spec: JsonObject | undefined): JsonObject =>
+const pickVolumeSource = (spec: JsonObject | undefined): JsonObject =>
   Object.fromEntries(Object.keys(sources).map((key) => [key, spec?.[key]]));
 
-const volumeModeKept = unchanged(['spec.volumeMode', 'volumeMode']);
+const checkVolumeModeUnchanged = immutableFields(['spec.volumeMode', 'volumeMode']);
 
 const expandSecret = 'controllerExpandSecretRef';
 
-const checkUpdate: Rule<KubeObject> = (volume, at) => {
-  const spec = child(volume, 'spec');
-  const oldSpec = child(at.scope, 'spec');
-  const before = sourceOf(oldSpec);
+const checkUpdate: ObjectValidator<KubeObject> = (volume, at) => {
+  const spec = getObject(volume, 'spec');
+  const oldSpec = getObject(at.scope, 'spec');
+  const before = pickVolumeSource(oldSpec);
   const mayBeAdded = isSet(before, 'csi', expandSecret) ? [] : [`csi.${expandSecret}`];
-  const after = withFieldsOf(sourceOf(spec), before, ...mayBeAdded);
-  if (!sameMeaning(after, before)) {
-    const changed = difference(before, after);
+  const after = withFieldsFrom(pickVolumeSource(spec), before, ...mayBeAdded);
+  if (!semanticDeepEqual(after, before)) {
+    const diff = formatDiff(before, after);
     at.forbidden(
       'spec.persistentvolumesource',
-      `spec.persistentvolumesource is immutable after creation\n${changed}`,
+      `spec.persistentvolumesource is immutable after creation\n${diff}`,
     );
   }
-  volumeModeKept(volume, at);
+  checkVolumeModeUnchanged(volume, at);
   const affinity = spec?.['nodeAffinity'];
-  if (isSet(oldSpec, 'nodeAffinity') && !sameMeaning(affinity, oldSpec?.['nodeAffinity']))
+  if (isSet(oldSpec, 'nodeAffinity') && !semanticDeepEqual(affinity, oldSpec?.['nodeAffinity']))
     at.invalid(
       'nodeAffinity',
       affinity ?? null,
@@ -145,52 +156,56 @@ const checkUpdate: Rule<KubeObject> = (volume, at) => {
 };
 
 /** Maintains `status.lastPhaseTransitionTime`, unless the client sets a new value itself. */
-function stampPhase(volume: KubeObject, old: KubeObject, { now }: StrategyContext): void {
+function updatePhaseTransitionTime(
+  volume: KubeObject,
+  old: KubeObject,
+  { now }: StrategyContext,
+): void {
   const field = 'lastPhaseTransitionTime';
-  const status = ensure(volume, 'status');
-  const since = text(old, 'status', field);
-  const given = text(status, field);
-  if (text(status, 'phase') === text(old, 'status', 'phase')) {
-    if (given === '' && since !== '') status[field] = since;
-  } else if (given === '' || given === since) status[field] = now;
+  const status = getOrCreateObject(volume, 'status');
+  const oldTime = getString(old, 'status', field);
+  const newTime = getString(status, field);
+  if (getString(status, 'phase') === getString(old, 'status', 'phase')) {
+    if (newTime === '' && oldTime !== '') status[field] = oldTime;
+  } else if (newTime === '' || newTime === oldTime) status[field] = now;
 }
 
 export const persistentVolume: Kind = {
   shortNames: ['pv'],
   returnsDeletedObject: true,
   columns: withNameAndAge(
-    column('Capacity', 'Size of the volume.', textOf('spec.capacity.storage', '0')),
+    column('Capacity', 'Size of the volume.', stringCell('spec.capacity.storage', '0')),
     column('Access Modes', 'How the volume may be mounted.', (item) =>
-      accessModes(texts(item, 'spec', 'accessModes')),
+      formatAccessModes(getStrings(item, 'spec', 'accessModes')),
     ),
     column(
       'Reclaim Policy',
       'What happens to the volume when its claim is deleted.',
       'spec.persistentVolumeReclaimPolicy',
     ),
-    column('Status', 'Phase of the volume.', phaseOf),
+    column('Status', 'Phase of the volume.', formatVolumePhase),
     column(
       'Claim',
       'Claim the volume is bound to.',
-      pairOf('spec.claimRef', ['namespace', 'name'], ''),
+      pairCell('spec.claimRef', ['namespace', 'name'], ''),
     ),
-    column('StorageClass', 'Storage class of the volume.', classOf),
+    column('StorageClass', 'Storage class of the volume.', getStorageClassName),
     column(
       'VolumeAttributesClass',
       'Attributes class of the volume.',
-      textOf('spec.volumeAttributesClassName', '<unset>'),
+      stringCell('spec.volumeAttributesClassName', '<unset>'),
     ),
     column('Reason', 'Why the volume failed.', 'status.reason'),
-    wide('VolumeMode', 'Filesystem or Block.', textOf('spec.volumeMode', '<unset>')),
+    wide('VolumeMode', 'Filesystem or Block.', stringCell('spec.volumeMode', '<unset>')),
   ),
 
   applyDefaults: defaults({
-    status: always({ phase: whenEmpty('Pending') }),
-    spec: always(
+    status: defaultObject({ phase: whenEmpty('Pending') }),
+    spec: defaultObject(
       {
         persistentVolumeReclaimPolicy: whenEmpty('Retain'),
         volumeMode: 'Filesystem',
-        capacity: canonicalAmounts,
+        capacity: canonicalResourceList,
       },
       volumeSourceDefaults,
     ),
@@ -199,8 +214,8 @@ export const persistentVolume: Kind = {
     volume['status'] = { phase: 'Pending', lastPhaseTransitionTime: now };
   },
   prepareForUpdate: keepStatus,
-  prepareForStatusUpdate: stampPhase,
-  validate: against({ spec: struct(volumeSpec) }),
-  validateUpdate: againstOld(checkUpdate),
-  warnings: volumeWarnings,
+  prepareForStatusUpdate: updatePhaseTransitionTime,
+  validate: createValidator({ spec: struct(volumeSpec) }),
+  validateUpdate: createUpdateValidator(checkUpdate),
+  warnings: persistentVolumeWarnings,
 };

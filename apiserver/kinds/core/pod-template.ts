@@ -1,10 +1,10 @@
 // Strategy for PodTemplate. No built-in controller creates Pods from it.
-import { column, labelsOf, nameColumn, podTemplateColumns } from '../columns/cells.js';
+import { column, labelsCell, nameColumn, podTemplateColumns } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { templateDefaults } from './pod/defaults.js';
 import { podTemplateSpec } from './pod/template.js';
 import { defaults } from '../validation/defaults.js';
-import { against } from '../validation/validators.js';
+import { createValidator } from '../validation/validators.js';
 
 export const podTemplate: Kind = {
   hasGeneration: true,
@@ -12,9 +12,9 @@ export const podTemplate: Kind = {
   columns: [
     nameColumn,
     ...podTemplateColumns(['template']).map((item) => ({ ...item, priority: 0 })),
-    column('Pod Labels', 'Labels of the template.', labelsOf('template.metadata.labels')),
+    column('Pod Labels', 'Labels of the template.', labelsCell('template.metadata.labels')),
   ],
 
   applyDefaults: defaults({ template: templateDefaults }),
-  validate: against({ template: podTemplateSpec }),
+  validate: createValidator({ template: podTemplateSpec }),
 };

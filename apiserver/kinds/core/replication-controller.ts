@@ -1,30 +1,36 @@
 // Strategy for ReplicationController. Its selector is a plain label map, not a LabelSelector.
-import { labelsOf, podTemplateColumns, replicaColumns } from '../columns/cells.js';
+import { labelsCell, podTemplateColumns, replicaColumns } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { labelAsTemplate, templateDefaults, templateLabels } from './pod/defaults.js';
-import { alwaysRestarts, podTemplateSpec } from './pod/template.js';
+import { defaultLabelsFromTemplate, templateDefaults, templateLabels } from './pod/defaults.js';
+import { longRunningTemplate, podTemplateSpec } from './pod/template.js';
 import { workloadWarnings } from './pod/warnings.js';
-import { checkReplicaStatus } from '../apps/replica-set.js';
-import { always, defaults } from '../validation/defaults.js';
-import { against, facts, given, type Rule, struct } from '../validation/validators.js';
-import { isEmpty, isSet, textMap } from '../validation/field-accessors.js';
+import { validateReplicaStatus } from '../apps/replica-set.js';
+import { defaultObject, defaults } from '../validation/defaults.js';
+import {
+  createValidator,
+  objectValidator,
+  ifSet,
+  type ObjectValidator,
+  struct,
+} from '../validation/validators.js';
+import { isEmpty, isSet, getStringMap } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
-import { checkMatches } from '../validation/template-selector.js';
+import { checkSelectorMatchesTemplate } from '../validation/template-selector.js';
 import { notNegative } from '../validation/value-validators.js';
 
-const checkSelects: Rule = (spec, at) => {
-  const matchLabels = textMap(spec, 'selector');
+const checkSelector: ObjectValidator = (spec, at) => {
+  const matchLabels = getStringMap(spec, 'selector');
   if (isSet(spec, 'template') && Object.keys(matchLabels).length > 0)
-    checkMatches({ ...spec, selector: { matchLabels } }, at);
+    checkSelectorMatchesTemplate({ ...spec, selector: { matchLabels } }, at);
 };
 
-const controllerSpec = facts(
+const controllerSpec = objectValidator(
   { minReadySeconds: notNegative, replicas: notNegative },
   (spec, at) => {
     if (isEmpty(spec['selector'])) at.required('selector');
   },
-  checkSelects,
-  { template: [podTemplateSpec, given(alwaysRestarts('ReplicationController'))] },
+  checkSelector,
+  { template: [podTemplateSpec, ifSet(longRunningTemplate('ReplicationController'))] },
 );
 
 export const replicationController: Kind = {
@@ -35,12 +41,12 @@ export const replicationController: Kind = {
   kubernetesPath: 'controllers',
   columns: [
     ...replicaColumns,
-    ...podTemplateColumns(['spec', 'template'], labelsOf('spec.selector')),
+    ...podTemplateColumns(['spec', 'template'], labelsCell('spec.selector')),
   ],
   selectableFields: { 'status.replicas': '0' },
 
-  applyDefaults: defaults(labelAsTemplate, {
-    spec: always({
+  applyDefaults: defaults(defaultLabelsFromTemplate, {
+    spec: defaultObject({
       selector: (selector, { template }) =>
         isEmpty(selector) ? (templateLabels(template) ?? selector) : selector,
       replicas: 1,
@@ -48,7 +54,7 @@ export const replicationController: Kind = {
     }),
   }),
   ...withStatus({ replicas: 0 }),
-  validate: against({ spec: struct(controllerSpec) }),
-  validateStatusUpdate: checkReplicaStatus,
+  validate: createValidator({ spec: struct(controllerSpec) }),
+  validateStatusUpdate: validateReplicaStatus,
   warnings: workloadWarnings,
 };

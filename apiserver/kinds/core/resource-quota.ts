@@ -1,25 +1,25 @@
 // Strategy for ResourceQuota. Validates resource names, and that the scopes are compatible with the
 // resources and with each other.
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import { column, objectAt, textOr, withNameAndAge } from '../columns/cells.js';
+import { column, objectAt, scalarOr, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults } from '../validation/defaults.js';
 import {
-  against,
-  againstOld,
-  atList,
-  type Fact,
-  facts,
-  optional,
-  required,
-  type Rule,
+  createValidator,
+  createUpdateValidator,
+  reportAtList,
+  type FieldValidator,
+  objectValidator,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
 } from '../validation/validators.js';
-import { child, children, text, texts } from '../validation/field-accessors.js';
-import { canonicalAmounts, quantities } from '../validation/quantities.js';
+import { getObject, getObjects, getString, getStrings } from '../validation/field-accessors.js';
+import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
 import { isQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.js';
-import { checkAmount } from '../validation/resource-list.js';
+import { checkResourceQuantity } from '../validation/resource-list.js';
 import { withStatus } from '../validation/status.js';
-import { format, refused } from '../validation/value-validators.js';
+import { format, alwaysInvalid } from '../validation/value-validators.js';
 
 const podScopes = [
   'Terminating',
@@ -32,7 +32,7 @@ const scopes = new Set([...podScopes, 'PriorityClass', 'VolumeAttributesClass'])
 const computeNames = /^(?:pods|cpu|memory|(?:requests|limits)\.(?:cpu|memory))$/;
 
 /** Returns true if a quota with this scope may track the resource. */
-function fits(scope: string, resource: string): boolean {
+function isValidForScope(scope: string, resource: string): boolean {
   if (scope === 'BestEffort') return resource === 'pods';
   if (scope === 'VolumeAttributesClass')
     return ['persistentvolumeclaims', 'requests.storage'].includes(resource);
@@ -41,58 +41,58 @@ function fits(scope: string, resource: string): boolean {
 
 const quotaName = format(isQuotaResourceName);
 
-const amounts: Fact = (list, at) => {
-  for (const [name, amount] of quantities(isJsonObject(list) ? list : undefined))
+const quotaResourceList: FieldValidator = (list, at) => {
+  for (const [name, quantity] of quantityEntries(isJsonObject(list) ? list : undefined))
     at.check(`[${name}]`, name, (_name, at) => {
       quotaName(name, at);
-      checkAmount(name, amount, at);
+      checkResourceQuantity(name, quantity, at);
     });
 };
 
-const areOpposed = (names: readonly string[]): boolean =>
+const hasConflictingScopes = (names: readonly string[]): boolean =>
   ['BestEffort', 'Terminating'].some(
     (name) => names.includes(name) && names.includes(`Not${name}`),
   );
 
 /** The standard resource names that the quota tracks, and its scope selector. */
-interface Counted {
+interface QuotaContext {
   readonly names: readonly string[];
   readonly selector: JsonObject | undefined;
 }
 
-const checkScopes: Rule<Counted> = (spec, at) => {
-  const listed = [...texts(spec, 'scopes')];
-  const refuse = (why: string): void => {
-    at.invalid('scopes', listed, why);
+const checkScopes: ObjectValidator<QuotaContext> = (spec, at) => {
+  const listed = [...getStrings(spec, 'scopes')];
+  const reject = (detail: string): void => {
+    at.invalid('scopes', listed, detail);
   };
   for (const scope of listed) {
-    if (!scopes.has(scope)) refuse('unsupported scope');
-    else if (at.scope.names.some((name) => !fits(scope, name)))
-      refuse('unsupported scope applied to resource');
+    if (!scopes.has(scope)) reject('unsupported scope');
+    else if (at.scope.names.some((name) => !isValidForScope(scope, name)))
+      reject('unsupported scope applied to resource');
   }
-  if (areOpposed(listed)) refuse('conflicting scopes');
+  if (hasConflictingScopes(listed)) reject('conflicting scopes');
 };
 
-const someValues = required(
+const valuesRequired = mustBeNonEmpty(
   "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector",
 );
-const noValues = optional(
-  refused("must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector"),
+const valuesForbidden = ifNonEmpty(
+  alwaysInvalid("must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector"),
 );
 
-const expression = facts<Counted>((expression, at) => {
-  const scope = text(expression, 'scopeName');
-  const operator = text(expression, 'operator');
+const expression = objectValidator<QuotaContext>((expression, at) => {
+  const scope = getString(expression, 'scopeName');
+  const operator = getString(expression, 'operator');
   const { names, selector } = at.scope;
   if (!scopes.has(scope)) at.invalid('scopeName', scope, 'unsupported scope');
-  else if (names.some((name) => !fits(scope, name)))
+  else if (names.some((name) => !isValidForScope(scope, name)))
     at.invalid('', selector, 'unsupported scope applied to resource');
   if (podScopes.includes(scope) && operator !== 'Exists')
     at.invalid('operator', operator, `must be 'Exists' when scope is any of ${podScopeNames}`);
   if (operator === 'In' || operator === 'NotIn')
-    at.check('values', expression['values'], someValues);
+    at.check('values', expression['values'], valuesRequired);
   else if (operator === 'Exists' || operator === 'DoesNotExist')
-    at.check('values', expression['values'], noValues);
+    at.check('values', expression['values'], valuesForbidden);
   else at.invalid('operator', operator, 'not a valid selector operator');
 });
 
@@ -101,34 +101,34 @@ const podScopeNames = podScopes
   .join(', ')
   .replace(/, (?=[^,]*$)/, ' or ');
 
-const checkSelector: Rule<Counted> = (spec, at) => {
+const checkSelector: ObjectValidator<QuotaContext> = (spec, at) => {
   const path = 'scopeSelector.matchExpressions';
-  const expressions = children(spec, 'scopeSelector', 'matchExpressions');
-  at.each(path, expressions, atList(expression));
-  if (areOpposed(expressions.map((expression) => text(expression, 'scopeName'))))
-    at.invalid(path, [...texts(spec, 'scopes')], 'conflicting scopes');
+  const expressions = getObjects(spec, 'scopeSelector', 'matchExpressions');
+  at.each(path, expressions, reportAtList(expression));
+  if (hasConflictingScopes(expressions.map((expression) => getString(expression, 'scopeName'))))
+    at.invalid(path, [...getStrings(spec, 'scopes')], 'conflicting scopes');
 };
 
-const counted = facts<Counted>(checkScopes, checkSelector);
+const scopeChecks = objectValidator<QuotaContext>(checkScopes, checkSelector);
 
-const spec = facts({ hard: amounts }, (spec, at) => {
-  const names = Object.keys(child(spec, 'hard') ?? {})
+const spec = objectValidator({ hard: quotaResourceList }, (spec, at) => {
+  const names = Object.keys(getObject(spec, 'hard') ?? {})
     .filter(isStandardQuotaName)
     .sort();
-  counted(spec, at.with({ names, selector: child(spec, 'scopeSelector') }));
+  scopeChecks(spec, at.with({ names, selector: getObject(spec, 'scopeSelector') }));
 });
 
 const isLimit = (resource: string): boolean => resource.startsWith('limits.');
 
-const quotaUse =
-  (wanted: (resource: string) => boolean) =>
+const usageCell =
+  (isIncluded: (resource: string) => boolean) =>
   (quota: JsonObject): string =>
     Object.keys(objectAt(quota, 'status', 'hard'))
-      .filter(wanted)
+      .filter(isIncluded)
       .sort()
       .map((resource) => {
-        const used = textOr('0', quota, 'status', 'used', resource);
-        return `${resource}: ${used}/${textOr('0', quota, 'status', 'hard', resource)}`;
+        const used = scalarOr('0', quota, 'status', 'used', resource);
+        return `${resource}: ${used}/${scalarOr('0', quota, 'status', 'hard', resource)}`;
       })
       .join(', ');
 
@@ -139,22 +139,24 @@ export const resourceQuota: Kind = {
     column(
       'Request',
       'Usage and hard limit of each resource, except limits.*.',
-      quotaUse((it) => !isLimit(it)),
+      usageCell((it) => !isLimit(it)),
     ),
-    column('Limit', 'Usage and hard limit of each limits.* resource.', quotaUse(isLimit)),
+    column('Limit', 'Usage and hard limit of each limits.* resource.', usageCell(isLimit)),
   ),
 
   applyDefaults: defaults({
-    spec: defaults({ hard: canonicalAmounts }),
-    status: defaults({ hard: canonicalAmounts, used: canonicalAmounts }),
+    spec: defaults({ hard: canonicalResourceList }),
+    status: defaults({ hard: canonicalResourceList, used: canonicalResourceList }),
   }),
   ...withStatus(),
-  validate: against({ spec }),
-  validateUpdate: againstOld((quota, at) => {
-    const after = texts(quota, 'spec', 'scopes');
-    const before = texts(at.scope, 'spec', 'scopes');
+  validate: createValidator({ spec }),
+  validateUpdate: createUpdateValidator((quota, at) => {
+    const after = getStrings(quota, 'spec', 'scopes');
+    const before = getStrings(at.scope, 'spec', 'scopes');
     if ([...after].sort().join() !== [...before].sort().join())
       at.invalid('spec.scopes', [...after], 'field is immutable');
   }),
-  validateStatusUpdate: against({ status: { hard: amounts, used: amounts } }),
+  validateStatusUpdate: createValidator({
+    status: { hard: quotaResourceList, used: quotaResourceList },
+  }),
 };

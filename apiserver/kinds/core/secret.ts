@@ -3,70 +3,79 @@
 import { setKey } from '../../apimachinery/json/keys.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { redacted } from '../../apimachinery/redacted.js';
-import { column, countOf, withNameAndAge } from '../columns/cells.js';
-import { dataBytesMax, decodedBytes, keptWhenImmutable } from './config-map.js';
+import { column, countCell, withNameAndAge } from '../columns/cells.js';
+import { maxDataBytes, decodedBytes, frozenWhenImmutable } from './config-map.js';
 import type { Kind } from '../kind.js';
 import { dependingOn } from '../validation/union-validators.js';
 import { defaults, whenEmpty } from '../validation/defaults.js';
-import { against, againstOld, keys, type Rule, unchanged } from '../validation/validators.js';
-import { child, text, textMap } from '../validation/field-accessors.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  keys,
+  type ObjectValidator,
+  immutableFields,
+} from '../validation/validators.js';
+import { getObject, getString, getStringMap } from '../validation/field-accessors.js';
 import { configMapKey } from '../validation/value-validators.js';
 
 /** `stringData` is write-only and is never stored. */
 function mergeStringData(secret: JsonObject): void {
-  const plain = textMap(secret, 'stringData');
+  const plain = getStringMap(secret, 'stringData');
   if (secret['stringData'] === undefined) return;
-  const data: JsonObject = child(secret, 'data') ?? {};
+  const data: JsonObject = getObject(secret, 'data') ?? {};
   for (const key of Object.keys(plain))
     setKey(data, key, Buffer.from(plain[key] ?? '').toString('base64'));
   if (Object.keys(data).length > 0) secret['data'] = data;
   Reflect.deleteProperty(secret, 'stringData');
 }
 
-const needs =
-  (...keys: readonly string[]): Rule =>
+const requireKeys =
+  (...keys: readonly string[]): ObjectValidator =>
   (secret, at) => {
-    const data = textMap(secret, 'data');
+    const data = getStringMap(secret, 'data');
     for (const key of keys) if (!Object.hasOwn(data, key)) at.required(`data[${key}]`);
   };
 
-const needsObject =
-  (key: string): Rule =>
+const requireJsonObject =
+  (key: string): ObjectValidator =>
   (secret, at) => {
-    const value = textMap(secret, 'data')[key];
+    const value = getStringMap(secret, 'data')[key];
     if (value === undefined) {
       at.required(`data[${key}]`);
       return;
     }
-    const why = notAnObject(Buffer.from(value, 'base64').toString('utf8'));
-    if (why !== undefined) at.invalid(`data[${key}]`, redacted, why);
+    const error = validateJsonObject(Buffer.from(value, 'base64').toString('utf8'));
+    if (error !== undefined) at.invalid(`data[${key}]`, redacted, error);
   };
 
-const accountName = 'kubernetes.io/service-account.name';
+const serviceAccountNameAnnotation = 'kubernetes.io/service-account.name';
 
-const hasWhatItsTypeNeeds = dependingOn('type', {
+const checkTypeRequirements = dependingOn('type', {
   'kubernetes.io/service-account-token': (secret, at) => {
-    if ((textMap(secret, 'metadata', 'annotations')[accountName] ?? '') === '')
-      at.required(`metadata.annotations[${accountName}]`);
+    if (
+      (getStringMap(secret, 'metadata', 'annotations')[serviceAccountNameAnnotation] ?? '') === ''
+    )
+      at.required(`metadata.annotations[${serviceAccountNameAnnotation}]`);
   },
-  'kubernetes.io/dockercfg': needsObject('.dockercfg'),
-  'kubernetes.io/dockerconfigjson': needsObject('.dockerconfigjson'),
+  'kubernetes.io/dockercfg': requireJsonObject('.dockercfg'),
+  'kubernetes.io/dockerconfigjson': requireJsonObject('.dockerconfigjson'),
   'kubernetes.io/basic-auth': (secret, at) => {
-    const { username, password } = textMap(secret, 'data');
-    if (username === undefined && password === undefined) needs('username', 'password')(secret, at);
+    const { username, password } = getStringMap(secret, 'data');
+    if (username === undefined && password === undefined)
+      requireKeys('username', 'password')(secret, at);
   },
   'kubernetes.io/ssh-auth': (secret, at) => {
-    if ((textMap(secret, 'data')['ssh-privatekey'] ?? '') === '')
+    if ((getStringMap(secret, 'data')['ssh-privatekey'] ?? '') === '')
       at.required('data[ssh-privatekey]');
   },
-  'kubernetes.io/tls': needs('tls.crt', 'tls.key'),
+  'kubernetes.io/tls': requireKeys('tls.crt', 'tls.key'),
 });
 
 /**
  * Returns an error message in the wording of Go's JSON decoder unless the input is an object or
  * null.
  */
-function notAnObject(json: string): string | undefined {
+function validateJsonObject(json: string): string | undefined {
   let value: unknown;
   try {
     value = JSON.parse(json);
@@ -79,29 +88,33 @@ function notAnObject(json: string): string | undefined {
       : `invalid character '${first}' looking for beginning of value`;
   }
   if (value === null || (typeof value === 'object' && !Array.isArray(value))) return undefined;
-  const found = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
-  return `json: cannot unmarshal ${found} into Go value of type map[string]interface {}`;
+  const typeName = Array.isArray(value)
+    ? 'array'
+    : typeof value === 'boolean'
+      ? 'bool'
+      : typeof value;
+  return `json: cannot unmarshal ${typeName} into Go value of type map[string]interface {}`;
 }
 
-const checkSize: Rule = (secret, at) => {
-  const data = textMap(secret, 'data');
+const checkSize: ObjectValidator = (secret, at) => {
+  const data = getStringMap(secret, 'data');
   let bytes = 0;
   for (const key of Object.keys(data)) bytes += decodedBytes(data[key] ?? '');
-  if (bytes > dataBytesMax) at.tooLong('data', dataBytesMax);
+  if (bytes > maxDataBytes) at.tooLong('data', maxDataBytes);
 };
 
 export const secret: Kind = {
   columns: withNameAndAge(
     column('Type', 'Type of the secret.', 'type'),
-    column('Data', 'Number of entries.', countOf('data')),
+    column('Data', 'Number of entries.', countCell('data')),
   ),
   selectableFields: { type: '' },
 
   applyDefaults: defaults({ type: whenEmpty('Opaque') }, mergeStringData),
   prepareForUpdate: (secret, old) => {
     // An update that omits `type` keeps the existing one.
-    if (text(secret, 'type') === '') secret['type'] = text(old, 'type');
+    if (getString(secret, 'type') === '') secret['type'] = getString(old, 'type');
   },
-  validate: against({ data: keys(configMapKey) }, checkSize, hasWhatItsTypeNeeds),
-  validateUpdate: againstOld(unchanged('type'), keptWhenImmutable('data')),
+  validate: createValidator({ data: keys(configMapKey) }, checkSize, checkTypeRequirements),
+  validateUpdate: createUpdateValidator(immutableFields('type'), frozenWhenImmutable('data')),
 };

@@ -2,12 +2,15 @@
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { children } from '../validation/field-accessors.js';
-import { accountAnnotations, annotationWarnings } from '../validation/deprecation-warnings.js';
+import { getObjects } from '../validation/field-accessors.js';
+import {
+  deprecatedServiceAccountAnnotations,
+  annotationWarnings,
+} from '../validation/deprecation-warnings.js';
 
 /** Strips every field except `name` from the references in `secrets`. */
-function keepSecretNames(account: KubeObject): void {
-  const secrets = children(account, 'secrets');
+function cleanSecretReferences(account: KubeObject): void {
+  const secrets = getObjects(account, 'secrets');
   if (secrets.length > 0)
     account['secrets'] = secrets.map(({ name }) => (name === undefined ? {} : { name }));
 }
@@ -15,13 +18,16 @@ function keepSecretNames(account: KubeObject): void {
 export const serviceAccount: Kind = {
   shortNames: ['sa'],
   returnsDeletedObject: true,
-  prepareForCreate: keepSecretNames,
-  prepareForUpdate: keepSecretNames,
+  prepareForCreate: cleanSecretReferences,
+  prepareForUpdate: cleanSecretReferences,
   columns: withNameAndAge(
-    column('Secrets', 'Number of secrets.', (item) => children(item, 'secrets').length),
+    column('Secrets', 'Number of secrets.', (item) => getObjects(item, 'secrets').length),
   ),
   warnings: (account, old) => {
-    const before = old === undefined ? [] : annotationWarnings(old, accountAnnotations);
-    return before.length > 0 ? [] : annotationWarnings(account, accountAnnotations);
+    const before =
+      old === undefined ? [] : annotationWarnings(old, deprecatedServiceAccountAnnotations);
+    return before.length > 0
+      ? []
+      : annotationWarnings(account, deprecatedServiceAccountAnnotations);
   },
 };

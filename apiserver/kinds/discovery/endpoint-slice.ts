@@ -2,92 +2,101 @@
 import { ownValue } from '../../apimachinery/json/json.js';
 import { isIpv4, isIpv6 } from '../../apimachinery/ip.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, someOf, textAt, textOr, withNameAndAge } from '../columns/cells.js';
+import { column, joinTruncated, scalarAt, scalarOr, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults, each } from '../validation/defaults.js';
 import {
-  against,
+  createValidator,
   all,
-  type Fact,
-  facts,
-  given,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
   immutable,
-  inTurn,
+  firstError,
   list,
-  optional,
-  required,
+  ifNonEmpty,
+  mustBeNonEmpty,
   unique,
 } from '../validation/validators.js';
-import { children, isSet, text, textMapOf, texts } from '../validation/field-accessors.js';
+import {
+  getObjects,
+  isSet,
+  getString,
+  asStringMap,
+  getStrings,
+} from '../validation/field-accessors.js';
 import {
   canonicalIp,
   dnsLabel,
   format,
   ip,
-  itemsMax,
+  maxItems,
   labels,
   labelValue,
   qualifiedName,
   subdomain,
 } from '../validation/value-validators.js';
-import { notSpecial } from '../core/service/special-addresses.js';
+import { nonSpecialIp } from '../core/service/special-addresses.js';
 
-const ofFamily = (...family: readonly Fact[]): Fact =>
-  inTurn(ip, canonicalIp, all(...family, notSpecial));
-const anyIp = ofFamily();
+const ipValidator = (...familyChecks: readonly FieldValidator[]): FieldValidator =>
+  firstError(ip, canonicalIp, all(...familyChecks, nonSpecialIp));
+const anyIp = ipValidator();
 
-const byType: Readonly<Record<string, Fact>> = {
+const addressValidators: Readonly<Record<string, FieldValidator>> = {
   FQDN: subdomain,
-  IPv4: ofFamily(format(isIpv4)),
-  IPv6: ofFamily(format(isIpv6)),
+  IPv4: ipValidator(format(isIpv4)),
+  IPv6: ipValidator(format(isIpv6)),
 };
 
 /** The scope is the slice's `addressType`. */
-const address: Fact<string> = (value, at) => {
-  (ownValue(byType, at.scope) ?? anyIp)(value, at);
+const address: FieldValidator<string> = (value, at) => {
+  (ownValue(addressValidators, at.scope) ?? anyIp)(value, at);
 };
 
-const topology: Fact = (value, at) => {
-  const count = Object.keys(textMapOf(value)).length;
+const topology: FieldValidator = (value, at) => {
+  const count = Object.keys(asStringMap(value)).length;
   if (count > 16) at.tooMany('', count, 16);
   labels(value, at);
 };
 
-const endpoint = facts<string>({
-  addresses: [required('must contain at least 1 address'), itemsMax(100), list(address)],
-  nodeName: given(subdomain),
+const endpoint = objectValidator<string>({
+  addresses: [mustBeNonEmpty('must contain at least 1 address'), maxItems(100), list(address)],
+  nodeName: ifSet(subdomain),
   deprecatedTopology: topology,
-  hostname: given(dnsLabel),
+  hostname: ifSet(dnsLabel),
   hints: {
-    forZones: inTurn(itemsMax(8), list({ name: [labelValue, unique] })),
-    forNodes: inTurn(itemsMax(8), list({ name: [subdomain, unique] })),
+    forZones: firstError(maxItems(8), list({ name: [labelValue, unique] })),
+    forNodes: firstError(maxItems(8), list({ name: [subdomain, unique] })),
   },
 });
-const endpoints = inTurn(itemsMax(1000), list(endpoint));
+const endpoints = firstError(maxItems(1000), list(endpoint));
 
-const port = facts({ name: [optional(dnsLabel), unique], appProtocol: given(qualifiedName) });
+const port = objectValidator({
+  name: [ifNonEmpty(dnsLabel), unique],
+  appProtocol: ifSet(qualifiedName),
+});
 
-const slice = facts(
+const slice = objectValidator(
   (slice, at) => {
-    at.with(text(slice, 'addressType')).check('endpoints', slice['endpoints'], endpoints);
+    at.with(getString(slice, 'addressType')).check('endpoints', slice['endpoints'], endpoints);
   },
-  { ports: inTurn(itemsMax(20_000), list(port)) },
+  { ports: firstError(maxItems(20_000), list(port)) },
 );
 
-const slicePort = (port: JsonObject): string =>
-  textOr(isSet(port, 'name') ? textAt(port, 'name') : '*', port, 'port');
+const formatPort = (port: JsonObject): string =>
+  scalarOr(isSet(port, 'name') ? scalarAt(port, 'name') : '*', port, 'port');
 
 export const endpointSlice: Kind = {
   hasGeneration: true,
-  countsMetadata: 'labels',
+  generationIncludes: 'labels',
   columns: withNameAndAge(
     column('AddressType', 'Kind of addresses in the slice.', 'addressType'),
     column('Ports', 'Ports of every endpoint.', (item) =>
-      someOf(children(item, 'ports').map(slicePort), 3, '<unset>'),
+      joinTruncated(getObjects(item, 'ports').map(formatPort), 3, '<unset>'),
     ),
     column('Endpoints', 'Addresses of the endpoints.', (item) =>
-      someOf(
-        children(item, 'endpoints').flatMap((endpoint) => texts(endpoint, 'addresses')),
+      joinTruncated(
+        getObjects(item, 'endpoints').flatMap((endpoint) => getStrings(endpoint, 'addresses')),
         3,
         '<unset>',
       ),
@@ -95,6 +104,6 @@ export const endpointSlice: Kind = {
   ),
 
   applyDefaults: defaults({ ports: each({ name: '', protocol: 'TCP' }) }),
-  validate: against(slice),
+  validate: createValidator(slice),
   validateUpdate: immutable('addressType'),
 };

@@ -3,60 +3,60 @@
 import { isCIdentifier } from '../../apimachinery/validation/names.js';
 import {
   all,
-  type Fact,
-  facts,
+  type FieldValidator,
+  objectValidator,
   list,
-  required,
-  type Rule,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { asText, isEmpty, texts } from '../validation/field-accessors.js';
+import { asString, isEmpty, getStrings } from '../validation/field-accessors.js';
 import {
-  bytesMax,
+  maxBytes,
   csiDriverName,
   format,
-  itemsMax,
+  maxItems,
   qualifiedName,
   subdomain,
 } from '../validation/value-validators.js';
 
-const shortName = all(bytesMax(32), format(isCIdentifier));
+const shortName = all(maxBytes(32), format(isCIdentifier));
 
 /**
  * Validates an attribute or capacity name: `memory` if it is specific to the driver, or
  * `example.com/memory` if several drivers share it.
  */
-export const deviceFact: Fact = (value, at) => {
-  const text = asText(value);
-  if (text === '') {
+export const deviceAttributeName: FieldValidator = (value, at) => {
+  const fullName = asString(value);
+  if (fullName === '') {
     at.required('', 'name required');
     return;
   }
-  const parts = text.split('/');
-  const [name = '', domain] = parts.reverse();
+  const segments = fullName.split('/');
+  const [name = '', domain] = segments.reverse();
   if (domain === '') at.required('', 'the domain must not be empty');
   // The domain has the format of a CSI driver name and is case-insensitive.
   else if (domain !== undefined) csiDriverName(domain, at);
   if (name === '') at.required('', 'the name must not be empty');
   // kube-apiserver does not validate the name if there is more than one slash.
-  else if (parts.length <= 2) shortName(name, at);
+  else if (segments.length <= 2) shortName(name, at);
 };
 
 /**
  * A pool name consists of DNS subdomains separated by slashes, so that a driver can prefix it with
  * the node name.
  */
-export const poolName: Fact = required(bytesMax(253), (name, at) => {
-  for (const part of asText(name).split('/')) subdomain(part, at);
+export const poolName: FieldValidator = mustBeNonEmpty(maxBytes(253), (name, at) => {
+  for (const segment of asString(name).split('/')) subdomain(segment, at);
 });
 
-const conditions = [itemsMax(4), list([qualifiedName, unique])] as const;
+const conditions = [maxItems(4), list([qualifiedName, unique])] as const;
 
-const checkConditions: Rule = (device, at) => {
-  const hoped = texts(device, 'bindingConditions');
-  const feared = texts(device, 'bindingFailureConditions');
-  at.each('bindingFailureConditions', feared, (condition, at) => {
-    if (hoped.includes(condition))
+const checkConditions: ObjectValidator = (device, at) => {
+  const successConditions = getStrings(device, 'bindingConditions');
+  const failureConditions = getStrings(device, 'bindingFailureConditions');
+  at.each('bindingFailureConditions', failureConditions, (condition, at) => {
+    if (successConditions.includes(condition))
       at.invalid('', condition, 'bindingFailureConditions must not overlap with bindingConditions');
   });
   for (const [field, other] of [
@@ -71,7 +71,7 @@ const checkConditions: Rule = (device, at) => {
  * Validates the conditions that a Pod waits for before it is bound, and those that fail the
  * binding.
  */
-export const bindingConditions = facts(
+export const bindingConditions = objectValidator(
   { bindingConditions: conditions, bindingFailureConditions: conditions },
   checkConditions,
 );

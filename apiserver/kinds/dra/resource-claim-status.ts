@@ -4,178 +4,219 @@ import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachine
 import { bindingConditions, poolName } from './device-attributes.js';
 import { nodeSelector } from '../core/pod/node-selector.js';
 import {
-  againstOld,
+  createUpdateValidator,
   all,
-  type Fact,
-  facts,
-  given,
-  inTurn,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  firstError,
   isRepeated,
   list,
-  present,
-  required,
-  type Rule,
+  mustBeSet,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { asText, child, children, isSet, sameMeaning, text } from '../validation/field-accessors.js';
+import {
+  asString,
+  getObject,
+  getObjects,
+  isSet,
+  semanticDeepEqual,
+  getString,
+} from '../validation/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import {
-  bytesMax,
+  maxBytes,
   csiDriverName,
   dnsLabel,
   format,
   interfaceAddress,
-  itemsMax,
+  maxItems,
   oneOf,
 } from '../validation/value-validators.js';
 
 /**
  * Returns the names of all requests, and of `firstAvailable` subrequests as `request/subrequest`.
  */
-export function namesIn(devices: JsonObject | undefined): ReadonlySet<string> {
-  const names = new Set<string>();
-  for (const request of children(devices, 'requests')) {
-    const name = text(request, 'name');
-    names.add(name);
-    for (const one of children(request, 'firstAvailable'))
-      names.add(`${name}/${text(one, 'name')}`);
+export function deviceRequestNames(devices: JsonObject | undefined): ReadonlySet<string> {
+  const requestNames = new Set<string>();
+  for (const request of getObjects(devices, 'requests')) {
+    const name = getString(request, 'name');
+    requestNames.add(name);
+    for (const subrequest of getObjects(request, 'firstAvailable'))
+      requestNames.add(`${name}/${getString(subrequest, 'name')}`);
   }
-  return names;
+  return requestNames;
 }
 
-const notAsked =
+const unknownRequestMessage =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
-export const oneOfNames =
-  (names: ReadonlySet<string>): Fact =>
+export const requestNameRef =
+  (requestNames: ReadonlySet<string>): FieldValidator =>
   (name, at) => {
-    if (!names.has(asText(name))) at.invalid('', name, notAsked);
+    if (!requestNames.has(asString(name))) at.invalid('', name, unknownRequestMessage);
   };
 
 /** Validates a list of unique references to requests. */
-export const someOfNames = (names: ReadonlySet<string>): Fact => {
-  const known = oneOfNames(names);
+export const requestNameRefs = (requestNames: ReadonlySet<string>): FieldValidator => {
+  const validateRef = requestNameRef(requestNames);
   return list((name, at) => {
-    if (names.has(asText(name))) unique(name, at);
-    else known(name, at);
+    if (requestNames.has(asString(name))) unique(name, at);
+    else validateRef(name, at);
   });
 };
 
-const isObject: Fact = (value, at) => {
+const isObject: FieldValidator = (value, at) => {
   if (!isJsonObject(value)) at.invalid('', '<value omitted>', 'must be a valid JSON object');
 };
 
-export const opaque = present({ driver: csiDriverName, parameters: present(isObject) });
+export const opaqueDeviceConfig = mustBeSet({
+  driver: csiDriverName,
+  parameters: mustBeSet(isObject),
+});
 
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
-const shareId = given(
+const shareId = ifSet(
   format((id) => {
     if (uuid.test(id)) return [];
     if (uuid.test(id.toLowerCase()))
       return [
         'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters',
       ];
-    const fault = id.length === 36 ? 'format' : `length: ${id.length}`;
-    return [`error validating uid: invalid UUID ${fault}`];
+    const detail = id.length === 36 ? 'format' : `length: ${id.length}`;
+    return [`error validating uid: invalid UUID ${detail}`];
   }),
 );
-const names = { driver: csiDriverName, pool: poolName, device: dnsLabel, shareID: shareId };
+const deviceIdFields = {
+  driver: csiDriverName,
+  pool: poolName,
+  device: dnsLabel,
+  shareID: shareId,
+};
 
 /** Validates an allocation result, which may only refer to requests of the claim. */
-function allocationOf(asked: ReadonlySet<string>): Fact {
-  const result = all({ request: oneOfNames(asked), ...names }, bindingConditions);
-  const source = required(oneOf('FromClaim', 'FromClass'));
-  const config = { source, requests: someOfNames(asked), opaque };
-  return facts({
+function allocationValidator(requestNames: ReadonlySet<string>): FieldValidator {
+  const result = all(
+    { request: requestNameRef(requestNames), ...deviceIdFields },
+    bindingConditions,
+  );
+  const source = mustBeNonEmpty(oneOf('FromClaim', 'FromClass'));
+  const config = { source, requests: requestNameRefs(requestNames), opaque: opaqueDeviceConfig };
+  return objectValidator({
     devices: {
-      results: inTurn(itemsMax(32), list(result)),
-      config: inTurn(itemsMax(64), list(config)),
+      results: firstError(maxItems(32), list(result)),
+      config: firstError(maxItems(64), list(config)),
     },
-    nodeSelector: given(nodeSelector),
+    nodeSelector: ifSet(nodeSelector),
   });
 }
 
 /** An allocation is immutable, and can be removed only when the claim has no consumers. */
-const checkAllocation: Rule<KubeObject> = (claim, at) => {
-  const [next, before] = [claim, at.scope].map((each) => child(each, 'status', 'allocation'));
-  const known = new Set(
-    children(at.scope, 'status', 'reservedFor').map((user) => text(user, 'uid')),
+const checkAllocation: ObjectValidator<KubeObject> = (claim, at) => {
+  const [next, before] = [claim, at.scope].map((each) => getObject(each, 'status', 'allocation'));
+  const oldIds = new Set(
+    getObjects(at.scope, 'status', 'reservedFor').map((consumer) => getString(consumer, 'uid')),
   );
-  const using = children(claim, 'status', 'reservedFor');
-  if (using.length > 0 && next === undefined)
+  const consumers = getObjects(claim, 'status', 'reservedFor');
+  if (consumers.length > 0 && next === undefined)
     at.forbidden('status.reservedFor', 'may not be specified when `allocated` is not set');
   else if (isSet(claim, 'metadata', 'deletionTimestamp'))
-    if (using.some((user) => !known.has(text(user, 'uid'))))
+    if (consumers.some((consumer) => !oldIds.has(getString(consumer, 'uid'))))
       at.forbidden(
         'status.reservedFor',
         'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set',
       );
   if (next === undefined) return;
   if (before === undefined)
-    at.check('status.allocation', next, allocationOf(namesIn(child(claim, 'spec', 'devices'))));
-  else if (!sameMeaning(next, before)) at.invalid('status.allocation', next, 'field is immutable');
+    at.check(
+      'status.allocation',
+      next,
+      allocationValidator(deviceRequestNames(getObject(claim, 'spec', 'devices'))),
+    );
+  else if (!semanticDeepEqual(next, before))
+    at.invalid('status.allocation', next, 'field is immutable');
 };
 
-const idOf = (device: JsonObject): string =>
-  ['driver', 'pool', 'device', 'shareID'].map((field) => text(device, field)).join('\n');
+const deviceId = (device: JsonObject): string =>
+  ['driver', 'pool', 'device', 'shareID'].map((field) => getString(device, field)).join('\n');
 
-const givenIn = (claim: JsonObject): ReadonlySet<string> =>
-  new Set(children(claim, 'status', 'allocation', 'devices', 'results').map(idOf));
+const allocatedDeviceIds = (claim: JsonObject): ReadonlySet<string> =>
+  new Set(getObjects(claim, 'status', 'allocation', 'devices', 'results').map(deviceId));
 
 /**
  * Drops the status of deallocated devices, so that the client that deallocates them does not need
  * to know about `status.devices`.
  */
-export function forgetTaken(claim: KubeObject, old: KubeObject): void {
-  const status = child(claim, 'status');
+export function dropDeallocatedDeviceStatus(claim: KubeObject, old: KubeObject): void {
+  const status = getObject(claim, 'status');
   if (status === undefined || !isSet(status, 'devices')) return;
-  const [left, known] = [givenIn(claim), new Set(children(old, 'status', 'devices').map(idOf))];
-  const devices = children(status, 'devices');
-  const kept = devices.filter((device) => left.has(idOf(device)) || !known.has(idOf(device)));
-  if (kept.length === devices.length) return;
-  if (kept.length > 0) status['devices'] = [...kept];
+  const [allocated, oldIds] = [
+    allocatedDeviceIds(claim),
+    new Set(getObjects(old, 'status', 'devices').map(deviceId)),
+  ];
+  const devices = getObjects(status, 'devices');
+  const remaining = devices.filter(
+    (device) => allocated.has(deviceId(device)) || !oldIds.has(deviceId(device)),
+  );
+  if (remaining.length === devices.length) return;
+  if (remaining.length > 0) status['devices'] = [...remaining];
   else delete status['devices'];
 }
 
-const dataMax = 10 * 1024;
+const maxDataBytes = 10 * 1024;
 
-const deviceStatus = facts({
-  ...names,
-  conditions: inTurn(itemsMax(8), metaConditions),
-  data: given((data, at) => {
-    if (Buffer.byteLength(JSON.stringify(data)) > dataMax) at.tooLong('', dataMax);
+const deviceStatus = objectValidator({
+  ...deviceIdFields,
+  conditions: firstError(maxItems(8), metaConditions),
+  data: ifSet((data, at) => {
+    if (Buffer.byteLength(JSON.stringify(data)) > maxDataBytes) at.tooLong('', maxDataBytes);
     else isObject(data, at);
   }),
   networkData: {
-    interfaceName: bytesMax(256),
-    hardwareAddress: bytesMax(128),
-    ips: inTurn(itemsMax(16), list([interfaceAddress, unique])),
+    interfaceName: maxBytes(256),
+    hardwareAddress: maxBytes(128),
+    ips: firstError(maxItems(16), list([interfaceAddress, unique])),
   },
 });
 
-const notGiven = 'must be an allocated device in the claim';
+const notAllocatedMessage = 'must be an allocated device in the claim';
 
 /** Each entry of `status.devices` must be unique and refer to an allocated device. */
-const checkDevices: Rule<KubeObject> = (claim, at) => {
-  const left = givenIn(claim);
-  at.each('status.devices', children(claim, 'status', 'devices'), (device, at) => {
+const checkDevices: ObjectValidator<KubeObject> = (claim, at) => {
+  const allocated = allocatedDeviceIds(claim);
+  at.each('status.devices', getObjects(claim, 'status', 'devices'), (device, at) => {
     if (at.isFull) return;
-    const [id, shown] = [idOf(device), idOf(device).split('\n').filter(Boolean).join('/')];
+    const [id, displayId] = [
+      deviceId(device),
+      deviceId(device).split('\n').filter(Boolean).join('/'),
+    ];
     deviceStatus(device, at);
-    if (!left.has(id)) at.invalid('', shown, notGiven);
-    if (isRepeated(id, at)) at.duplicate('', shown);
+    if (!allocated.has(id)) at.invalid('', displayId, notAllocatedMessage);
+    if (isRepeated(id, at)) at.duplicate('', displayId);
   });
 };
 
-const users = facts<KubeObject>({
+const reservedForFields = objectValidator<KubeObject>({
   reservedFor: [
-    itemsMax(256),
-    list(facts({ resource: required(), name: required(), uid: required(unique) })),
+    maxItems(256),
+    list(
+      objectValidator({
+        resource: mustBeNonEmpty(),
+        name: mustBeNonEmpty(),
+        uid: mustBeNonEmpty(unique),
+      }),
+    ),
   ],
 });
 
-const checkUsers: Rule<KubeObject> = (claim, at) => {
-  at.check('status', claim['status'], users);
+const checkReservedFor: ObjectValidator<KubeObject> = (claim, at) => {
+  at.check('status', claim['status'], reservedForFields);
 };
 
-export const checkClaimStatus = againstOld(checkUsers, checkDevices, checkAllocation);
+export const validateResourceClaimStatus = createUpdateValidator(
+  checkReservedFor,
+  checkDevices,
+  checkAllocation,
+);

@@ -3,51 +3,51 @@
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
 import {
-  checkClaimStatus,
-  forgetTaken,
-  opaque,
-  someOfNames,
-  namesIn,
+  validateResourceClaimStatus,
+  dropDeallocatedDeviceStatus,
+  opaqueDeviceConfig,
+  requestNameRefs,
+  deviceRequestNames,
 } from './resource-claim-status.js';
-import { deviceFact } from './device-attributes.js';
+import { deviceAttributeName } from './device-attributes.js';
 import type { Kind } from '../kind.js';
 import { dependingOn } from '../validation/union-validators.js';
 import { defaults, each, when, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
+  createValidator,
   all,
-  type Fact,
-  facts,
-  given,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
   immutable,
   list,
-  optional,
-  present,
-  type Rule,
+  ifNonEmpty,
+  mustBeSet,
+  type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { asText, children, integer, isSet, text } from '../validation/field-accessors.js';
+import { asString, getObjects, getInt, isSet, getString } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
-import { isExtended } from '../validation/resource-names.js';
+import { isExtendedResource } from '../validation/resource-names.js';
 import {
   dnsLabel,
-  itemsMax,
+  maxItems,
   labelValue,
   oneOf,
   qualifiedName,
-  refused,
+  alwaysInvalid,
   subdomain,
-  textThat,
+  stringWhere,
 } from '../validation/value-validators.js';
 
-function claimState(claim: JsonObject): string {
+function formatClaimState(claim: JsonObject): string {
   const states: string[] = [];
-  const isGoing = isSet(claim, 'metadata', 'deletionTimestamp');
-  if (isGoing) states.push('deleted');
+  const isDeleting = isSet(claim, 'metadata', 'deletionTimestamp');
+  if (isDeleting) states.push('deleted');
   if (isSet(claim, 'status', 'allocation')) {
     states.push('allocated');
-    if (children(claim, 'status', 'reservedFor').length > 0) states.push('reserved');
-  } else if (!isGoing) states.push('pending');
+    if (getObjects(claim, 'status', 'reservedFor').length > 0) states.push('reserved');
+  } else if (!isDeleting) states.push('pending');
   return states.join(',');
 }
 
@@ -67,43 +67,43 @@ const claimDefaults = defaults({
   }),
 });
 
-const checkCount: Rule = (request, at) => {
-  const [mode, count] = [text(request, 'allocationMode'), integer(request, 'count')];
+const checkCount: ObjectValidator = (request, at) => {
+  const [mode, count] = [getString(request, 'allocationMode'), getInt(request, 'count')];
   if (mode === 'ExactCount' && count <= 0) at.invalid('count', count, 'must be greater than zero');
   if (mode === 'All' && count !== 0)
     at.invalid('count', count, "must not be specified when allocationMode is 'All'");
 };
-const selectors = all(itemsMax(32), list({ cel: present() }));
+const selectors = all(maxItems(32), list({ cel: mustBeSet() }));
 const effects = oneOf('NoExecute', 'NoSchedule', 'None');
-const tolerated = facts(
-  { key: optional(qualifiedName), effect: optional(effects) },
+const deviceToleration = objectValidator(
+  { key: ifNonEmpty(qualifiedName), effect: ifNonEmpty(effects) },
   dependingOn('operator', {
-    Exists: { value: optional(refused('must be empty for operator `Exists`')) },
+    Exists: { value: ifNonEmpty(alwaysInvalid('must be empty for operator `Exists`')) },
     Equal: { value: labelValue },
     otherwise: { operator: oneOf('Equal', 'Exists') },
   }),
 );
 
-const wanted = facts(
+const deviceRequest = objectValidator(
   {
-    tolerations: list(tolerated),
-    deviceClassName: optional(subdomain),
+    tolerations: list(deviceToleration),
+    deviceClassName: ifNonEmpty(subdomain),
     allocationMode: oneOf('All', 'ExactCount'),
     selectors,
   },
   checkCount,
 );
 
-const oneForm = 'exactly one of `exactly` or `firstAvailable` is required';
+const exactlyOneMessage = 'exactly one of `exactly` or `firstAvailable` is required';
 
-const checkForm: Rule = (request, at) => {
-  const hasSeveral = children(request, 'firstAvailable').length > 0;
-  if (!isSet(request, 'exactly') && !hasSeveral) at.required('', oneForm);
-  if (isSet(request, 'exactly') && hasSeveral)
-    at.invalid('', null, `${oneForm}, but multiple fields are set`);
+const checkRequestUnion: ObjectValidator = (request, at) => {
+  const hasSubrequests = getObjects(request, 'firstAvailable').length > 0;
+  if (!isSet(request, 'exactly') && !hasSubrequests) at.required('', exactlyOneMessage);
+  if (isSet(request, 'exactly') && hasSubrequests)
+    at.invalid('', null, `${exactlyOneMessage}, but multiple fields are set`);
 };
 
-const checkAttribute: Rule = (constraint, at) => {
+const checkAttribute: ObjectValidator = (constraint, at) => {
   if (!isSet(constraint, 'matchAttribute') && !isSet(constraint, 'distinctAttribute'))
     at.required(
       '',
@@ -111,41 +111,52 @@ const checkAttribute: Rule = (constraint, at) => {
     );
 };
 /** A constraint can span several drivers, so its attribute name must include a domain. */
-const attribute: Fact = (value, at) => {
-  const name = asText(value);
+const attribute: FieldValidator = (value, at) => {
+  const name = asString(value);
   if (name !== '' && !name.includes('/')) at.invalid('', name, 'must include a domain');
-  else deviceFact(name, at);
+  else deviceAttributeName(name, at);
 };
 
 /** Validates constraints and configurations, which apply to all requests or to those they name. */
-const checkNamed: Rule = (devices, at) => {
-  const known = someOfNames(namesIn(devices));
-  const constraint = facts(
-    { requests: known, matchAttribute: given(attribute), distinctAttribute: given(attribute) },
+const checkConstraintsAndConfig: ObjectValidator = (devices, at) => {
+  const requestRefs = requestNameRefs(deviceRequestNames(devices));
+  const constraint = objectValidator(
+    {
+      requests: requestRefs,
+      matchAttribute: ifSet(attribute),
+      distinctAttribute: ifSet(attribute),
+    },
     checkAttribute,
   );
-  at.check('constraints', devices['constraints'], all(itemsMax(32), list(constraint)));
-  at.check('config', devices['config'], all(itemsMax(32), list({ requests: known, opaque })));
+  at.check('constraints', devices['constraints'], all(maxItems(32), list(constraint)));
+  at.check(
+    'config',
+    devices['config'],
+    all(maxItems(32), list({ requests: requestRefs, opaque: opaqueDeviceConfig })),
+  );
 };
 
 const claimSpec = {
-  devices: facts(
+  devices: objectValidator(
     {
       requests: [
-        itemsMax(32),
+        maxItems(32),
         list(
-          facts(
+          objectValidator(
             {
-              name: [optional(dnsLabel), unique],
-              exactly: wanted,
-              firstAvailable: [itemsMax(8), list([{ name: [optional(dnsLabel), unique] }, wanted])],
+              name: [ifNonEmpty(dnsLabel), unique],
+              exactly: deviceRequest,
+              firstAvailable: [
+                maxItems(8),
+                list([{ name: [ifNonEmpty(dnsLabel), unique] }, deviceRequest]),
+              ],
             },
-            checkForm,
+            checkRequestUnion,
           ),
         ),
       ],
     },
-    checkNamed,
+    checkConstraintsAndConfig,
   ),
 };
 
@@ -154,25 +165,29 @@ export const deviceClass: Kind = {
   returnsDeletedObject: true,
   columns: withNameAndAge(),
 
-  validate: against({
+  validate: createValidator({
     spec: {
       selectors,
-      config: [itemsMax(32), list({ opaque })],
-      extendedResourceName: given(textThat(isExtended, 'must be a valid extended resource name')),
+      config: [maxItems(32), list({ opaque: opaqueDeviceConfig })],
+      extendedResourceName: ifSet(
+        stringWhere(isExtendedResource, 'must be a valid extended resource name'),
+      ),
     },
   }),
 };
 
 export const resourceClaim: Kind = {
   returnsDeletedObject: true,
-  columns: withNameAndAge(column('State', 'Pending, allocated, reserved, deleted.', claimState)),
+  columns: withNameAndAge(
+    column('State', 'Pending, allocated, reserved, deleted.', formatClaimState),
+  ),
 
   ...withStatus(),
-  validate: against({ spec: claimSpec }),
+  validate: createValidator({ spec: claimSpec }),
   // The spec is immutable, because admission checks it only when the claim is created.
   validateUpdate: immutable('spec'),
-  prepareForStatusUpdate: forgetTaken,
-  validateStatusUpdate: checkClaimStatus,
+  prepareForStatusUpdate: dropDeallocatedDeviceStatus,
+  validateStatusUpdate: validateResourceClaimStatus,
   applyDefaults: defaults({
     spec: claimDefaults,
     status: defaults({
@@ -185,7 +200,7 @@ export const resourceClaimTemplate: Kind = {
   returnsDeletedObject: true,
   columns: withNameAndAge(),
 
-  validate: against({ spec: { spec: claimSpec } }),
+  validate: createValidator({ spec: { spec: claimSpec } }),
   validateUpdate: immutable('spec'),
   applyDefaults: defaults({ spec: defaults({ spec: claimDefaults }) }),
 };

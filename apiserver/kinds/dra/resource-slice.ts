@@ -3,78 +3,83 @@
 // checks a node's ownership of a slice only on create and delete.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
-import { bindingConditions, deviceFact, poolName } from './device-attributes.js';
-import { consumesCounters, sharedCounters, checkPolicies } from './shared-counters.js';
+import { bindingConditions, deviceAttributeName, poolName } from './device-attributes.js';
+import { consumesCounters, sharedCounters, checkRequestPolicies } from './shared-counters.js';
 import type { Kind } from '../kind.js';
 import {
-  against,
+  createValidator,
   all,
-  facts,
-  given,
+  objectValidator,
+  ifSet,
   immutable,
-  inTurn,
+  firstError,
   keys,
   list,
-  optional,
-  required,
-  type Rule,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { child, children, flag, isSet } from '../validation/field-accessors.js';
+import { getObject, getObjects, getBool, isSet } from '../validation/field-accessors.js';
 import {
   atLeast,
-  bytesMax,
+  maxBytes,
   csiDriverName,
   dnsLabel,
-  itemsMax,
+  maxItems,
   labelValue,
   oneOf,
   qualifiedName,
   subdomain,
-  textThat,
+  stringWhere,
 } from '../validation/value-validators.js';
 
-const places = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'] as const;
-const ofDevice = ['nodeName', 'nodeSelector', 'allNodes'] as const;
+const sliceNodeFields = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'] as const;
+const deviceNodeFields = ['nodeName', 'nodeSelector', 'allNodes'] as const;
 const quoted = (fields: readonly string[]): string[] => fields.map((field) => `\`${field}\``);
 
-const onePlace = `exactly one of ${quoted(places).join(', ')} is required`;
-const onePlaceEach =
+const sliceSelectionMessage = `exactly one of ${quoted(sliceNodeFields).join(', ')} is required`;
+const deviceSelectionMessage =
   'exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true in the ResourceSlice spec';
-const placeOfAll =
+const perDeviceOnlyMessage =
   '`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true in the ResourceSlice spec';
 
-const placesIn = (object: JsonObject, fields: readonly string[]): readonly string[] =>
+const setFields = (object: JsonObject, fields: readonly string[]): readonly string[] =>
   fields.filter((field) => isSet(object, field) && object[field] !== false && object[field] !== '');
 
 /** Node selection is specified either once for the whole slice or for each device. */
-const checkPlaces: Rule = (spec, at) => {
-  const named = placesIn(spec, places);
-  if (named.length === 0) at.required('', onePlace);
-  if (named.length > 1)
-    at.invalid('', `{${quoted(named).join(', ')}}`, `${onePlace}, but multiple fields are set`);
-  const isEach = flag(spec, 'perDeviceNodeSelection');
-  at.each('devices', children(spec, 'devices'), (device) => {
-    const own = placesIn(device, ofDevice);
-    if (!isEach && own.length > 0) at.invalid('', null, placeOfAll);
-    if (isEach && own.length === 0) at.required('', onePlaceEach);
-    if (isEach && own.length > 1) at.invalid('', `{${quoted(own).join(', ')}}`, onePlaceEach);
+const checkNodeSelection: ObjectValidator = (spec, at) => {
+  const present = setFields(spec, sliceNodeFields);
+  if (present.length === 0) at.required('', sliceSelectionMessage);
+  if (present.length > 1)
+    at.invalid(
+      '',
+      `{${quoted(present).join(', ')}}`,
+      `${sliceSelectionMessage}, but multiple fields are set`,
+    );
+  const isPerDevice = getBool(spec, 'perDeviceNodeSelection');
+  at.each('devices', getObjects(spec, 'devices'), (device) => {
+    const deviceFields = setFields(device, deviceNodeFields);
+    if (!isPerDevice && deviceFields.length > 0) at.invalid('', null, perDeviceOnlyMessage);
+    if (isPerDevice && deviceFields.length === 0) at.required('', deviceSelectionMessage);
+    if (isPerDevice && deviceFields.length > 1)
+      at.invalid('', `{${quoted(deviceFields).join(', ')}}`, deviceSelectionMessage);
   });
 };
 
-const onlyTrue: Rule = (spec, at) => {
-  for (const place of ['allNodes', 'perDeviceNodeSelection'])
-    if (spec[place] === false) at.invalid(place, false, 'must be either unset or set to true');
+const checkTrueOrUnset: ObjectValidator = (spec, at) => {
+  for (const field of ['allNodes', 'perDeviceNodeSelection'])
+    if (spec[field] === false) at.invalid(field, false, 'must be either unset or set to true');
 };
 
 const number = String.raw`(?:0|[1-9]\d*)`;
-const word = String.raw`(?:${number}|\d*[a-zA-Z-][\da-zA-Z-]*)`;
+const prereleaseId = String.raw`(?:${number}|\d*[a-zA-Z-][\da-zA-Z-]*)`;
 const semver = new RegExp(
-  String.raw`^${number}\.${number}\.${number}(?:-${word}(?:\.${word})*)?(?:\+[\da-zA-Z-]+(?:\.[\da-zA-Z-]+)*)?$`,
+  String.raw`^${number}\.${number}\.${number}(?:-${prereleaseId}(?:\.${prereleaseId})*)?(?:\+[\da-zA-Z-]+(?:\.[\da-zA-Z-]+)*)?$`,
 );
 const isVersion = (text: string): boolean => semver.test(text);
 
-const forms = {
+const valueFields = {
   IntValue: 'int',
   BoolValue: 'bool',
   StringValue: 'string',
@@ -84,63 +89,66 @@ const forms = {
   StringValues: 'strings',
   VersionValues: 'versions',
 };
-const oneValue = 'exactly one value must be specified';
+const oneValueMessage = 'exactly one value must be specified';
 
-const checkValue: Rule = (attribute, at) => {
-  const named = Object.values(forms).filter((form) => isSet(attribute, form));
-  if (named.length === 0) at.invalid('', '', oneValue);
-  if (named.length < 2) return;
+const checkValue: ObjectValidator = (attribute, at) => {
+  const present = Object.values(valueFields).filter((field) => isSet(attribute, field));
+  if (present.length === 0) at.invalid('', '', oneValueMessage);
+  if (present.length < 2) return;
   // kube-apiserver shows the value with Go field names.
-  const shown = Object.entries(forms).map(([name, form]) => [name, attribute[form] ?? null]);
+  const goEntries = Object.entries(valueFields).map(([name, field]) => [
+    name,
+    attribute[field] ?? null,
+  ]);
   // Safe because all entries are JSON values.
-  at.invalid('', Object.fromEntries(shown) as JsonObject, oneValue);
+  at.invalid('', Object.fromEntries(goEntries) as JsonObject, oneValueMessage);
 };
 
-const attribute = facts(
+const attribute = objectValidator(
   {
-    string: given(bytesMax(64)),
-    version: given(
-      inTurn(
-        bytesMax(64),
-        textThat(isVersion, 'must be a string compatible with semver.org spec 2.0.0'),
+    string: ifSet(maxBytes(64)),
+    version: ifSet(
+      firstError(
+        maxBytes(64),
+        stringWhere(isVersion, 'must be a string compatible with semver.org spec 2.0.0'),
       ),
     ),
   },
   checkValue,
 );
 
-const factsMax = 32;
+const maxAttributesAndCapacities = 32;
 
-const checkFacts: Rule = (device, at) => {
-  const attributes = child(device, 'attributes') ?? {};
+const checkAttributes: ObjectValidator = (device, at) => {
+  const attributes = getObject(device, 'attributes') ?? {};
   const names = Object.keys(attributes);
-  const count = names.length + Object.keys(child(device, 'capacity') ?? {}).length;
-  if (count > factsMax)
+  const count = names.length + Object.keys(getObject(device, 'capacity') ?? {}).length;
+  if (count > maxAttributesAndCapacities)
     at.invalid(
       '',
       count,
-      `the total number of attributes and capacities must not exceed ${factsMax}`,
+      `the total number of attributes and capacities must not exceed ${maxAttributesAndCapacities}`,
     );
   else for (const name of names) at.check(`attributes[${name}]`, attributes[name], attribute);
 };
 
 const taint = {
   key: qualifiedName,
-  value: optional(labelValue),
-  effect: required(oneOf('NoExecute', 'NoSchedule', 'None')),
+  value: ifNonEmpty(labelValue),
+  effect: mustBeNonEmpty(oneOf('NoExecute', 'NoSchedule', 'None')),
 };
 
 const device = all(
-  facts(
+  objectValidator(
     {
       name: [dnsLabel, unique],
-      attributes: keys(deviceFact),
-      capacity: keys(deviceFact),
-      taints: [itemsMax(16), list(taint)],
+      attributes: keys(deviceAttributeName),
+      capacity: keys(deviceAttributeName),
+      taints: [maxItems(16), list(taint)],
       consumesCounters,
     },
-    checkFacts,
-    checkPolicies,
+    checkAttributes,
+    checkRequestPolicies,
   ),
   bindingConditions,
 );
@@ -149,17 +157,21 @@ const device = all(
  * A slice may have fewer devices if any of them has taints or consumes counters, since those are
  * larger.
  */
-const checkDevices: Rule = (spec, at) => {
-  const told = ['taints', 'consumesCounters'];
-  const isLong = children(spec, 'devices').some((each) =>
-    told.some((field) => children(each, field).length > 0),
+const checkDevices: ObjectValidator = (spec, at) => {
+  const advancedFields = ['taints', 'consumesCounters'];
+  const usesAdvancedFields = getObjects(spec, 'devices').some((each) =>
+    advancedFields.some((field) => getObjects(each, field).length > 0),
   );
-  at.check('devices', spec['devices'], inTurn(itemsMax(isLong ? 64 : 128), list(device)));
+  at.check(
+    'devices',
+    spec['devices'],
+    firstError(maxItems(usesAdvancedFields ? 64 : 128), list(device)),
+  );
   if (isSet(spec, 'sharedCounters') && isSet(spec, 'devices'))
     at.invalid('', '', 'only one of `sharedCounters` or `devices` is allowed');
 };
 
-const spec = facts(
+const spec = objectValidator(
   {
     // A DRA driver name has the same format as a CSI driver name.
     driver: csiDriverName,
@@ -168,15 +180,15 @@ const spec = facts(
       resourceSliceCount: atLeast(1, 'must be greater than zero'),
       generation: atLeast(0, 'must be greater than or equal to zero'),
     },
-    nodeName: given(
-      inTurn(
-        textThat((name) => name !== '', 'must be either unset or set to a non-empty string'),
+    nodeName: ifSet(
+      firstError(
+        stringWhere((name) => name !== '', 'must be either unset or set to a non-empty string'),
         subdomain,
       ),
     ),
   },
-  onlyTrue,
-  checkPlaces,
+  checkTrueOrUnset,
+  checkNodeSelection,
   { sharedCounters },
   checkDevices,
 );
@@ -191,6 +203,6 @@ export const resourceSlice: Kind = {
   ),
   selectableFields: { 'spec.nodeName': '', 'spec.driver': '' },
 
-  validate: against({ spec }),
+  validate: createValidator({ spec }),
   validateUpdate: immutable('spec.pool.name', 'spec.driver', 'spec.nodeName'),
 };

@@ -3,8 +3,8 @@
 // controller keeps the stored objects up to date.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
-import type { Rule } from '../validation/validators.js';
-import { child, text } from '../validation/field-accessors.js';
+import type { ObjectValidator } from '../validation/validators.js';
+import { getObject, getString } from '../validation/field-accessors.js';
 
 type Level = readonly [shares: number, lendablePercent: number, queues: number, handSize: number];
 
@@ -54,7 +54,7 @@ const everything: JsonObject = {
   resourceRules: [resources(['*'], '*', ['*'], '*', true)],
   nonResourceRules: [{ verbs: ['*'], nonResourceURLs: ['*'] }],
 };
-const everybody = [group('system:unauthenticated'), group('system:authenticated')];
+const allUsers = [group('system:unauthenticated'), group('system:authenticated')];
 const [manager, scheduler] = [
   user('system:kube-controller-manager'),
   user('system:kube-scheduler'),
@@ -66,7 +66,7 @@ const schemas: Readonly<Record<string, Schema>> = {
     2,
     'exempt',
     '',
-    everybody,
+    allUsers,
     { nonResourceRules: [{ verbs: ['get'], nonResourceURLs: ['/healthz', '/readyz', '/livez'] }] },
   ],
   'system-leader-election': [
@@ -107,68 +107,80 @@ const schemas: Readonly<Record<string, Schema>> = {
     [group('system:serviceaccounts')],
     everything,
   ],
-  'global-default': [9900, 'global-default', 'ByUser', everybody, everything],
-  'catch-all': [10_000, 'catch-all', 'ByUser', everybody, everything],
+  'global-default': [9900, 'global-default', 'ByUser', allUsers, everything],
+  'catch-all': [10_000, 'catch-all', 'ByUser', allUsers, everything],
 };
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
 /** If this annotation is 'true', the server keeps the object's spec equal to the bootstrap spec. */
-export const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';
-const annotations = { [autoUpdate]: 'true' };
+export const autoUpdateAnnotation = 'apf.kubernetes.io/autoupdate-spec';
+const annotations = { [autoUpdateAnnotation]: 'true' };
 /**
  * The names of the mandatory objects of both kinds. Their specs are fixed, which guarantees that
  * every request has a priority level.
  */
-export const mandatory: ReadonlySet<string> = new Set(['exempt', 'catch-all']);
+export const mandatoryNames: ReadonlySet<string> = new Set(['exempt', 'catch-all']);
 
 /**
  * Returns the spec that a bootstrap object should have. Keeps the existing `spec.exempt`, because
  * administrators may change the exempt level's shares and lending.
  */
-export function standingSpec(standing: KubeObject, found: JsonObject): JsonObject | undefined {
-  const spec = child(standing, 'spec');
-  const exempt = child(found, 'spec', 'exempt');
-  return child(spec, 'exempt') === undefined || exempt === undefined ? spec : { ...spec, exempt };
+export function expectedBootstrapSpec(
+  bootstrap: KubeObject,
+  existing: JsonObject,
+): JsonObject | undefined {
+  const spec = getObject(bootstrap, 'spec');
+  const exempt = getObject(existing, 'spec', 'exempt');
+  return getObject(spec, 'exempt') === undefined || exempt === undefined
+    ? spec
+    : { ...spec, exempt };
 }
 
 /** Rejects a spec that differs from the bootstrap spec if the object is mandatory. */
-export const fixedSpec =
-  (kind: string): Rule =>
+export const checkMandatorySpec =
+  (kind: string): ObjectValidator =>
   (object, at) => {
-    const name = text(object, 'metadata', 'name');
-    if (!mandatory.has(name)) return;
-    const isIt = (one: KubeObject): boolean => one.kind === kind && one.metadata.name === name;
-    const standing = defaultFlowControl('').find(isIt);
-    if (standing === undefined || equalJson(standingSpec(standing, object), object['spec'])) return;
-    const but = child(standing, 'spec', 'exempt') ? " except the 'spec.exempt' field" : '';
-    at.invalid('spec', object['spec'], `spec of '${name}'${but} must equal the fixed value`);
+    const name = getString(object, 'metadata', 'name');
+    if (!mandatoryNames.has(name)) return;
+    const matches = (candidate: KubeObject): boolean =>
+      candidate.kind === kind && candidate.metadata.name === name;
+    const bootstrap = bootstrapFlowControlObjects('').find(matches);
+    if (
+      bootstrap === undefined ||
+      equalJson(expectedBootstrapSpec(bootstrap, object), object['spec'])
+    )
+      return;
+    const exception = getObject(bootstrap, 'spec', 'exempt')
+      ? " except the 'spec.exempt' field"
+      : '';
+    at.invalid('spec', object['spec'], `spec of '${name}'${exception} must equal the fixed value`);
   };
 
-const metadataOf = (name: string): ObjectMeta => ({ name, annotations });
+const buildMetadata = (name: string): ObjectMeta => ({ name, annotations });
 
 /**
  * Returns all bootstrap objects. `now` (RFC 3339) is the transition time of the Dangling condition.
  */
-export function defaultFlowControl(now: string): KubeObject[] {
+export function bootstrapFlowControlObjects(now: string): KubeObject[] {
   const exempt = { nominalConcurrencyShares: 0, lendablePercent: 0 };
   return [
-    levelOf('exempt', { type: 'Exempt', exempt }),
+    buildPriorityLevel('exempt', { type: 'Exempt', exempt }),
     ...Object.entries(levels).map(([name, level]) =>
-      levelOf(name, { type: 'Limited', limited: limitsOf(level) }),
+      buildPriorityLevel(name, { type: 'Limited', limited: buildLimitedSpec(level) }),
     ),
-    ...Object.entries(schemas).map(([name, schema]) => schemaOf(name, schema, now)),
+    ...Object.entries(schemas).map(([name, schema]) => buildFlowSchema(name, schema, now)),
   ];
 }
 
-const levelOf = (name: string, spec: JsonObject): KubeObject => ({
+const buildPriorityLevel = (name: string, spec: JsonObject): KubeObject => ({
   kind: 'PriorityLevelConfiguration',
   apiVersion,
-  metadata: metadataOf(name),
+  metadata: buildMetadata(name),
   spec,
   status: {},
 });
 
-const limitsOf = ([shares, lendablePercent, queues, handSize]: Level): JsonObject => ({
+const buildLimitedSpec = ([shares, lendablePercent, queues, handSize]: Level): JsonObject => ({
   nominalConcurrencyShares: shares,
   limitResponse:
     queues === 0
@@ -177,14 +189,14 @@ const limitsOf = ([shares, lendablePercent, queues, handSize]: Level): JsonObjec
   lendablePercent,
 });
 
-const schemaOf = (
+const buildFlowSchema = (
   name: string,
   [matchingPrecedence, level, distinguisher, subjects, rules]: Schema,
   now: string,
 ): KubeObject => ({
   kind: 'FlowSchema',
   apiVersion,
-  metadata: metadataOf(name),
+  metadata: buildMetadata(name),
   spec: {
     priorityLevelConfiguration: { name: level },
     matchingPrecedence,
@@ -192,12 +204,12 @@ const schemaOf = (
     rules: [{ subjects: [...subjects], ...rules }],
   },
   status: {
-    conditions: [{ ...dangling(level, true), lastTransitionTime: now }],
+    conditions: [{ ...danglingCondition(level, true), lastTransitionTime: now }],
   },
 });
 
 /** Builds a FlowSchema's Dangling condition, which is true if its priority level does not exist. */
-export const dangling = (level: string, exists: boolean) =>
+export const danglingCondition = (level: string, exists: boolean) =>
   ({
     type: 'Dangling',
     status: exists ? 'False' : 'True',

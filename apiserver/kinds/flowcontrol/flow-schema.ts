@@ -4,42 +4,42 @@ import { notSupported } from '../../apimachinery/validation/field-error.js';
 import {
   ageColumn,
   column,
-  conditionOf,
+  findCondition,
   nameColumn,
-  numberOf,
-  textOf,
-  textOr,
+  numberCell,
+  stringCell,
+  scalarOr,
 } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { always, defaults, whenEmpty } from '../validation/defaults.js';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  type Fact,
-  facts,
+  createValidator,
+  type FieldValidator,
+  objectValidator,
   list,
-  present,
-  required,
+  mustBeSet,
+  mustBeNonEmpty,
   unique,
-  type Rule,
+  type ObjectValidator,
   struct,
 } from '../validation/validators.js';
 import {
-  asText,
-  flag,
-  integer,
+  asString,
+  getBool,
+  getInt,
   isEmpty,
   isSet,
-  text,
-  texts,
+  getString,
+  getStrings,
 } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
-import { fixedSpec } from './bootstrap-config.js';
+import { checkMandatorySpec } from './bootstrap-config.js';
 import {
   atLeast,
   atMost,
   dnsLabel,
   oneOf,
-  starAlone,
+  wildcardAlone,
   subdomain,
 } from '../validation/value-validators.js';
 
@@ -55,26 +55,29 @@ const verbs = [
   'watch',
 ];
 
-const ruleVerbs = facts(
-  { verbs: required('verbs must contain at least one value', starAlone('verbs')) },
+const ruleVerbs = objectValidator(
+  { verbs: mustBeNonEmpty('verbs must contain at least one value', wildcardAlone('verbs')) },
   (rule, at) => {
-    const given = texts(rule, 'verbs');
-    if (!given.includes('*') && given.some((verb) => !verbs.includes(verb)))
-      at.errors.push(notSupported(at.path('verbs'), [...given], verbs));
+    const listedVerbs = getStrings(rule, 'verbs');
+    if (!listedVerbs.includes('*') && listedVerbs.some((verb) => !verbs.includes(verb)))
+      at.errors.push(notSupported(at.path('verbs'), [...listedVerbs], verbs));
   },
 );
 
-const resourceRule = facts(
+const resourceRule = objectValidator(
   ruleVerbs,
   {
-    apiGroups: required(
+    apiGroups: mustBeNonEmpty(
       'resource rules must supply at least one api group',
-      starAlone('api groups'),
+      wildcardAlone('api groups'),
     ),
-    resources: required('resource rules must supply at least one resource', starAlone('resources')),
+    resources: mustBeNonEmpty(
+      'resource rules must supply at least one resource',
+      wildcardAlone('resources'),
+    ),
   },
   (rule, at) => {
-    if (texts(rule, 'namespaces').length === 0 && !flag(rule, 'clusterScope'))
+    if (getStrings(rule, 'namespaces').length === 0 && !getBool(rule, 'clusterScope'))
       at.required(
         'namespaces',
         'resource rules that are not cluster scoped must supply at least one namespace',
@@ -82,7 +85,7 @@ const resourceRule = facts(
   },
   {
     namespaces: [
-      starAlone('namespaces'),
+      wildcardAlone('namespaces'),
       list((namespace, at) => {
         if (namespace !== '*') dnsLabel(namespace, at);
       }),
@@ -94,7 +97,7 @@ const resourceRule = facts(
  * Patterns of invalid non-resource URLs, with their error messages. Only the first match is
  * reported. A lone `*` is valid and matches every path.
  */
-const pathFaults: readonly (readonly [found: RegExp, why: string])[] = [
+const invalidPathPatterns: readonly (readonly [found: RegExp, why: string])[] = [
   [/^$/, 'must not be empty'],
   [/^[^/]/, 'must start with slash'],
   [/ /, 'must not contain white-space'],
@@ -102,50 +105,59 @@ const pathFaults: readonly (readonly [found: RegExp, why: string])[] = [
   [/\*.|[^/]\*/, 'wildcard can only do suffix matching'],
 ];
 
-const urlPath: Fact = (value, at) => {
-  const path = asText(value);
-  const fault = path === '*' ? undefined : pathFaults.find(([found]) => found.test(path));
-  if (fault !== undefined) at.invalid('', path, fault[1]);
+const urlPath: FieldValidator = (value, at) => {
+  const path = asString(value);
+  const match =
+    path === '*' ? undefined : invalidPathPatterns.find(([pattern]) => pattern.test(path));
+  if (match !== undefined) at.invalid('', path, match[1]);
 };
 
-const urlRule = facts(ruleVerbs, {
-  nonResourceURLs: required(
+const urlRule = objectValidator(ruleVerbs, {
+  nonResourceURLs: mustBeNonEmpty(
     'nonResourceURLs must contain at least one value',
-    starAlone('non-resource URLs'),
+    wildcardAlone('non-resource URLs'),
     list(urlPath),
   ),
 });
 
 /** Maps each subject kind to its field. A subject must set that field and no other. */
-const subjectKinds: Readonly<Record<string, readonly [field: string, type: Fact]>> = {
+const subjectKinds: Readonly<Record<string, readonly [field: string, type: FieldValidator]>> = {
   ServiceAccount: [
     'serviceAccount',
-    facts({ name: required(), namespace: required('must specify namespace for service account') }),
+    objectValidator({
+      name: mustBeNonEmpty(),
+      namespace: mustBeNonEmpty('must specify namespace for service account'),
+    }),
   ],
-  User: ['user', facts({ name: required() })],
-  Group: ['group', facts({ name: required() })],
+  User: ['user', objectValidator({ name: mustBeNonEmpty() })],
+  Group: ['group', objectValidator({ name: mustBeNonEmpty() })],
 };
 
-const checkSubject: Rule = (subject, at) => {
-  const kind = text(subject, 'kind');
+const checkSubject: ObjectValidator = (subject, at) => {
+  const kind = getString(subject, 'kind');
   if (!Object.hasOwn(subjectKinds, kind)) {
     at.unsupported('kind', kind, Object.keys(subjectKinds).sort());
     return;
   }
-  for (const [name, [field, type]] of Object.entries(subjectKinds)) {
+  for (const [name, [field, validator]] of Object.entries(subjectKinds)) {
     if (name === kind)
       at.check(
         field,
         subject[field],
-        present(`${field} is required when subject kind is '${name}'`, type),
+        mustBeSet(`${field} is required when subject kind is '${name}'`, validator),
       );
     else if (isSet(subject, field))
       at.forbidden(field, `${field} is forbidden when subject kind is not '${name}'`);
   }
 };
 
-const rule = facts(
-  { subjects: required('subjects must contain at least one value', list(facts(checkSubject))) },
+const rule = objectValidator(
+  {
+    subjects: mustBeNonEmpty(
+      'subjects must contain at least one value',
+      list(objectValidator(checkSubject)),
+    ),
+  },
   (rule, at) => {
     if (isEmpty(rule['resourceRules']) && isEmpty(rule['nonResourceRules']))
       at.required('', 'at least one of resourceRules and nonResourceRules has to be non-empty');
@@ -153,10 +165,10 @@ const rule = facts(
   { resourceRules: list(resourceRule), nonResourceRules: list(urlRule) },
 );
 
-const schema = facts(
+const schema = objectValidator(
   (schema, at) => {
-    const precedence = integer(schema, 'spec', 'matchingPrecedence');
-    if (precedence === 1 && text(schema, 'metadata', 'name') !== 'exempt')
+    const precedence = getInt(schema, 'spec', 'matchingPrecedence');
+    if (precedence === 1 && getString(schema, 'metadata', 'name') !== 'exempt')
       at.invalid(
         'spec.matchingPrecedence',
         precedence,
@@ -170,13 +182,13 @@ const schema = facts(
         atMost(10_000, 'must not be greater than 10000'),
       ],
       priorityLevelConfiguration: struct({
-        name: required('must reference a priority level', subdomain),
+        name: mustBeNonEmpty('must reference a priority level', subdomain),
       }),
       distinguisherMethod: { type: oneOf('ByNamespace', 'ByUser') },
       rules: list(rule),
     }),
   },
-  fixedSpec('FlowSchema'),
+  checkMandatorySpec('FlowSchema'),
 );
 
 export const flowSchema: Kind = {
@@ -188,21 +200,23 @@ export const flowSchema: Kind = {
       'Priority level of its requests.',
       'spec.priorityLevelConfiguration.name',
     ),
-    column('MatchingPrecedence', 'Lower is tried first.', numberOf('spec.matchingPrecedence')),
+    column('MatchingPrecedence', 'Lower is tried first.', numberCell('spec.matchingPrecedence')),
     column(
       'DistinguisherMethod',
       'How requests are divided into flows.',
-      textOf('spec.distinguisherMethod.type', '<none>'),
+      stringCell('spec.distinguisherMethod.type', '<none>'),
     ),
     ageColumn,
     column('MissingPL', 'Whether its priority level is missing.', (item) =>
-      textOr('?', conditionOf(item, 'Dangling') ?? {}, 'status'),
+      scalarOr('?', findCondition(item, 'Dangling') ?? {}, 'status'),
     ),
   ],
-  rowOrder: numberOf('spec.matchingPrecedence'),
+  rowOrder: numberCell('spec.matchingPrecedence'),
 
-  applyDefaults: defaults({ spec: always({ matchingPrecedence: whenEmpty(1000) }) }),
+  applyDefaults: defaults({ spec: defaultObject({ matchingPrecedence: whenEmpty(1000) }) }),
   ...withStatus(),
-  validate: against(schema),
-  validateStatusUpdate: against({ status: { conditions: list({ type: [unique, required()] }) } }),
+  validate: createValidator(schema),
+  validateStatusUpdate: createValidator({
+    status: { conditions: list({ type: [unique, mustBeNonEmpty()] }) },
+  }),
 };

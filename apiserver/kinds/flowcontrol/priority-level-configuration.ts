@@ -4,46 +4,46 @@ import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { Column } from '../resource.js';
 import { dependingOn, noneOf } from '../validation/union-validators.js';
-import { always, defaults, whenEmpty } from '../validation/defaults.js';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  facts,
+  createValidator,
+  objectValidator,
   list,
-  present,
-  required,
+  mustBeSet,
+  mustBeNonEmpty,
   struct,
   unique,
 } from '../validation/validators.js';
-import { integer, isSet, text } from '../validation/field-accessors.js';
+import { getInt, isSet, getString } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
-import { fixedSpec } from './bootstrap-config.js';
+import { checkMandatorySpec } from './bootstrap-config.js';
 import { atLeast, atMost, between, oneOf } from '../validation/value-validators.js';
 
 const positive = atLeast(1, 'must be positive');
 
 /** kube-apiserver's shuffle sharding deals a whole hand of queues from a single hash value. */
-const entropyBitsMax = 60;
+const maxEntropyBits = 60;
 
-function isDealt(queues: number, hand: number): boolean {
+function hasEnoughEntropy(queues: number, handSize: number): boolean {
   let bits = 0;
-  for (let card = 0; card < hand && bits <= entropyBitsMax; card++)
+  for (let card = 0; card < handSize && bits <= maxEntropyBits; card++)
     bits += Math.log2(queues - card);
-  return Math.ceil(bits) <= entropyBitsMax;
+  return Math.ceil(bits) <= maxEntropyBits;
 }
 
-const queuing = facts(
+const queuing = objectValidator(
   { queueLengthLimit: positive, queues: positive, handSize: positive },
   { queues: atMost(10_000_000, 'must not be greater than 10000000') },
   (queuing, at) => {
-    const queues = integer(queuing, 'queues');
-    const hand = integer(queuing, 'handSize');
-    if (hand > queues)
-      at.invalid('handSize', hand, `should not be greater than queues (${queues})`);
-    else if (!isDealt(queues, hand))
+    const queues = getInt(queuing, 'queues');
+    const handSize = getInt(queuing, 'handSize');
+    if (handSize > queues)
+      at.invalid('handSize', handSize, `should not be greater than queues (${queues})`);
+    else if (!hasEnoughEntropy(queues, handSize))
       at.invalid(
         'handSize',
-        hand,
-        `required entropy bits of deckSize ${queues} and handSize ${hand} should not be greater than ${entropyBitsMax}`,
+        handSize,
+        `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${maxEntropyBits}`,
       );
   },
 );
@@ -53,19 +53,22 @@ const shares = {
   lendablePercent: between(0, 100, 'must be between 0 and 100, inclusive'),
 };
 
-const limited = facts(
+const limited = objectValidator(
   {
     ...shares,
     borrowingLimitPercent: atLeast(0, 'if specified, must be a non-negative integer'),
   },
   {
     limitResponse: struct(
-      facts(
+      objectValidator(
         { type: oneOf('Queue', 'Reject') },
         dependingOn('type', {
           Reject: noneOf(['queuing'], 'must be nil if limited.limitResponse.type is not Limited'),
           Queue: {
-            queuing: present('must not be empty if limited.limitResponse.type is Limited', queuing),
+            queuing: mustBeSet(
+              'must not be empty if limited.limitResponse.type is Limited',
+              queuing,
+            ),
           },
         }),
       ),
@@ -73,33 +76,33 @@ const limited = facts(
   },
 );
 
-const level = facts(
+const level = objectValidator(
   (level, at) => {
-    const type = text(level, 'spec', 'type');
-    if ((text(level, 'metadata', 'name') === 'exempt') !== (type === 'Exempt'))
+    const type = getString(level, 'spec', 'type');
+    if ((getString(level, 'metadata', 'name') === 'exempt') !== (type === 'Exempt'))
       at.invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'");
   },
   {
-    spec: facts(
+    spec: objectValidator(
       { type: oneOf('Exempt', 'Limited') },
       dependingOn('type', {
-        Exempt: facts(noneOf(['limited'], 'must be nil if the type is not Limited'), {
-          exempt: facts(shares),
+        Exempt: objectValidator(noneOf(['limited'], 'must be nil if the type is not Limited'), {
+          exempt: objectValidator(shares),
         }),
-        Limited: facts(noneOf(['exempt'], 'must be nil if the type is Limited'), {
-          limited: present('must not be empty when type is Limited', limited),
+        Limited: objectValidator(noneOf(['exempt'], 'must be nil if the type is Limited'), {
+          limited: mustBeSet('must not be empty when type is Limited', limited),
         }),
       }),
     ),
   },
-  fixedSpec('PriorityLevelConfiguration'),
+  checkMandatorySpec('PriorityLevelConfiguration'),
 );
 
 /** Shows `<none>` if the field's parent is unset. */
 const numberOrNone =
   (parent: readonly [string, ...string[]], field: string): Column['cell'] =>
   (item) =>
-    isSet(item, ...parent) ? integer(item, ...parent, field) : '<none>';
+    isSet(item, ...parent) ? getInt(item, ...parent, field) : '<none>';
 
 const queueNumber = (field: string): Column['cell'] =>
   numberOrNone(['spec', 'limited', 'limitResponse', 'queuing'], field);
@@ -123,7 +126,7 @@ export const priorityLevel: Kind = {
   ),
 
   applyDefaults: defaults({
-    spec: always({
+    spec: defaultObject({
       limited: defaults({
         nominalConcurrencyShares: 30,
         lendablePercent: 0,
@@ -139,6 +142,8 @@ export const priorityLevel: Kind = {
     }),
   }),
   ...withStatus(),
-  validate: against(level),
-  validateStatusUpdate: against({ status: { conditions: list({ type: [unique, required()] }) } }),
+  validate: createValidator(level),
+  validateStatusUpdate: createValidator({
+    status: { conditions: list({ type: [unique, mustBeNonEmpty()] }) },
+  }),
 };

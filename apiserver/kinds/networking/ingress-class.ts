@@ -1,38 +1,45 @@
 // Strategy for IngressClass, which names an Ingress controller and its parameters.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, objectAt, textAt, withNameAndAge } from '../columns/cells.js';
-import { reference } from './ingress.js';
+import { column, objectAt, scalarAt, withNameAndAge } from '../columns/cells.js';
+import { typedObjectReference } from './ingress.js';
 import type { Kind } from '../kind.js';
 import { dependingOn, noneOf } from '../validation/union-validators.js';
 import { defaults } from '../validation/defaults.js';
-import { against, againstOld, facts, present, required, struct } from '../validation/validators.js';
-import { isSet, text } from '../validation/field-accessors.js';
-import { bytesMax, dnsLabel, domainPath, oneOf } from '../validation/value-validators.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  objectValidator,
+  mustBeSet,
+  mustBeNonEmpty,
+  struct,
+} from '../validation/validators.js';
+import { isSet, getString } from '../validation/field-accessors.js';
+import { maxBytes, dnsLabel, domainPath, oneOf } from '../validation/value-validators.js';
 
-const parameters = facts(
-  reference,
-  { scope: present(oneOf('Cluster', 'Namespace')) },
+const parameters = objectValidator(
+  typedObjectReference,
+  { scope: mustBeSet(oneOf('Cluster', 'Namespace')) },
   dependingOn('scope', {
-    Namespace: { namespace: present("`parameters.scope` is set to 'Namespace'", dnsLabel) },
+    Namespace: { namespace: mustBeSet("`parameters.scope` is set to 'Namespace'", dnsLabel) },
     Cluster: noneOf(['namespace'], "`parameters.scope` is set to 'Cluster'"),
   }),
 );
 
-const spec = facts({ controller: required(bytesMax(250), domainPath), parameters });
+const spec = objectValidator({ controller: mustBeNonEmpty(maxBytes(250), domainPath), parameters });
 
-function classParameters(ingressClass: JsonObject): string {
+function formatParameters(ingressClass: JsonObject): string {
   if (!isSet(ingressClass, 'spec', 'parameters')) return '<none>';
   const reference = objectAt(ingressClass, 'spec', 'parameters');
-  const group = textAt(reference, 'apiGroup');
-  const kind = textAt(reference, 'kind');
-  return `${group === '' ? kind : `${kind}.${group}`}/${textAt(reference, 'name')}`;
+  const group = scalarAt(reference, 'apiGroup');
+  const kind = scalarAt(reference, 'kind');
+  return `${group === '' ? kind : `${kind}.${group}`}/${scalarAt(reference, 'name')}`;
 }
 
 /** Rejects changes to `spec.controller`. A removed value is reported as '' rather than null. */
-const controllerKept = againstOld((ingressClass, at) => {
-  const controllerOf = (object: JsonObject): string => text(object, 'spec', 'controller');
-  const controller = controllerOf(ingressClass);
-  if (controller !== controllerOf(at.scope))
+const validateControllerUnchanged = createUpdateValidator((ingressClass, at) => {
+  const getController = (object: JsonObject): string => getString(object, 'spec', 'controller');
+  const controller = getController(ingressClass);
+  if (controller !== getController(at.scope))
     at.invalid('spec.controller', controller, 'field is immutable');
 });
 
@@ -40,12 +47,12 @@ export const ingressClass: Kind = {
   hasGeneration: true,
   columns: withNameAndAge(
     column('Controller', 'Controller that handles the class.', 'spec.controller'),
-    column('Parameters', 'Object with further settings.', classParameters),
+    column('Parameters', 'Object with further settings.', formatParameters),
   ),
 
   applyDefaults: defaults({
     spec: defaults({ parameters: defaults({ scope: 'Cluster' }) }),
   }),
-  validate: against({ spec: struct(spec) }),
-  validateUpdate: controllerKept,
+  validate: createValidator({ spec: struct(spec) }),
+  validateUpdate: validateControllerUnchanged,
 };

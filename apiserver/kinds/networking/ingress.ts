@@ -1,31 +1,31 @@
 // Strategy for Ingress, which routes hosts and paths to Service or resource backends.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isHttpPath, isWildcardDns1123Subdomain } from '../../apimachinery/validation/names.js';
-import { column, textOf, withNameAndAge } from '../columns/cells.js';
+import { column, stringCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import {
-  above,
-  against,
-  type Fact,
-  facts,
-  given,
-  inTurn,
+  reportAbove,
+  createValidator,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  firstError,
   list,
-  optional,
-  present,
-  required,
-  type Rule,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
+  type ObjectValidator,
   struct,
 } from '../validation/validators.js';
 import {
-  child,
-  children,
-  integer,
+  getObject,
+  getObjects,
+  getInt,
   isEmpty,
   isSet,
-  optionalText,
-  text,
-  textMap,
+  getOptionalString,
+  getString,
+  getStringMap,
 } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import {
@@ -36,51 +36,53 @@ import {
   portNumber,
   subdomain,
 } from '../validation/value-validators.js';
-import { balancerAddresses } from '../core/service/columns.js';
+import { loadBalancerAddresses } from '../core/service/columns.js';
 import { loadBalancerIngress, notIp } from '../core/service/load-balancer.js';
 
 /** Validates a TypedLocalObjectReference. */
-export const reference = facts({
-  apiGroup: given(subdomain),
-  kind: required(pathSegment),
-  name: required(pathSegment),
+export const typedObjectReference = objectValidator({
+  apiGroup: ifSet(subdomain),
+  kind: mustBeNonEmpty(pathSegment),
+  name: mustBeNonEmpty(pathSegment),
 });
 
 /** Requires either a port name or a port number. Errors are reported on the backend. */
-const onePort: Rule = above(1, (service, at) => {
-  const port = child(service, 'port');
-  const isNamed = text(port, 'name') !== '';
-  const isNumbered = integer(port, 'number') !== 0;
+const portNameOrNumber: ObjectValidator = reportAbove(1, (service, at) => {
+  const port = getObject(service, 'port');
+  const isNamed = getString(port, 'name') !== '';
+  const isNumbered = getInt(port, 'number') !== 0;
   if (isNamed && isNumbered) at.invalid('', '', 'cannot set both port name & port number');
   if (!isNamed && !isNumbered) at.required('', 'port name or number is required');
 });
 
-const service = facts(
-  { name: required(dnsLabel) },
-  inTurn(facts(onePort), { port: { name: optional(portName), number: optional(portNumber) } }),
+const service = objectValidator(
+  { name: mustBeNonEmpty(dnsLabel) },
+  firstError(objectValidator(portNameOrNumber), {
+    port: { name: ifNonEmpty(portName), number: ifNonEmpty(portNumber) },
+  }),
 );
 
 const backend = struct(
-  inTurn(
-    facts((backend, at) => {
+  firstError(
+    objectValidator((backend, at) => {
       const isService = isSet(backend, 'service');
       const isResource = isSet(backend, 'resource');
       if (isService && isResource)
         at.invalid('', '', 'cannot set both resource and service backends');
       if (!isService && !isResource) at.invalid('', '', 'resource or service backend is required');
     }),
-    { resource: reference, service },
+    { resource: typedObjectReference, service },
   ),
 );
 
 const httpPath = format(isHttpPath);
 
-const path = inTurn(
-  { pathType: present('pathType must be specified') },
-  facts(
+const path = firstError(
+  { pathType: mustBeSet('pathType must be specified') },
+  objectValidator(
     (path, at) => {
-      const type = text(path, 'pathType');
-      const value = text(path, 'path');
+      const type = getString(path, 'pathType');
+      const value = getString(path, 'path');
       if (type === 'Exact' || type === 'Prefix') at.check('path', value, httpPath);
       else if (value !== '' && !value.startsWith('/'))
         at.invalid('path', value, 'must be an absolute path');
@@ -89,26 +91,26 @@ const path = inTurn(
   ),
 );
 
-const host: Fact = (value, at) => {
-  const hasStar = typeof value === 'string' && value.includes('*');
-  (hasStar ? wildcardSubdomain : subdomain)(value, at);
+const host: FieldValidator = (value, at) => {
+  const hasWildcard = typeof value === 'string' && value.includes('*');
+  (hasWildcard ? wildcardSubdomain : subdomain)(value, at);
 };
 const wildcardSubdomain = format(isWildcardDns1123Subdomain);
 
-const spec = facts(
+const spec = objectValidator(
   (spec, at) => {
     if (isEmpty(spec['rules']) && !isSet(spec, 'defaultBackend'))
       at.invalid('', spec['rules'] ?? [], 'either `defaultBackend` or `rules` must be specified');
   },
   {
-    defaultBackend: given(backend),
-    rules: list({ host: optional(notIp, host), http: { paths: required(list(path)) } }),
-    tls: list({ hosts: list(host), secretName: optional(subdomain) }),
-    ingressClassName: given(subdomain),
+    defaultBackend: ifSet(backend),
+    rules: list({ host: ifNonEmpty(notIp, host), http: { paths: mustBeNonEmpty(list(path)) } }),
+    tls: list({ hosts: list(host), secretName: ifNonEmpty(subdomain) }),
+    ingressClassName: ifSet(subdomain),
   },
 );
 
-const status = facts({
+const status = objectValidator({
   loadBalancer: {
     ingress: list(loadBalancerIngress),
   },
@@ -116,15 +118,16 @@ const status = facts({
 
 const classAnnotation = 'kubernetes.io/ingress.class';
 
-const hostsMax = 3;
+const maxDisplayedHosts = 3;
 
 /** Formats hosts as `a,b,c + 2 more...`. The remainder counts rules, with or without a host. */
-function hostsText(ingress: JsonObject): string {
-  const rules = children(ingress, 'spec', 'rules');
+function formatHosts(ingress: JsonObject): string {
+  const rules = getObjects(ingress, 'spec', 'rules');
   const hosts: string[] = [];
   for (const rule of rules) {
-    if (hosts.length === hostsMax) return `${hosts.join(',')} + ${rules.length - hostsMax} more...`;
-    if (text(rule, 'host') !== '') hosts.push(text(rule, 'host'));
+    if (hosts.length === maxDisplayedHosts)
+      return `${hosts.join(',')} + ${rules.length - maxDisplayedHosts} more...`;
+    if (getString(rule, 'host') !== '') hosts.push(getString(rule, 'host'));
   }
   return hosts.join(',') || '*';
 }
@@ -134,26 +137,30 @@ export const ingress: Kind = {
   hasGeneration: true,
   kubernetesPath: 'ingress',
   columns: withNameAndAge(
-    column('Class', 'Ingress class that handles it.', textOf('spec.ingressClassName', '<none>')),
-    column('Hosts', 'Host names that are matched.', hostsText),
+    column(
+      'Class',
+      'Ingress class that handles it.',
+      stringCell('spec.ingressClassName', '<none>'),
+    ),
+    column('Hosts', 'Host names that are matched.', formatHosts),
     column('Address', 'Addresses of the load balancer.', (item) =>
-      balancerAddresses(item).join(','),
+      loadBalancerAddresses(item).join(','),
     ),
     column('Ports', 'Ports that are open.', (item) =>
-      children(item, 'spec', 'tls').length === 0 ? '80' : '80, 443',
+      getObjects(item, 'spec', 'tls').length === 0 ? '80' : '80, 443',
     ),
   ),
 
   ...withStatus({ loadBalancer: {} }),
-  validate: against({ spec: struct(spec) }),
-  validateCreate: against((ingress, at) => {
-    const annotation = textMap(ingress, 'metadata', 'annotations')[classAnnotation];
-    const name = optionalText(ingress, 'spec', 'ingressClassName');
+  validate: createValidator({ spec: struct(spec) }),
+  validateCreate: createValidator((ingress, at) => {
+    const annotation = getStringMap(ingress, 'metadata', 'annotations')[classAnnotation];
+    const name = getOptionalString(ingress, 'spec', 'ingressClassName');
     if (annotation === undefined || name === undefined || annotation === name) return;
-    const why = 'must match `ingressClassName` when both are specified';
-    at.invalid(`annotations.${classAnnotation}`, annotation, why);
+    const detail = 'must match `ingressClassName` when both are specified';
+    at.invalid(`annotations.${classAnnotation}`, annotation, detail);
   }),
-  validateStatusUpdate: against({ status }),
+  validateStatusUpdate: createValidator({ status }),
   warnings: (ingress, old) =>
     old !== undefined || !isSet(ingress, 'metadata', 'annotations', classAnnotation)
       ? []

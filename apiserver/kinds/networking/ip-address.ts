@@ -1,14 +1,14 @@
 // Strategy for IPAddress, which records an allocated IP. The object's name is the address.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, nameColumn, objectAt, textAt } from '../columns/cells.js';
+import { column, nameColumn, objectAt, scalarAt } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import {
-  against,
-  facts,
+  createValidator,
+  objectValidator,
   immutable,
-  optional,
-  present,
-  required,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
   struct,
 } from '../validation/validators.js';
 import { isSet } from '../validation/field-accessors.js';
@@ -20,38 +20,38 @@ import {
   subdomain,
 } from '../validation/value-validators.js';
 
-const parent = facts({
-  group: optional(subdomain),
-  resource: required(pathSegment),
-  name: required(pathSegment),
-  namespace: optional(dnsLabel),
+const parent = objectValidator({
+  group: ifNonEmpty(subdomain),
+  resource: mustBeNonEmpty(pathSegment),
+  name: mustBeNonEmpty(pathSegment),
+  namespace: ifNonEmpty(dnsLabel),
 });
 
-const address = facts({
+const address = objectValidator({
   metadata: { name: ip },
-  spec: struct({ parentRef: present(parent) }),
+  spec: struct({ parentRef: mustBeSet(parent) }),
 });
 
-function parentText(address: JsonObject): string {
+function formatParentRef(address: JsonObject): string {
   if (!isSet(address, 'spec', 'parentRef')) return '<none>';
   const parent = objectAt(address, 'spec', 'parentRef');
-  const group = textAt(parent, 'group');
-  const resource = textAt(parent, 'resource');
-  const namespace = textAt(parent, 'namespace');
+  const group = scalarAt(parent, 'group');
+  const resource = scalarAt(parent, 'resource');
+  const namespace = scalarAt(parent, 'namespace');
   return [
     (group === '' ? resource : `${resource}.${group}`).toLowerCase(),
     ...(namespace === '' ? [] : [namespace]),
-    textAt(parent, 'name'),
+    scalarAt(parent, 'name'),
   ].join('/');
 }
 
 export const ipAddress: Kind = {
   shortNames: ['ip'],
-  columns: [nameColumn, column('ParentRef', 'Object that uses the address.', parentText)],
+  columns: [nameColumn, column('ParentRef', 'Object that uses the address.', formatParentRef)],
 
   name: 'path-segment',
-  validate: against(address),
+  validate: createValidator(address),
   // The name must be canonical, or two objects could own the same address.
-  validateCreate: against({ metadata: { name: canonicalIp } }),
+  validateCreate: createValidator({ metadata: { name: canonicalIp } }),
   validateUpdate: immutable('spec.parentRef'),
 };

@@ -6,43 +6,43 @@ import { resourceLimits } from '../core/pod/resources.js';
 import { toleration } from '../core/pod/scheduling.js';
 import { defaults } from '../validation/defaults.js';
 import {
-  against,
+  createValidator,
   all,
-  type Fact,
-  facts,
+  type FieldValidator,
+  objectValidator,
   immutable,
   isRepeated,
   list,
 } from '../validation/validators.js';
-import { textMap } from '../validation/field-accessors.js';
-import { whyRenamed } from '../validation/deprecation-warnings.js';
-import { canonicalAmounts } from '../validation/quantities.js';
+import { getStringMap } from '../validation/field-accessors.js';
+import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
+import { canonicalResourceList } from '../validation/quantities.js';
 import { dnsLabel, labels } from '../validation/value-validators.js';
 
 /** Rejects a toleration that is identical to an earlier one in the list. */
-const differs: Fact = (toleration, at) => {
+const uniqueToleration: FieldValidator = (toleration, at) => {
   if (isRepeated(stringifyJson(toleration ?? null), at)) at.duplicate('', toleration ?? null);
 };
 
-const runtime = facts({
+const runtime = objectValidator({
   handler: dnsLabel,
-  overhead: facts((overhead, at) => {
+  overhead: objectValidator((overhead, at) => {
     resourceLimits(overhead['podFixed'], at);
   }),
-  scheduling: { nodeSelector: labels, tolerations: list(all(toleration, differs)) },
+  scheduling: { nodeSelector: labels, tolerations: list(all(toleration, uniqueToleration)) },
 });
 
 export const runtimeClass: Kind = {
   columns: withNameAndAge(column('Handler', 'Runtime configuration to use.', 'handler')),
 
-  applyDefaults: defaults({ overhead: defaults({ podFixed: canonicalAmounts }) }),
-  validate: against(runtime),
+  applyDefaults: defaults({ overhead: defaults({ podFixed: canonicalResourceList }) }),
+  validate: createValidator(runtime),
   validateUpdate: immutable('handler'),
   allowCreateOnUpdate: true,
   allowUnconditionalUpdate: false,
   warnings: (runtimeClass) =>
-    Object.keys(textMap(runtimeClass, 'scheduling', 'nodeSelector')).flatMap((label) => {
-      const why = whyRenamed(label);
-      return why === undefined ? [] : [`scheduling.nodeSelector: ${why}`];
+    Object.keys(getStringMap(runtimeClass, 'scheduling', 'nodeSelector')).flatMap((label) => {
+      const deprecation = nodeLabelDeprecation(label);
+      return deprecation === undefined ? [] : [`scheduling.nodeSelector: ${deprecation}`];
     }),
 };

@@ -1,35 +1,39 @@
 // Strategy for PodDisruptionBudget, which may set `minAvailable` or `maxUnavailable` but not both.
-import { atMostAll, countOrPercent } from '../validation/int-or-percent.js';
-import { column, integerColumn, textOf, withNameAndAge } from '../columns/cells.js';
+import { atMost100Percent, intOrPercent } from '../validation/int-or-percent.js';
+import { column, integerColumn, stringCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { against, facts } from '../validation/validators.js';
+import { createValidator, objectValidator } from '../validation/validators.js';
 import { isSet } from '../validation/field-accessors.js';
-import { checkConditions } from '../validation/meta-conditions.js';
-import { checkCounters, withStatus } from '../validation/status.js';
+import { validateStatusConditions } from '../validation/meta-conditions.js';
+import { statusCountersValidator, withStatus } from '../validation/status.js';
 import { labelSelector } from '../validation/value-validators.js';
 
-const amount = [countOrPercent, atMostAll];
+const podCount = [intOrPercent, atMost100Percent];
 
-const spec = facts(
+const spec = objectValidator(
   (spec, at) => {
     if (isSet(spec, 'minAvailable') && isSet(spec, 'maxUnavailable'))
       at.invalid('', spec, 'minAvailable and maxUnavailable cannot be both set');
   },
-  { minAvailable: amount, maxUnavailable: amount, selector: labelSelector },
+  { minAvailable: podCount, maxUnavailable: podCount, selector: labelSelector },
 );
 
 const counters = ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expectedPods'];
-const counterErrors = checkCounters(counters);
+const validateCounters = statusCountersValidator(counters);
 
 export const podDisruptionBudget: Kind = {
   shortNames: ['pdb'],
   hasGeneration: true,
   columns: withNameAndAge(
-    column('Min Available', 'Pods that must stay available.', textOf('spec.minAvailable', 'N/A')),
+    column(
+      'Min Available',
+      'Pods that must stay available.',
+      stringCell('spec.minAvailable', 'N/A'),
+    ),
     column(
       'Max Unavailable',
       'Pods that may be unavailable.',
-      textOf('spec.maxUnavailable', 'N/A'),
+      stringCell('spec.maxUnavailable', 'N/A'),
     ),
     integerColumn(
       'Allowed Disruptions',
@@ -40,10 +44,10 @@ export const podDisruptionBudget: Kind = {
 
   name: 'path-segment',
   ...withStatus(Object.fromEntries(counters.map((key) => [key, 0]))),
-  validate: against({ spec }),
+  validate: createValidator({ spec }),
   validateStatusUpdate: (budget, old) => [
-    ...checkConditions(budget),
-    ...counterErrors(budget, old),
+    ...validateStatusConditions(budget),
+    ...validateCounters(budget, old),
   ],
   allowUnconditionalUpdate: false,
 };

@@ -1,33 +1,33 @@
 // Strategies for RoleBinding and ClusterRoleBinding.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { column, pairOf, textAt, wide, withNameAndAge } from '../columns/cells.js';
+import { column, pairCell, scalarAt, wide, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { dependingOn } from '../validation/union-validators.js';
-import { always, defaults, each, when, whenEmpty } from '../validation/defaults.js';
+import { defaultObject, defaults, each, when, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  againstOld,
-  type Fact,
-  facts,
+  createValidator,
+  createUpdateValidator,
+  type FieldValidator,
+  objectValidator,
   list,
-  optional,
-  required,
-  type Rule,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
   struct,
 } from '../validation/validators.js';
-import { child, children, sameMeaning } from '../validation/field-accessors.js';
+import { getObject, getObjects, semanticDeepEqual } from '../validation/field-accessors.js';
 import { oneOf, pathSegment, subdomain } from '../validation/value-validators.js';
 
 const group = 'rbac.authorization.k8s.io';
 
-const subject = (isNamespaced: boolean): Fact =>
-  facts(
-    { name: required() },
+const subject = (isNamespaced: boolean): FieldValidator =>
+  objectValidator(
+    { name: mustBeNonEmpty() },
     dependingOn('kind', {
       ServiceAccount: {
-        name: optional(subdomain),
+        name: ifNonEmpty(subdomain),
         apiGroup: oneOf(''),
-        namespace: isNamespaced ? [] : required(),
+        namespace: isNamespaced ? [] : mustBeNonEmpty(),
       },
       User: { apiGroup: oneOf(group) },
       Group: { apiGroup: oneOf(group) },
@@ -35,12 +35,12 @@ const subject = (isNamespaced: boolean): Fact =>
     }),
   );
 
-const binding = (isNamespaced: boolean): Fact =>
-  facts({
+const binding = (isNamespaced: boolean): FieldValidator =>
+  objectValidator({
     roleRef: struct({
       apiGroup: oneOf(group),
       kind: isNamespaced ? oneOf('Role', 'ClusterRole') : oneOf('ClusterRole'),
-      name: required(pathSegment),
+      name: mustBeNonEmpty(pathSegment),
     }),
     subjects: list(subject(isNamespaced)),
   });
@@ -49,46 +49,46 @@ const binding = (isNamespaced: boolean): Fact =>
  * `roleRef` is immutable, so that permission to edit a binding cannot be used to grant another
  * role.
  */
-const checkRoleKept: Rule<KubeObject> = (binding, at) => {
-  if (!sameMeaning(binding['roleRef'], at.scope['roleRef']))
-    at.invalid('roleRef', asGoNamesIt(child(binding, 'roleRef')), 'cannot change roleRef');
+const checkRoleRefUnchanged: ObjectValidator<KubeObject> = (binding, at) => {
+  if (!semanticDeepEqual(binding['roleRef'], at.scope['roleRef']))
+    at.invalid('roleRef', toGoRoleRef(getObject(binding, 'roleRef')), 'cannot change roleRef');
 };
 
 /** kube-apiserver shows its internal type in this error, which has Go field names. */
-const asGoNamesIt = (ref: JsonObject | undefined): JsonObject => ({
-  APIGroup: textAt(ref, 'apiGroup'),
-  Kind: textAt(ref, 'kind'),
-  Name: textAt(ref, 'name'),
+const toGoRoleRef = (ref: JsonObject | undefined): JsonObject => ({
+  APIGroup: scalarAt(ref, 'apiGroup'),
+  Kind: scalarAt(ref, 'kind'),
+  Name: scalarAt(ref, 'name'),
 });
 
-function subjects(kind: 'User' | 'Group' | 'ServiceAccount'): (binding: JsonObject) => string {
+function subjectsCell(kind: 'User' | 'Group' | 'ServiceAccount'): (binding: JsonObject) => string {
   return (binding) =>
-    children(binding, 'subjects')
-      .filter((subject) => textAt(subject, 'kind') === kind)
+    getObjects(binding, 'subjects')
+      .filter((subject) => scalarAt(subject, 'kind') === kind)
       .map((subject) => {
-        const name = textAt(subject, 'name');
-        return kind === 'ServiceAccount' ? `${textAt(subject, 'namespace')}/${name}` : name;
+        const name = scalarAt(subject, 'name');
+        return kind === 'ServiceAccount' ? `${scalarAt(subject, 'namespace')}/${name}` : name;
       })
       .join(', ');
 }
 
 const bindingKind = (isNamespaced: boolean): Kind => ({
   columns: withNameAndAge(
-    column('Role', 'Role that is granted.', pairOf('roleRef', ['kind', 'name'])),
-    wide('Users', 'Users it is granted to.', subjects('User')),
-    wide('Groups', 'Groups it is granted to.', subjects('Group')),
-    wide('ServiceAccounts', 'Service accounts it is granted to.', subjects('ServiceAccount')),
+    column('Role', 'Role that is granted.', pairCell('roleRef', ['kind', 'name'])),
+    wide('Users', 'Users it is granted to.', subjectsCell('User')),
+    wide('Groups', 'Groups it is granted to.', subjectsCell('Group')),
+    wide('ServiceAccounts', 'Service accounts it is granted to.', subjectsCell('ServiceAccount')),
   ),
 
   name: 'path-segment',
   applyDefaults: defaults({
-    roleRef: always({ apiGroup: whenEmpty(group) }),
+    roleRef: defaultObject({ apiGroup: whenEmpty(group) }),
     subjects: each({
       apiGroup: when(({ kind }) => kind === 'User' || kind === 'Group', whenEmpty(group)),
     }),
   }),
-  validate: against(binding(isNamespaced)),
-  validateUpdate: againstOld(checkRoleKept),
+  validate: createValidator(binding(isNamespaced)),
+  validateUpdate: createUpdateValidator(checkRoleRefUnchanged),
   allowCreateOnUpdate: true,
 });
 

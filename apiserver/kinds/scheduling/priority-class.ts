@@ -3,38 +3,48 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { ageColumn, column, integerColumn, nameColumn } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults } from '../validation/defaults.js';
-import { against, againstOld, required, unchanged, type Rule } from '../validation/validators.js';
-import { flag, integer, text } from '../validation/field-accessors.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  mustBeNonEmpty,
+  immutableFields,
+  type ObjectValidator,
+} from '../validation/validators.js';
+import { getBool, getInt, getString } from '../validation/field-accessors.js';
 import { oneOf } from '../validation/value-validators.js';
 
-const userPriorityMax = 1_000_000_000;
+const maxUserPriority = 1_000_000_000;
 const systemClasses: Readonly<Record<string, number>> = {
   'system-cluster-critical': 2_000_000_000,
   'system-node-critical': 2_000_001_000,
 };
 
-const checkPriority: Rule = (priority, at) => {
-  const name = text(priority, 'metadata', 'name');
+const checkPriority: ObjectValidator = (priority, at) => {
+  const name = getString(priority, 'metadata', 'name');
   if (name.startsWith('system-')) {
-    const why = notTheSystems(name, integer(priority, 'value'), flag(priority, 'globalDefault'));
-    if (why !== undefined)
+    const error = validateSystemClass(
+      name,
+      getInt(priority, 'value'),
+      getBool(priority, 'globalDefault'),
+    );
+    if (error !== undefined)
       at.forbidden(
         'metadata.name',
-        `priority class names with 'system-' prefix are reserved for system use only. error: ${why}`,
+        `priority class names with 'system-' prefix are reserved for system use only. error: ${error}`,
       );
-  } else if (integer(priority, 'value') > userPriorityMax)
-    at.forbidden('value', `maximum allowed value of a user defined priority is ${userPriorityMax}`);
+  } else if (getInt(priority, 'value') > maxUserPriority)
+    at.forbidden('value', `maximum allowed value of a user defined priority is ${maxUserPriority}`);
 };
 
-function notTheSystems(name: string, value: number, isDefault: boolean): string | undefined {
+function validateSystemClass(name: string, value: number, isDefault: boolean): string | undefined {
   const expected = systemClasses[name];
   if (expected === undefined) return `${name} is not a known system priority class`;
   if (value !== expected) return `value of ${name} PriorityClass must be ${expected}`;
   return isDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
 }
 
-const checkValueKept: Rule<KubeObject> = (priority, at) => {
-  if (integer(priority, 'value') !== integer(at.scope, 'value'))
+const checkValueUnchanged: ObjectValidator<KubeObject> = (priority, at) => {
+  if (getInt(priority, 'value') !== getInt(at.scope, 'value'))
     at.forbidden('value', 'may not be changed in an update.');
 };
 
@@ -47,7 +57,7 @@ export const priorityClass: Kind = {
     column(
       'Global-Default',
       'Whether it is the default for pods without a priority class.',
-      (item) => flag(item, 'globalDefault'),
+      (item) => getBool(item, 'globalDefault'),
       { type: 'boolean' },
     ),
     ageColumn,
@@ -59,11 +69,13 @@ export const priorityClass: Kind = {
   ],
 
   applyDefaults: defaults({ value: 0, preemptionPolicy: 'PreemptLowerPriority' }),
-  validate: against({ preemptionPolicy: required(oneOf('PreemptLowerPriority', 'Never')) }),
-  validateCreate: against(checkPriority),
-  validateUpdate: againstOld(checkValueKept, unchanged('preemptionPolicy')),
+  validate: createValidator({
+    preemptionPolicy: mustBeNonEmpty(oneOf('PreemptLowerPriority', 'Never')),
+  }),
+  validateCreate: createValidator(checkPriority),
+  validateUpdate: createUpdateValidator(checkValueUnchanged, immutableFields('preemptionPolicy')),
   countsNothing: true,
-  whyKept: (name) =>
+  undeletableReason: (name) =>
     Object.hasOwn(systemClasses, name)
       ? 'this is a system priority class and cannot be deleted'
       : undefined,

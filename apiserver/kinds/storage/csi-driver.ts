@@ -1,92 +1,101 @@
 // Strategy for CSIDriver, which is named after the CSI driver that it describes.
 import { equalJson } from '../../apimachinery/json/json.js';
-import { column, textAt, withNameAndAge } from '../columns/cells.js';
+import { column, scalarAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { Column } from '../resource.js';
-import { always, defaults, whenEmpty } from '../validation/defaults.js';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  atList,
-  facts,
-  given,
+  createValidator,
+  reportAtList,
+  objectValidator,
+  ifSet,
   immutable,
   list,
   unique,
 } from '../validation/validators.js';
 import {
-  child,
-  children,
-  flag,
+  getObject,
+  getObjects,
+  getBool,
   isEmpty,
   isSet,
-  sameMeaning,
-  texts,
+  semanticDeepEqual,
+  getStrings,
 } from '../validation/field-accessors.js';
 import { atLeast, atMost, csiDriverName, oneOf } from '../validation/value-validators.js';
 
-const driver = facts(
+const driver = objectValidator(
   {
     metadata: { name: csiDriverName },
     spec: {
       tokenRequests: list({
         audience: unique,
-        expirationSeconds: given(
+        expirationSeconds: ifSet(
           atLeast(600, 'may not specify a duration less than 10 minutes'),
           atMost(2 ** 32, 'may not specify a duration larger than 2^32 seconds'),
         ),
       }),
-      nodeAllocatableUpdatePeriodSeconds: given(
+      nodeAllocatableUpdatePeriodSeconds: ifSet(
         atLeast(10, 'must be greater than or equal to 10 seconds'),
       ),
-      fsGroupPolicy: given(oneOf('File', 'None', 'ReadWriteOnceWithFSType')),
-      volumeLifecycleModes: list(atList(oneOf('Persistent', 'Ephemeral'))),
+      fsGroupPolicy: ifSet(oneOf('File', 'None', 'ReadWriteOnceWithFSType')),
+      volumeLifecycleModes: list(reportAtList(oneOf('Persistent', 'Ephemeral'))),
     },
   },
   (driver, at) => {
     const field = 'serviceAccountTokenInSecrets';
-    const value = child(driver, 'spec')?.[field];
-    if (typeof value === 'boolean' && children(driver, 'spec', 'tokenRequests').length === 0)
+    const value = getObject(driver, 'spec')?.[field];
+    if (typeof value === 'boolean' && getObjects(driver, 'spec', 'tokenRequests').length === 0)
       at.invalid(`spec.${field}`, value, `${field} is set but no tokenRequests are specified`);
   },
 );
 
-const yesNo = (name: string, description: string, field: string, absent = false): Column =>
+const booleanColumn = (
+  name: string,
+  description: string,
+  field: string,
+  defaultValue = false,
+): Column =>
   column(
     name,
     description,
-    (item) => (isSet(item, 'spec', field) ? flag(item, 'spec', field) : absent),
+    (item) => (isSet(item, 'spec', field) ? getBool(item, 'spec', field) : defaultValue),
     { type: 'boolean' },
   );
 
-const unsafeTokens =
+const tokenLoggingWarning =
   'spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes';
 
 export const csiDriver: Kind = {
   returnsDeletedObject: true,
   columns: withNameAndAge(
-    yesNo('AttachRequired', 'Whether volumes are attached first.', 'attachRequired', true),
-    yesNo('PodInfoOnMount', 'Whether pod information is passed on mount.', 'podInfoOnMount'),
-    yesNo('StorageCapacity', 'Whether capacity is reported.', 'storageCapacity'),
+    booleanColumn('AttachRequired', 'Whether volumes are attached first.', 'attachRequired', true),
+    booleanColumn(
+      'PodInfoOnMount',
+      'Whether pod information is passed on mount.',
+      'podInfoOnMount',
+    ),
+    booleanColumn('StorageCapacity', 'Whether capacity is reported.', 'storageCapacity'),
     column('TokenRequests', 'Audiences of the requested ServiceAccount tokens.', (item) =>
       isSet(item, 'spec', 'tokenRequests')
-        ? children(item, 'spec', 'tokenRequests')
-            .map((request) => textAt(request, 'audience'))
+        ? getObjects(item, 'spec', 'tokenRequests')
+            .map((request) => scalarAt(request, 'audience'))
             .join(',')
         : '<unset>',
     ),
-    yesNo(
+    booleanColumn(
       'RequiresRepublish',
       'Whether volumes are republished periodically.',
       'requiresRepublish',
     ),
     column('Modes', 'Supported volume lifecycle modes.', (item) => {
-      const modes = texts(item, 'spec', 'volumeLifecycleModes');
+      const modes = getStrings(item, 'spec', 'volumeLifecycleModes');
       return modes.length === 0 ? '<none>' : modes.join(',');
     }),
   ),
 
   applyDefaults: defaults({
-    spec: always({
+    spec: defaultObject({
       attachRequired: true,
       podInfoOnMount: false,
       storageCapacity: false,
@@ -96,7 +105,7 @@ export const csiDriver: Kind = {
       volumeLifecycleModes: whenEmpty(['Persistent']),
     }),
   }),
-  validate: against(driver),
+  validate: createValidator(driver),
   validateUpdate: immutable(
     ['spec.attachRequired', 'spec.attachedRequired'],
     'spec.volumeLifecycleModes',
@@ -107,9 +116,13 @@ export const csiDriver: Kind = {
     if (!equalJson(next['spec'], old['spec'])) next.metadata.generation = generation + 1;
   },
   warnings: (next, old) => {
-    const [asked, before] = [next, old].map((each) => child(each, 'spec')?.['tokenRequests']);
-    const isNew = !isEmpty(asked) && !sameMeaning(asked, before);
-    return isNew && !isSet(next, 'spec', 'serviceAccountTokenInSecrets') ? [unsafeTokens] : [];
+    const [requests, before] = [next, old].map(
+      (each) => getObject(each, 'spec')?.['tokenRequests'],
+    );
+    const isNew = !isEmpty(requests) && !semanticDeepEqual(requests, before);
+    return isNew && !isSet(next, 'spec', 'serviceAccountTokenInSecrets')
+      ? [tokenLoggingWarning]
+      : [];
   },
   allowUnconditionalUpdate: false,
 };

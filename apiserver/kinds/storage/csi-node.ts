@@ -1,37 +1,45 @@
 // Strategy for CSINode, which lists the CSI drivers installed on a node.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { countOf, integerColumn, withNameAndAge } from '../columns/cells.js';
+import { countCell, integerColumn, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import {
-  above,
-  against,
-  againstOld,
-  facts,
-  given,
+  reportAbove,
+  createValidator,
+  createUpdateValidator,
+  objectValidator,
+  ifSet,
   list,
-  required,
-  type Rule,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { children, sameMeaning, text, texts } from '../validation/field-accessors.js';
+import {
+  getObjects,
+  semanticDeepEqual,
+  getString,
+  getStrings,
+} from '../validation/field-accessors.js';
 import {
   csiDriverName,
   notNegative,
   qualifiedName,
-  textThat,
+  stringWhere,
 } from '../validation/value-validators.js';
 
-const driver = facts(
+const driver = objectValidator(
   {
     name: [csiDriverName, unique],
-    nodeID: [required(), textThat((id) => id.length <= 256, 'must be 256 characters or less')],
-    allocatable: { count: given(notNegative) },
+    nodeID: [
+      mustBeNonEmpty(),
+      stringWhere((id) => id.length <= 256, 'must be 256 characters or less'),
+    ],
+    allocatable: { count: ifSet(notNegative) },
     // Errors are reported on the driver entry, not on the key.
-    topologyKeys: list(above(2, required(qualifiedName))),
+    topologyKeys: list(reportAbove(2, mustBeNonEmpty(qualifiedName))),
   },
   (driver, at) => {
     const seen = new Set<string>();
-    for (const key of texts(driver, 'topologyKeys')) {
+    for (const key of getStrings(driver, 'topologyKeys')) {
       if (seen.has(key)) at.duplicate('', key);
       seen.add(key);
     }
@@ -39,12 +47,15 @@ const driver = facts(
 );
 
 /** Drivers may be added or removed, but only `allocatable` may change in an existing entry. */
-const checkDriversKept: Rule<KubeObject> = (node, at) => {
-  const driversOf = (object: JsonObject) => children(object, 'spec', 'drivers');
-  const before = new Map(driversOf(at.scope).map((driver) => [text(driver, 'name'), driver]));
-  at.each('spec.drivers', driversOf(node), (driver) => {
-    const was = before.get(text(driver, 'name'));
-    if (was !== undefined && !sameMeaning({ ...driver, allocatable: was['allocatable'] }, was))
+const checkDriverUpdates: ObjectValidator<KubeObject> = (node, at) => {
+  const getDrivers = (object: JsonObject) => getObjects(object, 'spec', 'drivers');
+  const before = new Map(getDrivers(at.scope).map((driver) => [getString(driver, 'name'), driver]));
+  at.each('spec.drivers', getDrivers(node), (driver) => {
+    const oldDriver = before.get(getString(driver, 'name'));
+    if (
+      oldDriver !== undefined &&
+      !semanticDeepEqual({ ...driver, allocatable: oldDriver['allocatable'] }, oldDriver)
+    )
       at.invalid('', driver, 'field is immutable');
   });
 };
@@ -52,10 +63,10 @@ const checkDriversKept: Rule<KubeObject> = (node, at) => {
 export const csiNode: Kind = {
   returnsDeletedObject: true,
   columns: withNameAndAge(
-    integerColumn('Drivers', 'Number of drivers on the node.', countOf('spec.drivers')),
+    integerColumn('Drivers', 'Number of drivers on the node.', countCell('spec.drivers')),
   ),
 
-  validate: against({ spec: { drivers: list(driver) } }),
-  validateUpdate: againstOld(checkDriversKept),
+  validate: createValidator({ spec: { drivers: list(driver) } }),
+  validateUpdate: createUpdateValidator(checkDriverUpdates),
   allowUnconditionalUpdate: false,
 };

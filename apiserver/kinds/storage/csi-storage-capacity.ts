@@ -1,11 +1,11 @@
 // Strategy for CSIStorageCapacity, the capacity of a StorageClass in one topology segment.
 import type { Kind } from '../kind.js';
 import { defaults } from '../validation/defaults.js';
-import { against, facts, immutable } from '../validation/validators.js';
-import { canonical } from '../validation/quantities.js';
+import { createValidator, objectValidator, immutable } from '../validation/validators.js';
+import { canonicalQuantity } from '../validation/quantities.js';
 import { labelSelector, quantityNotNegative, subdomain } from '../validation/value-validators.js';
 
-const capacity = facts({
+const capacity = objectValidator({
   storageClassName: subdomain,
   nodeTopology: labelSelector,
   capacity: quantityNotNegative,
@@ -13,8 +13,8 @@ const capacity = facts({
 });
 
 export const csiStorageCapacity: Kind = {
-  applyDefaults: defaults({ capacity: canonical, maximumVolumeSize: canonical }),
-  validate: against(capacity),
+  applyDefaults: defaults({ capacity: canonicalQuantity, maximumVolumeSize: canonicalQuantity }),
+  validate: createValidator(capacity),
   validateUpdate: immutable('nodeTopology', 'storageClassName'),
   allowUnconditionalUpdate: false,
 };

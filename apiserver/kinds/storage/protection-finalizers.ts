@@ -2,7 +2,7 @@
 // Admission adds them, and the protection controllers remove them.
 
 /** Keyed by plural resource name. */
-export const storageFinalizers: Readonly<Record<string, string>> = {
+export const storageProtectionFinalizers: Readonly<Record<string, string>> = {
   persistentvolumeclaims: 'kubernetes.io/pvc-protection',
   persistentvolumes: 'kubernetes.io/pv-protection',
   volumeattributesclasses: 'kubernetes.io/vac-protection',

@@ -2,86 +2,89 @@
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { isQualifiedName } from '../../apimachinery/validation/names.js';
-import { ageColumn, column, nameColumn, objectAt, textAt, textOf } from '../columns/cells.js';
+import { ageColumn, column, nameColumn, objectAt, scalarAt, stringCell } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { Column } from '../resource.js';
 import { defaults, whenEmpty } from '../validation/defaults.js';
 import {
-  against,
-  againstOld,
-  type Fact,
-  facts,
+  createValidator,
+  createUpdateValidator,
+  type FieldValidator,
+  objectValidator,
   list,
-  required,
-  type Rule,
-  unchanged,
+  mustBeNonEmpty,
+  type ObjectValidator,
+  immutableFields,
   unique,
 } from '../validation/validators.js';
 import {
-  children,
-  flag,
+  getObjects,
+  getBool,
   isEmpty,
-  sameMeaning,
-  text,
-  textMapOf,
+  semanticDeepEqual,
+  getString,
+  asStringMap,
 } from '../validation/field-accessors.js';
-import { whyRenamed } from '../validation/deprecation-warnings.js';
+import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
 import { format, qualifiedName } from '../validation/value-validators.js';
 
-const parametersBytesMax = 256 * 1024;
-const parametersMax = 512;
+const maxParametersBytes = 256 * 1024;
+const maxParameters = 512;
 
 /** Validates the parameters that are passed to a storage driver. */
-export const parameters: Fact = (value, at) => {
-  const entries = Object.entries(textMapOf(value));
-  if (entries.length > parametersMax) {
-    at.tooLong('', parametersMax);
+export const storageParameters: FieldValidator = (value, at) => {
+  const entries = Object.entries(asStringMap(value));
+  if (entries.length > maxParameters) {
+    at.tooLong('', maxParameters);
     return;
   }
   let bytes = 0;
-  for (const [key, text] of entries) {
+  for (const [key, parameterValue] of entries) {
     if (key === '') at.invalid('', key, 'field can not be empty.');
-    bytes += Buffer.byteLength(key) + Buffer.byteLength(text);
+    bytes += Buffer.byteLength(key) + Buffer.byteLength(parameterValue);
   }
-  if (bytes > parametersBytesMax) at.tooLong('', parametersBytesMax);
+  if (bytes > maxParametersBytes) at.tooLong('', maxParametersBytes);
 };
 
 /** Rejects changes to these fields, with the error message that the storage.k8s.io group uses. */
 export const updatesForbidden =
-  (...fields: readonly string[]): Rule<KubeObject> =>
+  (...fields: readonly string[]): ObjectValidator<KubeObject> =>
   (object, at) => {
     for (const field of fields)
-      if (!sameMeaning(object[field], at.scope[field]))
+      if (!semanticDeepEqual(object[field], at.scope[field]))
         at.forbidden(field, `updates to ${field} are forbidden.`);
   };
 
-const topology = facts({
-  matchLabelExpressions: list({ values: required(list(unique)), key: [qualifiedName, unique] }),
+const topology = objectValidator({
+  matchLabelExpressions: list({
+    values: mustBeNonEmpty(list(unique)),
+    key: [qualifiedName, unique],
+  }),
 });
 
 /** Rejects empty and duplicate terms. Like kube-apiserver, it reports both as duplicates. */
-const differentTerms: Fact = (value, at) => {
+const uniqueTerms: FieldValidator = (value, at) => {
   if (!Array.isArray(value)) return;
   const seen = new Set(['']);
   at.items(value, (term, at) => {
     const expressions = isJsonObject(term) ? term['matchLabelExpressions'] : undefined;
-    const own = isEmpty(expressions) ? '' : stringifyJson(expressions ?? '');
-    if (seen.size === seen.add(own).size) at.duplicate('matchLabelExpressions', '');
+    const termKey = isEmpty(expressions) ? '' : stringifyJson(expressions ?? '');
+    if (seen.size === seen.add(termKey).size) at.duplicate('matchLabelExpressions', '');
   });
 };
 
-const storageClassFacts = facts({
-  provisioner: required(format((name) => isQualifiedName(name.toLowerCase()))),
-  parameters,
-  allowedTopologies: [list(topology), differentTerms],
+const storageClassFields = objectValidator({
+  provisioner: mustBeNonEmpty(format((name) => isQualifiedName(name.toLowerCase()))),
+  parameters: storageParameters,
+  allowedTopologies: [list(topology), uniqueTerms],
 });
 
 function topologyWarnings(storageClass: KubeObject): string[] {
-  return children(storageClass, 'allowedTopologies').flatMap((term, at) =>
-    children(term, 'matchLabelExpressions').flatMap((expression, index) => {
-      const why = whyRenamed(text(expression, 'key'));
-      const path = `allowedTopologies[${at}].matchLabelExpressions[${index}].key`;
-      return why === undefined ? [] : [`${path}: ${why}`];
+  return getObjects(storageClass, 'allowedTopologies').flatMap((term, termIndex) =>
+    getObjects(term, 'matchLabelExpressions').flatMap((expression, index) => {
+      const deprecation = nodeLabelDeprecation(getString(expression, 'key'));
+      const path = `allowedTopologies[${termIndex}].matchLabelExpressions[${index}].key`;
+      return deprecation === undefined ? [] : [`${path}: ${deprecation}`];
     }),
   );
 }
@@ -90,9 +93,9 @@ function topologyWarnings(storageClass: KubeObject): string[] {
 export const classNameColumn = (...annotations: readonly string[]): Column => ({
   ...nameColumn,
   cell: (item) => {
-    const marks = objectAt(item, 'metadata', 'annotations');
-    const isDefault = annotations.some((key) => textAt(marks, key) === 'true');
-    return `${textAt(item, 'metadata', 'name')}${isDefault ? ' (default)' : ''}`;
+    const values = objectAt(item, 'metadata', 'annotations');
+    const isDefault = annotations.some((key) => scalarAt(values, key) === 'true');
+    return `${scalarAt(item, 'metadata', 'name')}${isDefault ? ' (default)' : ''}`;
   },
 });
 
@@ -108,11 +111,15 @@ export const storageClass: Kind = {
     column(
       'ReclaimPolicy',
       'What happens to a volume when its claim is deleted.',
-      textOf('reclaimPolicy', 'Delete'),
+      stringCell('reclaimPolicy', 'Delete'),
     ),
-    column('VolumeBindingMode', 'When a claim is bound.', textOf('volumeBindingMode', 'Immediate')),
+    column(
+      'VolumeBindingMode',
+      'When a claim is bound.',
+      stringCell('volumeBindingMode', 'Immediate'),
+    ),
     column('AllowVolumeExpansion', 'Whether volumes can be expanded.', (item) =>
-      flag(item, 'allowVolumeExpansion'),
+      getBool(item, 'allowVolumeExpansion'),
     ),
     ageColumn,
   ],
@@ -121,10 +128,10 @@ export const storageClass: Kind = {
     reclaimPolicy: whenEmpty('Delete'),
     volumeBindingMode: 'Immediate',
   }),
-  validate: against(storageClassFacts),
-  validateUpdate: againstOld(
+  validate: createValidator(storageClassFields),
+  validateUpdate: createUpdateValidator(
     updatesForbidden('parameters', 'provisioner', 'reclaimPolicy'),
-    unchanged('volumeBindingMode'),
+    immutableFields('volumeBindingMode'),
   ),
   warnings: topologyWarnings,
 };

@@ -4,38 +4,40 @@ import type { Kind } from '../kind.js';
 import { volumeSourceDefaults } from '../core/pod/volume-defaults.js';
 import { defaults } from '../validation/defaults.js';
 import {
-  against,
-  facts,
-  given,
+  createValidator,
+  objectValidator,
+  ifSet,
   immutable,
-  inTurn,
-  optional,
-  required,
+  firstError,
+  ifNonEmpty,
+  mustBeNonEmpty,
   struct,
 } from '../validation/validators.js';
-import { flag, isSet } from '../validation/field-accessors.js';
+import { getBool, isSet } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { between, csiDriverName, subdomain } from '../validation/value-validators.js';
 
-const source = inTurn(
-  facts((source, at) => {
+const source = firstError(
+  objectValidator((source, at) => {
     const isNamed = isSet(source, 'persistentVolumeName');
-    const why = 'must specify exactly one of inlineVolumeSpec and persistentVolumeName';
-    if (isNamed && isSet(source, 'inlineVolumeSpec')) at.forbidden('', why);
-    if (!isNamed && !isSet(source, 'inlineVolumeSpec')) at.required('', why);
+    const detail = 'must specify exactly one of inlineVolumeSpec and persistentVolumeName';
+    if (isNamed && isSet(source, 'inlineVolumeSpec')) at.forbidden('', detail);
+    if (!isNamed && !isSet(source, 'inlineVolumeSpec')) at.required('', detail);
   }),
   {
-    persistentVolumeName: given(required('must specify non empty persistentVolumeName', subdomain)),
+    persistentVolumeName: ifSet(
+      mustBeNonEmpty('must specify non empty persistentVolumeName', subdomain),
+    ),
   },
 );
 
-const spec = facts({
+const spec = objectValidator({
   attacher: csiDriverName,
   source: struct(source),
-  nodeName: optional(subdomain),
+  nodeName: ifNonEmpty(subdomain),
 });
 
-const error = { errorCode: given(between(0, 2 ** 31 - 1)) };
+const error = { errorCode: ifSet(between(0, 2 ** 31 - 1)) };
 
 export const volumeAttachment: Kind = {
   returnsDeletedObject: true,
@@ -43,7 +45,7 @@ export const volumeAttachment: Kind = {
     column('Attacher', 'Driver that attaches.', 'spec.attacher', { format: 'name' }),
     column('PV', 'Volume to attach.', 'spec.source.persistentVolumeName'),
     column('Node', 'Node to attach to.', 'spec.nodeName'),
-    column('Attached', 'Whether it is attached.', (item) => flag(item, 'status', 'attached'), {
+    column('Attached', 'Whether it is attached.', (item) => getBool(item, 'status', 'attached'), {
       type: 'boolean',
     }),
   ),
@@ -52,8 +54,8 @@ export const volumeAttachment: Kind = {
     spec: defaults({ source: defaults({ inlineVolumeSpec: volumeSourceDefaults }) }),
   }),
   ...withStatus({ attached: false }),
-  validate: against({ spec: struct(spec) }),
+  validate: createValidator({ spec: struct(spec) }),
   validateUpdate: immutable('spec'),
-  validateStatusUpdate: against({ status: { attachError: error, detachError: error } }),
+  validateStatusUpdate: createValidator({ status: { attachError: error, detachError: error } }),
   allowUnconditionalUpdate: false,
 };

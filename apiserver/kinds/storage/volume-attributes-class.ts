@@ -1,16 +1,20 @@
 // Strategy for VolumeAttributesClass, a set of parameters that can be applied to a volume in use.
 import { ageColumn, column } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { against, againstOld, facts } from '../validation/validators.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  objectValidator,
+} from '../validation/validators.js';
 import { isEmpty } from '../validation/field-accessors.js';
 import { csiDriverName } from '../validation/value-validators.js';
-import { classNameColumn, parameters, updatesForbidden } from './storage-class.js';
+import { classNameColumn, storageParameters, updatesForbidden } from './storage-class.js';
 
-const attributesClass = facts({
+const attributesClass = objectValidator({
   driverName: csiDriverName,
   parameters: (value, at) => {
     if (isEmpty(value)) at.required('', 'must contain at least one key/value pair');
-    parameters(value, at);
+    storageParameters(value, at);
   },
 });
 
@@ -23,6 +27,6 @@ export const volumeAttributesClass: Kind = {
     ageColumn,
   ],
 
-  validate: against(attributesClass),
-  validateUpdate: againstOld(updatesForbidden('driverName', 'parameters')),
+  validate: createValidator(attributesClass),
+  validateUpdate: createUpdateValidator(updatesForbidden('driverName', 'parameters')),
 };

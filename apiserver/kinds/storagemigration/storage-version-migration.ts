@@ -5,63 +5,66 @@ import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { column, nameColumn } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import {
-  against,
-  againstOld,
-  optional,
-  required,
-  type Rule,
+  createValidator,
+  createUpdateValidator,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
   struct,
-  unchanged,
+  immutableFields,
 } from '../validation/validators.js';
-import { child, children, text } from '../validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../validation/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import { withStatus } from '../validation/status.js';
 import { dns1035Label, subdomain } from '../validation/value-validators.js';
 
 export const isConditionTrue = (migration: JsonObject, type: string): boolean =>
-  children(migration, 'status', 'conditions').some(
-    (condition) => text(condition, 'type') === type && text(condition, 'status') === 'True',
+  getObjects(migration, 'status', 'conditions').some(
+    (condition) =>
+      getString(condition, 'type') === type && getString(condition, 'status') === 'True',
   );
 
 /** Returns the qualified resource name, such as `widgets.example.com`. */
 export function migratedResource(migration: JsonObject): string {
-  const resource = child(migration, 'spec', 'resource');
-  const group = text(resource, 'group');
-  return text(resource, 'resource') + (group === '' ? '' : `.${group}`);
+  const resource = getObject(migration, 'spec', 'resource');
+  const group = getString(resource, 'group');
+  return getString(resource, 'resource') + (group === '' ? '' : `.${group}`);
 }
 
 /** The Status column shows the last condition that is true. */
-const stateOf = (migration: JsonObject): string =>
-  children(migration, 'status', 'conditions')
-    .filter((condition) => text(condition, 'status') === 'True')
-    .map((condition) => text(condition, 'type'))
+const formatState = (migration: JsonObject): string =>
+  getObjects(migration, 'status', 'conditions')
+    .filter((condition) => getString(condition, 'status') === 'True')
+    .map((condition) => getString(condition, 'type'))
     .findLast((type) => ['Running', 'Succeeded', 'Failed'].includes(type)) ?? 'Unknown';
 
-const checkStatus: Rule<JsonObject> = (migration, at) => {
-  const status = child(migration, 'status');
-  const version = text(status, 'resourceVersion');
+const checkStatus: ObjectValidator<JsonObject> = (migration, at) => {
+  const status = getObject(migration, 'status');
+  const version = getString(status, 'resourceVersion');
   const field = 'status.resourceVersion';
   if (version !== '' && !/^[1-9][0-9]*$/.test(version))
     at.invalid(field, version, `resource version is not well formed: ${version}`);
   at.enter('status');
   at.check('conditions', status?.['conditions'], metaConditions);
   at.leave();
-  const before = text(at.scope, 'status', 'resourceVersion');
+  const before = getString(at.scope, 'status', 'resourceVersion');
   if (before !== '' && before !== version) at.invalid(field, version, 'field is immutable');
   const conditions: Json = status?.['conditions'] ?? null;
-  const refuse = (why: string): void => {
-    at.invalid('status.conditions', conditions, why);
+  const reject = (detail: string): void => {
+    at.invalid('status.conditions', conditions, detail);
   };
-  const [hasSucceeded, hasFailed] = ends.map(({ type }) => isConditionTrue(migration, type));
+  const [hasSucceeded, hasFailed] = terminalConditions.map(({ type }) =>
+    isConditionTrue(migration, type),
+  );
   if (hasSucceeded === true && hasFailed === true)
-    refuse('Both success and failed conditions cannot be true at the same time');
-  for (const { type, name } of ends)
+    reject('Both success and failed conditions cannot be true at the same time');
+  for (const { type, name } of terminalConditions)
     if (isConditionTrue(at.scope, type) && !isConditionTrue(migration, type))
-      refuse(`${name} condition cannot be set to false once it is true`);
+      reject(`${name} condition cannot be set to false once it is true`);
 };
 
 /** `name` is the spelling in error messages. */
-const ends = [
+const terminalConditions = [
   { type: 'Succeeded', name: 'Success' },
   { type: 'Failed', name: 'Failed' },
 ];
@@ -71,18 +74,18 @@ export const storageVersionMigration: Kind = {
   columns: [
     nameColumn,
     column('Resource', 'Resource that is migrated.', migratedResource),
-    column('Status', 'State of the migration.', stateOf),
+    column('Status', 'State of the migration.', formatState),
   ],
   ...withStatus(),
-  validate: against({
+  validate: createValidator({
     spec: struct({
       resource: struct({
-        resource: required('resource is required to be set', dns1035Label),
-        group: optional(subdomain),
+        resource: mustBeNonEmpty('resource is required to be set', dns1035Label),
+        group: ifNonEmpty(subdomain),
       }),
     }),
   }),
-  validateUpdate: againstOld(unchanged('spec')),
-  validateStatusUpdate: againstOld(checkStatus),
+  validateUpdate: createUpdateValidator(immutableFields('spec')),
+  validateStatusUpdate: createUpdateValidator(checkStatus),
   allowUnconditionalUpdate: false,
 };

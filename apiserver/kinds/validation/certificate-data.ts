@@ -5,7 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import { pemBlocks } from '../../apimachinery/pem.js';
 
 /** Returns an error message if the issued certificate is invalid. Empty input is valid. */
-export function certificateProblem(encoded: string): string | undefined {
+export function validateIssuedCertificate(encoded: string): string | undefined {
   if (encoded === '') return undefined;
   const pem = Buffer.from(encoded, 'base64').toString('latin1');
   let blocks = 0;
@@ -23,18 +23,18 @@ export function certificateProblem(encoded: string): string | undefined {
  * Returns an error message if a CA bundle (base64-encoded PEM) contains no usable certificate.
  * Empty input is valid.
  */
-export function bundleProblem(encoded: string): string | undefined {
+export function validateCaBundle(encoded: string): string | undefined {
   if (encoded === '') return undefined;
   const blocks = [...pemBlocks(Buffer.from(encoded, 'base64').toString('latin1'))];
   const certificates = blocks.filter(({ label }) => label === 'CERTIFICATE');
   if (certificates.some(({ text }) => isCertificate(text))) return undefined;
-  const why =
+  const detail =
     certificates.length > 0
       ? 'failed to parse certificate: x509: malformed certificate'
       : blocks.length > 0
         ? 'no valid certificate authority data seen'
         : 'unable to parse bytes as PEM block';
-  return `unable to load root certificates: ${why}`;
+  return `unable to load root certificates: ${detail}`;
 }
 
 function isCertificate(pem: string): boolean {

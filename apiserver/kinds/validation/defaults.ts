@@ -24,33 +24,34 @@ import { isZero } from './field-accessors.js';
  * Returns the defaulted value of a field, or undefined to delete the field. May mutate objects and
  * lists in place.
  */
-export interface Fill {
-  (value: Json | undefined, beside: JsonObject): Json | undefined;
+export interface FieldDefaulter {
+  (value: Json | undefined, parent: JsonObject): Json | undefined;
   /** If true, the defaulter is not called for unset fields. Most fields are unset. */
   readonly skipsAbsent?: boolean;
 }
 /** A defaulter that does not read sibling fields, so it can be applied to a value on its own. */
-export interface Defaults extends Fill {
+export interface Defaulter extends FieldDefaulter {
   (value: Json | undefined): Json | undefined;
 }
-type Fields = Readonly<Record<string, Json | Fill>>;
-type Part = Fields | ((object: JsonObject) => unknown);
+type FieldDefaults = Readonly<Record<string, Json | FieldDefaulter>>;
+type DefaultsSpec = FieldDefaults | ((object: JsonObject) => unknown);
 
 /**
  * Builds the defaulter of a type from field tables and custom functions. An unset object stays
  * unset.
  */
-export const defaults = (...parts: readonly Part[]): Defaults => skipsAbsent(fillerOf(parts));
+export const defaults = (...specs: readonly DefaultsSpec[]): Defaulter =>
+  skipsAbsent(compileDefaults(specs));
 
 /** Like `defaults`, but creates the object if it is unset. */
-export function always(...parts: readonly Part[]): Defaults {
-  const fill = fillerOf(parts);
+export function defaultObject(...specs: readonly DefaultsSpec[]): Defaulter {
+  const fill = compileDefaults(specs);
   return (value) => fill(isJsonObject(value) ? value : {});
 }
 
 /** Applies the defaults to every item of a list. */
-export function each(...parts: readonly Part[]): Defaults {
-  const fill = fillerOf(parts);
+export function each(...specs: readonly DefaultsSpec[]): Defaulter {
+  const fill = compileDefaults(specs);
   return skipsAbsent((value) => {
     if (Array.isArray(value)) for (const item of value) fill(item);
     return value;
@@ -58,37 +59,37 @@ export function each(...parts: readonly Part[]): Defaults {
 }
 
 /** At about 150 bytes per defaulted item, a longer list exceeds the store's size limit. */
-const longItemsMax = 10_000;
+const maxLargeItems = 10_000;
 
 /**
  * Like `each`, for items that grow a lot when defaulted. Limits the list length first, because a
  * request body can hold half a million `{}` items and every pass over them is expensive.
  */
-export function eachLong(...parts: readonly Part[]): Defaults {
-  const fill = each(...parts);
+export function eachLarge(...specs: readonly DefaultsSpec[]): Defaulter {
+  const fill = each(...specs);
   return skipsAbsent((value) => {
-    if (Array.isArray(value)) refuseMany(value.length, longItemsMax);
+    if (Array.isArray(value)) throwIfTooManyItems(value.length, maxLargeItems);
     return fill(value);
   });
 }
 
 /** @throws ApiError (413) if `count` exceeds `max`. */
-export function refuseMany(count: number, max: number): void {
+export function throwIfTooManyItems(count: number, max: number): void {
   if (count > max)
     throw entityTooLarge(`Request entity too large: a list of ${count} items, limit is ${max}`);
 }
 
-function fillerOf(parts: readonly Part[]): Defaults {
-  const steps = parts.map(stepOf);
+function compileDefaults(specs: readonly DefaultsSpec[]): Defaulter {
+  const steps = specs.map(compileSpec);
   return (object) => {
     if (isJsonObject(object)) for (const step of steps) step(object);
     return object;
   };
 }
 
-interface Row {
+interface FieldEntry {
   readonly field: string;
-  readonly fill: Fill;
+  readonly fill: FieldDefaulter;
   /** The field's bit in the mask that records which fields an object has. Unique per table. */
   readonly bit: number;
 }
@@ -98,35 +99,35 @@ interface Row {
  * property is slower than listing the existing ones. So `skipsAbsent` defaulters are found through
  * the object's keys and run first. The others then run in table order.
  */
-function stepOf(part: Part): (object: JsonObject) => unknown {
-  if (typeof part === 'function') return part;
-  const rows = Object.entries(part).map(([field, row], index): Row => ({
+function compileSpec(spec: DefaultsSpec): (object: JsonObject) => unknown {
+  if (typeof spec === 'function') return spec;
+  const entries = Object.entries(spec).map(([field, entry], index): FieldEntry => ({
     field,
-    fill: fillOf(row),
+    fill: toDefaulter(entry),
     bit: 1 << index,
   }));
-  assert(rows.length <= 32, 'a defaults table has at most 32 fields');
-  const byField = new Map(rows.map((row) => [row.field, row]));
-  const alwaysAsked = rows.filter(({ fill }) => fill.skipsAbsent !== true);
+  assert(entries.length <= 32, 'a defaults table has at most 32 fields');
+  const byField = new Map(entries.map((entry) => [entry.field, entry]));
+  const unconditional = entries.filter(({ fill }) => fill.skipsAbsent !== true);
   return (object) => {
     let present = 0;
     for (const field of Object.keys(object)) {
-      const row = byField.get(field);
-      if (row === undefined) continue;
-      present |= row.bit;
-      if (row.fill.skipsAbsent === true) fillField(object, row);
+      const entry = byField.get(field);
+      if (entry === undefined) continue;
+      present |= entry.bit;
+      if (entry.fill.skipsAbsent === true) fillField(object, entry);
     }
-    for (const row of alwaysAsked) {
-      if ((present & row.bit) !== 0) fillField(object, row);
+    for (const entry of unconditional) {
+      if ((present & entry.bit) !== 0) fillField(object, entry);
       else {
-        const made = row.fill(undefined, object);
-        if (made !== undefined) object[row.field] = made;
+        const defaulted = entry.fill(undefined, object);
+        if (defaulted !== undefined) object[entry.field] = defaulted;
       }
     }
   };
 }
 
-function fillField(object: JsonObject, { field, fill }: Row): void {
+function fillField(object: JsonObject, { field, fill }: FieldEntry): void {
   const value = object[field];
   const filled = fill(value, object);
   if (filled === value) return;
@@ -134,30 +135,34 @@ function fillField(object: JsonObject, { field, fill }: Row): void {
   else object[field] = filled;
 }
 
-const skipsAbsent = <F extends Fill>(fill: F): F => Object.assign(fill, { skipsAbsent: true });
+const skipsAbsent = <F extends FieldDefaulter>(fill: F): F =>
+  Object.assign(fill, { skipsAbsent: true });
 
-function fillOf(row: Json | Fill): Fill {
-  if (typeof row === 'function') return row;
-  return typeof row === 'object' ? (value) => value ?? cloneJson(row) : (value) => value ?? row;
+function toDefaulter(spec: Json | FieldDefaulter): FieldDefaulter {
+  if (typeof spec === 'function') return spec;
+  return typeof spec === 'object' ? (value) => value ?? cloneJson(spec) : (value) => value ?? spec;
 }
 
 /**
  * Sets the default if the field is unset, '', 0 or an empty list. A function computes the default
  * from sibling fields.
  */
-export function whenEmpty(row: Json | ((beside: JsonObject) => Json | undefined)): Fill {
-  if (typeof row === 'function')
-    return (value, beside) => (isZero(value) ? (row(beside) ?? value) : value);
-  return (value) => (isZero(value) ? cloneJson(row) : value);
+export function whenEmpty(spec: Json | ((parent: JsonObject) => Json | undefined)): FieldDefaulter {
+  if (typeof spec === 'function')
+    return (value, parent) => (isZero(value) ? (spec(parent) ?? value) : value);
+  return (value) => (isZero(value) ? cloneJson(spec) : value);
 }
 
 /** Applies the default only if the predicate is true for the parent object. */
-export function when(holds: (beside: JsonObject) => boolean, row: Json | Fill): Fill {
-  const fill = fillOf(row);
-  return (value, beside) => (holds(beside) ? fill(value, beside) : value);
+export function when(
+  predicate: (parent: JsonObject) => boolean,
+  spec: Json | FieldDefaulter,
+): FieldDefaulter {
+  const fill = toDefaulter(spec);
+  return (value, parent) => (predicate(parent) ? fill(value, parent) : value);
 }
 
 /** Deletes the field if it is false, '' or 0, like Go's `omitempty`. */
-export const omitEmpty: Fill = skipsAbsent((value) =>
+export const omitEmpty: FieldDefaulter = skipsAbsent((value) =>
   value === false || value === '' || value === 0 ? undefined : value,
 );

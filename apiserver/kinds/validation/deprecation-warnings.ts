@@ -2,10 +2,10 @@
 import { ownValue } from '../../apimachinery/json/json.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isIntegerQuantity } from '../../apimachinery/quantity.js';
-import { child, children, isSet, text, textMap } from './field-accessors.js';
-import { quantities } from './quantities.js';
+import { getObject, getObjects, isSet, getString, getStringMap } from './field-accessors.js';
+import { quantityEntries } from './quantities.js';
 
-const renamedLabels: Readonly<Record<string, string>> = {
+const deprecatedNodeLabels: Readonly<Record<string, string>> = {
   'beta.kubernetes.io/arch': 'deprecated since v1.14; use "kubernetes.io/arch" instead',
   'beta.kubernetes.io/os': 'deprecated since v1.14; use "kubernetes.io/os" instead',
   'failure-domain.beta.kubernetes.io/region':
@@ -17,34 +17,37 @@ const renamedLabels: Readonly<Record<string, string>> = {
 };
 
 /** Returns the deprecation message of a node label, or undefined if it is not deprecated. */
-export const whyRenamed = (label: string): string | undefined => ownValue(renamedLabels, label);
+export const nodeLabelDeprecation = (label: string): string | undefined =>
+  ownValue(deprecatedNodeLabels, label);
 
 /** Warns about deprecated node labels in the node selector term at `path`. */
-export const renamedKeys = (term: JsonObject | undefined, path: string): string[] =>
-  children(term, 'matchExpressions').flatMap((expression, index) => {
-    const key = text(expression, 'key');
-    const why = whyRenamed(key);
-    return why === undefined ? [] : [`${path}.matchExpressions[${index}].key: ${key} is ${why}`];
+export const nodeSelectorTermWarnings = (term: JsonObject | undefined, path: string): string[] =>
+  getObjects(term, 'matchExpressions').flatMap((expression, index) => {
+    const key = getString(expression, 'key');
+    const message = nodeLabelDeprecation(key);
+    return message === undefined
+      ? []
+      : [`${path}.matchExpressions[${index}].key: ${key} is ${message}`];
   });
 
 const sysctls = 'non-functional in v1.11+; use the "sysctls" field instead';
 
-export const podAnnotations = {
+export const deprecatedPodAnnotations = {
   'scheduler.alpha.kubernetes.io/critical-pod':
     'non-functional in v1.16+; use the "priorityClassName" field instead',
   'security.alpha.kubernetes.io/sysctls': sysctls,
   'security.alpha.kubernetes.io/unsafe-sysctls': sysctls,
 };
-export const claimAnnotations = {
+export const deprecatedPvcAnnotations = {
   'volume.beta.kubernetes.io/storage-class':
     'deprecated since v1.8; use "storageClassName" attribute instead',
 };
-const volumeAnnotations = {
-  ...claimAnnotations,
+const deprecatedPvAnnotations = {
+  ...deprecatedPvcAnnotations,
   'volume.beta.kubernetes.io/mount-options':
     'deprecated since v1.31; use "mountOptions" attribute instead',
 };
-export const accountAnnotations = {
+export const deprecatedServiceAccountAnnotations = {
   'kubernetes.io/enforce-mountable-secrets':
     'deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets',
 };
@@ -52,19 +55,19 @@ export const accountAnnotations = {
 /** `path` is the field path of `object`, including a trailing dot unless it is empty. */
 export function annotationWarnings(
   object: JsonObject,
-  known: Readonly<Record<string, string>>,
+  deprecated: Readonly<Record<string, string>>,
   path = '',
 ): string[] {
-  const annotations = textMap(object, 'metadata', 'annotations');
-  return Object.entries(known).flatMap(([old, why]) =>
-    Object.hasOwn(annotations, old) ? [`${path}metadata.annotations[${old}]: ${why}`] : [],
+  const annotations = getStringMap(object, 'metadata', 'annotations');
+  return Object.entries(deprecated).flatMap(([key, message]) =>
+    Object.hasOwn(annotations, key) ? [`${path}metadata.annotations[${key}]: ${message}`] : [],
   );
 }
 
-type Gone = readonly [field: string, shown: string, since: string];
+type DeprecatedSource = readonly [field: string, shown: string, since: string];
 
 /** Deprecated volume sources that both PersistentVolumes and Pods can use. */
-const goneSources: readonly Gone[] = [
+const deprecatedSources: readonly DeprecatedSource[] = [
   ['cephfs', 'cephfs', 'deprecated in v1.28, non-functional in v1.31+'],
   ['photonPersistentDisk', 'photonPersistentDisk', 'deprecated in v1.11, non-functional in v1.16+'],
   ['scaleIO', 'scaleIO', 'deprecated in v1.16, non-functional in v1.22+'],
@@ -74,19 +77,25 @@ const goneSources: readonly Gone[] = [
 ];
 
 /** Deprecated volume sources that are reported only for Pods. */
-const goneOfPods: readonly Gone[] = [
+const deprecatedPodOnlySources: readonly DeprecatedSource[] = [
   ['gitRepo', 'gitRepo', 'deprecated in v1.11, and disabled by default in v1.33+'],
   ['flocker', 'flocker', 'deprecated in v1.22, non-functional in v1.25+'],
   ['quobyte', 'quobyte', 'deprecated in v1.22, non-functional in v1.25+'],
 ];
 
 /** `path` is the field path of the object that contains the volume source. */
-const goneIn = (volume: JsonObject, path: string, gone = goneSources): string[] =>
-  gone.flatMap(([field, shown, since]) =>
-    isSet(volume, field) ? [`${path}.${shown}: ${since}`] : [],
+const volumeSourceWarnings = (
+  volume: JsonObject,
+  path: string,
+  sources = deprecatedSources,
+): string[] =>
+  sources.flatMap(([field, formatted, since]) =>
+    isSet(volume, field) ? [`${path}.${formatted}: ${since}`] : [],
   );
 
-const goneFromPods = new Map([...goneSources, ...goneOfPods].map((gone) => [gone[0], gone]));
+const deprecatedPodSources = new Map(
+  [...deprecatedSources, ...deprecatedPodOnlySources].map((source) => [source[0], source]),
+);
 
 /**
  * Warns about the volumes of the Pod spec at `path`. Stops after `max` warnings, because a spec can
@@ -94,57 +103,63 @@ const goneFromPods = new Map([...goneSources, ...goneOfPods].map((gone) => [gone
  */
 export function podVolumeWarnings(spec: JsonObject, path: string, max: number): string[] {
   const warnings: string[] = [];
-  for (const [index, volume] of children(spec, 'volumes').entries()) {
+  for (const [index, volume] of getObjects(spec, 'volumes').entries()) {
     if (warnings.length >= max) break;
     for (const field of Object.keys(volume)) {
-      const gone = goneFromPods.get(field);
-      if (gone !== undefined) warnings.push(...goneIn(volume, `${path}.volumes[${index}]`, [gone]));
+      const source = deprecatedPodSources.get(field);
+      if (source !== undefined)
+        warnings.push(...volumeSourceWarnings(volume, `${path}.volumes[${index}]`, [source]));
     }
-    const claim = child(volume, 'ephemeral', 'volumeClaimTemplate', 'spec');
-    if (claim !== undefined)
+    const pvcSpec = getObject(volume, 'ephemeral', 'volumeClaimTemplate', 'spec');
+    if (pvcSpec !== undefined)
       warnings.push(
-        ...claimFractions(claim, `${path}.volumes[${index}].ephemeral.volumeClaimTemplate.spec`),
+        ...fractionalPvcWarnings(
+          pvcSpec,
+          `${path}.volumes[${index}].ephemeral.volumeClaimTemplate.spec`,
+        ),
       );
   }
   return warnings;
 }
 
-export function volumeWarnings(volume: JsonObject): string[] {
-  const spec = child(volume, 'spec') ?? {};
-  const warnings = annotationWarnings(volume, volumeAnnotations);
-  if (text(spec, 'persistentVolumeReclaimPolicy') === 'Recycle')
+export function persistentVolumeWarnings(volume: JsonObject): string[] {
+  const spec = getObject(volume, 'spec') ?? {};
+  const warnings = annotationWarnings(volume, deprecatedPvAnnotations);
+  if (getString(spec, 'persistentVolumeReclaimPolicy') === 'Recycle')
     warnings.push(
       'spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.',
     );
-  warnings.push(...goneIn(spec, 'spec'));
+  warnings.push(...volumeSourceWarnings(spec, 'spec'));
   const terms = 'spec.nodeAffinity.required.nodeSelectorTerms';
-  const required = children(spec, 'nodeAffinity', 'required', 'nodeSelectorTerms');
-  return warnings.concat(required.flatMap((term, at) => renamedKeys(term, `${terms}[${at}]`)));
+  const required = getObjects(spec, 'nodeAffinity', 'required', 'nodeSelectorTerms');
+  return warnings.concat(
+    required.flatMap((term, index) => nodeSelectorTermWarnings(term, `${terms}[${index}]`)),
+  );
 }
 
 /** Warns about fractional byte values in the resource requirements at `path`. */
-export const fractionWarnings = (
+export const fractionalResourceWarnings = (
   resources: JsonObject | undefined,
   path: string,
-  countedInBytes: readonly string[],
+  byteResources: readonly string[],
 ): string[] =>
   ['limits', 'requests'].flatMap((kind) =>
-    fractionsOf(child(resources, kind), `${path}.${kind}`, countedInBytes),
+    fractionalByteWarnings(getObject(resources, kind), `${path}.${kind}`, byteResources),
   );
 
 /** Warns about fractional byte values in the ResourceList at `path`. */
-export const fractionsOf = (
-  amounts: JsonObject | undefined,
+export const fractionalByteWarnings = (
+  list: JsonObject | undefined,
   path: string,
-  countedInBytes: readonly string[],
+  byteResources: readonly string[],
 ): string[] =>
-  quantities(amounts)
-    .filter(([name, value]) => countedInBytes.includes(name) && !isIntegerQuantity(value))
+  quantityEntries(list)
+    .filter(([name, value]) => byteResources.includes(name) && !isIntegerQuantity(value))
     .map(([name]) => {
-      const shown = JSON.stringify(amounts?.[name]);
-      return `${path}[${name}]: fractional byte value ${shown} is invalid, must be an integer`;
+      const formatted = JSON.stringify(list?.[name]);
+      return `${path}[${name}]: fractional byte value ${formatted} is invalid, must be an integer`;
     });
 
 /** Warns about fractional storage values in the PVC spec at `path`. */
-export const claimFractions = (spec: JsonObject | undefined, path: string): string[] =>
-  fractionWarnings(child(spec, 'resources'), `${path}.resources`, ['storage']);
+export const fractionalPvcWarnings = (spec: JsonObject | undefined, path: string): string[] =>
+  fractionalResourceWarnings(getObject(spec, 'resources'), `${path}.resources`, ['storage']);

@@ -2,38 +2,38 @@
 import { ownValue } from '../../apimachinery/json/json.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import { isJsonObject } from '../../apimachinery/kube-object.js';
-import { samenessIn, sameMeaning } from './field-accessors.js';
+import { comparatorForField, semanticDeepEqual } from './field-accessors.js';
 
 /**
  * Describes differences to ignore, as a predicate on both values or as a tree of field names. For a
  * list, it applies to each item.
  */
-export type Free = FreeValue | { readonly [field: string]: Free };
-type FreeValue = (before: Json | undefined, after: Json | undefined) => boolean;
+export type DiffIgnore = IgnorePredicate | { readonly [field: string]: DiffIgnore };
+type IgnorePredicate = (before: Json | undefined, after: Json | undefined) => boolean;
 
-const linesMax = 20;
+const maxLines = 20;
 
-export function difference(
+export function formatDiff(
   before: Json | undefined,
   after: Json | undefined,
-  free: Free = {},
+  ignore: DiffIgnore = {},
 ): string {
   const lines: string[] = [];
-  compare('', before, after, free, lines);
-  return lines.slice(0, linesMax).join('\n');
+  compare('', before, after, ignore, lines);
+  return lines.slice(0, maxLines).join('\n');
 }
 
 function compare(
   path: string,
   before: Json | undefined,
   after: Json | undefined,
-  free: Free,
+  ignore: DiffIgnore,
   lines: string[],
 ): void {
-  if (lines.length >= linesMax) return;
-  if (sameMeaning(before, after)) return;
-  if (typeof free === 'function' && free(before, after)) return;
-  const fields = typeof free === 'function' ? {} : free;
+  if (lines.length >= maxLines) return;
+  if (semanticDeepEqual(before, after)) return;
+  if (typeof ignore === 'function' && ignore(before, after)) return;
+  const fields = typeof ignore === 'function' ? {} : ignore;
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length) {
     before.forEach((item, index) => {
       compare(`${path}[${index}]`, item, after[index], fields, lines);
@@ -41,23 +41,29 @@ function compare(
     return;
   }
   // An added or removed object may contain ignored fields, so compare it with an empty object.
-  const isPartlyFree = Object.keys(fields).length > 0;
-  const old = before ?? (isPartlyFree ? {} : undefined);
-  const next = after ?? (isPartlyFree ? {} : undefined);
+  const hasIgnoredFields = Object.keys(fields).length > 0;
+  const old = before ?? (hasIgnoredFields ? {} : undefined);
+  const next = after ?? (hasIgnoredFields ? {} : undefined);
   if (isJsonObject(old) && isJsonObject(next)) {
-    const isSame = samenessIn(path.slice(path.lastIndexOf('.') + 1));
+    const isSame = comparatorForField(path.slice(path.lastIndexOf('.') + 1));
     for (const key of new Set([...Object.keys(old), ...Object.keys(next)])) {
       if (isSame(ownValue(old, key), ownValue(next, key), key)) continue;
-      const below = path === '' ? key : `${path}.${key}`;
-      compare(below, ownValue(old, key), ownValue(next, key), ownValue(fields, key) ?? {}, lines);
+      const childPath = path === '' ? key : `${path}.${key}`;
+      compare(
+        childPath,
+        ownValue(old, key),
+        ownValue(next, key),
+        ownValue(fields, key) ?? {},
+        lines,
+      );
     }
     return;
   }
-  if (before !== undefined) lines.push(`- ${path}: ${show(before)}`);
-  if (after !== undefined) lines.push(`+ ${path}: ${show(after)}`);
+  if (before !== undefined) lines.push(`- ${path}: ${formatValue(before)}`);
+  if (after !== undefined) lines.push(`+ ${path}: ${formatValue(after)}`);
 }
 
-const show = (value: Json): string =>
+const formatValue = (value: Json): string =>
   JSON.stringify(value, (_key, inner: unknown) =>
     typeof inner === 'bigint' ? inner.toString() : inner,
   );

@@ -3,14 +3,14 @@
 import { ownValue, setKey } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { isJsonObject } from '../../apimachinery/kube-object.js';
-import { isRoundedAnew } from '../../apimachinery/quantity.js';
+import { differsOnlyByRounding } from '../../apimachinery/quantity.js';
 
 type Parent = JsonObject | undefined;
 /** Further keys of a nested field, as in `getString(pod, 'metadata', 'name')`. */
 type Path = readonly string[];
 
 const noObjects: readonly JsonObject[] = [];
-const noTexts: readonly string[] = [];
+const noStrings: readonly string[] = [];
 const noEntries: Readonly<Record<string, string>> = {};
 
 export function valueAt(parent: Parent, path: readonly string[]): Json | undefined {
@@ -20,15 +20,16 @@ export function valueAt(parent: Parent, path: readonly string[]): Json | undefin
 }
 
 /** Skips the path traversal in the common case of a single key. */
-const read = (parent: Parent, key: string, below: readonly string[]): Json | undefined =>
-  below.length === 0 ? parent?.[key] : valueAt(child(parent, key), below);
+const read = (parent: Parent, key: string, path: readonly string[]): Json | undefined =>
+  path.length === 0 ? parent?.[key] : valueAt(getObject(parent, key), path);
 
-export const asText = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
-export const text = (parent: Parent, key: string, ...below: Path): string =>
-  asText(read(parent, key, below));
+export const asString = (value: Json | undefined): string =>
+  typeof value === 'string' ? value : '';
+export const getString = (parent: Parent, key: string, ...path: Path): string =>
+  asString(read(parent, key, path));
 
-export function optionalText(parent: Parent, key: string, ...below: Path): string | undefined {
-  const value = read(parent, key, below);
+export function getOptionalString(parent: Parent, key: string, ...path: Path): string | undefined {
+  const value = read(parent, key, path);
   return typeof value === 'string' ? value : undefined;
 }
 
@@ -36,25 +37,25 @@ export function optionalText(parent: Parent, key: string, ...below: Path): strin
  * An int64 beyond the safe integer range loses precision, so compare the result but do not store
  * it.
  */
-export function optionalInteger(parent: Parent, key: string, ...below: Path): number | undefined {
-  const value = read(parent, key, below);
+export function getOptionalInt(parent: Parent, key: string, ...path: Path): number | undefined {
+  const value = read(parent, key, path);
   if (typeof value === 'number') return value;
   return typeof value === 'bigint' ? Number(value) : undefined;
 }
 
-export const integer = (parent: Parent, key: string, ...below: Path): number =>
-  optionalInteger(parent, key, ...below) ?? 0;
+export const getInt = (parent: Parent, key: string, ...path: Path): number =>
+  getOptionalInt(parent, key, ...path) ?? 0;
 
-export function optionalFlag(parent: Parent, key: string, ...below: Path): boolean | undefined {
-  const value = read(parent, key, below);
+export function getOptionalBool(parent: Parent, key: string, ...path: Path): boolean | undefined {
+  const value = read(parent, key, path);
   return typeof value === 'boolean' ? value : undefined;
 }
 
-export const flag = (parent: Parent, key: string, ...below: Path): boolean =>
-  read(parent, key, below) === true;
+export const getBool = (parent: Parent, key: string, ...path: Path): boolean =>
+  read(parent, key, path) === true;
 
-export function child(parent: Parent, key: string, ...below: Path): JsonObject | undefined {
-  const value = read(parent, key, below);
+export function getObject(parent: Parent, key: string, ...path: Path): JsonObject | undefined {
+  const value = read(parent, key, path);
   return isJsonObject(value) ? value : undefined;
 }
 
@@ -62,43 +63,43 @@ export function child(parent: Parent, key: string, ...below: Path): JsonObject |
  * Returns the original array if all its items are objects, so callers must copy it before mutating
  * it. Other items read as `{}`.
  */
-export function children(parent: Parent, key: string, ...below: Path): readonly JsonObject[] {
-  const value = read(parent, key, below);
+export function getObjects(parent: Parent, key: string, ...path: Path): readonly JsonObject[] {
+  const value = read(parent, key, path);
   if (!Array.isArray(value) || value.length === 0) return noObjects;
   if (value.every(isJsonObject)) return value;
   return value.map((item) => (isJsonObject(item) ? item : {}));
 }
 
-export function texts(parent: Parent, key: string, ...below: Path): readonly string[] {
-  const value = read(parent, key, below);
-  if (!Array.isArray(value) || value.length === 0) return noTexts;
-  return value.every((item) => typeof item === 'string') ? value : value.map(asText);
+export function getStrings(parent: Parent, key: string, ...path: Path): readonly string[] {
+  const value = read(parent, key, path);
+  if (!Array.isArray(value) || value.length === 0) return noStrings;
+  return value.every((item) => typeof item === 'string') ? value : value.map(asString);
 }
 
 /** Reads a map of strings, such as labels, annotations, a selector or ConfigMap data. */
-export const textMap = (
+export const getStringMap = (
   parent: Parent,
   key: string,
-  ...below: Path
-): Readonly<Record<string, string>> => textMapOf(read(parent, key, below));
+  ...path: Path
+): Readonly<Record<string, string>> => asStringMap(read(parent, key, path));
 
-export function textMapOf(value: Json | undefined): Readonly<Record<string, string>> {
+export function asStringMap(value: Json | undefined): Readonly<Record<string, string>> {
   if (!isJsonObject(value)) return noEntries;
   for (const key of Object.keys(value)) {
-    if (typeof value[key] !== 'string') return onlyTexts(value);
+    if (typeof value[key] !== 'string') return pickStrings(value);
   }
   return value as Record<string, string>; // Safe because the loop checked every value.
 }
 
-function onlyTexts(value: JsonObject): Record<string, string> {
-  const kept: Record<string, string> = {};
+function pickStrings(value: JsonObject): Record<string, string> {
+  const result: Record<string, string> = {};
   for (const [key, inner] of Object.entries(value))
-    if (typeof inner === 'string') setKey(kept, key, inner);
-  return kept;
+    if (typeof inner === 'string') setKey(result, key, inner);
+  return result;
 }
 
-export const isSet = (parent: Parent, key: string, ...below: Path): boolean =>
-  (read(parent, key, below) ?? null) !== null;
+export const isSet = (parent: Parent, key: string, ...path: Path): boolean =>
+  (read(parent, key, path) ?? null) !== null;
 
 /**
  * Returns true for values that a non-pointer Go field cannot distinguish from unset: '', 0 and an
@@ -118,12 +119,12 @@ export const isEmpty = (value: Json | undefined): boolean =>
   (Array.isArray(value) && value.length === 0) ||
   (isJsonObject(value) && Object.keys(value).length === 0);
 
-export function ensure(parent: JsonObject, key: string): JsonObject {
+export function getOrCreateObject(parent: JsonObject, key: string): JsonObject {
   const current = parent[key];
   if (isJsonObject(current)) return current;
-  const made: JsonObject = {};
-  parent[key] = made;
-  return made;
+  const created: JsonObject = {};
+  parent[key] = created;
+  return created;
 }
 
 /** Copies a field from `source`, or deletes it from `target` if `source` does not have it. */
@@ -137,7 +138,7 @@ export function copyField(target: JsonObject, source: Parent, key: string): void
  * Returns a copy of `object` with the fields at these paths (such as `resources.requests.storage`)
  * taken from `source`. Fields that `source` does not have are removed.
  */
-export function withFieldsOf(
+export function withFieldsFrom(
   object: Parent,
   source: Parent,
   ...paths: readonly string[]
@@ -147,7 +148,7 @@ export function withFieldsOf(
     const [key = '', ...rest] = path.split('.');
     if (rest.length === 0) copyField(copy, source, key);
     else {
-      const inner = withFieldsOf(child(copy, key), child(source, key), rest.join('.'));
+      const inner = withFieldsFrom(getObject(copy, key), getObject(source, key), rest.join('.'));
       if (isSet(copy, key) || !isEmpty(inner)) copy[key] = inner;
     }
   }
@@ -158,42 +159,44 @@ export function withFieldsOf(
  * Compares like apimachinery's `Semantic.DeepEqual`: unset, null and empty collections are equal,
  * and key order is ignored.
  */
-export function sameMeaning(a: Json | undefined, b: Json | undefined): boolean {
+export function semanticDeepEqual(a: Json | undefined, b: Json | undefined): boolean {
   if (a === b) return true;
-  if (isHollow(a) && isHollow(b)) return true;
+  if (isNilOrEmptyCollection(a) && isNilOrEmptyCollection(b)) return true;
   if (Array.isArray(a) && Array.isArray(b)) {
-    return a.length === b.length && a.every((item, index) => sameMeaning(item, b[index]));
+    return a.length === b.length && a.every((item, index) => semanticDeepEqual(item, b[index]));
   }
-  return isJsonObject(a) && isJsonObject(b) && sameMembers(a, b, sameField);
+  return isJsonObject(a) && isJsonObject(b) && objectsEqual(a, b, fieldsEqual);
 }
 
-type Sameness = (a: Json | undefined, b: Json | undefined, name: string) => boolean;
+type Comparator = (a: Json | undefined, b: Json | undefined, name: string) => boolean;
 
 /** Fields that hold a ResourceList. Strings in other fields may only look like quantities. */
-const amountLists = new Set(['limits', 'requests', 'overhead']);
+const resourceListFields = new Set(['limits', 'requests', 'overhead']);
 
 /**
  * Returns the comparator for the entries of the named field. Quantities in a ResourceList are equal
  * if they differ only in how an earlier frontdesk version rounded them.
  */
-export const samenessIn = (name: string): Sameness =>
-  amountLists.has(name) ? sameAmount : sameField;
+export const comparatorForField = (name: string): Comparator =>
+  resourceListFields.has(name) ? quantitiesEqual : fieldsEqual;
 
-const sameField: Sameness = (a, b, name) =>
+const fieldsEqual: Comparator = (a, b, name) =>
   a !== b && isJsonObject(a) && isJsonObject(b)
-    ? sameMembers(a, b, samenessIn(name))
-    : sameMeaning(a, b);
+    ? objectsEqual(a, b, comparatorForField(name))
+    : semanticDeepEqual(a, b);
 
-export const sameAmount = (a: Json | undefined, b: Json | undefined): boolean =>
-  sameMeaning(a, b) || (typeof a === 'string' && typeof b === 'string' && isRoundedAnew(a, b));
+export const quantitiesEqual = (a: Json | undefined, b: Json | undefined): boolean =>
+  semanticDeepEqual(a, b) ||
+  (typeof a === 'string' && typeof b === 'string' && differsOnlyByRounding(a, b));
 
-function sameMembers(a: JsonObject, b: JsonObject, isSame: Sameness): boolean {
+function objectsEqual(a: JsonObject, b: JsonObject, isSame: Comparator): boolean {
   for (const key of Object.keys(a)) if (!isSame(a[key], ownValue(b, key), key)) return false;
-  for (const key of Object.keys(b)) if (!Object.hasOwn(a, key) && !isHollow(b[key])) return false;
+  for (const key of Object.keys(b))
+    if (!Object.hasOwn(a, key) && !isNilOrEmptyCollection(b[key])) return false;
   return true;
 }
 
-const isHollow = (value: Json | undefined): boolean =>
+const isNilOrEmptyCollection = (value: Json | undefined): boolean =>
   value === undefined ||
   value === null ||
   (Array.isArray(value) && value.length === 0) ||

@@ -7,19 +7,19 @@ import { format, notNegative } from './value-validators.js';
 
 const percent = format(isPercent);
 
-export const countOrPercent = skipsAbsent((value, at) => {
+export const intOrPercent = skipsAbsent((value, at) => {
   (typeof value === 'string' ? percent : notNegative)(value, at);
 });
 
 /** Returns undefined if the value is not a percentage. */
-const percentOf = (value: Json | undefined): number | undefined =>
+const parsePercent = (value: Json | undefined): number | undefined =>
   typeof value === 'string' && isPercent(value).length === 0
     ? Number.parseInt(value, 10)
     : undefined;
 
-export const atMostAll = skipsAbsent((value, at) => {
-  if ((percentOf(value) ?? 0) > 100) at.invalid('', value, 'must not be greater than 100%');
+export const atMost100Percent = skipsAbsent((value, at) => {
+  if ((parsePercent(value) ?? 0) > 100) at.invalid('', value, 'must not be greater than 100%');
 });
 
-export const isNone = (value: Json | undefined): boolean =>
-  (typeof value === 'number' ? value : (percentOf(value) ?? 0)) === 0;
+export const isZeroIntOrPercent = (value: Json | undefined): boolean =>
+  (typeof value === 'number' ? value : (parsePercent(value) ?? 0)) === 0;

@@ -2,14 +2,14 @@
 // subresources of certificatesigningrequests.
 import type { CertificateRequest } from '../../pki/csr.js';
 
-export type CertificateRight = 'selfnodeclient' | 'nodeclient';
+export type CsrApprovalSubresource = 'selfnodeclient' | 'nodeclient';
 
 /**
  * Returns the subresources that allow automatic approval; permission on any one is enough.
  * `selfnodeclient` applies only if the user requests a certificate for its own name.
  */
-export const rightsToCertificate = (
+export const csrApprovalSubresources = (
   user: string,
-  asked: CertificateRequest | undefined,
-): readonly CertificateRight[] =>
-  asked?.commonName === user ? ['selfnodeclient', 'nodeclient'] : ['nodeclient'];
+  request: CertificateRequest | undefined,
+): readonly CsrApprovalSubresource[] =>
+  request?.commonName === user ? ['selfnodeclient', 'nodeclient'] : ['nodeclient'];

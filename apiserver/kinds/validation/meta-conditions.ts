@@ -1,18 +1,25 @@
 // Validates lists of metav1.Condition, which most newer kinds use for `status.conditions`.
 import { isConditionReason } from '../../apimachinery/validation/names.js';
-import { against, facts, list, present, required, unique } from './validators.js';
-import { atLeast, bytesMax, format, oneOf, qualifiedName } from './value-validators.js';
+import {
+  createValidator,
+  objectValidator,
+  list,
+  mustBeSet,
+  mustBeNonEmpty,
+  unique,
+} from './validators.js';
+import { atLeast, maxBytes, format, oneOf, qualifiedName } from './value-validators.js';
 
-const condition = facts({
+const condition = objectValidator({
   type: [unique, qualifiedName],
   status: oneOf('False', 'True', 'Unknown'),
   observedGeneration: atLeast(0, 'must be greater than or equal to zero'),
-  lastTransitionTime: present(),
-  reason: required(format(isConditionReason), bytesMax(1024)),
-  message: bytesMax(32 * 1024),
+  lastTransitionTime: mustBeSet(),
+  reason: mustBeNonEmpty(format(isConditionReason), maxBytes(1024)),
+  message: maxBytes(32 * 1024),
 });
 
 export const metaConditions = list(condition);
 
 /** A `validateStatusUpdate` function for kinds that only need their conditions checked. */
-export const checkConditions = against({ status: { conditions: metaConditions } });
+export const validateStatusConditions = createValidator({ status: { conditions: metaConditions } });

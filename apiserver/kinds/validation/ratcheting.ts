@@ -15,44 +15,47 @@ export interface Ratchet {
    *   items.
    * - `known`: the old object had any matching error.
    */
-  readonly stays: 'untouched' | 'kept' | 'as often' | 'known';
+  readonly toleratedIf: 'untouched' | 'kept' | 'as often' | 'known';
   /** With `known`: an old error on any field that matches this pattern is enough. */
-  readonly because?: RegExp;
+  readonly oldErrorField?: RegExp;
 }
 
-const untouched = (field: RegExp): Ratchet => ({ field, stays: 'untouched' });
-const kept = (field: RegExp): Ratchet => ({ field, stays: 'kept' });
-const known = (field: RegExp, message?: RegExp): Ratchet => ({
+const untouched = (field: RegExp): Ratchet => ({ field, toleratedIf: 'untouched' });
+const sameValue = (field: RegExp): Ratchet => ({ field, toleratedIf: 'kept' });
+const previouslyInvalid = (field: RegExp, message?: RegExp): Ratchet => ({
   field,
-  stays: 'known',
+  toleratedIf: 'known',
   ...(message && { message }),
 });
 
 /** Ratchets that apply to all kinds. Most concern Pods and Pod templates. */
-const everywhere: readonly Ratchet[] = [
-  known(/\.matchExpressions\[\d+\]\.values\[\d+\]$/),
-  known(/\.topologySpreadConstraints\[\d+\]\.labelSelector\b/),
-  known(/\.resources\.\w+\[hugepages-[^[\]]*\]$/, /is not positive integer multiple of/),
-  known(/\.seLinuxChangePolicy$/),
-  known(/\.initContainers\[\d+\]\.resizePolicy\[\d+\]\.restartPolicy$/),
-  known(/\.volumeDevices$/, /when `hostUsers` is false/),
-  known(/\.volumes\[\d+\]\.projected\.path$/),
-  known(/\.securityContext\.sysctls\[\d+\]\.name$/, /may not be specified when/),
-  known(/\.tolerations\[\d+\]\.operator$/),
-  known(/\.annotations\[controller\.kubernetes\.io\/pod-deletion-cost\]$/),
+const commonRatchets: readonly Ratchet[] = [
+  previouslyInvalid(/\.matchExpressions\[\d+\]\.values\[\d+\]$/),
+  previouslyInvalid(/\.topologySpreadConstraints\[\d+\]\.labelSelector\b/),
+  previouslyInvalid(
+    /\.resources\.\w+\[hugepages-[^[\]]*\]$/,
+    /is not positive integer multiple of/,
+  ),
+  previouslyInvalid(/\.seLinuxChangePolicy$/),
+  previouslyInvalid(/\.initContainers\[\d+\]\.resizePolicy\[\d+\]\.restartPolicy$/),
+  previouslyInvalid(/\.volumeDevices$/, /when `hostUsers` is false/),
+  previouslyInvalid(/\.volumes\[\d+\]\.projected\.path$/),
+  previouslyInvalid(/\.securityContext\.sysctls\[\d+\]\.name$/, /may not be specified when/),
+  previouslyInvalid(/\.tolerations\[\d+\]\.operator$/),
+  previouslyInvalid(/\.annotations\[controller\.kubernetes\.io\/pod-deletion-cost\]$/),
 ];
 
 const name = untouched(/^(metadata\.name)$/);
 
 const webhooks: readonly Ratchet[] = [
   untouched(/^(webhooks\[\d+\]\.matchConditions)\b/),
-  known(/^webhooks\[\d+\]\.(sideEffects|admissionReviewVersions)$/),
-  known(/^webhooks\[\d+\]\.name$/, /^Duplicate/),
+  previouslyInvalid(/^webhooks\[\d+\]\.(sideEffects|admissionReviewVersions)$/),
+  previouslyInvalid(/^webhooks\[\d+\]\.name$/, /^Duplicate/),
 ];
 const policy: readonly Ratchet[] = [untouched(/^(spec\.matchConditions)\b/)];
 
 const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
-  Pod: [kept(/^status\.(podIPs|hostIPs)\b/)],
+  Pod: [sameValue(/^status\.(podIPs|hostIPs)\b/)],
   ReplicationController: [name],
   ReplicaSet: [name],
   Deployment: [name],
@@ -60,31 +63,38 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
   StatefulSet: [
     name,
     untouched(/^(spec\.(?:serviceName|volumeClaimTemplates))\b/),
-    { field: /^spec\.template\b/, stays: 'known', because: /^spec\b/ },
+    { field: /^spec\.template\b/, toleratedIf: 'known', oldErrorField: /^spec\b/ },
   ],
-  CronJob: [name, known(/^spec\.schedule$/, /cannot use TZ/), untouched(/^(spec\.timeZone)$/)],
+  CronJob: [
+    name,
+    previouslyInvalid(/^spec\.schedule$/, /cannot use TZ/),
+    untouched(/^(spec\.timeZone)$/),
+  ],
   Service: [
-    kept(/^spec\.(externalIPs|clusterIPs|LoadBalancerSourceRanges)\[\d+\]$/),
+    sameValue(/^spec\.(externalIPs|clusterIPs|LoadBalancerSourceRanges)\[\d+\]$/),
     untouched(
       /^(metadata\.annotations\[service\.beta\.kubernetes\.io\/load-balancer-source-ranges\])$/,
     ),
-    kept(/^status\.loadBalancer\.ingress\[\d+\]\.ip$/),
+    sameValue(/^status\.loadBalancer\.ingress\[\d+\]\.ip$/),
   ],
-  Node: [kept(/^spec\.podCIDRs\[\d+\]$/)],
+  Node: [sameValue(/^spec\.podCIDRs\[\d+\]$/)],
   Endpoints: [untouched(/^(subsets)\b/)],
   EndpointSlice: [untouched(/^(endpoints)\b/)],
-  Ingress: [known(/^spec\.tls\[\d+\]\.secretName$/), known(/^spec\.rules\[\d+\]\.http\b/)],
-  NetworkPolicy: [name, kept(/\.ipBlock\.(cidr|except\[\d+\])$/)],
-  PersistentVolumeClaim: [known(/^spec\.dataSource(Ref)?\.apiGroup$/)],
+  Ingress: [
+    previouslyInvalid(/^spec\.tls\[\d+\]\.secretName$/),
+    previouslyInvalid(/^spec\.rules\[\d+\]\.http\b/),
+  ],
+  NetworkPolicy: [name, sameValue(/\.ipBlock\.(cidr|except\[\d+\])$/)],
+  PersistentVolumeClaim: [previouslyInvalid(/^spec\.dataSource(Ref)?\.apiGroup$/)],
   HorizontalPodAutoscaler: [
-    known(/^spec\.minReplicas$/),
+    previouslyInvalid(/^spec\.minReplicas$/),
     untouched(/^(spec\.scaleTargetRef\.apiVersion)$/),
-    known(/^spec\.metrics\[\d+\]\.object\.describedObject\b/),
+    previouslyInvalid(/^spec\.metrics\[\d+\]\.object\.describedObject\b/),
   ],
   CertificateSigningRequest: [
-    known(/^spec\.usages\[\d+\]$/),
-    known(/^spec\.signerName$/, /legacy signerName/),
-    known(/^status\.conditions\b/),
+    previouslyInvalid(/^spec\.usages\[\d+\]$/),
+    previouslyInvalid(/^spec\.signerName$/, /legacy signerName/),
+    previouslyInvalid(/^status\.conditions\b/),
     untouched(/^(status\.certificate)$/),
   ],
   ValidatingWebhookConfiguration: webhooks,
@@ -97,10 +107,10 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
  * The ratchet for objects that are being deleted. A client that removes the last finalizer should
  * not have to fix the object first, and may not be able to.
  */
-export const leaving: Ratchet = { field: /^/, stays: 'as often' };
+export const terminatingRatchet: Ratchet = { field: /^/, toleratedIf: 'as often' };
 
 /** Returns the ratchets of a built-in kind. */
-export const ratchetsOf = (kind: string): readonly Ratchet[] => [
+export const ratchetsForKind = (kind: string): readonly Ratchet[] => [
   ...(Object.hasOwn(byKind, kind) ? (byKind[kind] ?? []) : []),
-  ...everywhere,
+  ...commonRatchets,
 ];

@@ -6,41 +6,45 @@ import {
   type Quantity,
 } from '../../apimachinery/quantity.js';
 import { isJsonObject } from '../../apimachinery/kube-object.js';
-import { type Fact, skipsAbsent } from './validators.js';
-import type { Place } from './validation-context.js';
-import { isNegative, quantityOf } from './quantities.js';
+import { type FieldValidator, skipsAbsent } from './validators.js';
+import type { ValidationContext } from './validation-context.js';
+import { isNegative, asQuantity } from './quantities.js';
 import {
   isContainerResourceName,
   isHugePages,
   isResourceName,
-  isWholeNumbered,
+  isIntegerResource,
 } from './resource-names.js';
 import { format } from './value-validators.js';
 
 /** Requires a non-negative quantity, and an integer for resources that cannot be divided. */
-export function checkAmount(name: string, amount: Quantity, at: Place): void {
-  const refuse = (why: string): void => {
-    at.invalid('', formatQuantity(amount), why);
+export function checkResourceQuantity(
+  name: string,
+  quantity: Quantity,
+  at: ValidationContext,
+): void {
+  const reject = (detail: string): void => {
+    at.invalid('', formatQuantity(quantity), detail);
   };
-  if (isNegative(amount)) refuse('must be greater than or equal to 0');
+  if (isNegative(quantity)) reject('must be greater than or equal to 0');
   // The quantity is checked first, because checking the name is slower.
-  if (!isIntegerQuantity(amount) && isWholeNumbered(name)) refuse('must be an integer');
+  if (!isIntegerQuantity(quantity) && isIntegerResource(name)) reject('must be an integer');
 }
 
 /** Builds a ResourceList validator. `validateName` checks each resource name. */
-export const resourceList = (name: Fact): Fact =>
+export const resourceList = (validateName: FieldValidator): FieldValidator =>
   skipsAbsent((list, at) => {
     if (!isJsonObject(list)) return;
     for (const key of Object.keys(list)) {
-      const amount = quantityOf(list[key]);
-      if (amount === undefined) continue;
+      const quantity = asQuantity(list[key]);
+      if (quantity === undefined) continue;
       if (at.isFull) return;
       at.enter(`[${key}]`);
-      name(key, at);
-      checkAmount(key, amount, at);
-      if (isHugePages(key) && !isMultipleOfPage(key, amount)) {
-        const shown = formatQuantity(amount);
-        at.invalid('', shown, `${shown} is not positive integer multiple of ${key}`);
+      validateName(key, at);
+      checkResourceQuantity(key, quantity, at);
+      if (isHugePages(key) && !isMultipleOfPage(key, quantity)) {
+        const formatted = formatQuantity(quantity);
+        at.invalid('', formatted, `${formatted} is not positive integer multiple of ${key}`);
       }
       at.leave();
     }
@@ -49,8 +53,8 @@ export const resourceList = (name: Fact): Fact =>
 export const resourceName = format(isResourceName);
 export const containerResourceName = format(isContainerResourceName);
 
-function isMultipleOfPage(name: string, amount: Quantity): boolean {
-  const page = quantityOf(name.slice('hugepages-'.length));
+function isMultipleOfPage(name: string, quantity: Quantity): boolean {
+  const page = asQuantity(name.slice('hugepages-'.length));
   if (page === undefined || page.nano <= 0n || !isIntegerQuantity(page)) return false;
-  return quantityValue(amount) % quantityValue(page) === 0n;
+  return quantityValue(quantity) % quantityValue(page) === 0n;
 }

@@ -3,7 +3,7 @@ import { isQualifiedName, type NameCheck } from '../../apimachinery/validation/n
 
 const containerNames = new Set(['cpu', 'memory', 'ephemeral-storage']);
 
-const counted = [
+const objectCountResources = [
   'pods',
   'resourcequotas',
   'services',
@@ -14,13 +14,13 @@ const counted = [
   'services.nodeports',
   'services.loadbalancers',
 ];
-const countedNames = new Set(counted);
+const objectCountNames = new Set(objectCountResources);
 
 const quotaNames = new Set([
   ...containerNames,
   ...[...containerNames].flatMap((name) => [`requests.${name}`, `limits.${name}`]),
   'requests.storage',
-  ...counted,
+  ...objectCountResources,
 ]);
 
 export const isHugePages = (name: string): boolean => name.startsWith('hugepages-');
@@ -30,19 +30,21 @@ const isQuotaHugePages = (name: string): boolean =>
 /**
  * Returns true for resources that Kubernetes defines: unprefixed or in the kubernetes.io domain.
  */
-export const isNative = (name: string): boolean =>
+export const isNativeResource = (name: string): boolean =>
   !name.includes('/') || name.includes('kubernetes.io/');
 
-export const isExtended = (name: string): boolean =>
-  isQuotable(name) && isQualifiedName(`requests.${name}`).length === 0;
+export const isExtendedResource = (name: string): boolean =>
+  hasExtendedPrefix(name) && isQualifiedName(`requests.${name}`).length === 0;
 
-const isQuotable = (name: string): boolean => !isNative(name) && !name.startsWith('requests.');
-const extendedPrefixMax = 253 - 'requests.'.length;
+const hasExtendedPrefix = (name: string): boolean =>
+  !isNativeResource(name) && !name.startsWith('requests.');
+const maxExtendedPrefixLength = 253 - 'requests.'.length;
 
-export const allowsOvercommit = (name: string): boolean => isNative(name) && !isHugePages(name);
+export const allowsOvercommit = (name: string): boolean =>
+  isNativeResource(name) && !isHugePages(name);
 
-export const isWholeNumbered = (name: string): boolean =>
-  countedNames.has(name) || isExtended(name);
+export const isIntegerResource = (name: string): boolean =>
+  objectCountNames.has(name) || isExtendedResource(name);
 
 export const isStandardQuotaName = (name: string): boolean =>
   quotaNames.has(name) || isQuotaHugePages(name);
@@ -51,23 +53,23 @@ const isStandard = (name: string): boolean => isStandardQuotaName(name) || name 
 
 /** Validates a resource name, which must be standard or qualified by a domain. */
 export function isResourceName(name: string): readonly string[] {
-  const problems = isQualifiedName(name);
-  if (problems.length > 0 || name.includes('/') || isStandard(name)) return problems;
+  const errors = isQualifiedName(name);
+  if (errors.length > 0 || name.includes('/') || isStandard(name)) return errors;
   return ['must be a standard resource type or fully qualified'];
 }
 
 /** Validates a resource name in a container's requests or limits. */
 export function isContainerResourceName(name: string): readonly string[] {
   if (containerNames.has(name)) return [];
-  const problems = isResourceName(name);
+  const errors = isResourceName(name);
   if (!name.includes('/'))
-    return isHugePages(name)
-      ? problems
-      : [...problems, 'must be a standard resource for containers'];
-  const isFine =
-    isNative(name) ||
-    (problems.length === 0 && isQuotable(name) && name.indexOf('/') <= extendedPrefixMax);
-  return isFine ? problems : [...problems, "doesn't follow extended resource name standard"];
+    return isHugePages(name) ? errors : [...errors, 'must be a standard resource for containers'];
+  const isValid =
+    isNativeResource(name) ||
+    (errors.length === 0 &&
+      hasExtendedPrefix(name) &&
+      name.indexOf('/') <= maxExtendedPrefixLength);
+  return isValid ? errors : [...errors, "doesn't follow extended resource name standard"];
 }
 
 export const isQuotaResourceName: NameCheck = (name) => [

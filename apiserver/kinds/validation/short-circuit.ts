@@ -1,20 +1,20 @@
 // Runs validators in sequence, with the option to stop early after an error.
-import type { Rule } from './validators.js';
+import type { ObjectValidator } from './validators.js';
 
-export interface Step<Scope> {
-  readonly rule: Rule<Scope>;
+export interface ValidationStep<Scope> {
+  readonly rule: ObjectValidator<Scope>;
   /**
    * If this step reports an error, skips the later steps, whose errors would only follow from it.
    */
-  readonly isDecisive?: true;
+  readonly stopsOnError?: true;
 }
 
-export const inSteps =
-  <Scope>(...steps: readonly Step<Scope>[]): Rule<Scope> =>
+export const shortCircuit =
+  <Scope>(...steps: readonly ValidationStep<Scope>[]): ObjectValidator<Scope> =>
   (object, at) => {
-    for (const { rule, isDecisive } of steps) {
+    for (const { rule, stopsOnError } of steps) {
       const before = at.errors.length;
       rule(object, at);
-      if (isDecisive && at.errors.length > before) return;
+      if (stopsOnError && at.errors.length > before) return;
     }
   };

@@ -1,30 +1,32 @@
 // Validates signer names such as `example.com/signer`: a domain of at least two labels, and a path.
 import { isDns1123Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
-import { type Fact, required } from './validators.js';
-import { asText } from './field-accessors.js';
+import { type FieldValidator, mustBeNonEmpty } from './validators.js';
+import { asString } from './field-accessors.js';
 
 /** The signer of kubelet client certificates, which a controller may approve automatically. */
-export const kubeletClient = 'kubernetes.io/kube-apiserver-client-kubelet';
+export const kubeletClientSigner = 'kubernetes.io/kube-apiserver-client-kubelet';
 
 /** Allows for the longest domain, a slash, and five labels separated by dots. */
-const bytesMax = 571;
+const maxSignerNameBytes = 571;
 
-export const signerName: Fact = required((value, at) => {
-  const signer = asText(value);
+export const signerName: FieldValidator = mustBeNonEmpty((value, at) => {
+  const signer = asString(value);
   const segments = signer.split('/');
   const [domain = '', path = ''] = segments;
   if (segments.length !== 2) {
-    const form = "must be a fully qualified domain and path of the form 'example.com/signer-name'";
-    at.invalid('', signer, form);
+    const message =
+      "must be a fully qualified domain and path of the form 'example.com/signer-name'";
+    at.invalid('', signer, message);
     return;
   }
-  const refuse = (part: string, label: string, problems: readonly string[]): void => {
-    for (const why of problems)
-      at.invalid('', part, `validating label ${JSON.stringify(label)}: ${why}`);
+  const reject = (part: string, label: string, errors: readonly string[]): void => {
+    for (const detail of errors)
+      at.invalid('', part, `validating label ${JSON.stringify(label)}: ${detail}`);
   };
-  for (const label of domain.split('.', bytesMax)) refuse(domain, label, isDns1123Label(label));
+  for (const label of domain.split('.', maxSignerNameBytes))
+    reject(domain, label, isDns1123Label(label));
   if (!domain.includes('.'))
     at.invalid('', domain, 'should be a domain with at least two segments separated by dots');
-  refuse(path, path, isDns1123Subdomain(path));
-  if (signer.length > bytesMax) at.tooLong('', bytesMax);
+  reject(path, path, isDns1123Subdomain(path));
+  if (signer.length > maxSignerNameBytes) at.tooLong('', maxSignerNameBytes);
 });

@@ -2,8 +2,8 @@
 // on updates to the main resource.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { Strategy } from '../resource.js';
-import { againstOld, facts } from './validators.js';
-import { child, copyField, integer, optionalInteger } from './field-accessors.js';
+import { createUpdateValidator, objectValidator } from './validators.js';
+import { getObject, copyField, getInt, getOptionalInt } from './field-accessors.js';
 import { notNegative } from './value-validators.js';
 
 /** `zero` holds the counters that are serialized even when they are 0. */
@@ -26,31 +26,38 @@ export const withStatus = (
 });
 
 /** A counter, the counter that it must not exceed, and the error message. */
-type Part = readonly [field: string, whole: string, why: string];
+type CounterBound = readonly [field: string, whole: string, why: string];
 
 /**
  * Builds a validator for a workload's status counters. No counter may be negative or exceed its
  * bound, and `collisionCount` may not decrease.
  */
-export function checkCounters(fields: readonly string[], parts: readonly Part[] = []) {
-  const counters = facts(Object.fromEntries(fields.map((field) => [field, notNegative])));
-  return againstOld((object, at) => {
+export function statusCountersValidator(
+  fields: readonly string[],
+  bounds: readonly CounterBound[] = [],
+) {
+  const counters = objectValidator(Object.fromEntries(fields.map((field) => [field, notNegative])));
+  return createUpdateValidator((object, at) => {
     at.check('status', object['status'], counters);
-    const status = child(object, 'status');
-    for (const [field, whole, why] of parts)
-      if (integer(status, field) > integer(status, whole))
-        at.invalid(`status.${field}`, integer(status, field), why);
-    const collisions = integer(status, 'collisionCount');
-    const before = optionalInteger(at.scope, 'status', 'collisionCount');
+    const status = getObject(object, 'status');
+    for (const [field, total, detail] of bounds)
+      if (getInt(status, field) > getInt(status, total))
+        at.invalid(`status.${field}`, getInt(status, field), detail);
+    const collisions = getInt(status, 'collisionCount');
+    const before = getOptionalInt(at.scope, 'status', 'collisionCount');
     if (status !== undefined && before !== undefined && collisions < before)
       at.invalid('status.collisionCount', collisions, 'cannot be decremented');
   });
 }
 
-const overReplicas = 'cannot be greater than status.replicas';
+const exceedsReplicasMessage = 'cannot be greater than status.replicas';
 
 /** Bounds each of these counters by `status.replicas`. */
-export const ofReplicas = (...fields: readonly string[]): readonly Part[] =>
-  fields.map((field) => [field, 'replicas', overReplicas]);
+export const boundedByReplicas = (...fields: readonly string[]): readonly CounterBound[] =>
+  fields.map((field) => [field, 'replicas', exceedsReplicasMessage]);
 
-export const availableAreReady = (why: string): Part => ['availableReplicas', 'readyReplicas', why];
+export const availableBoundedByReady = (detail: string): CounterBound => [
+  'availableReplicas',
+  'readyReplicas',
+  detail,
+];

@@ -1,31 +1,35 @@
 // Validates that a workload's selector is not empty and matches the labels of its Pod template.
 import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
-import type { Rule } from './validators.js';
-import { child, isEmpty, textMap } from './field-accessors.js';
+import type { ObjectValidator } from './validators.js';
+import { getObject, isEmpty, getStringMap } from './field-accessors.js';
 import { labelSelector } from './value-validators.js';
 
 /** `kind` is spelled as in kube-apiserver's error message, such as `daemonset`. */
 export const selectsTemplate =
-  (kind: string): Rule =>
+  (kind: string): ObjectValidator =>
   (spec, at) => {
-    const selector = child(spec, 'selector');
+    const selector = getObject(spec, 'selector');
     if (selector === undefined) {
       // A missing selector matches nothing, so it does not match the template either. For a
       // DaemonSet, kube-apiserver reports only the mismatch.
       if (kind !== 'daemonset') at.required('selector');
-      checkMatches(spec, at);
+      checkSelectorMatchesTemplate(spec, at);
       return;
     }
     const before = at.errors.length;
     at.check('selector', selector, labelSelector);
     if (isEmpty(selector['matchLabels']) && isEmpty(selector['matchExpressions']))
       at.invalid('selector', selector, `empty selector is invalid for ${kind}`);
-    else if (at.errors.length === before) checkMatches(spec, at);
+    else if (at.errors.length === before) checkSelectorMatchesTemplate(spec, at);
   };
 
-export const checkMatches: Rule = (spec, at) => {
-  const labels = textMap(spec, 'template', 'metadata', 'labels');
-  if (labelSelectorFrom(child(spec, 'selector')).matches(labels)) return;
-  const shown = Object.keys(labels).length === 0 ? null : { ...labels };
-  at.invalid('template.metadata.labels', shown, '`selector` does not match template `labels`');
+export const checkSelectorMatchesTemplate: ObjectValidator = (spec, at) => {
+  const labels = getStringMap(spec, 'template', 'metadata', 'labels');
+  if (labelSelectorFrom(getObject(spec, 'selector')).matches(labels)) return;
+  const reportedLabels = Object.keys(labels).length === 0 ? null : { ...labels };
+  at.invalid(
+    'template.metadata.labels',
+    reportedLabels,
+    '`selector` does not match template `labels`',
+  );
 };

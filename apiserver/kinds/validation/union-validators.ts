@@ -1,30 +1,35 @@
 // Validators for unions and for fields that require or exclude each other.
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import { factOf, facts, type Fields, type Rule } from './validators.js';
-import { asText } from './field-accessors.js';
+import {
+  toValidator,
+  objectValidator,
+  type ValidatorTable,
+  type ObjectValidator,
+} from './validators.js';
+import { asString } from './field-accessors.js';
 
-const isThere = (object: JsonObject, field: string): boolean =>
+const hasField = (object: JsonObject, field: string): boolean =>
   object[field] !== undefined && object[field] !== null;
 
 /** Requires at least one of the fields. The error is reported on the first one. */
-export const anyField =
-  (fields: readonly [string, ...string[]], why: string): Rule =>
+export const atLeastOneOf =
+  (fields: readonly [string, ...string[]], detail: string): ObjectValidator =>
   (object, at) => {
-    if (!fields.some((field) => isThere(object, field))) at.required(fields[0], why);
+    if (!fields.some((field) => hasField(object, field))) at.required(fields[0], detail);
   };
 
 /** Forbids setting both fields. The error is reported on the first one. */
 export const notBoth =
-  (fields: readonly [string, string], why: string): Rule =>
+  (fields: readonly [string, string], detail: string): ObjectValidator =>
   (object, at) => {
-    if (fields.every((field) => isThere(object, field))) at.forbidden(fields[0], why);
+    if (fields.every((field) => hasField(object, field))) at.forbidden(fields[0], detail);
   };
 
 /** Forbids each of the fields. */
 export const noneOf =
-  (fields: readonly string[], why: string): Rule =>
+  (fields: readonly string[], detail: string): ObjectValidator =>
   (object, at) => {
-    for (const field of fields) if (isThere(object, field)) at.forbidden(field, why);
+    for (const field of fields) if (hasField(object, field)) at.forbidden(field, detail);
   };
 
 /**
@@ -34,36 +39,41 @@ export const noneOf =
  */
 export function dependingOn<Scope>(
   field: string,
-  cases: Readonly<Record<string, Fields<Scope> | Rule<Scope>>>,
-): Rule<Scope> {
-  const rules = new Map(Object.entries(cases).map(([text, part]) => [text, facts(part)]));
+  cases: Readonly<Record<string, ValidatorTable<Scope> | ObjectValidator<Scope>>>,
+): ObjectValidator<Scope> {
+  const validators = new Map(
+    Object.entries(cases).map(([value, spec]) => [value, objectValidator(spec)]),
+  );
   return (object, at) => {
-    (rules.get(asText(object[field])) ?? rules.get('otherwise'))?.(object, at);
+    (validators.get(asString(object[field])) ?? validators.get('otherwise'))?.(object, at);
   };
 }
 
 /** Error messages for a union with no member set (`none`) or more than one (`more`). */
-export interface Choice {
+export interface UnionMessages {
   readonly none: string;
   readonly more: string;
   /**
    * Field names to use in the error for an extra member, where kube-apiserver's spelling differs.
    */
-  readonly refusedAs?: Readonly<Record<string, string>>;
+  readonly reportedAs?: Readonly<Record<string, string>>;
 }
 
 /** Requires exactly one of the fields. Validates the first that is set and forbids the rest. */
-export function oneField<Scope>(
-  fields: Fields<Scope>,
-  { none, more, refusedAs = {} }: Choice,
-): Rule<Scope> {
-  const rows = Object.entries(fields).map(([field, row]) => ({ field, fact: factOf(row) }));
+export function exactlyOneOf<Scope>(
+  fields: ValidatorTable<Scope>,
+  { none, more, reportedAs = {} }: UnionMessages,
+): ObjectValidator<Scope> {
+  const members = Object.entries(fields).map(([field, spec]) => ({
+    field,
+    fact: toValidator(spec),
+  }));
   return (object, at) => {
     let isFound = false;
-    for (const { field, fact } of rows) {
+    for (const { field, fact: validator } of members) {
       if (!isJsonObject(object[field])) continue;
-      if (isFound) at.forbidden(refusedAs[field] ?? field, more);
-      else at.check(field, object[field], fact);
+      if (isFound) at.forbidden(reportedAs[field] ?? field, more);
+      else at.check(field, object[field], validator);
       isFound = true;
     }
     if (!isFound) at.required('', none);

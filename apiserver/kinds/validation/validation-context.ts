@@ -11,22 +11,22 @@ import {
   tooLong,
   tooMany,
   unsupported,
-  violationsMax,
+  maxFieldErrors,
 } from '../../apimachinery/validation/field-error.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 
-type Step = string | number;
+type PathSegment = string | number;
 
-export class Place<Scope = unknown> {
+export class ValidationContext<Scope = unknown> {
   readonly errors: FieldError[];
   /** Extra data for validators, such as the old object or the enclosing Pod. Most need none. */
   readonly scope: Scope;
   readonly #root: string;
-  readonly #steps: Step[];
+  readonly #steps: PathSegment[];
   /** Values seen so far in the enclosing list, by field name. Used by `unique`. */
-  seen: Map<Step, Set<Json | undefined>> | undefined;
+  seen: Map<PathSegment, Set<Json | undefined>> | undefined;
 
-  constructor(scope: Scope, root = '', errors: FieldError[] = [], steps: Step[] = []) {
+  constructor(scope: Scope, root = '', errors: FieldError[] = [], steps: PathSegment[] = []) {
     this.scope = scope;
     this.errors = errors;
     this.#root = root;
@@ -34,16 +34,16 @@ export class Place<Scope = unknown> {
   }
 
   /** Returns a context with the same path and error list but a different scope. */
-  with<Inner>(scope: Inner): Place<Inner> {
-    return new Place(scope, this.#root, this.errors, this.#steps);
+  with<Inner>(scope: Inner): ValidationContext<Inner> {
+    return new ValidationContext(scope, this.#root, this.errors, this.#steps);
   }
 
   /** True once the error limit is exceeded. Further errors are dropped. */
   get isFull(): boolean {
-    return this.errors.length > violationsMax;
+    return this.errors.length > maxFieldErrors;
   }
 
-  enter(step: Step): void {
+  enter(step: PathSegment): void {
     this.#steps.push(step);
   }
 
@@ -52,12 +52,12 @@ export class Place<Scope = unknown> {
   }
 
   /** Removes the last `steps` path segments and returns them. */
-  leaveAll(steps: number): readonly Step[] {
+  leaveAll(steps: number): readonly PathSegment[] {
     return this.#steps.splice(-steps);
   }
 
   /** The last path segment: a field name or a list index. */
-  get step(): Step {
+  get step(): PathSegment {
     return this.#steps.at(-1) ?? '';
   }
 
@@ -65,19 +65,19 @@ export class Place<Scope = unknown> {
   check<Value extends Json | undefined>(
     field: string,
     value: Value,
-    fact: (value: Value, at: Place<Scope>) => void,
+    validator: (value: Value, at: ValidationContext<Scope>) => void,
   ): void {
     this.enter(field);
-    fact(value, this);
+    validator(value, this);
     this.leave();
   }
 
   /** Validates each item of the list at the current path. */
   items<Item extends Json>(
     items: readonly Item[],
-    check: (item: Item, at: Place<Scope>, index: number) => void,
+    check: (item: Item, at: ValidationContext<Scope>, index: number) => void,
   ): void {
-    const around = this.seen;
+    const outerSeen = this.seen;
     this.seen = undefined;
     for (const [index, item] of items.entries()) {
       if (this.isFull) break;
@@ -85,14 +85,14 @@ export class Place<Scope = unknown> {
       check(item, this, index);
       this.leave();
     }
-    this.seen = around;
+    this.seen = outerSeen;
   }
 
   /** Validates each item of the list in a child field. */
   each<Item extends Json>(
     field: string,
     items: readonly Item[],
-    check: (item: Item, at: Place<Scope>, index: number) => void,
+    check: (item: Item, at: ValidationContext<Scope>, index: number) => void,
   ): void {
     this.enter(field);
     this.items(items, check);
@@ -103,8 +103,8 @@ export class Place<Scope = unknown> {
    * Adds an error unless the limit is exceeded. Errors are created lazily, because one
    * comma-separated string can fail a check a million times.
    */
-  #tell(make: () => FieldError): void {
-    if (!this.isFull) this.errors.push(make());
+  #report(createError: () => FieldError): void {
+    if (!this.isFull) this.errors.push(createError());
   }
 
   path(field = ''): string {
@@ -114,53 +114,53 @@ export class Place<Scope = unknown> {
     return join(path, field);
   }
 
-  required(field = '', why?: string): void {
-    this.#tell(() => required(this.path(field), why));
+  required(field = '', detail?: string): void {
+    this.#report(() => required(this.path(field), detail));
   }
 
-  invalid(field: string, value: Json | undefined, why: string): void {
-    this.#tell(() => invalid(this.path(field), value, why));
+  invalid(field: string, value: Json | undefined, detail: string): void {
+    this.#report(() => invalid(this.path(field), value, detail));
   }
 
   /** Like `invalid`, but leaves the value out of the message. */
-  wrong(field: string, why: string): void {
-    this.#tell(() => ({
+  invalidWithoutValue(field: string, detail: string): void {
+    this.#report(() => ({
       reason: 'FieldValueInvalid',
       field: this.path(field),
-      message: `Invalid value: ${why}`,
+      message: `Invalid value: ${detail}`,
     }));
   }
 
-  forbidden(field: string, why: string): void {
-    this.#tell(() => forbiddenField(this.path(field), why));
+  forbidden(field: string, detail: string): void {
+    this.#report(() => forbiddenField(this.path(field), detail));
   }
 
   /**
    * Lists `supported` in the order provided. kube-apiserver sorts most of its lists, but not all.
    */
   unsupported(field: string, value: Json | undefined, supported: readonly string[]): void {
-    this.#tell(() => unsupported(this.path(field), value, supported));
+    this.#report(() => unsupported(this.path(field), value, supported));
   }
 
-  duplicate(field: string, value: Json | undefined, why?: string): void {
-    this.#tell(() => explained(duplicate(this.path(field), value), why));
+  duplicate(field: string, value: Json | undefined, detail?: string): void {
+    this.#report(() => withDetail(duplicate(this.path(field), value), detail));
   }
 
-  notFound(field: string, value: Json | undefined, why?: string): void {
-    this.#tell(() => explained(fieldNotFound(this.path(field), value), why));
+  notFound(field: string, value: Json | undefined, detail?: string): void {
+    this.#report(() => withDetail(fieldNotFound(this.path(field), value), detail));
   }
 
-  tooLong(field: string, bytesMax: number): void {
-    this.#tell(() => tooLong(this.path(field), bytesMax));
+  tooLong(field: string, maxBytes: number): void {
+    this.#report(() => tooLong(this.path(field), maxBytes));
   }
 
   tooMany(field: string, count: number, max: number): void {
-    this.#tell(() => tooMany(this.path(field), count, max));
+    this.#report(() => tooMany(this.path(field), count, max));
   }
 }
 
-const explained = (error: FieldError, why: string | undefined): FieldError =>
-  why === undefined ? error : { ...error, message: `${error.message}: ${why}` };
+const withDetail = (error: FieldError, detail: string | undefined): FieldError =>
+  detail === undefined ? error : { ...error, message: `${error.message}: ${detail}` };
 
 const join = (path: string, step: string): string =>
   path === '' || step === '' || step.startsWith('[') ? path + step : `${path}.${step}`;

@@ -26,31 +26,35 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import { isZero, sameMeaning, valueAt } from './field-accessors.js';
-import { Place } from './validation-context.js';
+import { isZero, semanticDeepEqual, valueAt } from './field-accessors.js';
+import { ValidationContext } from './validation-context.js';
 
 /** Validates one value and reports errors to `at`, which points at that value. */
-export interface Fact<Scope = unknown> {
-  (value: Json | undefined, at: Place<Scope>): void;
+export interface FieldValidator<Scope = unknown> {
+  (value: Json | undefined, at: ValidationContext<Scope>): void;
   /** If true, the validator is not called for unset fields. Most fields are unset. */
   readonly skipsAbsent?: boolean;
 }
 /** Validates several fields of an object together. */
-export type Rule<Scope = unknown> = (object: JsonObject, at: Place<Scope>) => void;
+export type ObjectValidator<Scope = unknown> = (
+  object: JsonObject,
+  at: ValidationContext<Scope>,
+) => void;
 /** A validator, an array of specs that all apply, or a table of nested fields. */
-export type Row<Scope = unknown> = Fact<Scope> | readonly Row<Scope>[] | Fields<Scope>;
-export interface Fields<Scope = unknown> {
-  readonly [field: string]: Row<Scope>;
+export type ValidatorSpec<Scope = unknown> =
+  FieldValidator<Scope> | readonly ValidatorSpec<Scope>[] | ValidatorTable<Scope>;
+export interface ValidatorTable<Scope = unknown> {
+  readonly [field: string]: ValidatorSpec<Scope>;
 }
 
 /**
  * Builds the validator of a type from field tables and cross-field checks, which run in order. An
  * unset object is valid.
  */
-export function facts<Scope = unknown>(
-  ...parts: readonly (Fields<Scope> | Rule<Scope>)[]
-): Fact<Scope> {
-  const steps = parts.flatMap(stepsOf);
+export function objectValidator<Scope = unknown>(
+  ...args: readonly (ValidatorTable<Scope> | ObjectValidator<Scope>)[]
+): FieldValidator<Scope> {
+  const steps = args.flatMap(compileSteps);
   return skipsAbsent((object, at) => {
     if (!isJsonObject(object)) return;
     for (const { field, check } of steps) {
@@ -66,44 +70,47 @@ export function facts<Scope = unknown>(
 interface Step<Scope> {
   /** Undefined for a cross-field check. */
   readonly field: string | undefined;
-  readonly check: Fact<Scope>;
+  readonly check: FieldValidator<Scope>;
 }
 
-const stepsOf = <Scope>(part: Fields<Scope> | Rule<Scope>): Step<Scope>[] =>
-  typeof part === 'function'
+const compileSteps = <Scope>(arg: ValidatorTable<Scope> | ObjectValidator<Scope>): Step<Scope>[] =>
+  typeof arg === 'function'
     ? // Safe because it is only called with objects.
-      [{ field: undefined, check: part as Fact<Scope> }]
-    : Object.entries(part).map(([field, row]) => ({ field, check: factOf(row) }));
+      [{ field: undefined, check: arg as FieldValidator<Scope> }]
+    : Object.entries(arg).map(([field, spec]) => ({ field, check: toValidator(spec) }));
 
 /** Marks a validator that accepts unset fields, so that it can be skipped for them. */
-export const skipsAbsent = <Scope>(fact: Fact<Scope>): Fact<Scope> =>
-  Object.assign(fact, { skipsAbsent: true });
+export const skipsAbsent = <Scope>(validator: FieldValidator<Scope>): FieldValidator<Scope> =>
+  Object.assign(validator, { skipsAbsent: true });
 
-export function factOf<Scope>(row: Row<Scope>): Fact<Scope> {
-  if (typeof row === 'function') return row;
-  return isSeveral(row) ? all(...row) : facts(row);
+export function toValidator<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
+  if (typeof spec === 'function') return spec;
+  return isSpecArray(spec) ? all(...spec) : objectValidator(spec);
 }
 
-const isSeveral = <Scope>(row: Row<Scope>): row is readonly Row<Scope>[] => Array.isArray(row);
+const isSpecArray = <Scope>(spec: ValidatorSpec<Scope>): spec is readonly ValidatorSpec<Scope>[] =>
+  Array.isArray(spec);
 
 /** Runs every validator, like an array in a field table. */
-export function all<Scope>(...rows: readonly Row<Scope>[]): Fact<Scope> {
-  const parts = rows.map(factOf);
-  const [only] = parts;
-  if (only !== undefined && parts.length === 1) return only;
-  const fact: Fact<Scope> = (value, at) => {
-    for (const part of parts) part(value, at);
+export function all<Scope>(...specs: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
+  const validators = specs.map(toValidator);
+  const [only] = validators;
+  if (only !== undefined && validators.length === 1) return only;
+  const validator: FieldValidator<Scope> = (value, at) => {
+    for (const each of validators) each(value, at);
   };
-  return parts.every((part) => part.skipsAbsent === true) ? skipsAbsent(fact) : fact;
+  return validators.every((each) => each.skipsAbsent === true) ? skipsAbsent(validator) : validator;
 }
 
 /** Runs the validators in order and stops after the first one that reports an error. */
-export function inTurn<Scope>(...rows: readonly Row<Scope>[]): Fact<Scope> {
-  const parts = rows.map(factOf);
+export function firstError<Scope>(
+  ...specs: readonly ValidatorSpec<Scope>[]
+): FieldValidator<Scope> {
+  const validators = specs.map(toValidator);
   return (value, at) => {
     const before = at.errors.length;
-    for (const fact of parts) {
-      fact(value, at);
+    for (const validator of validators) {
+      validator(value, at);
       if (at.errors.length > before) return;
     }
   };
@@ -116,59 +123,63 @@ const isAbsent = (value: Json | undefined): value is undefined | null =>
  * Reports a Required error if the field is unset or a zero value, and otherwise runs the
  * validators. A string argument becomes the error detail.
  */
-export function required<Scope = unknown>(...parts: readonly (string | Row<Scope>)[]): Fact<Scope> {
-  const why = parts.find((part) => typeof part === 'string');
-  const then = all(...parts.filter((part) => typeof part !== 'string'));
+export function mustBeNonEmpty<Scope = unknown>(
+  ...args: readonly (string | ValidatorSpec<Scope>)[]
+): FieldValidator<Scope> {
+  const detail = args.find((arg) => typeof arg === 'string');
+  const validate = all(...args.filter((arg) => typeof arg !== 'string'));
   return (value, at) => {
-    if (isZero(value)) at.required('', why);
-    else then(value, at);
+    if (isZero(value)) at.required('', detail);
+    else validate(value, at);
   };
 }
 
 /** Runs the validators unless the field is unset or a zero value. */
-export function optional<Scope>(...parts: readonly Row<Scope>[]): Fact<Scope> {
-  const then = all(...parts);
+export function ifNonEmpty<Scope>(...args: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
+  const validate = all(...args);
   return skipsAbsent((value, at) => {
-    if (!isZero(value)) then(value, at);
+    if (!isZero(value)) validate(value, at);
   });
 }
 
 /** Runs the validators if the field is set, even to a zero value. Use it for Go pointer fields. */
-export function given<Scope>(...parts: readonly Row<Scope>[]): Fact<Scope> {
-  const then = all(...parts);
+export function ifSet<Scope>(...args: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
+  const validate = all(...args);
   return skipsAbsent((value, at) => {
-    if (!isAbsent(value)) then(value, at);
+    if (!isAbsent(value)) validate(value, at);
   });
 }
 
 /** Like `mustBeNonEmpty`, but a zero value counts as set. */
-export function present<Scope = unknown>(...parts: readonly (string | Row<Scope>)[]): Fact<Scope> {
-  const why = parts.find((part) => typeof part === 'string');
-  const then = all(...parts.filter((part) => typeof part !== 'string'));
+export function mustBeSet<Scope = unknown>(
+  ...args: readonly (string | ValidatorSpec<Scope>)[]
+): FieldValidator<Scope> {
+  const detail = args.find((arg) => typeof arg === 'string');
+  const validate = all(...args.filter((arg) => typeof arg !== 'string'));
   return (value, at) => {
-    if (isAbsent(value)) at.required('', why);
-    else then(value, at);
+    if (isAbsent(value)) at.required('', detail);
+    else validate(value, at);
   };
 }
 
 /** Validates an unset object as an empty one. Use it for non-pointer Go structs. */
-export function struct<Scope>(row: Row<Scope>): Fact<Scope> {
-  const type = factOf(row);
+export function struct<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
+  const validate = toValidator(spec);
   return (value, at) => {
-    type(isJsonObject(value) ? value : {}, at);
+    validate(isJsonObject(value) ? value : {}, at);
   };
 }
 
 /** Validates every item of a list. */
-export function list<Scope>(row: Row<Scope>): Fact<Scope> {
-  const item = factOf(row);
+export function list<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
+  const item = toValidator(spec);
   return skipsAbsent((value, at) => {
     if (Array.isArray(value) && value.length > 0) at.items(value, item);
   });
 }
 
 /** Validates every key of a map. Errors are reported on the entry, such as `data[key]`. */
-export const keys = <Scope>(key: Fact<Scope>): Fact<Scope> =>
+export const keys = <Scope>(key: FieldValidator<Scope>): FieldValidator<Scope> =>
   skipsAbsent((value, at) => {
     if (!isJsonObject(value)) return;
     for (const name of Object.keys(value)) {
@@ -180,7 +191,7 @@ export const keys = <Scope>(key: Fact<Scope>): Fact<Scope> =>
 /**
  * Records the value and returns true if an earlier item of the enclosing list had it in this field.
  */
-export function isRepeated(value: Json = '', at: Place): boolean {
+export function isRepeated(value: Json = '', at: ValidationContext): boolean {
   const step = typeof at.step === 'number' ? '' : at.step;
   at.seen ??= new Map<string, Set<Json | undefined>>();
   const seen = at.seen.get(step) ?? new Set();
@@ -189,50 +200,54 @@ export function isRepeated(value: Json = '', at: Place): boolean {
 }
 
 /** Requires the value to be unique among the items of the enclosing list. */
-export const unique: Fact = (value, at) => {
+export const unique: FieldValidator = (value, at) => {
   if (isRepeated(value, at)) at.duplicate('', value ?? '');
 };
 
 /** Requires a field to be unique among list items, and reports the error on the whole item. */
 export const uniqueBy =
-  (field: string): Rule =>
+  (field: string): ObjectValidator =>
   (item, at) => {
     unique(item[field], at);
   };
 
 /** Reports errors under another field name, to match kube-apiserver's spelling (or typo). */
-export const shownAs =
-  <Value, Scope>(step: string | number, check: (value: Value, at: Place<Scope>) => void) =>
-  (value: Value, at: Place<Scope>): void => {
-    const own = at.step;
+export const reportAs =
+  <Value, Scope>(
+    step: string | number,
+    check: (value: Value, at: ValidationContext<Scope>) => void,
+  ) =>
+  (value: Value, at: ValidationContext<Scope>): void => {
+    const original = at.step;
     at.leave();
     at.enter(step);
     check(value, at);
     at.leave();
-    at.enter(own);
+    at.enter(original);
   };
 
 /** Reports errors `steps` levels above the value, as kube-apiserver does for some fields. */
-export const above =
-  <Value, Scope>(steps: number, check: (value: Value, at: Place<Scope>) => void) =>
-  (value: Value, at: Place<Scope>): void => {
-    const below = at.leaveAll(steps);
+export const reportAbove =
+  <Value, Scope>(steps: number, check: (value: Value, at: ValidationContext<Scope>) => void) =>
+  (value: Value, at: ValidationContext<Scope>): void => {
+    const removed = at.leaveAll(steps);
     check(value, at);
-    for (const step of below) at.enter(step);
+    for (const step of removed) at.enter(step);
   };
 
 /** Reports the errors of a list item on the list itself. */
-export const atList = <Value, Scope>(check: (value: Value, at: Place<Scope>) => void) =>
-  above(1, check);
+export const reportAtList = <Value, Scope>(
+  check: (value: Value, at: ValidationContext<Scope>) => void,
+) => reportAbove(1, check);
 
 /** Builds a strategy's `validate` function from field tables and cross-field checks. */
-export function against(
-  ...parts: readonly (Fields | Rule)[]
+export function createValidator(
+  ...args: readonly (ValidatorTable | ObjectValidator)[]
 ): (object: KubeObject) => FieldError[] {
-  const type = facts(...parts);
+  const validate = objectValidator(...args);
   return (object) => {
-    const at = new Place(undefined);
-    type(object, at);
+    const at = new ValidationContext(undefined);
+    validate(object, at);
     return at.errors;
   };
 }
@@ -241,31 +256,32 @@ export function against(
  * Builds a strategy's `validateUpdate` or `validateStatusUpdate` function. The validators receive
  * the old object as `at.scope`.
  */
-export const againstOld =
-  (...rules: readonly Rule<KubeObject>[]) =>
+export const createUpdateValidator =
+  (...validators: readonly ObjectValidator<KubeObject>[]) =>
   (object: KubeObject, old: KubeObject): FieldError[] => {
-    const at = new Place(old);
-    for (const rule of rules) rule(object, at);
+    const at = new ValidationContext(old);
+    for (const validate of validators) validate(object, at);
     return at.errors;
   };
 
 /** A field path, optionally paired with the path that kube-apiserver reports for it. */
-type Shown = string | readonly [path: string, shown: string];
+type ImmutablePath = string | readonly [path: string, shown: string];
 
 /** Rejects changes to the fields at these paths, such as `spec.selector`. */
-export function unchanged(...fields: readonly Shown[]): Rule<KubeObject> {
-  const rows = fields.map((field) => {
-    const [path, shown] = typeof field === 'string' ? [field, field] : field;
-    return { keys: path.split('.'), shown };
+export function immutableFields(...fields: readonly ImmutablePath[]): ObjectValidator<KubeObject> {
+  const entries = fields.map((field) => {
+    const [path, reportedPath] = typeof field === 'string' ? [field, field] : field;
+    return { keys: path.split('.'), shown: reportedPath };
   });
   return (object, at) => {
-    for (const { keys, shown } of rows) {
+    for (const { keys, shown: reportedPath } of entries) {
       const value = valueAt(object, keys);
-      if (!sameMeaning(value, valueAt(at.scope, keys)))
-        at.invalid(shown, value ?? null, 'field is immutable');
+      if (!semanticDeepEqual(value, valueAt(at.scope, keys)))
+        at.invalid(reportedPath, value ?? null, 'field is immutable');
     }
   };
 }
 
 /** Builds a `validateUpdate` function that only checks for changes to immutable fields. */
-export const immutable = (...fields: readonly Shown[]) => againstOld(unchanged(...fields));
+export const immutable = (...fields: readonly ImmutablePath[]) =>
+  createUpdateValidator(immutableFields(...fields));

@@ -12,17 +12,17 @@ import { validateAnnotations, validateLabels } from '../../apimachinery/validati
 import * as names from '../../apimachinery/validation/names.js';
 import { formatQuantity } from '../../apimachinery/quantity.js';
 import { validateLabelSelector } from '../../apimachinery/selectors/label-selector.js';
-import { all, type Fact, required, skipsAbsent } from './validators.js';
-import { asText, textMapOf } from './field-accessors.js';
-import { isNegative, quantityOf } from './quantities.js';
+import { all, type FieldValidator, mustBeNonEmpty, skipsAbsent } from './validators.js';
+import { asString, asStringMap } from './field-accessors.js';
+import { isNegative, asQuantity } from './quantities.js';
 
 /** Builds a string validator from a function that returns error messages. */
-export function format(isFine: names.NameCheck): Fact {
-  const fact: Fact = (value, at) => {
+export function format(check: names.NameCheck): FieldValidator {
+  const validator: FieldValidator = (value, at) => {
     if (at.isFull) return;
-    for (const why of isFine(asText(value))) at.invalid('', asText(value), why);
+    for (const detail of check(asString(value))) at.invalid('', asString(value), detail);
   };
-  return isFine('').length === 0 ? skipsAbsent(fact) : fact;
+  return check('').length === 0 ? skipsAbsent(validator) : validator;
 }
 
 export const dnsLabel = format(names.isDns1123Label);
@@ -45,44 +45,48 @@ export const interfaceAddress = format(isInterfaceAddress);
  * Creates a factory for validators that consist of a predicate and an error message. An unset field
  * is tested as its zero value.
  */
-const conditionOf =
+const predicateValidator =
   <Value extends Json>(read: (value: Json | undefined) => Value) =>
-  (holds: (value: Value) => boolean, why: string): Fact => {
-    const fact: Fact = (value, at) => {
-      const given = read(value);
-      if (!holds(given)) at.invalid('', given, why);
+  (predicate: (value: Value) => boolean, detail: string): FieldValidator => {
+    const validator: FieldValidator = (value, at) => {
+      const actual = read(value);
+      if (!predicate(actual)) at.invalid('', actual, detail);
     };
-    return holds(read(undefined)) ? skipsAbsent(fact) : fact;
+    return predicate(read(undefined)) ? skipsAbsent(validator) : validator;
   };
 
-const numberThat = conditionOf((value) =>
+const numberWhere = predicateValidator((value) =>
   typeof value === 'number' || typeof value === 'bigint' ? Number(value) : 0,
 );
-export const textThat = conditionOf(asText);
-export const listThat = conditionOf((value) => (Array.isArray(value) ? value : []));
+export const stringWhere = predicateValidator(asString);
+export const listWhere = predicateValidator((value) => (Array.isArray(value) ? value : []));
 
-export const atLeast = (min: number, why = `must be greater than or equal to ${min}`): Fact =>
-  numberThat((value) => value >= min, why);
-export const atMost = (max: number, why = `must be less than or equal to ${max}`): Fact =>
-  numberThat((value) => value <= max, why);
+export const atLeast = (
+  min: number,
+  detail = `must be greater than or equal to ${min}`,
+): FieldValidator => numberWhere((value) => value >= min, detail);
+export const atMost = (
+  max: number,
+  detail = `must be less than or equal to ${max}`,
+): FieldValidator => numberWhere((value) => value <= max, detail);
 export const between = (
   min: number,
   max: number,
-  why = `must be between ${min} and ${max}, inclusive`,
-): Fact => numberThat((value) => value >= min && value <= max, why);
+  detail = `must be between ${min} and ${max}, inclusive`,
+): FieldValidator => numberWhere((value) => value >= min && value <= max, detail);
 
 /** Rejects a list that has other items in addition to the wildcard `*`. */
-export const starAlone = (what: string): Fact =>
-  listThat(
+export const wildcardAlone = (noun: string): FieldValidator =>
+  listWhere(
     (values) => values.length <= 1 || !values.includes('*'),
-    `if '*' is present, must not specify other ${what}`,
+    `if '*' is present, must not specify other ${noun}`,
   );
 
 export const notNegative = atLeast(0);
 export const portNumber = between(1, 65_535);
 
 /** Validates an IntOrString port: a port number or a port name. */
-export const port: Fact = (value, at) => {
+export const port: FieldValidator = (value, at) => {
   (typeof value === 'string' ? portName : portNumber)(value, at);
 };
 
@@ -90,63 +94,63 @@ export const port: Fact = (value, at) => {
  * Always reports a Forbidden error. Use `ifSet(forbidden(detail))` for a field that must be unset.
  */
 export const forbidden =
-  (why: string): Fact =>
+  (detail: string): FieldValidator =>
   (_value, at) => {
-    at.forbidden('', why);
+    at.forbidden('', detail);
   };
 
 /** Like `forbidden`, but reports an Invalid error. */
-export const refused =
-  (why: string): Fact =>
+export const alwaysInvalid =
+  (detail: string): FieldValidator =>
   (value, at) => {
-    at.invalid('', value, why);
+    at.invalid('', value, detail);
   };
 
 /** Validates an enum. Pass the values in the order of kube-apiserver's message (usually sorted). */
 export const oneOf =
-  (...supported: readonly string[]): Fact =>
+  (...supported: readonly string[]): FieldValidator =>
   (value, at) => {
-    if (!supported.includes(asText(value))) at.unsupported('', asText(value), supported);
+    if (!supported.includes(asString(value))) at.unsupported('', asString(value), supported);
   };
 
-export const bytesMax = (max: number): Fact =>
+export const maxBytes = (max: number): FieldValidator =>
   skipsAbsent((value, at) => {
-    if (asText(value).length > max) at.tooLong('', max);
+    if (asString(value).length > max) at.tooLong('', max);
   });
 
-export const itemsMax = (max: number): Fact =>
+export const maxItems = (max: number): FieldValidator =>
   skipsAbsent((value, at) => {
     if (Array.isArray(value) && value.length > max) at.tooMany('', value.length, max);
   });
 
 /** Validates the name under which a CSI driver registers. */
 export const csiDriverName = all(
-  required(),
-  bytesMax(63),
+  mustBeNonEmpty(),
+  maxBytes(63),
   format((name) => names.isDns1123Subdomain(name.toLowerCase())),
 );
 
-export const quantityNotNegative: Fact = (value, at) => {
-  const quantity = quantityOf(value);
+export const quantityNotNegative: FieldValidator = (value, at) => {
+  const quantity = asQuantity(value);
   if (quantity !== undefined && isNegative(quantity))
     at.invalid('', formatQuantity(quantity), 'must be greater than or equal to 0');
 };
 
 export const positiveQuantity =
-  (why: string): Fact =>
+  (detail: string): FieldValidator =>
   (value, at) => {
-    const quantity = quantityOf(value);
+    const quantity = asQuantity(value);
     if (quantity !== undefined && quantity.nano <= 0n)
-      at.invalid('', formatQuantity(quantity), why);
+      at.invalid('', formatQuantity(quantity), detail);
   };
 
 /** Validates label keys and values, also in a `nodeSelector` or a Service's selector. */
 export const labels = skipsAbsent((value, at) => {
-  at.errors.push(...validateLabels(textMapOf(value), at.path()));
+  at.errors.push(...validateLabels(asStringMap(value), at.path()));
 });
 
 export const annotations = skipsAbsent((value, at) => {
-  at.errors.push(...validateAnnotations(textMapOf(value), at.path()));
+  at.errors.push(...validateAnnotations(asStringMap(value), at.path()));
 });
 
 export const labelSelector = skipsAbsent((value, at) => {

@@ -8,31 +8,31 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
-import { unclassified } from '../patch-errors.js';
-import { appliedInSteps } from './applied-fields.js';
+import { unclassifiedError } from '../patch-errors.js';
+import { appliedFieldsIncrementally } from './applied-fields.js';
 import { conflictError, conflictsOutside, type Conflicts } from './conflicts.js';
-import { dropFields } from './prune-fields.js';
+import { pruneFields } from './prune-fields.js';
 import { difference, emptySet, equalSets, isEmpty, unionOf, type FieldSet } from './field-set.js';
-import { bridgedManager, fieldsOfLastApplied, refreshLastApplied } from './last-applied.js';
+import { kubectlManager, fieldsOfLastApplied, refreshLastApplied } from './last-applied.js';
 import {
   managerId,
-  storedManagers,
+  decodeStoredManagers,
   withFields,
-  writeInSteps,
+  encodeManagersIncrementally,
   type Manager,
   type Managers,
 } from './managers.js';
-import { getMember } from './safe-properties.js';
-import { mergeInSteps } from './merge-values.js';
+import { getOwnProperty } from './safe-properties.js';
+import { mergeIncrementally } from './merge-values.js';
 import {
   changesBetween,
-  contested,
-  dispossess,
-  filterOf,
-  goneVersion,
-  ownable,
+  findConflicts,
+  removeFromOtherManagers,
+  createFieldFilter,
+  findRemovedApiVersion,
+  stripUnownedFields,
   withoutManagedFields,
   type WriteInput,
 } from './ownership.js';
@@ -41,7 +41,7 @@ import { typeErrors } from './type-errors.js';
 import { asMap } from './typed-value.js';
 import { setManagedFields } from './update.js';
 
-export { keepTimesWhenUnchanged, recordUpdate, type UpdateInput } from './update.js';
+export { restoreTimestampsIfNoOp, recordUpdate, type UpdateInput } from './update.js';
 
 export interface ApplyInput extends WriteInput {
   readonly applied: KubeObject;
@@ -55,33 +55,34 @@ export interface ApplyInput extends WriteInput {
  * @throws 409 with one cause per conflicting field, 400 if the configuration contains
  * managedFields, or 500 if it does not match the schema.
  */
-export function* applyConfiguration(input: ApplyInput): Steps<KubeObject> {
+export function* applyConfiguration(input: ApplyInput): Incremental<KubeObject> {
   const { applied, type } = input;
   // The body is not decoded yet, so null counts as absent.
-  const sent = getMember(applied.metadata, 'managedFields');
-  if (sent !== undefined && sent !== null) throw badRequest('metadata.managedFields must be nil');
+  const sentManagedFields = getOwnProperty(applied.metadata, 'managedFields');
+  if (sentManagedFields !== undefined && sentManagedFields !== null)
+    throw badRequest('metadata.managedFields must be nil');
   const errors = typeErrors(type, applied);
-  if (errors.length > 0) throw illTyped(applied, errors);
+  if (errors.length > 0) throw typedPatchError(applied, errors);
   yield;
-  const result = yield* new Application(input).run();
-  if (input.manager === bridgedManager) refreshLastApplied(result, applied);
+  const result = yield* new ApplyOperation(input).run();
+  if (input.manager === kubectlManager) refreshLastApplied(result, applied);
   return result;
 }
 
 /** Converts a name that has not been validated yet, and may not be a string. */
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-function illTyped(applied: KubeObject, errors: readonly string[]): Error {
+function typedPatchError(applied: KubeObject, errors: readonly string[]): Error {
   const { group, version } = parseApiVersion(applied.apiVersion);
   const { namespace, name } = applied.metadata;
   const [first = ''] = errors;
   const text = errors.length === 1 ? first : ['errors:', ...errors].join('\n  ');
-  return unclassified(
-    `failed to create typed patch object (${textOf(namespace)}/${textOf(name)}; ${group}/${version}, Kind=${applied.kind}): ${text}`,
+  return unclassifiedError(
+    `failed to create typed patch object (${stringOrEmpty(namespace)}/${stringOrEmpty(name)}; ${group}/${version}, Kind=${applied.kind}): ${text}`,
   );
 }
 
-class Application {
+class ApplyOperation {
   readonly #input: ApplyInput;
   readonly #type: Type;
   readonly #filter: (set: FieldSet) => FieldSet;
@@ -92,7 +93,7 @@ class Application {
   constructor(input: ApplyInput) {
     this.#input = input;
     this.#type = input.type;
-    this.#filter = filterOf(input);
+    this.#filter = createFieldFilter(input);
     this.#live = input.live === undefined ? undefined : withoutManagedFields(input.live);
     this.#writer = {
       name: input.manager === '' ? 'unknown' : input.manager,
@@ -102,27 +103,27 @@ class Application {
     };
   }
 
-  *run(): Steps<KubeObject> {
+  *run(): Incremental<KubeObject> {
     yield* this.#readManagers();
     yield;
     const { applied, now } = this.#input;
     const writerId = managerId(this.#writer);
     const last = this.#managers.get(writerId);
-    const fields = this.#filter(yield* appliedInSteps(this.#type, applied));
+    const fields = this.#filter(yield* appliedFieldsIncrementally(this.#type, applied));
     this.#managers.set(writerId, { ...this.#writer, time: last?.time, fields });
     yield;
-    const merged = yield* mergeInSteps(this.#type, this.#live ?? {}, applied);
+    const merged = yield* mergeIncrementally(this.#type, this.#live ?? {}, applied);
     yield;
-    const result = yield* this.#withoutDropped(merged, fields, last);
+    const result = yield* this.#prune(merged, fields, last);
     yield;
     const changes = yield* changesBetween(this.#type, this.#live ?? {}, result, this.#filter);
     yield;
-    this.#refuseConflicts(contested(this.#managers, changes, writerId));
+    this.#throwOnConflicts(findConflicts(this.#managers, changes, writerId));
     yield;
-    yield* dispossess(this.#managers, changes, writerId);
-    const owned = ownable(fields);
+    yield* removeFromOtherManagers(this.#managers, changes, writerId);
+    const owned = stripUnownedFields(fields);
     yield;
-    const ownsTheSame =
+    const hasSameFields =
       last?.apiVersion === this.#writer.apiVersion && equalSets(last.fields, owned);
     yield;
     // A manager's timestamp advances only when its apply changes the object. One that only shares
@@ -130,7 +131,7 @@ class Application {
     const time = equalJson(this.#live, result) ? last?.time : now;
     this.#managers.set(
       writerId,
-      ownsTheSame && time === last.time ? last : { ...this.#writer, time, fields: owned },
+      hasSameFields && time === last.time ? last : { ...this.#writer, time, fields: owned },
     );
     yield;
     return yield* this.#finish(result);
@@ -140,12 +141,14 @@ class Application {
    * Loads the managers. The fields of an object without managedFields are assigned to
    * "before-first-apply".
    */
-  *#readManagers(): Steps<void> {
+  *#readManagers(): Incremental<void> {
     const { live, applied, now } = this.#input;
-    const managers = storedManagers(live?.metadata.managedFields);
-    const gone = goneVersion(managers, this.#input);
-    if (gone !== undefined)
-      throw unclassified(`request to convert CR to an invalid group/version: ${gone}`);
+    const managers = decodeStoredManagers(live?.metadata.managedFields);
+    const removedVersion = findRemovedApiVersion(managers, this.#input);
+    if (removedVersion !== undefined)
+      throw unclassifiedError(
+        `request to convert CR to an invalid group/version: ${removedVersion}`,
+      );
     for (const [id, manager] of managers)
       managers.set(id, withFields(manager, reconcileFields(this.#type, manager.fields)));
     this.#managers = managers;
@@ -157,7 +160,7 @@ class Application {
       apiVersion: applied.apiVersion,
       subresource: this.#writer.subresource,
       time: now,
-      fields: ownable(added),
+      fields: stripUnownedFields(added),
     };
     if (!isEmpty(before.fields)) managers.set(managerId(before), before);
   }
@@ -165,41 +168,41 @@ class Application {
   /**
    * Removes the fields that the manager applied last time, omits now, and no other manager owns.
    */
-  *#withoutDropped(
+  *#prune(
     merged: JsonObject,
     fields: FieldSet,
     last: Manager | undefined,
-  ): Steps<JsonObject> {
+  ): Incremental<JsonObject> {
     const dropped = last === undefined ? emptySet : difference(last.fields, fields);
     if (isEmpty(dropped)) return merged;
     yield;
     const owned = unionOf([...this.#managers.values()].map((manager) => manager.fields));
     yield;
     const { type, applied } = this.#input;
-    return yield* dropFields({ type, value: merged, dropped, owned, applied });
+    return yield* pruneFields({ type, value: merged, dropped, owned, applied });
   }
 
-  #refuseConflicts(found: Conflicts): void {
+  #throwOnConflicts(found: Conflicts): void {
     if (this.#input.force || found.size === 0) return;
-    const isBridged = this.#writer.name === bridgedManager && this.#live !== undefined;
-    const conflicts = isBridged
+    const isKubectlUpgrade = this.#writer.name === kubectlManager && this.#live !== undefined;
+    const conflicts = isKubectlUpgrade
       ? conflictsOutside(found, fieldsOfLastApplied(this.#type, this.#live))
       : found;
     if (conflicts.size > 0) throw conflictError(conflicts);
   }
 
-  *#finish(result: JsonObject): Steps<KubeObject> {
+  *#finish(result: JsonObject): Incremental<KubeObject> {
     const { applied } = this.#input;
     const object = cloneJson(result);
     yield;
-    const whole: KubeObject = {
+    const finished: KubeObject = {
       ...object,
       apiVersion: applied.apiVersion,
       kind: applied.kind,
       // Type validation has already checked that metadata is a map.
       metadata: asMap(object['metadata']) ?? {},
     };
-    setManagedFields(whole, yield* writeInSteps(this.#managers));
-    return whole;
+    setManagedFields(finished, yield* encodeManagersIncrementally(this.#managers));
+    return finished;
   }
 }

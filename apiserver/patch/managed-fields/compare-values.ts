@@ -3,11 +3,11 @@
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import {
-  atOnce,
-  membersPerStep,
-  nowOrLater,
-  stepsNowOrLater,
-  type Steps,
+  runToCompletion,
+  entriesPerStep,
+  runOrDefer,
+  runOrDeferSteps,
+  type Incremental,
 } from '../../apimachinery/incremental.js';
 import {
   anything,
@@ -15,11 +15,17 @@ import {
   type MapType,
   type Type,
 } from '../../apimachinery/compiled-type.js';
-import { emptySet, type FieldSet, type GrowingSet } from './field-set.js';
-import { getMember } from './safe-properties.js';
-import { allFields, elementOf, LongValues } from './owned-fields.js';
+import { emptySet, type FieldSet, type MutableFieldSet } from './field-set.js';
+import { getOwnProperty } from './safe-properties.js';
+import { allFields, fieldPathElement, DeferredFields } from './owned-fields.js';
 import { isField } from './path-element.js';
-import { asList, asMap, firstShape, groupInSteps, namesOf } from './typed-value.js';
+import {
+  asList,
+  asMap,
+  resolveValueKind,
+  groupItemsIncrementally,
+  definedKeys,
+} from './typed-value.js';
 
 export interface Comparison {
   readonly added: FieldSet;
@@ -29,19 +35,25 @@ export interface Comparison {
 }
 
 export const compareValues = (type: Type, before: Json, after: Json): Comparison =>
-  atOnce(compareInSteps(type, before, after));
+  runToCompletion(compareIncrementally(type, before, after));
 
 /** Like `compareValues`, but yields while processing large values. */
-export function* compareInSteps(type: Type, before: Json, after: Json): Steps<Comparison> {
-  const root = new Place();
-  yield* new Walk({ place: root, type, before, after }).run();
+export function* compareIncrementally(
+  type: Type,
+  before: Json,
+  after: Json,
+): Incremental<Comparison> {
+  const root = new DiffPosition();
+  yield* new ComparisonWalker({ position: root, type, before, after }).run();
   return root.comparison;
 }
 
 /** Compares two values as if they were a field with the given path element. */
-export function compareMember(element: string, type: Type, before: Json, after: Json): Comparison {
-  const root = new Place();
-  atOnce(new Walk({ place: new Place(root, element), type, before, after }).run());
+export function compareField(element: string, type: Type, before: Json, after: Json): Comparison {
+  const root = new DiffPosition();
+  runToCompletion(
+    new ComparisonWalker({ position: new DiffPosition(root, element), type, before, after }).run(),
+  );
   return root.comparison;
 }
 
@@ -50,17 +62,17 @@ export function compareMember(element: string, type: Type, before: Json, after: 
  * the first difference. Deferred work on a large map then reaches them in constant time at any
  * depth.
  */
-class Place {
-  readonly #above: Place | undefined;
+class DiffPosition {
+  readonly #parent: DiffPosition | undefined;
   readonly #element: string;
-  readonly #nodes: { -readonly [Kind in keyof Comparison]?: GrowingSet } = {};
+  readonly #nodes: { -readonly [Kind in keyof Comparison]?: MutableFieldSet } = {};
   /** The number of enclosing lists. */
-  readonly listsAbove: number;
+  readonly listDepth: number;
 
-  constructor(above?: Place, element = '') {
-    this.#above = above;
+  constructor(parent?: DiffPosition, element = '') {
+    this.#parent = parent;
     this.#element = element;
-    this.listsAbove = above === undefined ? 0 : above.listsAbove + (isField(element) ? 0 : 1);
+    this.listDepth = parent === undefined ? 0 : parent.listDepth + (isField(element) ? 0 : 1);
   }
 
   /** The result. Only valid on the root. */
@@ -74,15 +86,15 @@ class Place {
   }
 
   /** Marks this position as modified. Does nothing on the root, which has no path. */
-  modify(): void {
-    this.#above?.put('modified', this.#element);
+  markModified(): void {
+    this.#parent?.put('modified', this.#element);
   }
 
-  #node(kind: keyof Comparison): GrowingSet {
+  #node(kind: keyof Comparison): MutableFieldSet {
     let node = this.#nodes[kind];
     if (node === undefined) {
       this.#nodes[kind] = node = {};
-      this.#above?.put(kind, this.#element, node);
+      this.#parent?.put(kind, this.#element, node);
     }
     return node;
   }
@@ -93,10 +105,10 @@ class Place {
  * items by key and usually succeeds. Deeper lists skip it, because every level would scan the same
  * content again.
  */
-const listsLookedAtFirst = 4;
+const maxEqualityCheckDepth = 4;
 
 interface Pair {
-  readonly place: Place;
+  readonly position: DiffPosition;
   readonly type: Type;
   readonly before: Json;
   readonly after: Json;
@@ -106,65 +118,66 @@ interface Pair {
  * An unordered, iterative traversal. It uses constant stack for deep values, and defers large maps
  * and lists to the end.
  */
-class Walk {
+class ComparisonWalker {
   readonly #pairs: Pair[];
-  readonly #long: Steps<void>[] = [];
+  readonly #deferred: Incremental<void>[] = [];
   /** Deferred work for large values that were added or removed entirely. */
-  readonly #wholes = new LongValues();
+  readonly #deferredSubtrees = new DeferredFields();
   /** The number of fields visited since the last yield. */
-  #membersCount = 0;
+  #visitedCount = 0;
 
   constructor(pair: Pair) {
     this.#pairs = [pair];
   }
 
-  *run(): Steps<void> {
+  *run(): Incremental<void> {
     for (;;) {
       const pair = this.#pairs.pop();
-      const steps = pair === undefined ? this.#long.pop() : undefined;
+      const steps = pair === undefined ? this.#deferred.pop() : undefined;
       if (pair !== undefined) this.#compare(pair);
       else if (steps === undefined) break;
-      else if (steps.next().done !== true) this.#long.push(steps);
-      if (steps === undefined && this.#membersCount < membersPerStep) continue;
-      this.#membersCount = 0;
+      else if (steps.next().done !== true) this.#deferred.push(steps);
+      if (steps === undefined && this.#visitedCount < entriesPerStep) continue;
+      this.#visitedCount = 0;
       yield;
     }
-    yield* this.#wholes.fill();
+    yield* this.#deferredSubtrees.fill();
   }
 
-  #compare({ place, type, before, after }: Pair): void {
+  #compare({ position, type, before, after }: Pair): void {
     if (before === after) return;
     const { map, list } = type;
-    const shape = firstShape(type, before);
-    const isReshaped = shape !== firstShape(type, after);
-    if (isReshaped) place.modify();
+    const shape = resolveValueKind(type, before);
+    const kindChanged = shape !== resolveValueKind(type, after);
+    if (kindChanged) position.markModified();
     // If a map changes to or from another kind of value, its entries count as removed or added.
-    if (map?.isAtomic === false && (shape === 'map' || isReshaped))
-      this.#map(place, map, before, after);
+    if (map?.isAtomic === false && (shape === 'map' || kindChanged))
+      this.#map(position, map, before, after);
     else if (list !== undefined && list.kind !== 'atomic' && shape === 'list')
-      this.#list(place, list, before, after);
-    else if (!isReshaped && !equalJson(before, after)) place.modify();
+      this.#list(position, list, before, after);
+    else if (!kindChanged && !equalJson(before, after)) position.markModified();
   }
 
-  #map(place: Place, map: MapType, before: Json, after: Json): void {
+  #map(position: DiffPosition, map: MapType, before: Json, after: Json): void {
     const [old, current] = [asMap(before) ?? {}, asMap(after) ?? {}];
-    const [oldNames, names] = [namesOf(old), namesOf(current)];
-    if (oldNames.length === 0 && names.length === 0 && !equalJson(before, after)) place.modify();
-    this.#membersCount += names.length;
+    const [oldNames, names] = [definedKeys(old), definedKeys(current)];
+    if (oldNames.length === 0 && names.length === 0 && !equalJson(before, after))
+      position.markModified();
+    this.#visitedCount += names.length;
     const compare = (name: string): void => {
-      const [was, is] = [getMember(old, name), current[name]];
-      if (was !== is) this.#member(place, map, name, was, is);
+      const [oldValue, newValue] = [getOwnProperty(old, name), current[name]];
+      if (oldValue !== newValue) this.#field(position, map, name, oldValue, newValue);
     };
-    const lose = (name: string): void => {
-      if (getMember(current, name) === undefined)
-        this.#member(place, map, name, old[name], undefined);
+    const checkRemoved = (name: string): void => {
+      if (getOwnProperty(current, name) === undefined)
+        this.#field(position, map, name, old[name], undefined);
     };
-    nowOrLater(names, compare, this.#long);
-    nowOrLater(oldNames, lose, this.#long);
+    runOrDefer(names, compare, this.#deferred);
+    runOrDefer(oldNames, checkRemoved, this.#deferred);
   }
 
-  #member(
-    place: Place,
+  #field(
+    position: DiffPosition,
     map: MapType,
     name: string,
     before: Json | undefined,
@@ -172,42 +185,45 @@ class Walk {
   ): void {
     const field = map.fields.get(name);
     const type = field?.type ?? map.others ?? anything;
-    const element = elementOf(field, name);
+    const element = fieldPathElement(field, name);
     const old = before === undefined ? field?.zero : before;
     const current = after === undefined ? field?.zero : after;
-    if (old !== undefined && current !== undefined) this.#pair(place, element, type, old, current);
+    if (old !== undefined && current !== undefined)
+      this.#pair(position, element, type, old, current);
     else if (current !== undefined)
-      place.put('added', element, allFields(type, current, this.#wholes));
-    else if (old !== undefined) place.put('removed', element, allFields(type, old, this.#wholes));
+      position.put('added', element, allFields(type, current, this.#deferredSubtrees));
+    else if (old !== undefined)
+      position.put('removed', element, allFields(type, old, this.#deferredSubtrees));
   }
 
-  #pair(above: Place, element: string, type: Type, before: Json, after: Json): void {
+  #pair(parent: DiffPosition, element: string, type: Type, before: Json, after: Json): void {
     if (typeof before === 'object' || typeof after === 'object')
-      this.#pairs.push({ place: new Place(above, element), type, before, after });
-    else if (!equalJson(before, after)) above.put('modified', element);
+      this.#pairs.push({ position: new DiffPosition(parent, element), type, before, after });
+    else if (!equalJson(before, after)) parent.put('modified', element);
   }
 
-  #list(place: Place, list: ListType, before: Json, after: Json): void {
+  #list(position: DiffPosition, list: ListType, before: Json, after: Json): void {
     const [old, current] = [asList(before) ?? [], asList(after) ?? []];
     const count = old.length + current.length;
-    const isShort = count <= membersPerStep && place.listsAbove < listsLookedAtFirst;
+    const isShort = count <= entriesPerStep && position.listDepth < maxEqualityCheckDepth;
     if (isShort && equalJson(before, after)) return;
-    if (count > 0) stepsNowOrLater(this.#items(place, list, old, current), count, this.#long);
-    else if (!equalJson(before, after)) place.modify();
+    if (count > 0)
+      runOrDeferSteps(this.#items(position, list, old, current), count, this.#deferred);
+    else if (!equalJson(before, after)) position.markModified();
   }
 
   *#items(
-    place: Place,
+    position: DiffPosition,
     list: ListType,
     before: readonly Json[],
     after: readonly Json[],
-  ): Steps<void> {
-    const old = yield* groupInSteps(list, before);
-    const current = yield* groupInSteps(list, after);
+  ): Incremental<void> {
+    const old = yield* groupItemsIncrementally(list, before);
+    const current = yield* groupItemsIncrementally(list, after);
     let count = 0;
     for (const element of new Set([...old.keys(), ...current.keys()])) {
-      this.#item(place, list.item, element, old.get(element) ?? [], current.get(element) ?? []);
-      if (++count % membersPerStep === 0) yield;
+      this.#item(position, list.item, element, old.get(element) ?? [], current.get(element) ?? []);
+      if (++count % entriesPerStep === 0) yield;
     }
   }
 
@@ -215,22 +231,22 @@ class Walk {
    * Compares the items with one key, normally one on each side. Items with a duplicate key are
    * treated as a single atomic field.
    */
-  #item(place: Place, type: Type, element: string, before: Json[], after: Json[]): void {
+  #item(position: DiffPosition, type: Type, element: string, before: Json[], after: Json[]): void {
     const [old, current] = [before[0], after[0]];
     if (before.length === 1 && after.length === 1 && old !== undefined && current !== undefined)
-      this.#pair(place, element, type, old, current);
+      this.#pair(position, element, type, old, current);
     else if (before.length > 1 && after.length > 1) {
-      if (!equalJson(before, after)) place.put('modified', element);
+      if (!equalJson(before, after)) position.put('modified', element);
     } else {
-      if (current !== undefined) place.put('added', element, this.#fieldsOf(type, after));
-      if (old !== undefined) place.put('removed', element, this.#fieldsOf(type, before));
+      if (current !== undefined) position.put('added', element, this.#fieldsOf(type, after));
+      if (old !== undefined) position.put('removed', element, this.#fieldsOf(type, before));
     }
   }
 
   #fieldsOf(type: Type, items: readonly Json[]): FieldSet {
     const [item] = items;
     return items.length === 1 && item !== undefined
-      ? allFields(type, item, this.#wholes)
+      ? allFields(type, item, this.#deferredSubtrees)
       : emptySet;
   }
 }

@@ -2,13 +2,13 @@
 // managedfields package, because kubectl prints the message verbatim.
 import {
   ApiError,
-  errorCharactersMax,
+  maxErrorCharacters,
   quote,
   type StatusCause,
 } from '../../apimachinery/api-error.js';
-import { compareText } from '../../apimachinery/utf8-compare.js';
-import { violationsMax } from '../../apimachinery/validation/field-error.js';
-import { difference, isEmpty, pathsOf, sizeOf, type FieldSet } from './field-set.js';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
+import { maxFieldErrors } from '../../apimachinery/validation/field-error.js';
+import { difference, isEmpty, pathsOf, countPaths, type FieldSet } from './field-set.js';
 import type { Manager } from './managers.js';
 import { displayPath } from './path-element.js';
 
@@ -20,12 +20,12 @@ export type Conflicts = ReadonlyMap<
 
 /** Returns the conflicts without the fields in `allowed`. */
 export function conflictsOutside(conflicts: Conflicts, allowed: FieldSet): Conflicts {
-  const left = new Map<string, { manager: Manager; fields: FieldSet }>();
+  const remaining = new Map<string, { manager: Manager; fields: FieldSet }>();
   for (const [id, { manager, fields }] of conflicts) {
-    const contested = difference(fields, allowed);
-    if (!isEmpty(contested)) left.set(id, { manager, fields: contested });
+    const conflicting = difference(fields, allowed);
+    if (!isEmpty(conflicting)) remaining.set(id, { manager, fields: conflicting });
   }
-  return left;
+  return remaining;
 }
 
 /**
@@ -37,15 +37,15 @@ export function conflictError(conflicts: Conflicts): ApiError {
   const lines: string[] = [];
   let count = 0;
   let characters = 0;
-  for (const [, { manager, fields }] of [...conflicts].sort(([a], [b]) => compareText(a, b))) {
-    lines.push(`conflicts with ${describe(manager)}:`);
-    count += sizeOf(fields);
+  for (const [, { manager, fields }] of [...conflicts].sort(([a], [b]) => compareUtf8(a, b))) {
+    lines.push(`conflicts with ${describeManager(manager)}:`);
+    count += countPaths(fields);
     for (const path of pathsOf(fields)) {
-      if (causes.length >= violationsMax || characters > errorCharactersMax) break;
+      if (causes.length >= maxFieldErrors || characters > maxErrorCharacters) break;
       const field = displayPath(path);
       characters += field.length;
       lines.push(`- ${field}`);
-      const message = `conflict with ${describe(manager)}`;
+      const message = `conflict with ${describeManager(manager)}`;
       causes.push({ reason: 'FieldManagerConflict', message, field });
     }
   }
@@ -62,7 +62,7 @@ export function conflictError(conflicts: Conflicts): ApiError {
  * Formats a manager, such as `"kubectl-client-side-apply" using apps/v1`. Only Update managers show
  * their API version.
  */
-function describe({ name, operation, apiVersion, subresource }: Manager): string {
+function describeManager({ name, operation, apiVersion, subresource }: Manager): string {
   const subject =
     subresource === '' ? quote(name) : `${quote(name)} with subresource ${quote(subresource)}`;
   return operation === 'Update' ? `${subject} using ${apiVersion}` : subject;

@@ -2,41 +2,46 @@
 // have the same fingerprint as a recent one, and the field set depends only on the type, the
 // fingerprint and the field filters.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { shareJson } from '../../apimachinery/json/interned.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import { internJson } from '../../apimachinery/json/interned.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
 import type { FieldSet } from './field-set.js';
 import { newFields } from './new-fields.js';
-import { filterOf, ownable, withoutManagedFields, type WriteInput } from './ownership.js';
-import { hasShape, shapeOf, type Shape } from './object-fingerprint.js';
+import {
+  createFieldFilter,
+  stripUnownedFields,
+  withoutManagedFields,
+  type WriteInput,
+} from './ownership.js';
+import { matchesFingerprint, computeFingerprint, type Fingerprint } from './object-fingerprint.js';
 
-const shapesMax = 8;
+const maxEntriesPerType = 8;
 
-interface KnownShape extends Pick<WriteInput, 'ignoreFields' | 'onlyFields'> {
-  readonly shape: Shape;
+interface CacheEntry extends Pick<WriteInput, 'ignoreFields' | 'onlyFields'> {
+  readonly fingerprint: Fingerprint;
   readonly fields: FieldSet;
 }
 
-const knownShapes = new WeakMap<Type, KnownShape[]>();
+const cache = new WeakMap<Type, CacheEntry[]>();
 
-export function* fieldsOfNew(input: WriteInput, object: KubeObject): Steps<FieldSet> {
+export function* getCreatedFields(input: WriteInput, object: KubeObject): Incremental<FieldSet> {
   const { type, ignoreFields, onlyFields } = input;
-  const known = knownShapes.get(type) ?? [];
+  const entries = cache.get(type) ?? [];
   const value = withoutManagedFields(object);
-  const same = known.find(
-    (one) =>
-      one.ignoreFields === ignoreFields &&
-      one.onlyFields === onlyFields &&
-      hasShape(value, one.shape),
+  const hit = entries.find(
+    (entry) =>
+      entry.ignoreFields === ignoreFields &&
+      entry.onlyFields === onlyFields &&
+      matchesFingerprint(value, entry.fingerprint),
   );
-  if (same !== undefined) return same.fields;
-  const fields = ownable(filterOf(input)(yield* newFields(type, value)));
-  const shape = shapeOf(type, value);
-  if (shape !== undefined) {
-    shareJson(fields);
-    known.unshift({ ignoreFields, onlyFields, shape, fields });
-    known.length = Math.min(known.length, shapesMax);
-    knownShapes.set(type, known);
+  if (hit !== undefined) return hit.fields;
+  const fields = stripUnownedFields(createFieldFilter(input)(yield* newFields(type, value)));
+  const fingerprint = computeFingerprint(type, value);
+  if (fingerprint !== undefined) {
+    internJson(fields);
+    entries.unshift({ ignoreFields, onlyFields, fingerprint, fields });
+    entries.length = Math.min(entries.length, maxEntriesPerType);
+    cache.set(type, entries);
   }
   return fields;
 }

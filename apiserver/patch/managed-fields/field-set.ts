@@ -14,8 +14,8 @@ export interface FieldSet {
 }
 
 /** A set under construction. Nodes that it shares with finished sets must not be mutated. */
-export interface GrowingSet {
-  [element: string]: GrowingSet;
+export interface MutableFieldSet {
+  [element: string]: MutableFieldSet;
 }
 
 export type Path = readonly string[];
@@ -25,15 +25,15 @@ const leaf: FieldSet = Object.freeze({});
 export const emptySet: FieldSet = leaf;
 
 /** Nodes with more children than this are cached as non-empty, because listing keys is O(n). */
-const crowd = 100;
-const crowded = new WeakSet<FieldSet>();
+const largeNodeSize = 100;
+const largeNodes = new WeakSet<FieldSet>();
 
 /** Returns true if the set is empty. The set must no longer be under construction. */
 export function isEmpty(set: FieldSet): boolean {
   if (set === leaf) return true;
-  if (crowded.has(set)) return false;
+  if (largeNodes.has(set)) return false;
   const { length } = Object.keys(set);
-  if (length > crowd) crowded.add(set);
+  if (length > largeNodeSize) largeNodes.add(set);
   return length === 0;
 }
 
@@ -41,12 +41,12 @@ export function isEmpty(set: FieldSet): boolean {
 export const isMember = (node: FieldSet | undefined): boolean =>
   node !== undefined && (self in node || isEmpty(node));
 
-export function has(set: FieldSet, path: Path): boolean {
+export function hasPath(set: FieldSet, path: Path): boolean {
   return isMember(nodeAt(set, path));
 }
 
 /** Returns the subset under one path element. */
-export function below(set: FieldSet, element: string): FieldSet {
+export function childSet(set: FieldSet, element: string): FieldSet {
   return set[element] ?? emptySet;
 }
 
@@ -64,7 +64,7 @@ function nodeAt(set: FieldSet, path: Path): FieldSet | undefined {
 }
 
 /** Adds a path, mutating `set`. */
-export function insertPath(set: GrowingSet, path: Path): void {
+export function insertPath(set: MutableFieldSet, path: Path): void {
   const last = path.at(-1);
   if (last === undefined) return;
   let parent = set;
@@ -81,47 +81,51 @@ export function insertPath(set: GrowingSet, path: Path): void {
 }
 
 /** Defines a set operation by how it combines the nodes of two sets at the same path. */
-interface Rule {
+interface SetOperation {
   /** Returns true if the node's own path stays in the result, given `b`'s node at that path. */
-  readonly stays: (b: FieldSet) => boolean;
+  readonly keepsSelf: (b: FieldSet) => boolean;
   /** Combines two child nodes. Returns undefined if the result is empty. */
   readonly combine: (a: FieldSet, b: FieldSet) => FieldSet | undefined;
   /** Whether elements that are only in `a` are kept. */
-  readonly keepsOthers: boolean;
+  readonly keepsUnmatched: boolean;
 }
 
 /**
  * Combines two nodes. Returns `a` itself if it is unchanged, and undefined if the result is empty.
  * Lists the keys of `a` only once, because that dominates the cost for very large nodes.
  */
-function combineNodes(a: FieldSet, b: FieldSet, rule: Rule): FieldSet | undefined {
+function combineNodes(a: FieldSet, b: FieldSet, operation: SetOperation): FieldSet | undefined {
   const elements = Object.keys(a);
   const wasInSet = elements.length === 0 || self in a;
-  const inSet = wasInSet && rule.stays(b);
-  let isWhole = inSet === wasInSet;
-  let result: GrowingSet | undefined;
+  const inSet = wasInSet && operation.keepsSelf(b);
+  let isUnchanged = inSet === wasInSet;
+  let result: MutableFieldSet | undefined;
   for (const element of elements) {
     const left = a[element];
     if (element === self || left === undefined) continue;
     const right = b[element];
     const node =
-      right === undefined ? (rule.keepsOthers ? left : undefined) : rule.combine(left, right);
-    if (node !== left) isWhole = false;
-    if (node !== undefined) (result ??= startNode(inSet))[element] = node;
+      right === undefined
+        ? operation.keepsUnmatched
+          ? left
+          : undefined
+        : operation.combine(left, right);
+    if (node !== left) isUnchanged = false;
+    if (node !== undefined) (result ??= createNode(inSet))[element] = node;
   }
-  return isWhole ? a : (result ?? (inSet ? leaf : undefined));
+  return isUnchanged ? a : (result ?? (inSet ? leaf : undefined));
 }
 
 /** Creates a mutable node. If `inSet` is true, its own path is in the set too. */
-export const startNode = (inSet: boolean): GrowingSet => (inSet ? { [self]: leaf } : {});
+export const createNode = (inSet: boolean): MutableFieldSet => (inSet ? { [self]: leaf } : {});
 
 /**
  * Returns a mutable shallow copy. Object spread is five times slower for nodes with tens of
  * thousands of children.
  */
-export function copyNode(node: FieldSet, inSet = self in node): GrowingSet {
-  const copy = startNode(inSet);
-  for (const element of Object.keys(node)) copy[element] = below(node, element);
+export function copyNode(node: FieldSet, inSet = self in node): MutableFieldSet {
+  const copy = createNode(inSet);
+  for (const element of Object.keys(node)) copy[element] = childSet(node, element);
   return copy;
 }
 
@@ -134,14 +138,14 @@ function unionNode(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
   const left = Object.keys(a);
   const right = Object.keys(b);
-  const result = startNode(left.length === 0 || right.length === 0 || self in a || self in b);
+  const result = createNode(left.length === 0 || right.length === 0 || self in a || self in b);
   for (const element of left)
-    if (element !== self) result[element] = joined(below(a, element), b[element]);
-  for (const element of right) if (element !== self) result[element] ??= below(b, element);
+    if (element !== self) result[element] = unionChild(childSet(a, element), b[element]);
+  for (const element of right) if (element !== self) result[element] ??= childSet(b, element);
   return left.length === 0 && right.length === 0 ? leaf : result;
 }
 
-const joined = (a: FieldSet, b: FieldSet | undefined): FieldSet =>
+const unionChild = (a: FieldSet, b: FieldSet | undefined): FieldSet =>
   b === undefined ? a : unionNode(a, b);
 
 /**
@@ -153,44 +157,44 @@ export function unionOf(sets: readonly FieldSet[]): FieldSet {
   return union(unionOf(sets.slice(0, half)), unionOf(sets.slice(half)));
 }
 
-const intersecting: Rule = {
-  stays: (b) => isMember(b),
-  combine: (a, b) => combineNodes(a, b, intersecting),
-  keepsOthers: false,
+const intersectionOp: SetOperation = {
+  keepsSelf: (b) => isMember(b),
+  combine: (a, b) => combineNodes(a, b, intersectionOp),
+  keepsUnmatched: false,
 };
 
 export const intersection = (a: FieldSet, b: FieldSet): FieldSet =>
-  combineNodes(a, b, intersecting) ?? emptySet;
+  combineNodes(a, b, intersectionOp) ?? emptySet;
 
-const subtracting: Rule = {
-  stays: (b) => !isMember(b),
-  combine: (a, b) => combineNodes(a, b, subtracting),
-  keepsOthers: true,
+const differenceOp: SetOperation = {
+  keepsSelf: (b) => !isMember(b),
+  combine: (a, b) => combineNodes(a, b, differenceOp),
+  keepsUnmatched: true,
 };
 
 /** Returns the paths of `a` that are not in `b`. Ancestors and descendants of `b`'s paths stay. */
 export const difference = (a: FieldSet, b: FieldSet): FieldSet =>
-  isEmpty(b) ? a : (combineNodes(a, b, subtracting) ?? emptySet);
+  isEmpty(b) ? a : (combineNodes(a, b, differenceOp) ?? emptySet);
 
-const cutting: Rule = {
-  stays: () => true,
-  combine: (a, b) => (isMember(b) ? undefined : combineNodes(a, b, cutting)),
-  keepsOthers: true,
+const recursiveDifferenceOp: SetOperation = {
+  keepsSelf: () => true,
+  combine: (a, b) => (isMember(b) ? undefined : combineNodes(a, b, recursiveDifferenceOp)),
+  keepsUnmatched: true,
 };
 
 /** Like `difference`, but also removes all descendants of the paths in `b`. */
 export const recursiveDifference = (a: FieldSet, b: FieldSet): FieldSet =>
-  isEmpty(b) ? a : (combineNodes(a, b, cutting) ?? emptySet);
+  isEmpty(b) ? a : (combineNodes(a, b, recursiveDifferenceOp) ?? emptySet);
 
-const restricting: Rule = {
-  stays: () => true,
-  combine: (a, b) => (isMember(b) ? a : combineNodes(a, b, restricting)),
-  keepsOthers: false,
+const restrictOp: SetOperation = {
+  keepsSelf: () => true,
+  combine: (a, b) => (isMember(b) ? a : combineNodes(a, b, restrictOp)),
+  keepsUnmatched: false,
 };
 
 /** Keeps only the paths of `pattern`, their ancestors and their descendants. */
 export const restrict = (set: FieldSet, pattern: FieldSet): FieldSet =>
-  combineNodes(set, pattern, restricting) ?? emptySet;
+  combineNodes(set, pattern, restrictOp) ?? emptySet;
 
 export function equalSets(a: FieldSet, b: FieldSet): boolean {
   if (a === b) return true;
@@ -203,9 +207,9 @@ export function equalSets(a: FieldSet, b: FieldSet): boolean {
 }
 
 /** Returns the number of paths in the set. */
-export const sizeOf = (set: FieldSet): number =>
+export const countPaths = (set: FieldSet): number =>
   childElements(set).reduce(
-    (sum, element) => sum + Number(isMember(set[element])) + sizeOf(below(set, element)),
+    (sum, element) => sum + Number(isMember(set[element])) + countPaths(childSet(set, element)),
     0,
   );
 
@@ -214,7 +218,7 @@ export function* pathsOf(set: FieldSet, prefix: Path = []): Generator<Path> {
   const elements = sortElements(childElements(set));
   for (const element of elements) if (isMember(set[element])) yield [...prefix, element];
   for (const element of elements) {
-    const node = below(set, element);
+    const node = childSet(set, element);
     if (!isEmpty(node)) yield* pathsOf(node, [...prefix, element]);
   }
 }
@@ -223,8 +227,8 @@ export function* pathsOf(set: FieldSet, prefix: Path = []): Generator<Path> {
 export const describeSet = (set: FieldSet): string => [...pathsOf(set)].map(displayPath).join('\n');
 
 /** Builds a set from dotted field paths such as `spec.replicas`. */
-export function setOfFields(dottedPaths: readonly string[]): FieldSet {
-  const set: GrowingSet = {};
+export function fieldSetFromPaths(dottedPaths: readonly string[]): FieldSet {
+  const set: MutableFieldSet = {};
   for (const path of dottedPaths) insertPath(set, path.split('.').map(fieldElement));
   return set;
 }

@@ -1,19 +1,19 @@
 // Encodes field sets as FieldsV1 in kube-apiserver's element order, and decodes FieldsV1 sent by
 // clients.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import {
-  below,
+  childSet,
   emptySet,
   isEmpty,
-  startNode,
+  createNode,
   type FieldSet,
-  type GrowingSet,
+  type MutableFieldSet,
 } from './field-set.js';
-import { canonicalElement, sortElements, sortManyElements } from './path-element.js';
+import { canonicalElement, sortElements, sortElementsIncrementally } from './path-element.js';
 
 /** `parseFieldsV1` rejects sets that are nested deeper than any valid object. */
-const depthMax = 1000;
+const maxDepth = 1000;
 
 /** All leaves share this object, because most nodes are leaves. */
 const wireLeaf: JsonObject = Object.freeze({});
@@ -24,13 +24,14 @@ const elementsPerStep = 1_000;
  * Encodes a set in kube-apiserver's element order. If `deferred` is provided, large nodes are left
  * empty and the work to fill them is pushed onto it. The result is incomplete until that has run.
  */
-export function toFieldsV1(set: FieldSet, later?: Steps<void>[]): JsonObject {
+export function toFieldsV1(set: FieldSet, deferred?: Incremental<void>[]): JsonObject {
   const result: JsonObject = {};
   const elements = Object.keys(set);
-  if (later !== undefined && elements.length > elementsPerStep)
-    later.push(fillNode(result, elements, set, later));
+  if (deferred !== undefined && elements.length > elementsPerStep)
+    deferred.push(fillNode(result, elements, set, deferred));
   else
-    for (const element of sortElements(elements)) result[element] = wireNode(set, element, later);
+    for (const element of sortElements(elements))
+      result[element] = wireNode(set, element, deferred);
   return result;
 }
 
@@ -38,36 +39,40 @@ function* fillNode(
   result: JsonObject,
   elements: readonly string[],
   set: FieldSet,
-  later: Steps<void>[],
-): Steps<void> {
-  for (const [index, element] of (yield* sortManyElements(elements)).entries()) {
-    result[element] = wireNode(set, element, later);
+  deferred: Incremental<void>[],
+): Incremental<void> {
+  for (const [index, element] of (yield* sortElementsIncrementally(elements)).entries()) {
+    result[element] = wireNode(set, element, deferred);
     if (index % elementsPerStep === 0) yield;
   }
 }
 
-function wireNode(set: FieldSet, element: string, later: Steps<void>[] | undefined): JsonObject {
-  const node = below(set, element);
-  return isEmpty(node) ? wireLeaf : toFieldsV1(node, later);
+function wireNode(
+  set: FieldSet,
+  element: string,
+  deferred: Incremental<void>[] | undefined,
+): JsonObject {
+  const node = childSet(set, element);
+  return isEmpty(node) ? wireLeaf : toFieldsV1(node, deferred);
 }
 
 /**
  * Decodes FieldsV1 sent by a client.
  * @throws if an element is malformed or a value is not an object.
  */
-export const readFieldSet = (fields: Json | undefined): FieldSet =>
-  fields === undefined || fields === null ? emptySet : readNode(fields, false, depthMax);
+export const parseFieldsV1 = (fields: Json | undefined): FieldSet =>
+  fields === undefined || fields === null ? emptySet : readNode(fields, false, maxDepth);
 
 function readNode(node: Json, inSet: boolean, depth: number): FieldSet {
   if (!isJsonObject(node)) throw new Error('fieldsV1 must be nested objects');
   if (depth === 0) throw new Error('fieldsV1 is nested too deeply');
-  let result: GrowingSet | undefined;
+  let result: MutableFieldSet | undefined;
   for (const text of Object.keys(node)) {
     const value = node[text];
     const element = value === undefined || text === '.' ? undefined : canonicalElement(text);
     if (value === undefined || element === undefined) continue;
     const hasSelf = isJsonObject(value) && '.' in value;
-    (result ??= startNode(inSet))[element] = readNode(value, hasSelf, depth - 1);
+    (result ??= createNode(inSet))[element] = readNode(value, hasSelf, depth - 1);
   }
   return result ?? emptySet;
 }

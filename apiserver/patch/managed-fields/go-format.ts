@@ -1,15 +1,15 @@
 // Formats JSON values and type names as Go does, for error messages and other strings that must
 // match kube-apiserver's.
-import { compareText } from '../../apimachinery/utf8-compare.js';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 
 /** Messages can quote a whole patch, so formatted values are truncated to this length. */
-const textCharsMax = 10_000;
+const maxFormattedLength = 10_000;
 
 /** Formats a value like Go's `%v`, with sorted keys: `map[metadata:map[labels:invalid]]`. */
 export function goValue(value: Json | undefined): string {
   const text = print(value);
-  return text.length <= textCharsMax ? text : `${text.slice(0, textCharsMax)}...`;
+  return text.length <= maxFormattedLength ? text : `${text.slice(0, maxFormattedLength)}...`;
 }
 
 function print(value: Json | undefined): string {
@@ -24,7 +24,7 @@ const printEntry = ([key, value]: readonly [string, Json]): string => `${key}:${
 /** Returns the defined entries in byte order of their keys, as Go prints and marshals maps. */
 export function sortedEntries(object: JsonObject): (readonly [string, Json])[] {
   const entries: (readonly [string, Json])[] = [];
-  for (const key of Object.keys(object).sort(compareText)) {
+  for (const key of Object.keys(object).sort(compareUtf8)) {
     const value = object[key];
     if (value !== undefined) entries.push([key, value]);
   }
@@ -43,7 +43,7 @@ export function goKind(value: Json): string {
     case 'string':
       return 'string';
     default:
-      return isWhole(value) ? 'int64' : 'float64';
+      return isInteger(value) ? 'int64' : 'float64';
   }
 }
 
@@ -54,7 +54,7 @@ export function goType(value: Json): string {
   return kind === 'slice' ? '[]interface {}' : kind;
 }
 
-const isWhole = (value: Json): boolean => typeof value === 'bigint' || Number.isInteger(value);
+const isInteger = (value: Json): boolean => typeof value === 'bigint' || Number.isInteger(value);
 
 /** Encodes JSON as Go does, with sorted keys and with `<`, `>` and `&` escaped. */
 export function goJson(value: Json): string {
@@ -62,20 +62,20 @@ export function goJson(value: Json): string {
   if (typeof value === 'string') return goJsonString(value);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map(goJson).join(',')}]`;
-  const members = sortedEntries(value).map(
+  const entries = sortedEntries(value).map(
     ([key, member]) => `${goJsonString(key)}:${goJson(member)}`,
   );
-  return `{${members.join(',')}}`;
+  return `{${entries.join(',')}}`;
 }
 
 function goJsonString(text: string): string {
-  if (plainText.test(text)) return `"${text}"`;
+  if (needsNoEscaping.test(text)) return `"${text}"`;
   const quoted = JSON.stringify(text);
   return htmlCharacter.test(quoted) ? quoted.replaceAll(htmlCharacters, escapeCharacter) : quoted;
 }
 
 /** Matches strings that need no escaping, which includes most keys and names. */
-const plainText = /^[\w ./:-]*$/;
+const needsNoEscaping = /^[\w ./:-]*$/;
 const htmlCharacter = /[<>&\u2028\u2029]/;
 const htmlCharacters = /[<>&\u2028\u2029]/g;
 const escapeCharacter = (character: string): string =>

@@ -12,8 +12,8 @@ import { typeErrors } from './type-errors.js';
 
 export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 /** The field manager of `kubectl apply --server-side`. Other managers get no special handling. */
-export const bridgedManager = 'kubectl';
-const annotationBytesMax = 256 * 1024;
+export const kubectlManager = 'kubectl';
+const maxAnnotationBytes = 256 * 1024;
 
 /** Returns the fields of the last-applied configuration whose live values still match it. */
 export function fieldsOfLastApplied(type: Type, live: KubeObject): FieldSet {
@@ -49,5 +49,5 @@ export function refreshLastApplied(object: KubeObject, applied: KubeObject): voi
     (sum, [key, value]) => sum + Buffer.byteLength(key) + Buffer.byteLength(value),
     0,
   );
-  if (bytes > annotationBytesMax) Reflect.deleteProperty(annotations, lastAppliedAnnotation);
+  if (bytes > maxAnnotationBytes) Reflect.deleteProperty(annotations, lastAppliedAnnotation);
 }

@@ -2,7 +2,7 @@
 // subresource and, for updates, API version. Unchanged entries are written back as they were read,
 // so that clients see no spurious differences.
 import { quote } from '../../apimachinery/api-error.js';
-import { compareText } from '../../apimachinery/utf8-compare.js';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -10,9 +10,9 @@ import {
   type JsonObject,
   type ManagedFieldsEntry,
 } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import { isEmpty, unionOf, type FieldSet } from './field-set.js';
-import { readFieldSet, toFieldsV1 } from './fields-v1.js';
+import { parseFieldsV1, toFieldsV1 } from './fields-v1.js';
 
 export interface Manager {
   readonly name: string;
@@ -29,7 +29,7 @@ export interface Manager {
 export type Managers = Map<string, Manager>;
 
 /** Above this many Update managers, the oldest are merged into one named ancient-changes. */
-export const updateManagersMax = 10;
+export const maxUpdateManagers = 10;
 const ancientName = 'ancient-changes';
 
 /** Returns the same identifier string as kube-apiserver, because conflicts are sorted by it. */
@@ -46,7 +46,7 @@ export function managerId(manager: Omit<Manager, 'time' | 'fields' | 'entry'>): 
  * Decodes entries sent by a client.
  * @throws if an entry is malformed.
  */
-export function readManagers(entries: readonly ManagedFieldsEntry[] | undefined): Managers {
+export function decodeClientManagers(entries: readonly ManagedFieldsEntry[] | undefined): Managers {
   const managers: Managers = new Map();
   for (const entry of entries ?? []) {
     const { operation, apiVersion } = entry;
@@ -57,34 +57,34 @@ export function readManagers(entries: readonly ManagedFieldsEntry[] | undefined)
     // Widened to string, because a client can send any value.
     const fieldsType: string = entry.fieldsType ?? '';
     if (fieldsType !== 'FieldsV1') throw new Error(`invalid fieldsType ${quote(fieldsType)}`);
-    const fields = readFieldSet(entry.fieldsV1);
+    const fields = parseFieldsV1(entry.fieldsV1);
     // Stored entries are trusted later, so one with unknown or non-canonical elements is
     // re-encoded.
-    const kept = equalJson(entry.fieldsV1, fields) ? entry : undefined;
-    add(managers, { ...described(entry), operation, apiVersion, fields, entry: kept });
+    const reusableEntry = equalJson(entry.fieldsV1, fields) ? entry : undefined;
+    add(managers, { ...entryMetadata(entry), operation, apiVersion, fields, entry: reusableEntry });
   }
   return managers;
 }
 
 /** Decodes the entries of a stored object, which were validated and canonicalized on write. */
-export function storedManagers(entries: readonly ManagedFieldsEntry[] | undefined): Managers {
+export function decodeStoredManagers(entries: readonly ManagedFieldsEntry[] | undefined): Managers {
   const managers: Managers = new Map();
   for (const entry of entries ?? []) {
     const { operation, apiVersion, fieldsV1 } = entry;
     if (operation === undefined || apiVersion === undefined || !isJsonObject(fieldsV1)) continue;
     // Safe because a stored fieldsV1 consists only of nested objects.
-    add(managers, { ...described(entry), operation, apiVersion, fields: fieldsV1 as FieldSet });
+    add(managers, { ...entryMetadata(entry), operation, apiVersion, fields: fieldsV1 as FieldSet });
   }
   return managers;
 }
 
-function described(
+function entryMetadata(
   entry: ManagedFieldsEntry,
 ): Pick<Manager, 'name' | 'subresource' | 'time' | 'entry'> {
   return {
-    name: textOf(entry.manager),
-    subresource: textOf(entry.subresource),
-    time: textOf(entry.time) || undefined,
+    name: stringOrEmpty(entry.manager),
+    subresource: stringOrEmpty(entry.subresource),
+    time: stringOrEmpty(entry.time) || undefined,
     entry,
   };
 }
@@ -93,7 +93,7 @@ const add = (managers: Managers, manager: Manager): void => {
   managers.set(managerId(manager), manager);
 };
 
-const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
+const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 
 /** Returns the manager with a different field set. */
 export function withFields(manager: Manager, fields: FieldSet): Manager {
@@ -101,10 +101,12 @@ export function withFields(manager: Manager, fields: FieldSet): Manager {
 }
 
 /** Like `encodeManagers`, but yields while encoding large field sets. */
-export function* writeInSteps(managers: Managers): Steps<ManagedFieldsEntry[] | undefined> {
-  const later: Steps<void>[] = [];
-  const entries = writeManagers(managers, later);
-  for (const steps of later) yield* steps;
+export function* encodeManagersIncrementally(
+  managers: Managers,
+): Incremental<ManagedFieldsEntry[] | undefined> {
+  const deferred: Incremental<void>[] = [];
+  const entries = encodeManagers(managers, deferred);
+  for (const steps of deferred) yield* steps;
   return entries;
 }
 
@@ -112,30 +114,33 @@ export function* writeInSteps(managers: Managers): Steps<ManagedFieldsEntry[] | 
  * Encodes the managers in kube-apiserver's order. Returns undefined if none owns any fields. See
  * `toFieldsV1` for `deferred`.
  */
-export function writeManagers(
+export function encodeManagers(
   managers: Managers,
-  later?: Steps<void>[],
+  deferred?: Incremental<void>[],
 ): ManagedFieldsEntry[] | undefined {
   const written = [...managers.values()].filter(({ fields }) => !isEmpty(fields));
   if (written.length === 0) return undefined;
-  return written.sort(compareManagers).map((manager) => writeManager(manager, later));
+  return written.sort(compareManagers).map((manager) => encodeManager(manager, deferred));
 }
 
 const compareManagers = (a: Manager, b: Manager): number =>
-  compareText(a.operation, b.operation) ||
-  compareText(a.time ?? '', b.time ?? '') ||
-  compareText(a.name, b.name) ||
-  compareText(a.apiVersion, b.apiVersion) ||
-  compareText(a.subresource, b.subresource);
+  compareUtf8(a.operation, b.operation) ||
+  compareUtf8(a.time ?? '', b.time ?? '') ||
+  compareUtf8(a.name, b.name) ||
+  compareUtf8(a.apiVersion, b.apiVersion) ||
+  compareUtf8(a.subresource, b.subresource);
 
-function writeManager(manager: Manager, later: Steps<void>[] | undefined): ManagedFieldsEntry {
+function encodeManager(
+  manager: Manager,
+  deferred: Incremental<void>[] | undefined,
+): ManagedFieldsEntry {
   const { entry, time, fields } = manager;
-  if (entry !== undefined && textOf(entry.time) === (time ?? '')) return entry;
-  return entryOf(manager, toFieldsV1(fields, later));
+  if (entry !== undefined && stringOrEmpty(entry.time) === (time ?? '')) return entry;
+  return buildManagedFieldsEntry(manager, toFieldsV1(fields, deferred));
 }
 
 /** Builds a managedFields entry. The keys of `fieldsV1` must already be in wire order. */
-export function entryOf(
+export function buildManagedFieldsEntry(
   manager: Omit<Manager, 'fields' | 'entry'>,
   fieldsV1: JsonObject,
 ): ManagedFieldsEntry {
@@ -154,39 +159,39 @@ export function entryOf(
  * Merges the oldest Update managers, per API version, until their number is within the limit. The
  * first of each version joins the existing ancient-changes entry, or becomes it.
  */
-export function* capUpdates(managers: Managers): Steps<void> {
+export function* capUpdateManagers(managers: Managers): Incremental<void> {
   const updates = [...managers].filter(([, { operation }]) => operation === 'Update');
-  let excess = updates.length - updateManagersMax;
+  let excess = updates.length - maxUpdateManagers;
   if (excess <= 0) return;
   updates.sort(
-    ([idA, a], [idB, b]) => compareText(a.time ?? '', b.time ?? '') || compareText(idA, idB),
+    ([idA, a], [idB, b]) => compareUtf8(a.time ?? '', b.time ?? '') || compareUtf8(idA, idB),
   );
-  const folded = new Map<string, string[]>();
+  const buckets = new Map<string, string[]>();
   for (const [id, manager] of updates) {
     if (excess <= 0) break;
-    const ancientId = managerId(ancient(manager));
-    const ids = folded.get(ancientId) ?? (managers.has(ancientId) ? [ancientId] : []);
-    folded.set(ancientId, ids);
+    const ancientId = managerId(asAncient(manager));
+    const ids = buckets.get(ancientId) ?? (managers.has(ancientId) ? [ancientId] : []);
+    buckets.set(ancientId, ids);
     if (id !== ancientId && ids.push(id) > 1) excess--;
   }
-  for (const [ancientId, ids] of folded) {
+  for (const [ancientId, ids] of buckets) {
     yield;
-    fold(managers, ancientId, ids);
+    mergeIntoAncient(managers, ancientId, ids);
   }
 }
 
-const ancient = (manager: Manager): Manager => ({
+const asAncient = (manager: Manager): Manager => ({
   ...manager,
   name: ancientName,
   subresource: '',
   entry: undefined,
 });
 
-function fold(managers: Managers, ancientId: string, ids: readonly string[]): void {
-  const parts = ids.flatMap((id) => managers.get(id) ?? []);
-  const youngest = parts.at(-1);
-  if (youngest === undefined || parts.length < 2) return;
+function mergeIntoAncient(managers: Managers, ancientId: string, ids: readonly string[]): void {
+  const merged = ids.flatMap((id) => managers.get(id) ?? []);
+  const newest = merged.at(-1);
+  if (newest === undefined || merged.length < 2) return;
   for (const id of ids) managers.delete(id);
-  const fields = unionOf(parts.map((manager) => manager.fields));
-  managers.set(ancientId, { ...ancient(youngest), fields });
+  const fields = unionOf(merged.map((manager) => manager.fields));
+  managers.set(ancientId, { ...asAncient(newest), fields });
 }

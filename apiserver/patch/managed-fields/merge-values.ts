@@ -1,10 +1,20 @@
 // Merges an applied configuration into a live value. Fields that the configuration omits are kept;
 // `pruneFields` removes them afterwards.
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import { atOnce, membersPerStep, type Steps } from '../../apimachinery/incremental.js';
+import {
+  runToCompletion,
+  entriesPerStep,
+  type Incremental,
+} from '../../apimachinery/incremental.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
-import { getMember, setMember } from './safe-properties.js';
-import { asMap, elementOrNothing, groupInSteps, memberType, namesOf } from './typed-value.js';
+import { getOwnProperty, setOwnProperty } from './safe-properties.js';
+import {
+  asMap,
+  tryItemElement,
+  groupItemsIncrementally,
+  mapFieldType,
+  definedKeys,
+} from './typed-value.js';
 
 /**
  * Merges two values, either of which may be absent. Mutates neither; the result may share structure
@@ -16,52 +26,53 @@ export const mergeValues = (
   applied: Json | undefined,
 ): Json | undefined => {
   if (live === undefined) return applied;
-  return applied === undefined ? live : atOnce(merged(type, live, applied));
+  return applied === undefined ? live : runToCompletion(mergeNode(type, live, applied));
 };
 
 /** Like `mergeValues` for whole objects, but yields while processing large maps and lists. */
-export function* mergeInSteps(
+export function* mergeIncrementally(
   type: Type,
   live: JsonObject,
   applied: JsonObject,
-): Steps<JsonObject> {
-  return asMap(yield* merged(type, live, applied)) ?? {};
+): Incremental<JsonObject> {
+  return asMap(yield* mergeNode(type, live, applied)) ?? {};
 }
 
 /**
  * Atomic values are replaced by the applied value. An applied null or empty value removes nothing
  * from a granular map or list.
  */
-function* merged(type: Type, live: Json, applied: Json): Steps<Json> {
+function* mergeNode(type: Type, live: Json, applied: Json): Incremental<Json> {
   const { map, list } = type;
   if (typeof live !== 'object' || live === null) return applied;
   if (Array.isArray(live)) {
     if (list === undefined || list.kind === 'atomic' || live.length === 0) return applied;
-    if (Array.isArray(applied)) return yield* mergedLists(list, live, applied);
+    if (Array.isArray(applied)) return yield* mergeLists(list, live, applied);
   } else {
-    if (map === undefined || map.isAtomic || namesOf(live).length === 0) return applied;
-    const members = asMap(applied);
-    if (members !== undefined) return yield* mergedMaps(map, live, members);
+    if (map === undefined || map.isAtomic || definedKeys(live).length === 0) return applied;
+    const appliedMap = asMap(applied);
+    if (appliedMap !== undefined) return yield* mergeMaps(map, live, appliedMap);
   }
   return applied === null ? live : applied;
 }
 
-function* mergedMaps(map: MapType, live: JsonObject, applied: JsonObject): Steps<JsonObject> {
+function* mergeMaps(map: MapType, live: JsonObject, applied: JsonObject): Incremental<JsonObject> {
   const result: JsonObject = {};
   let count = 0;
-  for (const name of namesOf(live)) {
-    const [old, sent] = [live[name], getMember(applied, name)];
+  for (const name of definedKeys(live)) {
+    const [old, appliedValue] = [live[name], getOwnProperty(applied, name)];
     const value =
-      old === undefined || sent === undefined
+      old === undefined || appliedValue === undefined
         ? old
-        : yield* merged(memberType(map, name), old, sent);
-    if (value !== undefined) setMember(result, name, value);
-    if (++count % membersPerStep === 0) yield;
+        : yield* mergeNode(mapFieldType(map, name), old, appliedValue);
+    if (value !== undefined) setOwnProperty(result, name, value);
+    if (++count % entriesPerStep === 0) yield;
   }
-  for (const name of namesOf(applied)) {
-    const sent = applied[name];
-    if (sent !== undefined && getMember(live, name) === undefined) setMember(result, name, sent);
-    if (++count % membersPerStep === 0) yield;
+  for (const name of definedKeys(applied)) {
+    const appliedValue = applied[name];
+    if (appliedValue !== undefined && getOwnProperty(live, name) === undefined)
+      setOwnProperty(result, name, appliedValue);
+    if (++count % entriesPerStep === 0) yield;
   }
   return result;
 }
@@ -70,100 +81,100 @@ function* mergedMaps(map: MapType, live: JsonObject, applied: JsonObject): Steps
  * Merges associative lists in the configuration's order. Items that are only in the live list keep
  * their position relative to the shared items.
  */
-function* mergedLists(
+function* mergeLists(
   list: ListType,
   live: readonly Json[],
   applied: readonly Json[],
-): Steps<Json[]> {
-  const sent = yield* groupInSteps(list, applied);
-  const shared = new Map<string, Shared>();
-  const others: Other[] = [];
-  for (const [place, item] of live.entries()) {
-    const element = elementOrNothing(list, item);
+): Incremental<Json[]> {
+  const appliedByKey = yield* groupItemsIncrementally(list, applied);
+  const shared = new Map<string, SharedItem>();
+  const liveOnly: LiveOnlyItem[] = [];
+  for (const [index, item] of live.entries()) {
+    const element = tryItemElement(list, item);
     const first = element === undefined ? undefined : shared.get(element);
-    if (element === undefined || !sent.has(element)) others.push({ place, item });
-    else if (first === undefined) shared.set(element, { places: [place], item });
+    if (element === undefined || !appliedByKey.has(element)) liveOnly.push({ index, item });
+    else if (first === undefined) shared.set(element, { indexes: [index], item });
     else {
-      first.places.push(place);
-      others.push({ place, item: undefined });
+      first.indexes.push(index);
+      liveOnly.push({ index, item: undefined });
     }
-    if (place % membersPerStep === membersPerStep - 1) yield;
+    if (index % entriesPerStep === entriesPerStep - 1) yield;
   }
-  const result = new MergedList(others);
+  const result = new ListMerger(liveOnly);
   let count = 0;
-  for (const [element, [item]] of sent) {
+  for (const [element, [item]] of appliedByKey) {
     const old = shared.get(element);
     if (item === undefined) continue;
     if (old === undefined) result.addNew(item);
     else
       result.addShared(
-        old.places,
-        old.places.length > 1 ? item : yield* merged(list.item, old.item, item),
+        old.indexes,
+        old.indexes.length > 1 ? item : yield* mergeNode(list.item, old.item, item),
       );
-    if (++count % membersPerStep === 0) yield;
+    if (++count % entriesPerStep === 0) yield;
   }
   return result.finish();
 }
 
 /** An item that is in both lists. */
-interface Shared {
+interface SharedItem {
   /**
    * Its indexes in the live list. If the key is duplicated, the applied item replaces all of them.
    */
-  readonly places: number[];
+  readonly indexes: number[];
   /** The first live item with this key. */
   readonly item: Json;
 }
 
 /** A live item that is not in the configuration. */
-interface Other {
-  readonly place: number;
+interface LiveOnlyItem {
+  readonly index: number;
   /** Undefined for a later duplicate of a shared key, which only marks a position. */
   readonly item: Json | undefined;
 }
 
 /** Builds the merged list from the applied items, interleaving the live-only items. */
-class MergedList {
+class ListMerger {
   readonly #items: Json[] = [];
   /** In live order, consumed from the front. */
-  readonly #others: readonly Other[];
-  #othersTaken = 0;
-  #lastPlace = -1;
+  readonly #liveOnly: readonly LiveOnlyItem[];
+  #liveOnlyConsumed = 0;
+  #lastIndex = -1;
   /** New applied items, which are emitted before the next shared item. */
-  #waiting: Json[] = [];
+  #pendingNew: Json[] = [];
 
-  constructor(others: readonly Other[]) {
-    this.#others = others;
+  constructor(liveOnly: readonly LiveOnlyItem[]) {
+    this.#liveOnly = liveOnly;
   }
 
   addNew(item: Json): void {
-    this.#waiting.push(item);
+    this.#pendingNew.push(item);
   }
 
-  addShared(places: readonly number[], item: Json): void {
+  addShared(indexes: readonly number[], item: Json): void {
     // Undefined if the configuration reorders this item before the previous shared one. All
     // remaining live-only items are then emitted first.
-    const place = places.find((one) => one > this.#lastPlace);
-    const end = place ?? Infinity;
-    for (; this.#othersTaken < this.#others.length; this.#othersTaken++) {
-      const other = this.#others[this.#othersTaken];
-      if (other === undefined || other.place > end) break;
+    const index = indexes.find((one) => one > this.#lastIndex);
+    const end = index ?? Infinity;
+    for (; this.#liveOnlyConsumed < this.#liveOnly.length; this.#liveOnlyConsumed++) {
+      const other = this.#liveOnly[this.#liveOnlyConsumed];
+      if (other === undefined || other.index > end) break;
       if (other.item !== undefined) this.#items.push(other.item);
     }
-    for (const one of this.#waiting) this.#items.push(one);
-    this.#waiting = [];
+    for (const one of this.#pendingNew) this.#items.push(one);
+    this.#pendingNew = [];
     this.#items.push(item);
-    this.#lastPlace = end;
+    this.#lastIndex = end;
   }
 
   finish(): Json[] {
-    let settledCount = 0;
-    for (const { item } of this.#others.slice(this.#othersTaken)) {
+    let placedCount = 0;
+    for (const { item } of this.#liveOnly.slice(this.#liveOnlyConsumed)) {
       // The next new item takes the position of a removed duplicate.
-      const next = item === undefined ? this.#waiting[settledCount++] : item;
+      const next = item === undefined ? this.#pendingNew[placedCount++] : item;
       if (next !== undefined) this.#items.push(next);
     }
-    for (const item of this.#waiting.slice(settledCount)) this.#items.push(item);
+    for (const item of this.#pendingNew.slice(placedCount)) this.#items.push(item);
     return this.#items;
   }
 }

@@ -10,51 +10,58 @@ import {
   type Type,
 } from '../../apimachinery/compiled-type.js';
 
-export type Shape = Trait | MapShape | ListShape | ZeroShape;
+export type Fingerprint = Trait | MapFingerprint | ListFingerprint | ZeroValueFingerprint;
 
 type Trait = 'absent' | 'null' | 'scalar' | 'list' | 'empty list' | 'map' | 'empty map';
 
 /** A field that is always serialized has an owner only if it differs from its zero value. */
-interface ZeroShape {
+interface ZeroValueFingerprint {
   readonly trait: Trait;
   readonly zero: Json;
   readonly isZero: boolean;
 }
 
-interface MapShape {
+interface MapFingerprint {
   readonly names: readonly string[];
-  readonly members: readonly Shape[];
+  readonly members: readonly Fingerprint[];
 }
 
-interface ListShape {
+interface ListFingerprint {
   /** The fields that identify an item. Undefined for a set, where the item is its own key. */
   readonly keys: readonly string[] | undefined;
-  readonly items: readonly { readonly identity: readonly unknown[]; readonly shape: Shape }[];
+  readonly items: readonly {
+    readonly identity: readonly unknown[];
+    readonly fingerprint: Fingerprint;
+  }[];
 }
 
 /**
  * Limits the size of a fingerprint, because clients control its content. Each value weighs 1, and
  * each retained string 1 more per 32 characters.
  */
-const weightMax = 500;
+const maxWeight = 500;
 const weightOf = (text: string): number => text.length >> 5;
 
 /**
  * Returns undefined if the fingerprint is too large to cache or could never match another object.
  */
-export function shapeOf(type: Type, value: Json): Shape | undefined {
-  const room = { left: weightMax };
-  const shape = valueShape(type, value, room);
-  return room.left < 0 ? undefined : shape;
+export function computeFingerprint(type: Type, value: Json): Fingerprint | undefined {
+  const budget = { left: maxWeight };
+  const fingerprint = valueFingerprint(type, value, budget);
+  return budget.left < 0 ? undefined : fingerprint;
 }
 
-function valueShape(type: Type, value: Json | undefined, room: { left: number }): Shape {
-  if (--room.left < 0) return 'absent';
+function valueFingerprint(
+  type: Type,
+  value: Json | undefined,
+  budget: { left: number },
+): Fingerprint {
+  if (--budget.left < 0) return 'absent';
   if (Array.isArray(value)) {
     const { list } = type;
-    if (list !== undefined && list.kind !== 'atomic') return listShape(list, value, room);
+    if (list !== undefined && list.kind !== 'atomic') return listFingerprint(list, value, budget);
   } else if (isJsonObject(value) && type.map?.isAtomic === false)
-    return mapShape(type.map, value, room);
+    return mapFingerprint(type.map, value, budget);
   return traitOf(value);
 }
 
@@ -66,28 +73,36 @@ function traitOf(value: Json | undefined): Trait {
   return Object.keys(value).length === 0 ? 'empty map' : 'map';
 }
 
-function mapShape(map: MapType, value: JsonObject, room: { left: number }): MapShape {
+function mapFingerprint(map: MapType, value: JsonObject, budget: { left: number }): MapFingerprint {
   const names = Object.keys(value);
-  const members: Shape[] = [];
+  const children: Fingerprint[] = [];
   for (const name of names) {
-    room.left -= weightOf(name);
-    if (room.left < 0) break;
+    budget.left -= weightOf(name);
+    if (budget.left < 0) break;
     const field = map.fields.get(name);
-    const shape = valueShape(field?.type ?? map.others ?? anything, value[name], room);
+    const fingerprint = valueFingerprint(
+      field?.type ?? map.others ?? anything,
+      value[name],
+      budget,
+    );
     const zero = field?.zero;
-    if (zero === undefined || typeof shape !== 'string') members.push(shape);
-    else members.push({ trait: shape, zero, isZero: equalJson(value[name], zero) });
+    if (zero === undefined || typeof fingerprint !== 'string') children.push(fingerprint);
+    else children.push({ trait: fingerprint, zero, isZero: equalJson(value[name], zero) });
   }
-  return { names, members };
+  return { names, members: children };
 }
 
-function listShape(list: ListType, value: readonly Json[], room: { left: number }): ListShape {
+function listFingerprint(
+  list: ListType,
+  value: readonly Json[],
+  budget: { left: number },
+): ListFingerprint {
   const keys = list.kind === 'map' ? list.keys.map(({ name }) => name) : undefined;
-  const items: ListShape['items'][number][] = [];
+  const items: ListFingerprint['items'][number][] = [];
   for (const item of value) {
-    if (room.left < 0) break;
-    const identity = identityOf(item, keys).map((part) => kept(part, room));
-    items.push({ identity, shape: valueShape(list.item, item, room) });
+    if (budget.left < 0) break;
+    const identity = identityOf(item, keys).map((keyValue) => retainKey(keyValue, budget));
+    items.push({ identity, fingerprint: valueFingerprint(list.item, item, budget) });
   }
   return { keys, items };
 }
@@ -98,44 +113,48 @@ const identityOf = (
 ): readonly (Json | undefined)[] =>
   keys === undefined ? [item] : isJsonObject(item) ? keys.map((key) => item[key]) : [];
 
-function kept(part: Json | undefined, room: { left: number }): Json | undefined {
+function retainKey(keyValue: Json | undefined, budget: { left: number }): Json | undefined {
   // Objects would be compared by reference, so they could never match across requests.
-  if (typeof part === 'object' && part !== null) room.left = -1;
-  if (typeof part !== 'string') return part;
-  room.left -= weightOf(part);
+  if (typeof keyValue === 'object' && keyValue !== null) budget.left = -1;
+  if (typeof keyValue !== 'string') return keyValue;
+  budget.left -= weightOf(keyValue);
   // Copies the string, because a V8 slice would keep the whole request body in memory.
-  return room.left < 0 ? undefined : Buffer.from(part, 'utf16le').toString('utf16le');
+  return budget.left < 0 ? undefined : Buffer.from(keyValue, 'utf16le').toString('utf16le');
 }
 
 /**
  * Returns true if the value matches. Key order must match too, as it does for objects from the same
  * client.
  */
-export function hasShape(value: Json | undefined, shape: Shape): boolean {
-  if (shape === 'scalar') return typeof value !== 'object' && value !== undefined;
-  if (typeof shape === 'string') return traitOf(value) === shape;
-  if ('zero' in shape)
-    return hasShape(value, shape.trait) && equalJson(value, shape.zero) === shape.isZero;
-  if ('names' in shape) return isJsonObject(value) && hasMembers(value, shape);
-  return Array.isArray(value) && hasItems(value, shape);
+export function matchesFingerprint(value: Json | undefined, fingerprint: Fingerprint): boolean {
+  if (fingerprint === 'scalar') return typeof value !== 'object' && value !== undefined;
+  if (typeof fingerprint === 'string') return traitOf(value) === fingerprint;
+  if ('zero' in fingerprint)
+    return (
+      matchesFingerprint(value, fingerprint.trait) &&
+      equalJson(value, fingerprint.zero) === fingerprint.isZero
+    );
+  if ('names' in fingerprint) return isJsonObject(value) && matchesMap(value, fingerprint);
+  return Array.isArray(value) && matchesList(value, fingerprint);
 }
 
-function hasMembers(value: JsonObject, { names, members }: MapShape): boolean {
+function matchesMap(value: JsonObject, { names, members: children }: MapFingerprint): boolean {
   const present = Object.keys(value);
   if (present.length !== names.length) return false;
   for (let at = 0; at < names.length; at++) {
     const name = names[at] ?? '';
-    if (present[at] !== name || !hasShape(value[name], members[at] ?? 'absent')) return false;
+    if (present[at] !== name || !matchesFingerprint(value[name], children[at] ?? 'absent'))
+      return false;
   }
   return true;
 }
 
-function hasItems(value: readonly Json[], { keys, items }: ListShape): boolean {
+function matchesList(value: readonly Json[], { keys, items }: ListFingerprint): boolean {
   return (
     value.length === items.length &&
-    items.every(({ identity, shape }, at) => {
+    items.every(({ identity, fingerprint }, at) => {
       const item = value[at];
-      if (!hasShape(item, shape)) return false;
+      if (!matchesFingerprint(item, fingerprint)) return false;
       if (keys === undefined) return item === identity[0];
       return !isJsonObject(item) || keys.every((name, key) => item[name] === identity[key]);
     })

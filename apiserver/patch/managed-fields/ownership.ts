@@ -2,9 +2,9 @@
 // only owner, and a removed field has no owner. Identity fields and server-managed metadata are
 // never owned.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
-import { compareInSteps, type Comparison } from './compare-values.js';
+import { compareIncrementally, type Comparison } from './compare-values.js';
 import type { Conflicts } from './conflicts.js';
 import {
   difference,
@@ -12,7 +12,7 @@ import {
   isEmpty,
   recursiveDifference,
   restrict,
-  setOfFields,
+  fieldSetFromPaths,
   union,
   type FieldSet,
 } from './field-set.js';
@@ -38,7 +38,7 @@ export interface WriteInput {
 }
 
 /** The fields that are never owned: identity and server-managed metadata. */
-const unowned = setOfFields([
+const unowned = fieldSetFromPaths([
   'apiVersion',
   'kind',
   'metadata',
@@ -53,14 +53,14 @@ const unowned = setOfFields([
   'metadata.resourceVersion',
 ]);
 
-export const ownable = (fields: FieldSet): FieldSet => difference(fields, unowned);
+export const stripUnownedFields = (fields: FieldSet): FieldSet => difference(fields, unowned);
 
 const parsedPaths = new WeakMap<readonly string[], FieldSet>();
 
 function pathSet(paths: readonly string[] | undefined): FieldSet | undefined {
   if (paths === undefined) return undefined;
   let set = parsedPaths.get(paths);
-  if (set === undefined) parsedPaths.set(paths, (set = setOfFields(paths)));
+  if (set === undefined) parsedPaths.set(paths, (set = fieldSetFromPaths(paths)));
   return set;
 }
 
@@ -78,12 +78,12 @@ function fieldFilter(
   only: FieldSet | undefined,
 ): (set: FieldSet) => FieldSet {
   return (set) => {
-    const kept = only === undefined ? set : restrict(set, only);
-    return ignored === undefined ? kept : recursiveDifference(kept, ignored);
+    const remaining = only === undefined ? set : restrict(set, only);
+    return ignored === undefined ? remaining : recursiveDifference(remaining, ignored);
   };
 }
 
-export const filterOf = ({
+export const createFieldFilter = ({
   ignoreFields,
   onlyFields,
 }: Pick<WriteInput, 'ignoreFields' | 'onlyFields'>): ((set: FieldSet) => FieldSet) =>
@@ -93,7 +93,7 @@ export const filterOf = ({
  * Returns a manager's API version that no longer exists, if any. That manager's fields cannot be
  * tracked, because the object cannot be converted to its version.
  */
-export function goneVersion(
+export function findRemovedApiVersion(
   managers: Managers,
   { apiVersions }: Pick<WriteInput, 'apiVersions'>,
 ): string | undefined {
@@ -106,12 +106,12 @@ export function* changesBetween(
   before: JsonObject,
   after: JsonObject,
   filter: (set: FieldSet) => FieldSet,
-): Steps<Comparison> {
-  return filterComparison(yield* compareInSteps(type, before, after), filter);
+): Incremental<Comparison> {
+  return filterComparison(yield* compareIncrementally(type, before, after), filter);
 }
 
 /** Returns the fields that a change adds or modifies and that other managers own. */
-export function contested(
+export function findConflicts(
   managers: Managers,
   { added, modified }: Comparison,
   writerId: string,
@@ -128,18 +128,18 @@ export function contested(
 }
 
 /** Removes the written and the deleted fields from every manager except the writer. */
-export function* dispossess(
+export function* removeFromOtherManagers(
   managers: Managers,
   changes: Comparison,
   writerId: string,
-): Steps<void> {
+): Incremental<void> {
   const written = union(changes.modified, changes.added);
   if (isEmpty(written) && isEmpty(changes.removed)) return;
   for (const [id, manager] of managers) {
     if (id === writerId) continue;
-    const kept = difference(manager.fields, written);
-    if (kept !== manager.fields) yield;
-    const fields = difference(kept, changes.removed);
+    const remaining = difference(manager.fields, written);
+    if (remaining !== manager.fields) yield;
+    const fields = difference(remaining, changes.removed);
     if (fields === manager.fields) continue;
     if (isEmpty(fields)) managers.delete(id);
     else managers.set(id, withFields(manager, fields));

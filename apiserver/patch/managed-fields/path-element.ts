@@ -2,10 +2,10 @@
 // `v:"x"` an item of a set, and `i:0` an index. Elements use canonical JSON, as Go encodes it, so
 // equal elements are equal strings.
 import { parseJson } from '../../apimachinery/json/json.js';
-import { sortInSteps, type Steps } from '../../apimachinery/incremental.js';
+import { sortIncrementally, type Incremental } from '../../apimachinery/incremental.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { quote } from '../../apimachinery/api-error.js';
-import { compareText, isInByteOrder } from '../../apimachinery/utf8-compare.js';
+import { compareUtf8, isInByteOrder } from '../../apimachinery/utf8-compare.js';
 import { goJson, sortedEntries } from './go-format.js';
 
 export const fieldElement = (name: string): string => `f:${name}`;
@@ -70,7 +70,7 @@ function displayValue(value: Json): string {
   if (Array.isArray(value)) return `[${value.map(displayValue).join(',')}]`;
   if (!isJsonObject(value)) return String(value);
   return sortedEntries(value)
-    .map(([name, member]) => `${name}=${displayValue(member)}`)
+    .map(([name, fieldValue]) => `${name}=${displayValue(fieldValue)}`)
     .join('');
 }
 
@@ -80,28 +80,28 @@ const kindOrder = '.fkvi';
 export function sortElements(elements: readonly string[]): string[] {
   if (elements.length < 2) return [...elements];
   if (elements.every((element) => isField(element) || element === '.' || plainKey.test(element)))
-    return isInByteOrder(elements) ? [...elements] : [...elements].sort(compareText);
+    return isInByteOrder(elements) ? [...elements] : [...elements].sort(compareUtf8);
   return elements
-    .map(placeOf)
-    .sort(comparePlaces)
+    .map(toSortable)
+    .sort(compareSortable)
     .map(({ element }) => element);
 }
 
 const elementsPerStep = 1_000;
 
 /** Like `sortElements`, but yields periodically. */
-export function* sortManyElements(elements: readonly string[]): Steps<string[]> {
-  const places: Place[] = [];
+export function* sortElementsIncrementally(elements: readonly string[]): Incremental<string[]> {
+  const sortable: SortableElement[] = [];
   for (const element of elements) {
-    places.push(placeOf(element));
-    if (places.length % elementsPerStep === 0) yield;
+    sortable.push(toSortable(element));
+    if (sortable.length % elementsPerStep === 0) yield;
   }
-  const sorted = yield* sortInSteps(places, comparePlaces);
+  const sorted = yield* sortIncrementally(sortable, compareSortable);
   return sorted.map(({ element }) => element);
 }
 
 /** An element with its parsed sort key. */
-interface Place {
+interface SortableElement {
   readonly element: string;
   readonly kind: number;
   /** The keys of a keyed list item. */
@@ -111,8 +111,8 @@ interface Place {
 
 type Keys = readonly (readonly [string, Json])[];
 
-function placeOf(element: string): Place {
-  const value = contentOf(element);
+function toSortable(element: string): SortableElement {
+  const value = elementValue(element);
   const keys = isJsonObject(value) ? sortedEntries(value) : undefined;
   return { element, kind: kindOrder.indexOf(element.charAt(0)), keys, value };
 }
@@ -120,12 +120,12 @@ function placeOf(element: string): Place {
 /** Matches a single key with a simple string value. Such elements can be sorted as strings. */
 const plainKey = /^k:\{"\w+":"[\w./-]*"\}$/;
 
-function contentOf(element: string): Json {
+function elementValue(element: string): Json {
   const rest = element.slice(2);
   return isField(element) || element === '.' ? rest : parseJson(rest);
 }
 
-function comparePlaces(a: Place, b: Place): number {
+function compareSortable(a: SortableElement, b: SortableElement): number {
   if (a.kind !== b.kind) return a.kind - b.kind;
   return a.keys !== undefined && b.keys !== undefined
     ? compareKeys(a.keys, b.keys)
@@ -136,7 +136,7 @@ function compareKeys(left: Keys, right: Keys): number {
   for (let at = 0; at < Math.min(left.length, right.length); at++) {
     const [leftName, leftValue] = left[at] ?? ['', null];
     const [rightName, rightValue] = right[at] ?? ['', null];
-    const order = compareText(leftName, rightName) || compareScalars(leftValue, rightValue);
+    const order = compareUtf8(leftName, rightName) || compareScalars(leftValue, rightValue);
     if (order !== 0) return order;
   }
   return left.length - right.length;
@@ -146,9 +146,9 @@ function compareKeys(left: Keys, right: Keys): number {
 function compareScalars(a: Json, b: Json): number {
   const order = scalarRank(a) - scalarRank(b);
   if (order !== 0) return order;
-  if (typeof a === 'string' && typeof b === 'string') return compareText(a, b);
+  if (typeof a === 'string' && typeof b === 'string') return compareUtf8(a, b);
   if (isNumeric(a) && isNumeric(b)) return a < b ? -1 : a > b ? 1 : 0;
-  return compareText(goJson(a), goJson(b));
+  return compareUtf8(goJson(a), goJson(b));
 }
 
 const isNumeric = (value: Json): value is number | bigint =>

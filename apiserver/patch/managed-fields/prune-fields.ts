@@ -2,22 +2,22 @@
 // to those fields are visited. A field that was never applied is removed only along with its
 // parent.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { membersPerStep, type Steps } from '../../apimachinery/incremental.js';
+import { entriesPerStep, type Incremental } from '../../apimachinery/incremental.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
 import { isEmpty, isMember, type FieldSet } from './field-set.js';
-import { getMember, setMember } from './safe-properties.js';
-import { elementOf } from './owned-fields.js';
+import { getOwnProperty, setOwnProperty } from './safe-properties.js';
+import { fieldPathElement } from './owned-fields.js';
 import {
   asList,
   asMap,
-  elementOrNothing,
-  groupInSteps,
-  memberType,
-  namesOf,
+  tryItemElement,
+  groupItemsIncrementally,
+  mapFieldType,
+  definedKeys,
 } from './typed-value.js';
 
 /** The object or a value inside it, with the field sets at that path. */
-export interface Part<Value extends Json = Json> {
+export interface PruneTarget<Value extends Json = Json> {
   readonly type: Type;
   readonly value: Value;
   /** The fields in the manager's previous configuration that the new one omits. */
@@ -28,86 +28,94 @@ export interface Part<Value extends Json = Json> {
   readonly applied: Json | undefined;
 }
 
-export function* dropFields(object: Part<JsonObject>): Steps<JsonObject> {
-  return asMap(yield* contentLeft(object)) ?? {};
+export function* pruneFields(object: PruneTarget<JsonObject>): Incremental<JsonObject> {
+  return asMap(yield* pruneValue(object)) ?? {};
 }
 
 /** Returns the pruned value, or undefined if pruning left nothing that an apply could own. */
-function* contentLeft(part: Part): Steps<Json | undefined> {
-  const { type, value, dropped } = part;
+function* pruneValue(target: PruneTarget): Incremental<Json | undefined> {
+  const { type, value, dropped } = target;
   const { map, list } = type;
   if (isEmpty(dropped)) return value;
   if (Array.isArray(value) && list !== undefined && list.kind !== 'atomic')
-    return yield* itemsLeft(list, value, part);
+    return yield* pruneList(list, value, target);
   return isJsonObject(value) && map?.isAtomic === false
-    ? yield* membersLeft(map, value, part)
+    ? yield* pruneMap(map, value, target)
     : value;
 }
 
-function* membersLeft(
+function* pruneMap(
   map: MapType,
   value: JsonObject,
-  { dropped, owned, applied }: Part,
-): Steps<JsonObject | undefined> {
-  const sent = asMap(applied) ?? {};
-  const left: JsonObject = {};
-  let [isAnyGone, isAnyEmptied] = [false, false];
-  for (const [index, name] of namesOf(value).entries()) {
-    if (index % membersPerStep === membersPerStep - 1) yield;
+  { dropped, owned, applied }: PruneTarget,
+): Incremental<JsonObject | undefined> {
+  const appliedChildren = asMap(applied) ?? {};
+  const result: JsonObject = {};
+  let [isAnyRemoved, isAnyEmptied] = [false, false];
+  for (const [index, name] of definedKeys(value).entries()) {
+    if (index % entriesPerStep === entriesPerStep - 1) yield;
     const field = map.fields.get(name);
-    const element = elementOf(field, name);
-    const member = value[name];
-    const lost = dropped[element];
-    let rest: Rest = member;
-    if (lost !== undefined && member !== undefined) {
-      const known = { dropped: lost, owned: owned?.[element], applied: getMember(sent, name) };
-      const part = { type: memberType(map, name), value: member, ...known };
-      rest = yield* partLeft(part, field !== undefined);
+    const element = fieldPathElement(field, name);
+    const fieldValue = value[name];
+    const droppedChild = dropped[element];
+    let pruned: PruneResult = fieldValue;
+    if (droppedChild !== undefined && fieldValue !== undefined) {
+      const context = {
+        dropped: droppedChild,
+        owned: owned?.[element],
+        applied: getOwnProperty(appliedChildren, name),
+      };
+      const target = { type: mapFieldType(map, name), value: fieldValue, ...context };
+      pruned = yield* pruneChild(target, field !== undefined);
     }
-    if (rest === gone) isAnyGone = true;
-    else if (rest === undefined) isAnyEmptied = true;
-    else setMember(left, name, rest);
+    if (pruned === removed) isAnyRemoved = true;
+    else if (pruned === undefined) isAnyEmptied = true;
+    else setOwnProperty(result, name, pruned);
   }
-  return !isAnyGone || isAnyEmptied || hasOwnable(map, left) ? left : undefined;
+  return !isAnyRemoved || isAnyEmptied || hasOwnable(map, result) ? result : undefined;
 }
 
-function* itemsLeft(
+function* pruneList(
   list: ListType,
   value: readonly Json[],
-  { dropped, owned, applied }: Part,
-): Steps<Json[] | undefined> {
-  const sent = yield* groupInSteps(list, asList(applied) ?? []);
-  const left: Json[] = [];
-  let goneCount = 0;
+  { dropped, owned, applied }: PruneTarget,
+): Incremental<Json[] | undefined> {
+  const appliedChildren = yield* groupItemsIncrementally(list, asList(applied) ?? []);
+  const result: Json[] = [];
+  let removedCount = 0;
   for (const [index, item] of value.entries()) {
-    if (index % membersPerStep === membersPerStep - 1) yield;
-    const element = elementOrNothing(list, item) ?? '';
-    const lost = dropped[element];
-    let rest: Rest = item;
-    if (lost !== undefined) {
-      const known = { dropped: lost, owned: owned?.[element], applied: sent.get(element)?.[0] };
-      rest = yield* partLeft({ type: list.item, value: item, ...known }, false);
+    if (index % entriesPerStep === entriesPerStep - 1) yield;
+    const element = tryItemElement(list, item) ?? '';
+    const droppedChild = dropped[element];
+    let pruned: PruneResult = item;
+    if (droppedChild !== undefined) {
+      const context = {
+        dropped: droppedChild,
+        owned: owned?.[element],
+        applied: appliedChildren.get(element)?.[0],
+      };
+      pruned = yield* pruneChild({ type: list.item, value: item, ...context }, false);
     }
-    if (rest === gone) goneCount++;
-    else if (rest !== undefined) left.push(rest);
+    if (pruned === removed) removedCount++;
+    else if (pruned !== undefined) result.push(pruned);
   }
-  return goneCount > 0 && goneCount === value.length ? undefined : left;
+  return removedCount > 0 && removedCount === value.length ? undefined : result;
 }
 
-const gone = Symbol('gone');
+const removed = Symbol('gone');
 
 /**
  * The result of pruning a child. Undefined means that it became empty: it is omitted, but does not
  * make its parent count as empty.
  */
-type Rest = Json | undefined | typeof gone;
+type PruneResult = Json | undefined | typeof removed;
 
-function* partLeft(part: Part, isDeclared: boolean): Steps<Rest> {
-  const { type, value, dropped, owned, applied } = part;
+function* pruneChild(target: PruneTarget, isDeclared: boolean): Incremental<PruneResult> {
+  const { type, value, dropped, owned, applied } = target;
   // A declared field is kept as long as any manager owns something inside it.
   if (isDeclared ? owned === undefined : isMember(dropped) && !isMember(owned))
-    return !isDeclared || isOwnable(type, value) ? gone : value;
-  const content = yield* contentLeft(part);
+    return !isDeclared || isOwnable(type, value) ? removed : value;
+  const content = yield* pruneValue(target);
   // Keeps an empty map or list from the configuration, although it owns no fields.
   return content === undefined ? applied : content;
 }
@@ -119,11 +127,11 @@ function* partLeft(part: Part, isDeclared: boolean): Steps<Rest> {
 function isOwnable({ map, list }: Type, value: Json): boolean {
   if (Array.isArray(value)) return value.length > 0 || list === undefined || list.kind === 'atomic';
   if (!isJsonObject(value) || map === undefined || map.isAtomic) return true;
-  return namesOf(value).length === 0 || hasOwnable(map, value);
+  return definedKeys(value).length === 0 || hasOwnable(map, value);
 }
 
 const hasOwnable = (map: MapType, value: JsonObject): boolean =>
-  namesOf(value).some((name) => {
+  definedKeys(value).some((name) => {
     const type = map.fields.get(name)?.type;
     return type === undefined || isOwnable(type, value[name] ?? null);
   });

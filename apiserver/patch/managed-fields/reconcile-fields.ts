@@ -8,7 +8,7 @@ import {
   emptySet,
   isEmpty,
   type FieldSet,
-  type GrowingSet,
+  type MutableFieldSet,
 } from './field-set.js';
 import { fieldName, isField } from './path-element.js';
 
@@ -16,11 +16,11 @@ import { fieldName, isField } from './path-element.js';
 export function reconcileFields(type: Type, set: FieldSet): FieldSet {
   const elements = childElements(set);
   if (elements.length === 0) return set;
-  let changed: GrowingSet | undefined;
+  let changed: MutableFieldSet | undefined;
   for (const element of elements) {
     const node = set[element];
     if (node === undefined || isEmpty(node)) continue;
-    const inner = isField(element) ? memberType(type, fieldName(element)) : type.list?.item;
+    const inner = isField(element) ? childType(type, fieldName(element)) : type.list?.item;
     if (inner === undefined) continue;
     const reconciled = reconcileNode(inner, node);
     if (reconciled !== node) (changed ??= copyNode(set))[element] = reconciled;
@@ -36,5 +36,5 @@ function reconcileNode(type: Type, node: FieldSet): FieldSet {
   return isAtomic === true ? emptySet : reconcileFields(type, node);
 }
 
-const memberType = ({ map }: Type, name: string): Type | undefined =>
+const childType = ({ map }: Type, name: string): Type | undefined =>
   map?.fields.get(name)?.type ?? map?.others;

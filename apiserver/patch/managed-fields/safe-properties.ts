@@ -3,12 +3,12 @@
 import { setKey } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 
-export function getMember(object: JsonObject, key: string): Json | undefined {
+export function getOwnProperty(object: JsonObject, key: string): Json | undefined {
   return Object.hasOwn(object, key) ? object[key] : undefined;
 }
 
-export const setMember = setKey;
+export const setOwnProperty = setKey;
 
-export function deleteMember(object: JsonObject, key: string): void {
+export function deleteOwnProperty(object: JsonObject, key: string): void {
   Reflect.deleteProperty(object, key);
 }

@@ -4,19 +4,25 @@
 import type { ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
 import {
   difference,
-  has,
+  hasPath,
   insertPath,
   isEmpty,
-  setOfFields,
+  fieldSetFromPaths,
   union,
-  type GrowingSet,
+  type MutableFieldSet,
 } from './field-set.js';
-import { managerId, storedManagers, withFields, writeManagers, type Managers } from './managers.js';
+import {
+  managerId,
+  decodeStoredManagers,
+  withFields,
+  encodeManagers,
+  type Managers,
+} from './managers.js';
 import { fieldElement } from './path-element.js';
 
 const scaleVersion = 'autoscaling/v1';
 const pathInScale = ['f:spec', 'f:replicas'];
-const replicasInScale = setOfFields(['spec.replicas']);
+const replicasInScale = fieldSetFromPaths(['spec.replicas']);
 
 /** Returns the Scale's managedFields. `replicasPath` is the parent's, such as `.spec.replicas`. */
 export function scaleManagedFields(
@@ -25,12 +31,12 @@ export function scaleManagedFields(
 ): ManagedFieldsEntry[] | undefined {
   const path = elementsOf(replicasPath);
   const managers: Managers = new Map();
-  for (const manager of storedManagers(parent).values()) {
-    if (!has(manager.fields, path)) continue;
+  for (const manager of decodeStoredManagers(parent).values()) {
+    if (!hasPath(manager.fields, path)) continue;
     const inScale = { ...withFields(manager, replicasInScale), apiVersion: scaleVersion };
     managers.set(managerId(inScale), { ...inScale, entry: undefined });
   }
-  return writeManagers(managers);
+  return encodeManagers(managers);
 }
 
 /** Returns the parent's managedFields after a write to /scale resulted in the entries `scale`. */
@@ -39,23 +45,23 @@ export function parentManagedFields(
   scale: readonly ManagedFieldsEntry[] | undefined,
   { replicasPath, apiVersion }: { readonly replicasPath: string; readonly apiVersion: string },
 ): ManagedFieldsEntry[] | undefined {
-  const replicas: GrowingSet = {};
+  const replicas: MutableFieldSet = {};
   insertPath(replicas, elementsOf(replicasPath));
   const managers: Managers = new Map();
-  const before = storedManagers(parent);
+  const before = decodeStoredManagers(parent);
   for (const [id, manager] of before) {
     const fields = difference(manager.fields, replicas);
     if (!isEmpty(fields)) managers.set(id, withFields(manager, fields));
   }
-  for (const manager of storedManagers(scale).values()) {
-    if (!has(manager.fields, pathInScale)) continue;
+  for (const manager of decodeStoredManagers(scale).values()) {
+    if (!hasPath(manager.fields, pathInScale)) continue;
     const id = managerId({ ...manager, apiVersion });
     const fields = union(managers.get(id)?.fields ?? {}, replicas);
     // Like kube-apiserver, this records no timestamp for a write to /scale.
     const { time } = before.get(id) ?? { time: undefined };
     managers.set(id, { ...manager, apiVersion, time, fields, entry: undefined });
   }
-  return writeManagers(managers);
+  return encodeManagers(managers);
 }
 
 const elementsOf = (dottedPath: string): string[] =>

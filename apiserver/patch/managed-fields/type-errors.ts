@@ -1,13 +1,13 @@
 // Validates an applied configuration against its type, with errors such as `.spec.foo: field not
 // declared in schema`. The rules and messages are those of structured-merge-diff's typed package.
-import { errorCharactersMax } from '../../apimachinery/api-error.js';
-import { violationsMax } from '../../apimachinery/validation/field-error.js';
+import { maxErrorCharacters } from '../../apimachinery/api-error.js';
+import { maxFieldErrors } from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { shownOf } from '../../apimachinery/redacted.js';
+import { redactIfSecret } from '../../apimachinery/redacted.js';
 import type { ListType, MapType, ScalarType, Type } from '../../apimachinery/compiled-type.js';
 import { goKind, goValue } from './go-format.js';
 import { displayElement } from './path-element.js';
-import { firstShape, ItemError, itemElement } from './typed-value.js';
+import { resolveValueKind, ListItemError, itemElement } from './typed-value.js';
 
 /** Returns the type errors, up to the same limits as other validation errors. */
 export function typeErrors(type: Type, value: Json): readonly string[] {
@@ -17,61 +17,62 @@ export function typeErrors(type: Type, value: Json): readonly string[] {
 }
 
 /** A lazy path, because formatting a keyed list item costs more than checking it. */
-type Place = () => string;
+type LazyPath = () => string;
 
 class TypeCheck {
   readonly errors: string[] = [];
-  readonly #shown: (value: Json) => string;
+  readonly #formatValue: (value: Json) => string;
   #characters = 0;
 
   /** Redacts the values of a Secret in messages. An unquoted numeric password is a type error. */
   constructor(configuration: JsonObject) {
-    this.#shown = (value) => shownOf(configuration, () => goValue(value));
+    this.#formatValue = (value) => redactIfSecret(configuration, () => goValue(value));
   }
 
-  value(type: Type, value: Json, path: Place): void {
+  value(type: Type, value: Json, path: LazyPath): void {
     if (this.#isFull) return;
-    switch (firstShape(type, value)) {
+    switch (resolveValueKind(type, value)) {
       case 'map':
         if (value === null || type.map === undefined) return;
-        if (isJsonObject(value)) this.#members(type.map, value, path);
-        else this.#tell(path, `expected map, got &{${this.#shown(value)}}`);
+        if (isJsonObject(value)) this.#fields(type.map, value, path);
+        else this.#report(path, `expected map, got &{${this.#formatValue(value)}}`);
         return;
       case 'list':
         if (value === null || type.list === undefined) return;
         if (Array.isArray(value)) this.#items(type.list, value, path);
-        else this.#tell(path, `expected list, got &{${this.#shown(value)}}`);
+        else this.#report(path, `expected list, got &{${this.#formatValue(value)}}`);
         return;
       case 'scalar': {
-        const message = scalarError(type.scalar ?? 'untyped', value, this.#shown);
-        if (message !== undefined) this.#tell(path, message);
+        const message = scalarError(type.scalar ?? 'untyped', value, this.#formatValue);
+        if (message !== undefined) this.#report(path, message);
       }
     }
   }
 
   get #isFull(): boolean {
-    return this.errors.length >= violationsMax || this.#characters > errorCharactersMax;
+    return this.errors.length >= maxFieldErrors || this.#characters > maxErrorCharacters;
   }
 
-  #tell(path: Place, message: string): void {
-    const place = path();
-    const text = place === '' ? message : `${place}: ${message}`;
+  #report(path: LazyPath, message: string): void {
+    const location = path();
+    const text = location === '' ? message : `${location}: ${message}`;
     this.errors.push(text);
     this.#characters += text.length;
   }
 
-  #members(map: MapType, value: JsonObject, path: Place): void {
+  #fields(map: MapType, value: JsonObject, path: LazyPath): void {
     for (const name of Object.keys(value)) {
       if (this.#isFull) return;
-      const member = value[name];
-      if (member === undefined) continue;
+      const fieldValue = value[name];
+      if (fieldValue === undefined) continue;
       const type = map.fields.get(name)?.type ?? map.others;
-      if (type === undefined) this.#tell(() => `${path()}.${name}`, 'field not declared in schema');
-      else this.value(type, member, () => `${path()}.${name}`);
+      if (type === undefined)
+        this.#report(() => `${path()}.${name}`, 'field not declared in schema');
+      else this.value(type, fieldValue, () => `${path()}.${name}`);
     }
   }
 
-  #items(list: ListType, value: readonly Json[], path: Place): void {
+  #items(list: ListType, value: readonly Json[], path: LazyPath): void {
     const type = list.item;
     if (list.kind === 'atomic') {
       for (const [index, item] of value.entries())
@@ -84,18 +85,18 @@ class TypeCheck {
       const element = this.#elementOf(list, item, path, index);
       if (element === undefined) continue;
       const display = (): string => displayElement(element);
-      if (seen.has(element)) this.#tell(path, `duplicate entries for key ${display()}`);
+      if (seen.has(element)) this.#report(path, `duplicate entries for key ${display()}`);
       seen.add(element);
       this.value(type, item, () => path() + display());
     }
   }
 
-  #elementOf(list: ListType, item: Json, path: Place, index: number): string | undefined {
+  #elementOf(list: ListType, item: Json, path: LazyPath, index: number): string | undefined {
     try {
       return itemElement(list, item);
     } catch (error) {
-      if (!(error instanceof ItemError)) throw error;
-      this.#tell(path, `element ${index}: ${error.message}`);
+      if (!(error instanceof ListItemError)) throw error;
+      this.#report(path, `element ${index}: ${error.message}`);
       return undefined;
     }
   }
@@ -104,7 +105,7 @@ class TypeCheck {
 function scalarError(
   type: ScalarType,
   value: Json,
-  shown: (value: Json) => string,
+  formatValue: (value: Json) => string,
 ): string | undefined {
   const kind = goKind(value);
   const isNumber = kind === 'int64' || kind === 'float64';
@@ -115,10 +116,12 @@ function scalarError(
     case 'string':
       return kind === 'string'
         ? undefined
-        : `expected string, got &value.valueUnstructured{Value:${shown(value)}}`;
+        : `expected string, got &value.valueUnstructured{Value:${formatValue(value)}}`;
     case 'boolean':
-      return kind === 'bool' ? undefined : `expected boolean, got &{${shown(value)}}`;
+      return kind === 'bool' ? undefined : `expected boolean, got &{${formatValue(value)}}`;
     case 'untyped':
-      return typeof value === 'object' ? `expected any scalar, got &{${shown(value)}}` : undefined;
+      return typeof value === 'object'
+        ? `expected any scalar, got &{${formatValue(value)}}`
+        : undefined;
   }
 }

@@ -1,7 +1,11 @@
 // Helpers for traversing a value according to its type: its kind, its fields, and the path elements
 // of its list items. The rules are those of structured-merge-diff's typed package.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { atOnce, membersPerStep, type Steps } from '../../apimachinery/incremental.js';
+import {
+  runToCompletion,
+  entriesPerStep,
+  type Incremental,
+} from '../../apimachinery/incremental.js';
 import {
   anything,
   type ListType,
@@ -9,32 +13,33 @@ import {
   type Type,
 } from '../../apimachinery/compiled-type.js';
 import { goJson } from './go-format.js';
-import { getMember } from './safe-properties.js';
+import { getOwnProperty } from './safe-properties.js';
 import { valueElement } from './path-element.js';
 
-export type Shape = 'map' | 'scalar' | 'list';
+export type ValueKind = 'map' | 'scalar' | 'list';
 
 /** Returns the kinds that a type allows for a value, in order of preference. Null matches all. */
-export function shapesOf(type: Type, value: Json): readonly Shape[] {
+export function allowedKinds(type: Type, value: Json): readonly ValueKind[] {
   if (typeof value !== 'object') {
     if (type.scalar !== undefined) return scalarOnly;
   } else if (Array.isArray(value)) {
     if (type.list !== undefined) return listOnly;
   } else if (value !== null && type.map !== undefined) return mapOnly;
-  return allShapes(type);
+  return declaredKinds(type);
 }
 
-const mapOnly: readonly Shape[] = ['map'];
-const scalarOnly: readonly Shape[] = ['scalar'];
-const listOnly: readonly Shape[] = ['list'];
-const anyShape: readonly Shape[] = ['map', 'scalar', 'list'];
+const mapOnly: readonly ValueKind[] = ['map'];
+const scalarOnly: readonly ValueKind[] = ['scalar'];
+const listOnly: readonly ValueKind[] = ['list'];
+const anyKind: readonly ValueKind[] = ['map', 'scalar', 'list'];
 
-function allShapes({ map, scalar, list }: Type): readonly Shape[] {
+function declaredKinds({ map, scalar, list }: Type): readonly ValueKind[] {
   if (scalar === undefined) return map === undefined ? listOnly : mapOnly;
-  return map === undefined ? scalarOnly : list === undefined ? mapOnly : anyShape;
+  return map === undefined ? scalarOnly : list === undefined ? mapOnly : anyKind;
 }
 
-export const firstShape = (type: Type, value: Json): Shape => shapesOf(type, value)[0] ?? 'scalar';
+export const resolveValueKind = (type: Type, value: Json): ValueKind =>
+  allowedKinds(type, value)[0] ?? 'scalar';
 
 export const asMap = (value: Json | undefined): JsonObject | undefined =>
   isJsonObject(value) ? value : undefined;
@@ -46,28 +51,28 @@ export const asList = (value: Json | undefined): readonly Json[] | undefined =>
  * Returns the keys with defined values. Call it once per traversal, because listing the keys of a
  * large map costs more than visiting them.
  */
-export function namesOf(map: JsonObject | undefined): string[] {
+export function definedKeys(map: JsonObject | undefined): string[] {
   if (map === undefined) return [];
   const names = Object.keys(map);
-  const isWhole = names.every((name) => map[name] !== undefined);
-  return isWhole ? names : names.filter((name) => map[name] !== undefined);
+  const areAllDefined = names.every((name) => map[name] !== undefined);
+  return areAllDefined ? names : names.filter((name) => map[name] !== undefined);
 }
 
 /** Returns a field's type. Undeclared fields are treated as untyped; they are pruned elsewhere. */
-export function memberType(map: MapType, name: string): Type {
+export function mapFieldType(map: MapType, name: string): Type {
   return map.fields.get(name)?.type ?? map.others ?? anything;
 }
 
 /** A list item that cannot be identified by its keys or value. */
-export class ItemError extends Error {}
+export class ListItemError extends Error {}
 
 /**
  * Returns the path element of an item in a set or keyed list.
  * @throws ListItemError if the item cannot be identified.
  */
 export function itemElement(type: ListType, item: Json): string {
-  const element = elementOrNothing(type, item);
-  if (element === undefined) throw new ItemError(itemProblem(type, item));
+  const element = tryItemElement(type, item);
+  if (element === undefined) throw new ListItemError(itemProblem(type, item));
   return element;
 }
 
@@ -76,16 +81,16 @@ export function itemElement(type: ListType, item: Json): string {
  * items, and errors are expensive. Used for stored objects, whose invalid items must not block
  * later writes.
  */
-export function elementOrNothing(type: ListType, item: Json): string | undefined {
+export function tryItemElement(type: ListType, item: Json): string | undefined {
   if (type.kind !== 'map') return typeof item === 'object' ? undefined : valueElement(item);
   if (!isJsonObject(item)) return undefined;
-  let members = '';
+  let keyJson = '';
   for (const key of type.sortedKeys) {
-    const value = getMember(item, key.name) ?? key.default;
+    const value = getOwnProperty(item, key.name) ?? key.default;
     if (value === undefined) continue;
-    members += `${members === '' ? '' : ','}${goJson(key.name)}:${goJson(value)}`;
+    keyJson += `${keyJson === '' ? '' : ','}${goJson(key.name)}:${goJson(value)}`;
   }
-  return members === '' ? undefined : `k:{${members}}`;
+  return keyJson === '' ? undefined : `k:{${keyJson}}`;
 }
 
 function itemProblem({ kind, keys }: ListType, item: Json): string {
@@ -104,13 +109,16 @@ function itemProblem({ kind, keys }: ListType, item: Json): string {
 
 /** Groups items by path element, in order of first appearance. Skips items that have none. */
 export const groupItems = (type: ListType, list: readonly Json[]): Map<string, Json[]> =>
-  atOnce(groupInSteps(type, list));
+  runToCompletion(groupItemsIncrementally(type, list));
 
-export function* groupInSteps(type: ListType, list: readonly Json[]): Steps<Map<string, Json[]>> {
+export function* groupItemsIncrementally(
+  type: ListType,
+  list: readonly Json[],
+): Incremental<Map<string, Json[]>> {
   const groups = new Map<string, Json[]>();
   for (const [index, item] of list.entries()) {
-    if (index % membersPerStep === membersPerStep - 1) yield;
-    const element = elementOrNothing(type, item);
+    if (index % entriesPerStep === entriesPerStep - 1) yield;
+    const element = tryItemElement(type, item);
     if (element === undefined) continue;
     const group = groups.get(element);
     if (group === undefined) groups.set(element, [item]);

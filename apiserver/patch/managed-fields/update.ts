@@ -3,25 +3,25 @@
 // entries unchanged.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import { isEmpty, union } from './field-set.js';
-import { fieldsOfNew } from './field-set-cache.js';
+import { getCreatedFields } from './field-set-cache.js';
 import {
-  capUpdates,
-  entryOf,
+  capUpdateManagers,
+  buildManagedFieldsEntry,
   managerId,
-  readManagers,
-  storedManagers,
-  writeInSteps,
+  decodeClientManagers,
+  decodeStoredManagers,
+  encodeManagersIncrementally,
   type Manager,
   type Managers,
 } from './managers.js';
 import {
   changesBetween,
-  dispossess,
-  filterOf,
-  goneVersion,
-  ownable,
+  removeFromOtherManagers,
+  createFieldFilter,
+  findRemovedApiVersion,
+  stripUnownedFields,
   withoutManagedFields,
   type WriteInput,
 } from './ownership.js';
@@ -35,13 +35,13 @@ export interface UpdateInput extends WriteInput {
  * Records a write in managedFields. A client may edit them, or clear them with [] or [{}]. If it
  * omits them, the live entries are used.
  */
-export function* recordUpdate(input: UpdateInput): Steps<void> {
+export function* recordUpdate(input: UpdateInput): Incremental<void> {
   const { live, updated } = input;
   const managers = currentManagers(input);
   yield;
   // If a manager's API version no longer exists, kube-apiserver clears managedFields instead of
   // failing the update.
-  if (goneVersion(managers, input) !== undefined) {
+  if (findRemovedApiVersion(managers, input) !== undefined) {
     if (input.subresource !== 'scale') {
       setManagedFields(updated, undefined);
       return;
@@ -53,11 +53,11 @@ export function* recordUpdate(input: UpdateInput): Steps<void> {
   // A create starts tracking. An existing object whose managedFields were cleared is not tracked
   // again until its next server-side apply.
   if (live === undefined && managers.size === 0) {
-    setManagedFields(updated, yield* ownershipOfNew(input));
+    setManagedFields(updated, yield* managedFieldsForCreate(input));
     return;
   }
   if (managers.size > 0 || live === undefined) yield* recordChanges(input, managers);
-  setManagedFields(updated, yield* writeInSteps(managers));
+  setManagedFields(updated, yield* encodeManagersIncrementally(managers));
 }
 
 export function setManagedFields(
@@ -74,16 +74,16 @@ function currentManagers({ live, updated, subresource }: UpdateInput): Managers 
   // Most clients send back the entries that they read, which were validated when they were stored.
   if ((subresource ?? '') === '' && sent !== undefined && !equalJson(sent, liveEntries)) {
     if (isReset(sent)) return new Map();
-    const managers = readableManagers(sent);
+    const managers = tryDecodeManagers(sent);
     if (managers !== undefined && managers.size > 0) return managers;
   }
-  return storedManagers(liveEntries);
+  return decodeStoredManagers(liveEntries);
 }
 
 /** Returns undefined for malformed entries, which are treated as omitted. */
-function readableManagers(entries: readonly ManagedFieldsEntry[]): Managers | undefined {
+function tryDecodeManagers(entries: readonly ManagedFieldsEntry[]): Managers | undefined {
   try {
-    return readManagers(entries);
+    return decodeClientManagers(entries);
   } catch {
     return undefined;
   }
@@ -93,9 +93,13 @@ const isReset = (entries: readonly ManagedFieldsEntry[]): boolean =>
   entries.length === 0 || (entries.length === 1 && Object.keys(entries[0] ?? {}).length === 0);
 
 /** Returns the managedFields of a new object, whose creator owns all of its fields. */
-function* ownershipOfNew(input: UpdateInput): Steps<ManagedFieldsEntry[] | undefined> {
-  const fields = yield* fieldsOfNew(input, input.updated);
-  return isEmpty(fields) ? undefined : [entryOf({ ...writerOf(input), time: input.now }, fields)];
+function* managedFieldsForCreate(
+  input: UpdateInput,
+): Incremental<ManagedFieldsEntry[] | undefined> {
+  const fields = yield* getCreatedFields(input, input.updated);
+  return isEmpty(fields)
+    ? undefined
+    : [buildManagedFieldsEntry({ ...writerOf(input), time: input.now }, fields)];
 }
 
 const writerOf = ({
@@ -109,14 +113,14 @@ const writerOf = ({
   subresource: subresource ?? '',
 });
 
-function* recordChanges(input: UpdateInput, managers: Managers): Steps<void> {
+function* recordChanges(input: UpdateInput, managers: Managers): Incremental<void> {
   const { live, updated, type, now } = input;
-  const filter = filterOf(input);
+  const filter = createFieldFilter(input);
   const before = live === undefined ? {} : withoutManagedFields(live);
   const changes = yield* changesBetween(type, before, withoutManagedFields(updated), filter);
   yield;
-  yield* dispossess(managers, changes, '');
-  const fields = ownable(union(changes.modified, changes.added));
+  yield* removeFromOtherManagers(managers, changes, '');
+  const fields = stripUnownedFields(union(changes.modified, changes.added));
   yield;
   if (!isEmpty(fields)) {
     const writer = writerOf(input);
@@ -125,7 +129,7 @@ function* recordChanges(input: UpdateInput, managers: Managers): Steps<void> {
     managers.set(id, { ...writer, time: now, fields: owned });
   }
   yield;
-  yield* capUpdates(managers);
+  yield* capUpdateManagers(managers);
   yield;
 }
 
@@ -133,20 +137,20 @@ function* recordChanges(input: UpdateInput, managers: Managers): Steps<void> {
  * If `updated` differs from `live` only in its managedFields timestamps, restores the live entries
  * so that the write is detected as a no-op. Returns true if the objects are now equal.
  */
-export function keepTimesWhenUnchanged(live: KubeObject, updated: KubeObject): boolean {
+export function restoreTimestampsIfNoOp(live: KubeObject, updated: KubeObject): boolean {
   if (!equalJson(withoutManagedFields(live), withoutManagedFields(updated))) return false;
   const old = live.metadata.managedFields ?? [];
   const current = updated.metadata.managedFields ?? [];
   if (old.length !== current.length) return false;
-  const unmatched = new Map(old.map((entry) => [identify(entry), entry]));
+  const unmatched = new Map(old.map((entry) => [entryKey(entry), entry]));
   const isSame = current.every((entry) =>
-    equalJson(withoutTime(entry), withoutTime(unmatched.get(identify(entry)))),
+    equalJson(withoutTime(entry), withoutTime(unmatched.get(entryKey(entry)))),
   );
   if (isSame) setManagedFields(updated, live.metadata.managedFields);
   return isSame;
 }
 
-const identify = ({ manager, operation, apiVersion, subresource }: ManagedFieldsEntry): string =>
+const entryKey = ({ manager, operation, apiVersion, subresource }: ManagedFieldsEntry): string =>
   JSON.stringify([manager, operation, apiVersion, subresource]);
 
 function withoutTime(entry: ManagedFieldsEntry | undefined): ManagedFieldsEntry {

@@ -1,38 +1,54 @@
 // Serves reads of custom resources that use a conversion webhook. The read runs in the storage
 // version and the response is converted. Each converted object is cached for all clients.
 import { ApiError, tooManyRequests } from '../../apimachinery/api-error.js';
-import { parseOwnJson } from '../../apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { Converter, Resource } from '../../kinds/resource.js';
 import { fieldsAfterConversion, type ConvertedFields } from './field-selectors.js';
 import { ConvertingSink, type Convert, type Converted } from './convert-watch.js';
-import { callWith, type Rest, type RestCall, type RestReply } from '../rest-request.js';
-import { isGrown, keepingRoom, type KeptBytes } from '../../storage/serialization-cache.js';
-import { laterTurn } from '../../../runtime/scheduler/yield.js';
+import {
+  withRequestChanges,
+  type Rest,
+  type RestRequest,
+  type RestReply,
+} from '../rest-request.js';
+import {
+  isGrown,
+  serializationCache,
+  type CachedBytes,
+} from '../../storage/serialization-cache.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 
 const decoder = new TextDecoder();
 
 /** A pending or completed conversion. */
-type Made = Promise<Uint8Array> | KeptBytes;
+type CachedConversion = Promise<Uint8Array> | CachedBytes;
 
 /** Conversions, keyed by the object's serialized bytes in the storage version. */
-const known = new WeakMap<Resource, WeakMap<Uint8Array, Made>>();
+const known = new WeakMap<Resource, WeakMap<Uint8Array, CachedConversion>>();
 
-const stillThere = (made: Made | undefined): Promise<Uint8Array> | Uint8Array | undefined =>
-  made instanceof Promise ? made : made?.bytes;
+const cachedResult = (
+  result: CachedConversion | undefined,
+): Promise<Uint8Array> | Uint8Array | undefined =>
+  result instanceof Promise ? result : result?.bytes;
 
-export async function answerConverted(
+export async function handleConvertedRead(
   rest: RestDeps,
   handler: Rest,
-  call: RestCall,
+  call: RestRequest,
   converter: Converter,
 ): Promise<RestReply> {
   const { resource } = call;
   const convert: Convert = (entries) => convertAll(rest, resource, converter, entries);
   const { query, selects } = fieldsAfterConversion(resource, call.query);
-  const asked = { resource: converter.stored, subresource: undefined, query, isAsStored: true };
-  const reply = await handler.handle(callWith(call, asked));
+  const storedRequest = {
+    resource: converter.stored,
+    subresource: undefined,
+    query,
+    isAsStored: true,
+  };
+  const reply = await handler.handle(withRequestChanges(call, storedRequest));
   switch (reply.type) {
     case 'object': {
       const [entry = reply.entry] = (await convert([reply.entry])) ?? [];
@@ -47,14 +63,14 @@ export async function answerConverted(
       return { ...reply, page: { revision, entries, ...rest } };
     }
     case 'watch': {
-      await refuseUnreadable(handler, call, converter, convert);
+      await ensureConvertible(handler, call, converter, convert);
       const { codec } = cacheOf(rest, resource).kind;
-      const noticed: Convert = (entries) => {
+      const convertAndTrack: Convert = (entries) => {
         const converting = convert(entries);
-        converting?.catch(() => readable.delete(resource));
+        converting?.catch(() => convertibleNamespaces.delete(resource));
         return converting;
       };
-      const conversion = { codec, convert: noticed, selects };
+      const conversion = { codec, convert: convertAndTrack, selects };
       return { ...reply, start: (sink) => reply.start(new ConvertingSink(sink, conversion)) };
     }
     case 'status':
@@ -64,22 +80,22 @@ export async function answerConverted(
 }
 
 /** The namespaces ('' for all) whose objects all converted. Cleared when a conversion fails. */
-const readable = new WeakMap<Resource, Set<string>>();
-const namespacesMax = 1000;
+const convertibleNamespaces = new WeakMap<Resource, Set<string>>();
+const maxNamespaces = 1000;
 
 /** Rejects a watch up front, with the reason, if its first event would fail to convert. */
-async function refuseUnreadable(
+async function ensureConvertible(
   handler: Rest,
-  call: RestCall,
+  call: RestRequest,
   { stored }: Converter,
   convert: Convert,
 ): Promise<void> {
   const { resource, namespace = '' } = call;
-  const known = readable.get(resource);
+  const known = convertibleNamespaces.get(resource);
   if (known?.has('') === true || known?.has(namespace) === true) return;
   const query = new URLSearchParams({ resourceVersion: '0' });
   const all = { verb: 'list', resource: stored, subresource: undefined, name: undefined } as const;
-  const reply = await handler.handle(callWith(call, { ...all, query, isAsStored: true }));
+  const reply = await handler.handle(withRequestChanges(call, { ...all, query, isAsStored: true }));
   if (reply.type !== 'list') return;
   try {
     await convertList(call, reply.page.entries, convert, undefined);
@@ -89,44 +105,44 @@ async function refuseUnreadable(
     const why = `storage is (re)initializing: failed to list ${what}: ${error.message}`;
     throw tooManyRequests(why, 1);
   }
-  const namespaces = known === undefined || known.size >= namespacesMax ? [] : known;
-  readable.set(resource, new Set([...namespaces, namespace]));
+  const namespaces = known === undefined || known.size >= maxNamespaces ? [] : known;
+  convertibleNamespaces.set(resource, new Set([...namespaces, namespace]));
 }
 
 /** Lists are converted in batches that take one or two event-loop iterations each. */
-const partObjectsMax = 500;
-const partBytesMax = 512 * 1024;
+const maxBatchObjects = 500;
+const maxBatchBytes = 512 * 1024;
 
-function* partsOf(entries: readonly Converted[]): Generator<readonly Converted[]> {
-  let part: Converted[] = [];
+function* toBatches(entries: readonly Converted[]): Generator<readonly Converted[]> {
+  let batch: Converted[] = [];
   let size = 0;
   for (const entry of entries) {
-    part.push(entry);
+    batch.push(entry);
     size += entry.bytes.length;
-    if (part.length < partObjectsMax && size < partBytesMax) continue;
-    yield part;
-    part = [];
+    if (batch.length < maxBatchObjects && size < maxBatchBytes) continue;
+    yield batch;
+    batch = [];
     size = 0;
   }
-  yield part;
+  yield batch;
 }
 
 /** Converts the entries and returns those that match the selector. */
 async function convertList(
-  { signal }: RestCall,
+  { signal }: RestRequest,
   entries: readonly Converted[],
   convert: Convert,
   selects: ConvertedFields['selects'],
 ): Promise<readonly Converted[]> {
-  const made: Converted[] = [];
-  let parts = 0;
-  for (const part of partsOf(entries)) {
-    if (parts++ > 0) await laterTurn();
+  const result: Converted[] = [];
+  let batchCount = 0;
+  for (const batch of toBatches(entries)) {
+    if (batchCount++ > 0) await yieldToEventLoop();
     signal.throwIfAborted();
-    const converted = (await convert(part)) ?? part;
-    for (const entry of converted) if (selects?.(entry) !== false) made.push(entry);
+    const converted = (await convert(batch)) ?? batch;
+    for (const entry of converted) if (selects?.(entry) !== false) result.push(entry);
   }
-  return made;
+  return result;
 }
 
 function convertAll(
@@ -137,33 +153,34 @@ function convertAll(
 ): ReturnType<Convert> {
   const { codec } = cacheOf(rest, resource).kind;
   const isStored = converter.stored === resource;
-  const isFine = (bytes: Uint8Array): boolean => isStored && codec.isServedForm(bytes);
+  const needsNoConversion = (bytes: Uint8Array): boolean => isStored && codec.isServedForm(bytes);
   const all = entries.map(({ bytes }) => bytes);
-  if (all.every(isFine)) return undefined;
-  const done = known.get(resource) ?? new WeakMap<Uint8Array, Made>();
+  if (all.every(needsNoConversion)) return undefined;
+  const done = known.get(resource) ?? new WeakMap<Uint8Array, CachedConversion>();
   known.set(resource, done);
   // Hold on to cached results, because they may be evicted before the rest are converted.
   const found = new Map(
-    all.map((bytes) => [bytes, isFine(bytes) ? bytes : stillThere(done.get(bytes))]),
+    all.map((bytes) => [bytes, needsNoConversion(bytes) ? bytes : cachedResult(done.get(bytes))]),
   );
   const missing = all.filter((bytes) => found.get(bytes) === undefined);
   if (missing.length > 0) {
     // Safe because the bytes are serialized objects.
-    const objects = missing.map((bytes) => parseOwnJson(decoder.decode(bytes)) as KubeObject);
-    const asked = converter.convert(objects, apiVersionOf(resource.group, resource.version));
+    const objects = missing.map((bytes) => parseTrustedJson(decoder.decode(bytes)) as KubeObject);
+    const pending = converter.convert(objects, apiVersionOf(resource.group, resource.version));
     for (const [index, bytes] of missing.entries()) {
-      const made = asked.then((converted) => {
+      const result = pending.then((converted) => {
         // Safe because the converter returns one object per input.
         const object = converted[index] as KubeObject;
         const printed = codec.print(object, Number(object.metadata.resourceVersion));
         // Results count against the cache budget if the webhook made them much larger.
-        const isPaid = !keepingRoom.has(bytes) && !isGrown(printed.length, bytes.length);
-        done.set(bytes, isPaid ? { bytes: printed } : keepingRoom.keep(printed));
+        const isAccounted =
+          !serializationCache.has(bytes) && !isGrown(printed.length, bytes.length);
+        done.set(bytes, isAccounted ? { bytes: printed } : serializationCache.keep(printed));
         return printed;
       });
-      done.set(bytes, made);
-      made.catch(() => done.delete(bytes));
-      found.set(bytes, made);
+      done.set(bytes, result);
+      result.catch(() => done.delete(bytes));
+      found.set(bytes, result);
     }
   }
   return Promise.all(all.map(async (bytes) => ({ bytes: (await found.get(bytes)) ?? bytes })));

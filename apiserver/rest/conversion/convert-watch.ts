@@ -1,6 +1,6 @@
 // Converts watch events on their way to the client, preserving their order. The watch is paused
 // while a conversion is pending.
-import { parseOwnJson } from '../../apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
 import type { WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
@@ -33,10 +33,12 @@ export class ConvertingSink implements WatchSink {
     this.#conversion = conversion;
   }
 
-  send(given: readonly WatchFrameEvent[]): boolean {
+  send(incoming: readonly WatchFrameEvent[]): boolean {
     const { convert, selects, codec } = this.#conversion;
-    const events = given.map((event) => (event.type === 'BOOKMARK' ? ofKind(event, codec) : event));
-    const objects = events.filter(isOfObject).map(({ object }) => object);
+    const events = incoming.map((event) =>
+      event.type === 'BOOKMARK' ? convertBookmark(event, codec) : event,
+    );
+    const objects = events.filter(isObjectEvent).map(({ object }) => object);
     const converting = convert(objects);
     // The fast path, which nearly always applies to watches of the storage version.
     if (this.#sent === undefined && selects === undefined && converting === undefined)
@@ -67,19 +69,20 @@ export class ConvertingSink implements WatchSink {
   async #sendConverted(
     events: readonly WatchFrameEvent[],
     converting: Promise<readonly Converted[]>,
-    others: Promise<void> | undefined,
+    earlierBatches: Promise<void> | undefined,
   ): Promise<void> {
     try {
-      const made: WatchFrameEvent[] = [];
+      const outgoing: WatchFrameEvent[] = [];
       const afterwards = [...(await converting)];
-      const before = await this.#before(events);
-      await others;
+      const before = await this.#convertPrevious(events);
+      await earlierBatches;
       for (const event of events) {
-        const object = isOfObject(event) ? afterwards.shift() : undefined;
-        const seen = object === undefined ? event : this.#seen(event, object, before.get(event));
-        if (seen !== undefined) made.push(seen);
+        const object = isObjectEvent(event) ? afterwards.shift() : undefined;
+        const seen =
+          object === undefined ? event : this.#filterEvent(event, object, before.get(event));
+        if (seen !== undefined) outgoing.push(seen);
       }
-      if (made.length > 0 && !this.#sink.send(made)) await this.#sink.drained?.();
+      if (outgoing.length > 0 && !this.#sink.send(outgoing)) await this.#sink.drained?.();
     } catch {
       // End the watch. The client relists and receives the error from that request.
       this.#sink.end();
@@ -87,7 +90,7 @@ export class ConvertingSink implements WatchSink {
   }
 
   /** Converts the previous state of modified objects, which the selector may have matched. */
-  async #before(
+  async #convertPrevious(
     events: readonly WatchFrameEvent[],
   ): Promise<ReadonlyMap<WatchFrameEvent, Converted>> {
     if (this.#conversion.selects === undefined) return new Map();
@@ -99,7 +102,7 @@ export class ConvertingSink implements WatchSink {
   }
 
   /** Applies the selector, as Change.frameFor does for objects that need no conversion. */
-  #seen(
+  #filterEvent(
     { type }: WatchFrameEvent,
     object: Converted,
     before: Converted | undefined,
@@ -116,20 +119,21 @@ export class ConvertingSink implements WatchSink {
   }
 }
 
-const isOfObject = ({ type }: WatchFrameEvent): boolean => type !== 'ERROR' && type !== 'BOOKMARK';
+const isObjectEvent = ({ type }: WatchFrameEvent): boolean =>
+  type !== 'ERROR' && type !== 'BOOKMARK';
 
 /**
  * Converts a bookmark to the watched version. Go clients ignore bookmarks of other versions and
  * would wait forever.
  */
-function ofKind(bookmark: WatchFrameEvent, codec: Codec): WatchFrameEvent {
+function convertBookmark(bookmark: WatchFrameEvent, codec: Codec): WatchFrameEvent {
   const text = new TextDecoder().decode(bookmark.object.bytes);
   // Safe because a bookmark has an apiVersion, a kind and metadata.
-  const object = parseOwnJson(text) as KubeObject;
+  const object = parseTrustedJson(text) as KubeObject;
   const bytes = codec.print(object, Number(object.metadata.resourceVersion));
   return { ...bookmark, object: { bytes }, frames: new Map() };
 }
 
 const revisionOf = ({ bytes }: Converted): number =>
   // Safe because the bytes are a serialized object.
-  Number((parseOwnJson(metadataText(bytes)) as ObjectMeta).resourceVersion);
+  Number((parseTrustedJson(metadataText(bytes)) as ObjectMeta).resourceVersion);

@@ -1,6 +1,6 @@
 // Splits a field selector for webhook conversion. Metadata fields are matched against the stored
 // objects, and version-specific fields after conversion.
-import { parseOwnJson } from '../../apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { textWithoutManagedFields } from '../../apimachinery/json/metadata-offsets.js';
 import {
@@ -24,14 +24,17 @@ export function fieldsAfterConversion(resource: Resource, query: URLSearchParams
   const own = requirements.filter(isOwn);
   if (own.length === 0) return { query, selects: undefined };
   const others = new URLSearchParams(query);
-  others.set('fieldSelector', textOf(requirements.filter((requirement) => !isOwn(requirement))));
-  const fields = parseFieldSelector(textOf(own));
+  others.set(
+    'fieldSelector',
+    formatSelector(requirements.filter((requirement) => !isOwn(requirement))),
+  );
+  const fields = parseFieldSelector(formatSelector(own));
   const paths = own.map(({ path }) => path);
   return {
     query: others,
     selects: ({ bytes }) => {
       // Safe because the bytes are a serialized object.
-      const object = parseOwnJson(textWithoutManagedFields(bytes)) as KubeObject;
+      const object = parseTrustedJson(textWithoutManagedFields(bytes)) as KubeObject;
       const valueOf = (path: string): string => resource.selectableFields[path]?.(object) ?? '';
       return fields.matches(Object.fromEntries(paths.map((path) => [path, valueOf(path)])));
     },
@@ -40,7 +43,7 @@ export function fieldsAfterConversion(resource: Resource, query: URLSearchParams
 
 type Requirement = FieldSelector['requirements'][number];
 
-const textOf = (requirements: readonly Requirement[]): string =>
+const formatSelector = (requirements: readonly Requirement[]): string =>
   requirements
     .map(({ path, operator, value }) => path + operator + value.replace(/[\\,=]/g, '\\$&'))
     .join(',');

@@ -3,37 +3,37 @@
 // is updated for the request's own version.
 import { equalJson } from '../../apimachinery/json/json.js';
 import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.js';
-import { isFromLongAnswer } from '../../apimachinery/json/large-value-marker.js';
-import type { Steps } from '../../apimachinery/incremental.js';
-import { askerOf } from '../../apimachinery/user-info.js';
+import { isMarkedLarge } from '../../apimachinery/json/large-value-marker.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
+import { fairnessKey } from '../../apimachinery/user-info.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
 import { conflictError, conflictsOutside } from '../../patch/managed-fields/conflicts.js';
-import { bridgedManager, fieldsOfLastApplied } from '../../patch/managed-fields/last-applied.js';
+import { kubectlManager, fieldsOfLastApplied } from '../../patch/managed-fields/last-applied.js';
 import {
-  storedManagers,
-  writeInSteps,
+  decodeStoredManagers,
+  encodeManagersIncrementally,
   type Managers,
 } from '../../patch/managed-fields/managers.js';
 import {
   changesBetween,
-  contested,
-  dispossess,
-  filterOf,
+  findConflicts,
+  removeFromOtherManagers,
+  createFieldFilter,
   withoutManagedFields,
 } from '../../patch/managed-fields/ownership.js';
 import { setManagedFields } from '../../patch/managed-fields/update.js';
 import { typeOf } from '../../schema/compile-type.js';
 import { ownableFields } from '../managed-fields.js';
-import type { WriteCall } from '../rest-deps.js';
+import type { WriteContext } from '../rest-deps.js';
 
 /** Throws a conflict if an apply without `force` changes fields that those managers own. */
-export async function settleOtherVersions(
-  write: WriteCall,
+export async function updateOtherVersionManagers(
+  write: WriteContext,
   old: KubeObject,
   next: KubeObject,
   ownership: 'record' | 'applied',
 ): Promise<void> {
-  const { rest, resource, turns } = write;
+  const { rest, resource, yielder } = write;
   const { converter, group, plural } = resource;
   const entries = next.metadata.managedFields;
   if (converter === undefined || entries === undefined || hasSameContent(old, next)) return;
@@ -41,19 +41,22 @@ export async function settleOtherVersions(
   const [before, after] = [withoutManagedFields(old), withoutManagedFields(next)];
   for (const apiVersion of versions) {
     const { version } = parseApiVersion(apiVersion ?? '');
-    const row = rest.catalog.find(group, version, plural);
-    if (apiVersion === undefined || row === undefined || version === resource.version) continue;
-    const asked = converter.convert([before, after], apiVersion, {
-      whom: askerOf(write.call.user),
+    const otherResource = rest.catalog.find(group, version, plural);
+    if (apiVersion === undefined || otherResource === undefined || version === resource.version)
+      continue;
+    const pending = converter.convert([before, after], apiVersion, {
+      whom: fairnessKey(write.call.user),
     });
     // As in upstream, an update never fails because managedFields could not be computed.
-    const converted = await (ownership === 'applied' ? asked : asked.catch(() => []));
+    const converted = await (ownership === 'applied' ? pending : pending.catch(() => []));
     const [theirOld, theirNext] = converted;
     if (theirOld === undefined || theirNext === undefined) continue;
-    if (converted.some(isFromLongAnswer)) turns.expect(Infinity);
-    await turns.next();
-    const type = typeOf(row.schema, rest.types);
-    await turns.run(settle(write, next, { type, old: theirOld, next: theirNext }, ownership));
+    if (converted.some(isMarkedLarge)) yielder.expect(Infinity);
+    await yielder.next();
+    const type = typeOf(otherResource.schema, rest.types);
+    await yielder.run(
+      updateManagers(write, next, { type, old: theirOld, next: theirNext }, ownership),
+    );
   }
 }
 
@@ -67,26 +70,26 @@ interface View {
   readonly next: KubeObject;
 }
 
-function* settle(
-  write: WriteCall,
+function* updateManagers(
+  write: WriteContext,
   object: KubeObject,
   { type, old, next }: View,
   ownership: 'record' | 'applied',
-): Steps<void> {
-  const managers = storedManagers(object.metadata.managedFields);
+): Incremental<void> {
+  const managers = decodeStoredManagers(object.metadata.managedFields);
   const theirs: Managers = new Map();
   for (const [id, manager] of managers)
     if (manager.apiVersion === next.apiVersion) theirs.set(id, manager);
-  const changes = yield* changesBetween(type, old, next, filterOf(ownableFields(write)));
+  const changes = yield* changesBetween(type, old, next, createFieldFilter(ownableFields(write)));
   yield;
   if (ownership === 'applied' && !write.parameters.force) {
-    const found = contested(theirs, changes, '');
-    const isBridged = found.size > 0 && write.manager === bridgedManager;
+    const found = findConflicts(theirs, changes, '');
+    const isBridged = found.size > 0 && write.manager === kubectlManager;
     const conflicts = isBridged ? conflictsOutside(found, fieldsOfLastApplied(type, old)) : found;
     if (conflicts.size > 0) throw conflictError(conflicts);
   }
   for (const id of theirs.keys()) managers.delete(id);
-  yield* dispossess(theirs, changes, '');
+  yield* removeFromOtherManagers(theirs, changes, '');
   for (const [id, manager] of theirs) managers.set(id, manager);
-  setManagedFields(object, yield* writeInSteps(managers));
+  setManagedFields(object, yield* encodeManagersIncrementally(managers));
 }

@@ -1,15 +1,15 @@
 // certificatesigningrequests/approval: only the conditions change here.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import {
-  stampConditions,
+  populateConditionTimestamps,
   validateApproval,
 } from '../../kinds/certificates/certificate-signing-request.js';
 import type { UpdateRules } from '../update-pipeline.js';
-import { keepAllBut } from './status.js';
+import { resetAllExcept } from './status.js';
 
 export const approvalRules: UpdateRules = {
   isolate: (next, old) => {
-    keepAllBut(next, old, ['status']);
+    resetAllExcept(next, old, ['status']);
     // Safe because the object was checked against its schema.
     const status = next['status'] as JsonObject | undefined;
     // Safe because the object was checked against its schema.
@@ -20,7 +20,7 @@ export const approvalRules: UpdateRules = {
     else next['status']['conditions'] = conditions;
   },
   prepare: ({ now }, next, old) => {
-    stampConditions(next, old, now);
+    populateConditionTimestamps(next, old, now);
   },
   validate: (_write, next, old) => validateApproval(next, old),
   isMain: false,

@@ -12,16 +12,16 @@ import { cloneJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import {
-  child,
-  children,
-  ensure,
-  optionalText,
-  text,
+  getObject,
+  getObjects,
+  getOrCreateObject,
+  getOptionalString,
+  getString,
 } from '../../kinds/validation/field-accessors.js';
-import { optionsOf, writeParameters } from '../query-options.js';
-import { checkOwnersName, readBody, settleNamespace } from '../read-body.js';
-import { callWith, type RestCall, type RestReply } from '../rest-request.js';
-import { placeOf, writeCall, type RestDeps } from '../rest-deps.js';
+import { toAdmissionOptions, writeParameters } from '../query-options.js';
+import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
+import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
+import { storageTarget, createWriteContext, type RestDeps } from '../rest-deps.js';
 import {
   uidMismatch,
   updateObject,
@@ -42,16 +42,16 @@ const rules: UpdateRules = {
   countsNothing: true,
 };
 
-export async function bindPod(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function bindPod(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const binding = await readBinding(rest, call);
-  checkOwnersName(call, binding, 'Binding');
+  checkParentName(call, binding, 'Binding');
   return bind(rest, call, call.resource, binding);
 }
 
 /** POST /api/v1/namespaces/x/bindings */
 export async function bindByBody(
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   pods: Resource,
 ): Promise<RestReply> {
   const binding = await readBinding(rest, call);
@@ -59,32 +59,32 @@ export async function bindByBody(
   return bind(rest, call, pods, binding, { resource: call.resource, subresource: undefined });
 }
 
-async function readBinding(rest: RestDeps, call: RestCall): Promise<KubeObject> {
+async function readBinding(rest: RestDeps, call: RestRequest): Promise<KubeObject> {
   const { fieldValidation } = writeParameters(call.query, 'CreateOptions');
   const binding = await readBody(rest, call, bindingKind, fieldValidation);
-  settleNamespace(call, binding);
+  ensureNamespaceMatches(call, binding);
   return binding;
 }
 
 async function bind(
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   pods: Resource,
   binding: KubeObject,
-  asked: Pick<Partial<AdmissionRequest>, 'resource' | 'subresource'> = {},
+  admissionOverrides: Pick<Partial<AdmissionRequest>, 'resource' | 'subresource'> = {},
 ): Promise<RestReply> {
   const { name = '' } = binding.metadata;
   const target = isJsonObject(binding['target']) ? binding['target'] : {};
   const nodeName = checkTarget(name, target);
   // Bind the Pod that the scheduler saw, not a recreated Pod of the same name.
   const preconditions = {
-    uid: optionalText(binding, 'metadata', 'uid'),
-    resourceVersion: optionalText(binding, 'metadata', 'resourceVersion'),
+    uid: getOptionalString(binding, 'metadata', 'uid'),
+    resourceVersion: getOptionalString(binding, 'metadata', 'resourceVersion'),
   };
   const parameters = writeParameters(call.query, 'CreateOptions');
-  const write = writeCall(
+  const write = createWriteContext(
     rest,
-    callWith(call, { resource: pods, subresource: 'binding' }),
+    withRequestChanges(call, { resource: pods, subresource: 'binding' }),
     parameters,
     pods,
   );
@@ -92,22 +92,22 @@ async function bind(
     const object = cloneJson(binding);
     return {
       request: {
-        ...asked,
+        ...admissionOverrides,
         operation: 'CREATE',
         object,
         oldObject: undefined,
-        options: () => optionsOf('CreateOptions', call.query),
+        options: () => toAdmissionOptions('CreateOptions', call.query),
       },
-      take: () => {
+      applyMutations: () => {
         const spec = next['spec'] as JsonObject; // Safe because a stored Pod always has a spec.
-        spec['nodeName'] = checkTarget(name, child(object, 'target') ?? {});
+        spec['nodeName'] = checkTarget(name, getObject(object, 'target') ?? {});
         const { labels } = object.metadata;
         if (labels !== undefined) next.metadata.labels = { ...next.metadata.labels, ...labels };
       },
     };
   };
   await rest.objects.update(
-    placeOf(rest, pods, call.namespace, name),
+    storageTarget(rest, pods, call.namespace, name),
     async (current) => {
       if (current === undefined) throw notFound(pods, name);
       checkPreconditions(pods, current.object, preconditions);
@@ -166,26 +166,26 @@ const bindings = { group: '', plural: 'pods/binding' };
 
 function assign(pod: KubeObject, nodeName: string, now: string): void {
   const { name = '' } = pod.metadata;
-  const why = whyNotNow(pod);
+  const why = unbindableReason(pod);
   if (why !== undefined) throw conflict(bindings, name, `pod ${name} ${why}`);
-  ensure(pod, 'spec')['nodeName'] = nodeName;
-  const status = { ...child(pod, 'status') };
+  getOrCreateObject(pod, 'spec')['nodeName'] = nodeName;
+  const status = { ...getObject(pod, 'status') };
   delete status['nominatedNodeName'];
   pod['status'] = {
     ...status,
     conditions: [
-      ...children(status, 'conditions').filter(({ type }) => type !== 'PodScheduled'),
+      ...getObjects(status, 'conditions').filter(({ type }) => type !== 'PodScheduled'),
       { type: 'PodScheduled', status: 'True', lastProbeTime: null, lastTransitionTime: now },
     ],
   };
 }
 
-function whyNotNow(pod: KubeObject): string | undefined {
+function unbindableReason(pod: KubeObject): string | undefined {
   if (pod.metadata.deletionTimestamp !== undefined)
     return 'is being deleted, cannot be assigned to a host';
-  const assigned = text(pod, 'spec', 'nodeName');
+  const assigned = getString(pod, 'spec', 'nodeName');
   if (assigned !== '') return `is already assigned to node "${assigned}"`;
-  return children(pod, 'spec', 'schedulingGates').length > 0
+  return getObjects(pod, 'spec', 'schedulingGates').length > 0
     ? 'has non-empty .spec.schedulingGates'
     : undefined;
 }

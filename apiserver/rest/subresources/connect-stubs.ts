@@ -1,7 +1,7 @@
 // Stubs for log, exec, attach, portforward and proxy. There is no kubelet or endpoint behind this
 // server, so they return the errors that kube-apiserver returns when it cannot reach one.
-import { refusal } from '../../auth/authorization/authorizer.js';
-import { askingSenders } from '../../auth/authorization/impersonation.js';
+import { authorizationError } from '../../auth/authorization/authorizer.js';
+import { withImpersonatorCheck } from '../../auth/authorization/impersonation.js';
 import type { AdmissionRequest } from '../../admission/chain.js';
 import {
   ApiError,
@@ -10,22 +10,25 @@ import {
   serviceUnavailable,
 } from '../../apimachinery/api-error.js';
 import type { GroupVersionKind, KubeObject } from '../../apimachinery/kube-object.js';
-import { children, text } from '../../kinds/validation/field-accessors.js';
+import { getObjects, getString } from '../../kinds/validation/field-accessors.js';
 import { findObject } from '../verbs/get.js';
-import { callWith, type RestCall, type RestReply } from '../rest-request.js';
+import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import { checkLogOptions } from './log-options.js';
 
-export async function connect(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function connect(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, subresource } = call;
   if (subresource === 'log') checkLogOptions(call.name ?? '', call.query);
   else await admit(rest, call);
-  if (call.verb === 'get' && streams.has(subresource)) await demandCreate(rest, call);
+  if (call.verb === 'get' && streams.has(subresource)) await requireCreatePermission(rest, call);
   const { name, port } =
-    subresource === 'proxy' ? targetOf(call) : { name: call.name ?? '', port: '' };
-  const object = await findObject(rest, callWith(call, { name, query: new URLSearchParams() }));
+    subresource === 'proxy' ? parseProxyTarget(call) : { name: call.name ?? '', port: '' };
+  const object = await findObject(
+    rest,
+    withRequestChanges(call, { name, query: new URLSearchParams() }),
+  );
   if (resource.plural === 'services') {
-    const ports = children(object, 'spec', 'ports');
+    const ports = getObjects(object, 'spec', 'ports');
     if (/^\d+$/.test(port) && !ports.some((one) => one['port'] === Number(port)))
       throw serviceUnavailable(`no service port ${port} found for service "${name}"`);
     throw serviceUnavailable(`no endpoints available for service "${name}"`);
@@ -34,7 +37,7 @@ export async function connect(rest: RestDeps, call: RestCall): Promise<RestReply
     throw serviceUnavailable(`error trying to reach service: no kubelet answers for node ${name}`);
   }
   if (takesContainer.has(subresource ?? '')) checkContainer(call, object);
-  const nodeName = text(object, 'spec', 'nodeName');
+  const nodeName = getString(object, 'spec', 'nodeName');
   if (nodeName === '') {
     // An unscheduled Pod has no logs.
     if (subresource === 'log') return { type: 'nothing' };
@@ -50,46 +53,49 @@ export async function connect(rest: RestDeps, call: RestCall): Promise<RestReply
 const streams: ReadonlySet<string | undefined> = new Set(['exec', 'attach', 'portforward']);
 
 /** A WebSocket upgrade is a GET, but it can run commands, so it also requires the `create` verb. */
-async function demandCreate(rest: RestDeps, call: RestCall): Promise<void> {
+async function requireCreatePermission(rest: RestDeps, call: RestRequest): Promise<void> {
   const { resource, subresource = '', namespace = '', name = '', user } = call;
   const { group, version, plural } = resource;
-  const place = { group, version, plural, subresource, namespace, name };
-  const action = { user, verb: 'create', resource: place, path: '', waiter: call };
-  const decision = await askingSenders(rest.authorizer).authorize(action);
+  const attributes = { group, version, plural, subresource, namespace, name };
+  const action = { user, verb: 'create', resource: attributes, path: '', waiter: call };
+  const decision = await withImpersonatorCheck(rest.authorizer).authorize(action);
   if (decision.allowed) return;
   throw decision.error === undefined
     ? forbidden(resource, name, decision.reason)
-    : refusal(action, decision);
+    : authorizationError(action, decision);
 }
 
 const takesContainer: ReadonlySet<string> = new Set(['log', 'exec', 'attach']);
 
 /** Checks that the named container exists, or that the Pod has only one if none is named. */
-function checkContainer({ name = '', query }: RestCall, pod: KubeObject): void {
+function checkContainer({ name = '', query }: RestRequest, pod: KubeObject): void {
   const lists = ['initContainers', 'containers', 'ephemeralContainers'];
   const names = lists
-    .flatMap((list) => children(pod, 'spec', list))
-    .map((one) => text(one, 'name'));
-  const wanted = query.get('container') ?? '';
-  if (wanted === '' && children(pod, 'spec', 'containers').length > 1)
+    .flatMap((list) => getObjects(pod, 'spec', list))
+    .map((one) => getString(one, 'name'));
+  const requested = query.get('container') ?? '';
+  if (requested === '' && getObjects(pod, 'spec', 'containers').length > 1)
     throw badRequest(
       `a container name must be specified for pod ${name}, choose one of: [${names.join(' ')}]`,
     );
-  if (wanted !== '' && !names.includes(wanted))
-    throw badRequest(`container ${wanted} is not valid for pod ${name}`);
+  if (requested !== '' && !names.includes(requested))
+    throw badRequest(`container ${requested} is not valid for pod ${name}`);
 }
 
 /** Parses a proxy target, which may have a scheme and a port: `https:name:443`. */
-function targetOf({ resource, name: given = '' }: RestCall): { name: string; port: string } {
-  const parts = given.split(':');
+function parseProxyTarget({ resource, name: target = '' }: RestRequest): {
+  name: string;
+  port: string;
+} {
+  const parts = target.split(':');
   const [scheme = '', name = '', port = ''] = parts.length === 3 ? parts : ['', ...parts];
   if (parts.length > 3 || name === '' || !['', 'http', 'https'].includes(scheme))
-    throw badRequest(`invalid ${resource.singular} request ${JSON.stringify(given)}`);
+    throw badRequest(`invalid ${resource.singular} request ${JSON.stringify(target)}`);
   return { name, port };
 }
 
 /** Runs admission before the Pod is looked up, so that webhooks and policies can deny a CONNECT. */
-async function admit(rest: RestDeps, call: RestCall): Promise<void> {
+async function admit(rest: RestDeps, call: RestRequest): Promise<void> {
   const {
     resource,
     subresource = '',
@@ -122,12 +128,12 @@ async function admit(rest: RestDeps, call: RestCall): Promise<void> {
   await rest.admission.validate(request);
 }
 
-const switches = ['stdin', 'stdout', 'stderr', 'tty'];
+const booleanOptions = ['stdin', 'stdout', 'stderr', 'tty'];
 
 /** Builds PodExecOptions or a similar options object from the query. */
 function connectionOptions(kind: GroupVersionKind | undefined, query: URLSearchParams): KubeObject {
   const options: KubeObject = { kind: kind?.kind ?? '', apiVersion: 'v1', metadata: {} };
-  for (const name of switches)
+  for (const name of booleanOptions)
     if (query.has(name)) options[name] = /^(1|true)$/.test(query.get(name) ?? '');
   for (const name of ['container', 'path']) if (query.has(name)) options[name] = query.get(name);
   if (query.has('command')) options['command'] = query.getAll('command');

@@ -7,16 +7,25 @@ import {
   labelSelectorFrom,
   type LabelSelector,
 } from '../../apimachinery/selectors/label-selector.js';
-import { child, children, integer, text } from '../../kinds/validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getInt,
+  getString,
+} from '../../kinds/validation/field-accessors.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import type { Slices } from '../../../runtime/scheduler/work-budget.js';
-import { unchanged, type Condition, type Guard } from '../../storage/preconditions.js';
+import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
+import {
+  requireUnchanged,
+  type Condition,
+  type WritePrecondition,
+} from '../../storage/preconditions.js';
 import { encodeKey } from '../../storage/store-keys.js';
 import { deleteOptions, type DeleteOptions } from '../delete-options.js';
 import { removeObject } from '../verbs/delete.js';
-import { optionsOf, writeParameters } from '../query-options.js';
-import { checkOwnersName, readBody, settleNamespace } from '../read-body.js';
-import { callWith, type RestCall, type RestReply } from '../rest-request.js';
+import { toAdmissionOptions, writeParameters } from '../query-options.js';
+import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
+import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 
 const evictionKind = {
@@ -26,26 +35,26 @@ const evictionKind = {
   olderVersion: 'policy/v1beta1',
 };
 
-export async function evict(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function evict(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const parameters = writeParameters(call.query, 'CreateOptions');
   const eviction = await readBody(rest, call, evictionKind, parameters.fieldValidation);
-  settleNamespace(call, eviction);
+  ensureNamespaceMatches(call, eviction);
   const { name = '', namespace } = call;
-  checkOwnersName(call, eviction, 'Eviction');
-  const wanted = await deletionOf(call, eviction);
-  const options = { ...wanted, isDryRun: wanted.isDryRun || parameters.isDryRun };
+  checkParentName(call, eviction, 'Eviction');
+  const requested = await deletionOf(call, eviction);
+  const options = { ...requested, isDryRun: requested.isDryRun || parameters.isDryRun };
   // Evaluated on each attempt, because a newer state of the Pod may be subject to a PDB.
-  const guards = async (pod?: KubeObject): Promise<readonly Guard[]> =>
+  const guards = async (pod?: KubeObject): Promise<readonly WritePrecondition[]> =>
     pod === undefined || mayIgnoreBudgets(pod) ? [] : spendBudget(rest, call, pod);
   const asked = {
     operation: 'CREATE' as const,
     subresource: 'eviction',
     object: eviction,
     oldObject: undefined,
-    options: () => optionsOf('CreateOptions', call.query),
+    options: () => toAdmissionOptions('CreateOptions', call.query),
   };
-  const removal = { namespace, name, options, note, asked };
-  await removeObject(rest, callWith(call, { guards }), removal);
+  const removal = { namespace, name, options, onMarked: note, admissionOverrides: asked };
+  await removeObject(rest, withRequestChanges(call, { guards }), removal);
   return {
     type: 'status',
     code: 201,
@@ -55,8 +64,8 @@ export async function evict(rest: RestDeps, call: RestCall): Promise<RestReply> 
 
 /** Adds the DisruptionTarget condition (KEP-3329). */
 const note = (pod: KubeObject, now: string): void => {
-  const status = child(pod, 'status');
-  const others = children(status, 'conditions').filter(
+  const status = getObject(pod, 'status');
+  const others = getObjects(status, 'conditions').filter(
     (condition) => condition['type'] !== 'DisruptionTarget',
   );
   const disruption = {
@@ -70,9 +79,9 @@ const note = (pod: KubeObject, now: string): void => {
   pod['status'] = { ...status, conditions: [...others, disruption] };
 };
 
-function deletionOf(call: RestCall, eviction: KubeObject): Promise<DeleteOptions> {
+function deletionOf(call: RestRequest, eviction: KubeObject): Promise<DeleteOptions> {
   const options = eviction['deleteOptions'];
-  return deleteOptions(callWith(call, { value: isJsonObject(options) ? options : {} }));
+  return deleteOptions(withRequestChanges(call, { value: isJsonObject(options) ? options : {} }));
 }
 
 /** Evicting a finished, pending or terminating Pod is not a disruption. */
@@ -90,9 +99,9 @@ function mayIgnoreBudgets(pod: KubeObject): boolean {
 /** Returns the preconditions and the write that decrement the Pod's PDB along with the deletion. */
 async function spendBudget(
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   pod: KubeObject,
-): Promise<readonly Guard[]> {
+): Promise<readonly WritePrecondition[]> {
   const budgets = rest.catalog.find('policy', 'v1', 'poddisruptionbudgets');
   if (budgets === undefined) return [];
   const cache = cacheOf(rest, budgets);
@@ -100,8 +109,8 @@ async function spendBudget(
   // A PDB that is created or changed concurrently may match the Pod.
   const below = rest.layout.prefix(budgets, call.namespace);
   const asSeen: Condition = { below, revision: cache.revision };
-  const [entry, another] = await covering(cache.all(call.namespace), pod, cache.slices);
-  if (entry === undefined) return [unchanged(asSeen)];
+  const [entry, another] = await findMatchingBudgets(cache.all(call.namespace), pod, cache.slices);
+  if (entry === undefined) return [requireUnchanged(asSeen)];
   if (another !== undefined) {
     throw internalError(
       'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.',
@@ -109,20 +118,20 @@ async function spendBudget(
   }
   const { key, revision } = entry;
   const budget = entry.parse();
-  const held = unchanged(asSeen, { key, revision });
-  if (!isReady(pod) && letsUnreadyGo(budget)) return [held];
-  takeOne(budget, pod.metadata.name ?? '', formatTime(rest.clock.now()));
+  const precondition = requireUnchanged(asSeen, { key, revision });
+  if (!isReady(pod) && allowsUnreadyEviction(budget)) return [precondition];
+  decrementBudget(budget, pod.metadata.name ?? '', formatTime(rest.clock.now()));
   const value = cache.kind.codec.encode(budget);
-  return [{ ...held, also: [{ type: 'put', key: encodeKey(key), value }] }];
+  return [{ ...precondition, also: [{ type: 'put', key: encodeKey(key), value }] }];
 }
 
 /** Caches each PDB's selector, because parsing thousands of PDBs takes tens of milliseconds. */
 const selectors = new WeakMap<StoredEntry, LabelSelector>();
 
-async function covering(
+async function findMatchingBudgets(
   budgets: readonly StoredEntry[],
   pod: KubeObject,
-  slices: Slices,
+  slices: WorkBudget,
 ): Promise<StoredEntry[]> {
   const found: StoredEntry[] = [];
   for (const entry of budgets) {
@@ -130,7 +139,7 @@ async function covering(
     const unreadBytes = selector === undefined ? entry.sizeBytes : 0;
     while (!slices.take(unreadBytes)) await slices.next();
     if (selector === undefined) {
-      selector = labelSelectorFrom(child(entry.parse(), 'spec')?.['selector']);
+      selector = labelSelectorFrom(getObject(entry.parse(), 'spec')?.['selector']);
       selectors.set(entry, selector);
     }
     if (selector.matches(pod.metadata.labels)) found.push(entry);
@@ -139,21 +148,22 @@ async function covering(
 }
 
 const isReady = (pod: KubeObject): boolean =>
-  children(child(pod, 'status'), 'conditions').some(
+  getObjects(getObject(pod, 'status'), 'conditions').some(
     (condition) => condition['type'] === 'Ready' && condition['status'] === 'True',
   );
 
 /**
  * An unready Pod may be evicted if the policy allows it or the PDB is met without it (KEP-3017).
  */
-function letsUnreadyGo(budget: KubeObject): boolean {
-  if (text(child(budget, 'spec'), 'unhealthyPodEvictionPolicy') === 'AlwaysAllow') return true;
-  const status = child(budget, 'status');
-  const desired = integer(status, 'desiredHealthy');
-  return desired > 0 && integer(status, 'currentHealthy') >= desired;
+function allowsUnreadyEviction(budget: KubeObject): boolean {
+  if (getString(getObject(budget, 'spec'), 'unhealthyPodEvictionPolicy') === 'AlwaysAllow')
+    return true;
+  const status = getObject(budget, 'status');
+  const desired = getInt(status, 'desiredHealthy');
+  return desired > 0 && getInt(status, 'currentHealthy') >= desired;
 }
 
-function takeOne(budget: KubeObject, podName: string, now: string): void {
+function decrementBudget(budget: KubeObject, podName: string, now: string): void {
   const status: JsonObject = isJsonObject(budget['status']) ? budget['status'] : {};
   const { name = '', generation = 0 } = budget.metadata;
   const observed = status['observedGeneration'];

@@ -1,14 +1,14 @@
 // namespaces/finalize is the only way to change spec.finalizers. Removing the last one from a
 // terminating namespace deletes the namespace.
-import { finalizerErrors } from '../../kinds/core/namespace.js';
+import { validateNamespaceFinalizers } from '../../kinds/core/namespace.js';
 import type { UpdateRules } from '../update-pipeline.js';
-import { keepAllBut } from './status.js';
+import { resetAllExcept } from './status.js';
 
 export const finalizeRules: UpdateRules = {
   isolate: (next, old) => {
-    keepAllBut(next, old, ['spec']);
+    resetAllExcept(next, old, ['spec']);
   },
-  validate: (_write, next) => finalizerErrors(next),
+  validate: (_write, next) => validateNamespaceFinalizers(next),
   isMain: false,
   ownership: 'record',
 };

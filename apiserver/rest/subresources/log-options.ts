@@ -13,8 +13,8 @@ import { readInteger } from '../query-options.js';
 export function checkLogOptions(podName: string, query: URLSearchParams): void {
   const sinceSeconds = readInteger(query, 'sinceSeconds');
   const sinceTime = query.get('sinceTime');
-  const unreadable = sinceTime ? timeError(sinceTime) : undefined;
-  if (unreadable !== undefined) throw badRequest(unreadable);
+  const parseError = sinceTime ? timeError(sinceTime) : undefined;
+  if (parseError !== undefined) throw badRequest(parseError);
   const tailLines = readInteger(query, 'tailLines');
   const limitBytes = readInteger(query, 'limitBytes');
 

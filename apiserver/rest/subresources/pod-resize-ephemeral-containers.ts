@@ -2,12 +2,12 @@
 import { forbiddenField, type FieldError } from '../../apimachinery/validation/field-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { isMirror } from '../../kinds/core/pod/annotations.js';
-import { checkPodResize, resizedSpec } from '../../kinds/core/pod/resize.js';
-import { dropSwitchedOff } from '../../kinds/drop-disabled-fields.js';
-import { difference } from '../../kinds/validation/diff.js';
+import { isMirrorPod } from '../../kinds/core/pod/annotations.js';
+import { validatePodResize, resizedSpec } from '../../kinds/core/pod/resize.js';
+import { dropDisabledFields } from '../../kinds/drop-disabled-fields.js';
+import { formatDiff } from '../../kinds/validation/diff.js';
 import type { UpdateRules } from '../update-pipeline.js';
-import { keepAllBut, keepMetadata } from './status.js';
+import { resetAllExcept, resetMetadata } from './status.js';
 
 // Both assertions are safe because the Pod is checked against its schema before any rule runs.
 const specOf = (pod: KubeObject): JsonObject => (pod['spec'] ?? {}) as JsonObject;
@@ -16,38 +16,38 @@ const listOf = (spec: JsonObject, name: string): readonly JsonObject[] =>
 
 export const ephemeralContainersRules: UpdateRules = {
   isolate: (next, old) => {
-    const asked = specOf(next)['ephemeralContainers'];
-    keepAllBut(next, old, []);
-    keepMetadata(next, old);
+    const requested = specOf(next)['ephemeralContainers'];
+    resetAllExcept(next, old, []);
+    resetMetadata(next, old);
     next['spec'] = {
       ...specOf(old),
-      ...(asked === undefined ? {} : { ephemeralContainers: asked }),
+      ...(requested === undefined ? {} : { ephemeralContainers: requested }),
     };
-    if (asked === undefined) delete specOf(next)['ephemeralContainers'];
-    dropSwitchedOff('Pod', next, old);
+    if (requested === undefined) delete specOf(next)['ephemeralContainers'];
+    dropDisabledFields('Pod', next, old);
   },
   validate: ({ resource }, next, old) =>
-    isMirror(old)
+    isMirrorPod(old)
       ? [forbiddenField('[]', 'static pods do not support ephemeral containers')]
-      : [...(resource.strategy.validate?.(next) ?? []), ...keepsExisting(next, old)],
+      : [...(resource.strategy.validate?.(next) ?? []), ...validateExistingUnchanged(next, old)],
   isMain: false,
   ownership: 'record',
 };
 
 /** Ephemeral containers can be added, but not changed or removed. */
-function keepsExisting(next: KubeObject, old: KubeObject): FieldError[] {
+function validateExistingUnchanged(next: KubeObject, old: KubeObject): FieldError[] {
   const field = 'spec.ephemeralContainers';
   const now = new Map(
     listOf(specOf(next), 'ephemeralContainers').map((container) => [container['name'], container]),
   );
   return listOf(specOf(old), 'ephemeralContainers').flatMap((container) => {
     const name = JSON.stringify(container['name']);
-    const kept = now.get(container['name']);
-    if (kept === undefined) {
+    const updated = now.get(container['name']);
+    if (updated === undefined) {
       return [forbiddenField(field, `existing ephemeral containers ${name} may not be removed\n`)];
     }
-    if (equalJson(kept, container)) return [];
-    const changes = difference(container, kept, {});
+    if (equalJson(updated, container)) return [];
+    const changes = formatDiff(container, updated, {});
     return [
       forbiddenField(field, `existing ephemeral containers ${name} may not be changed\n${changes}`),
     ];
@@ -57,13 +57,13 @@ function keepsExisting(next: KubeObject, old: KubeObject): FieldError[] {
 export const resizeRules: UpdateRules = {
   isolate: (next, old) => {
     const resized = resizedSpec(specOf(next), specOf(old));
-    keepAllBut(next, old, []);
-    keepMetadata(next, old);
+    resetAllExcept(next, old, []);
+    resetMetadata(next, old);
     next['spec'] = resized;
   },
   validate: ({ resource }, next, old) => [
     ...(resource.strategy.validate?.(next) ?? []),
-    ...checkPodResize(next, old),
+    ...validatePodResize(next, old),
   ],
   isMain: false,
   ownership: 'record',

@@ -13,7 +13,7 @@ import {
   scaleManagedFields,
 } from '../../patch/managed-fields/scale-fields.js';
 import type { Resource } from '../../kinds/resource.js';
-import { membersOfPath, valueAtPath } from '../../crd/scale-paths.js';
+import { splitScalePath, valueAtPath } from '../../crd/scale-paths.js';
 
 /** Returns the Scale that a read responds with. */
 export function scaleOf(parent: KubeObject, resource: Resource): KubeObject {
@@ -29,8 +29,8 @@ export const hasReplicas = (parent: KubeObject, { scale }: Resource): boolean =>
   scale === undefined || valueAtPath(parent, scale.specReplicasPath) !== undefined;
 
 /** Returns the Scale that a write starts from, with managedFields. The replicas may be unset. */
-export function scaleToChange(parent: KubeObject, resource: Resource): KubeObject {
-  const path = resource.scale?.specReplicasPath ?? usualPath;
+export function scaleForUpdate(parent: KubeObject, resource: Resource): KubeObject {
+  const path = resource.scale?.specReplicasPath ?? defaultReplicasPath;
   const managedFields = scaleManagedFields(ownersOf(parent, resource), path);
   return scaleWith(parent, resource, { managedFields });
 }
@@ -38,13 +38,13 @@ export function scaleToChange(parent: KubeObject, resource: Resource): KubeObjec
 /** managedFields are the slowest part to compute, so reads omit them. */
 function scaleWith(parent: KubeObject, { scale }: Resource, owners: object = {}): KubeObject {
   const { name, namespace, uid, resourceVersion, creationTimestamp } = parent.metadata;
-  const path = scale?.specReplicasPath ?? usualPath;
+  const path = scale?.specReplicasPath ?? defaultReplicasPath;
   const metadata = { name, namespace, uid, resourceVersion, creationTimestamp, ...owners };
   const replicas = valueAtPath(parent, path);
   const selector =
     scale === undefined
       ? selectorText(valueAtPath(parent, '.spec.selector'))
-      : textOf(valueAtPath(parent, scale.labelSelectorPath ?? ''));
+      : stringOrEmpty(valueAtPath(parent, scale.labelSelectorPath ?? ''));
   return {
     kind: 'Scale',
     apiVersion: 'autoscaling/v1',
@@ -58,16 +58,16 @@ function scaleWith(parent: KubeObject, { scale }: Resource, owners: object = {})
   };
 }
 
-const usualPath = '.spec.replicas';
+const defaultReplicasPath = '.spec.replicas';
 
 export function setReplicas(parent: KubeObject, { scale }: Resource, replicas: number): void {
-  const members = membersOfPath(scale?.specReplicasPath ?? usualPath);
-  const last = members.pop() ?? 'replicas';
+  const segments = splitScalePath(scale?.specReplicasPath ?? defaultReplicasPath);
+  const last = segments.pop() ?? 'replicas';
   let at: JsonObject = parent;
-  for (const member of members) {
-    const inner = Object.hasOwn(at, member) ? at[member] : undefined;
+  for (const segment of segments) {
+    const inner = Object.hasOwn(at, segment) ? at[segment] : undefined;
     const child: JsonObject = isJsonObject(inner) ? inner : {};
-    at[member] = child;
+    at[segment] = child;
     at = child;
   }
   at[last] = replicas;
@@ -81,7 +81,7 @@ export function setOwners(
 ): void {
   const { metadata, apiVersion } = parent;
   const owners = parentManagedFields(ownersOf(parent, resource), scaled, {
-    replicasPath: resource.scale?.specReplicasPath ?? usualPath,
+    replicasPath: resource.scale?.specReplicasPath ?? defaultReplicasPath,
     apiVersion,
   });
   if (owners === undefined) delete metadata.managedFields;
@@ -107,14 +107,14 @@ function selectorText(selector: JsonObject[string]): string {
       : {};
   const parts = Object.entries(labels).map(([key, value]): readonly [string, string] => [
     key,
-    `${key}=${textOf(value)}`,
+    `${key}=${stringOrEmpty(value)}`,
   ]);
   const expressions = Array.isArray(selector['matchExpressions'])
     ? selector['matchExpressions']
     : [];
   for (const expression of isPlain ? [] : expressions) {
     if (isJsonObject(expression))
-      parts.push([textOf(expression['key']), expressionText(expression)]);
+      parts.push([stringOrEmpty(expression['key']), expressionText(expression)]);
   }
   return parts
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
@@ -123,8 +123,8 @@ function selectorText(selector: JsonObject[string]): string {
 }
 
 function expressionText({ key, operator, values }: JsonObject): string {
-  const name = textOf(key);
-  const list = Array.isArray(values) ? values.map(textOf).sort().join(',') : '';
+  const name = stringOrEmpty(key);
+  const list = Array.isArray(values) ? values.map(stringOrEmpty).sort().join(',') : '';
   switch (operator) {
     case 'In':
       return `${name} in (${list})`;
@@ -137,4 +137,4 @@ function expressionText({ key, operator, values }: JsonObject): string {
   }
 }
 
-const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
+const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');

@@ -9,42 +9,47 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import { applyJsonPatch, grownBytes } from '../../patch/json-patch.js';
+import { applyJsonPatch, maxPatchedBytes } from '../../patch/json-patch.js';
 import { applyMergePatch } from '../../patch/merge-patch.js';
-import { objectPatch } from '../../patch/patch-errors.js';
+import { requireObjectPatch } from '../../patch/patch-errors.js';
 import { applyStrategicMergePatch } from '../../patch/strategic-merge.js';
 import { typeOf } from '../../schema/compile-type.js';
 import { findObject } from '../verbs/get.js';
-import { callersFault } from '../patch-error-mapping.js';
+import { mapPatchErrors } from '../patch-error-mapping.js';
 import { applyTo, checkConfiguration } from '../verbs/apply.js';
 import { patchType, readPatch, type ReadPatch } from '../verbs/patch.js';
 import { writeParameters } from '../query-options.js';
 import { readPatched } from '../patched-object.js';
-import { checkName, readBody, settleNamespace, typed } from '../read-body.js';
-import type { RestCall, RestReply } from '../rest-request.js';
+import { checkName, readBody, ensureNamespaceMatches, toTypedObject } from '../read-body.js';
+import type { RestRequest, RestReply } from '../rest-request.js';
 import type { Resource } from '../../kinds/resource.js';
-import { placeOf, writeCall, type RestDeps, type WriteCall } from '../rest-deps.js';
+import {
+  storageTarget,
+  createWriteContext,
+  type RestDeps,
+  type WriteContext,
+} from '../rest-deps.js';
 import {
   mainRules,
   updateObject,
   type AdmissionView,
   type UpdateRules,
 } from '../update-pipeline.js';
-import { hasReplicas, scaleOf, scaleToChange, setOwners, setReplicas } from './scale-view.js';
+import { hasReplicas, scaleOf, scaleForUpdate, setOwners, setReplicas } from './scale-view.js';
 
 const scaleKind = {
   gvk: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
   schemaName: 'io.k8s.api.autoscaling.v1.Scale',
 };
 
-export async function scale(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function scale(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   switch (call.verb) {
     case 'get':
       return reply(scaleOf(await findObject(rest, call), call.resource));
     case 'update': {
       const parameters = writeParameters(call.query, 'UpdateOptions');
-      const asked = await readBody(rest, call, scaleKind, parameters.fieldValidation);
-      return change(writeCall(rest, call, parameters), () => asked);
+      const desired = await readBody(rest, call, scaleKind, parameters.fieldValidation);
+      return change(createWriteContext(rest, call, parameters), () => desired);
     }
     case 'patch':
       return patch(rest, call);
@@ -59,10 +64,10 @@ const reply = (scaled: KubeObject): RestReply => ({
   entry: { bytes: new TextEncoder().encode(stringifyJson(scaled)) },
 });
 
-async function patch(rest: RestDeps, call: RestCall): Promise<RestReply> {
+async function patch(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const type = patchType(call, rest.types.isBuiltIn(call.resource.schema));
   const parameters = writeParameters(call.query, 'PatchOptions', type === 'apply');
-  const write = writeCall(rest, call, parameters);
+  const write = createWriteContext(rest, call, parameters);
   const patching = await readPatch(call, type);
   if (type !== 'apply') return change(write, (scaled) => patchScale(write, scaled, patching));
   checkConfiguration(call, patching.value, scaleKind);
@@ -71,18 +76,18 @@ async function patch(rest: RestDeps, call: RestCall): Promise<RestReply> {
 
 /** `toDesired` maps the current Scale to the one that the client requests. */
 async function change(
-  write: WriteCall,
-  ask: (scaled: KubeObject) => Promise<KubeObject> | KubeObject,
+  write: WriteContext,
+  toDesired: (scaled: KubeObject) => Promise<KubeObject> | KubeObject,
   ownership: UpdateRules['ownership'] = 'record',
 ): Promise<RestReply> {
   const { rest, call, resource } = write;
   const { namespace, name = '' } = call;
   const viewOf = (next: KubeObject, old: KubeObject): AdmissionView => {
     const object = scaleOf(next, resource);
-    const before = scaleToChange(old, resource);
+    const before = scaleForUpdate(old, resource);
     return {
       request: { object, oldObject: before },
-      take: () => {
+      applyMutations: () => {
         const replicas = replicasOf(object, resource);
         setReplicas(next, resource, replicas);
         // A Scale omits zero replicas, so an update to zero leaves the field unowned.
@@ -92,20 +97,20 @@ async function change(
     };
   };
   const written = await rest.objects.update(
-    placeOf(rest, resource, namespace, name, call.user),
+    storageTarget(rest, resource, namespace, name, call.user),
     async (current) => {
       if (current === undefined) throw notFound(resource, name);
-      const asked = await ask(scaleToAsk(current.object, resource));
-      settleNamespace(call, asked);
-      checkName(call, asked);
+      const desired = await toDesired(scaleWithSentinel(current.object, resource));
+      ensureNamespaceMatches(call, desired);
+      checkName(call, desired);
       const next = cloneJson(current.object);
-      const { uid, resourceVersion } = asked.metadata;
+      const { uid, resourceVersion } = desired.metadata;
       next.metadata.uid = uid ?? '';
       // A Scale without a resourceVersion is an unconditional update, even if the kind forbids
       // those.
       if ((resourceVersion ?? '') !== '') next.metadata.resourceVersion = resourceVersion ?? '';
-      setReplicas(next, resource, replicasOf(asked, resource));
-      if (ownership === 'applied') setOwners(next, resource, asked.metadata.managedFields);
+      setReplicas(next, resource, replicasOf(desired, resource));
+      if (ownership === 'applied') setOwners(next, resource, desired.metadata.managedFields);
       return updateObject(write, current, next, { ...mainRules, ownership, viewOf });
     },
     {
@@ -122,44 +127,46 @@ async function change(
 }
 
 async function patchScale(
-  { rest, call, turns, parameters: { fieldValidation } }: WriteCall,
+  { rest, call, yielder, parameters: { fieldValidation } }: WriteContext,
   scaled: KubeObject,
   { type, value, duplicates }: ReadPatch,
 ): Promise<KubeObject> {
-  if (type === 'json') turns.expect(grownBytes(value, call.body.length));
-  const result = await callersFault<Json>(() => {
-    if (type === 'json') return turns.run(applyJsonPatch(scaled, value));
+  if (type === 'json') yielder.expect(maxPatchedBytes(value, call.body.length));
+  const result = await mapPatchErrors<Json>(() => {
+    if (type === 'json') return yielder.run(applyJsonPatch(scaled, value));
     if (type !== 'strategic')
-      return turns.run(applyMergePatch(scaled, objectPatch(value, 'merge')));
+      return yielder.run(applyMergePatch(scaled, requireObjectPatch(value, 'merge')));
     const scaleType = typeOf(scaleKind.schemaName, rest.types);
-    return turns.run(applyStrategicMergePatch(scaled, objectPatch(value, type), scaleType));
+    return yielder.run(
+      applyStrategicMergePatch(scaled, requireObjectPatch(value, type), scaleType),
+    );
   });
   const copy = cloneJson(result) as JsonObject; // Safe because the patched object is checked next.
   const patched = { target: scaled, isStrategic: type === 'strategic', patch: value, result: copy };
   return readPatched(patched, () =>
-    typed(rest, call, scaleKind, { value: copy, duplicates, fieldValidation }),
+    toTypedObject(rest, call, scaleKind, { value: copy, duplicates, fieldValidation }),
   );
 }
 
 /** A sentinel for a parent without replicas. If a write leaves it in place, no count was set. */
 const noReplicas = -(2 ** 31);
 
-function scaleToAsk(parent: KubeObject, resource: Resource): KubeObject {
-  const scaled = scaleToChange(parent, resource);
+function scaleWithSentinel(parent: KubeObject, resource: Resource): KubeObject {
+  const scaled = scaleForUpdate(parent, resource);
   return hasReplicas(parent, resource) ? scaled : { ...scaled, spec: { replicas: noReplicas } };
 }
 
 /** Unset replicas count as 0, because a Scale does not distinguish the two. */
-function replicasOf(asked: KubeObject, resource: Resource): number {
+function replicasOf(desired: KubeObject, resource: Resource): number {
   const { scale: custom } = resource;
-  const spec = isJsonObject(asked['spec']) ? asked['spec'] : {};
+  const spec = isJsonObject(desired['spec']) ? desired['spec'] : {};
   const replicas = spec['replicas'] ?? 0;
   if (replicas === noReplicas && custom !== undefined)
     throw badRequest(
       `the spec replicas field ${JSON.stringify(custom.specReplicasPath)} cannot be empty`,
     );
   if (typeof replicas === 'number' && replicas >= 0) return replicas;
-  const name = asked.metadata.name ?? '';
+  const name = desired.metadata.name ?? '';
   if (custom !== undefined)
     throw invalidObject(resource, name, [
       invalid(custom.specReplicasPath, replicas, 'should be a non-negative integer'),

@@ -3,20 +3,20 @@
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { RestDeps } from '../rest-deps.js';
-import { metadataFields, metadataLeftAlone } from '../status-fields.js';
+import { metadataFields, metadataPreservedByStatus } from '../status-fields.js';
 import type { UpdateRules } from '../update-pipeline.js';
 
 export function statusRules(rest: RestDeps, resource: Resource): UpdateRules {
-  const kept = rest.types.isBuiltIn(resource.schema)
-    ? metadataLeftAlone(resource.plural)
+  const preserved = rest.types.isBuiltIn(resource.schema)
+    ? metadataPreservedByStatus(resource.plural)
     : metadataFields;
-  const taken = metadataFields.filter((field) => !kept.includes(field));
+  const writable = metadataFields.filter((field) => !preserved.includes(field));
   return {
     isolate: (next, old) => {
-      keepAllBut(next, old, ['status']);
+      resetAllExcept(next, old, ['status']);
       const { metadata } = next;
-      keepMetadata(next, old);
-      for (const field of taken) settle(next, field, metadata[field]);
+      resetMetadata(next, old);
+      for (const field of writable) setOrDelete(next, field, metadata[field]);
     },
     prepare: ({ context }, next, old) =>
       resource.strategy.prepareForStatusUpdate?.(next, old, context),
@@ -27,23 +27,23 @@ export function statusRules(rest: RestDeps, resource: Resource): UpdateRules {
 }
 
 /** Resets every top-level field except metadata and `fields` to its old value. */
-export function keepAllBut(next: KubeObject, old: KubeObject, members: readonly string[]): void {
+export function resetAllExcept(next: KubeObject, old: KubeObject, fields: readonly string[]): void {
   for (const name of new Set([...Object.keys(next), ...Object.keys(old)])) {
-    if (name === 'metadata' || members.includes(name)) continue;
+    if (name === 'metadata' || fields.includes(name)) continue;
     if (old[name] === undefined) Reflect.deleteProperty(next, name);
     else next[name] = old[name];
   }
 }
 
 /** Resets the metadata to its old value, except for managedFields. */
-export function keepMetadata(next: KubeObject, old: KubeObject): void {
+export function resetMetadata(next: KubeObject, old: KubeObject): void {
   const { managedFields } = next.metadata;
   next.metadata = { ...old.metadata };
   delete next.metadata.resourceVersion;
-  settle(next, 'managedFields', managedFields);
+  setOrDelete(next, 'managedFields', managedFields);
 }
 
-function settle(
+function setOrDelete(
   { metadata }: KubeObject,
   name: keyof KubeObject['metadata'] & string,
   value: KubeObject['metadata'][string],

@@ -4,7 +4,7 @@ import { ownValue } from '../../apimachinery/json/json.js';
 import { ApiError, methodNotSupported } from '../../apimachinery/api-error.js';
 import { get } from '../verbs/get.js';
 import { patch } from '../verbs/patch.js';
-import type { RestCall, RestReply } from '../rest-request.js';
+import type { RestRequest, RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import type { UpdateRules } from '../update-pipeline.js';
 import { update } from '../verbs/update.js';
@@ -18,14 +18,14 @@ import { scale } from './scale.js';
 import { statusRules } from './status.js';
 import { createToken } from './token-request.js';
 
-type Handler = (rest: RestDeps, call: RestCall) => Promise<RestReply>;
+type Handler = (rest: RestDeps, call: RestRequest) => Promise<RestReply>;
 
 const handlers: Readonly<Record<string, Handler>> = {
-  status: (rest, call) => viewOf(rest, call, statusRules(rest, call.resource)),
-  approval: (rest, call) => viewOf(rest, call, approvalRules),
-  finalize: (rest, call) => viewOf(rest, call, finalizeRules),
-  ephemeralcontainers: (rest, call) => viewOf(rest, call, ephemeralContainersRules),
-  resize: (rest, call) => viewOf(rest, call, resizeRules),
+  status: (rest, call) => handleView(rest, call, statusRules(rest, call.resource)),
+  approval: (rest, call) => handleView(rest, call, approvalRules),
+  finalize: (rest, call) => handleView(rest, call, finalizeRules),
+  ephemeralcontainers: (rest, call) => handleView(rest, call, ephemeralContainersRules),
+  resize: (rest, call) => handleView(rest, call, resizeRules),
   scale,
   binding: bindPod,
   eviction: evict,
@@ -37,7 +37,7 @@ const handlers: Readonly<Record<string, Handler>> = {
   proxy: connect,
 };
 
-export async function handleSubresource(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function handleSubresource(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, subresource: name = '', verb } = call;
   const subresource = ownValue(resource.subresources, name);
   const handler = ownValue(handlers, name);
@@ -51,7 +51,11 @@ export async function handleSubresource(rest: RestDeps, call: RestCall): Promise
   return handler(rest, call);
 }
 
-async function viewOf(rest: RestDeps, call: RestCall, rules: UpdateRules): Promise<RestReply> {
+async function handleView(
+  rest: RestDeps,
+  call: RestRequest,
+  rules: UpdateRules,
+): Promise<RestReply> {
   switch (call.verb) {
     case 'get':
       return get(rest, call);

@@ -1,6 +1,6 @@
 // Resolves the objects that a token is bound to. The token is valid only while they exist.
-import type { ClaimedObject } from '../../auth/authentication/service-account/claims.js';
-import { optionalText, text } from '../../kinds/validation/field-accessors.js';
+import type { BoundObjectRef } from '../../auth/authentication/service-account/claims.js';
+import { getOptionalString, getString } from '../../kinds/validation/field-accessors.js';
 import { badRequest, conflict, notFound } from '../../apimachinery/api-error.js';
 import { ownValue } from '../../apimachinery/json/json.js';
 import {
@@ -8,14 +8,14 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import type { RestCall } from '../rest-request.js';
+import type { RestRequest } from '../rest-request.js';
 import { cacheOf, pathOf, type RestDeps } from '../rest-deps.js';
 
-export interface Bound {
-  readonly pod?: ClaimedObject;
+export interface BoundObjects {
+  readonly pod?: BoundObjectRef;
   /** The Pod's Node, or the Node named in the request. */
-  readonly node?: ClaimedObject;
-  readonly secret?: ClaimedObject;
+  readonly node?: BoundObjectRef;
+  readonly secret?: BoundObjectRef;
 }
 
 const plurals: Readonly<Record<string, string>> = { Pod: 'pods', Secret: 'secrets', Node: 'nodes' };
@@ -35,29 +35,29 @@ export async function findCore(
 
 export async function boundObjects(
   rest: RestDeps,
-  { name: account = '', namespace = '' }: RestCall,
+  { name: account = '', namespace = '' }: RestRequest,
   ref: JsonObject | undefined,
-): Promise<Bound> {
+): Promise<BoundObjects> {
   if (ref === undefined) return {};
-  const [kind, name] = [text(ref, 'kind'), text(ref, 'name')];
-  const { group, version } = parseApiVersion(text(ref, 'apiVersion'));
+  const [kind, name] = [getString(ref, 'kind'), getString(ref, 'name')];
+  const { group, version } = parseApiVersion(getString(ref, 'apiVersion'));
   const plural = group === '' ? ownValue(plurals, kind) : undefined;
   if (plural === undefined)
     throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}`);
   if (name === '') throw badRequest('Name parameter required.');
   const found = await findCore(rest, plural, namespace, name);
   if (found === undefined) throw notFound({ group, plural }, name);
-  if (kind === 'Pod' && text(found, 'spec', 'serviceAccountName') !== account)
+  if (kind === 'Pod' && getString(found, 'spec', 'serviceAccountName') !== account)
     throw badRequest(
       `cannot bind token for serviceaccount ${JSON.stringify(account)} to pod running with different serviceaccount name.`,
     );
   const { uid = '' } = found.metadata;
-  const asked = text(ref, 'uid');
-  if (asked !== '' && asked !== uid)
+  const requestedUid = getString(ref, 'uid');
+  if (requestedUid !== '' && requestedUid !== uid)
     throw conflict(
       { group, plural: kind },
       name,
-      `the UID in the bound object reference (${asked}) does not match the UID in record. The object might have been deleted and then recreated`,
+      `the UID in the bound object reference (${requestedUid}) does not match the UID in record. The object might have been deleted and then recreated`,
     );
   const bound = { name, uid };
   if (kind === 'Secret') return { secret: bound };
@@ -66,8 +66,8 @@ export async function boundObjects(
 }
 
 /** Returns the Pod's Node. Its UID is empty if the Node does not exist. */
-async function nodeOf(rest: RestDeps, pod: KubeObject): Promise<Pick<Bound, 'node'>> {
-  const name = optionalText(pod, 'spec', 'nodeName') ?? '';
+async function nodeOf(rest: RestDeps, pod: KubeObject): Promise<Pick<BoundObjects, 'node'>> {
+  const name = getOptionalString(pod, 'spec', 'nodeName') ?? '';
   if (name === '') return {};
   const node = await findCore(rest, 'nodes', '', name);
   return { node: { name, uid: node?.metadata.uid ?? '' } };

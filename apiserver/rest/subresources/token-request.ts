@@ -1,7 +1,7 @@
 // serviceaccounts/token issues a ServiceAccount token, optionally bound to a Pod, Secret or Node.
 // The response echoes the request with the token, and nothing is stored.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { child, integer, texts } from '../../kinds/validation/field-accessors.js';
+import { getObject, getInt, getStrings } from '../../kinds/validation/field-accessors.js';
 import { conflict, notFound } from '../../apimachinery/api-error.js';
 import {
   invalid,
@@ -11,65 +11,65 @@ import {
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
-import { optionsOf, writeParameters } from '../query-options.js';
-import { readBody, settleNamespace } from '../read-body.js';
-import type { RestCall, RestReply } from '../rest-request.js';
+import { toAdmissionOptions, writeParameters } from '../query-options.js';
+import { readBody, ensureNamespaceMatches } from '../read-body.js';
+import type { RestRequest, RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
-import { boundObjects, findCore, type Bound } from './token-binding.js';
+import { boundObjects, findCore, type BoundObjects } from './token-binding.js';
 
 const gvk = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
 const tokenRequest = { gvk, schemaName: 'io.k8s.api.authentication.v1.TokenRequest' };
 
 const hourSeconds = 3600;
-const secondsMin = 600;
-const secondsMax = 2 ** 32;
+const minExpirationSeconds = 600;
+const maxSeconds = 2 ** 32;
 /**
  * The expiration that admission sets on projected tokens. The extra seven seconds identify them.
  */
-const ofPodsSeconds = hourSeconds + 7;
+const projectedTokenSeconds = hourSeconds + 7;
 const yearSeconds = 365 * 24 * hourSeconds;
 
-export async function createToken(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function createToken(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { fieldValidation, isDryRun } = writeParameters(call.query, 'CreateOptions');
   const request = await readBody(rest, call, tokenRequest, fieldValidation);
-  settleNamespace(call, request);
+  ensureNamespaceMatches(call, request);
   // Safe because the request was checked against its schema.
   const spec = (request['spec'] ??= {}) as JsonObject;
   spec['expirationSeconds'] ??= hourSeconds;
   const admitted = admissionOf(call, request, isDryRun);
   await rest.admission.mutate(admitted);
   const { name = '', namespace = '' } = call;
-  refuse(nameError(request, name), name);
+  throwIfError(nameError(request, name), name);
   const account = await findCore(rest, 'serviceaccounts', namespace, name);
   if (account === undefined) throw notFound(call.resource, name);
   const { uid = '' } = account.metadata;
   checkUid(request, name, uid);
-  if (texts(spec, 'audiences').length === 0)
+  if (getStrings(spec, 'audiences').length === 0)
     spec['audiences'] = [...rest.accountTokens.rules.audiences];
   const nowMs = rest.clock.now();
   spec['boundObjectRef'] ??= null;
-  const place = { name, namespace, uid, creationTimestamp: formatTime(nowMs) };
-  request.metadata = { ...request.metadata, ...place };
-  refuse(secondsError(integer(spec, 'expirationSeconds')), '');
+  const identity = { name, namespace, uid, creationTimestamp: formatTime(nowMs) };
+  request.metadata = { ...request.metadata, ...identity };
+  throwIfError(secondsError(getInt(spec, 'expirationSeconds')), '');
   await rest.admission.validate(admitted);
-  const bound = await boundObjects(rest, call, child(spec, 'boundObjectRef'));
+  const bound = await boundObjects(rest, call, getObject(spec, 'boundObjectRef'));
   const token = await issue(rest, call, account, spec, bound);
-  const expiresMs = nowMs + integer(spec, 'expirationSeconds') * 1000;
+  const expiresMs = nowMs + getInt(spec, 'expirationSeconds') * 1000;
   const status = { token, expirationTimestamp: formatTime(expiresMs) };
   const { kind, apiVersion, metadata } = request;
-  const answer = { kind, apiVersion, metadata, spec, status };
-  const bytes = new TextEncoder().encode(stringifyJson(answer));
+  const response = { kind, apiVersion, metadata, spec, status };
+  const bytes = new TextEncoder().encode(stringifyJson(response));
   return { type: 'object', code: 201, entry: { bytes } };
 }
 
 const admissionOf = (
-  { resource, subresource, namespace, name = '', query, user, warn, signal, id }: RestCall,
+  { resource, subresource, namespace, name = '', query, user, warn, signal, id }: RestRequest,
   object: KubeObject,
   isDryRun: boolean,
 ): AdmissionRequest => ({
   ...{ operation: 'CREATE', resource, subresource, namespace, name, object, oldObject: undefined },
   ...{ user, isDryRun, warn, signal, id, guards: [] },
-  options: () => optionsOf('CreateOptions', query),
+  options: () => toAdmissionOptions('CreateOptions', query),
 });
 
 /** The name is optional, but must match the URL if it is set. */
@@ -81,40 +81,40 @@ function nameError({ metadata }: KubeObject, expected: string): FieldError | und
 
 /** If the request has a UID, no token is issued for a recreated ServiceAccount of the same name. */
 function checkUid({ metadata }: KubeObject, name: string, uid: string): void {
-  const { uid: asked = '' } = metadata;
-  if (asked === '' || asked === uid) return;
-  const why = `the UID in the token request (${asked}) does not match the UID of the service account (${uid})`;
+  const { uid: requestedUid = '' } = metadata;
+  if (requestedUid === '' || requestedUid === uid) return;
+  const why = `the UID in the token request (${requestedUid}) does not match the UID of the service account (${uid})`;
   throw conflict({ group: gvk.group, plural: gvk.kind }, name, why);
 }
 
 function secondsError(seconds: number): FieldError | undefined {
-  if (seconds >= secondsMin && seconds <= secondsMax) return undefined;
-  const why = seconds < secondsMin ? 'less than 10 minutes' : `larger than 2^32 seconds`;
+  if (seconds >= minExpirationSeconds && seconds <= maxSeconds) return undefined;
+  const why = seconds < minExpirationSeconds ? 'less than 10 minutes' : `larger than 2^32 seconds`;
   return invalid('spec.expirationSeconds', seconds, `may not specify a duration ${why}`);
 }
 
-function refuse(error: FieldError | undefined, name: string): void {
+function throwIfError(error: FieldError | undefined, name: string): void {
   if (error !== undefined) throw invalidObject(gvk, name, [error]);
 }
 
 /** Issues the token, lowering `spec.expirationSeconds` to the configured maximum. */
 async function issue(
   { accountTokens, clock, newUid }: RestDeps,
-  { warn, annotate }: RestCall,
+  { warn, annotate }: RestRequest,
   { metadata: { name = '', namespace = '', uid = '' } }: KubeObject,
   spec: JsonObject,
-  bound: Bound,
+  bound: BoundObjects,
 ): Promise<string> {
-  const { secondsMax: allowed, audiences: own, extendsExpiration } = accountTokens.rules;
-  let seconds = integer(spec, 'expirationSeconds');
+  const { maxExpirationSeconds: allowed, audiences: own, extendsExpiration } = accountTokens.rules;
+  let seconds = getInt(spec, 'expirationSeconds');
   if (allowed > 0 && seconds > allowed) {
     warn(`requested expiration of ${seconds} seconds shortened to ${allowed} seconds`);
     spec['expirationSeconds'] = seconds = allowed;
   }
-  const audiences = texts(spec, 'audiences');
+  const audiences = getStrings(spec, 'audiences');
   const isForApi = audiences.every((one) => own.includes(one));
   const isExtended =
-    extendsExpiration && bound.pod !== undefined && seconds === ofPodsSeconds && isForApi;
+    extendsExpiration && bound.pod !== undefined && seconds === projectedTokenSeconds && isForApi;
   const now = Math.floor(clock.now() / 1000);
   const id = newUid();
   annotate?.('authentication.kubernetes.io/issued-credential-id', `JTI=${id}`);

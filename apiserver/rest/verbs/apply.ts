@@ -9,15 +9,15 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import { notAMap } from '../../patch/patch-errors.js';
+import { notAMapMessage } from '../../patch/patch-errors.js';
 import { applyConfiguration } from '../../patch/managed-fields/apply.js';
 import { typeOf } from '../../schema/compile-type.js';
-import { callersFault } from '../patch-error-mapping.js';
-import { ownableFields, versionsOfOwners } from '../managed-fields.js';
-import { typed, typedInSteps, type BodyKind } from '../read-body.js';
-import type { RestCall } from '../rest-request.js';
-import type { WriteCall } from '../rest-deps.js';
-import { refuseUnstorable } from '../size-limits.js';
+import { mapPatchErrors } from '../patch-error-mapping.js';
+import { ownableFields, managerApiVersions } from '../managed-fields.js';
+import { toTypedObject, toTypedObjectIncrementally, type BodyKind } from '../read-body.js';
+import type { RestRequest } from '../rest-request.js';
+import type { WriteContext } from '../rest-deps.js';
+import { rejectOversizedObject } from '../size-limits.js';
 
 /** The applied configuration. */
 export interface Configuration {
@@ -26,10 +26,10 @@ export interface Configuration {
 }
 
 /** Checks that the configuration's apiVersion, kind and name match the URL. */
-export function checkConfiguration(call: RestCall, value: Json, { gvk }: BodyKind): void {
+export function checkConfiguration(call: RestRequest, value: Json, { gvk }: BodyKind): void {
   if (!isJsonObject(value))
     throw badRequest(
-      `error decoding YAML: error unmarshaling JSON: while decoding JSON: ${notAMap(value)}`,
+      `error decoding YAML: error unmarshaling JSON: while decoding JSON: ${notAMapMessage(value)}`,
     );
   const metadata = isJsonObject(value['metadata']) ? value['metadata'] : undefined;
   if (metadata?.['managedFields'] !== undefined && metadata['managedFields'] !== null) {
@@ -39,8 +39,10 @@ export function checkConfiguration(call: RestCall, value: Json, { gvk }: BodyKin
   const expected = apiVersionOf(gvk.group, gvk.version);
   if (apiVersion !== expected || kind !== gvk.kind) {
     const version = typeof apiVersion === 'string' ? apiVersion : '';
-    const given = version.includes('/') ? version : `/${version}`;
-    throw badRequest(`invalid object type: ${given}, Kind=${typeof kind === 'string' ? kind : ''}`);
+    const groupVersion = version.includes('/') ? version : `/${version}`;
+    throw badRequest(
+      `invalid object type: ${groupVersion}, Kind=${typeof kind === 'string' ? kind : ''}`,
+    );
   }
   const name = metadata?.['name'];
   if (typeof name === 'string' && name !== '' && name !== call.name) {
@@ -52,14 +54,14 @@ export function checkConfiguration(call: RestCall, value: Json, { gvk }: BodyKin
 
 /** Returns `live` merged with the configuration, with updated managedFields. */
 export async function applyTo(
-  write: WriteCall,
+  write: WriteContext,
   live: KubeObject | undefined,
   { value, duplicates }: Configuration,
   kind: BodyKind,
 ): Promise<KubeObject> {
-  const { rest, call, parameters, manager, now, turns } = write;
-  await turns.next();
-  refuseUnstorable(value, call.body.length);
+  const { rest, call, parameters, manager, now, yielder } = write;
+  await yielder.next();
+  rejectOversizedObject(value, call.body.length);
   // Safe because checkConfiguration verified that the value is an object.
   const configuration = cloneJson(value) as JsonObject as KubeObject;
   const metadata = isJsonObject(configuration['metadata']) ? configuration.metadata : {};
@@ -74,22 +76,22 @@ export async function applyTo(
     manager,
     force: parameters.force,
     now,
-    apiVersions: versionsOfOwners(write),
+    apiVersions: managerApiVersions(write),
     ...ownableFields(write),
   });
-  const merged = await callersFault(() => turns.run(steps));
-  await turns.next();
+  const merged = await mapPatchErrors(() => yielder.run(steps));
+  await yielder.next();
   const copy = cloneJson(merged);
-  await turns.next();
+  await yielder.next();
   const { fieldValidation } = parameters;
   const untyped = { value: copy, duplicates: [], fieldValidation, keepsNulls: true };
-  return turns.isLarge
-    ? turns.run(typedInSteps(rest, call, kind, untyped))
-    : typed(rest, call, kind, untyped);
+  return yielder.isLarge
+    ? yielder.run(toTypedObjectIncrementally(rest, call, kind, untyped))
+    : toTypedObject(rest, call, kind, untyped);
 }
 
 function reportDuplicates(
-  { call, parameters }: WriteCall,
+  { call, parameters }: WriteContext,
   duplicates: readonly string[],
   { gvk: { kind, version } }: BodyKind,
 ): void {

@@ -1,24 +1,29 @@
 // Deletes each selected object as a single DELETE would, and returns the deleted objects. NotFound
 // is ignored, and any other error ends the request.
 import { ApiError } from '../../apimachinery/api-error.js';
-import { parseOwnJson } from '../../apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { ObjectMeta } from '../../apimachinery/kube-object.js';
 import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { listPage } from '../../storage/cache/lists.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
-import { inParallel, Slices } from '../../../runtime/scheduler/work-budget.js';
+import { inParallel, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { deleteOptions } from '../delete-options.js';
 import { removeObject, warnOfOrphans } from './delete.js';
 import { listParameters } from '../query-options.js';
-import { callWith, type Rest, type RestCall, type RestReply } from '../rest-request.js';
+import {
+  withRequestChanges,
+  type Rest,
+  type RestRequest,
+  type RestReply,
+} from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
 export async function removeCollection(
   rest: RestDeps,
   handler: Rest,
-  call: RestCall,
+  call: RestRequest,
 ): Promise<RestReply> {
   const options = await deleteOptions(call);
   warnOfOrphans(call, options);
@@ -28,14 +33,19 @@ export async function removeCollection(
     : convertedPage(handler, call));
   const { entries } = page;
   const isRemoved = new Array<boolean>(entries.length).fill(false);
-  const slices = new Slices();
+  const slices = new WorkBudget();
   await inParallel(entries.entries(), async ([index, entry]) => {
     await slices.step(entry.sizeBytes);
     call.signal.throwIfAborted();
     try {
-      const { namespace: place, name } = entry;
+      const { namespace: entryNamespace, name } = entry;
       // The request has no name, so admission receives an empty one.
-      const removal = { namespace: place, name, options, asked: { name: '' } };
+      const removal = {
+        namespace: entryNamespace,
+        name,
+        options,
+        admissionOverrides: { name: '' },
+      };
       await removeObject(rest, call, removal);
       isRemoved[index] = true;
     } catch (error) {
@@ -56,7 +66,7 @@ interface Found extends Omit<ListPage, 'entries'> {
 
 async function storedPage(
   rest: RestDeps,
-  { resource, namespace, query }: RestCall,
+  { resource, namespace, query }: RestRequest,
 ): Promise<Found> {
   const parameters = listParameters(query, false);
   const selection = selectionOf(resource, namespace, parameters);
@@ -73,12 +83,12 @@ async function storedPage(
 }
 
 /** Lists through the conversion webhook, so nothing is deleted if conversion fails. */
-async function convertedPage(handler: Rest, call: RestCall): Promise<Found> {
-  const reply = await handler.handle(callWith(call, { verb: 'list' }));
+async function convertedPage(handler: Rest, call: RestRequest): Promise<Found> {
+  const reply = await handler.handle(withRequestChanges(call, { verb: 'list' }));
   if (reply.type !== 'list') throw new Error(`a list was answered with a ${reply.type}`);
   const entries = reply.page.entries.map(({ bytes }) => {
     // Safe because the bytes are a serialized object.
-    const { name = '', namespace } = parseOwnJson(metadataText(bytes)) as ObjectMeta;
+    const { name = '', namespace } = parseTrustedJson(metadataText(bytes)) as ObjectMeta;
     return { name, namespace, sizeBytes: bytes.length, bytes };
   });
   return { ...reply.page, entries };

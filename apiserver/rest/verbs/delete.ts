@@ -10,19 +10,19 @@ import {
   guardedBy,
   type Outcome,
   type StoredObject,
-  type Written,
+  type WriteResult,
 } from '../../storage/object-store.js';
-import { definitionGuards } from '../crd-precondition.js';
-import { deleteOptions, shownOptions, type DeleteOptions } from '../delete-options.js';
-import { guardsOf, type RestCall, type RestReply } from '../rest-request.js';
-import { placeOf, type RestDeps } from '../rest-deps.js';
-import { Turns } from '../write-yielder.js';
-import { isFinished } from '../update-pipeline.js';
+import { crdPreconditions } from '../crd-precondition.js';
+import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
+import { initialPreconditions, type RestRequest, type RestReply } from '../rest-request.js';
+import { storageTarget, type RestDeps } from '../rest-deps.js';
+import { WriteYielder } from '../write-yielder.js';
+import { isReadyForRemoval } from '../update-pipeline.js';
 
-export async function remove(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function remove(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, namespace, name = '' } = call;
   const options = await deleteOptions(call);
-  const whyKept = resource.strategy.whyKept?.(name);
+  const whyKept = resource.strategy.undeletableReason?.(name);
   if (whyKept !== undefined) throw forbidden(resource, name, whyKept);
   warnOfOrphans(call, options);
   const written = await removeObject(rest, call, { namespace, name, options });
@@ -36,7 +36,7 @@ export async function remove(rest: RestDeps, call: RestCall): Promise<RestReply>
 }
 
 export function warnOfOrphans(
-  { resource, warn }: RestCall,
+  { resource, warn }: RestRequest,
   { propagation, orphanDependents }: DeleteOptions,
 ): void {
   const { orphansByDefault: text = '' } = resource;
@@ -48,23 +48,23 @@ export interface Removal {
   readonly name: string;
   readonly options: DeleteOptions;
   /** Mutates the object when it is marked as terminating rather than removed. */
-  readonly note?: (object: KubeObject, now: string) => void;
+  readonly onMarked?: (object: KubeObject, now: string) => void;
   /** Overrides for the admission request, as an eviction needs. */
-  readonly asked?: Partial<AdmissionRequest>;
+  readonly admissionOverrides?: Partial<AdmissionRequest>;
 }
 
 export async function removeObject(
   rest: RestDeps,
-  call: RestCall,
-  { namespace, name, options, note, asked }: Removal,
-): Promise<Written> {
+  call: RestRequest,
+  { namespace, name, options, onMarked, admissionOverrides }: Removal,
+): Promise<WriteResult> {
   const { resource } = call;
-  const place = placeOf(rest, resource, namespace, name, call.user);
+  const target = storageTarget(rest, resource, namespace, name, call.user);
   return rest.objects.update(
-    place,
+    target,
     async (current) => {
       if (current === undefined) throw notFound(resource, name);
-      const guards = await guardsOf(call, current.object);
+      const guards = await initialPreconditions(call, current.object);
       const admitted = {
         operation: 'DELETE' as const,
         resource,
@@ -75,26 +75,26 @@ export async function removeObject(
         oldObject: current.object,
         user: call.user,
         isDryRun: options.isDryRun,
-        options: () => shownOptions(options),
+        options: () => toAdmissionDeleteOptions(options),
         warn: call.warn,
         annotate: call.annotate,
         signal: call.signal,
         id: call.id,
         guards,
-        ...asked,
+        ...admissionOverrides,
       };
       await rest.admission.mutate(admitted);
       // Check preconditions first, so that validating admission only sees the intended object.
       checkPreconditions(resource, current.object, options);
       await rest.admission.validate(admitted);
-      const turns = new Turns(current.sizeBytes, call);
+      const turns = new WriteYielder(current.sizeBytes, call);
       await turns.next();
       const nowMs = rest.clock.now();
       const outcome = decideRemoval(resource, current, options, nowMs);
-      if (outcome.type === 'put') note?.(outcome.object, formatTime(nowMs));
+      if (outcome.type === 'put') onMarked?.(outcome.object, formatTime(nowMs));
       await turns.next();
       const isKept = outcome.type === 'put';
-      return guardedBy(isKept ? [...guards, ...definitionGuards(rest, resource)] : guards, outcome);
+      return guardedBy(isKept ? [...guards, ...crdPreconditions(rest, resource)] : guards, outcome);
     },
     { dryRun: options.isDryRun, request: call.id, user: call.user.name },
   );
@@ -106,7 +106,7 @@ function decideRemoval(
   options: DeleteOptions,
   nowMs: number,
 ): Outcome {
-  const object = withOwnState(old);
+  const object = copyForDeletion(old);
   const wasMarked = object.metadata.deletionTimestamp !== undefined;
   const isDone = wasMarked
     ? shortenGrace(object.metadata, options)
@@ -117,7 +117,7 @@ function decideRemoval(
   if (finalizers.length > 0) object.metadata.finalizers = finalizers;
   else delete object.metadata.finalizers;
   if (isNamespace(resource)) markTerminating(object);
-  if (isFinished(object)) {
+  if (isReadyForRemoval(object)) {
     // Kinds with graceful deletion are returned with a deletionTimestamp even if removed at once.
     const isMarked = wasMarked || resource.strategy.graceSeconds !== undefined;
     return { type: 'delete', object: isMarked ? object : old };
@@ -129,7 +129,7 @@ function decideRemoval(
 /**
  * Copies metadata and status, which deletion mutates, and shares the rest with the stored object.
  */
-function withOwnState(old: KubeObject): KubeObject {
+function copyForDeletion(old: KubeObject): KubeObject {
   const object: KubeObject = { ...old, metadata: { ...old.metadata } };
   if (old['status'] !== undefined) object['status'] = cloneJson(old['status']);
   return object;
@@ -154,11 +154,11 @@ function markForDeletion(
 function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): 'marked' | 'pending' {
   const left = metadata.deletionGracePeriodSeconds ?? 0;
   if (left === 0) return 'marked';
-  const asked = options.gracePeriodSeconds;
-  if (asked === undefined || asked >= left) return 'pending';
+  const requested = options.gracePeriodSeconds;
+  if (requested === undefined || requested >= left) return 'pending';
   const deadlineMs = parseTime(metadata.deletionTimestamp ?? '') ?? 0;
-  metadata.deletionTimestamp = formatTime(deadlineMs - (left - asked) * 1000);
-  metadata.deletionGracePeriodSeconds = asked;
+  metadata.deletionTimestamp = formatTime(deadlineMs - (left - requested) * 1000);
+  metadata.deletionGracePeriodSeconds = requested;
   return 'marked';
 }
 
@@ -171,9 +171,9 @@ function propagationFinalizers(
   { propagation, orphanDependents }: DeleteOptions,
   resource: Resource,
 ): string[] {
-  const isSettled = current.includes(orphan) || current.includes(foreground);
+  const hasGcFinalizer = current.includes(orphan) || current.includes(foreground);
   const byDefault =
-    resource.orphansByDefault === undefined || isSettled ? undefined : ('Orphan' as const);
+    resource.orphansByDefault === undefined || hasGcFinalizer ? undefined : ('Orphan' as const);
   const policy =
     propagation ??
     (orphanDependents === undefined ? byDefault : orphanDependents ? 'Orphan' : 'Background');
@@ -201,16 +201,16 @@ function checkPreconditions(
   { metadata: { name = '', uid = '', resourceVersion = '' } }: KubeObject,
   options: Pick<DeleteOptions, 'uid' | 'resourceVersion'>,
 ): void {
-  const refuse = (what: string, asked: string, found: string, why: string): never => {
-    const differs = `the ${what} in the precondition (${asked}) does not match the ${what} in record (${found})`;
+  const throwConflict = (what: string, expected: string, found: string, why: string): never => {
+    const differs = `the ${what} in the precondition (${expected}) does not match the ${what} in record (${found})`;
     // kube-apiserver names the kind instead of the resource in this error only.
     const named = { group: resource.group, plural: resource.kind };
     throw conflict(named, name, `${differs}. The object might have been ${why}`);
   };
   if (options.uid !== undefined && options.uid !== uid)
-    refuse('UID', options.uid, uid, 'deleted and then recreated');
+    throwConflict('UID', options.uid, uid, 'deleted and then recreated');
   if (options.resourceVersion !== undefined && options.resourceVersion !== resourceVersion)
-    refuse('ResourceVersion', options.resourceVersion, resourceVersion, 'modified');
+    throwConflict('ResourceVersion', options.resourceVersion, resourceVersion, 'modified');
 }
 
 function success({ group, plural }: Resource, name: string, object: KubeObject): Status {

@@ -1,20 +1,24 @@
 // Serves GET for one object from the watch cache, once the cache is fresh enough.
 import { notFound } from '../../apimachinery/api-error.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
-import { askerOf } from '../../apimachinery/user-info.js';
+import { fairnessKey } from '../../apimachinery/user-info.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { largeBytes, laterTurn, shareTurn } from '../../../runtime/scheduler/yield.js';
+import {
+  largeObjectBytes,
+  yieldToEventLoop,
+  yieldIfOverBudget,
+} from '../../../runtime/scheduler/yield.js';
 import type { ReadVersion } from '../../storage/cache/read-version.js';
 import { listParameters, parseResourceVersion } from '../query-options.js';
-import { callWith, type RestCall, type RestReply } from '../rest-request.js';
+import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import { cacheOf, pathOf, type RestDeps } from '../rest-deps.js';
 
-export async function get(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function get(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   return { type: 'object', code: 200, entry: await findEntry(rest, call) };
 }
 
 /** Throws 404 if the object does not exist. */
-export async function findEntry(rest: RestDeps, call: RestCall): Promise<StoredEntry> {
+export async function findEntry(rest: RestDeps, call: RestRequest): Promise<StoredEntry> {
   const { resource, namespace, name = '', query } = call;
   const cache = cacheOf(rest, resource);
   const entry = await cache.get(pathOf(resource, namespace, name), versionOf(query));
@@ -23,20 +27,21 @@ export async function findEntry(rest: RestDeps, call: RestCall): Promise<StoredE
 }
 
 /** Returns the object in the requested version. The caller must not mutate it. */
-export async function findObject(rest: RestDeps, call: RestCall): Promise<KubeObject> {
+export async function findObject(rest: RestDeps, call: RestRequest): Promise<KubeObject> {
   const { resource } = call;
   const { converter } = resource;
-  const asStored = converter === undefined ? call : callWith(call, { resource: converter.stored });
+  const asStored =
+    converter === undefined ? call : withRequestChanges(call, { resource: converter.stored });
   const entry = await findEntry(rest, asStored);
   const { sizeBytes } = entry;
   // Yield first: 40 concurrent /scale reads of a large object would block the loop for a second.
-  await (sizeBytes > largeBytes ? laterTurn(sizeBytes) : shareTurn(sizeBytes));
+  await (sizeBytes > largeObjectBytes ? yieldToEventLoop(sizeBytes) : yieldIfOverBudget(sizeBytes));
   if (converter === undefined) return entry.read();
   const stored = entry.parse();
   const [object = stored] = await converter.convert(
     [stored],
     apiVersionOf(resource.group, resource.version),
-    { whom: askerOf(call.user) },
+    { whom: fairnessKey(call.user) },
   );
   return object;
 }

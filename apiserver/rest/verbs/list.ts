@@ -3,11 +3,11 @@ import { badRequest } from '../../apimachinery/api-error.js';
 import { decodeContinue } from '../../storage/cache/continue-token.js';
 import { listPage, type ListVersion } from '../../storage/cache/lists.js';
 import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
-import type { RestCall, RestReply } from '../rest-request.js';
+import type { RestRequest, RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
-export async function list(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function list(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, namespace, query } = call;
   const parameters = listParameters(query, false);
   const selection = selectionOf(resource, namespace, parameters);

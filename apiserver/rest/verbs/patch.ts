@@ -14,9 +14,9 @@ import {
   type KubeObject,
   type ObjectMeta,
 } from '../../apimachinery/kube-object.js';
-import { applyJsonPatch, grownBytes } from '../../patch/json-patch.js';
+import { applyJsonPatch, maxPatchedBytes } from '../../patch/json-patch.js';
 import { applyMergePatch } from '../../patch/merge-patch.js';
-import { objectPatch } from '../../patch/patch-errors.js';
+import { requireObjectPatch } from '../../patch/patch-errors.js';
 import { applyStrategicMergePatch } from '../../patch/strategic-merge.js';
 import { typeOf } from '../../schema/compile-type.js';
 import type { Resource } from '../../kinds/resource.js';
@@ -24,14 +24,25 @@ import { decodeValue } from '../../schema/decode.js';
 import type { StoredObject } from '../../storage/object-store.js';
 import { applyTo, checkConfiguration } from './apply.js';
 import { createMissing } from './create.js';
-import { readLongYaml } from '../yaml-worker-client.js';
+import { parseLargeYaml } from '../yaml-worker-client.js';
 import { writeParameters } from '../query-options.js';
-import { checkName, ownKind, settleNamespace, typed, typedInSteps } from '../read-body.js';
-import type { RestCall, RestReply } from '../rest-request.js';
-import { placeOf, writeCall, type RestDeps, type WriteCall } from '../rest-deps.js';
-import { callersFault } from '../patch-error-mapping.js';
+import {
+  checkName,
+  ownKind,
+  ensureNamespaceMatches,
+  toTypedObject,
+  toTypedObjectIncrementally,
+} from '../read-body.js';
+import type { RestRequest, RestReply } from '../rest-request.js';
+import {
+  storageTarget,
+  createWriteContext,
+  type RestDeps,
+  type WriteContext,
+} from '../rest-deps.js';
+import { mapPatchErrors } from '../patch-error-mapping.js';
 import { readPatched } from '../patched-object.js';
-import { refuseUnstorable, refuseUnstorableText } from '../size-limits.js';
+import { rejectOversizedObject, rejectOversizedBody } from '../size-limits.js';
 import { mainRules, updateObject, type UpdateRules } from '../update-pipeline.js';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
@@ -43,7 +54,7 @@ export const mediaTypes: Readonly<Record<PatchType, string>> = {
   apply: 'application/apply-patch+yaml',
 };
 
-export function patchType({ contentType }: RestCall, isBuiltIn: boolean): PatchType {
+export function patchType({ contentType }: RestRequest, isBuiltIn: boolean): PatchType {
   const types: PatchType[] = isBuiltIn
     ? ['json', 'merge', 'strategic', 'apply']
     : ['json', 'merge', 'apply'];
@@ -58,16 +69,16 @@ export interface ReadPatch {
   readonly duplicates: readonly string[];
 }
 
-export async function readPatch(call: RestCall, type: PatchType): Promise<ReadPatch> {
+export async function readPatch(call: RestRequest, type: PatchType): Promise<ReadPatch> {
   const read = await decodePatch(call, type);
   call.noteBody?.(read.value);
   return read;
 }
 
-async function decodePatch(call: RestCall, type: PatchType): Promise<ReadPatch> {
+async function decodePatch(call: RestRequest, type: PatchType): Promise<ReadPatch> {
   if (call.value !== undefined) return { type, value: call.value, duplicates: [] };
   if (type === 'apply') return readConfiguration(call);
-  refuseUnstorableText(call.body, call.contentType);
+  rejectOversizedBody(call.body, call.contentType);
   const seen = new Set<string>();
   try {
     const text = new TextDecoder().decode(call.body);
@@ -86,10 +97,10 @@ async function decodePatch(call: RestCall, type: PatchType): Promise<ReadPatch> 
   }
 }
 
-async function readConfiguration(call: RestCall): Promise<ReadPatch> {
-  refuseUnstorableText(call.body, 'application/yaml');
+async function readConfiguration(call: RestRequest): Promise<ReadPatch> {
+  rejectOversizedBody(call.body, 'application/yaml');
   try {
-    const read = readLongYaml(call) ?? decodeValue(call.body, 'application/yaml');
+    const read = parseLargeYaml(call) ?? decodeValue(call.body, 'application/yaml');
     const { value, duplicates } = await read;
     return { type: 'apply', value: value ?? {}, duplicates };
   } catch (error) {
@@ -101,36 +112,36 @@ async function readConfiguration(call: RestCall): Promise<ReadPatch> {
 
 export async function patch(
   rest: RestDeps,
-  call: RestCall,
+  call: RestRequest,
   rules: UpdateRules = mainRules,
 ): Promise<RestReply> {
   const { resource, namespace, name = '' } = call;
   const type = patchType(call, rest.types.isBuiltIn(resource.schema));
   const parameters = writeParameters(call.query, 'PatchOptions', type === 'apply');
-  const write = writeCall(rest, call, parameters);
-  if (write.turns.isLarge) await write.turns.next();
+  const write = createWriteContext(rest, call, parameters);
+  if (write.yielder.isLarge) await write.yielder.next();
   const patching = await readPatch(call, type);
-  const place = placeOf(rest, resource, namespace, name, call.user);
+  const target = storageTarget(rest, resource, namespace, name, call.user);
   const isApply = type === 'apply';
-  await write.turns.next();
+  await write.yielder.next();
   if (isApply) {
     checkConfiguration(call, patching.value, ownKind(resource));
-    if (rules.isMain && (await rest.objects.read(place)) === undefined) {
+    if (rules.isMain && (await rest.objects.read(target)) === undefined) {
       const created = await createByApply(write, patching);
       if (created !== undefined) return created;
     }
   }
   const written = await rest.objects.update(
-    place,
+    target,
     async (current) => {
       // The request may have waited behind many other writes.
       call.signal.throwIfAborted();
       if (current === undefined) throw notFound(resource, name);
-      write.turns.expect(current.sizeBytes);
+      write.yielder.expect(current.sizeBytes);
       const next = isApply
         ? await applyTo(write, current.object, patching, ownKind(resource))
         : await patched(write, current, patching);
-      settleNamespace(call, next);
+      ensureNamespaceMatches(call, next);
       checkName(call, next);
       return updateObject(write, current, next, {
         ...rules,
@@ -143,17 +154,17 @@ export async function patch(
 }
 
 async function patched(
-  write: WriteCall,
+  write: WriteContext,
   current: StoredObject,
   { type, value: patch, duplicates }: ReadPatch,
 ): Promise<KubeObject> {
-  const { rest, call, resource, parameters, turns } = write;
-  await turns.next();
-  if (type === 'json') turns.expect(grownBytes(patch, current.sizeBytes + call.body.length));
-  const result = await callersFault(() => patchJson(write, current.object, type, patch));
-  await turns.next();
+  const { rest, call, resource, parameters, yielder } = write;
+  await yielder.next();
+  if (type === 'json') yielder.expect(maxPatchedBytes(patch, current.sizeBytes + call.body.length));
+  const result = await mapPatchErrors(() => patchJson(write, current.object, type, patch));
+  await yielder.next();
   if (!isJsonObject(result)) throw badRequest('the patched object is no JSON object');
-  refuseUnstorable(result, call.body.length);
+  rejectOversizedObject(result, call.body.length);
   // The patch result shares unchanged values with the stored object, so copy it before mutating.
   // managedFields that the patch did not touch need no copying or decoding.
   const owners = current.object.metadata.managedFields;
@@ -164,29 +175,30 @@ async function patched(
     ? { ...result, metadata: { ...metadata, managedFields: undefined } }
     : result;
   const value = cloneJson<JsonObject>(copied);
-  await turns.next();
+  await yielder.next();
   const untyped = { value, duplicates, fieldValidation: parameters.fieldValidation };
   const kind = ownKind(resource);
-  const made = { target: current.object, isStrategic: type === 'strategic', patch, result };
-  const next = await readPatched(made, () =>
-    turns.isLarge
-      ? turns.run(typedInSteps(rest, call, kind, untyped))
-      : typed(rest, call, kind, untyped),
+  const patchResult = { target: current.object, isStrategic: type === 'strategic', patch, result };
+  const next = await readPatched(patchResult, () =>
+    yielder.isLarge
+      ? yielder.run(toTypedObjectIncrementally(rest, call, kind, untyped))
+      : toTypedObject(rest, call, kind, untyped),
   );
   if (keepsOwners) next.metadata.managedFields = owners;
   return next;
 }
 
 function patchJson(
-  { rest, resource, turns }: WriteCall,
+  { rest, resource, yielder }: WriteContext,
   target: JsonObject,
   type: PatchType,
   value: Json,
 ): Promise<Json> | Json {
-  if (type === 'json') return turns.run(applyJsonPatch(target, value));
-  if (type !== 'strategic') return turns.run(applyMergePatch(target, objectPatch(value, 'merge')));
-  const patch = withoutKind(objectPatch(value, type));
-  return turns.run(applyStrategicMergePatch(target, patch, typeOf(resource.schema, rest.types)));
+  if (type === 'json') return yielder.run(applyJsonPatch(target, value));
+  if (type !== 'strategic')
+    return yielder.run(applyMergePatch(target, requireObjectPatch(value, 'merge')));
+  const patch = withoutKind(requireObjectPatch(value, type));
+  return yielder.run(applyStrategicMergePatch(target, patch, typeOf(resource.schema, rest.types)));
 }
 
 /** Drops kind and apiVersion, which Go ignores because it merges into a known type. */
@@ -202,14 +214,14 @@ function withoutKind(patch: JsonObject): JsonObject {
 
 /** Returns undefined if the object was created concurrently and must be patched instead. */
 async function createByApply(
-  write: WriteCall,
+  write: WriteContext,
   patching: ReadPatch,
 ): Promise<RestReply | undefined> {
   const make = async (): Promise<KubeObject> => {
     const object = await applyTo(write, undefined, patching, ownKind(write.resource));
-    settleNamespace(write.call, object);
+    ensureNamespaceMatches(write.call, object);
     checkName(write.call, object);
-    refuseUid(write.resource, object.metadata);
+    rejectUid(write.resource, object.metadata);
     return object;
   };
   try {
@@ -220,7 +232,7 @@ async function createByApply(
   }
 }
 
-function refuseUid({ plural }: Resource, { name = '', uid = '' }: ObjectMeta): void {
+function rejectUid({ plural }: Resource, { name = '', uid = '' }: ObjectMeta): void {
   if (uid === '') return;
   throw new ApiError(
     409,

@@ -1,36 +1,36 @@
 // Starts a watch. Invalid requests are rejected before the stream starts, and later failures are
 // sent as an ERROR event.
-import { standingState } from '../../storage/cache/lists.js';
+import { historicalState } from '../../storage/cache/lists.js';
 import type { WatchStart } from '../../storage/cache/read-version.js';
 import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
-import type { RestCall, RestReply } from '../rest-request.js';
+import type { RestRequest, RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
 /** The default timeout is random, up to twice this, so that clients do not reconnect together. */
-const timeoutMinMs = 30 * 60_000;
+const minTimeoutMs = 30 * 60_000;
 
-export async function watch(rest: RestDeps, call: RestCall): Promise<RestReply> {
+export async function watch(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, namespace, name, query } = call;
   const parameters = listParameters(query, true);
   // The legacy path /watch/<resource>/<name> selects one object.
-  const asked =
+  const selectors =
     name === undefined
       ? parameters
       : { ...parameters, fieldSelector: withName(parameters.fieldSelector, name) };
-  const selection = selectionOf(resource, namespace, asked);
+  const selection = selectionOf(resource, namespace, selectors);
   const { timeoutSeconds, allowWatchBookmarks } = parameters;
   const timeoutMs =
     timeoutSeconds === undefined || timeoutSeconds <= 0
-      ? Math.round(timeoutMinMs * (1 + rest.random()))
+      ? Math.round(minTimeoutMs * (1 + rest.random()))
       : timeoutSeconds * 1000;
   const { isEmpty, ...filter } = selection;
   const cache = cacheOf(rest, resource);
   const selected = { ...filter, ...(isEmpty ? { selects: () => false } : {}) };
   const from = watchStart(parameters);
-  const isStanding = from.type === 'state' && cache.store.standsStill === true;
+  const isHistorical = from.type === 'state' && cache.store.standsStill === true;
   const start = await cache.prepareWatch(
-    isStanding ? { ...from, entries: await standingState(cache, selected) } : from,
+    isHistorical ? { ...from, entries: await historicalState(cache, selected) } : from,
     { ...selected, bookmarks: allowWatchBookmarks, timeoutMs },
   );
   return { type: 'watch', timeoutMs, start };
@@ -43,8 +43,8 @@ const withName = (selector: string, name: string): string =>
 function watchStart(parameters: ListParameters): WatchStart {
   const { resourceVersion, sendInitialEvents, allowWatchBookmarks } = parameters;
   const revision = parseResourceVersion(resourceVersion);
-  const isStateWanted = sendInitialEvents ?? revision === 0;
-  if (!isStateWanted) return revision === 0 ? { type: 'now' } : { type: 'after', revision };
+  const sendsInitialState = sendInitialEvents ?? revision === 0;
+  if (!sendsInitialState) return revision === 0 ? { type: 'now' } : { type: 'after', revision };
   const version =
     resourceVersion === ''
       ? ({ type: 'fresh' } as const)

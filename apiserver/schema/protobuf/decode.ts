@@ -4,16 +4,16 @@
 import { badRequest } from '../../apimachinery/api-error.js';
 import { setKey } from '../../apimachinery/json/keys.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import { embeddedJson, plainForms } from './well-known-types.js';
 import {
   isMessage,
   messageNameOf,
-  messageRows,
+  getMessageDescriptor,
   protobufMagic,
   type FieldMark,
 } from './descriptors.js';
-import { textOf, WireError, WireReader, wireType } from './wire-reader.js';
+import { decodeWireString, WireError, WireReader, wireType } from './wire-reader.js';
 
 interface Field {
   readonly name: string;
@@ -24,7 +24,7 @@ interface Field {
 
 type Message = ReadonlyMap<number, Field>;
 
-const depthMax = 100;
+const maxDepth = 100;
 /** The bytes decoded per step, which take a few milliseconds in the worst case. */
 const stepBytes = 32 * 1024;
 
@@ -47,7 +47,7 @@ export class ProtobufDecoder {
   }
 
   /** The incremental form of `decode`, for large bodies. */
-  *decodeInSteps(body: Uint8Array): Steps<JsonObject> {
+  *decodeInSteps(body: Uint8Array): Incremental<JsonObject> {
     if (protobufMagic.some((byte, index) => body[index] !== byte)) {
       throw badRequest(
         `provided data does not appear to be a protobuf message, expected prefix [${protobufMagic.join(' ')}]`,
@@ -62,7 +62,7 @@ export class ProtobufDecoder {
   }
 
   /** Decodes the runtime.Unknown envelope and the message in it. */
-  *#decodeUnknown(body: Uint8Array): Steps<JsonObject> {
+  *#decodeUnknown(body: Uint8Array): Incremental<JsonObject> {
     const { apiVersion, kind, raw } = readEnvelope(body);
     const name = this.#messageNameOf(apiVersion, kind);
     const message = name === undefined ? undefined : this.#find(name);
@@ -81,7 +81,7 @@ export class ProtobufDecoder {
   #find(name: string): Message | undefined {
     const known = this.#messages.get(name);
     if (known !== undefined) return known;
-    const rows = messageRows(name);
+    const rows = getMessageDescriptor(name);
     if (rows === undefined) return undefined;
     const message = new Map(
       Object.entries(rows).map(([field, [number, type, mark]]) => [
@@ -94,7 +94,7 @@ export class ProtobufDecoder {
   }
 
   #object(bytes: Uint8Array, message: Message, depth: number): JsonObject {
-    if (depth > depthMax) throw new WireError('nested too deeply');
+    if (depth > maxDepth) throw new WireError('nested too deeply');
     const reader = new WireReader(bytes);
     const object: JsonObject = {};
     while (!reader.isAtEnd) {
@@ -106,8 +106,8 @@ export class ProtobufDecoder {
     return object;
   }
 
-  *#objectInSteps(bytes: Uint8Array, message: Message, depth: number): Steps<JsonObject> {
-    if (depth > depthMax) throw new WireError('nested too deeply');
+  *#objectInSteps(bytes: Uint8Array, message: Message, depth: number): Incremental<JsonObject> {
+    if (depth > maxDepth) throw new WireError('nested too deeply');
     const reader = new WireReader(bytes);
     const object: JsonObject = {};
     let nextStep = stepBytes;
@@ -130,7 +130,7 @@ export class ProtobufDecoder {
     return object;
   }
 
-  *#largeMessage(bytes: Uint8Array, type: string, depth: number): Steps<Json | undefined> {
+  *#largeMessage(bytes: Uint8Array, type: string, depth: number): Incremental<Json | undefined> {
     const message = this.#find(type);
     // Messages that represent scalars are decoded in one step.
     if (message === undefined || embeddedJson.types.has(type) || plainForms[type] !== undefined)
@@ -156,7 +156,7 @@ export class ProtobufDecoder {
     let value: Json | undefined;
     while (!reader.isAtEnd) {
       const { field, wire } = reader.tag();
-      if (field === 1) key = textOf(reader.bytes());
+      if (field === 1) key = decodeWireString(reader.bytes());
       else if (field === 2) value = this.#value(reader, wire, type, depth);
       else reader.skip(wire);
     }
@@ -179,7 +179,7 @@ export class ProtobufDecoder {
     }
     if (wire !== wireType.bytes) throw new WireError(`wrong wireType = ${wire}`);
     const bytes = reader.bytes();
-    if (type === 'string') return textOf(bytes);
+    if (type === 'string') return decodeWireString(bytes);
     if (type === 'bytes') return Buffer.from(bytes).toString('base64');
     return this.#message(bytes, type, depth + 1);
   }
@@ -210,8 +210,8 @@ function readEnvelope(body: Uint8Array): { apiVersion: string; kind: string; raw
       const type = new WireReader(envelope.bytes());
       while (!type.isAtEnd) {
         const inner = type.tag();
-        if (inner.field === 1) apiVersion = textOf(type.bytes());
-        else if (inner.field === 2) kind = textOf(type.bytes());
+        if (inner.field === 1) apiVersion = decodeWireString(type.bytes());
+        else if (inner.field === 2) kind = decodeWireString(type.bytes());
         else type.skip(inner.wire);
       }
     } else if (field === 2) raw = new Uint8Array(envelope.bytes());
@@ -230,15 +230,15 @@ const isZero = (value: Json): boolean => value === '' || value === 0 || value ==
 function listAt(object: JsonObject, name: string): Json[] {
   const list = object[name];
   if (Array.isArray(list)) return list;
-  const made: Json[] = [];
-  object[name] = made;
-  return made;
+  const created: Json[] = [];
+  object[name] = created;
+  return created;
 }
 
 function mapAt(object: JsonObject, name: string): JsonObject {
   const map = object[name];
   if (typeof map === 'object' && map !== null && !Array.isArray(map)) return map;
-  const made: JsonObject = {};
-  object[name] = made;
-  return made;
+  const created: JsonObject = {};
+  object[name] = created;
+  return created;
 }

@@ -10,14 +10,14 @@ export const protobufMediaType = 'application/vnd.kubernetes.protobuf';
 export const protobufMagic = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
 
 export type FieldMark = 'list' | 'map' | 'inline' | 'keep';
-export type FieldRow = readonly [number: number, type: string, mark?: FieldMark];
-export type MessageRows = Readonly<Record<string, FieldRow>>;
+export type FieldDescriptor = readonly [number: number, type: string, mark?: FieldMark];
+export type MessageDescriptor = Readonly<Record<string, FieldDescriptor>>;
 
 /** Loaded on first use. */
-let table: Readonly<Record<string, MessageRows>> | undefined;
+let table: Readonly<Record<string, MessageDescriptor>> | undefined;
 
 /** Returns the fields of a message such as `core.v1.Pod`, or undefined if it is unknown. */
-export function messageRows(name: string): MessageRows | undefined {
+export function getMessageDescriptor(name: string): MessageDescriptor | undefined {
   table ??= readTable();
   return Object.hasOwn(table, name) ? table[name] : undefined;
 }
@@ -29,22 +29,22 @@ export function messageRows(name: string): MessageRows | undefined {
 export function messageNameOf(apiVersion: string, kind: string): string | undefined {
   const slash = apiVersion.indexOf('/');
   const group = slash < 0 ? 'core' : apiVersion.slice(0, slash);
-  const [folder = ''] = group.split('.');
-  const own = `${folder}.${apiVersion.slice(slash + 1)}.${kind}`;
-  const same = sameMessages.get(own) ?? own;
-  return [same, `meta.v1.${kind}`].find((name) => messageRows(name) !== undefined);
+  const [packageName = ''] = group.split('.');
+  const own = `${packageName}.${apiVersion.slice(slash + 1)}.${kind}`;
+  const same = messageAliases.get(own) ?? own;
+  return [same, `meta.v1.${kind}`].find((name) => getMessageDescriptor(name) !== undefined);
 }
 
 /** Aliases for versions that are still accepted but no longer served. */
-const sameMessages: ReadonlyMap<string, string> = new Map([
+const messageAliases: ReadonlyMap<string, string> = new Map([
   ['policy.v1beta1.Eviction', 'policy.v1.Eviction'],
 ]);
 
 /** Message types are qualified (`core.v1.Pod`), unlike scalar types (`int32`, `string`). */
 export const isMessage = (type: string): boolean => type.includes('.');
 
-function readTable(): Readonly<Record<string, MessageRows>> {
+function readTable(): Readonly<Record<string, MessageDescriptor>> {
   const file = packagePath('schemas/protobuf.json');
   // Safe because the file ships with the package.
-  return JSON.parse(readFileSync(file, 'utf8')) as Readonly<Record<string, MessageRows>>;
+  return JSON.parse(readFileSync(file, 'utf8')) as Readonly<Record<string, MessageDescriptor>>;
 }

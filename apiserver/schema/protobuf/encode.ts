@@ -1,12 +1,12 @@
 // Encodes objects as application/vnd.kubernetes.protobuf. Fields without a descriptor are omitted,
 // as are the zeros that Go writes for unset fields, which readers treat as absent.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Steps } from '../../apimachinery/incremental.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import { embeddedJson, plainForms } from './well-known-types.js';
 import {
   isMessage,
   messageNameOf,
-  messageRows,
+  getMessageDescriptor,
   protobufMagic,
   type FieldMark,
 } from './descriptors.js';
@@ -47,74 +47,74 @@ export interface Encoded {
 /** Returns undefined if the kind has no protobuf encoding. */
 export function encodeObject(object: JsonObject): Encoded | undefined {
   // Legacy discovery documents have no apiVersion.
-  const [apiVersion = '', kind = ''] = [object['apiVersion'], object['kind']].map(textOf);
+  const [apiVersion = '', kind = ''] = [object['apiVersion'], object['kind']].map(stringOrEmpty);
   const name = messageNameOf(apiVersion, kind);
   return name === undefined ? undefined : { apiVersion, kind, message: encodeAs(name, object) };
 }
 
 /** The incremental form of `encodeObject`, for large objects. */
-export function* encodeInSteps(object: JsonObject): Steps<Encoded | undefined> {
-  const [apiVersion = '', kind = ''] = [object['apiVersion'], object['kind']].map(textOf);
+export function* encodeInSteps(object: JsonObject): Incremental<Encoded | undefined> {
+  const [apiVersion = '', kind = ''] = [object['apiVersion'], object['kind']].map(stringOrEmpty);
   const name = messageNameOf(apiVersion, kind);
   if (name === undefined) return undefined;
-  const out = new BackwardsWriter(bytesOfStep);
+  const out = new BackwardsWriter(bytesPerStep);
   yield* writeInSteps({ out, lengthAtYield: 0 }, messageOf(name), object);
   return { apiVersion, kind, message: out.take() };
 }
 
 /** The bytes encoded per step, which take a few milliseconds. */
-const bytesOfStep = 64 * 1024;
+const bytesPerStep = 64 * 1024;
 
-interface Writing {
+interface WriteState {
   readonly out: BackwardsWriter;
   lengthAtYield: number;
 }
 
-function* writeInSteps(writing: Writing, message: Message, object: JsonObject): Steps<void> {
-  const { out } = writing;
+function* writeInSteps(state: WriteState, message: Message, object: JsonObject): Incremental<void> {
+  const { out } = state;
   for (const field of message) {
     const { inner, mark, name, nested, number } = field;
     const value = object[name];
     if (inner !== undefined) {
       const end = out.length;
-      yield* writeInSteps(writing, inner, object);
+      yield* writeInSteps(state, inner, object);
       if (out.length > end) out.opening(number, out.length - end);
     } else if (value === undefined || value === null) continue;
     else if (mark === 'list' && Array.isArray(value))
       for (let i = value.length - 1; i >= 0; i--)
-        yield* writeValue(writing, field, number, value[i] ?? null);
+        yield* writeValue(state, field, number, value[i] ?? null);
     else if (mark === 'map' && isJsonObject(value))
       for (const key of Object.keys(value).reverse()) {
         const end = out.length;
-        yield* writeValue(writing, field, 2, value[key] ?? null);
+        yield* writeValue(state, field, 2, value[key] ?? null);
         out.string(1, key);
         out.opening(number, out.length - end);
       }
-    else if (mark === undefined && nested) yield* writeValue(writing, field, number, value);
-    else writeMember(out, field, value);
+    else if (mark === undefined && nested) yield* writeValue(state, field, number, value);
+    else writeField(out, field, value);
   }
 }
 
 function* writeValue(
-  writing: Writing,
+  state: WriteState,
   { nested, write }: Field,
   number: number,
   value: Json,
-): Steps<void> {
-  const { out } = writing;
+): Incremental<void> {
+  const { out } = state;
   if (nested === undefined) write(out, number, value);
   else {
     const end = out.length;
     const fields = fieldsOf(nested, value);
-    if (fields !== undefined) yield* writeInSteps(writing, nested.message, fields);
+    if (fields !== undefined) yield* writeInSteps(state, nested.message, fields);
     out.opening(number, out.length - end);
   }
-  if (out.length - writing.lengthAtYield < bytesOfStep) return;
-  writing.lengthAtYield = out.length;
+  if (out.length - state.lengthAtYield < bytesPerStep) return;
+  state.lengthAtYield = out.length;
   yield;
 }
 
-const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
+const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 
 /** Wraps an encoded object in its envelope. */
 export function bodyOf({ apiVersion, kind, message }: Encoded): Uint8Array {
@@ -125,7 +125,7 @@ export function bodyOf({ apiVersion, kind, message }: Encoded): Uint8Array {
 /** `name` is a descriptor name, such as `meta.v1.ListMeta`. */
 export function encodeAs(name: string, object: JsonObject): Uint8Array {
   writer.clear();
-  writeMembers(writer, messageOf(name), object);
+  writeFields(writer, messageOf(name), object);
   return writer.take();
 }
 
@@ -155,7 +155,7 @@ function messageOf(name: string): Message {
   const fields: Field[] = [];
   // Register before resolving the fields, because messages can be recursive.
   messages.set(name, fields);
-  for (const [field, [number, type, mark]] of Object.entries(messageRows(name) ?? {})) {
+  for (const [field, [number, type, mark]] of Object.entries(getMessageDescriptor(name) ?? {})) {
     const inner = mark === 'inline' ? messageOf(type) : undefined;
     fields.push({ name: field, number, mark, inner, write: writeOf(type), nested: nestedOf(type) });
   }
@@ -163,20 +163,20 @@ function messageOf(name: string): Message {
   return fields;
 }
 
-function writeMembers(out: BackwardsWriter, message: Message, object: JsonObject): void {
+function writeFields(out: BackwardsWriter, message: Message, object: JsonObject): void {
   for (const field of message) {
     if (field.inner !== undefined) {
       const end = out.length;
-      writeMembers(out, field.inner, object);
+      writeFields(out, field.inner, object);
       if (out.length > end) out.opening(field.number, out.length - end);
       continue;
     }
     const value = object[field.name];
-    if (value !== undefined && value !== null) writeMember(out, field, value);
+    if (value !== undefined && value !== null) writeField(out, field, value);
   }
 }
 
-function writeMember(out: BackwardsWriter, { number, mark, write }: Field, value: Json): void {
+function writeField(out: BackwardsWriter, { number, mark, write }: Field, value: Json): void {
   if (mark === 'list') {
     const items = Array.isArray(value) ? value : [];
     for (let i = items.length - 1; i >= 0; i--) write(out, number, items[i] ?? null);
@@ -197,10 +197,10 @@ const writeInteger: WriteField = (out, number, value) => {
 
 const scalars: Readonly<Record<string, WriteField>> = {
   string: (out, number, value) => {
-    out.string(number, textOf(value));
+    out.string(number, stringOrEmpty(value));
   },
   bytes: (out, number, value) => {
-    const bytes = Buffer.from(textOf(value), 'base64');
+    const bytes = Buffer.from(stringOrEmpty(value), 'base64');
     out.raw(bytes);
     out.opening(number, bytes.length);
   },
@@ -228,7 +228,7 @@ function writeOf(type: string): WriteField {
   return (out, number, value) => {
     const end = out.length;
     const fields = fieldsOf(nested, value);
-    if (fields !== undefined) writeMembers(out, nested.message, fields);
+    if (fields !== undefined) writeFields(out, nested.message, fields);
     out.opening(number, out.length - end);
   };
 }

@@ -1,7 +1,7 @@
 // Converts messages that are not objects in JSON: times, quantities, IntOrString and raw JSON.
 import { parseJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { textOf, WireError, WireReader } from './wire-reader.js';
+import { decodeWireString, WireError, WireReader } from './wire-reader.js';
 
 interface PlainForm {
   /**
@@ -11,18 +11,18 @@ interface PlainForm {
   readonly toFields: (value: Json) => JsonObject;
 }
 
-const textList: PlainForm = {
+const stringList: PlainForm = {
   toJson: ({ items }) => items ?? [],
   toFields: (items) => ({ items }),
 };
 
 export const plainForms: Readonly<Record<string, PlainForm>> = {
   'meta.v1.Time': {
-    toJson: (time) => timeText(time, 0),
+    toJson: (time) => formatTimestamp(time, 0),
     toFields: (text) => timeFields(text, 0),
   },
   'meta.v1.MicroTime': {
-    toJson: (time) => timeText(time, 6),
+    toJson: (time) => formatTimestamp(time, 6),
     toFields: (text) => timeFields(text, 6),
   },
   'resource.Quantity': {
@@ -37,10 +37,10 @@ export const plainForms: Readonly<Record<string, PlainForm>> = {
     toFields: (value) =>
       typeof value === 'string' ? { type: 1, strVal: value } : { type: 0, intVal: value },
   },
-  'authentication.v1.ExtraValue': textList,
-  'authorization.v1.ExtraValue': textList,
-  'certificates.v1.ExtraValue': textList,
-  'meta.v1.Verbs': textList,
+  'authentication.v1.ExtraValue': stringList,
+  'authorization.v1.ExtraValue': stringList,
+  'certificates.v1.ExtraValue': stringList,
+  'meta.v1.Verbs': stringList,
   'apiextensions.v1.JSONSchemaPropsOrArray': {
     toJson: ({ schema, jSONSchemas }) => schema ?? jSONSchemas,
     toFields: (value) => (Array.isArray(value) ? { jSONSchemas: value } : { schema: value }),
@@ -65,7 +65,7 @@ export const embeddedJson = {
     while (!reader.isAtEnd) {
       const { field, wire } = reader.tag();
       if (field !== 1) reader.skip(wire);
-      else return jsonOf(textOf(reader.bytes()));
+      else return jsonOf(decodeWireString(reader.bytes()));
     }
     return undefined;
   },
@@ -87,7 +87,7 @@ function jsonOf(text: string): Json {
 }
 
 /** RFC 3339. Go's zero time is an empty message; the first second of 1970 has both fields. */
-function timeText({ seconds, nanos }: JsonObject, digits: number): string | undefined {
+function formatTimestamp({ seconds, nanos }: JsonObject, digits: number): string | undefined {
   if (seconds === undefined && nanos === undefined) return undefined;
   const ms = Number(integerOf(seconds)) * 1000;
   if (Math.abs(ms) > 8.64e15) throw new WireError('time out of range');

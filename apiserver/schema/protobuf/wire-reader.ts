@@ -10,13 +10,13 @@ export class WireError extends Error {
 
 export const wireType = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 
-const varintBytesMax = 10;
+const maxVarintBytes = 10;
 
 /** A varint of up to this many bytes fits exactly in a number. */
-const numberBytesMax = 7;
+const maxNumberBytes = 7;
 
 /** Avoids TextDecoder, which is slow for short strings and drops a leading byte order mark. */
-export const textOf = (bytes: Uint8Array): string =>
+export const decodeWireString = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString();
 
 export class WireReader {
@@ -45,7 +45,7 @@ export class WireReader {
   varint(): number | bigint {
     let value = 0;
     let factor = 1;
-    for (let i = 0; i < numberBytesMax; i++) {
+    for (let i = 0; i < maxNumberBytes; i++) {
       const byte = this.#byte();
       if (byte < 0x80) return value + byte * factor;
       value += (byte & 0x7f) * factor;
@@ -90,7 +90,7 @@ export class WireReader {
 
   #longVarint(low: bigint): bigint {
     let value = low;
-    for (let i = numberBytesMax; i < varintBytesMax; i++) {
+    for (let i = maxNumberBytes; i < maxVarintBytes; i++) {
       const byte = this.#byte();
       value |= BigInt(byte & 0x7f) << BigInt(7 * i);
       if (byte < 0x80) return BigInt.asUintN(64, value);

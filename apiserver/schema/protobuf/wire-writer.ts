@@ -9,10 +9,10 @@ const lengthType = 2;
 const shortChars = 48;
 
 /** Larger buffers are not reused. */
-const keptBytesMax = 1024 * 1024;
+const maxRetainedBytes = 1024 * 1024;
 
 /** Numbers up to here are shifted, not divided. */
-const int32Max = 0x7fffffff;
+const maxInt32 = 0x7fffffff;
 
 export class BackwardsWriter {
   #bytes: Buffer;
@@ -90,7 +90,8 @@ export class BackwardsWriter {
   /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
     const taken = new Uint8Array(this.bytes());
-    if (this.#bytes.length > keptBytesMax) this.#bytes = Buffer.allocUnsafeSlow(keptBytesMax >> 4);
+    if (this.#bytes.length > maxRetainedBytes)
+      this.#bytes = Buffer.allocUnsafeSlow(maxRetainedBytes >> 4);
     this.clear();
     return taken;
   }
@@ -153,4 +154,4 @@ export class BackwardsWriter {
 }
 
 const shifted = (value: number): number =>
-  value <= int32Max ? value >>> 7 : Math.floor(value / 0x80);
+  value <= maxInt32 ? value >>> 7 : Math.floor(value / 0x80);

@@ -2,10 +2,10 @@
 // `(a{100}b){10}` is short but compiles to about 1,000 instructions.
 
 /** A pattern of this size compiles in about 20 ms. Go allows millions, which would take seconds. */
-export const patternSizeMax = 10_000;
+export const maxPatternSize = 10_000;
 
 /** Longer patterns are rejected without being scanned. */
-const charactersMax = 5 * patternSizeMax;
+const maxCharacters = 5 * maxPatternSize;
 
 /** A class of Unicode characters has hundreds of ranges. */
 const unicodeClassSize = 100;
@@ -18,7 +18,7 @@ const token =
 
 /** Returns an approximate upper bound. */
 export function patternSize(text: string): number {
-  if (text.length > charactersMax) return text.length;
+  if (text.length > maxCharacters) return text.length;
   const isFolded = /\(\?[a-zA-Z]*i/.test(text);
   const groups = [0];
   let last = 0;

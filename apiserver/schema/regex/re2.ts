@@ -3,13 +3,13 @@
 // MatchBudget, because a short pattern can cost thousands of steps per character.
 import { createRequire } from 'node:module';
 import type * as Re2js from 're2js';
-import { CountedText, ReadTooOften } from './read-limited-string.js';
-import { patternSize, patternSizeMax } from './pattern-size.js';
+import { ReadLimitedString, ReadLimitError } from './read-limited-string.js';
+import { patternSize, maxPatternSize } from './pattern-size.js';
 
 export class PatternError extends Error {}
 
 /** The work budget that all patterns share in one validation pass, in steps of about 5 ns. */
-export class MatchSteps {
+export class MatchBudget {
   left: number;
 
   /** The default lets two patterns scan every character of the largest object. */
@@ -18,9 +18,9 @@ export class MatchSteps {
   }
 }
 
-const stepsOfCharacter = 3;
+const stepsPerCharacter = 3;
 /** The cost per NFA state of computing a new DFA transition. */
-const stepsOfPlace = 20;
+const stepsPerNfaState = 20;
 
 /** A DFA state of re2js: the set of NFA states that the input so far has reached. */
 interface State {
@@ -45,14 +45,14 @@ interface Automaton {
 /** The context flags at the start of the input: beginning of line and beginning of text. */
 const beginning = { context: () => 0b101 };
 const endOfText = -1;
-const automatonBytesMax = 1 << 20;
-const bytesOfPlace = 200;
+const maxAutomatonBytes = 1 << 20;
+const bytesPerInstruction = 200;
 /** The limit on input length times program bytes, which takes about 50 ms. */
-const searchedMax = 1e9;
+const maxSearchCost = 1e9;
 /** The limit on the number of matches, which takes about 50 ms. */
-const foundMax = 100_000;
+const maxMatches = 100_000;
 /** The limit on characters read, including rereads, to find all matches. It takes about 50 ms. */
-const readMax = 500_000;
+const maxReads = 500_000;
 
 // Loaded lazily, because most servers never see a pattern. The type is the package's own.
 let loaded: typeof Re2js | undefined;
@@ -70,12 +70,12 @@ export class GoPattern {
   /** Throws PatternError, worded as Go's `regexp.Compile`. */
   constructor(text: string) {
     const size = patternSize(text);
-    if (size > patternSizeMax)
+    if (size > maxPatternSize)
       throw new PatternError(`error parsing regexp: expression too large: \`${text}\``);
     this.#text = text;
-    this.#programBytes = size * bytesOfPlace;
+    this.#programBytes = size * bytesPerInstruction;
     const { RE2Set, RE2JSSyntaxException } = loadPackage();
-    this.#set = new RE2Set(RE2Set.UNANCHORED, 0, automatonBytesMax);
+    this.#set = new RE2Set(RE2Set.UNANCHORED, 0, maxAutomatonBytes);
     try {
       this.#set.add(text);
     } catch (error) {
@@ -92,40 +92,41 @@ export class GoPattern {
   }
 
   /** Returns whether any substring matches, or undefined if the budget is exhausted. */
-  matches(text: string, steps = new MatchSteps()): boolean | undefined {
+  matches(text: string, steps = new MatchBudget()): boolean | undefined {
     const automaton = this.#start();
     let state = automaton.start(beginning, 0);
     for (let at = 0; at < text.length;) {
       const rune = text.codePointAt(at) ?? 0;
       at += rune > 0xffff ? 2 : 1;
       const characterClass = automaton.runeClass(rune);
-      steps.left -= stepsOfCharacter;
+      steps.left -= stepsPerCharacter;
       state =
-        state?.next?.[characterClass] ?? follow(automaton, state, characterClass, rune, steps);
+        state?.next?.[characterClass] ??
+        computeTransition(automaton, state, characterClass, rune, steps);
       if (state === null || steps.left < 0) return undefined;
       if (state.isMatch) return true;
     }
-    state = follow(automaton, state, automaton.numClasses, endOfText, steps);
+    state = computeTransition(automaton, state, automaton.numClasses, endOfText, steps);
     return state?.isMatch;
   }
 
   /** Returns up to `limit` matches in order, or undefined if the search exceeds its limits. */
   find(text: string, limit: number): readonly string[] | undefined {
-    if (text.length * this.#programBytes > searchedMax) return undefined;
+    if (text.length * this.#programBytes > maxSearchCost) return undefined;
     const { RE2JS } = loadPackage();
-    const isShort = limit === 1 || text.length ** 2 * this.#programBytes <= searchedMax;
-    const readAgainMax = Math.min(readMax, searchedMax / this.#programBytes);
+    const isShort = limit === 1 || text.length ** 2 * this.#programBytes <= maxSearchCost;
+    const readLimit = Math.min(maxReads, maxSearchCost / this.#programBytes);
     // Safe because re2js also accepts String objects.
-    const input = isShort ? text : (new CountedText(text, readAgainMax) as unknown as string);
+    const input = isShort ? text : (new ReadLimitedString(text, readLimit) as unknown as string);
     const matcher = (this.#searcher ??= RE2JS.compile(this.#text)).matcher(input);
     const found: string[] = [];
     try {
       while (found.length < limit && matcher.find()) {
-        if (found.length === foundMax) return undefined;
+        if (found.length === maxMatches) return undefined;
         found.push(matcher.group() ?? '');
       }
     } catch (error) {
-      if (error instanceof ReadTooOften) return undefined;
+      if (error instanceof ReadLimitError) return undefined;
       throw error;
     }
     return found;
@@ -141,33 +142,33 @@ export class GoPattern {
 }
 
 /** Computes a transition that is new or was evicted from the DFA's cache. */
-function follow(
+function computeTransition(
   automaton: Automaton,
   from: State | null,
   characterClass: number,
   rune: number,
-  steps: MatchSteps,
+  steps: MatchBudget,
 ): State | null {
   if (from === null) return null;
   const { UNANCHORED } = loadPackage().RE2Set;
-  steps.left -= stepsOfPlace * (1 + from.nfaStates.length);
+  steps.left -= stepsPerNfaState * (1 + from.nfaStates.length);
   const { memBudget } = automaton;
   const next = automaton.step(from, characterClass, rune, UNANCHORED);
   // A new state has a table of all classes, and a pattern may have thousands.
   if (next === null || automaton.memBudget !== memBudget) steps.left -= automaton.numClasses;
   if (next !== null) return next;
-  const kept = automaton.resetCache(from);
-  return kept === null ? null : automaton.step(kept, characterClass, rune, UNANCHORED);
+  const restored = automaton.resetCache(from);
+  return restored === null ? null : automaton.step(restored, characterClass, rune, UNANCHORED);
 }
 
 /** An LRU cache of compiled patterns, limited by size in bytes. */
 export class PatternCache {
-  readonly #bytesMax: number;
+  readonly #maxBytes: number;
   readonly #patterns = new Map<string, { readonly pattern: GoPattern; bytes: number }>();
   #bytes = 0;
 
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
   get sizeBytes(): number {
@@ -185,7 +186,7 @@ export class PatternCache {
     this.#bytes += bytes - entry.bytes;
     entry.bytes = bytes;
     for (const [oldest, { bytes: held }] of this.#patterns) {
-      if (this.#bytes <= this.#bytesMax || oldest === text) break;
+      if (this.#bytes <= this.#maxBytes || oldest === text) break;
       this.#patterns.delete(oldest);
       this.#bytes -= held;
     }

@@ -1,17 +1,17 @@
 // A string that limits how many characters may be read. Finding all matches of `.*b|a` in a string
 // of a's rescans to the end for each match, so 100,000 characters would take minutes.
-export class ReadTooOften extends Error {}
+export class ReadLimitError extends Error {}
 
-export class CountedText extends String {
+export class ReadLimitedString extends String {
   #left: number;
 
-  constructor(text: string, readMax: number) {
+  constructor(text: string, maxReads: number) {
     super(text);
-    this.#left = readMax;
+    this.#left = maxReads;
   }
 
   override charCodeAt(at: number): number {
-    if (--this.#left < 0) throw new ReadTooOften();
+    if (--this.#left < 0) throw new ReadLimitError();
     return super.charCodeAt(at);
   }
 }

@@ -1,7 +1,7 @@
 // Reads and validates the fields of x-kubernetes-validations rules, without compiling their CEL.
 import type { FieldError } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { faultsBy, rowsFor } from './constraint-table.js';
+import { checkConstraints, constraintBuilders } from './constraint-table.js';
 
 /** Unset string fields are ''. */
 export interface ValidationRule {
@@ -26,19 +26,19 @@ export function rulesOf(node: SchemaNode): ValidationRule[] {
   }));
 }
 
-type Text = 'rule' | 'message' | 'messageExpression' | 'fieldPath';
+type StringField = 'rule' | 'message' | 'messageExpression' | 'fieldPath';
 type Test = (rule: ValidationRule) => boolean;
 
-const { missing, wrong, oneOf } = rowsFor<ValidationRule>();
+const { missing, wrong, oneOf } = constraintBuilders<ValidationRule>();
 const isBlank = (text: string): boolean => text.trim() === '';
 const hasLines = (text: string): boolean => /[\n\r]/.test(text);
 const isBlankThoughSet =
-  (member: Text): Test =>
-  ({ [member]: text }) =>
+  (field: StringField): Test =>
+  ({ [field]: text }) =>
     text !== '' && isBlank(text);
 
-const ofBlank = [missing('rule', 'rule is not specified', () => true)];
-const ofMessage = [
+const blankRuleChecks = [missing('rule', 'rule is not specified', () => true)];
+const messageChecks = [
   wrong('message', 'must be non-empty if specified', isBlankThoughSet('message')),
   wrong('message', 'must not contain line breaks', ({ message }) => hasLines(message.trim())),
   missing(
@@ -47,7 +47,7 @@ const ofMessage = [
     ({ rule, message }) => message === '' && hasLines(rule.trim()),
   ),
 ];
-const ofAll = [
+const commonChecks = [
   missing(
     'messageExpression',
     'messageExpression must be non-empty if specified',
@@ -64,10 +64,10 @@ const ofAll = [
 ];
 
 /** Yields errors in the rules' fields. Compilation is checked later. */
-export function* ruleFaults(node: SchemaNode, path: string): Generator<FieldError> {
+export function* celRuleFieldErrors(node: SchemaNode, path: string): Generator<FieldError> {
   for (const [index, rule] of rulesOf(node).entries()) {
     const at = `${path}.x-kubernetes-validations[${index}]`;
-    yield* faultsBy(isBlank(rule.rule) ? ofBlank : ofMessage, rule, at);
-    yield* faultsBy(ofAll, rule, at);
+    yield* checkConstraints(isBlank(rule.rule) ? blankRuleChecks : messageChecks, rule, at);
+    yield* checkConstraints(commonChecks, rule, at);
   }
 }

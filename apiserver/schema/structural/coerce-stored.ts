@@ -1,20 +1,20 @@
 // Coerces a stored custom resource as apiextensions does when it decodes from storage: drops
 // unknown fields and malformed metadata, and applies the current defaults of its stored version.
-import type { InsteadOfCopies } from '../../apimachinery/json/spliced-defaults.js';
+import type { DefaultsSharing } from '../../apimachinery/json/spliced-defaults.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { objectMeta, typeOf } from '../compile-type.js';
-import { decodeProblem } from '../decode-error.js';
+import { findDecodeError } from '../decode-error.js';
 import { fillDefaults } from '../defaults.js';
 import type { SchemaName, TypeRegistry } from '../type-registry.js';
 import { prune } from '../prune.js';
 import { embeddedResources } from './validate-custom-resource.js';
 
 /** Mutates `object` and returns whether it changed. For `sharing`, see fillDefaults. */
-export function repairStored(
+export function coerceStored(
   object: JsonObject,
   schema: SchemaName,
   types: TypeRegistry,
-  instead?: InsteadOfCopies,
+  sharing?: DefaultsSharing,
 ): boolean {
   const type = typeOf(schema, types);
   let isChanged = false;
@@ -35,12 +35,12 @@ export function repairStored(
     if (isJsonObject(inner)) isChanged = dropMalformed(inner) || isChanged;
   }
   isChanged = prune(object, type).hasDropped || isChanged;
-  return fillDefaults(object, type, instead).isChanged || isChanged;
+  return fillDefaults(object, type, sharing).isChanged || isChanged;
 }
 
 /** Drops whole metadata fields, so one malformed label removes all labels. */
 function dropMalformed(metadata: JsonObject): boolean {
-  if (decodeProblem(metadata, objectMeta()) === undefined) return false;
+  if (findDecodeError(metadata, objectMeta()) === undefined) return false;
   for (const key of Object.keys(metadata)) {
     const value = metadata[key];
     if (value !== undefined && !fits(key, value)) Reflect.deleteProperty(metadata, key);
@@ -49,4 +49,4 @@ function dropMalformed(metadata: JsonObject): boolean {
 }
 
 const fits = (key: string, value: Json): boolean =>
-  decodeProblem(Object.fromEntries([[key, value]]), objectMeta()) === undefined;
+  findDecodeError(Object.fromEntries([[key, value]]), objectMeta()) === undefined;

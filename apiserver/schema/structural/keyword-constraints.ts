@@ -1,18 +1,19 @@
 // Constraints on CRD schema nodes, indexed by keyword so that large schemas are checked quickly.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { isSaid } from './schema-path.js';
-import { rowsFor, type Rule } from './constraint-table.js';
+import { isKeywordSet } from './schema-path.js';
+import { constraintBuilders, type Constraint } from './constraint-table.js';
 
-export type KeywordFacts = ReadonlyMap<string, readonly Rule[]>;
+export type KeywordConstraints = ReadonlyMap<string, readonly Constraint[]>;
 type Test = (node: SchemaNode) => boolean;
 
-const { missing, barred, wrong, oneOf } = rowsFor<SchemaNode>();
-const factsOf = (table: Readonly<Record<string, readonly Rule[]>>): KeywordFacts =>
-  new Map(Object.entries(table));
+const { missing, barred, wrong, oneOf } = constraintBuilders<SchemaNode>();
+const toConstraintMap = (
+  table: Readonly<Record<string, readonly Constraint[]>>,
+): KeywordConstraints => new Map(Object.entries(table));
 
 const typeOf = ({ type }: SchemaNode): string => type ?? '';
 
-const typed = (type: string, keyword: string): Rule[] => {
+const requiresType = (type: string, keyword: string): Constraint[] => {
   const why = `must be ${type} if ${keyword} is specified`;
   return [
     missing('type', why, (node) => typeOf(node) === ''),
@@ -20,16 +21,17 @@ const typed = (type: string, keyword: string): Rule[] => {
   ];
 };
 
-const never = (keyword: string): Rule => barred(keyword, `${keyword} is not supported`, () => true);
-const onlyEmpty = (keyword: string): Rule =>
+const never = (keyword: string): Constraint =>
+  barred(keyword, `${keyword} is not supported`, () => true);
+const onlyEmpty = (keyword: string): Constraint =>
   barred(keyword, `${keyword} is not supported`, (node) => !isEmpty(node[keyword]));
 const isEmpty = (value: unknown): boolean =>
-  !isSaid(value) || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
+  !isKeywordSet(value) || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
 
 const keepsUnknown = 'x-kubernetes-preserve-unknown-fields';
 
 /** Unsupported JSON Schema keywords. Other checks cannot process a schema that uses them. */
-export const foreignFacts = factsOf({
+export const unsupportedKeywordConstraints = toConstraintMap({
   additionalItems: [never('additionalItems')],
   dependencies: [never('dependencies')],
   $ref: [never('$ref')],
@@ -56,7 +58,7 @@ const onlyOfMaps = `must be map if ${listKeys} is non-empty`;
 const hasKeys: Test = (node) => (node[listKeys] ?? []).length > 0;
 const isMap: Test = (node) => node[listType] === 'map';
 
-export const keywordFacts = factsOf({
+export const keywordConstraints = toConstraintMap({
   type: [
     (node, path) => (typeOf(node) === '' ? undefined : isType(node, path)),
     barred(
@@ -80,9 +82,9 @@ export const keywordFacts = factsOf({
         additionalProperties !== true && Object.keys(properties ?? {}).length > 0,
     ),
   ],
-  [mapType]: [...typed('object', mapType), oneOf(mapType, ['atomic', 'granular'])],
+  [mapType]: [...requiresType('object', mapType), oneOf(mapType, ['atomic', 'granular'])],
   [listType]: [
-    ...typed('array', listType),
+    ...requiresType('array', listType),
     oneOf(listType, ['atomic', 'set', 'map']),
     missing(
       listKeys,

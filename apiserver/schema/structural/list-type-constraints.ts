@@ -2,21 +2,21 @@
 import { invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { propertyPath } from './schema-path.js';
-import { faultsBy, rowsFor, type Rule } from './constraint-table.js';
+import { checkConstraints, constraintBuilders, type Constraint } from './constraint-table.js';
 
-const { missing, barred, wrong } = rowsFor<SchemaNode>();
+const { missing, barred, wrong } = constraintBuilders<SchemaNode>();
 const listType = 'x-kubernetes-list-type';
 const listKeys = 'x-kubernetes-list-map-keys';
 
 const partOfSet = 'must be atomic as item of a list with x-kubernetes-list-type=set';
 
 const isNullable = (node: SchemaNode): boolean => node['nullable'] === true;
-const notNullable = (type: 'set' | 'map'): Rule =>
+const notNullable = (type: 'set' | 'map'): Constraint =>
   barred('nullable', `cannot be nullable when x-kubernetes-list-type is ${type}`, isNullable);
 
-const ofSets: readonly Rule[] = [notNullable('set')];
-const ofArraySets: readonly Rule[] = [
-  ...ofSets,
+const setItemChecks: readonly Constraint[] = [notNullable('set')];
+const arraySetItemChecks: readonly Constraint[] = [
+  ...setItemChecks,
   wrong(
     listType,
     partOfSet,
@@ -29,7 +29,7 @@ const ofArraySets: readonly Rule[] = [
       : undefined,
 ];
 
-const ofMaps: readonly Rule[] = [
+const mapItemChecks: readonly Constraint[] = [
   notNullable('map'),
   ({ type = '' }, path) =>
     type === 'object'
@@ -44,10 +44,10 @@ const ofMaps: readonly Rule[] = [
 const keysOf = (list: SchemaNode): readonly string[] => list[listKeys] ?? [];
 
 /** Constraints on a map list whose items are objects. */
-const ofKeyedLists: readonly Rule[] = [
+const mapListChecks: readonly Constraint[] = [
   wrong(listKeys, 'entries must all be names of item properties', (list) => {
-    const members = list.items?.properties ?? {};
-    return keysOf(list).some((key) => !Object.hasOwn(members, key));
+    const properties = list.items?.properties ?? {};
+    return keysOf(list).some((key) => !Object.hasOwn(properties, key));
   }),
   wrong(
     listKeys,
@@ -56,7 +56,7 @@ const ofKeyedLists: readonly Rule[] = [
   ),
 ];
 
-const ofKeys: readonly Rule[] = [
+const keyChecks: readonly Constraint[] = [
   // kube-apiserver quotes the type of the items here.
   ({ type }, path) =>
     type === 'array' || type === 'object'
@@ -72,8 +72,8 @@ const ofKeys: readonly Rule[] = [
     isNullable,
   ),
 ];
-const ofOptionalKeys: readonly Rule[] = [
-  ...ofKeys,
+const optionalKeyChecks: readonly Constraint[] = [
+  ...keyChecks,
   missing(
     'default',
     'this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property',
@@ -81,20 +81,26 @@ const ofOptionalKeys: readonly Rule[] = [
   ),
 ];
 
-export function* itemFaults(list: SchemaNode, path: string): Generator<FieldError> {
+export function* listItemErrors(list: SchemaNode, path: string): Generator<FieldError> {
   const { items } = list;
   if (items === undefined || Array.isArray(items)) return;
   const itemPath = `${path}.items`;
   if (list[listType] === 'set')
-    yield* faultsBy(list.type === 'array' ? ofArraySets : ofSets, items, itemPath);
+    yield* checkConstraints(
+      list.type === 'array' ? arraySetItemChecks : setItemChecks,
+      items,
+      itemPath,
+    );
   if (list[listType] !== 'map') return;
-  yield* faultsBy(ofMaps, items, itemPath);
-  if (items.type === 'object') yield* faultsBy(ofKeyedLists, list, path);
+  yield* checkConstraints(mapItemChecks, items, itemPath);
+  if (items.type === 'object') yield* checkConstraints(mapListChecks, list, path);
   const required = new Set(items.required);
   for (const key of new Set(keysOf(list))) {
-    const member = Object.hasOwn(items.properties ?? {}, key) ? items.properties?.[key] : undefined;
-    if (member === undefined) continue;
-    const rules = required.has(key) ? ofKeys : ofOptionalKeys;
-    yield* faultsBy(rules, member, propertyPath(itemPath, key));
+    const property = Object.hasOwn(items.properties ?? {}, key)
+      ? items.properties?.[key]
+      : undefined;
+    if (property === undefined) continue;
+    const rules = required.has(key) ? keyChecks : optionalKeyChecks;
+    yield* checkConstraints(rules, property, propertyPath(itemPath, key));
   }
 }

@@ -2,16 +2,16 @@
 // oneOf and not define the structure, while nodes in those branches only validate values.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
-export interface SchemaPart {
+export interface LocatedNode {
   readonly node: SchemaNode;
   readonly path: string;
 }
 
-export interface SchemaPlace extends SchemaPart {
+export interface SchemaLocation extends LocatedNode {
   /** `branch` applies to a junctor's branches and to everything inside them. */
   readonly role: 'root' | 'member' | 'item' | 'branch';
   /** Whether the node may use the int-or-string anyOf pattern. */
-  readonly mayTakeEither: boolean;
+  readonly allowsIntOrString: boolean;
 }
 
 export const propertyPath = (path: string, name: string): string => `${path}.properties[${name}]`;
@@ -24,8 +24,8 @@ export const branchesOf = (
   // Safe because the schema was decoded as JSONSchemaProps.
 ): readonly SchemaNode[] => (node[keyword] as readonly SchemaNode[] | undefined) ?? noBranches;
 
-export function branchesAt({ node, path }: SchemaPart): SchemaPart[] {
-  const branches: SchemaPart[] = [];
+export function branchesAt({ node, path }: LocatedNode): LocatedNode[] {
+  const branches: LocatedNode[] = [];
   for (const keyword of ['allOf', 'anyOf', 'oneOf'] as const)
     for (const [index, branch] of branchesOf(node, keyword).entries())
       branches.push({ node: branch, path: `${path}.${keyword}[${index}]` });
@@ -36,20 +36,20 @@ export function branchesAt({ node, path }: SchemaPart): SchemaPart[] {
 }
 
 /** Yields every node once, in no order. Skips additionalProperties in branches, which forbid it. */
-export function* placesIn(schema: SchemaNode, path: string): Generator<SchemaPlace> {
-  const left: SchemaPlace[] = [{ node: schema, path, role: 'root', mayTakeEither: true }];
-  for (let place = left.pop(); place !== undefined; place = left.pop()) {
-    yield place;
-    addPlacesBelow(place, left);
+export function* walkSchema(schema: SchemaNode, path: string): Generator<SchemaLocation> {
+  const pending: SchemaLocation[] = [{ node: schema, path, role: 'root', allowsIntOrString: true }];
+  for (let location = pending.pop(); location !== undefined; location = pending.pop()) {
+    yield location;
+    pushChildren(location, pending);
   }
 }
 
-function addPlacesBelow(place: SchemaPlace, places: SchemaPlace[]): void {
-  const { node, path } = place;
-  const isBranch = place.role === 'branch';
+function pushChildren(location: SchemaLocation, locations: SchemaLocation[]): void {
+  const { node, path } = location;
+  const isBranch = location.role === 'branch';
   const add = (inner: SchemaNode, innerPath: string, role: 'member' | 'item'): void => {
     const here = isBranch ? 'branch' : role;
-    places.push({ node: inner, path: innerPath, role: here, mayTakeEither: !isBranch });
+    locations.push({ node: inner, path: innerPath, role: here, allowsIntOrString: !isBranch });
   };
   const { additionalProperties, items, properties } = node;
   if (properties !== undefined)
@@ -59,15 +59,16 @@ function addPlacesBelow(place: SchemaPlace, places: SchemaPlace[]): void {
   if (typeof additionalProperties === 'object' && !isBranch)
     add(additionalProperties, `${path}.additionalProperties`, 'member');
   const first = isBranch ? undefined : branchesOf(node, 'allOf')[0];
-  const told = place.mayTakeEither && takesEither(node) ? { ...node, anyOf: undefined } : node;
-  for (const branch of branchesAt({ node: told, path }))
-    places.push({ ...branch, role: 'branch', mayTakeEither: branch.node === first });
+  const effective =
+    location.allowsIntOrString && isIntOrStringAnyOf(node) ? { ...node, anyOf: undefined } : node;
+  for (const branch of branchesAt({ node: effective, path }))
+    locations.push({ ...branch, role: 'branch', allowsIntOrString: branch.node === first });
 }
 
 /**
  * Detects exactly `anyOf: [{type: integer}, {type: string}]`, the only types allowed in branches.
  */
-function takesEither(node: SchemaNode): boolean {
+function isIntOrStringAnyOf(node: SchemaNode): boolean {
   const types = branchesOf(node, 'anyOf');
   return types.length === 2 && isOnly('integer', types[0]) && isOnly('string', types[1]);
 }
@@ -76,13 +77,13 @@ const isOnly = (type: string, node: SchemaNode = {}): boolean =>
   node.type === type && keywordsOf(node).length === 1;
 
 /** Keywords that are only documentation. */
-const remarks: ReadonlySet<string> = new Set(['example', 'externalDocs']);
+const docKeywords: ReadonlySet<string> = new Set(['example', 'externalDocs']);
 
 /** Returns the keywords that are set. '', false and empty lists count as unset. */
 export const keywordsOf = (node: SchemaNode): string[] =>
-  Object.keys(node).filter((keyword) => isSaid(node[keyword]) && !remarks.has(keyword));
+  Object.keys(node).filter((keyword) => isKeywordSet(node[keyword]) && !docKeywords.has(keyword));
 
-export const isSaid = (value: unknown): boolean =>
+export const isKeywordSet = (value: unknown): boolean =>
   value !== undefined &&
   value !== null &&
   value !== '' &&

@@ -2,29 +2,29 @@
 // their type, and nodes inside them may only validate values.
 import { invalid } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { isSaid, keywordsOf, propertyPath, type SchemaPlace } from './schema-path.js';
-import { rowsFor, type Rule } from './constraint-table.js';
+import { isKeywordSet, keywordsOf, propertyPath, type SchemaLocation } from './schema-path.js';
+import { constraintBuilders, type Constraint } from './constraint-table.js';
 
 type Test = (node: SchemaNode) => boolean;
 
-const { missing, barred, wrong } = rowsFor<SchemaNode>();
+const { missing, barred, wrong } = constraintBuilders<SchemaNode>();
 
 const isUntyped: Test = ({ type }) => (type ?? '') === '';
-const takesEither: Test = (node) => node['x-kubernetes-int-or-string'] === true;
+const isIntOrString: Test = (node) => node['x-kubernetes-int-or-string'] === true;
 const keepsUnknown: Test = (node) => node['x-kubernetes-preserve-unknown-fields'] === true;
 const embeds: Test = (node) => node['x-kubernetes-embedded-resource'] === true;
-const hasMembers: Test = ({ properties = {} }) => Object.keys(properties).length > 0;
+const hasProperties: Test = ({ properties = {} }) => Object.keys(properties).length > 0;
 const isOpen: Test = ({ additionalProperties }) => additionalProperties !== undefined;
 
-const untyped = (place: string): Rule =>
+const untyped = (where: string): Constraint =>
   missing(
     'type',
-    `must not be empty ${place}`,
-    (node) => isUntyped(node) && !takesEither(node) && !keepsUnknown(node) && !embeds(node),
+    `must not be empty ${where}`,
+    (node) => isUntyped(node) && !isIntOrString(node) && !keepsUnknown(node) && !embeds(node),
   );
 
-const member =
-  (name: string, type: string): Rule =>
+const propertyHasType =
+  (name: string, type: string): Constraint =>
   ({ properties = {} }, path) => {
     const node = Object.hasOwn(properties, name) ? properties[name] : undefined;
     if (node === undefined || node.type === type) return undefined;
@@ -32,26 +32,30 @@ const member =
   };
 
 /** Constraints on the fields that every resource has. */
-const ofResource = [
-  member('apiVersion', 'string'),
-  member('kind', 'string'),
-  member('metadata', 'object'),
+const resourceChecks = [
+  propertyHasType('apiVersion', 'string'),
+  propertyHasType('kind', 'string'),
+  propertyHasType('metadata', 'object'),
 ];
 
 const objectIfEmbedded = 'must be object if x-kubernetes-embedded-resource is true';
 const oneOrOther = 'must be false if x-kubernetes-int-or-string is true';
 
-const ofAll: readonly Rule[] = [
+const commonChecks: readonly Constraint[] = [
   missing('items', 'must be specified', ({ type, items }) => type === 'array' && !items),
   wrong(
     'x-kubernetes-preserve-unknown-fields',
     oneOrOther,
-    (node) => takesEither(node) && keepsUnknown(node),
+    (node) => isIntOrString(node) && keepsUnknown(node),
   ),
-  wrong('x-kubernetes-embedded-resource', oneOrOther, (node) => takesEither(node) && embeds(node)),
+  wrong(
+    'x-kubernetes-embedded-resource',
+    oneOrOther,
+    (node) => isIntOrString(node) && embeds(node),
+  ),
 ];
 
-const ofEmbedded: readonly Rule[] = [
+const embeddedChecks: readonly Constraint[] = [
   missing('type', objectIfEmbedded, isUntyped),
   wrong('type', objectIfEmbedded, (node) => !isUntyped(node) && node.type !== 'object'),
   barred(
@@ -62,9 +66,9 @@ const ofEmbedded: readonly Rule[] = [
   missing(
     'properties',
     'must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields',
-    (node) => !hasMembers(node) && !keepsUnknown(node),
+    (node) => !hasProperties(node) && !keepsUnknown(node),
   ),
-  ...ofResource,
+  ...resourceChecks,
 ];
 
 /** A schema may only constrain name and generateName in the root's metadata. */
@@ -78,7 +82,7 @@ const isMoreThanName: Test = ({ properties = {} }) => {
   );
 };
 
-const ofRoot: readonly Rule[] = [
+const rootChecks: readonly Constraint[] = [
   untyped('at the root'),
   wrong('type', 'must be object at the root', (node) => !isUntyped(node) && node.type !== 'object'),
   barred('additionalProperties', 'must not be used at the root', isOpen),
@@ -87,21 +91,21 @@ const ofRoot: readonly Rule[] = [
     'must not specify anything other than name and generateName, but metadata is implicitly specified',
     isMoreThanName,
   ),
-  ...ofResource,
+  ...resourceChecks,
 ];
 
-const isGiven = (value: unknown): boolean => value !== undefined && value !== null;
+const isNonNull = (value: unknown): boolean => value !== undefined && value !== null;
 
 const absent = (
   how: 'empty' | 'undefined' | 'false',
   keywords: readonly string[],
-  isSet = isSaid,
-): Rule[] =>
+  isSet = isKeywordSet,
+): Constraint[] =>
   keywords.map((keyword) =>
     barred(keyword, `must be ${how} to be structural`, (node) => isSet(node[keyword])),
   );
 
-const ofBranch: readonly Rule[] = [
+const branchChecks: readonly Constraint[] = [
   ...absent('empty', [
     'type',
     'title',
@@ -110,7 +114,7 @@ const ofBranch: readonly Rule[] = [
     'x-kubernetes-validations',
   ]),
   ...absent('undefined', ['additionalProperties']),
-  ...absent('undefined', ['default', 'x-kubernetes-list-type', 'x-kubernetes-map-type'], isGiven),
+  ...absent('undefined', ['default', 'x-kubernetes-list-type', 'x-kubernetes-map-type'], isNonNull),
   ...absent('false', [
     'nullable',
     'x-kubernetes-preserve-unknown-fields',
@@ -123,17 +127,17 @@ const ofBranch: readonly Rule[] = [
 ];
 
 const plain = {
-  root: [...ofAll, ...ofRoot],
-  item: [...ofAll, untyped('for specified array items')],
-  member: [...ofAll, untyped('for specified object fields')],
-  branch: ofBranch,
+  root: [...commonChecks, ...rootChecks],
+  item: [...commonChecks, untyped('for specified array items')],
+  member: [...commonChecks, untyped('for specified object fields')],
+  branch: branchChecks,
 };
 const embedding = {
-  root: [...plain.root, ...ofEmbedded],
-  item: [...plain.item, ...ofEmbedded],
-  member: [...plain.member, ...ofEmbedded],
-  branch: ofBranch,
+  root: [...plain.root, ...embeddedChecks],
+  item: [...plain.item, ...embeddedChecks],
+  member: [...plain.member, ...embeddedChecks],
+  branch: branchChecks,
 };
 
-export const rulesFor = ({ node, role }: SchemaPlace): readonly Rule[] =>
+export const rulesFor = ({ node, role }: SchemaLocation): readonly Constraint[] =>
   (embeds(node) ? embedding : plain)[role];

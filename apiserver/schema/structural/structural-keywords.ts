@@ -1,58 +1,66 @@
 // Validates the keywords in a CRD schema. It applies the per-node constraints of
 // keyword-constraints.ts and the restrictions inside server-managed metadata.
-import { violationsMax, type FieldError } from '../../apimachinery/validation/field-error.js';
+import { maxFieldErrors, type FieldError } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { foreignFacts, keywordFacts, type KeywordFacts } from './keyword-constraints.js';
-import { itemFaults } from './list-type-constraints.js';
-import { branchesAt, propertyPath, type SchemaPart } from './schema-path.js';
-import { faultsBy, rowsFor, type Rule } from './constraint-table.js';
+import {
+  unsupportedKeywordConstraints,
+  keywordConstraints,
+  type KeywordConstraints,
+} from './keyword-constraints.js';
+import { listItemErrors } from './list-type-constraints.js';
+import { branchesAt, propertyPath, type LocatedNode } from './schema-path.js';
+import { checkConstraints, constraintBuilders, type Constraint } from './constraint-table.js';
 import { sorted } from './structural.js';
-import { ruleFaults } from './cel-rule-fields.js';
+import { celRuleFieldErrors } from './cel-rule-fields.js';
 
 /** Returns sorted errors, stopping once there are more than a response can list. */
 export function keywordErrors(schema: SchemaNode, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  for (const part of partsOf(schema, path))
-    for (const fault of faultsOf(part)) {
-      errors.push(fault);
-      if (errors.length > violationsMax) return sorted(errors);
+  for (const part of walkNodes(schema, path))
+    for (const error of nodeErrors(part)) {
+      errors.push(error);
+      if (errors.length > maxFieldErrors) return sorted(errors);
     }
   return sorted(errors);
 }
 
 /** Returns true if the schema uses unsupported keywords, which other checks cannot process. */
-export function hasForeignKeywords(schema: SchemaNode, path: string): boolean {
-  for (const { node } of partsOf(schema, path))
-    for (const _fault of faultsByKeyword(node, path, foreignFacts)) return true;
+export function hasUnsupportedKeywords(schema: SchemaNode, path: string): boolean {
+  for (const { node } of walkNodes(schema, path))
+    for (const _error of checkKeywords(node, path, unsupportedKeywordConstraints)) return true;
   return false;
 }
 
-const allFacts: KeywordFacts = new Map([...foreignFacts, ...keywordFacts]);
+const allConstraints: KeywordConstraints = new Map([
+  ...unsupportedKeywordConstraints,
+  ...keywordConstraints,
+]);
 
-function* faultsOf({ node, path, head }: Part): Generator<FieldError> {
-  yield* faultsByKeyword(node, path, allFacts);
-  if (node['x-kubernetes-list-type'] !== undefined) yield* itemFaults(node, path);
-  if (node['x-kubernetes-validations'] !== undefined) yield* ruleFaults(node, path);
-  if (head !== undefined) yield* faultsBy(head, node, path);
+function* nodeErrors({ node, path, metaChecks }: Part): Generator<FieldError> {
+  yield* checkKeywords(node, path, allConstraints);
+  if (node['x-kubernetes-list-type'] !== undefined) yield* listItemErrors(node, path);
+  if (node['x-kubernetes-validations'] !== undefined) yield* celRuleFieldErrors(node, path);
+  if (metaChecks !== undefined) yield* checkConstraints(metaChecks, node, path);
 }
 
-function* faultsByKeyword(
+function* checkKeywords(
   node: SchemaNode,
   path: string,
-  facts: KeywordFacts,
+  constraints: KeywordConstraints,
 ): Generator<FieldError> {
   for (const keyword of Object.keys(node)) {
-    const rules = facts.get(keyword);
-    if (rules !== undefined && (node[keyword] ?? null) !== null) yield* faultsBy(rules, node, path);
+    const rules = constraints.get(keyword);
+    if (rules !== undefined && (node[keyword] ?? null) !== null)
+      yield* checkConstraints(rules, node, path);
   }
 }
 
-interface Part extends SchemaPart {
+interface Part extends LocatedNode {
   /** The constraints inside a resource's metadata, kind and apiVersion. Undefined elsewhere. */
-  readonly head: readonly Rule[] | undefined;
+  readonly metaChecks: readonly Constraint[] | undefined;
 }
 
-const { barred } = rowsFor<SchemaNode>();
+const { barred } = constraintBuilders<SchemaNode>();
 const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resource'] === true;
 
 const noResource = barred(
@@ -60,38 +68,44 @@ const noResource = barred(
   'must not be used inside of resource meta',
   embeds,
 );
-const noDefault = (where: string): Rule =>
+const noDefault = (where: string): Constraint =>
   barred('default', `must not be set ${where}`, (node) => (node.default ?? null) !== null);
 
 /** Constraints by resource field: metadata, kind or apiVersion. */
-type Heads = ReadonlyMap<string, readonly Rule[]>;
-const headsWith = (rulesFor: (member: string) => readonly Rule[]): Heads =>
-  new Map(['metadata', 'kind', 'apiVersion'].map((member) => [member, rulesFor(member)]));
+type MetaChecks = ReadonlyMap<string, readonly Constraint[]>;
+const createMetaChecks = (rulesFor: (field: string) => readonly Constraint[]): MetaChecks =>
+  new Map(['metadata', 'kind', 'apiVersion'].map((field) => [field, rulesFor(field)]));
 
-const ofEmbedded = headsWith(() => [noResource]);
-const ofRoot = headsWith((member) => [noResource, noDefault(`in top-level ${member}`)]);
-const ofMaps = [noResource, noDefault('inside additionalProperties applying to object metadata')];
+const embeddedMetaChecks = createMetaChecks(() => [noResource]);
+const rootMetaChecks = createMetaChecks((field) => [
+  noResource,
+  noDefault(`in top-level ${field}`),
+]);
+const mapValueChecks = [
+  noResource,
+  noDefault('inside additionalProperties applying to object metadata'),
+];
 
 /** Yields each node once, in no order, including additionalProperties in branches. */
-function* partsOf(schema: SchemaNode, path: string): Generator<Part> {
-  const left: Part[] = [{ node: schema, path, head: undefined }];
-  for (let part = left.pop(); part !== undefined; part = left.pop()) {
+function* walkNodes(schema: SchemaNode, path: string): Generator<Part> {
+  const pending: Part[] = [{ node: schema, path, metaChecks: undefined }];
+  for (let part = pending.pop(); part !== undefined; part = pending.pop()) {
     yield part;
-    const ofResource = embeds(part.node) ? ofEmbedded : undefined;
-    addPartsBelow(part, part.node === schema ? ofRoot : ofResource, left);
+    const resourceChecks = embeds(part.node) ? embeddedMetaChecks : undefined;
+    pushChildren(part, part.node === schema ? rootMetaChecks : resourceChecks, pending);
   }
 }
 
-function addPartsBelow(part: Part, heads: Heads | undefined, parts: Part[]): void {
-  const { node, path, head } = part;
+function pushChildren(part: Part, checksByField: MetaChecks | undefined, parts: Part[]): void {
+  const { node, path, metaChecks } = part;
   const { additionalProperties, items, properties = {} } = node;
-  const add = (inner: SchemaNode, innerPath: string, its: Part['head']): void => {
-    parts.push({ node: inner, path: innerPath, head: its });
+  const add = (inner: SchemaNode, innerPath: string, innerChecks: Part['metaChecks']): void => {
+    parts.push({ node: inner, path: innerPath, metaChecks: innerChecks });
   };
   for (const name of Object.keys(properties))
-    add(properties[name] ?? {}, propertyPath(path, name), head ?? heads?.get(name));
-  if (items !== undefined && !Array.isArray(items)) add(items, `${path}.items`, head);
+    add(properties[name] ?? {}, propertyPath(path, name), metaChecks ?? checksByField?.get(name));
+  if (items !== undefined && !Array.isArray(items)) add(items, `${path}.items`, metaChecks);
   if (typeof additionalProperties === 'object')
-    add(additionalProperties, `${path}.additionalProperties`, head && ofMaps);
-  for (const branch of branchesAt(part)) add(branch.node, branch.path, head);
+    add(additionalProperties, `${path}.additionalProperties`, metaChecks && mapValueChecks);
+  for (const branch of branchesAt(part)) add(branch.node, branch.path, metaChecks);
 }

@@ -1,28 +1,28 @@
 // Checks that a CRD schema is structural, so that objects can be pruned, defaulted and merged
 // without evaluating allOf, anyOf, oneOf or not.
-import { errorCharactersMax } from '../../apimachinery/api-error.js';
-import { compareText } from '../../apimachinery/utf8-compare.js';
+import { maxErrorCharacters } from '../../apimachinery/api-error.js';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
 import {
   invalid,
   required,
-  violationsMax,
+  maxFieldErrors,
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { goPattern, PatternError } from '../regex/re2.js';
 import { patternSize } from '../regex/pattern-size.js';
-import { branchesAt, placesIn, propertyPath, type SchemaPart } from './schema-path.js';
+import { branchesAt, walkSchema, propertyPath, type LocatedNode } from './schema-path.js';
 import { rulesFor } from './structural-constraints.js';
 
 /** Returns sorted errors, stopping once there are more than a response can list. */
 export function structuralErrors(schema: SchemaNode, path: string): FieldError[] {
   const errors: FieldError[] = [];
   let characters = 0;
-  for (const error of faults(schema, path)) {
+  for (const error of findErrors(schema, path)) {
     if (error === 'too many patterns') return [invalid(path, 'object', patternsAdvice)];
     errors.push(error);
     characters += error.field.length + error.message.length;
-    if (errors.length > violationsMax || characters > errorCharactersMax) break;
+    if (errors.length > maxFieldErrors || characters > maxErrorCharacters) break;
   }
   return sorted(errors);
 }
@@ -33,29 +33,32 @@ const patternsAdvice = 'the patterns of a schema must not be so many, or so larg
 export const sorted = (errors: readonly FieldError[]): FieldError[] =>
   errors
     .map((error) => ({ error, line: `${error.field}: ${error.message}` }))
-    .sort((a, b) => compareText(a.line, b.line))
+    .sort((a, b) => compareUtf8(a.line, b.line))
     .map(({ error }) => error);
 
-function* faults(schema: SchemaNode, path: string): Generator<FieldError | 'too many patterns'> {
+function* findErrors(
+  schema: SchemaNode,
+  path: string,
+): Generator<FieldError | 'too many patterns'> {
   const patterns = new Patterns();
-  for (const place of placesIn(schema, path)) {
-    const { node, path: at } = place;
-    for (const rule of rulesFor(place)) {
+  for (const location of walkSchema(schema, path)) {
+    const { node, path: at } = location;
+    for (const rule of rulesFor(location)) {
       const error = rule(node, at);
       if (error !== undefined) yield error;
     }
     const { pattern } = node;
     if (typeof pattern !== 'string' || pattern === '') continue;
     const problem = patterns.problem(pattern);
-    if (patterns.size > patternsSizeMax) yield 'too many patterns';
+    if (patterns.size > maxTotalPatternSize) yield 'too many patterns';
     if (problem !== undefined) yield invalid(`${at}.pattern`, pattern, problem);
   }
   for (const branch of branchesAt({ node: schema, path })) yield* undeclared(branch, schema, path);
 }
 
 /** The total size of a schema's patterns, which compiles in about 100 ms. */
-const patternsSizeMax = 50_000;
-const sizeOfAnother = 2;
+const maxTotalPatternSize = 50_000;
+const perPatternOverhead = 2;
 
 /** Checks each distinct pattern of a schema once, and tracks their total size. */
 class Patterns {
@@ -64,14 +67,14 @@ class Patterns {
 
   problem(text: string): string | undefined {
     if (this.#problems.has(text)) return this.#problems.get(text);
-    this.size += patternSize(text) + sizeOfAnother;
-    const problem = this.size > patternsSizeMax ? undefined : problemOf(text);
+    this.size += patternSize(text) + perPatternOverhead;
+    const problem = this.size > maxTotalPatternSize ? undefined : patternError(text);
     this.#problems.set(text, problem);
     return problem;
   }
 }
 
-function problemOf(text: string): string | undefined {
+function patternError(text: string): string | undefined {
   try {
     goPattern(text);
     return undefined;
@@ -83,7 +86,7 @@ function problemOf(text: string): string | undefined {
 
 /** Reports fields that a root branch mentions but that are not declared outside it. */
 function* undeclared(
-  branch: SchemaPart,
+  branch: LocatedNode,
   outer: SchemaNode | undefined,
   outerPath: string,
 ): Generator<FieldError> {

@@ -3,7 +3,7 @@ import {
   duplicate,
   invalid,
   required,
-  violationsMax,
+  maxFieldErrors,
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import { setKey } from '../../apimachinery/json/json.js';
@@ -17,20 +17,25 @@ import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js
 import { isDns1035Label } from '../../apimachinery/validation/names.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { objectMeta } from '../compile-type.js';
-import { decodeProblem } from '../decode-error.js';
+import { findDecodeError } from '../decode-error.js';
 import { identityOf } from '../unique-items.js';
 import { checkValue } from './value-validation/validate.js';
 
 /** Returns all errors, stopping soon after maxFieldErrors. `path` is '' for a whole object. */
-export function checkCustom(value: Json, schema: SchemaNode, path = '', old?: Json): FieldError[] {
+export function validateCustomResource(
+  value: Json,
+  schema: SchemaNode,
+  path = '',
+  old?: Json,
+): FieldError[] {
   const errors = checkValue(value, schema, path, old);
-  const repeated = repeatsBelow(value, schema, path);
+  const repeated = duplicateErrors(value, schema, path);
   // Ratcheting: if the old object already had duplicates, they do not block the update.
-  if (repeated.length > 0 && (old === undefined || repeatsBelow(old, schema, path).length === 0))
+  if (repeated.length > 0 && (old === undefined || duplicateErrors(old, schema, path).length === 0))
     errors.push(...repeated);
   visit(value, schema, path, (inner, node, at) => {
-    if (embeds(node) && isJsonObject(inner)) errors.push(...embeddedResource(inner, at));
-    return errors.length < violationsMax;
+    if (embeds(node) && isJsonObject(inner)) errors.push(...validateEmbeddedResource(inner, at));
+    return errors.length < maxFieldErrors;
   });
   return errors;
 }
@@ -39,55 +44,55 @@ const join = (path: string, key: string): string => (path === '' ? key : `${path
 const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resource'] === true;
 
 /** Returns false to stop the traversal. */
-type Look = (value: Json, node: SchemaNode, path: string) => boolean;
+type Visitor = (value: Json, node: SchemaNode, path: string) => boolean;
 
 /**
  * Visits the nodes that may contain sets, map lists or embedded resources. Returns false if
  * stopped.
  */
-function visit(value: Json, node: SchemaNode, path: string, look: Look): boolean {
-  if (typeof value !== 'object' || value === null || !isLookedAt(node)) return true;
-  if (!look(value, node, path)) return false;
+function visit(value: Json, node: SchemaNode, path: string, visitor: Visitor): boolean {
+  if (typeof value !== 'object' || value === null || !needsVisit(node)) return true;
+  if (!visitor(value, node, path)) return false;
   const { additionalProperties, items, properties } = node;
   if (Array.isArray(value)) {
-    if (items === undefined || !isLookedAt(items)) return true;
-    return value.every((item, index) => visit(item, items, `${path}[${index}]`, look));
+    if (items === undefined || !needsVisit(items)) return true;
+    return value.every((item, index) => visit(item, items, `${path}[${index}]`, visitor));
   }
   for (const key of Object.keys(value)) {
-    const member = value[key];
+    const property = value[key];
     const isDeclared = properties !== undefined && Object.hasOwn(properties, key);
     const child = isDeclared ? properties[key] : additionalProperties;
-    if (member === undefined || typeof child !== 'object') continue;
-    if (!visit(member, child, join(path, key), look)) return false;
+    if (property === undefined || typeof child !== 'object') continue;
+    if (!visit(property, child, join(path, key), visitor)) return false;
   }
   return true;
 }
 
-const lookedAt = new WeakMap<SchemaNode, boolean>();
+const needsVisitCache = new WeakMap<SchemaNode, boolean>();
 
 /** Returns whether the subtree has a set, a map list or an embedded resource. Most do not. */
-function isLookedAt(node: SchemaNode): boolean {
-  const known = lookedAt.get(node);
+function needsVisit(node: SchemaNode): boolean {
+  const known = needsVisitCache.get(node);
   if (known !== undefined) return known;
   const { additionalProperties, items, properties = {} } = node;
   const found =
     embeds(node) ||
     isDistinct(node['x-kubernetes-list-type']) ||
-    (items !== undefined && isLookedAt(items)) ||
-    (typeof additionalProperties === 'object' && isLookedAt(additionalProperties)) ||
-    Object.values(properties).some(isLookedAt);
-  lookedAt.set(node, found);
+    (items !== undefined && needsVisit(items)) ||
+    (typeof additionalProperties === 'object' && needsVisit(additionalProperties)) ||
+    Object.values(properties).some(needsVisit);
+  needsVisitCache.set(node, found);
   return found;
 }
 
 const isDistinct = (listType: string | undefined): boolean =>
   listType === 'set' || listType === 'map';
 
-function repeatsBelow(value: Json, schema: SchemaNode, path: string): FieldError[] {
+function duplicateErrors(value: Json, schema: SchemaNode, path: string): FieldError[] {
   const errors: FieldError[] = [];
   visit(value, schema, path, (inner, node, at) => {
     if (Array.isArray(inner)) repeatedItems(inner, node, at, errors);
-    return errors.length < violationsMax;
+    return errors.length < maxFieldErrors;
   });
   return errors;
 }
@@ -110,16 +115,16 @@ function repeatedItems(
   /**
    * Whether each identity was reported. A list may have 50,000 items, usually keyed by one string.
    */
-  const told = new Map<string, boolean>();
+  const reported = new Map<string, boolean>();
   for (const [index, item] of list.entries()) {
     const name = onlyKey !== undefined && isJsonObject(item) ? item[onlyKey] : undefined;
     // A fast path for string keys. No other identity starts with an apostrophe.
     const identity = typeof name === 'string' ? `'${name}` : identityOf(compared(item));
-    const isTold = told.get(identity);
-    if (isTold === undefined) told.set(identity, false);
-    if (isTold !== false) continue;
-    told.set(identity, true);
-    if (errors.push(duplicate(`${path}[${index}]`, compared(item))) >= violationsMax) return;
+    const isReported = reported.get(identity);
+    if (isReported === undefined) reported.set(identity, false);
+    if (isReported !== false) continue;
+    reported.set(identity, true);
+    if (errors.push(duplicate(`${path}[${index}]`, compared(item))) >= maxFieldErrors) return;
   }
 }
 
@@ -149,20 +154,20 @@ export function embeddedResources(value: Json, node: SchemaNode): Embedded[] {
 }
 
 /** Returns a decoding error, which suppresses all other errors for the resource. */
-export function embeddedProblem({ resource, path }: Embedded): FieldError | undefined {
+export function embeddedDecodeError({ resource, path }: Embedded): FieldError | undefined {
   for (const key of ['apiVersion', 'kind'] as const) {
     const value = resource[key];
     if (value !== undefined && typeof value !== 'string')
       return invalid(join(path, key), value, 'must be a string');
   }
   const { metadata = null } = resource;
-  const problem = decodeProblem(metadata, objectMeta());
+  const problem = findDecodeError(metadata, objectMeta());
   return problem === undefined ? undefined : invalid(join(path, 'metadata'), metadata, problem);
 }
 
 /** Validates the apiVersion, kind and metadata of an embedded resource. */
-export function embeddedResource(resource: JsonObject, path: string): FieldError[] {
-  const problem = embeddedProblem({ resource, path });
+export function validateEmbeddedResource(resource: JsonObject, path: string): FieldError[] {
+  const problem = embeddedDecodeError({ resource, path });
   if (problem !== undefined) return [problem];
   const { apiVersion, kind, metadata } = resource;
   const errors = [...absenceErrors(apiVersion, join(path, 'apiVersion'))];

@@ -3,8 +3,8 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { UsageError } from '../../flags/config.js';
-import { children, text } from '../../kinds/validation/field-accessors.js';
-import { checkFields, struct, texts } from '../../apimachinery/config-file.js';
+import { getObjects, getString } from '../../kinds/validation/field-accessors.js';
+import { checkFields, struct, stringFields } from '../../apimachinery/config-file.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { decodeText } from '../../apimachinery/text-encoding.js';
 import { parseYamlDocument } from '../../apimachinery/yaml/yaml.js';
@@ -14,7 +14,7 @@ const versions = ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1'];
 const shape = struct('AdmissionConfiguration', {
   plugins: {
     list: struct('AdmissionPluginConfiguration', {
-      ...texts('name', 'path'),
+      ...stringFields('name', 'path'),
       configuration: 'any',
     }),
   },
@@ -36,7 +36,7 @@ const configurable = [
 ];
 
 /** Legacy files predate AdmissionConfiguration. Their top-level field identifies the plugin. */
-const oldForms: Readonly<Record<string, string>> = {
+const legacyFields: Readonly<Record<string, string>> = {
   imagePolicy: 'ImagePolicyWebhook',
   podNodeSelectorPluginConfig: 'PodNodeSelector',
 };
@@ -48,20 +48,20 @@ export async function readPluginConfigurations(
   try {
     return await read(path);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`--admission-control-config-file ${path}: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new UsageError(`--admission-control-config-file ${path}: ${reason}`);
   }
 }
 
 /** Creates the error for an invalid plugin configuration. */
-export function wrongConfiguration(plugin: string, error: unknown): UsageError {
-  const why = error instanceof Error ? error.message : String(error);
-  return new UsageError(`--admission-control-config-file: ${plugin}: ${why}`);
+export function invalidPluginConfiguration(plugin: string, error: unknown): UsageError {
+  const reason = error instanceof Error ? error.message : String(error);
+  return new UsageError(`--admission-control-config-file: ${plugin}: ${reason}`);
 }
 
 async function read(path: string): Promise<ReadonlyMap<string, JsonObject>> {
   const file = await readYaml(path);
-  const old = Object.entries(oldForms).filter(([field]) => file[field] !== undefined);
+  const old = Object.entries(legacyFields).filter(([field]) => file[field] !== undefined);
   if (file['kind'] === undefined && old.length > 0)
     return new Map(old.map(([, name]) => [name, file]));
   if (
@@ -71,16 +71,16 @@ async function read(path: string): Promise<ReadonlyMap<string, JsonObject>> {
     throw new Error(`expected an AdmissionConfiguration of ${versions.join(', ')}`);
   checkFields(file, shape);
   const found = new Map<string, JsonObject>();
-  for (const plugin of children(file, 'plugins')) {
-    const name = text(plugin, 'name');
+  for (const plugin of getObjects(file, 'plugins')) {
+    const name = getString(plugin, 'name');
     const { configuration } = plugin;
     if (!configurable.includes(name))
       throw new Error(
         `a configuration of ${JSON.stringify(name)} is not implemented; configurable plugins: ${configurable.join(', ')}`,
       );
-    const other = text(plugin, 'path');
+    const configPath = getString(plugin, 'path');
     if (isJsonObject(configuration)) found.set(name, configuration);
-    else if (other !== '') found.set(name, await readYaml(resolve(dirname(path), other)));
+    else if (configPath !== '') found.set(name, await readYaml(resolve(dirname(path), configPath)));
   }
   return found;
 }

@@ -3,28 +3,28 @@
 import type { AdmissionPlugin } from '../../admission/chain.js';
 import type {
   optionalPlugins,
-  OptionalParts,
+  OptionalPluginDeps,
 } from '../../admission/plugins/optional/optional-plugins.js';
-import { readSettings } from '../../admission/plugins/pod-security/settings.js';
-import { readLimited } from '../../admission/plugins/resource-quota/limited-resources.js';
-import type { PluginSettings } from '../../admission/plugins/default-plugins.js';
+import { parsePodSecurityConfiguration } from '../../admission/plugins/pod-security/settings.js';
+import { parseLimitedResources } from '../../admission/plugins/resource-quota/limited-resources.js';
+import type { PluginOptions } from '../../admission/plugins/default-plugins.js';
 import type { Config } from '../../flags/config.js';
 import { pluginOrder } from '../../flags/admission-plugin-order.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { readPluginConfigurations, wrongConfiguration } from './config-file.js';
-import { readPrograms, type AdmissionPrograms } from './webhook-credentials.js';
+import { readPluginConfigurations, invalidPluginConfiguration } from './config-file.js';
+import { readAdmissionWebhookConfig, type AdmissionWebhookConfig } from './webhook-credentials.js';
 
-export interface AdmissionChoice {
+export interface AdmissionSetup {
   /** The contents of --admission-control-config-file, by plugin name. */
   readonly configurations: ReadonlyMap<string, JsonObject>;
   /** Undefined if no additional plugin is enabled. */
   readonly optional: typeof optionalPlugins | undefined;
-  readonly programs: AdmissionPrograms;
+  readonly webhookConfig: AdmissionWebhookConfig;
 }
 
-export async function chooseAdmission({
+export async function loadAdmissionSetup({
   admissionPlugins: { enabled, configFile },
-}: Config): Promise<AdmissionChoice> {
+}: Config): Promise<AdmissionSetup> {
   const configurations =
     configFile === undefined
       ? new Map<string, JsonObject>()
@@ -33,21 +33,30 @@ export async function chooseAdmission({
     enabled.length === 0
       ? {}
       : await import('../../admission/plugins/optional/optional-plugins.js');
-  const programs = configurations.size === 0 ? {} : await readPrograms(configurations);
-  return { configurations, optional, programs };
+  const webhookConfig =
+    configurations.size === 0 ? {} : await readAdmissionWebhookConfig(configurations);
+  return { configurations, optional, webhookConfig };
 }
 
 /** @throws UsageError if a plugin's configuration is invalid. */
-export const settingsOf = (
+export const readPluginSettings = (
   { admissionPlugins: { tolerationSeconds } }: Config,
-  choice: AdmissionChoice,
-): PluginSettings => ({
+  setup: AdmissionSetup,
+): PluginOptions => ({
   tolerationSeconds,
-  podSecurity: configured(choice, 'PodSecurity', (given) => given && readSettings(given)),
-  limited: configured(choice, 'ResourceQuota', (given) => given && readLimited(given)),
+  podSecurity: configured(
+    setup,
+    'PodSecurity',
+    (configuration) => configuration && parsePodSecurityConfiguration(configuration),
+  ),
+  limited: configured(
+    setup,
+    'ResourceQuota',
+    (configuration) => configuration && parseLimitedResources(configuration),
+  ),
 });
 
-export interface ChosenPlugins {
+export interface PluginSelection {
   readonly plugins: readonly AdmissionPlugin[];
   /** Plugins that were requested but are not implemented. The caller logs them. */
   readonly missing: readonly string[];
@@ -57,17 +66,17 @@ export interface ChosenPlugins {
  * Combines the default plugins with the enabled ones, in kube-apiserver's order.
  * @throws UsageError if a plugin's configuration is invalid.
  */
-export function chosenPlugins(
-  usual: readonly AdmissionPlugin[],
-  parts: OptionalParts,
+export function selectPlugins(
+  defaults: readonly AdmissionPlugin[],
+  deps: OptionalPluginDeps,
   { admissionPlugins: { enabled, disabled } }: Config,
-  choice: AdmissionChoice,
-): ChosenPlugins {
-  const asked = [...new Set(enabled)].flatMap((name) => {
-    const make = choice.optional?.[name];
-    return make ? [configured(choice, name, (given) => make(parts, given))] : [];
+  setup: AdmissionSetup,
+): PluginSelection {
+  const requested = [...new Set(enabled)].flatMap((name) => {
+    const make = setup.optional?.[name];
+    return make ? [configured(setup, name, (configuration) => make(deps, configuration))] : [];
   });
-  const all = [...usual, ...asked];
+  const all = [...defaults, ...requested];
   return {
     plugins: all
       .filter(({ name }) => !disabled.includes(name))
@@ -77,13 +86,13 @@ export function chosenPlugins(
 }
 
 function configured<T>(
-  { configurations }: AdmissionChoice,
+  { configurations }: AdmissionSetup,
   name: string,
   make: (configuration: JsonObject | undefined) => T,
 ): T {
   try {
     return make(configurations.get(name));
   } catch (error) {
-    throw wrongConfiguration(name, error);
+    throw invalidPluginConfiguration(name, error);
   }
 }

@@ -1,50 +1,55 @@
 // Builds the admission chain. Webhook configurations and policies are read from the watch caches.
 import { randomUUID } from 'node:crypto';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { askingSenders } from '../../auth/authorization/impersonation.js';
-import type { Rbac } from '../../auth/authorization/rbac/rbac-authorizer.js';
+import { withImpersonatorCheck } from '../../auth/authorization/impersonation.js';
+import type { RbacAuthorizer } from '../../auth/authorization/rbac/rbac-authorizer.js';
 import { AdmissionChain, type AdmissionPlugin } from '../../admission/chain.js';
-import { certificateOfAnother } from '../../admission/plugins/csr-impersonation-check.js';
-import { equivalentsIn } from '../../admission/conversion.js';
-import { claimStatusRights } from '../../admission/plugins/resource-claim-status-authorization.js';
-import { deviceAdminAccess } from '../../admission/plugins/dra-admin-access.js';
-import { lookupAllIn, lookupIn, lookupInNamespace, type Lookup } from '../../admission/listers.js';
-import { paramRights } from '../../admission/plugins/policy-param-authorization.js';
-import { admissionPlugins } from '../../admission/plugins/default-plugins.js';
+import { csrImpersonationCheck } from '../../admission/plugins/csr-impersonation-check.js';
+import { equivalentResourceMapper } from '../../admission/conversion.js';
+import { resourceClaimStatusAuthorization } from '../../admission/plugins/resource-claim-status-authorization.js';
+import { draAdminAccess } from '../../admission/plugins/dra-admin-access.js';
+import {
+  createEntryLister,
+  createEntryGetter,
+  createNamespaceIterator,
+  type EntryGetter,
+} from '../../admission/listers.js';
+import { policyParamAuthorization } from '../../admission/plugins/policy-param-authorization.js';
+import { defaultPlugins } from '../../admission/plugins/default-plugins.js';
 import {
   readBinding,
   readMutatingPolicy,
   readValidatingPolicy,
 } from '../../admission/policies/policy.js';
-import { Registrations } from '../../admission/configuration-cache.js';
-import { roleEscalation } from '../../admission/plugins/rbac-escalation.js';
+import { ConfigurationCache } from '../../admission/configuration-cache.js';
+import { rbacEscalationCheck } from '../../admission/plugins/rbac-escalation.js';
 import { readWebhooks } from '../../admission/webhooks/configurations.js';
-import type { WebhookParts } from '../../admission/webhooks/dispatcher.js';
+import type { WebhookPluginDeps } from '../../admission/webhooks/dispatcher.js';
 import type { Config } from '../../flags/config.js';
 import { ApiError } from '../../apimachinery/api-error.js';
 import type { GroupVersionKind, Json, KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
-import type { Steps } from '../../apimachinery/incremental.js';
-import type { Catalog } from '../../kinds/resource-registry.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
 import { typeOf } from '../../schema/compile-type.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
 import { readObject } from '../../schema/read-object.js';
 import type { Validator } from '../../schema/validator.js';
-import { chosenPlugins, settingsOf } from './enabled-plugins.js';
-import type { CallingWebhooks } from '../webhook-client-setup.js';
-import { chosenControllers } from '../enabled-controllers.js';
-import type { Ground } from '../server-context.js';
+import { selectPlugins, readPluginSettings } from './enabled-plugins.js';
+import type { WebhookClients } from '../webhook-client-setup.js';
+import { enabledControllers } from '../enabled-controllers.js';
+import type { ServerContext } from '../server-context.js';
 
-export interface AdmissionGround {
-  readonly catalog: Catalog;
+export interface AdmissionSetupDeps {
+  readonly catalog: ResourceRegistry;
   readonly caches: WatchCaches;
   readonly types: TypeRegistry;
   readonly validator: Validator;
   readonly authorizer: Authorizer;
-  readonly rbac: Rbac;
-  readonly calling: CallingWebhooks;
+  readonly rbac: RbacAuthorizer;
+  readonly calling: WebhookClients;
   /** Returns the server's loopback client. */
   readonly client: () => LocalClient;
 }
@@ -56,84 +61,87 @@ export function createAdmission(
   {
     log,
     trace,
-    admissionChoice: choice,
+    admissionSetup: choice,
     clock,
     random,
-  }: Pick<Ground, 'log' | 'trace' | 'clock' | 'random' | 'admissionChoice'>,
-  ground: AdmissionGround,
+  }: Pick<ServerContext, 'log' | 'trace' | 'clock' | 'random' | 'admissionSetup'>,
+  deps: AdmissionSetupDeps,
 ): AdmissionChain {
-  const { catalog, caches, calling } = ground;
-  const authorizer = askingSenders(ground.authorizer);
-  const look = lookupIn(catalog, caches);
+  const { catalog, caches, calling } = deps;
+  const authorizer = withImpersonatorCheck(deps.authorizer);
+  const look = createEntryGetter(catalog, caches);
   const registered = <T>(
     plural: string,
-    read: (object: KubeObject) => Steps<T>,
-  ): Registrations<T> => new Registrations(catalog, caches, plural, read);
+    read: (object: KubeObject) => Incremental<T>,
+  ): ConfigurationCache<T> => new ConfigurationCache(catalog, caches, plural, read);
   const namespace = async (name: string) => (await look(namespaces, name))?.read();
-  const shared = { authorizer, equivalents: equivalentsIn(catalog) };
-  const webhooks: WebhookParts = {
+  const shared = { authorizer, equivalents: equivalentResourceMapper(catalog) };
+  const webhooks: WebhookPluginDeps = {
     ...shared,
     mutating: registered('mutatingwebhookconfigurations', readWebhooks),
     validating: registered('validatingwebhookconfigurations', readWebhooks),
     client: calling.client,
-    services: { ...calling.services, shownTo: choice.programs.shownTo },
+    services: { ...calling.services, credentialsFor: choice.webhookConfig.shownTo },
     namespaceLabels: async (name) => (await look(namespaces, name))?.labels,
-    refit: refitIn(ground),
+    pruneAndDefault: createMutationDecoder(deps),
     newUid: randomUUID,
   };
-  const policyGround = { ...shared, params: { catalog, caches }, namespace };
+  const policyDeps = { ...shared, params: { catalog, caches }, namespace };
   const validatingPolicies = {
     policies: registered('validatingadmissionpolicies', readValidatingPolicy),
     bindings: registered('validatingadmissionpolicybindings', readBinding),
-    ground: policyGround,
+    policyDeps,
   };
   const mutatingPolicies = {
     policies: registered('mutatingadmissionpolicies', readMutatingPolicy),
     bindings: registered('mutatingadmissionpolicybindings', readBinding),
-    ground: policyGround,
+    policyDeps,
     typeOf: (resource: Resource, kind: string) =>
-      typeOf(shapeOf(resource, kind).schema ?? resource.schema, ground.types),
-    refit: webhooks.refit,
+      typeOf(shapeOf(resource, kind).schema ?? resource.schema, deps.types),
+    pruneAndDefault: webhooks.pruneAndDefault,
   };
-  const looking = { look, ...lookupsOf(ground), authorizer };
-  const accounts = { clock, random, hasAccountController: hasAccountController(config) };
-  const asking = { accounts, webhooks, mutatingPolicies, validatingPolicies };
-  const { plugins, missing } = chosenPlugins(
-    admissionPlugins(looking, asking, settingsOf(config, choice)),
+  const lookups = { getEntry: look, ...lookupsOf(deps), authorizer };
+  const accounts = { clock, random, hasAccountController: hasServiceAccountController(config) };
+  const pluginDeps = { serviceAccounts: accounts, webhooks, mutatingPolicies, validatingPolicies };
+  const { plugins, missing } = selectPlugins(
+    defaultPlugins(lookups, pluginDeps, readPluginSettings(config, choice)),
     {
-      ...{ ...looking, catalog, clock, client: ground.client },
-      ...{ webhooks: calling.client, imagePolicy: choice.programs.imagePolicy },
+      ...{ ...lookups, catalog, clock, client: deps.client },
+      ...{ webhooks: calling.client, imagePolicy: choice.webhookConfig.imagePolicy },
     },
     config,
     choice,
   );
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
-  return new AdmissionChain([...plugins, ...partsOfTheApi({ ...ground, authorizer }, look)], trace);
+  return new AdmissionChain(
+    [...plugins, ...mandatoryPlugins({ ...deps, authorizer }, look)],
+    trace,
+  );
 }
 
-const hasAccountController = ({ controllers }: Config): boolean =>
-  chosenControllers(controllers).some(({ name }) => name === 'serviceaccount-controller');
+const hasServiceAccountController = ({ controllers }: Config): boolean =>
+  enabledControllers(controllers).some(({ name }) => name === 'serviceaccount-controller');
 
 /** Checks that are part of the API itself and cannot be disabled by a flag. */
-const partsOfTheApi = (
-  { authorizer, catalog, rbac }: AdmissionGround,
-  look: Lookup,
+const mandatoryPlugins = (
+  { authorizer, catalog, rbac }: AdmissionSetupDeps,
+  look: EntryGetter,
 ): readonly AdmissionPlugin[] => [
-  roleEscalation(authorizer, rbac),
-  paramRights({ authorizer, catalog, look }),
-  certificateOfAnother(authorizer),
-  deviceAdminAccess(look),
-  claimStatusRights(authorizer),
+  rbacEscalationCheck(authorizer, rbac),
+  policyParamAuthorization({ authorizer, catalog, getEntry: look }),
+  csrImpersonationCheck(authorizer),
+  draAdminAccess(look),
+  resourceClaimStatusAuthorization(authorizer),
 ];
 
-const lookupsOf = ({ catalog, caches }: AdmissionGround) => ({
-  lookAll: lookupAllIn(catalog, caches),
-  lookIn: lookupInNamespace(catalog, caches),
+const lookupsOf = ({ catalog, caches }: AdmissionSetupDeps) => ({
+  listObjects: createEntryLister(catalog, caches),
+  iterateNamespace: createNamespaceIterator(catalog, caches),
 });
 
 /** Decodes, validates and defaults a mutated object as if a client had sent it. */
-const refitIn =
-  ({ types, validator }: AdmissionGround): WebhookParts['refit'] =>
+const createMutationDecoder =
+  ({ types, validator }: AdmissionSetupDeps): WebhookPluginDeps['pruneAndDefault'] =>
   (resource, value) => {
     const { gvk, schema } = shapeOf(resource, value['kind']);
     // Safe because these are connect options, which have no schema.
@@ -144,29 +152,34 @@ const refitIn =
       fieldValidation: 'Ignore',
       warn: () => undefined,
     } as const;
-    const object = asChanged(() => readObject(value, [], { ...options, types, validator }));
+    const object = withMutationErrors(() =>
+      readObject(value, [], { ...options, types, validator }),
+    );
     if (schema === resource.schema) resource.strategy.applyDefaults?.(object);
     return object;
   };
 
 /** Strips the prefix of a decoding error that blames the client, which did not send this object. */
-function asChanged(read: () => KubeObject): KubeObject {
+function withMutationErrors(read: () => KubeObject): KubeObject {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    const why = error.message.replace(/^\S+ in version "[^"]*" cannot be handled as an? \S+: /, '');
-    throw new ApiError(error.code, error.reason, why);
+    const reason = error.message.replace(
+      /^\S+ in version "[^"]*" cannot be handled as an? \S+: /,
+      '',
+    );
+    throw new ApiError(error.code, error.reason, reason);
   }
 }
 
 /** Returns the kind and schema of the resource, or of the subresource that takes the given kind. */
 function shapeOf(
   { group, version, kind, schema, subresources }: Resource,
-  asked: Json | undefined,
+  requestedKind: Json | undefined,
 ): { readonly gvk: GroupVersionKind; readonly schema: string | undefined } {
-  const view = Object.values(subresources).find((each) => each.kind.kind === asked);
-  return view === undefined || asked === kind
+  const view = Object.values(subresources).find((each) => each.kind.kind === requestedKind);
+  return view === undefined || requestedKind === kind
     ? { gvk: { group, version, kind }, schema }
     : { gvk: view.kind, schema: view.schema };
 }

@@ -1,70 +1,78 @@
 // Builds the JWT authenticators from --authentication-config or the --oidc-* flags. The file is
 // polled for changes. A new version takes effect once it is valid and all its issuers respond.
 import {
-  Issuers,
+  JwtAuthenticator,
   signingAlgorithms,
-  type IssuersOptions,
+  type JwtAuthenticatorOptions,
 } from '../../auth/authentication/oidc/jwt-authenticator.js';
 import {
-  configurationOfOptions,
-  parseConfiguration,
+  configurationFromOidcFlags,
+  parseAuthenticationConfiguration,
 } from '../../auth/authentication/oidc/configuration.js';
 import {
-  anonymousChanged,
-  anonymousTwice,
-  rulesOf,
+  anonymousChangedError,
+  anonymousFlagConflictError,
+  compileAuthenticationConfiguration,
   type AnonymousRules,
   type AuthenticationRules,
 } from '../../auth/authentication/oidc/config-validation.js';
-import type { TokenJudge, TokenVerdict } from '../../auth/authentication/bearer-token.js';
+import type {
+  AudienceAwareAuthenticator,
+  TokenAuthResult,
+} from '../../auth/authentication/bearer-token.js';
 import { UsageError, type Config } from '../../flags/config.js';
 import type { OidcConfig } from '../../flags/authentication-config.js';
-import { linesOf } from '../../apimachinery/validation/field-error.js';
-import { pause } from '../../../store/index.js';
-import { followFiles, NotUsableYet } from '../file-watcher.js';
-import { readNamedText } from '../flag-files.js';
-import { Reloads } from './reload-metrics.js';
-import type { SignInGround } from './authenticators.js';
+import { formatFieldErrors } from '../../apimachinery/validation/field-error.js';
+import { sleep } from '../../../store/index.js';
+import { watchFiles, RetryableReloadError } from '../file-watcher.js';
+import { readFlagFileText } from '../flag-files.js';
+import { ReloadMetrics } from './reload-metrics.js';
+import type { AuthenticatorsDeps } from './authenticators.js';
 
 /** The time that new issuers have to respond, and that old ones have to finish pending requests. */
-const changingMs = 60_000;
+const switchoverTimeoutMs = 60_000;
 
-export async function issuersOfOptions(
+export async function createOidcAuthenticator(
   config: Config,
   oidc: OidcConfig,
-  ground: SignInGround,
-): Promise<TokenJudge> {
+  deps: AuthenticatorsDeps,
+): Promise<AudienceAwareAuthenticator> {
   const { caFile, algorithms } = oidc;
-  const authority = caFile === undefined ? '' : await readNamedText('oidc-ca-file', caFile);
-  const { jwt } = usable('--oidc-issuer-url', () =>
-    rulesOf(configurationOfOptions(oidc, authority), config.accountTokens.issuers),
+  const caBundle = caFile === undefined ? '' : await readFlagFileText('oidc-ca-file', caFile);
+  const { jwt } = withUsageError('--oidc-issuer-url', () =>
+    compileAuthenticationConfiguration(
+      configurationFromOidcFlags(oidc, caBundle),
+      config.accountTokens.issuers,
+    ),
   );
-  const issuers = new Issuers(jwt, {
-    ...optionsOf(config, ground),
+  const issuers = new JwtAuthenticator(jwt, {
+    ...optionsOf(config, deps),
     algorithms,
   });
-  void issuers.find();
+  void issuers.initialize();
   return issuers;
 }
 
 /** @throws UsageError if the file is unreadable or invalid. */
-export async function followFile(
+export async function watchAuthenticationConfig(
   config: Config,
   path: string,
-  ground: SignInGround,
-): Promise<FollowedIssuers> {
-  const text = await readNamedText('authentication-config', path);
-  const followed = usable(
+  deps: AuthenticatorsDeps,
+): Promise<ReloadingJwtAuthenticator> {
+  const text = await readFlagFileText('authentication-config', path);
+  const followed = withUsageError(
     `--authentication-config ${path}`,
-    () => new FollowedIssuers(text, config, ground),
+    () => new ReloadingJwtAuthenticator(text, config, deps),
   );
-  if (followed.anonymous !== undefined && config.signIn.isAnonymousChosen)
-    throw new UsageError(`--authentication-config ${path}: ${linesOf([anonymousTwice])}`);
+  if (followed.anonymous !== undefined && config.signIn.isAnonymousFlagSet)
+    throw new UsageError(
+      `--authentication-config ${path}: ${formatFieldErrors([anonymousFlagConflictError])}`,
+    );
   void followed.follow(path);
   return followed;
 }
 
-function usable<T>(where: string, make: () => T): T {
+function withUsageError<T>(where: string, make: () => T): T {
   try {
     return make();
   } catch (error) {
@@ -77,84 +85,87 @@ const messageOf = (error: unknown): string =>
 
 const optionsOf = (
   { accountTokens }: Config,
-  { clock, lifetime, log }: SignInGround,
-): Omit<IssuersOptions, 'algorithms'> => ({
+  { clock, lifetime, log }: AuthenticatorsDeps,
+): Omit<JwtAuthenticatorOptions, 'algorithms'> => ({
   clock,
   signal: lifetime.signal,
-  tell: (issuer, error) => {
+  onError: (issuer, error) => {
     log('issuer cannot be reached', { issuer, why: messageOf(error) });
   },
   audiences: accountTokens.audiences,
 });
 
-class FollowedIssuers implements TokenJudge {
+class ReloadingJwtAuthenticator implements AudienceAwareAuthenticator {
   readonly anonymous: AnonymousRules | undefined;
-  readonly reloads: Reloads;
+  readonly reloads: ReloadMetrics;
   readonly #config: Config;
-  readonly #ground: SignInGround;
+  readonly #deps: AuthenticatorsDeps;
   readonly #text: string;
-  #issuers: Issuers;
-  #end: AbortController;
+  #issuers: JwtAuthenticator;
+  #abortController: AbortController;
 
   /** @throws Error if the configuration is invalid. */
-  constructor(text: string, config: Config, ground: SignInGround) {
+  constructor(text: string, config: Config, deps: AuthenticatorsDeps) {
     this.#config = config;
-    this.#ground = ground;
+    this.#deps = deps;
     this.#text = text;
-    this.reloads = new Reloads('authentication', ground.clock);
+    this.reloads = new ReloadMetrics('authentication', deps.clock);
     const rules = this.#rulesOf(text);
     this.anonymous = rules.anonymous;
-    [this.#issuers, this.#end] = this.#open(rules);
-    void this.#issuers.find();
+    [this.#issuers, this.#abortController] = this.#open(rules);
+    void this.#issuers.initialize();
   }
 
-  authenticate(token: string, asked: readonly string[]): Promise<TokenVerdict | undefined> {
-    return this.#issuers.authenticate(token, asked);
+  authenticate(token: string, audiences: readonly string[]): Promise<TokenAuthResult | undefined> {
+    return this.#issuers.authenticate(token, audiences);
   }
 
   /** Reloads the file on every change until the server stops. */
   follow(path: string): Promise<void> {
-    const { lifetime, ...ground } = this.#ground;
+    const { lifetime, ...deps } = this.#deps;
     const followed = {
-      ...{ ...ground, signal: lifetime.signal, flag: 'authentication-config', paths: [path] },
+      ...{ ...deps, signal: lifetime.signal, flag: 'authentication-config', paths: [path] },
       read: ([text = '']: readonly string[]) =>
-        this.#next(text).catch((error: unknown) => {
+        this.#prepareIssuers(text).catch((error: unknown) => {
           this.reloads.count('failure');
           throw error;
         }),
-      changed: (next: [Issuers, AbortController]) => {
-        const before = this.#end;
-        ground.clock.after(changingMs, () => {
+      changed: (next: [JwtAuthenticator, AbortController]) => {
+        const before = this.#abortController;
+        deps.clock.after(switchoverTimeoutMs, () => {
           before.abort();
         });
-        [this.#issuers, this.#end] = next;
+        [this.#issuers, this.#abortController] = next;
         this.reloads.count('success');
       },
     };
-    return followFiles(followed, [this.#text]);
+    return watchFiles(followed, [this.#text]);
   }
 
   /** Resolves with the new issuers once their discovery has succeeded. */
-  async #next(text: string): Promise<[Issuers, AbortController]> {
-    const { clock, lifetime } = this.#ground;
+  async #prepareIssuers(text: string): Promise<[JwtAuthenticator, AbortController]> {
+    const { clock, lifetime } = this.#deps;
     const rules = this.#rulesOf(text);
     if (JSON.stringify(rules.anonymous) !== JSON.stringify(this.anonymous))
-      throw new Error(linesOf([anonymousChanged]));
+      throw new Error(formatFieldErrors([anonymousChangedError]));
     const [next, end] = this.#open(rules);
-    await Promise.race([next.find(), pause(clock, changingMs, lifetime.signal)]);
-    if (next.areFound) return [next, end];
+    await Promise.race([next.initialize(), sleep(clock, switchoverTimeoutMs, lifetime.signal)]);
+    if (next.isInitialized) return [next, end];
     end.abort();
-    throw new NotUsableYet('not all of its issuers are reachable');
+    throw new RetryableReloadError('not all of its issuers are reachable');
   }
 
   #rulesOf(text: string): AuthenticationRules {
-    return rulesOf(parseConfiguration(text), this.#config.accountTokens.issuers);
+    return compileAuthenticationConfiguration(
+      parseAuthenticationConfiguration(text),
+      this.#config.accountTokens.issuers,
+    );
   }
 
-  #open({ jwt }: AuthenticationRules): [Issuers, AbortController] {
+  #open({ jwt }: AuthenticationRules): [JwtAuthenticator, AbortController] {
     const end = new AbortController();
-    const options = optionsOf(this.#config, this.#ground);
+    const options = optionsOf(this.#config, this.#deps);
     const signal = AbortSignal.any([options.signal, end.signal]);
-    return [new Issuers(jwt, { ...options, signal, algorithms: signingAlgorithms }), end];
+    return [new JwtAuthenticator(jwt, { ...options, signal, algorithms: signingAlgorithms }), end];
   }
 }

@@ -1,53 +1,60 @@
 // Sets up OIDC, webhook and anonymous authentication. The OIDC and webhook code is loaded on
 // demand.
 import type { AnonymousRules } from '../../auth/authentication/oidc/config-validation.js';
-import type { TokenJudge } from '../../auth/authentication/bearer-token.js';
+import type { AudienceAwareAuthenticator } from '../../auth/authentication/bearer-token.js';
 import type { Config } from '../../flags/config.js';
 import type { TokenWebhookConfig } from '../../flags/authentication-config.js';
 import type { AnonymousMode } from '../../http/filters/authenticate.js';
-import { laterTurn } from '../../../runtime/scheduler/yield.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import type { Clock, MetricFamily } from '../../../store/index.js';
 import type { Log } from '../logger.js';
-import { unusable } from '../flag-files.js';
+import { flagFileError } from '../flag-files.js';
 
-export interface SignIn {
+export interface Authenticators {
   /** The token authenticators, in the order in which they are tried. */
-  readonly judges: readonly TokenJudge[];
+  readonly tokenAuthenticators: readonly AudienceAwareAuthenticator[];
   readonly anonymous: AnonymousMode;
   readonly metrics: () => readonly MetricFamily[];
 }
 
-export interface SignInGround {
+export interface AuthenticatorsDeps {
   readonly clock: Clock;
   readonly lifetime: { readonly signal: AbortSignal };
   readonly log: Log;
 }
 
 /** @throws UsageError if a configuration file is unreadable or invalid. */
-export async function openSignIn(config: Config, ground: SignInGround): Promise<SignIn> {
-  const ofIssuers = await openIssuers(config, ground);
+export async function createAuthenticators(
+  config: Config,
+  deps: AuthenticatorsDeps,
+): Promise<Authenticators> {
+  const jwtAuthenticators = await openIssuers(config, deps);
   const { webhook } = config.signIn;
-  if (webhook === undefined) return ofIssuers;
+  if (webhook === undefined) return jwtAuthenticators;
   return {
-    ...ofIssuers,
-    judges: [...ofIssuers.judges, await openWebhook(config, webhook, ground)],
+    ...jwtAuthenticators,
+    tokenAuthenticators: [
+      ...jwtAuthenticators.tokenAuthenticators,
+      await openWebhook(config, webhook, deps),
+    ],
   };
 }
 
-async function openIssuers(config: Config, ground: SignInGround): Promise<SignIn> {
+async function openIssuers(config: Config, deps: AuthenticatorsDeps): Promise<Authenticators> {
   const { file, oidc } = config.signIn;
   const { anonymous } = config;
-  const withoutFile = { judges: [], anonymous, metrics: () => [] };
+  const withoutFile = { tokenAuthenticators: [], anonymous, metrics: () => [] };
   if (file === undefined && oidc === undefined) return withoutFile;
-  const { followFile, issuersOfOptions } = await import('./authentication-config-reloader.js');
+  const { watchAuthenticationConfig: followFile, createOidcAuthenticator: issuersOfOptions } =
+    await import('./authentication-config-reloader.js');
   if (file === undefined)
     return {
       ...withoutFile,
-      judges: oidc === undefined ? [] : [await issuersOfOptions(config, oidc, ground)],
+      tokenAuthenticators: oidc === undefined ? [] : [await issuersOfOptions(config, oidc, deps)],
     };
-  const followed = await followFile(config, file, ground);
+  const followed = await followFile(config, file, deps);
   return {
-    judges: [followed],
+    tokenAuthenticators: [followed],
     anonymous: modeOf(followed.anonymous) ?? anonymous,
     metrics: () => followed.reloads.families(),
   };
@@ -56,19 +63,23 @@ async function openIssuers(config: Config, ground: SignInGround): Promise<SignIn
 async function openWebhook(
   { accountTokens: { audiences } }: Config,
   { file, version, rememberedMs }: TokenWebhookConfig,
-  { clock, lifetime: { signal } }: SignInGround,
-): Promise<TokenJudge> {
-  const [{ TokenWebhook }, { WebhookClient }, { placeInKubeconfig }] = await Promise.all([
+  { clock, lifetime: { signal } }: AuthenticatorsDeps,
+): Promise<AudienceAwareAuthenticator> {
+  const [
+    { WebhookTokenAuthenticator: TokenWebhook },
+    { WebhookClient },
+    { endpointFromKubeconfig: placeInKubeconfig },
+  ] = await Promise.all([
     import('../../auth/authentication/token-webhook.js'),
     import('../../webhook-client/webhook-client.js'),
     import('../../webhook-client/kubeconfig-endpoint.js'),
   ]);
-  const client = new WebhookClient(laterTurn);
+  const client = new WebhookClient(yieldToEventLoop);
   signal.addEventListener('abort', () => {
     client.close();
   });
   const place = await placeInKubeconfig(file).catch((error: unknown) => {
-    throw unusable('authentication-token-webhook-config-file', file, error);
+    throw flagFileError('authentication-token-webhook-config-file', file, error);
   });
   const headers = { 'User-Agent': 'kube-apiserver', ...place.headers };
   return new TokenWebhook({
@@ -76,7 +87,7 @@ async function openWebhook(
     client,
     version,
     audiences,
-    rememberedMs,
+    cacheTtlMs: rememberedMs,
     clock,
     signal,
   });

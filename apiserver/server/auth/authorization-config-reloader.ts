@@ -1,33 +1,39 @@
 // Loads --authorization-config, and replaces the authorizers whenever the file changes and is
 // valid.
 import { createHash } from 'node:crypto';
-import type { Authorizers, NamedMode } from '../../auth/authorization/union-authorizer.js';
+import type {
+  UnionAuthorizer,
+  NamedAuthorizer,
+} from '../../auth/authorization/union-authorizer.js';
 import { metric, type MetricFamily } from '../../../store/index.js';
-import { followFiles, readFiles, type FollowedFiles } from '../file-watcher.js';
-import { authorizersIn, type AuthorizerChoice } from './authorization-configuration.js';
-import { Reloads } from './reload-metrics.js';
+import { watchFiles, readFiles, type FileWatchOptions } from '../file-watcher.js';
+import {
+  parseAuthorizationConfiguration,
+  type AuthorizerSpec,
+} from './authorization-configuration.js';
+import { ReloadMetrics } from './reload-metrics.js';
 
 const flag = 'authorization-config';
 
 /** Returns a function that collects the reload metrics. Rejects if the initial file is invalid. */
-export async function followAuthorizers(
+export async function watchAuthorizationConfig(
   path: string,
-  open: (choices: readonly AuthorizerChoice[]) => Promise<readonly NamedMode[]>,
-  authorizer: Authorizers,
-  ground: Pick<FollowedFiles<unknown>, 'clock' | 'log' | 'signal'>,
+  open: (choices: readonly AuthorizerSpec[]) => Promise<readonly NamedAuthorizer[]>,
+  authorizer: UnionAuthorizer,
+  deps: Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'>,
 ): Promise<() => readonly MetricFamily[]> {
   const paths = [path];
   const read = async ([source = '']: readonly string[]) => ({
     source,
-    modes: await open(await authorizersIn(source)),
+    modes: await open(await parseAuthorizationConfiguration(source)),
   });
   const known = await readFiles(paths);
   const first = await read(known);
   authorizer.replace(first.modes);
-  const reloads = new Reloads('authorization', ground.clock);
+  const reloads = new ReloadMetrics('authorization', deps.clock);
   let { source: last } = first;
   const followed = {
-    ...{ ...ground, paths, flag },
+    ...{ ...deps, paths, flag },
     read: (contents: readonly string[]) =>
       read(contents).catch((error: unknown) => {
         reloads.count('failure');
@@ -39,11 +45,11 @@ export async function followAuthorizers(
       authorizer.replace(modes);
     },
   };
-  void followFiles(followed, known);
-  return () => [...reloads.families(), infoOf(last)];
+  void watchFiles(followed, known);
+  return () => [...reloads.families(), configInfoMetric(last)];
 }
 
-const infoOf = (source: string): MetricFamily =>
+const configInfoMetric = (source: string): MetricFamily =>
   metric(
     'gauge',
     'apiserver_authorization_config_controller_last_config_info',

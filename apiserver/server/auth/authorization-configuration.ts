@@ -1,19 +1,19 @@
 // Parses and validates the AuthorizationConfiguration in --authorization-config.
 import type { WebhookSettings } from '../../auth/authorization/webhook/settings.js';
 import { authorizationTypes, type AuthorizationMode } from '../../flags/parser/value-parsers.js';
-import { child, children, text } from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../../kinds/validation/field-accessors.js';
 import {
   readConfigFile,
   struct,
-  texts,
-  versionsOfConfig,
+  stringFields,
+  configApiVersions,
   type ConfigKind,
 } from '../../apimachinery/config-file.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isDns1123Subdomain } from '../../apimachinery/validation/names.js';
-import { webhookOfFile } from './webhook-authorizer-config.js';
+import { webhookSettingsFromFile } from './webhook-authorizer-config.js';
 
-export interface AuthorizerChoice {
+export interface AuthorizerSpec {
   readonly type: AuthorizationMode;
   /** The name used in metrics. */
   readonly name: string;
@@ -22,55 +22,59 @@ export interface AuthorizerChoice {
 }
 
 const webhook = struct('WebhookConfiguration', {
-  ...texts('authorizedTTL', 'unauthorizedTTL', 'timeout', 'failurePolicy'),
-  ...texts('subjectAccessReviewVersion', 'matchConditionSubjectAccessReviewVersion'),
+  ...stringFields('authorizedTTL', 'unauthorizedTTL', 'timeout', 'failurePolicy'),
+  ...stringFields('subjectAccessReviewVersion', 'matchConditionSubjectAccessReviewVersion'),
   ...{ cacheAuthorizedRequests: 'bool', cacheUnauthorizedRequests: 'bool' },
-  connectionInfo: struct('WebhookConnectionInfo', texts('type', 'kubeConfigFile')),
-  matchConditions: { list: struct('WebhookMatchCondition', texts('expression')) },
+  connectionInfo: struct('WebhookConnectionInfo', stringFields('type', 'kubeConfigFile')),
+  matchConditions: { list: struct('WebhookMatchCondition', stringFields('expression')) },
 });
 
 const configuration: ConfigKind = {
-  kinds: { AuthorizationConfiguration: versionsOfConfig('v1', 'v1beta1', 'v1alpha1') },
+  kinds: { AuthorizationConfiguration: configApiVersions('v1', 'v1beta1', 'v1alpha1') },
   shape: struct('AuthorizationConfiguration', {
-    authorizers: { list: struct('AuthorizerConfiguration', { ...texts('type', 'name'), webhook }) },
+    authorizers: {
+      list: struct('AuthorizerConfiguration', { ...stringFields('type', 'name'), webhook }),
+    },
   }),
 };
 
 /** @throws Error that names the invalid field. */
-export async function authorizersIn(source: string): Promise<readonly AuthorizerChoice[]> {
+export async function parseAuthorizationConfiguration(
+  source: string,
+): Promise<readonly AuthorizerSpec[]> {
   const file = readConfigFile(source, configuration);
-  const choices: AuthorizerChoice[] = [];
-  for (const [index, authorizer] of children(file, 'authorizers').entries()) {
+  const specs: AuthorizerSpec[] = [];
+  for (const [index, authorizer] of getObjects(file, 'authorizers').entries()) {
     try {
-      choices.push(await choiceOf(authorizer, choices));
+      specs.push(await parseAuthorizer(authorizer, specs));
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      throw new Error(`authorizers[${index}]: ${why}`, { cause: error });
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new Error(`authorizers[${index}]: ${reason}`, { cause: error });
     }
   }
-  if (choices.length === 0)
+  if (specs.length === 0)
     throw new Error('authorizers: at least one authorization mode must be defined');
-  return choices;
+  return specs;
 }
 
-async function choiceOf(
+async function parseAuthorizer(
   authorizer: JsonObject,
-  before: readonly AuthorizerChoice[],
-): Promise<AuthorizerChoice> {
+  before: readonly AuthorizerSpec[],
+): Promise<AuthorizerSpec> {
   const type = authorizationTypes.find((each) => each === authorizer['type']);
   if (type === undefined) throw new Error(`type: expected one of ${authorizationTypes.join(', ')}`);
   if (type !== 'Webhook' && before.some((other) => other.type === type))
     throw new Error(`type: Duplicate value: ${JSON.stringify(type)}`);
-  const name = text(authorizer, 'name');
+  const name = getString(authorizer, 'name');
   const [problem] = isDns1123Subdomain(name);
   if (problem !== undefined) throw new Error(`name: authorizer name is invalid: ${problem}`);
   if (before.some((other) => other.name === name))
     throw new Error(`name: Duplicate value: ${JSON.stringify(name)}`);
-  const webhook = child(authorizer, 'webhook');
+  const webhook = getObject(authorizer, 'webhook');
   if (type !== 'Webhook') {
     if (webhook !== undefined) throw new Error('webhook: may only be specified when type=Webhook');
     return { type, name };
   }
   if (webhook === undefined) throw new Error('webhook: required when type=Webhook');
-  return { type, name, webhook: await webhookOfFile(name, webhook) };
+  return { type, name, webhook: await webhookSettingsFromFile(name, webhook) };
 }

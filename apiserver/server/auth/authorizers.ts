@@ -1,53 +1,60 @@
 // Builds the authorizer chain from --authorization-mode or --authorization-config. Optional
 // authorizers are loaded on demand.
 import { readFile } from 'node:fs/promises';
-import { Authorizers, type NamedMode } from '../../auth/authorization/union-authorizer.js';
+import {
+  UnionAuthorizer,
+  type NamedAuthorizer,
+} from '../../auth/authorization/union-authorizer.js';
 import { alwaysAllow, alwaysDeny, type Mode } from '../../auth/authorization/always-allow-deny.js';
 import { readRules } from '../../auth/authorization/rbac/policy-rule.js';
-import { Rbac, type Followed } from '../../auth/authorization/rbac/rbac-authorizer.js';
+import {
+  RbacAuthorizer,
+  type AuthorizerInformerDeps,
+} from '../../auth/authorization/rbac/rbac-authorizer.js';
 import { defaultRbac } from '../../bootstrap/default-rbac.js';
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
 import { UsageError } from '../../flags/parser/parse.js';
 import type { AuthorizationMode } from '../../flags/parser/value-parsers.js';
 import type { MetricFamily } from '../../../store/index.js';
-import type { FollowedFiles } from '../file-watcher.js';
+import type { FileWatchOptions } from '../file-watcher.js';
 import { decodeText } from '../../apimachinery/text-encoding.js';
-import type { AuthorizerChoice } from './authorization-configuration.js';
+import type { AuthorizerSpec } from './authorization-configuration.js';
 import type { WebhookAuthorizers } from './webhook-authorizers.js';
 
 export interface OpenedAuthorizers {
-  readonly authorizer: Authorizers;
+  readonly authorizer: UnionAuthorizer;
   /** Present even without the RBAC mode, because privilege escalation checks need it. */
-  readonly rbac: Rbac;
+  readonly rbac: RbacAuthorizer;
   /**
    * Starts watching the objects that authorizers depend on. Decisions wait for the initial sync.
    */
-  readonly follow: (followed: Followed) => void;
+  readonly follow: (followed: AuthorizerInformerDeps) => void;
   readonly metrics: () => readonly MetricFamily[];
 }
 
-export type AuthorizerGround = Pick<FollowedFiles<unknown>, 'clock' | 'log' | 'signal'>;
+export type AuthorizersDeps = Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'>;
 
 /** @throws UsageError if an authorizer's configuration is invalid. */
 export async function openAuthorizers(
   config: AuthorizationConfig,
-  ground: AuthorizerGround,
+  deps: AuthorizersDeps,
 ): Promise<OpenedAuthorizers> {
-  const all = new AllAuthorizers(config, ground);
+  const all = new AuthorizerFactory(config, deps);
   const { modes, configFile } = config;
-  const authorizer = new Authorizers([]);
+  const authorizer = new UnionAuthorizer([]);
   const families: (() => readonly MetricFamily[])[] = [() => authorizer.families()];
   if (configFile === undefined) {
     const chosen = modes.map((type) => ({
       ...{ type, name: type === 'Webhook' ? 'default' : type.toLowerCase() },
     }));
-    authorizer.replace(await inWordsOf(modes.join(), () => all.named(chosen)));
+    authorizer.replace(await withUsageError(modes.join(), () => all.named(chosen)));
   } else {
-    const { followAuthorizers } = await import('./authorization-config-reloader.js');
-    const open = (choices: readonly AuthorizerChoice[]) => all.named(choices);
+    const { watchAuthorizationConfig: followAuthorizers } =
+      await import('./authorization-config-reloader.js');
+    const open = (choices: readonly AuthorizerSpec[]) => all.named(choices);
     families.push(
-      await inWordsOf(`--authorization-config ${configFile}`, () =>
-        followAuthorizers(configFile, open, authorizer, ground),
+      await withUsageError(`--authorization-config ${configFile}`, () =>
+        followAuthorizers(configFile, open, authorizer, deps),
       ),
     );
   }
@@ -61,54 +68,56 @@ export async function openAuthorizers(
   };
 }
 
-async function inWordsOf<T>(what: string, open: () => Promise<T>): Promise<T> {
+async function withUsageError<T>(what: string, open: () => Promise<T>): Promise<T> {
   try {
     return await open();
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`${what}: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new UsageError(`${what}: ${reason}`);
   }
 }
 
 /** Creates authorizers on demand. Each type is a singleton, except Webhook. */
-class AllAuthorizers {
-  readonly rbac: Rbac;
+class AuthorizerFactory {
+  readonly rbac: RbacAuthorizer;
   readonly #config: AuthorizationConfig;
-  readonly #ground: AuthorizerGround;
-  readonly #known = new Map<AuthorizationMode, Mode>();
-  readonly #followers: { readonly follow: (followed: Followed) => void }[];
-  #followed: Followed | undefined;
+  readonly #deps: AuthorizersDeps;
+  readonly #instances = new Map<AuthorizationMode, Mode>();
+  readonly #followers: { readonly start: (followed: AuthorizerInformerDeps) => void }[];
+  #followed: AuthorizerInformerDeps | undefined;
   #webhooks: WebhookAuthorizers | undefined;
 
-  constructor(config: AuthorizationConfig, ground: AuthorizerGround) {
+  constructor(config: AuthorizationConfig, deps: AuthorizersDeps) {
     this.#config = config;
-    this.#ground = ground;
-    this.rbac = new Rbac(ground.clock);
+    this.#deps = deps;
+    this.rbac = new RbacAuthorizer(deps.clock);
     this.#followers = [this.rbac];
   }
 
-  follow(followed: Followed): void {
+  follow(followed: AuthorizerInformerDeps): void {
     this.#followed = followed;
-    for (const each of this.#followers) each.follow(followed);
+    for (const each of this.#followers) each.start(followed);
   }
 
   families(): readonly MetricFamily[] {
     return this.#webhooks?.families() ?? [];
   }
 
-  async named(choices: readonly AuthorizerChoice[]): Promise<readonly NamedMode[]> {
-    const named: NamedMode[] = [];
+  async named(choices: readonly AuthorizerSpec[]): Promise<readonly NamedAuthorizer[]> {
+    const named: NamedAuthorizer[] = [];
     for (const choice of choices) {
       const mode =
-        choice.type === 'Webhook' ? await this.#webhook(choice) : await this.#one(choice.type);
+        choice.type === 'Webhook'
+          ? await this.#webhook(choice)
+          : await this.#getOrCreate(choice.type);
       named.push({ type: choice.type, name: choice.name, mode });
     }
     return named;
   }
 
-  async #one(type: Exclude<AuthorizationMode, 'Webhook'>): Promise<Mode> {
-    const mode = this.#known.get(type) ?? (await this.#open(type));
-    this.#known.set(type, mode);
+  async #getOrCreate(type: Exclude<AuthorizationMode, 'Webhook'>): Promise<Mode> {
+    const mode = this.#instances.get(type) ?? (await this.#open(type));
+    this.#instances.set(type, mode);
     return mode;
   }
 
@@ -123,7 +132,7 @@ class AllAuthorizers {
       case 'ABAC': {
         const { policyFile } = this.#config;
         if (policyFile === undefined) throw new Error('ABAC needs --authorization-policy-file');
-        const { Abac } = await import('../../auth/authorization/abac.js');
+        const { AbacAuthorizer: Abac } = await import('../../auth/authorization/abac.js');
         return new Abac(decodeText(await readFile(policyFile)));
       }
       case 'Node': {
@@ -131,15 +140,15 @@ class AllAuthorizers {
         const role = defaultRbac().find(({ metadata }) => metadata.name === 'system:node');
         const node = new NodeAuthorizer(readRules(role ?? {}));
         this.#followers.push(node);
-        if (this.#followed !== undefined) node.follow(this.#followed);
+        if (this.#followed !== undefined) node.start(this.#followed);
         return node;
       }
     }
   }
 
-  async #webhook(choice: AuthorizerChoice): Promise<Mode> {
+  async #webhook(choice: AuthorizerSpec): Promise<Mode> {
     const { WebhookAuthorizers } = await import('./webhook-authorizers.js');
-    this.#webhooks ??= new WebhookAuthorizers(this.#ground);
+    this.#webhooks ??= new WebhookAuthorizers(this.#deps);
     return this.#webhooks.open(choice, this.#config.webhook);
   }
 }

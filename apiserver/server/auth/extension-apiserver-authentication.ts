@@ -6,16 +6,16 @@ import type { Credentials } from '../certs/credential-files.js';
  * Returns the data of the ConfigMap `extension-apiserver-authentication`.
  * @param serverCas The CAs of all servers that share the store.
  */
-export function authenticationInfoOf(
+export function buildAuthenticationInfo(
   { frontProxy }: Pick<Config, 'frontProxy'>,
   { clientAuthorities, proxyAuthorities }: Credentials,
-  authorities: readonly string[],
+  serverCas: readonly string[],
 ): Readonly<Record<string, string>> {
-  const clients = [...[...authorities].sort(), ...clientAuthorities].map(whole).join('');
+  const clients = [...[...serverCas].sort(), ...clientAuthorities].map(withFinalNewline).join('');
   if (proxyAuthorities.length === 0) return { 'client-ca-file': clients };
   return {
     'client-ca-file': clients,
-    'requestheader-client-ca-file': proxyAuthorities.map(whole).join(''),
+    'requestheader-client-ca-file': proxyAuthorities.map(withFinalNewline).join(''),
     'requestheader-username-headers': JSON.stringify(frontProxy.userHeaders),
     'requestheader-uid-headers': JSON.stringify(frontProxy.uidHeaders),
     'requestheader-group-headers': JSON.stringify(frontProxy.groupHeaders),
@@ -25,4 +25,4 @@ export function authenticationInfoOf(
 }
 
 /** PEM files may lack a final newline. */
-const whole = (pem: string): string => (pem.endsWith('\n') ? pem : `${pem}\n`);
+const withFinalNewline = (pem: string): string => (pem.endsWith('\n') ? pem : `${pem}\n`);

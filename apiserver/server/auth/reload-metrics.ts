@@ -2,10 +2,10 @@
 // names.
 import type { Clock, MetricFamily } from '../../../store/index.js';
 
-export class Reloads {
+export class ReloadMetrics {
   readonly #prefix: string;
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #times = { success: 0, failure: 0 };
+  readonly #counts = { success: 0, failure: 0 };
   readonly #lastSeconds = new Map<'success' | 'failure', number>();
 
   constructor(what: 'authentication' | 'authorization', clock: Pick<Clock, 'now'>) {
@@ -14,7 +14,7 @@ export class Reloads {
   }
 
   count(result: 'success' | 'failure'): void {
-    this.#times[result]++;
+    this.#counts[result]++;
     this.#lastSeconds.set(result, this.#clock.now() / 1000);
   }
 
@@ -25,7 +25,7 @@ export class Reloads {
       {
         ...{ name: `${this.#prefix}s_total`, type: 'counter' },
         help: 'Total number of automatic configuration reloads, by status.',
-        lines: lines(Object.entries(this.#times)),
+        lines: lines(Object.entries(this.#counts)),
       },
       {
         ...{ name: `${this.#prefix}_last_timestamp_seconds`, type: 'gauge' },

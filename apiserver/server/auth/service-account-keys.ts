@@ -3,33 +3,33 @@
 import { join } from 'node:path';
 import type { FindObject } from '../../auth/authentication/bound-object-lookup.js';
 import {
-  readAccountKeys,
-  signingKey,
-  type AccountKey,
-  type AccountKeys,
+  parseServiceAccountKeys,
+  parseSigningKey,
+  type ServiceAccountKey,
+  type ServiceAccountKeySet,
   type SigningKey,
 } from '../../auth/authentication/service-account/keys.js';
-import { lookupIn } from '../../admission/listers.js';
+import { createEntryGetter } from '../../admission/listers.js';
 import type { Config } from '../../flags/config.js';
 import { apiServer } from '../../apimachinery/user-info.js';
-import { readIfThere, writePrivate } from '../../pki/pki.js';
+import { readFileIfExists, writePrivate } from '../../pki/pki.js';
 import { localClient } from '../../rest/local-client.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
-import { makeFolder } from '../../../store/index.js';
-import { followFiles, NotUsableYet } from '../file-watcher.js';
-import { readNamed } from '../flag-files.js';
-import { publishNext, shareTrust, type Shared } from '../certs/shared-ca-bundle.js';
-import type { TrustGround } from '../certs/ca-bundle.js';
+import { ensureDirectory } from '../../../store/index.js';
+import { watchFiles, RetryableReloadError } from '../file-watcher.js';
+import { readFlagFile } from '../flag-files.js';
+import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.js';
+import type { CaBundleDeps } from '../certs/ca-bundle.js';
 
-const publicKeys: Shared = {
-  folder: '.service-account-keys',
+const publicKeys: SharedPemType = {
+  keyPrefix: '.service-account-keys',
   nameOf: (pem) => keysIn(pem)[0]?.id ?? '',
-  isGood: (pem) => keysIn(pem).length > 0,
+  isValid: (pem) => keysIn(pem).length > 0,
 };
 
-function keysIn(pem: string): readonly AccountKey[] {
+function keysIn(pem: string): readonly ServiceAccountKey[] {
   try {
-    return readAccountKeys(pem);
+    return parseServiceAccountKeys(pem);
   } catch {
     return [];
   }
@@ -39,14 +39,14 @@ function keysIn(pem: string): readonly AccountKey[] {
  * Enables issuing and verifying ServiceAccount tokens.
  * @throws UsageError if a key file is unreadable or invalid.
  */
-export async function openAccountTokens(
+export async function openServiceAccountTokens(
   config: Config,
-  ground: TrustGround,
+  context: CaBundleDeps,
   deps: RestDeps,
 ): Promise<void> {
   const client = localClient(deps, apiServer, { manager: 'kube-apiserver' });
-  const keys = await openKeys(config, ground, deps.layout.root);
-  deps.accountTokens.open(keys, findIn(deps), (secret, labels) => {
+  const keys = await openKeys(config, context, deps.layout.root);
+  deps.accountTokens.open(keys, createObjectFinder(deps), (secret, labels) => {
     const { uid, name, namespace } = secret.metadata;
     const ref = { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } };
     return client.patch(ref, { metadata: { uid, labels } });
@@ -54,62 +54,64 @@ export async function openAccountTokens(
 }
 
 /** Returns a lookup of current core/v1 objects in the watch caches. */
-export function findIn({ catalog, caches }: RestDeps): FindObject {
-  const look = lookupIn(catalog, caches);
+export function createObjectFinder({ catalog, caches }: RestDeps): FindObject {
+  const look = createEntryGetter(catalog, caches);
   return (plural, path) => look({ group: '', version: 'v1', plural }, path);
 }
 
 async function openKeys(
   config: Config,
-  { store, clock, lifetime, log }: TrustGround,
+  { store, clock, lifetime, log }: CaBundleDeps,
   root: string,
-): Promise<() => AccountKeys> {
+): Promise<() => ServiceAccountKeySet> {
   const { keyFiles } = config.accountTokens;
   const own = await openSigningKey(config);
   let { signing } = own;
   const named = await Promise.all(
-    keyFiles.map((path) => readNamed('service-account-key-file', path, readAccountKeys)),
+    keyFiles.map((path) => readFlagFile('service-account-key-file', path, parseServiceAccountKeys)),
   );
   /** Previous signing keys, so that tokens issued before a rotation stay valid. */
   const former: SigningKey[] = [];
-  let ofOthers: readonly AccountKey[] = [];
-  let keys: AccountKeys;
-  const learn = (shared: readonly string[]): void => {
-    ofOthers = shared.flatMap(keysIn);
-    renew();
+  let peerKeys: readonly ServiceAccountKey[] = [];
+  let keys: ServiceAccountKeySet;
+  const setPeerKeys = (shared: readonly string[]): void => {
+    peerKeys = shared.flatMap(keysIn);
+    rebuildKeys();
   };
-  const renew = (): void => {
-    const all = [signing, ...former, ...named.flat(), ...ofOthers];
+  const rebuildKeys = (): void => {
+    const all = [signing, ...former, ...named.flat(), ...peerKeys];
     keys = { signing, all: [...new Map(all.map((key) => [key.id, key])).values()] };
   };
-  renew();
+  rebuildKeys();
   const { signal } = lifetime;
   const sharing = {
     ...{ store, clock, signal, root, log, dataDir: config.dataDir },
-    ...{ shared: publicKeys, own: () => publicHalf(signing), changed: learn },
+    ...{ shared: publicKeys, own: () => publicKeyPem(signing), changed: setPeerKeys },
   };
   const changed = async (key: SigningKey): Promise<void> => {
     // Publish the key first, so that other servers can verify the first token that it signs.
     if (!config.inMemory)
-      await publishNext(sharing, publicHalf(key)).catch((cause: unknown) => {
-        throw new NotUsableYet('cannot publish the public key to the other servers', { cause });
+      await publishNext(sharing, publicKeyPem(key)).catch((cause: unknown) => {
+        throw new RetryableReloadError('cannot publish the public key to the other servers', {
+          cause,
+        });
       });
     former.push(signing);
     signing = key;
-    renew();
+    rebuildKeys();
   };
   const { path, pem } = own;
   if (path !== undefined) {
-    const read = async ([text = '']: readonly string[]) => changed(signingKey(text));
+    const read = async ([text = '']: readonly string[]) => changed(parseSigningKey(text));
     const flag = 'service-account-signing-key-file';
     const following = { clock, signal, log, flag, paths: [path], read, changed: () => undefined };
-    void followFiles(following, [pem]);
+    void watchFiles(following, [pem]);
   }
-  if (!config.inMemory) learn(await shareTrust(sharing));
+  if (!config.inMemory) setPeerKeys(await publishAndWatch(sharing));
   return () => keys;
 }
 
-const publicHalf = ({ publicKey }: SigningKey): string =>
+const publicKeyPem = ({ publicKey }: SigningKey): string =>
   publicKey.export({ type: 'spki', format: 'pem' }).toString();
 
 interface OwnKey {
@@ -130,18 +132,22 @@ async function openSigningKey({
 }: Config): Promise<OwnKey> {
   if (named !== undefined) {
     const flag = 'service-account-signing-key-file';
-    return readNamed(flag, named, (pem) => ({ signing: signingKey(pem), pem, path: named }));
+    return readFlagFile(flag, named, (pem) => ({
+      signing: parseSigningKey(pem),
+      pem,
+      path: named,
+    }));
   }
-  const folder = dataDir && join(dataDir, 'pki');
-  const path = folder && join(folder, 'service-account.key');
-  const found = path && (await readIfThere(path));
-  if (found) return { signing: signingKey(found), pem: found, path };
-  const { newKey } = await import('../../pki/certificates.js');
+  const directory = dataDir && join(dataDir, 'pki');
+  const path = directory && join(directory, 'service-account.key');
+  const found = path && (await readFileIfExists(path));
+  if (found) return { signing: parseSigningKey(found), pem: found, path };
+  const { generatePrivateKey: newKey } = await import('../../pki/certificates.js');
   const pem = newKey();
-  const isKept = folder !== undefined && path !== undefined && !inMemory;
-  if (isKept) {
-    makeFolder(folder);
+  const isPersisted = directory !== undefined && path !== undefined && !inMemory;
+  if (isPersisted) {
+    ensureDirectory(directory);
     await writePrivate(path, pem);
   }
-  return { signing: signingKey(pem), pem, path: isKept ? path : undefined };
+  return { signing: parseSigningKey(pem), pem, path: isPersisted ? path : undefined };
 }

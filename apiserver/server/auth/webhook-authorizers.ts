@@ -1,24 +1,24 @@
 // Creates webhook authorizers that share one client and one set of metrics. Loaded on demand.
 import {
   WebhookAuthorizer,
-  type WebhookGround,
+  type WebhookAuthorizerDeps,
 } from '../../auth/authorization/webhook/webhook-authorizer.js';
 import { WebhookMetrics } from '../../auth/authorization/webhook/webhook-metrics.js';
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
-import { laterTurn } from '../../../runtime/scheduler/yield.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../webhook-client/webhook-client.js';
 import type { MetricFamily } from '../../../store/index.js';
-import type { AuthorizerChoice } from './authorization-configuration.js';
-import { webhookOfFlags } from './webhook-authorizer-config.js';
+import type { AuthorizerSpec } from './authorization-configuration.js';
+import { webhookSettingsFromFlags } from './webhook-authorizer-config.js';
 
 export class WebhookAuthorizers {
-  readonly #client = new WebhookClient(laterTurn);
+  readonly #client = new WebhookClient(yieldToEventLoop);
   readonly #metrics = new WebhookMetrics();
-  readonly #ground: Pick<WebhookGround, 'clock' | 'signal'>;
+  readonly #deps: Pick<WebhookAuthorizerDeps, 'clock' | 'signal'>;
 
-  constructor(ground: Pick<WebhookGround, 'clock' | 'signal'>) {
-    this.#ground = ground;
-    ground.signal.addEventListener('abort', () => {
+  constructor(deps: Pick<WebhookAuthorizerDeps, 'clock' | 'signal'>) {
+    this.#deps = deps;
+    deps.signal.addEventListener('abort', () => {
       this.#client.close();
     });
   }
@@ -29,12 +29,12 @@ export class WebhookAuthorizers {
 
   /** Falls back to `flags` if the authorizer does not come from a configuration file. */
   async open(
-    { webhook }: AuthorizerChoice,
+    { webhook }: AuthorizerSpec,
     flags: AuthorizationConfig['webhook'],
   ): Promise<WebhookAuthorizer> {
-    const { clock, signal } = this.#ground;
-    const settings = webhook ?? (await webhookOfFlags(flags));
-    const ground = { client: this.#client, clock, metrics: this.#metrics, signal };
-    return new WebhookAuthorizer(settings, ground);
+    const { clock, signal } = this.#deps;
+    const settings = webhook ?? (await webhookSettingsFromFlags(flags));
+    const deps = { client: this.#client, clock, metrics: this.#metrics, signal };
+    return new WebhookAuthorizer(settings, deps);
   }
 }

@@ -5,12 +5,12 @@ import type { Pki } from '../../pki/pki.js';
 import type { Config } from '../../flags/config.js';
 import type { Listener } from '../../http/transport/listener.js';
 import type { Clock, KeyValueStore } from '../../../store/index.js';
-import { authenticationInfoOf } from '../auth/extension-apiserver-authentication.js';
+import { buildAuthenticationInfo } from '../auth/extension-apiserver-authentication.js';
 import type { Credentials } from './credential-files.js';
 import type { Log } from '../logger.js';
-import { shareTrust } from './shared-ca-bundle.js';
+import { publishAndWatch } from './shared-ca-bundle.js';
 
-export interface TrustGround {
+export interface CaBundleDeps {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly lifetime: { readonly signal: AbortSignal };
@@ -18,11 +18,11 @@ export interface TrustGround {
   readonly log: Log;
 }
 
-export interface Trust {
+export interface CaBundle {
   /** The CAs of all servers, starting with this server's. */
   readonly authorities: readonly string[];
   /** The PEM bundle with which clients verify this server. */
-  readonly ofServer: string;
+  readonly serverCaPem: string;
   /** The same bundle, sorted so that it is identical on all servers. */
   readonly bundle: string;
   /** The data of the ConfigMap `extension-apiserver-authentication`. */
@@ -30,19 +30,19 @@ export interface Trust {
   /** Subscribes to changes of the CAs or certificates. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
   /** Updates the listener and the authenticator and calls `changed`, now and after every change. */
-  serve(doors: Doors, changed: () => Promise<void>): Promise<void>;
+  serve(consumers: CaConsumers, changed: () => Promise<void>): Promise<void>;
   /** Signals that this server's credentials or certificates were replaced. */
   renewed(): void;
 }
 
 /** The components that depend on the CA bundle. */
-export interface Doors {
-  readonly listener: Pick<Listener, 'secure'>;
+export interface CaConsumers {
+  readonly listener: Pick<Listener, 'reloadTls'>;
   readonly authenticator: Pick<Authenticator, 'trust'>;
 }
 
 /** Creates a subscribe function, which returns the matching unsubscribe function. */
-const joining =
+const createSubscribe =
   (listeners: Set<() => void>) =>
   (listener: () => void): (() => void) => {
     listeners.add(listener);
@@ -52,23 +52,23 @@ const joining =
   };
 
 /** An in-memory store has no other servers, so nothing is published to it. */
-export async function openTrust(
+export async function openCaBundle(
   config: Config,
-  { store, clock, lifetime, credentials, log }: TrustGround,
+  { store, clock, lifetime, credentials, log }: CaBundleDeps,
   root: string,
   pki: Pki,
-): Promise<Trust> {
+): Promise<CaBundle> {
   let authorities: readonly string[] = [pki.authority];
   let apply: () => Promise<void> = () => Promise.resolve();
   const listeners = new Set<() => void>();
-  const tell = (): void => {
+  const notify = (): void => {
     for (const listener of listeners) listener();
     apply().catch((error: unknown) => {
       log('failed to write kubeconfig', {}, error);
     });
   };
   if (!config.inMemory) {
-    authorities = await shareTrust({
+    authorities = await publishAndWatch({
       store,
       clock,
       signal: lifetime.signal,
@@ -78,7 +78,7 @@ export async function openTrust(
       dataDir: config.dataDir,
       changed: (all) => {
         authorities = all;
-        tell();
+        notify();
       },
     });
   }
@@ -88,27 +88,27 @@ export async function openTrust(
     },
     // A user-provided serving certificate is trusted directly. Otherwise clients trust the CAs of
     // all servers.
-    get ofServer() {
+    get serverCaPem() {
       return credentials.serving?.certificate ?? authorities.join('');
     },
     get bundle() {
       return credentials.serving?.certificate ?? [...authorities].sort().join('');
     },
     get authenticationInfo() {
-      return authenticationInfoOf(config, credentials, authorities);
+      return buildAuthenticationInfo(config, credentials, authorities);
     },
-    onChange: joining(listeners),
-    renewed: tell,
+    onChange: createSubscribe(listeners),
+    renewed: notify,
     serve: ({ listener, authenticator }, changed) => {
-      let told = Promise.resolve();
+      let pending = Promise.resolve();
       apply = () => {
         const { clientAuthorities, proxyAuthorities } = credentials;
-        const ofUsers = [...authorities, ...clientAuthorities];
-        listener.secure(credentials.serving ?? pki.serving, [...ofUsers, ...proxyAuthorities]);
-        authenticator.trust(ofUsers, proxyAuthorities);
+        const userCas = [...authorities, ...clientAuthorities];
+        listener.reloadTls(credentials.serving ?? pki.serving, [...userCas, ...proxyAuthorities]);
+        authenticator.trust(userCas, proxyAuthorities);
         // Serialize the calls, so that the latest state is written last.
-        told = told.then(changed, changed);
-        return told;
+        pending = pending.then(changed, changed);
+        return pending;
       };
       return apply();
     },

@@ -1,9 +1,9 @@
 // Publishes a server's CA certificate or public key to the shared store. The entry is permanent if
 // the server has a data directory. Otherwise it is attached to a lease that the server keeps alive.
 import { encodeKey } from '../../storage/store-keys.js';
-import { pause, StoreError, type Clock, type KeyValueStore } from '../../../store/index.js';
+import { sleep, StoreError, type Clock, type KeyValueStore } from '../../../store/index.js';
 
-export interface OwnAuthority {
+export interface PublishOptions {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -12,20 +12,20 @@ export interface OwnAuthority {
   /** The PEM data to publish. */
   readonly own: string;
   /** True if the private key is stored in a data directory. */
-  readonly isKept: boolean;
+  readonly isPersistent: boolean;
 }
 
 const ttlSeconds = 60;
 const renewEveryMs = 20_000;
 
-export async function publishAuthority(authority: OwnAuthority): Promise<void> {
-  if (authority.isKept) await put(authority, 0n);
-  else void keepAlive(authority, await putLeased(authority));
+export async function publishPem(options: PublishOptions): Promise<void> {
+  if (options.isPersistent) await put(options, 0n);
+  else void keepAlive(options, await putLeased(options));
 }
 
-async function put(authority: OwnAuthority, lease: bigint): Promise<void> {
-  const { store, own } = authority;
-  const key = encodeKey(authority.key);
+async function put(options: PublishOptions, lease: bigint): Promise<void> {
+  const { store, own } = options;
+  const key = encodeKey(options.key);
   await store.txn({
     compare: [{ key, target: 'create', result: 'equal', number: 0 }],
     success: [{ type: 'put', key, value: new TextEncoder().encode(own), lease }],
@@ -33,17 +33,17 @@ async function put(authority: OwnAuthority, lease: bigint): Promise<void> {
   });
 }
 
-async function putLeased(authority: OwnAuthority): Promise<bigint> {
-  const { id } = await authority.store.grantLease(ttlSeconds);
-  await put(authority, id);
+async function putLeased(options: PublishOptions): Promise<bigint> {
+  const { id } = await options.store.grantLease(ttlSeconds);
+  await put(options, id);
   return id;
 }
 
-async function keepAlive(authority: OwnAuthority, first: bigint): Promise<void> {
-  const { store, clock, signal } = authority;
+async function keepAlive(options: PublishOptions, first: bigint): Promise<void> {
+  const { store, clock, signal } = options;
   let lease = first;
   for (;;) {
-    await pause(clock, renewEveryMs, signal);
+    await sleep(clock, renewEveryMs, signal);
     try {
       if (signal.aborted) {
         await store.revokeLease(lease);
@@ -55,7 +55,7 @@ async function keepAlive(authority: OwnAuthority, first: bigint): Promise<void> 
       if (signal.aborted) return;
       // Publish again if the lease expired during an outage. Other errors are retried next time.
       if (error instanceof StoreError && error.code === 'lease-not-found')
-        lease = await putLeased(authority).catch(() => lease);
+        lease = await putLeased(options).catch(() => lease);
     }
   }
 }

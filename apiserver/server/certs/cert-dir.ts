@@ -1,6 +1,6 @@
 // Generates a self-signed serving certificate in an empty --cert-dir, as kube-apiserver does.
 import { existsSync } from 'node:fs';
-import { servingHosts } from '../../pki/serving-sans.js';
+import { servingSans } from '../../pki/serving-sans.js';
 import { openSelfSigned } from '../../pki/self-signed.js';
 import type { Config } from '../../flags/config.js';
 import { systemTimeMs } from '../../../store/index.js';
@@ -12,7 +12,7 @@ export async function fillCertDir(config: Config): Promise<void> {
   if (existsSync(certDirFiles.certificate) || existsSync(certDirFiles.key)) return;
   await openSelfSigned({
     commonName: 'kube-apiserver',
-    hosts: servingHosts(bindAddress, serviceIpRanges),
+    hosts: servingSans(bindAddress, serviceIpRanges),
     nowMs: systemTimeMs(),
     paths: certDirFiles,
   });

@@ -1,15 +1,18 @@
 // Reads the token, CA and certificate files that flags name. An invalid file causes a UsageError.
 import { existsSync } from 'node:fs';
 import type { KeyPair } from '../../pki/certificates.js';
-import { certificatesOf } from '../../auth/authentication/certificate-chain.js';
-import { parseTokenFile, StaticTokens } from '../../auth/authentication/bearer-token.js';
+import { parsePemCertificates } from '../../auth/authentication/certificate-chain.js';
+import {
+  parseTokenFile,
+  StaticTokenAuthenticator,
+} from '../../auth/authentication/bearer-token.js';
 import { UsageError, type Config } from '../../flags/config.js';
-import { readNamed, readNamedText } from '../flag-files.js';
+import { readFlagFile, readFlagFileText } from '../flag-files.js';
 
 /** The current contents of the files. rotation.ts reloads CAs and certificates when they change. */
 export interface Credentials {
   /** The tokens from --token-auth-file. */
-  readonly tokens: readonly StaticTokens[];
+  readonly tokens: readonly StaticTokenAuthenticator[];
   /** The PEM bundle from --client-ca-file. */
   readonly clientAuthorities: readonly string[];
   /** The PEM bundle from --requestheader-client-ca-file. */
@@ -18,22 +21,25 @@ export interface Credentials {
   readonly serving: KeyPair | undefined;
 }
 
-export type RenewedCredentials = { -readonly [Name in keyof Credentials]: Credentials[Name] };
+export type MutableCredentials = { -readonly [Name in keyof Credentials]: Credentials[Name] };
 
-export async function readCredentials(config: Config): Promise<RenewedCredentials> {
+export async function readCredentials(config: Config): Promise<MutableCredentials> {
   const { tokenFile, clientCaFile, frontProxy } = config;
   const servingFiles = servingFilesOf(config);
   const [tokens, clientCa, proxyCa, certificate, key] = await Promise.all([
     tokenFile === undefined
       ? []
-      : readNamed('token-auth-file', tokenFile, (text) => [new StaticTokens(parseTokenFile(text))]),
+      : readFlagFile('token-auth-file', tokenFile, (text) => [
+          new StaticTokenAuthenticator(parseTokenFile(text)),
+        ]),
     clientCaFile === undefined
       ? undefined
-      : readNamed('client-ca-file', clientCaFile, checkCertificate),
+      : readFlagFile('client-ca-file', clientCaFile, checkCertificate),
     frontProxy.caFile &&
-      readNamed('requestheader-client-ca-file', frontProxy.caFile, checkCertificate),
-    servingFiles && readNamed(flagOf(config), servingFiles.certificate, checkCertificate),
-    servingFiles && readNamedText(keyFlagOf(config), servingFiles.key),
+      readFlagFile('requestheader-client-ca-file', frontProxy.caFile, checkCertificate),
+    servingFiles &&
+      readFlagFile(servingCertFlag(config), servingFiles.certificate, checkCertificate),
+    servingFiles && readFlagFileText(servingKeyFlag(config), servingFiles.key),
   ]);
   return {
     tokens,
@@ -47,14 +53,14 @@ export async function readCredentials(config: Config): Promise<RenewedCredential
  * Rejects a CA that is in both PEM bundles. Without --requestheader-allowed-names, any user with a
  * certificate from that CA could act as a front proxy and assume any identity.
  */
-export function refuseClientsAsProxies(
+export function assertDistinctProxyCas(
   proxies: readonly string[],
   clients: readonly string[],
 ): void {
-  const printsOf = (texts: readonly string[]): readonly string[] =>
-    texts.flatMap(certificatesOf).map(({ fingerprint256 }) => fingerprint256);
-  const known = new Set(printsOf(clients));
-  if (printsOf(proxies).some((print) => known.has(print)))
+  const fingerprintsOf = (texts: readonly string[]): readonly string[] =>
+    texts.flatMap(parsePemCertificates).map(({ fingerprint256 }) => fingerprint256);
+  const known = new Set(fingerprintsOf(clients));
+  if (fingerprintsOf(proxies).some((fingerprint) => known.has(fingerprint)))
     throw new UsageError(
       '--requestheader-client-ca-file: this CA also signs user certificates; set --requestheader-allowed-names to the common names of your proxies',
     );
@@ -63,16 +69,16 @@ export function refuseClientsAsProxies(
 type ServingFiles = Config['certDirFiles'];
 
 export const servingFilesOf = ({ servingFiles, certDirFiles }: Config): ServingFiles =>
-  servingFiles ?? ifThere(certDirFiles);
+  servingFiles ?? ifBothExist(certDirFiles);
 
-function ifThere(files: ServingFiles): ServingFiles {
+function ifBothExist(files: ServingFiles): ServingFiles {
   return files && existsSync(files.certificate) && existsSync(files.key) ? files : undefined;
 }
 
-export const flagOf = ({ servingFiles }: Config): string =>
+export const servingCertFlag = ({ servingFiles }: Config): string =>
   servingFiles === undefined ? 'cert-dir' : 'tls-cert-file';
 
-const keyFlagOf = ({ servingFiles }: Config): string =>
+const servingKeyFlag = ({ servingFiles }: Config): string =>
   servingFiles === undefined ? 'cert-dir' : 'tls-private-key-file';
 
 /**
@@ -81,7 +87,7 @@ const keyFlagOf = ({ servingFiles }: Config): string =>
  */
 export function checkCertificate(pem: string): string {
   try {
-    if (certificatesOf(pem).length > 0) return pem;
+    if (parsePemCertificates(pem).length > 0) return pem;
   } catch (cause) {
     throw new Error('a certificate in it cannot be read', { cause });
   }

@@ -13,45 +13,48 @@ import type { Config } from '../../flags/config.js';
  * existing file may belong to another running server. In that case the port is appended to the new
  * file's name. A file that points to `ownUrl` is stale, because this server already listens there.
  */
-export async function placeOfKubeconfig(
+export async function resolveKubeconfigPath(
   {
     kubeconfigPath,
-    isKubeconfigChosen,
+    isKubeconfigExplicit,
     inMemory,
-  }: Pick<Config, 'kubeconfigPath' | 'isKubeconfigChosen' | 'inMemory'>,
+  }: Pick<Config, 'kubeconfigPath' | 'isKubeconfigExplicit' | 'inMemory'>,
   ownUrl: string,
 ): Promise<string | undefined> {
   if (kubeconfigPath === undefined) return undefined;
-  if (!inMemory || isKubeconfigChosen) return resolve(kubeconfigPath);
+  if (!inMemory || isKubeconfigExplicit) return resolve(kubeconfigPath);
   const text = await readFile(kubeconfigPath, 'utf8').catch(() => '');
   const [, url = ''] = /^ +server: (\S+)$/m.exec(text) ?? [];
-  const isOthers = url !== ownUrl && URL.canParse(url) && (await isListening(new URL(url)));
-  return resolve(isOthers ? `${kubeconfigPath}-${new URL(ownUrl).port}` : kubeconfigPath);
+  const belongsToOtherServer =
+    url !== ownUrl && URL.canParse(url) && (await isListening(new URL(url)));
+  return resolve(
+    belongsToOtherServer ? `${kubeconfigPath}-${new URL(ownUrl).port}` : kubeconfigPath,
+  );
 }
 
-const connectMaxMs = 1000;
+const connectTimeoutMs = 1000;
 
 function isListening({ hostname, port }: URL): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) });
-    const answer = (isThere: boolean) => () => {
+    const settle = (isConnected: boolean) => () => {
       socket.destroy();
-      resolve(isThere);
+      resolve(isConnected);
     };
-    socket.setTimeout(connectMaxMs, answer(false));
-    socket.once('connect', answer(true));
-    socket.once('error', answer(false));
+    socket.setTimeout(connectTimeoutMs, settle(false));
+    socket.once('connect', settle(true));
+    socket.once('error', settle(false));
   });
 }
 
 /** Does nothing if `path` is undefined. */
-export async function keepKubeconfig(path: string | undefined, text: string): Promise<void> {
+export async function saveKubeconfig(path: string | undefined, text: string): Promise<void> {
   if (path === undefined) return;
   try {
     await writeKubeconfig(path, text);
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`cannot write the kubeconfig ${path}: ${why}`, { cause });
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new Error(`cannot write the kubeconfig ${path}: ${reason}`, { cause });
   }
 }
 
@@ -65,26 +68,26 @@ export class KubeconfigFile {
   readonly #remove = (): void => {
     this.remove();
   };
-  #folder: string | undefined;
+  #directory: string | undefined;
 
   constructor(text: () => string) {
     this.#text = text;
   }
 
   get path(): string {
-    if (this.#folder === undefined) {
-      this.#folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+    if (this.#directory === undefined) {
+      this.#directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
       runAtExit(this.#remove);
-      writeFileSync(join(this.#folder, 'kubeconfig'), this.#text(), { mode: 0o600 });
+      writeFileSync(join(this.#directory, 'kubeconfig'), this.#text(), { mode: 0o600 });
     }
-    return join(this.#folder, 'kubeconfig');
+    return join(this.#directory, 'kubeconfig');
   }
 
   remove(): void {
-    if (this.#folder === undefined) return;
+    if (this.#directory === undefined) return;
     process.off('exit', this.#remove);
-    rmSync(this.#folder, { recursive: true, force: true });
-    this.#folder = undefined;
+    rmSync(this.#directory, { recursive: true, force: true });
+    this.#directory = undefined;
   }
 }
 

@@ -1,32 +1,37 @@
 // Generates kubeconfigs with client certificates. Certificates use the system time, not the
 // cluster's injected clock, because TLS verification does too.
-import { kubeconfigText } from '../../pki/kubeconfig.js';
+import { formatKubeconfig } from '../../pki/kubeconfig.js';
 import { issueClientCertificate, type Pki } from '../../pki/pki.js';
 import { systemTimeMs } from '../../../store/index.js';
-import type { Trust } from './ca-bundle.js';
+import type { CaBundle } from './ca-bundle.js';
 
 export class Kubeconfigs {
   readonly #url: string;
-  readonly #trust: Pick<Trust, 'ofServer'>;
+  readonly #caBundle: Pick<CaBundle, 'serverCaPem'>;
   readonly #pki: Pki;
 
-  constructor(url: string, trust: Pick<Trust, 'ofServer'>, pki: Pki) {
+  constructor(url: string, caBundle: Pick<CaBundle, 'serverCaPem'>, pki: Pki) {
     this.#url = url;
-    this.#trust = trust;
+    this.#caBundle = caBundle;
     this.#pki = pki;
   }
 
-  ofAdmin(): string {
+  forAdmin(): string {
     return this.#text('frontdesk-admin', this.#pki.admin);
   }
 
   /** Issues a certificate for any username. The user does not have to be registered. */
-  async of(name: string, groups: readonly string[]): Promise<string> {
+  async forUser(name: string, groups: readonly string[]): Promise<string> {
     const subject = { commonName: name, organizations: groups };
     return this.#text(name, await issueClientCertificate(this.#pki, subject, systemTimeMs()));
   }
 
   #text(user: string, client: Pki['admin']): string {
-    return kubeconfigText({ url: this.#url, authority: this.#trust.ofServer, user, client });
+    return formatKubeconfig({
+      url: this.#url,
+      authority: this.#caBundle.serverCaPem,
+      user,
+      client,
+    });
   }
 }

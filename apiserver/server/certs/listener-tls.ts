@@ -5,12 +5,12 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { KeyPair } from '../../pki/certificates.js';
 import { isUnspecified } from '../../pki/serving-sans.js';
-import { openSelfSigned, type SelfSignedRequest } from '../../pki/self-signed.js';
+import { openSelfSigned, type SelfSignedOptions } from '../../pki/self-signed.js';
 import { UsageError } from '../../flags/config.js';
 import type { TlsFiles } from '../../flags/member-config.js';
 import { hostAndPort, isSecure, isSocketFile } from '../../flags/parser/url-parsers.js';
 import { systemTimeMs, type TlsRules } from '../../../store/index.js';
-import { readNamed, readNamedText } from '../flag-files.js';
+import { readFlagFile, readFlagFileText } from '../flag-files.js';
 import { checkCertificate } from './credential-files.js';
 import { readTlsRules } from './peer-verification.js';
 
@@ -25,7 +25,7 @@ export interface ListenerTls extends KeyPair {
 }
 
 export interface TlsRequest {
-  readonly whose: 'client' | 'peer';
+  readonly listenerType: 'client' | 'peer';
   readonly files: TlsFiles;
   readonly listenUrls: readonly string[];
   /** The directory for a generated certificate. If undefined, it is not persisted. */
@@ -37,11 +37,12 @@ export interface TlsRequest {
  * generated one.
  */
 export async function readListenerTls(request: TlsRequest): Promise<ListenerTls | undefined> {
-  const { whose, files, listenUrls } = request;
+  const { listenerType, files, listenUrls } = request;
   if (!listenUrls.some(isSecure)) return undefined;
-  const prefix = whose === 'peer' ? 'peer-' : '';
+  const prefix = listenerType === 'peer' ? 'peer-' : '';
   const trusted =
-    files.trusted && (await readNamed(`${prefix}trusted-ca-file`, files.trusted, checkCertificate));
+    files.trusted &&
+    (await readFlagFile(`${prefix}trusted-ca-file`, files.trusted, checkCertificate));
   if (files.clientCertAuth && trusted === undefined) {
     throw new UsageError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
   }
@@ -56,11 +57,11 @@ export async function readListenerTls(request: TlsRequest): Promise<ListenerTls 
         })
       : await readKeyPair(prefix, certificate, key);
   // As in etcd, setting a trusted CA implies that client certificates are required.
-  const rules = files.limits && readTlsRules(files.limits, crlFlags[whose]);
+  const rules = files.limits && readTlsRules(files.limits, crlFlags[listenerType]);
   return { ...pair, trusted, requiresClientCert: trusted !== undefined, rules: rules ?? {} };
 }
 
-const selfSignedPaths = (directory: string | undefined): SelfSignedRequest['paths'] =>
+const selfSignedPaths = (directory: string | undefined): SelfSignedOptions['paths'] =>
   directory === undefined
     ? undefined
     : { certificate: join(directory, 'cert.pem'), key: join(directory, 'key.pem') };
@@ -77,8 +78,8 @@ export async function readKeyPair(
   key: string,
 ): Promise<KeyPair> {
   const [certificatePem, keyPem] = await Promise.all([
-    readNamed(`${prefix}cert-file`, certificate, checkCertificate),
-    readNamedText(`${prefix}key-file`, key),
+    readFlagFile(`${prefix}cert-file`, certificate, checkCertificate),
+    readFlagFileText(`${prefix}key-file`, key),
   ]);
   let isPair: boolean;
   try {

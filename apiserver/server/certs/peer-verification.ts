@@ -4,13 +4,13 @@ import type { X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { mastersGroup } from '../../apimachinery/user-info.js';
-import { normalSerial, revokedSerials } from '../../pki/crl.js';
+import { normalizeSerial, revokedSerials } from '../../pki/crl.js';
 import { subjectNames, type SubjectNames } from '../../pki/subject-names.js';
 import { UsageError } from '../../flags/config.js';
 import type { TlsLimits } from '../../flags/member-config.js';
 import type { TlsRules } from '../../../store/index.js';
 
-type Refusal = NonNullable<TlsRules['refusal']>;
+type CertificateCheck = NonNullable<TlsRules['refusal']>;
 
 /**
  * @param flag The name of the CRL flag, for error messages.
@@ -18,30 +18,34 @@ type Refusal = NonNullable<TlsRules['refusal']>;
  */
 export function readTlsRules(limits: TlsLimits, flag: string): TlsRules {
   const { crlFile, allowedNames, allowedHosts, ciphers, minVersion, maxVersion } = limits;
-  const refusals: Refusal[] = [];
-  if (crlFile !== undefined) refusals.push(revocation(crlFile, flag));
+  const checks: CertificateCheck[] = [];
+  if (crlFile !== undefined) checks.push(createCrlCheck(crlFile, flag));
   if (allowedNames.length > 0)
-    refusals.push((certificate) => isNot(allowedNames.includes(namesOf(certificate).commonName)));
+    checks.push((certificate) =>
+      rejectUnless(allowedNames.includes(namesOf(certificate).commonName)),
+    );
   if (allowedHosts.length > 0)
-    refusals.push((certificate) => isNot(allowedHosts.some((host) => isFor(certificate, host))));
+    checks.push((certificate) =>
+      rejectUnless(allowedHosts.some((host) => matchesHost(certificate, host))),
+    );
   return {
     ...(ciphers.length > 0 && { ciphers: ciphers.join(':') }),
     minVersion,
     ...(maxVersion && { maxVersion }),
-    ...(refusals.length > 0 && { refusal: firstOf(refusals) }),
+    ...(checks.length > 0 && { refusal: firstOf(checks) }),
   };
 }
 
 /** Returns etcd's error message unless the certificate is allowed. */
-const isNot = (isAllowed: boolean): string | undefined =>
+const rejectUnless = (isAllowed: boolean): string | undefined =>
   isAllowed ? undefined : 'client certificate authentication failed';
 
 const firstOf =
-  (refusals: readonly Refusal[]): Refusal =>
+  (checks: readonly CertificateCheck[]): CertificateCheck =>
   (certificate) => {
-    for (const refusal of refusals) {
-      const why = refusal(certificate);
-      if (why !== undefined) return why;
+    for (const refusal of checks) {
+      const reason = refusal(certificate);
+      if (reason !== undefined) return reason;
     }
     return undefined;
   };
@@ -50,15 +54,15 @@ const namesOf = (certificate: X509Certificate): SubjectNames =>
   subjectNames(certificate.toLegacyObject().subject);
 
 /** Requires `system:masters`, because the etcd API bypasses Kubernetes authorization. */
-export const administratorsOnly: Refusal = (certificate) =>
-  isNot(namesOf(certificate).organizations.includes(mastersGroup));
+export const administratorsOnly: CertificateCheck = (certificate) =>
+  rejectUnless(namesOf(certificate).organizations.includes(mastersGroup));
 
-const isFor = (certificate: X509Certificate, host: string): boolean =>
+const matchesHost = (certificate: X509Certificate, host: string): boolean =>
   (isIP(host) === 0
     ? certificate.checkHost(host, { subject: 'never' })
     : certificate.checkIP(host)) !== undefined;
 
-function revocation(path: string, flag: string): Refusal {
+function createCrlCheck(path: string, flag: string): CertificateCheck {
   let seen = '';
   let serials: ReadonlySet<string> = new Set();
   const read = (): void => {
@@ -81,7 +85,7 @@ function revocation(path: string, flag: string): Refusal {
       return String(error);
     }
     for (let one: X509Certificate | undefined = certificate; one; one = one.issuerCertificate) {
-      if (serials.has(normalSerial(one.serialNumber)))
+      if (serials.has(normalizeSerial(one.serialNumber)))
         return `transport: certificate serial ${one.serialNumber} revoked`;
     }
     return undefined;

@@ -3,32 +3,32 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { Config } from '../../flags/config.js';
 import type { KeyPair } from '../../pki/certificates.js';
-import { isFresh, openPki, type Pki, type PkiRequest } from '../../pki/pki.js';
-import { pause, systemTimeMs } from '../../../store/index.js';
-import { followFiles } from '../file-watcher.js';
+import { isFresh, openPki, type Pki, type PkiOptions } from '../../pki/pki.js';
+import { sleep, systemTimeMs } from '../../../store/index.js';
+import { watchFiles } from '../file-watcher.js';
 import {
   checkCertificate,
-  flagOf,
-  refuseClientsAsProxies,
+  servingCertFlag,
+  assertDistinctProxyCas,
   servingFilesOf,
-  type RenewedCredentials,
+  type MutableCredentials,
 } from './credential-files.js';
-import type { Trust, TrustGround } from './ca-bundle.js';
+import type { CaBundle, CaBundleDeps } from './ca-bundle.js';
 
 const dayMs = 24 * 3600 * 1000;
 
 /** A Pki that always returns the latest certificates. */
-export class OwnPki implements Pki {
-  readonly #request: Omit<PkiRequest, 'nowMs'>;
+export class RenewablePki implements Pki {
+  readonly #request: Omit<PkiOptions, 'nowMs'>;
   #pki: Pki;
 
-  private constructor(request: Omit<PkiRequest, 'nowMs'>, pki: Pki) {
+  private constructor(request: Omit<PkiOptions, 'nowMs'>, pki: Pki) {
     this.#request = request;
     this.#pki = pki;
   }
 
-  static async open(request: Omit<PkiRequest, 'nowMs'>): Promise<OwnPki> {
-    return new OwnPki(request, await openPki({ ...request, nowMs: systemTimeMs() }));
+  static async open(request: Omit<PkiOptions, 'nowMs'>): Promise<RenewablePki> {
+    return new RenewablePki(request, await openPki({ ...request, nowMs: systemTimeMs() }));
   }
 
   get authority(): string {
@@ -56,15 +56,15 @@ export class OwnPki implements Pki {
   }
 }
 
-export interface Renewed extends Omit<TrustGround, 'credentials'> {
-  readonly credentials: RenewedCredentials;
-  readonly pki: OwnPki;
-  readonly trust: Pick<Trust, 'renewed'>;
+export interface RotationDeps extends Omit<CaBundleDeps, 'credentials'> {
+  readonly credentials: MutableCredentials;
+  readonly pki: RenewablePki;
+  readonly trust: Pick<CaBundle, 'renewed'>;
 }
 
 /** Runs until the server stops. */
-export function renewWhileRunning(config: Config, renewed: Renewed): void {
-  void renewOwn(renewed);
+export function startCertificateRotation(config: Config, renewed: RotationDeps): void {
+  void renewGeneratedCertificates(renewed);
   const { credentials, trust, clock, log, lifetime } = renewed;
   const { clientCaFile, frontProxy } = config;
   const following = { clock, log, signal: lifetime.signal };
@@ -78,28 +78,28 @@ export function renewWhileRunning(config: Config, renewed: Renewed): void {
       take(value);
       trust.renewed();
     };
-    void followFiles({ ...following, flag, paths, read, changed }, known);
+    void watchFiles({ ...following, flag, paths, read, changed }, known);
   };
   const files = servingFilesOf(config);
   const { serving } = credentials;
   if (files && serving)
     follow(
-      [flagOf(config), files.certificate, files.key],
+      [servingCertFlag(config), files.certificate, files.key],
       [serving.certificate, serving.key],
-      pairOf,
+      parseKeyPair,
       (pair) => (credentials.serving = pair),
     );
   /** Repeats the startup check that user CAs and proxy CAs are distinct. */
   const checked = (all: readonly string[], proxies = all, clients = all): readonly string[] => {
     if (frontProxy.allowedNames.length === 0)
-      refuseClientsAsProxies(proxies, [renewed.pki.authority, ...clients]);
+      assertDistinctProxyCas(proxies, [renewed.pki.authority, ...clients]);
     return all;
   };
   if (clientCaFile !== undefined)
     follow(
       ['client-ca-file', clientCaFile],
       credentials.clientAuthorities,
-      (contents) => checked(authorityOf(contents), credentials.proxyAuthorities),
+      (contents) => checked(parseCaBundle(contents), credentials.proxyAuthorities),
       (all) => {
         credentials.clientAuthorities = all;
       },
@@ -108,25 +108,31 @@ export function renewWhileRunning(config: Config, renewed: Renewed): void {
     follow(
       ['requestheader-client-ca-file', frontProxy.caFile],
       credentials.proxyAuthorities,
-      (contents) => checked(authorityOf(contents), undefined, credentials.clientAuthorities),
+      (contents) => checked(parseCaBundle(contents), undefined, credentials.clientAuthorities),
       (all) => {
         credentials.proxyAuthorities = all;
       },
     );
 }
 
-const authorityOf = ([pem = '']: readonly string[]): readonly string[] => [checkCertificate(pem)];
+const parseCaBundle = ([pem = '']: readonly string[]): readonly string[] => [checkCertificate(pem)];
 
 /** Throws if the key does not match, which happens while only one file has been replaced. */
-function pairOf([certificate = '', key = '']: readonly string[]): KeyPair {
+function parseKeyPair([certificate = '', key = '']: readonly string[]): KeyPair {
   if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
     throw new Error('the private key does not match the certificate');
   return { certificate, key };
 }
 
-async function renewOwn({ pki, trust, clock, lifetime, log }: Renewed): Promise<void> {
+async function renewGeneratedCertificates({
+  pki,
+  trust,
+  clock,
+  lifetime,
+  log,
+}: RotationDeps): Promise<void> {
   for (;;) {
-    await pause(clock, dayMs, lifetime.signal);
+    await sleep(clock, dayMs, lifetime.signal);
     if (lifetime.signal.aborted) return;
     if (!isFresh({ certificate: pki.authority }, systemTimeMs()))
       log('CA certificate expires soon', { at: new X509Certificate(pki.authority).validTo });

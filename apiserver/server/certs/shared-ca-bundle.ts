@@ -6,29 +6,29 @@
 // implies write access to every object.
 import { X509Certificate } from 'node:crypto';
 import { encodeKey } from '../../storage/store-keys.js';
-import { pause, prefixEnd, type Clock, type KeyValueStore } from '../../../store/index.js';
+import { sleep, prefixEnd, type Clock, type KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
-import { publishAuthority } from './ca-publisher.js';
-import { noteRotation, withdrawReplaced, type Published } from './published-keys.js';
+import { publishPem } from './ca-publisher.js';
+import { recordRotation, withdrawReplaced, type PublishedKeyRecord } from './published-keys.js';
 
 /** Describes one type of PEM data that servers share. */
-export interface Shared {
+export interface SharedPemType {
   /** The key prefix below the root. No resource path starts with a dot, so it cannot collide. */
-  readonly folder: string;
+  readonly keyPrefix: string;
   readonly nameOf: (pem: string) => string;
   /** Validates an entry, because other writers may have stored anything. */
-  readonly isGood: (pem: string, nowMs: number) => boolean;
+  readonly isValid: (pem: string, nowMs: number) => boolean;
 }
 
-export const authorities: Shared = {
-  folder: '.authorities',
+export const caCertificates: SharedPemType = {
+  keyPrefix: '.authorities',
   nameOf: (pem) => new X509Certificate(pem).fingerprint256.replaceAll(':', '').toLowerCase(),
-  isGood: isAuthority,
+  isValid: isValidCa,
 };
 
-export interface TrustRequest {
+export interface SharedPemOptions {
   /** Default: CA certificates. */
-  readonly shared?: Shared;
+  readonly shared?: SharedPemType;
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -43,64 +43,66 @@ export interface TrustRequest {
   readonly changed: (all: readonly string[]) => void;
 }
 
-const sharedMax = 64;
+const maxSharedEntries = 64;
 const retryMs = 1000;
 
-const prefixOf = ({ root, shared = authorities }: TrustRequest): string =>
-  `${root}/${shared.folder}/`;
+const prefixOf = ({ root, shared = caCertificates }: SharedPemOptions): string =>
+  `${root}/${shared.keyPrefix}/`;
 
 /**
  * Publishes this server's entry and returns all entries. Watches for changes until the signal
  * aborts.
  */
-export async function shareTrust(request: TrustRequest): Promise<readonly string[]> {
-  const { signal } = request;
-  await publish(request, request.own(), withdrawReplaced);
-  const first = await read(request);
-  void follow(request, first.revision);
+export async function publishAndWatch(options: SharedPemOptions): Promise<readonly string[]> {
+  const { signal } = options;
+  await publish(options, options.own(), withdrawReplaced);
+  const first = await read(options);
+  void follow(options, first.revision);
   signal.throwIfAborted();
   return first.all;
 }
 
 /** Publishes the next entry before a rotation. Earlier entries stay published. */
-export const publishNext = (request: TrustRequest, next: string): Promise<void> =>
-  publish(request, next, noteRotation);
+export const publishNext = (options: SharedPemOptions, next: string): Promise<void> =>
+  publish(options, next, recordRotation);
 
 async function publish(
-  request: TrustRequest,
+  options: SharedPemOptions,
   own: string,
-  before?: (published: Published) => Promise<void>,
+  before?: (published: PublishedKeyRecord) => Promise<void>,
 ): Promise<void> {
-  const { dataDir, shared = authorities } = request;
-  const key = prefixOf(request) + shared.nameOf(own);
+  const { dataDir, shared = caCertificates } = options;
+  const key = prefixOf(options) + shared.nameOf(own);
   if (dataDir !== undefined)
-    await before?.({ ...request, dataDir, key, sort: shared.folder.slice(1) });
-  await publishAuthority({ ...request, own, key, isKept: dataDir !== undefined });
+    await before?.({ ...options, dataDir, key, sort: shared.keyPrefix.slice(1) });
+  await publishPem({ ...options, own, key, isPersistent: dataDir !== undefined });
 }
 
-async function read(request: TrustRequest): Promise<{ all: readonly string[]; revision: number }> {
-  const { store, clock, shared = authorities } = request;
-  const key = encodeKey(prefixOf(request));
+async function read(
+  options: SharedPemOptions,
+): Promise<{ all: readonly string[]; revision: number }> {
+  const { store, clock, shared = caCertificates } = options;
+  const key = encodeKey(prefixOf(options));
   const newestFirst = { target: 'create', order: 'descend' } as const;
-  const query = { key, end: prefixEnd(key), sort: newestFirst, limit: sharedMax };
+  const query = { key, end: prefixEnd(key), sort: newestFirst, limit: maxSharedEntries };
   const { kvs, revision } = await store.range(query);
   const texts = kvs.map(({ value }) => new TextDecoder().decode(value));
-  const own = request.own();
+  const own = options.own();
   // Publish again if another server that had the same key withdrew it while this one still uses it.
-  if (!texts.includes(own) && texts.length < sharedMax) await publish(request, own);
-  const others = texts.filter((pem) => pem !== own && shared.isGood(pem, clock.now()));
+  if (!texts.includes(own) && texts.length < maxSharedEntries) await publish(options, own);
+  const others = texts.filter((pem) => pem !== own && shared.isValid(pem, clock.now()));
   return { all: [own, ...others], revision };
 }
 
-async function follow(request: TrustRequest, from: number): Promise<void> {
-  const { store, clock, signal, changed } = request;
-  const key = encodeKey(prefixOf(request));
+async function follow(options: SharedPemOptions, from: number): Promise<void> {
+  const { store, clock, signal, changed } = options;
+  const key = encodeKey(prefixOf(options));
   for (let revision = from; ;) {
     try {
       const query = { key, end: prefixEnd(key), startRevision: revision + 1 };
       for await (const { events } of store.watch(query, signal)) {
         if (events.length === 0) continue;
-        const now = await read(request);
+        const now = await read(options);
         revision = now.revision;
         changed(now.all);
       }
@@ -109,16 +111,16 @@ async function follow(request: TrustRequest, from: number): Promise<void> {
     }
     // The watch has ended, so relist after a delay.
     if (signal.aborted) return;
-    await pause(clock, retryMs, signal);
-    revision = await catchUp(request, revision);
+    await sleep(clock, retryMs, signal);
+    revision = await catchUp(options, revision);
   }
 }
 
-async function catchUp(request: TrustRequest, revision: number): Promise<number> {
-  if (request.signal.aborted) return revision;
+async function catchUp(options: SharedPemOptions, revision: number): Promise<number> {
+  if (options.signal.aborted) return revision;
   try {
-    const now = await read(request);
-    request.changed(now.all);
+    const now = await read(options);
+    options.changed(now.all);
     return now.revision;
   } catch {
     return revision;
@@ -126,7 +128,7 @@ async function catchUp(request: TrustRequest, revision: number): Promise<number>
 }
 
 /** Rejects leaf certificates and expired CAs. */
-function isAuthority(pem: string, nowMs: number): boolean {
+function isValidCa(pem: string, nowMs: number): boolean {
   try {
     const { ca, validTo } = new X509Certificate(pem);
     return ca && Date.parse(validTo) > nowMs;

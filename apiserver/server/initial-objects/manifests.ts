@@ -11,7 +11,7 @@ import {
   toManifests,
   type SourceManifest,
 } from '../../apimachinery/manifest-reader.js';
-import { shown } from '../../../store/index.js';
+import { formatOptionValue } from '../../../store/index.js';
 import { expandGlob, findManifestFiles } from './glob.js';
 
 /** A path, a glob (`test/**\/*.yaml`), the URL of a file or directory, or an object. */
@@ -31,7 +31,9 @@ function pathOf(source: ManifestSource): string | undefined {
   if (typeof source === 'string') return source;
   const value: unknown = source;
   if (typeof value !== 'object' || value === null)
-    throw new Error(`expected a path, the URL of a file, or an object, not ${shown(value)}`);
+    throw new Error(
+      `expected a path, the URL of a file, or an object, not ${formatOptionValue(value)}`,
+    );
   if (!isUrl(source)) return undefined;
   if (source.protocol === 'file:') return fileURLToPath(source);
   throw new Error(`expected the URL of a file, not ${source.href}`);

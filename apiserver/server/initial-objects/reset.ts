@@ -3,7 +3,7 @@
 import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
 import type { Member, ResetRow } from '../../../store/index.js';
 
-export class StartingPoint {
+export class ResetPoint {
   readonly #member: Pick<Member, 'reset'>;
   readonly #caches: WatchCaches;
   readonly #rows: readonly ResetRow[];
@@ -21,15 +21,15 @@ export class StartingPoint {
   static async take(
     member: Pick<Member, 'reset' | 'store'>,
     caches: WatchCaches,
-  ): Promise<StartingPoint> {
+  ): Promise<ResetPoint> {
     const everything = { key: new Uint8Array(1), end: new Uint8Array(1) };
     const { kvs } = await member.store.range(everything);
     const rows = kvs.map(({ key, value }) => ({ key, value }));
-    return new StartingPoint(member, caches, rows);
+    return new ResetPoint(member, caches, rows);
   }
 
   /** Resolves when all caches hold the restored state and only its CRDs are served. */
-  async goBack(): Promise<void> {
-    await this.#caches.told(await this.#member.reset(this.#rows));
+  async restore(): Promise<void> {
+    await this.#caches.dispatched(await this.#member.reset(this.#rows));
   }
 }

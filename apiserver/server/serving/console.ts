@@ -1,14 +1,14 @@
 // Starts the web console for a running server. Its code is loaded on demand.
 import type { ConsoleServer } from '../../console/console-server.js';
 import type { MemberLink } from '../../console/member-link.js';
-import type { Recorded } from '../../console/recorder.js';
+import type { RecorderSource } from '../../console/recorder.js';
 import type { Config } from '../../flags/config.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
-import type { Access } from '../create-api.js';
-import type { Ground } from '../server-context.js';
-import { resourcesOfKeys } from './key-to-resource.js';
+import type { AccessControl } from '../create-api.js';
+import type { ServerContext } from '../server-context.js';
+import { createKeyToResource } from './key-to-resource.js';
 
-export interface ConsoleChoice {
+export interface OpenConsoleOptions {
   readonly port: number;
   readonly mayControl: boolean;
 }
@@ -18,16 +18,16 @@ export type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
 /** Returns the server state that the console and /debug/trace observe. */
 export const recordedOf = (
   { store }: Config,
-  { clock, trace, node, obstacles }: Pick<Ground, 'clock' | 'trace' | 'node' | 'obstacles'>,
-): Recorded => ({
+  { clock, trace, node, obstacles }: Pick<ServerContext, 'clock' | 'trace' | 'node' | 'obstacles'>,
+): RecorderSource => ({
   name: node === undefined ? 'frontdesk' : store.name,
   ...{ clock, trace, node, obstacles },
   nameOf: (member) => node?.nameOf(member) ?? member.toString(16),
 });
 
-interface ConsoleParts extends ConsoleChoice {
-  readonly ground: Ground;
-  readonly access: Access;
+interface OpenConsoleDeps extends OpenConsoleOptions {
+  readonly ground: ServerContext;
+  readonly access: AccessControl;
   readonly deps: Pick<RestDeps, 'catalog' | 'layout' | 'store'>;
   readonly link: MemberLink;
   readonly keyRoot: string;
@@ -40,7 +40,7 @@ export async function openConsole({
   deps,
   link,
   ...choice
-}: ConsoleParts): Promise<OpenedConsole> {
+}: OpenConsoleDeps): Promise<OpenedConsole> {
   const { ConsoleServer } = await import('../../console/console-server.js');
   const opened = await ConsoleServer.listen({
     ...choice,
@@ -49,11 +49,11 @@ export async function openConsole({
     links: [link],
     users: {
       authorizer: access.authorizer,
-      resourceOf: resourcesOfKeys(deps.catalog, deps.layout),
+      resourceOf: createKeyToResource(deps.catalog, deps.layout),
       userOfToken: (token) => access.authenticator.userOfToken(token),
     },
-    remembers: false,
+    alwaysRecord: false,
   });
-  ground.lifetime.closesLater(() => opened.close());
+  ground.lifetime.defer(() => opened.close());
   return opened;
 }

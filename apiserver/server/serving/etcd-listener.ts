@@ -5,31 +5,31 @@ import { UsageError, type Config } from '../../flags/config.js';
 import { isSecure } from '../../flags/parser/url-parsers.js';
 import { startEtcdApi, type ListenerTls as StoreListenerTls } from '../../../store/index.js';
 import type { Pki } from '../../pki/pki.js';
-import type { Ground } from '../server-context.js';
+import type { ServerContext } from '../server-context.js';
 import { readListenerTls, type ListenerTls } from '../certs/listener-tls.js';
 import { administratorsOnly } from '../certs/peer-verification.js';
-import type { Trust } from '../certs/ca-bundle.js';
+import type { CaBundle } from '../certs/ca-bundle.js';
 
 /** The same shutdown grace period as the Kubernetes API listener has. */
 const graceMs = 300;
 
 export async function serveEtcdClients(
   { store: { clients, electionMs, maxRequestBytes } }: Config,
-  ground: Ground,
+  context: ServerContext,
   pki: Pki,
-  trust: Pick<Trust, 'authorities' | 'onChange'>,
+  caBundle: Pick<CaBundle, 'authorities' | 'onChange'>,
 ): Promise<void> {
-  const { node, clock, random, log, lifetime } = ground;
+  const { node, clock, random, log, lifetime } = context;
   const { listenUrls, metricsUrls } = clients;
   const urls = [...listenUrls, ...metricsUrls];
   if (node === undefined || urls.length === 0) return;
-  const isOwn = clients.tls.auto && clients.tls.certificate === undefined;
-  if (isOwn && clients.tls.trusted !== undefined) {
+  const usesServerPki = clients.tls.auto && clients.tls.certificate === undefined;
+  if (usesServerPki && clients.tls.trusted !== undefined) {
     throw new UsageError(
       "--auto-tls uses the server's own CA and cannot be combined with --trusted-ca-file",
     );
   }
-  const open = (tls: ListenerTls | undefined): Promise<Opened> =>
+  const open = (tls: ListenerTls | undefined): Promise<EtcdListener> =>
     startEtcdApi(node, {
       listenClientUrls: listenUrls,
       listenMetricsUrls: metricsUrls,
@@ -42,15 +42,15 @@ export async function serveEtcdClients(
         log('etcd client request failed', {}, error);
       },
     });
-  if (isOwn && urls.some(isSecure)) return followTrust(open, ground, pki, trust);
+  if (usesServerPki && urls.some(isSecure)) return serveWithCaReload(open, context, pki, caBundle);
   const named = { files: clients.tls, listenUrls: urls, directory: undefined };
   const server = await open(
-    isOwn ? undefined : await readListenerTls({ whose: 'client', ...named }),
+    usesServerPki ? undefined : await readListenerTls({ listenerType: 'client', ...named }),
   );
-  lifetime.closesLater(() => server.close(graceMs));
+  lifetime.defer(() => server.close(graceMs));
 }
 
-interface Opened {
+interface EtcdListener {
   close(graceMs: number): Promise<void>;
 }
 
@@ -59,17 +59,17 @@ interface Opened {
  * connections that were authenticated by a withdrawn CA, which could otherwise publish that CA
  * again.
  */
-async function followTrust(
-  open: (tls: ListenerTls) => Promise<Opened>,
-  { log, lifetime }: Ground,
+async function serveWithCaReload(
+  open: (tls: ListenerTls) => Promise<EtcdListener>,
+  { log, lifetime }: ServerContext,
   pki: Pki,
-  trust: Pick<Trust, 'authorities' | 'onChange'>,
+  caBundle: Pick<CaBundle, 'authorities' | 'onChange'>,
 ): Promise<void> {
-  let [serving, authorities] = [pki.serving, trust.authorities];
-  let opened: Promise<Opened | undefined> = open(ownTls(serving, authorities));
-  const stopFollowing = trust.onChange(() => {
-    if (serving === pki.serving && authorities.join() === trust.authorities.join()) return;
-    [serving, authorities] = [pki.serving, trust.authorities];
+  let [serving, authorities] = [pki.serving, caBundle.authorities];
+  let opened: Promise<EtcdListener | undefined> = open(ownTls(serving, authorities));
+  const stopFollowing = caBundle.onChange(() => {
+    if (serving === pki.serving && authorities.join() === caBundle.authorities.join()) return;
+    [serving, authorities] = [pki.serving, caBundle.authorities];
     opened = opened
       .then((server) => server?.close(graceMs))
       .then(() => open(ownTls(serving, authorities)))
@@ -78,7 +78,7 @@ async function followTrust(
         return undefined;
       });
   });
-  lifetime.closesLater(async () => {
+  lifetime.defer(async () => {
     stopFollowing();
     const server = await opened.catch(() => undefined);
     await server?.close(graceMs);

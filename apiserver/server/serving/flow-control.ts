@@ -1,23 +1,23 @@
 // Sets up API Priority and Fairness (APF), with the object and watcher counts that it uses to
 // estimate the cost of a request.
-import { defaultFlowControl } from '../../kinds/flowcontrol/bootstrap-config.js';
+import { bootstrapFlowControlObjects } from '../../kinds/flowcontrol/bootstrap-config.js';
 import type { Config } from '../../flags/config.js';
-import { Fairness } from '../../http/flow-control/controller.js';
+import { FlowController } from '../../http/flow-control/controller.js';
 import type { RequestMetrics } from '../../http/filters/request-metrics.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 
-export function openFairness(
+export function createFlowControl(
   { inFlight, isFair }: Config,
   { catalog, caches, admission, clock }: RestDeps,
   { longRunning }: RequestMetrics,
   signal: AbortSignal,
-): Fairness {
-  const fairness = new Fairness({
+): FlowController {
+  const fairness = new FlowController({
     ...inFlight,
-    isFair,
-    standing: defaultFlowControl(''),
-    away: () => admission.away,
-    known: {
+    isApfEnabled: isFair,
+    bootstrap: bootstrapFlowControlObjects(''),
+    pendingExternalCalls: () => admission.pendingExternalCalls,
+    workStats: {
       objects: ({ group, version, plural, namespace }, max) => {
         const resource = catalog.find(group, version, plural);
         if (resource === undefined || resource.virtual) return 0;
@@ -27,9 +27,9 @@ export function openFairness(
         longRunning.size === 0 ? 0 : (longRunning.get(`${group}/${version}/${plural}`) ?? 0),
     },
   });
-  fairness.follow({ catalog, caches, signal });
+  fairness.watchConfig({ catalog, caches, signal });
   // Requests that wait for a webhook release their seats, so queued requests can be dispatched.
-  admission.leaves = () => {
+  admission.onExternalCall = () => {
     fairness.dispatch(clock.monotonic());
   };
   return fairness;

@@ -3,17 +3,17 @@ import type { Authenticator } from '../../auth/authentication/authenticator.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import type { Config } from '../../flags/config.js';
 import type { AuditLog } from '../../http/audit/audit-log.js';
-import type { Call, Handler, Reply } from '../../http/request-context.js';
+import type { RequestContext, Handler, Reply } from '../../http/request-context.js';
 import type { DocumentRequest } from '../../http/response/cached-document.js';
 import { Discovery } from '../../http/endpoints/discovery.js';
-import type { Fairness } from '../../http/flow-control/controller.js';
+import type { FlowController } from '../../http/flow-control/controller.js';
 import type { HealthChecks } from '../../http/endpoints/healthz.js';
 import { indentBytes, prefersPretty } from '../../http/response/json-body.js';
-import type { ProtobufAnswers } from '../../http/response/protobuf-response.js';
+import type { ProtobufRenderer } from '../../http/response/protobuf-response.js';
 import { OpenApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../http/endpoints/oidc-discovery.js';
-import { PathRoutes } from '../../http/endpoints/core-routes.js';
-import { createPipeline } from '../../http/filter-chain.js';
+import { CoreRoutes } from '../../http/endpoints/core-routes.js';
+import { createFilterChain } from '../../http/filter-chain.js';
 import { rejectWriteToBackup } from '../../http/filters/time-travel.js';
 import type { FailureLog } from '../../http/filters/error-to-status.js';
 import type { RequestMetrics } from '../../http/filters/request-metrics.js';
@@ -23,67 +23,70 @@ import type { RestDeps } from '../../rest/rest-deps.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
 import type { Rest } from '../../rest/rest-request.js';
 import { recordedOf } from './console.js';
-import type { Past } from '../time-travel/historical-api-cache.js';
-import type { SignIn } from '../auth/authenticators.js';
+import type { HistoricalApiCache } from '../time-travel/historical-api-cache.js';
+import type { Authenticators } from '../auth/authenticators.js';
 import {
   prefixEnd,
   type KeyValueStore,
   type MetricFamily,
-  type Obstacles,
-  type StoreNode,
+  type FaultInjector,
+  type MemberApi,
   type Trace,
 } from '../../../store/index.js';
 
-export interface HandlerParts {
+export interface HandlerDeps {
   readonly config: Config;
   readonly isBackup?: true;
   readonly deps: RestDeps;
   readonly rest: Rest;
   readonly authenticator: Authenticator;
   readonly authorizer: Authorizer;
-  readonly signIn: SignIn;
+  readonly authenticators: Authenticators;
   readonly authorizationMetrics: () => readonly MetricFamily[];
   readonly timeline: Timeline;
   readonly auditLog: AuditLog | undefined;
   readonly metrics: RequestMetrics;
-  readonly fairness: Fairness;
-  readonly protobuf: ProtobufAnswers;
+  readonly fairness: FlowController;
+  readonly protobuf: ProtobufRenderer;
   readonly health: HealthChecks;
   readonly failures: FailureLog;
-  readonly tellWarning: (text: string) => void;
+  readonly onWarning: (text: string) => void;
   readonly trace: Trace;
-  readonly obstacles?: Obstacles | undefined;
+  readonly obstacles?: FaultInjector | undefined;
   readonly lifetime: { readonly signal: AbortSignal };
   /** Undefined if the store is an external etcd. */
-  readonly node: StoreNode | undefined;
+  readonly node: MemberApi | undefined;
   /** The raw store that /inspect exposes. Values are not decrypted. */
   readonly store: KeyValueStore;
   /** Returns `host:port`, which is known once the listener is bound. */
   readonly address: () => string;
 }
 
-export function createHandler(parts: HandlerParts, past: Past): Handler {
-  const { config, metrics } = parts;
-  const routes = createRoutes(parts);
-  return createPipeline(
+export function createHandler(
+  handlerDeps: HandlerDeps,
+  historicalApis: HistoricalApiCache,
+): Handler {
+  const { config, metrics } = handlerDeps;
+  const routes = createRoutes(handlerDeps);
+  return createFilterChain(
     {
-      authenticator: parts.authenticator,
-      anonymous: parts.signIn.anonymous,
-      authorizer: parts.authorizer,
+      authenticator: handlerDeps.authenticator,
+      anonymous: handlerDeps.authenticators.anonymous,
+      authorizer: handlerDeps.authorizer,
       constrainedImpersonation: config.constrainedImpersonation,
-      auditLog: parts.auditLog,
+      auditLog: handlerDeps.auditLog,
       metrics,
-      fairness: parts.fairness,
+      fairness: handlerDeps.fairness,
       requestTimeoutMs: config.requestTimeoutMs,
-      failures: parts.failures,
-      trace: parts.trace,
-      obstacles: parts.obstacles,
+      failures: handlerDeps.failures,
+      trace: handlerDeps.trace,
+      obstacles: handlerDeps.obstacles,
     },
     (call) => {
-      if (parts.isBackup) rejectWriteToBackup(call.info);
-      return call.revision === undefined || isTimeless(call.info)
+      if (handlerDeps.isBackup) rejectWriteToBackup(call.info);
+      return call.revision === undefined || isRevisionIndependent(call.info)
         ? routes(call)
-        : past.handle(call, call.revision);
+        : historicalApis.handle(call, call.revision);
     },
   );
 }
@@ -91,41 +94,41 @@ export function createHandler(parts: HandlerParts, past: Past): Handler {
 /**
  * Health, version and metrics describe the running server, so they ignore a historical revision.
  */
-const isTimeless = ({ type, path }: RequestInfo): boolean =>
+const isRevisionIndependent = ({ type, path }: RequestInfo): boolean =>
   type === 'path' && !/^\/(?:apis?|openapi|inspect)(?:\/|$)/.test(path);
 
 /** Creates the routes that run after the filter chain. */
-export function createRoutes(parts: HandlerParts): Handler {
-  const { config, deps, metrics } = parts;
+export function createRoutes(handlerDeps: HandlerDeps): Handler {
+  const { config, deps, metrics } = handlerDeps;
   const resources = new ResourceRoutes(
     deps.catalog,
-    parts.rest,
+    handlerDeps.rest,
     {
       metrics,
-      protobuf: parts.protobuf,
-      watchTimeoutMinMs: config.watchTimeoutMinMs,
+      protobuf: handlerDeps.protobuf,
+      minWatchTimeoutMs: config.watchTimeoutMinMs,
       random: deps.random,
-      trace: parts.trace,
+      trace: handlerDeps.trace,
     },
-    parts.tellWarning,
+    handlerDeps.onWarning,
   );
-  const paths = createPathRoutes(parts);
+  const paths = createPathRoutes(handlerDeps);
   return (call) =>
     call.info.type === 'resource' ? resources.handle(call, call.info) : paths.handle(call);
 }
 
-function createPathRoutes(parts: HandlerParts): PathRoutes {
-  const { config, deps, metrics, auditLog, health, address, node } = parts;
+function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
+  const { config, deps, metrics, auditLog, health, address, node } = handlerDeps;
   let discovery: Discovery | undefined;
   const openapi = new OpenApiDocuments(deps.catalog, deps.types);
-  return new PathRoutes({
+  return new CoreRoutes({
     health,
     discovery: (call) => {
       discovery ??= new Discovery(deps.catalog, address());
       const { acceptEncoding, ...request } = documentRequest(call);
       // Pretty-printed responses are not compressed.
-      const asked = prefersPretty(call) ? request : { ...request, acceptEncoding };
-      return forPeople(call, discovery.answer(call.info.path, asked));
+      const discoveryRequest = prefersPretty(call) ? request : { ...request, acceptEncoding };
+      return prettyPrintIfRequested(call, discovery.serve(call.info.path, discoveryRequest));
     },
     app: {
       openapiV2: async (call) => openapi.v2(documentRequest(call)),
@@ -138,21 +141,24 @@ function createPathRoutes(parts: HandlerParts): PathRoutes {
       },
       metrics: {
         requests: metrics,
-        fairness: parts.fairness,
+        fairness: handlerDeps.fairness,
         store: deps.store,
         storedObjects: () => countObjects(deps),
         auditDropped: () => auditLog?.dropped ?? 0,
-        access: () => [...parts.signIn.metrics(), ...parts.authorizationMetrics()],
+        access: () => [
+          ...handlerDeps.authenticators.metrics(),
+          ...handlerDeps.authorizationMetrics(),
+        ],
         node,
-        lifetime: parts.lifetime.signal,
+        lifetime: handlerDeps.lifetime.signal,
       },
       debugTrace: async (call) => {
         const { debugTrace } = await import('../../console/debug-trace.js');
-        return debugTrace(call, recordedOf(config, { ...parts, clock: deps.clock }));
+        return debugTrace(call, recordedOf(config, { ...handlerDeps, clock: deps.clock }));
       },
-      changes: parts,
-      fairness: parts.fairness,
-      store: parts.store,
+      changes: handlerDeps,
+      fairness: handlerDeps.fairness,
+      store: handlerDeps.store,
       keyRoot: deps.layout.root,
       apiPaths: () =>
         deps.catalog
@@ -166,13 +172,13 @@ function createPathRoutes(parts: HandlerParts): PathRoutes {
   });
 }
 
-const documentRequest = (call: Call): DocumentRequest => ({
+const documentRequest = (call: RequestContext): DocumentRequest => ({
   accept: call.request.headers.accept,
   ifNoneMatch: call.request.headers['if-none-match'],
   acceptEncoding: call.request.headers['accept-encoding'],
 });
 
-function forPeople(call: Call, reply: Reply | undefined): Reply | undefined {
+function prettyPrintIfRequested(call: RequestContext, reply: Reply | undefined): Reply | undefined {
   if (reply?.type !== 'bytes' || reply.code !== 200 || !prefersPretty(call)) return reply;
   if (!reply.contentType.startsWith('application/json')) return reply;
   return { ...reply, body: indentBytes(reply.body) };

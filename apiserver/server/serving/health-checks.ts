@@ -7,14 +7,14 @@ import type { Clock, KeyValueStore } from '../../../store/index.js';
 
 export class ServerState {
   isStopping = false;
-  #tellReady: () => void = () => undefined;
+  #resolveReady: () => void = () => undefined;
   /** Resolves when startup is complete. */
   readonly ready = new Promise<void>((resolve) => {
-    this.#tellReady = resolve;
+    this.#resolveReady = resolve;
   });
 
   becomeReady(): void {
-    this.#tellReady();
+    this.#resolveReady();
   }
 }
 
@@ -22,7 +22,7 @@ export class ServerState {
  * How long a check waits for startup to finish. Test harnesses poll slowly, so waiting saves them a
  * retry. Probes time out after a second.
  */
-const startPatienceMs = 500;
+const startupWaitMs = 500;
 
 export function healthChecks(
   { store, clock }: { readonly store: KeyValueStore; readonly clock: Clock },
@@ -32,7 +32,7 @@ export function healthChecks(
   const ping: HealthCheck = { name: 'ping', check: () => undefined };
   const started: HealthCheck = {
     name: 'poststarthook/bootstrap',
-    check: () => inTime(state.ready, startPatienceMs, clock),
+    check: () => withTimeout(state.ready, startupWaitMs, clock),
   };
   const own: readonly HealthCheck[] = [
     started,
@@ -53,24 +53,24 @@ export function healthChecks(
   }
   // As in kube-apiserver, the check is a linearizable read of a key that need not exist.
   const key = new TextEncoder().encode(`${keyRoot}/health`);
-  const within = (maxMs: number) => () => inTime(store.range({ key }), maxMs, clock);
+  const within = (timeoutMs: number) => () => withTimeout(store.range({ key }), timeoutMs, clock);
   return {
     livez: [ping],
     healthz: [started],
     readyz: [
-      { name: 'etcd', check: within(etcd.healthMaxMs) },
-      { name: 'etcd-readiness', check: within(etcd.readyMaxMs) },
+      { name: 'etcd', check: within(etcd.healthTimeoutMs) },
+      { name: 'etcd-readiness', check: within(etcd.readyTimeoutMs) },
       ...own,
     ],
   };
 }
 
-function inTime(answer: Promise<unknown>, maxMs: number, clock: Clock): Promise<void> {
+function withTimeout(promise: Promise<unknown>, timeoutMs: number, clock: Clock): Promise<void> {
   return new Promise((resolve, reject) => {
-    const cancel = clock.after(maxMs, () => {
+    const cancel = clock.after(timeoutMs, () => {
       reject(new Error('not in time'));
     });
-    answer.then(
+    promise.then(
       () => {
         cancel();
         resolve();

@@ -1,30 +1,30 @@
 // Maps a storage key to its resource, because authorization and encryption are defined per
 // resource.
-import type { Catalog } from '../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { KeyLayout } from '../../storage/keys.js';
 import type { ResourceOfKey } from '../../console/viewer-permissions.js';
 
 /** The mapper returns undefined for keys that hold no object, such as IP allocations. */
-export function resourcesOfKeys(catalog: Catalog, layout: KeyLayout): ResourceOfKey {
+export function createKeyToResource(catalog: ResourceRegistry, layout: KeyLayout): ResourceOfKey {
   let generation = -1;
   const byPath = new Map<string, Resource>();
-  const renew = (): void => {
+  const rebuild = (): void => {
     generation = catalog.generation;
     byPath.clear();
-    for (const row of catalog.all()) {
-      const path = layout.path(row);
+    for (const resource of catalog.all()) {
+      const path = layout.path(resource);
       // If two groups serve the same objects, the older one wins.
-      if (!row.virtual && !byPath.has(path)) byPath.set(path, row);
+      if (!resource.virtual && !byPath.has(path)) byPath.set(path, resource);
     }
   };
   return (key) => {
-    if (catalog.generation !== generation) renew();
+    if (catalog.generation !== generation) rebuild();
     const segments = key.slice(layout.root.length + 1).split('/');
     for (const length of [2, 1]) {
-      const row = byPath.get(segments.slice(0, length).join('/'));
-      if (row === undefined) continue;
-      const { group, version, plural, scope } = row;
+      const resource = byPath.get(segments.slice(0, length).join('/'));
+      if (resource === undefined) continue;
+      const { group, version, plural, scope } = resource;
       const namespace = scope === 'Namespaced' ? (segments[length] ?? '') : '';
       return { group, version, plural, namespace };
     }

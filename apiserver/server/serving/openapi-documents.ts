@@ -3,7 +3,7 @@ import type { DocumentReply, DocumentRequest } from '../../http/response/cached-
 import type { OpenApiV2 } from '../../http/openapi/openapi-v2.js';
 import type { OpenApiV3 } from '../../http/openapi/openapi-v3.js';
 import { versionInfo } from '../../http/endpoints/version.js';
-import type { Catalog } from '../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
 
 interface Documents {
@@ -15,7 +15,7 @@ interface Documents {
  * Imports the modules without building a document. The imports are sequential, because jest's
  * loader fails on concurrent imports of one module.
  */
-export async function loadDocuments() {
+export async function loadOpenApiModules() {
   const { OpenApiV2 } = await import('../../http/openapi/openapi-v2.js');
   const { OpenApiV3 } = await import('../../http/openapi/openapi-v3.js');
   const { Descriptions } = await import('../../schema/field-descriptions.js');
@@ -23,11 +23,11 @@ export async function loadDocuments() {
 }
 
 export class OpenApiDocuments {
-  readonly #catalog: Catalog;
+  readonly #catalog: ResourceRegistry;
   readonly #types: TypeRegistry;
   #documents: Promise<Documents> | undefined;
 
-  constructor(catalog: Catalog, types: TypeRegistry) {
+  constructor(catalog: ResourceRegistry, types: TypeRegistry) {
     this.#catalog = catalog;
     this.#types = types;
   }
@@ -52,7 +52,7 @@ export class OpenApiDocuments {
   }
 
   async #make(): Promise<Documents> {
-    const { OpenApiV2, OpenApiV3, Descriptions } = await loadDocuments();
+    const { OpenApiV2, OpenApiV3, Descriptions } = await loadOpenApiModules();
     const version = versionInfo()['gitVersion'] ?? '';
     const descriptions = new Descriptions();
     return {

@@ -13,12 +13,12 @@ type Chunks = readonly { readonly chunk: Buffer }[];
 
 const dayMs = 24 * 3600 * 1000;
 
-export class RotatedFile extends Writable {
+export class RotatingLogFile extends Writable {
   /**
    * Called with the number of lines that could not be written, for example on a full disk. Later
    * lines are still attempted.
    */
-  tellLost: (lines: number) => void = () => undefined;
+  onLinesDropped: (lines: number) => void = () => undefined;
   readonly #path: string;
   readonly #rotation: AuditRotation;
   readonly #clock: Pick<Clock, 'now'>;
@@ -26,20 +26,20 @@ export class RotatedFile extends Writable {
   #file: FileHandle | undefined;
   #size: number;
   /** Serializes the compression and pruning of backups in the background. */
-  #tidying = Promise.resolve();
+  #cleanup = Promise.resolve();
 
   private constructor(
     path: string,
     rotation: AuditRotation,
     clock: Pick<Clock, 'now'>,
-    begun: Begun,
+    opened: OpenedFile,
   ) {
     super({ decodeStrings: true });
     this.#path = path;
     this.#rotation = rotation;
     this.#clock = clock;
-    this.#file = begun.file;
-    this.#size = begun.size;
+    this.#file = opened.file;
+    this.#size = opened.size;
   }
 
   /** Appends to an existing file. Rejects with the system error. */
@@ -47,8 +47,8 @@ export class RotatedFile extends Writable {
     path: string,
     rotation: AuditRotation,
     clock: Pick<Clock, 'now'>,
-  ): Promise<RotatedFile> {
-    return new RotatedFile(path, rotation, clock, await begin(path));
+  ): Promise<RotatingLogFile> {
+    return new RotatingLogFile(path, rotation, clock, await openForAppend(path));
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: Done): void {
@@ -58,7 +58,7 @@ export class RotatedFile extends Writable {
   override _writev(chunks: Chunks, done: Done): void {
     this.#append(chunks)
       .catch(() => {
-        this.tellLost(chunks.length);
+        this.onLinesDropped(chunks.length);
       })
       .then(() => {
         done();
@@ -66,7 +66,7 @@ export class RotatedFile extends Writable {
   }
 
   override _final(done: Done): void {
-    this.#tidying
+    this.#cleanup
       .then(() => this.#file?.close())
       .then(() => {
         done();
@@ -77,7 +77,7 @@ export class RotatedFile extends Writable {
   async #append(chunks: Chunks): Promise<void> {
     let waiting: Buffer[] = [];
     for (const { chunk } of chunks) {
-      if (this.#size > 0 && this.#size + chunk.length > this.#rotation.bytesMax) {
+      if (this.#size > 0 && this.#size + chunk.length > this.#rotation.maxBytes) {
         await this.#put(waiting);
         waiting = [];
         await this.#rotate();
@@ -90,7 +90,7 @@ export class RotatedFile extends Writable {
 
   async #put(chunks: readonly Buffer[]): Promise<void> {
     if (chunks.length === 0) return;
-    this.#file ??= (await begin(this.#path)).file;
+    this.#file ??= (await openForAppend(this.#path)).file;
     await this.#file.appendFile(Buffer.concat(chunks));
   }
 
@@ -100,18 +100,21 @@ export class RotatedFile extends Writable {
     this.#size = 0;
     let atMs = this.#clock.now();
     // The name can be taken after two rotations in one millisecond, or if the clock went back.
-    while (existsSync(oldPath(this.#path, atMs)) || existsSync(`${oldPath(this.#path, atMs)}.gz`))
+    while (
+      existsSync(backupPath(this.#path, atMs)) ||
+      existsSync(`${backupPath(this.#path, atMs)}.gz`)
+    )
       atMs += 1;
-    const old = oldPath(this.#path, atMs);
+    const old = backupPath(this.#path, atMs);
     // Another process may have moved the file.
     await rename(this.#path, old).catch(() => undefined);
     // If cleanup fails, the next rotation prunes again.
-    this.#tidying = this.#tidying.then(() => this.#tidy(old)).catch(() => undefined);
+    this.#cleanup = this.#cleanup.then(() => this.#compressAndPrune(old)).catch(() => undefined);
   }
 
-  async #tidy(full: string): Promise<void> {
-    const { countMax, daysMax, isPacked } = this.#rotation;
-    if (isPacked) {
+  async #compressAndPrune(full: string): Promise<void> {
+    const { maxBackups: maxCount, maxAgeDays: maxDays, isCompressed } = this.#rotation;
+    if (isCompressed) {
       await pipeline(
         createReadStream(full),
         createGzip(),
@@ -119,10 +122,10 @@ export class RotatedFile extends Writable {
       );
       await rm(full);
     }
-    const newest = (await oldFiles(this.#path)).reverse();
-    const since = daysMax === 0 ? 0 : this.#clock.now() - daysMax * dayMs;
+    const newest = (await listBackups(this.#path)).reverse();
+    const since = maxDays === 0 ? 0 : this.#clock.now() - maxDays * dayMs;
     for (const [index, { path, atMs }] of newest.entries())
-      if ((countMax > 0 && index >= countMax) || atMs < since) await rm(path);
+      if ((maxCount > 0 && index >= maxCount) || atMs < since) await rm(path);
   }
 }
 
@@ -130,40 +133,40 @@ type Done = (error?: Error | null) => void;
 
 const mode = 0o600;
 
-interface Begun {
+interface OpenedFile {
   readonly file: FileHandle;
   readonly size: number;
 }
 
-async function begin(path: string): Promise<Begun> {
+async function openForAppend(path: string): Promise<OpenedFile> {
   const file = await open(path, 'a', mode);
   return { file, size: (await file.stat()).size };
 }
 
-function oldPath(path: string, atMs: number): string {
+function backupPath(path: string, atMs: number): string {
   const time = new Date(atMs).toISOString().replaceAll(':', '-').replace('Z', '');
-  const [stem, ending] = partsOf(path);
-  return join(dirname(path), `${stem}-${time}${ending}`);
+  const [stem, extension] = splitExtension(path);
+  return join(dirname(path), `${stem}-${time}${extension}`);
 }
 
 /** Splits `audit.log` into `audit` and `.log`. */
-const partsOf = (path: string): [string, string] => {
-  const ending = extname(path);
-  return [basename(path, ending), ending];
+const splitExtension = (path: string): [string, string] => {
+  const extension = extname(path);
+  return [basename(path, extension), extension];
 };
 
 /** Lists the backups, oldest first. */
-async function oldFiles(path: string): Promise<{ path: string; atMs: number }[]> {
-  const [stem, ending] = partsOf(path);
-  const folder = dirname(path);
-  const names = await readdir(folder);
+async function listBackups(path: string): Promise<{ path: string; atMs: number }[]> {
+  const [stem, extension] = splitExtension(path);
+  const directory = dirname(path);
+  const names = await readdir(directory);
   return names
     .flatMap((name) => {
       const bare = name.replace(/\.gz$/, '');
-      if (!bare.startsWith(`${stem}-`) || !bare.endsWith(ending)) return [];
-      const time = bare.slice(stem.length + 1, bare.length - ending.length);
+      if (!bare.startsWith(`${stem}-`) || !bare.endsWith(extension)) return [];
+      const time = bare.slice(stem.length + 1, bare.length - extension.length);
       const atMs = Date.parse(`${time.replace(/T(\d\d)-(\d\d)-/, 'T$1:$2:')}Z`);
-      return Number.isNaN(atMs) ? [] : [{ path: join(folder, name), atMs }];
+      return Number.isNaN(atMs) ? [] : [{ path: join(directory, name), atMs }];
     })
     .sort((a, b) => a.atMs - b.atMs);
 }

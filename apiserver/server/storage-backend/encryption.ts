@@ -1,18 +1,18 @@
 // Sets up encryption at rest from --encryption-provider-config. The code is loaded on demand.
-import type { SealedResource } from '../../encryption/value-transformer.js';
+import type { EncryptedResource } from '../../encryption/value-transformer.js';
 import type { Config } from '../../flags/config.js';
 import type { Clock, KeyValueStore } from '../../../store/index.js';
-import { followFiles } from '../file-watcher.js';
+import { watchFiles } from '../file-watcher.js';
 import type { Log } from '../logger.js';
-import { readNamedText, unusable } from '../flag-files.js';
+import { readFlagFileText, flagFileError } from '../flag-files.js';
 
 /** Wraps a store so that values are encrypted on write and decrypted on read. */
-export type Encrypted = (
+export type EncryptionWrapper = (
   store: KeyValueStore,
-  resourceOf: (storeKey: string) => SealedResource | undefined,
+  resourceOf: (storeKey: string) => EncryptedResource | undefined,
 ) => KeyValueStore;
 
-interface Surroundings {
+interface EncryptionDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly signal: AbortSignal;
@@ -24,20 +24,21 @@ interface Surroundings {
  */
 export async function openEncryption(
   { encryption: { path, isReloaded } }: Pick<Config, 'encryption'>,
-  { clock, log, signal }: Surroundings,
-): Promise<Encrypted | undefined> {
+  { clock, log, signal }: EncryptionDeps,
+): Promise<EncryptionWrapper | undefined> {
   if (path === undefined) return undefined;
-  const { readEncryptionConfig, SealedStore } = await import('../../encryption/index.js');
+  const { readEncryptionConfig, EncryptingStore: SealedStore } =
+    await import('../../encryption/index.js');
   const flag = 'encryption-provider-config';
-  const text = await readNamedText(flag, path);
+  const text = await readFlagFileText(flag, path);
   const read = ([now = '']: readonly string[]) => readEncryptionConfig(now);
   let keys = await read([text]).catch((error: unknown) => {
-    throw unusable(flag, path, error);
+    throw flagFileError(flag, path, error);
   });
   const changed = (now: typeof keys): void => {
     keys = now;
   };
   if (isReloaded)
-    void followFiles({ paths: [path], flag, clock, signal, log, read, changed }, [text]);
+    void watchFiles({ paths: [path], flag, clock, signal, log, read, changed }, [text]);
   return (store, resourceOf) => new SealedStore(store, { keys: () => keys, resourceOf });
 }

@@ -5,25 +5,25 @@ import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import type { Config } from '../../flags/config.js';
 import type { EtcdConfig } from '../../flags/etcd-config.js';
-import { leadByLease } from '../../controllers/framework/lease-leader-election.js';
-import type { OpenStore, StoreSurroundings } from './types.js';
+import { startLeaseElection } from '../../controllers/framework/lease-leader-election.js';
+import type { OpenStore, OpenStoreDeps } from './types.js';
 import {
   connectEtcd,
   StoreError,
-  UnreachedError,
+  EtcdUnreachableError,
   type Clock,
   type EtcdClientOptions,
 } from '../../../store/index.js';
 
 /** The time that kube-apiserver waits for etcd at startup. */
 const connectMaxMs = 60_000;
-const firstTryMs = 2_000;
-const resignMaxMs = 500;
+const firstAttemptTimeoutMs = 2_000;
+const resignTimeoutMs = 500;
 
 export async function openEtcdStore(
   { keyRoot }: Config,
   etcd: EtcdConfig,
-  { clock, signal, log }: Pick<StoreSurroundings, 'clock' | 'signal' | 'log'>,
+  { clock, signal, log }: Pick<OpenStoreDeps, 'clock' | 'signal' | 'log'>,
 ): Promise<OpenStore> {
   const options = {
     ...(await clientOptions(etcd)),
@@ -32,17 +32,17 @@ export async function openEtcdStore(
     ...(signal && { signal }),
   };
   const endpoints = etcd.endpoints.join(',');
-  const store = await connectEtcd({ ...options, connectMaxMs: firstTryMs })
+  const store = await connectEtcd({ ...options, connectMaxMs: firstAttemptTimeoutMs })
     .catch((error: unknown) => {
-      if (!isUnreached(error)) throw error;
+      if (!isUnreachable(error)) throw error;
       log('etcd cannot be reached yet', { endpoints }, error);
       return connectEtcd({ ...options, connectMaxMs });
     })
     .catch((error: unknown) => {
-      throw isUnreached(error) ? new UnreachedError(endpoints, error) : error;
+      throw isUnreachable(error) ? new EtcdUnreachableError(endpoints, error) : error;
     });
   const campaigning = new AbortController();
-  const leadership = leadByLease({
+  const leadership = startLeaseElection({
     store,
     clock,
     key: `${keyRoot}/.leaders/controllers`,
@@ -54,7 +54,7 @@ export async function openEtcdStore(
   store.close = async () => {
     campaigning.abort();
     // Do not wait long for an unresponsive etcd, because the lease expires on its own.
-    await Promise.race([leadership.resign(), pause(clock, resignMaxMs)]);
+    await Promise.race([leadership.resign(), pause(clock, resignTimeoutMs)]);
     await close();
   };
   return {
@@ -68,7 +68,7 @@ export async function openEtcdStore(
   };
 }
 
-const isUnreached = (error: unknown): boolean =>
+const isUnreachable = (error: unknown): boolean =>
   error instanceof StoreError && error.code === 'stopped';
 
 const pause = (clock: Clock, ms: number): Promise<void> =>
@@ -77,12 +77,12 @@ const pause = (clock: Clock, ms: number): Promise<void> =>
   });
 
 async function clientOptions(etcd: EtcdConfig): Promise<EtcdClientOptions> {
-  const { endpoints, authorityFile, clientFiles } = etcd;
-  if (authorityFile === undefined && clientFiles === undefined) return { endpoints };
-  const own = clientFiles && {
+  const { endpoints, caFile, clientFiles } = etcd;
+  if (caFile === undefined && clientFiles === undefined) return { endpoints };
+  const clientKeyPair = clientFiles && {
     cert: await readFile(clientFiles.certificate),
     key: await readFile(clientFiles.key),
   };
-  const ca = authorityFile === undefined ? {} : { ca: await readFile(authorityFile) };
-  return { endpoints, tls: { ...ca, ...own } };
+  const ca = caFile === undefined ? {} : { ca: await readFile(caFile) };
+  return { endpoints, tls: { ...ca, ...clientKeyPair } };
 }

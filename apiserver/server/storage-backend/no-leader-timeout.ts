@@ -1,36 +1,36 @@
 // Lets requests wait through a leader election, which takes a second or two. If there is no leader
 // for longer, pending and new requests fail immediately with the names of the unreachable members.
 // A pending write may still be committed.
-import { NoMajority } from '../../storage/store-errors.js';
-import { StoreError, type Clock, type StoreNode } from '../../../store/index.js';
-import { listed } from '../raft-event-messages.js';
+import { NoQuorumError } from '../../storage/store-errors.js';
+import { StoreError, type Clock, type MemberApi } from '../../../store/index.js';
+import { formatMembers } from '../raft-event-messages.js';
 
-type Cluster = Pick<StoreNode, 'hasLeader' | 'onLeaderChange' | 'unreachable'>;
+type Cluster = Pick<MemberApi, 'hasLeader' | 'onLeaderChange' | 'unreachable'>;
 
-const patienceMs = 3_000;
+const timeoutMs = 3_000;
 
-export class LeaderPatience {
+export class NoLeaderTimeout {
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #waiting = new Set<(error: StoreError) => void>();
   #cancel: (() => void) | undefined;
-  #isOver = false;
+  #hasExpired = false;
 
   constructor(cluster: Cluster, clock: Clock) {
     this.#cluster = cluster;
     this.#clock = clock;
     cluster.onLeaderChange(() => {
-      this.#look();
+      this.#update();
     });
-    this.#look();
+    this.#update();
   }
 
   /**
    * Runs `call`. If the timeout expires first, rejects with StoreError 'no-leader', caused by
    * NoMajority.
    */
-  ask<T>(call: () => Promise<T>): Promise<T> {
-    if (this.#isOver) return Promise.reject(this.#noLeader());
+  run<T>(call: () => Promise<T>): Promise<T> {
+    if (this.#hasExpired) return Promise.reject(this.#noLeader());
     return new Promise<T>((resolve, reject) => {
       this.#waiting.add(reject);
       const leave = (): void => {
@@ -40,15 +40,15 @@ export class LeaderPatience {
     });
   }
 
-  #look(): void {
+  #update(): void {
     if (this.#cluster.hasLeader) {
       this.#cancel?.();
       this.#cancel = undefined;
-      this.#isOver = false;
+      this.#hasExpired = false;
       return;
     }
-    this.#cancel ??= this.#clock.after(patienceMs, () => {
-      this.#isOver = true;
+    this.#cancel ??= this.#clock.after(timeoutMs, () => {
+      this.#hasExpired = true;
       const error = this.#noLeader();
       for (const reject of this.#waiting) reject(error);
       this.#waiting.clear();
@@ -57,12 +57,12 @@ export class LeaderPatience {
 
   #noLeader(): StoreError {
     const { unreachable } = this.#cluster;
-    const why =
+    const reason =
       unreachable.length === 0
         ? 'its members have not elected one'
-        : `cannot reach ${listed(unreachable)}`;
+        : `cannot reach ${formatMembers(unreachable)}`;
     return new StoreError('no-leader', {
-      cause: new NoMajority(`the store has no leader: ${why}`),
+      cause: new NoQuorumError(`the store has no leader: ${reason}`),
     });
   }
 }

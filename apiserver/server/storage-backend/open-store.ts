@@ -2,20 +2,17 @@
 // member's lock on the data directory protects another server's files.
 import type { Config } from '../../flags/config.js';
 import { memberOptions } from '../../flags/member-options.js';
-import { leadershipOf } from '../../controllers/framework/leader-election.js';
+import { raftLeadership } from '../../controllers/framework/leader-election.js';
 import { openEtcdStore } from './external-etcd.js';
-import type { OpenStore, StoreSurroundings } from './types.js';
-import { LeaderPatience } from './no-leader-timeout.js';
-import { PatientStore } from './read-retry-store.js';
+import type { OpenStore, OpenStoreDeps } from './types.js';
+import { NoLeaderTimeout } from './no-leader-timeout.js';
+import { ReadRetryStore } from './read-retry-store.js';
 import { openTransport } from './peer-transport.js';
 import { openMember } from '../../../store/index.js';
 
-export async function openStore(
-  config: Config,
-  surroundings: StoreSurroundings,
-): Promise<OpenStore> {
-  const { clock, random, signal, log, trace, tellCluster, obstacles } = surroundings;
-  if (config.etcd) return openEtcdStore(config, config.etcd, surroundings);
+export async function openStore(config: Config, deps: OpenStoreDeps): Promise<OpenStore> {
+  const { clock, random, signal, log, trace, onClusterEvent, obstacles } = deps;
+  if (config.etcd) return openEtcdStore(config, config.etcd, deps);
   let fail: (error: unknown) => void = () => undefined;
   const failed = new Promise<never>((_resolve, reject) => {
     fail = reject;
@@ -30,7 +27,7 @@ export async function openStore(
     random,
     trace,
     ...(obstacles && { obstacles }),
-    ...(transport && { transport, onClusterEvent: tellCluster }),
+    ...(transport && { transport, onClusterEvent }),
     ...(signal && { signal }),
     onFatal: (error) => {
       fail(error);
@@ -44,11 +41,11 @@ export async function openStore(
   return {
     // A single member has no leader changes.
     store: transport
-      ? new PatientStore(member.store, new LeaderPatience(member, clock))
+      ? new ReadRetryStore(member.store, new NoLeaderTimeout(member, clock))
       : member.store,
     node: member,
     inMemory: config.inMemory ? member : undefined,
-    leadership: leadershipOf(member),
+    leadership: raftLeadership(member),
     failed,
     removed: member.removed,
   };

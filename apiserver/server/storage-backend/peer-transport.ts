@@ -24,7 +24,7 @@ export async function openTransport(
     throw new UsageError('--listen-peer-urls must be all http or all https');
   }
   const material = await readListenerTls({
-    whose: 'peer',
+    listenerType: 'peer',
     files,
     listenUrls,
     directory: dataDir && join(dataDir, 'fixtures', 'peer'),
@@ -32,7 +32,7 @@ export async function openTransport(
   if (material === undefined) return openPeers({ listenUrls, advertiseUrls, clock, electionMs });
   const { trusted, rules } = material;
   const { dialing } = files;
-  const shown = dialing
+  const clientKeyPair = dialing
     ? await readKeyPair('peer-client-', dialing.certificate, dialing.key)
     : material;
   return openPeers({
@@ -41,8 +41,8 @@ export async function openTransport(
     listenTls: tlsMaterial(material),
     tls: {
       ...rules,
-      cert: Buffer.from(shown.certificate),
-      key: Buffer.from(shown.key),
+      cert: Buffer.from(clientKeyPair.certificate),
+      key: Buffer.from(clientKeyPair.key),
       ...(trusted === undefined ? {} : { ca: Buffer.from(trusted) }),
       trustsAnyone: files.auto && files.certificate === undefined,
     },

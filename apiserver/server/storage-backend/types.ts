@@ -6,15 +6,15 @@ import type {
   ClusterEvent,
   KeyValueStore,
   Member,
-  Obstacles,
-  StoreNode,
+  FaultInjector,
+  MemberApi,
   Tracer,
 } from '../../../store/index.js';
 
 export interface OpenStore {
   readonly store: KeyValueStore;
   /** Undefined if the store is an external etcd. */
-  readonly node: StoreNode | undefined;
+  readonly node: MemberApi | undefined;
   /** Set only for an in-memory store, because persistent data must never be reset. */
   readonly inMemory: Member | undefined;
   /** This server's leadership among the servers that share the store. */
@@ -29,21 +29,21 @@ export interface OpenStore {
  * Fails the startup of a member that was removed while it was down, which would otherwise wait
  * forever.
  */
-export class MemberRemoved extends Error {
+export class MemberRemovedError extends Error {
   constructor() {
     super('this member was removed from its cluster');
     this.name = 'MemberRemoved';
   }
 }
 
-export interface StoreSurroundings {
+export interface OpenStoreDeps {
   readonly clock: Clock;
   readonly random: () => number;
   /** Cancels the wait for a quorum. */
   readonly signal: AbortSignal | undefined;
   readonly log: Log;
   readonly trace: Tracer;
-  readonly obstacles?: Obstacles | undefined;
+  readonly obstacles?: FaultInjector | undefined;
   /** Receives Raft and membership events. */
-  readonly tellCluster: (event: ClusterEvent) => void;
+  readonly onClusterEvent: (event: ClusterEvent) => void;
 }

@@ -1,27 +1,27 @@
 // Serves a backup as a read-only API. Unlike apiserver/server/server.ts it seeds no objects, starts no
 // controllers and keeps its certificates in memory. It opens no outgoing connections.
 import { Authenticator } from '../../auth/authentication/authenticator.js';
-import { AccountTokens } from '../../auth/authentication/service-account/token-authenticator.js';
-import { serveDefinitions } from '../../controllers/crd/crd-serving.js';
+import { ServiceAccountTokens } from '../../auth/authentication/service-account/token-authenticator.js';
+import { serveCrds } from '../../controllers/crd/crd-serving.js';
 import { alwaysLeading } from '../../controllers/framework/leader-election.js';
 import { parseFlags, type Config } from '../../flags/config.js';
-import { servingHosts } from '../../pki/serving-sans.js';
-import { kubeconfigText } from '../../pki/kubeconfig.js';
+import { servingSans } from '../../pki/serving-sans.js';
+import { formatKubeconfig } from '../../pki/kubeconfig.js';
 import { openPki } from '../../pki/pki.js';
 import { detectLayout } from '../../storage/detect-layout.js';
 import { Timeline } from '../../storage/revision-timeline.js';
 import { systemClock, systemTimeMs, Trace, type KeyValueStore } from '../../../store/index.js';
-import { chooseAdmission } from '../admission/enabled-plugins.js';
-import { createApi, type Access } from '../create-api.js';
-import type { Ground } from '../server-context.js';
-import { Lifetime } from '../shutdown-stack.js';
+import { loadAdmissionSetup } from '../admission/enabled-plugins.js';
+import { createApi, type AccessControl } from '../create-api.js';
+import type { ServerContext } from '../server-context.js';
+import { ShutdownStack } from '../shutdown-stack.js';
 import type { Log } from '../logger.js';
 import { serveApi } from '../serving/serve-api.js';
 import { openEncryption } from '../storage-backend/encryption.js';
 import { openAuthorizers } from '../auth/authorizers.js';
 import { readCredentials } from '../certs/credential-files.js';
-import { openSignIn } from '../auth/authenticators.js';
-import { PinnedStore } from './fixed-revision-store.js';
+import { createAuthenticators } from '../auth/authenticators.js';
+import { FixedRevisionStore } from './fixed-revision-store.js';
 
 export interface BackupServerOptions {
   /** 0 selects a free port. */
@@ -62,35 +62,35 @@ export async function startBackupServer(
     storageLayout: await detectLayout(store, keyRoot, 'kubernetes'),
     encryption: { path: encryptionConfigFile, isReloaded: false },
   };
-  const lifetime = new Lifetime();
+  const lifetime = new ShutdownStack();
   const { signal } = lifetime;
   try {
-    const ground = await createGround(config, store, lifetime, log);
-    const authorizers = await openAuthorizers(config.authorization, { ...ground, signal });
-    const accountTokens = new AccountTokens(config.accountTokens, systemClock);
-    const signIn = await openSignIn(config, ground);
-    const access: Access = {
-      authenticator: new Authenticator([], accountTokens, undefined, signIn.judges),
+    const context = await createContext(config, store, lifetime, log);
+    const authorizers = await openAuthorizers(config.authorization, { ...context, signal });
+    const accountTokens = new ServiceAccountTokens(config.accountTokens, systemClock);
+    const signIn = await createAuthenticators(config, context);
+    const access: AccessControl = {
+      authenticator: new Authenticator([], accountTokens, undefined, signIn.tokenAuthenticators),
       accountTokens,
-      signIn,
+      authenticators: signIn,
       authorizer: authorizers.authorizer,
       rbac: authorizers.rbac,
       authorizationMetrics: authorizers.metrics,
       auditLog: undefined,
     };
-    const deps = createApi(config, ground, access);
+    const deps = createApi(config, context, access);
     await deps.caches.start(signal);
-    await serveDefinitions(deps, signal);
+    await serveCrds(deps, signal);
     // The backup's RBAC rules answer `kubectl auth can-i --as`. They do not limit the administrator.
     authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
-    const hosts = servingHosts(config.bindAddress, []);
+    const hosts = servingSans(config.bindAddress, []);
     const pki = await openPki({ directory: undefined, keep: false, hosts, nowMs: systemTimeMs() });
-    const { url, state } = await serveApi(config, ground, deps, access, pki);
+    const { url, state } = await serveApi(config, context, deps, access, pki);
     state.becomeReady();
     const { authority, admin: client } = pki;
     return {
       url,
-      kubeconfig: kubeconfigText({ url, authority, user: 'frontdesk-admin', client }),
+      kubeconfig: formatKubeconfig({ url, authority, user: 'frontdesk-admin', client }),
       stop: () => lifetime.end(),
     };
   } catch (error) {
@@ -99,18 +99,18 @@ export async function startBackupServer(
   }
 }
 
-async function createGround(
+async function createContext(
   config: Config,
   store: KeyValueStore,
-  lifetime: Lifetime,
+  lifetime: ShutdownStack,
   log: Log,
-): Promise<Ground> {
+): Promise<ServerContext> {
   const clock = systemClock;
   const { signal } = lifetime;
   const never = new Promise<never>(() => undefined);
   return {
     isBackup: true,
-    store: new PinnedStore(store, (await store.status()).revision),
+    store: new FixedRevisionStore(store, (await store.status()).revision),
     node: undefined,
     inMemory: undefined,
     leadership: alwaysLeading,
@@ -119,14 +119,14 @@ async function createGround(
     clock,
     random: Math.random,
     log,
-    tellCluster: () => undefined,
-    tellWarning: () => undefined,
+    onClusterEvent: () => undefined,
+    onWarning: () => undefined,
     trace: new Trace(clock),
     timeline: new Timeline(clock),
     lifetime,
     starting: signal,
     encrypted: await openEncryption(config, { clock, log, signal }),
     credentials: await readCredentials(config),
-    admissionChoice: await chooseAdmission(config),
+    admissionSetup: await loadAdmissionSetup(config),
   };
 }

@@ -14,7 +14,7 @@ import {
   type WatchQuery,
 } from '../../../store/index.js';
 
-export class PinnedStore implements KeyValueStore {
+export class FixedRevisionStore implements KeyValueStore {
   readonly currentRevision: Revision;
   readonly standsStill = true;
   readonly #store: KeyValueStore;
@@ -46,23 +46,23 @@ export class PinnedStore implements KeyValueStore {
   }
 
   txn(): Promise<TxnResult> {
-    return refused();
+    return rejectWrite();
   }
 
   compact(): Promise<Revision> {
-    return refused();
+    return rejectWrite();
   }
 
   grantLease(): Promise<GrantedLease> {
-    return refused();
+    return rejectWrite();
   }
 
   keepLeaseAlive(): Promise<Lease> {
-    return refused();
+    return rejectWrite();
   }
 
   revokeLease(): Promise<Revision> {
-    return refused();
+    return rejectWrite();
   }
 
   /** Leaves the underlying store open. */
@@ -86,7 +86,7 @@ export class PinnedStore implements KeyValueStore {
   }
 }
 
-const refused = <T>(): Promise<T> => Promise.reject(new StoreError('permission-denied'));
+const rejectWrite = <T>(): Promise<T> => Promise.reject(new StoreError('permission-denied'));
 
 const aborted = (signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {

@@ -3,24 +3,24 @@
 // and OpenAPI documents stay in memory.
 import { badRequest, gone, tooManyRequests, type ApiError } from '../../apimachinery/api-error.js';
 import { isMaster } from '../../apimachinery/user-info.js';
-import { guarded } from '../../storage/store-errors.js';
-import type { Call, Handler, Reply } from '../../http/request-context.js';
+import { mapStoreErrors } from '../../storage/store-errors.js';
+import type { RequestContext, Handler, Reply } from '../../http/request-context.js';
 import { StoreError, type Clock, type KeyValueStore } from '../../../store/index.js';
-import { PinnedStore } from './fixed-revision-store.js';
+import { FixedRevisionStore } from './fixed-revision-store.js';
 
-const keptMax = 3;
+const maxCached = 3;
 /** Includes evicted entries that still have requests in flight. */
-const inMemoryMax = 6;
+const maxInMemory = 6;
 /** The maximum number of entries that are being built concurrently. */
-const openingMax = 2;
-const keptUnusedMs = 5 * 60_000;
+const maxOpening = 2;
+const idleTimeoutMs = 5 * 60_000;
 /**
  * After building an entry, wait this multiple of the build time before building another. A build
  * takes half a second with 100 CRDs, and any client can request one.
  */
-const restTimes = 4;
+const cooldownFactor = 4;
 
-export interface PastParts {
+export interface HistoricalApiCacheDeps {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   /** The lifetime of the server. */
@@ -29,47 +29,47 @@ export interface PastParts {
   readonly open: (store: KeyValueStore, signal: AbortSignal) => Promise<Handler>;
 }
 
-interface Moment {
+interface CacheEntry {
   readonly revision: number;
   readonly handler: Promise<Handler>;
   readonly stop: AbortController;
   /** The number of requests in flight, including watches. */
   calls: number;
   /** Cancels the idle timeout. */
-  cancelEnd: () => void;
+  cancelIdleTimeout: () => void;
 }
 
-export class Past {
-  readonly #parts: PastParts;
+export class HistoricalApiCache {
+  readonly #deps: HistoricalApiCacheDeps;
   /** Indexed by revision, with the most recently used entry last. */
-  readonly #kept = new Map<number, Moment>();
-  readonly #inMemory = new Set<Moment>();
+  readonly #cached = new Map<number, CacheEntry>();
+  readonly #inMemory = new Set<CacheEntry>();
   #opening = 0;
   /** The end of the cooldown, from which administrators are exempt. */
-  #restsUntilMs = -Infinity;
+  #cooldownEndMs = -Infinity;
 
-  constructor(parts: PastParts) {
-    this.#parts = parts;
+  constructor(deps: HistoricalApiCacheDeps) {
+    this.#deps = deps;
   }
 
-  async handle(call: Call, revision: number): Promise<Reply> {
-    await this.#find(revision);
-    const moment = this.#at(revision, call);
-    this.#enter(moment, call);
-    const handler = await moment.handler;
+  async handle(call: RequestContext, revision: number): Promise<Reply> {
+    await this.#checkRevision(revision);
+    const entry = this.#getOrOpen(revision, call);
+    this.#enter(entry, call);
+    const handler = await entry.handler;
     return handler(call);
   }
 
   /** Throws an API error if the revision is compacted or in the future. */
-  async #find(revision: number): Promise<void> {
-    const { store } = this.#parts;
+  async #checkRevision(revision: number): Promise<void> {
+    const { store } = this.#deps;
     try {
       await store.range({ key: Uint8Array.of(0), countOnly: true, revision });
     } catch (error) {
-      this.#forget(revision);
+      this.#evict(revision);
       const code = error instanceof StoreError ? error.code : undefined;
       if (code !== 'compacted' && code !== 'future-revision') throw error;
-      const status = await guarded(store.status());
+      const status = await mapStoreErrors(store.status());
       throw code === 'compacted'
         ? gone(
             `revision ${revision} has been compacted: the oldest available revision is ${status.compactRevision}`,
@@ -80,69 +80,69 @@ export class Past {
     }
   }
 
-  #at(revision: number, call: Call): Moment {
-    const moment = this.#kept.get(revision) ?? this.#open(revision, call);
-    this.#kept.delete(revision);
-    this.#kept.set(revision, moment);
-    return moment;
+  #getOrOpen(revision: number, call: RequestContext): CacheEntry {
+    const entry = this.#cached.get(revision) ?? this.#open(revision, call);
+    this.#cached.delete(revision);
+    this.#cached.set(revision, entry);
+    return entry;
   }
 
-  #enter(moment: Moment, call: Call): void {
-    moment.calls++;
-    moment.cancelEnd();
+  #enter(entry: CacheEntry, call: RequestContext): void {
+    entry.calls++;
+    entry.cancelIdleTimeout();
     call.onFinish(() => {
-      moment.calls--;
-      if (moment.calls > 0) return;
-      if (this.#kept.get(moment.revision) !== moment) this.#inMemory.delete(moment);
+      entry.calls--;
+      if (entry.calls > 0) return;
+      if (this.#cached.get(entry.revision) !== entry) this.#inMemory.delete(entry);
       else
-        moment.cancelEnd = this.#parts.clock.after(keptUnusedMs, () => {
-          this.#forget(moment.revision);
+        entry.cancelIdleTimeout = this.#deps.clock.after(idleTimeoutMs, () => {
+          this.#evict(entry.revision);
         });
     });
   }
 
-  #open(revision: number, { user }: Call): Moment {
-    const { store, clock, lifetime, open } = this.#parts;
+  #open(revision: number, { user }: RequestContext): CacheEntry {
+    const { store, clock, lifetime, open } = this.#deps;
     const beganMs = clock.monotonic();
-    const mayBegin = beganMs >= this.#restsUntilMs || isMaster(user);
-    if (this.#opening >= openingMax || !mayBegin) throw tooMany();
-    this.#makeRoom();
+    const mayBegin = beganMs >= this.#cooldownEndMs || isMaster(user);
+    if (this.#opening >= maxOpening || !mayBegin) throw tooMany();
+    this.#evictIfFull();
     const stop = new AbortController();
     const signal = AbortSignal.any([lifetime.signal, stop.signal]);
     this.#opening++;
-    const handler = open(new PinnedStore(store, revision), signal).finally(() => {
+    const handler = open(new FixedRevisionStore(store, revision), signal).finally(() => {
       this.#opening--;
       const nowMs = clock.monotonic();
-      this.#restsUntilMs = nowMs + restTimes * (nowMs - beganMs);
+      this.#cooldownEndMs = nowMs + cooldownFactor * (nowMs - beganMs);
     });
     // The waiting request receives the error, and the next request tries again.
     handler.catch(() => {
-      this.#forget(revision);
+      this.#evict(revision);
     });
-    const moment = { revision, handler, stop, calls: 0, cancelEnd: () => undefined };
-    this.#inMemory.add(moment);
-    return moment;
+    const entry = { revision, handler, stop, calls: 0, cancelIdleTimeout: () => undefined };
+    this.#inMemory.add(entry);
+    return entry;
   }
 
   /** Evicts the least recently used entry, preferring one that is idle. */
-  #makeRoom(): void {
-    if (this.#kept.size >= keptMax) {
-      const moments = [...this.#kept.values()];
-      const [oldest] = moments;
-      const leaving = moments.find(({ calls }) => calls === 0) ?? oldest;
-      if (leaving) this.#forget(leaving.revision);
+  #evictIfFull(): void {
+    if (this.#cached.size >= maxCached) {
+      const entries = [...this.#cached.values()];
+      const [oldest] = entries;
+      const leaving = entries.find(({ calls }) => calls === 0) ?? oldest;
+      if (leaving) this.#evict(leaving.revision);
     }
-    if (this.#inMemory.size >= inMemoryMax) throw tooMany();
+    if (this.#inMemory.size >= maxInMemory) throw tooMany();
   }
 
   /** Evicts an entry and ends its watches. */
-  #forget(revision: number): void {
-    const moment = this.#kept.get(revision);
-    if (moment === undefined) return;
-    this.#kept.delete(revision);
-    if (moment.calls === 0) this.#inMemory.delete(moment);
-    moment.cancelEnd();
-    moment.stop.abort();
+  #evict(revision: number): void {
+    const entry = this.#cached.get(revision);
+    if (entry === undefined) return;
+    this.#cached.delete(revision);
+    if (entry.calls === 0) this.#inMemory.delete(entry);
+    entry.cancelIdleTimeout();
+    entry.stop.abort();
   }
 }
 

@@ -7,11 +7,11 @@ import type { StoredEntry } from './entry.js';
 const { default: BTree } = sortedBtree;
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 /** The default node size of sorted-btree. */
-const nodeSizeMax = 32;
+const maxNodeSize = 32;
 
 export class EntryTable {
   readonly #byPath = new Map<string, StoredEntry>();
-  #inOrder = new BTree<string, StoredEntry>(undefined, compare, nodeSizeMax);
+  #inOrder = new BTree<string, StoredEntry>(undefined, compare, maxNodeSize);
 
   /** Adds one page of entries. An empty table is bulk-loaded, which is five times faster. */
   load(entries: readonly StoredEntry[]): void {
@@ -23,7 +23,7 @@ export class EntryTable {
       return;
     }
     for (const entry of entries) this.#byPath.set(entry.path, entry);
-    this.#inOrder = bulkLoad(paths, [...entries], nodeSizeMax, compare);
+    this.#inOrder = bulkLoad(paths, [...entries], maxNodeSize, compare);
   }
 
   get(path: string): StoredEntry | undefined {

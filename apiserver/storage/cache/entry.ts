@@ -1,16 +1,16 @@
 // One object in the watch cache. Its served bytes, labels and selectable fields are computed
 // lazily. The served bytes replace the stored bytes, unless defaults make them much larger; then
 // they go in the SerializationCache and are recomputed after eviction.
-import { parseOwnJson } from '../../apimachinery/json/json.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import {
   metadataText,
   textWithoutManagedFields,
 } from '../../apimachinery/json/metadata-offsets.js';
 import type { Codec } from '../codec.js';
-import { isGrown, keepingRoom, type KeptBytes } from '../serialization-cache.js';
-import { largeBytes } from '../../../runtime/scheduler/yield.js';
-import { namingKey } from '../decryption-state.js';
+import { isGrown, serializationCache, type CachedBytes } from '../serialization-cache.js';
+import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
+import { withStorageKey } from '../decryption-state.js';
 import { scanLabels } from './label-scan.js';
 import type { CacheEntry } from './watch-cache-types.js';
 
@@ -31,12 +31,12 @@ export class StoredEntry implements CacheEntry {
   private readonly isRecent: boolean;
   /** The stored bytes, released once the served bytes are computed. */
   private value: Uint8Array | undefined;
-  private finished: Uint8Array | undefined;
+  private served: Uint8Array | undefined;
   /** The served bytes if they are much larger than the stored bytes, which are then retained. */
-  private grown: KeptBytes | undefined;
-  private labelsFound: Readonly<Record<string, string>> | undefined;
+  private grown: CachedBytes | undefined;
+  private cachedLabels: Readonly<Record<string, string>> | undefined;
   private shared: WeakRef<KubeObject> | undefined;
-  private fieldsFound: Readonly<Record<string, string>> | undefined;
+  private cachedFields: Readonly<Record<string, string>> | undefined;
 
   constructor(
     reader: EntryReader,
@@ -53,18 +53,18 @@ export class StoredEntry implements CacheEntry {
   }
 
   get bytes(): Uint8Array {
-    return this.finished ?? this.grown?.bytes ?? this.finish();
+    return this.served ?? this.grown?.bytes ?? this.finish();
   }
 
   /** The size of the served bytes, estimated if they are not computed yet. */
   get sizeBytes(): number {
-    if (this.finished !== undefined) return this.finished.length;
+    if (this.served !== undefined) return this.served.length;
     return this.value === undefined ? 0 : this.reader.codec.servedBytes(this.value);
   }
 
   /** The bytes that this entry retains in memory. */
-  get keptBytes(): number {
-    return (this.finished ?? this.value)?.length ?? 0;
+  get retainedBytes(): number {
+    return (this.served ?? this.value)?.length ?? 0;
   }
 
   /** Only meaningful once the served bytes have been computed. */
@@ -74,28 +74,29 @@ export class StoredEntry implements CacheEntry {
 
   /** The object's JSON, in stored or served form. Use it to search a large object cheaply. */
   get text(): Uint8Array {
-    const bytes = this.finished ?? this.value;
-    const isReady = bytes !== undefined && this.sizeBytes > largeBytes && bytes[0] === openingBrace;
+    const bytes = this.served ?? this.value;
+    const isReady =
+      bytes !== undefined && this.sizeBytes > largeObjectBytes && bytes[0] === openingBrace;
     return isReady ? bytes : this.bytes;
   }
 
   /** Parses only the metadata, without managedFields. */
   get metadata(): ObjectMeta {
     // Safe because the text is an object's metadata.
-    return parseOwnJson(metadataText(this.text)) as ObjectMeta;
+    return parseTrustedJson(metadataText(this.text)) as ObjectMeta;
   }
 
   get labels(): Readonly<Record<string, string>> {
-    this.labelsFound ??=
+    this.cachedLabels ??=
       scanLabels(this.bytes, this.reader.codec.metadataStart(this.bytes)) ??
       this.parse().metadata.labels ??
       {};
-    return this.labelsFound;
+    return this.cachedLabels;
   }
 
   get fields(): Readonly<Record<string, string>> {
-    this.fieldsFound ??= this.readFields();
-    return this.fieldsFound;
+    this.cachedFields ??= this.readFields();
+    return this.cachedFields;
   }
 
   /** `namespace/name`, or `name`. */
@@ -125,13 +126,13 @@ export class StoredEntry implements CacheEntry {
   }
 
   /** Returns a fresh copy. The caller may mutate it, unless large defaults are `shared`. */
-  parse(instead?: 'shared'): KubeObject {
+  parse(sharing?: 'shared'): KubeObject {
     // Safe because the served bytes are a serialized object.
-    if (this.value === undefined) return parseOwnJson(decoder.decode(this.bytes)) as KubeObject;
+    if (this.value === undefined) return parseTrustedJson(decoder.decode(this.bytes)) as KubeObject;
     try {
-      return this.reader.codec.decode(this.value, this.revision, instead);
+      return this.reader.codec.decode(this.value, this.revision, sharing);
     } catch (error) {
-      throw namingKey(error, this.key);
+      throw withStorageKey(error, this.key);
     }
   }
 
@@ -141,11 +142,11 @@ export class StoredEntry implements CacheEntry {
     try {
       bytes = this.reader.codec.finish(value, this.revision, this.isRecent);
     } catch (error) {
-      throw namingKey(error, this.key);
+      throw withStorageKey(error, this.key);
     }
-    if (isGrown(bytes.length, value.length)) this.grown = keepingRoom.keep(bytes);
+    if (isGrown(bytes.length, value.length)) this.grown = serializationCache.keep(bytes);
     else {
-      this.finished = bytes;
+      this.served = bytes;
       this.value = undefined;
     }
     return bytes;
@@ -162,7 +163,7 @@ export class StoredEntry implements CacheEntry {
     const object = this.isGrown
       ? this.read()
       : // Safe because the served bytes are a serialized object.
-        (parseOwnJson(textWithoutManagedFields(bytes)) as KubeObject);
+        (parseTrustedJson(textWithoutManagedFields(bytes)) as KubeObject);
     for (const [field, valueOf] of selectable) fields[field] = valueOf(object);
     return fields;
   }

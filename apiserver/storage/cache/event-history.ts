@@ -1,7 +1,7 @@
 // The recent changes of one kind, oldest first, so that a watch can start from a recent revision.
 // It is bounded by count and bytes, and older changes are replayed from the store.
 import type { Codec } from '../codec.js';
-import { KeptLines, remade } from '../serialization-cache.js';
+import { FrameCache, lazyCachedBytes } from '../serialization-cache.js';
 import type { StoredEntry } from './entry.js';
 import type { CacheEntry, WatchFrameEvent } from './watch-cache-types.js';
 
@@ -22,7 +22,7 @@ export class Change {
   private added: WatchFrameEvent | undefined;
   private modified: WatchFrameEvent | undefined;
   private deleted: WatchFrameEvent | undefined;
-  private isLabelled: boolean | undefined;
+  private cachedHasManyLabels: boolean | undefined;
 
   constructor(
     codec: Codec,
@@ -35,7 +35,7 @@ export class Change {
     this.path = at.path;
     this.before = before;
     this.after = after;
-    const stateBytes = (before?.keptBytes ?? 0) + (after?.keptBytes ?? 0);
+    const stateBytes = (before?.retainedBytes ?? 0) + (after?.retainedBytes ?? 0);
     this.sizeBytes = 2 * stateBytes + at.path.length + overheadBytes;
   }
 
@@ -46,10 +46,10 @@ export class Change {
 
   /** True if evaluating a selector against this change may be slow. */
   get hasManyLabels(): boolean {
-    this.isLabelled ??= [this.before, this.after].some(
+    this.cachedHasManyLabels ??= [this.before, this.after].some(
       (entry) => entry !== undefined && Object.keys(entry.labels).length > fewLabels,
     );
-    return this.isLabelled;
+    return this.cachedHasManyLabels;
   }
 
   /**
@@ -66,25 +66,27 @@ export class Change {
     return (this.deleted ??= frame('DELETED', this.lastState(before)));
   }
 
-  private lastState(before: StoredEntry): Pick<StoredEntry, 'bytes' | 'keptBytes'> {
-    const { keptBytes } = before;
+  private lastState(before: StoredEntry): Pick<StoredEntry, 'bytes' | 'retainedBytes'> {
+    const { retainedBytes } = before;
     const restamp = (): Uint8Array => this.codec.restamp(before.bytes, this.revision);
     const bytes = restamp();
-    return before.isGrown ? Object.assign(remade(restamp), { keptBytes }) : { bytes, keptBytes };
+    return before.isGrown
+      ? Object.assign(lazyCachedBytes(restamp), { retainedBytes })
+      : { bytes, retainedBytes };
   }
 }
 
 export const frame = (
   type: WatchFrameEvent['type'],
-  object: Pick<CacheEntry, 'bytes'> & { readonly keptBytes?: number },
+  object: Pick<CacheEntry, 'bytes'> & { readonly retainedBytes?: number },
 ): WatchFrameEvent => ({
   type,
   object,
-  frames: new KeptLines(object.keptBytes ?? object.bytes.length),
+  frames: new FrameCache(object.retainedBytes ?? object.bytes.length),
 });
 
 /** The last change that a watcher processed. Without a path, it is the last of its revision. */
-export interface Seen {
+export interface WatchCursor {
   readonly revision: number;
   readonly path?: string | undefined;
 }
@@ -93,25 +95,25 @@ export interface Seen {
  * Changes are addressed by a position that counts from the first change ever added. A reader keeps
  * only its position, and can tell when the change there has been evicted.
  */
-export class History {
+export class EventHistory {
   /** The history contains every change after this revision. */
   private start: number;
   /** Slots before `head` are cleared, so that evicted changes can be garbage-collected. */
   private changes: (Change | undefined)[] = [];
   private head = 0;
-  private newest: Seen = { revision: 0 };
+  private newest: WatchCursor = { revision: 0 };
   /** The cursor of a watcher that has processed everything except the newest change. */
-  beforeNewest: Seen = { revision: 0 };
+  beforeNewest: WatchCursor = { revision: 0 };
   /** The position of `changes[0]`. */
   private offset = 0;
   private sizeBytes = 0;
-  private readonly countMax: number;
-  private readonly bytesMax: number;
+  private readonly maxCount: number;
+  private readonly maxBytes: number;
 
-  constructor(start: number, countMax: number, bytesMax: number) {
+  constructor(start: number, maxCount: number, maxBytes: number) {
     this.start = start;
-    this.countMax = countMax;
-    this.bytesMax = bytesMax;
+    this.maxCount = maxCount;
+    this.maxBytes = maxBytes;
   }
 
   /** A watch from this revision (exclusive) or a later one finds everything here. */
@@ -127,8 +129,8 @@ export class History {
     this.changes.push(change);
     this.sizeBytes += change.sizeBytes;
     while (
-      this.changes.length - this.head > this.countMax ||
-      (this.sizeBytes > this.bytesMax && this.changes.length - this.head > 1)
+      this.changes.length - this.head > this.maxCount ||
+      (this.sizeBytes > this.maxBytes && this.changes.length - this.head > 1)
     ) {
       this.dropOldest();
     }
@@ -145,12 +147,12 @@ export class History {
   }
 
   /** Returns undefined if the change was evicted or has not happened yet. */
-  at(place: number): Change | undefined {
-    return this.changes[place - this.offset];
+  at(position: number): Change | undefined {
+    return this.changes[position - this.offset];
   }
 
   /** Returns the first position after `revision`, which must be at least startRevision. */
-  placeAfter(revision: number): number {
+  positionAfter(revision: number): number {
     let low = this.first;
     let high = this.end;
     while (low < high) {

@@ -1,7 +1,7 @@
 // Loads all objects of a kind at one revision, in pages, so that a large kind blocks neither the
 // store nor the event loop.
-import { nextTurn } from '../../../runtime/scheduler/work-budget.js';
-import { guarded } from '../store-errors.js';
+import { nextIteration } from '../../../runtime/scheduler/work-budget.js';
+import { mapStoreErrors } from '../store-errors.js';
 import { encodeKey } from '../store-keys.js';
 import { prefixEnd, type KeyValue, type KeyValueStore } from '../../../store/index.js';
 
@@ -11,20 +11,20 @@ const pageSize = 2_000;
 export async function loadKind(
   store: KeyValueStore,
   prefix: string,
-  take: (kvs: readonly KeyValue[]) => void,
+  onPage: (kvs: readonly KeyValue[]) => void,
 ): Promise<number> {
   const end = prefixEnd(encodeKey(prefix));
   let key = encodeKey(prefix);
   let revision = 0;
   for (;;) {
     const at = revision === 0 ? {} : { revision };
-    const page = await guarded(store.range({ key, end, limit: pageSize, ...at }));
+    const page = await mapStoreErrors(store.range({ key, end, limit: pageSize, ...at }));
     if (revision === 0) revision = page.revision;
-    if (page.kvs.length > 0) take(page.kvs);
+    if (page.kvs.length > 0) onPage(page.kvs);
     const last = page.kvs.at(-1);
     if (!page.more || last === undefined) return revision;
     key = Uint8Array.of(...last.key, 0);
     // Yield, because an in-process store may have responded without yielding.
-    await nextTurn();
+    await nextIteration();
   }
 }

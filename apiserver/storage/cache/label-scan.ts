@@ -10,7 +10,7 @@ const closeBrace = 0x7d;
 const openBracket = 0x5b;
 const closeBracket = 0x5d;
 
-const wanted = Buffer.from('"labels"');
+const labelsKey = Buffer.from('"labels"');
 
 /**
  * `at` is the offset after `"metadata":{`. Returns undefined for unexpected input such as
@@ -23,15 +23,15 @@ export function scanLabels(bytes: Uint8Array, at: number): Record<string, string
     const keyEnd = skipString(bytes, from);
     if (bytes[keyEnd] !== colon) return undefined;
     const valueEnd = skipValue(bytes, keyEnd + 1);
-    if (isWanted(bytes, from, keyEnd)) return parseLabels(bytes.subarray(keyEnd + 1, valueEnd));
+    if (isLabelsKey(bytes, from, keyEnd)) return parseLabels(bytes.subarray(keyEnd + 1, valueEnd));
     from = bytes[valueEnd] === comma ? valueEnd + 1 : valueEnd;
   }
   return undefined;
 }
 
-function isWanted(bytes: Uint8Array, from: number, end: number): boolean {
-  if (end - from !== wanted.length) return false;
-  for (let i = 0; i < wanted.length; i++) if (bytes[from + i] !== wanted[i]) return false;
+function isLabelsKey(bytes: Uint8Array, from: number, end: number): boolean {
+  if (end - from !== labelsKey.length) return false;
+  for (let i = 0; i < labelsKey.length; i++) if (bytes[from + i] !== labelsKey[i]) return false;
   return true;
 }
 

@@ -6,7 +6,7 @@ import { decodeContinue, encodeContinue } from './continue-token.js';
 import type { StoredEntry } from './entry.js';
 import type { WatchCache } from './watch-cache.js';
 import type { ReadVersion } from './read-version.js';
-import type { Slices } from '../../../runtime/scheduler/work-budget.js';
+import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { toApiError } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../store-keys.js';
 import { UnreadableValue } from '../decryption-state.js';
@@ -34,8 +34,8 @@ const listExpired = 'The resourceVersion for the provided list is too old.';
 
 /** Each unreadable object is reported in a Warning header, and clients limit header size. */
 const maxReported = 10;
-const storePageMin = 500;
-const storePageMax = 10_000;
+const minStorePageSize = 500;
+const maxStorePageSize = 10_000;
 
 export async function listPage(cache: WatchCache, query: ListQuery): Promise<ListPage> {
   const prefix = prefixOf(cache, query);
@@ -54,7 +54,7 @@ export async function listPage(cache: WatchCache, query: ListQuery): Promise<Lis
 }
 
 /** Reads the initial state for a watch of a historical revision, whose cache is empty. */
-export async function standingState(
+export async function historicalState(
   cache: WatchCache,
   filter: WatchFilter,
 ): Promise<readonly StoredEntry[]> {
@@ -66,8 +66,8 @@ export async function standingState(
     limit: 0,
     continueToken: '',
   } as const;
-  const place = { prefix, startKey: prefix, revision, isContinued: false };
-  return (await fromStore(cache, query, place)).entries;
+  const position = { prefix, startKey: prefix, revision, isContinued: false };
+  return (await fromStore(cache, query, position)).entries;
 }
 
 const prefixOf = (cache: WatchCache, { namespace }: WatchFilter): string =>
@@ -92,7 +92,7 @@ async function fromCache(cache: WatchCache, query: ListQuery, prefix: string): P
 async function selected(
   entries: readonly StoredEntry[],
   selects: ListQuery['selects'],
-  slices: Slices,
+  slices: WorkBudget,
 ): Promise<readonly StoredEntry[]> {
   if (selects === undefined) return entries;
   const found: StoredEntry[] = [];
@@ -154,10 +154,10 @@ async function fromStore(
   // A client may be authorized for one name only, so other keys must not even be counted.
   const only = name === undefined ? undefined : prefix + name;
   const end = only === undefined ? prefixEnd(encodeKey(prefix)) : encodeKey(`${only}\0`);
-  const wanted = query.limit === 0 ? Infinity : query.limit;
+  const maxItems = query.limit === 0 ? Infinity : query.limit;
   let at = revision;
   let from = encodeKey(only !== undefined && startKey < only ? only : startKey);
-  let size = matches === undefined && query.limit > 0 ? query.limit : storePageMin;
+  let size = matches === undefined && query.limit > 0 ? query.limit : minStorePageSize;
   for (;;) {
     const result = await readPage(cache, {
       ...{ prefix, from, end, limit: size, revision: at, isContinued },
@@ -166,7 +166,7 @@ async function fromStore(
     let lastKey = prefix;
     let taken = 0;
     for (const kv of result.kvs) {
-      if (page.length >= wanted) break;
+      if (page.length >= maxItems) break;
       lastKey = decodeKey(kv.key);
       taken += 1;
       const entry = cache.entry(lastKey, kv.modRevision, kv.value);
@@ -182,7 +182,7 @@ async function fromStore(
       }
     }
     const remaining = result.count - taken;
-    if (page.length >= wanted && remaining > 0) {
+    if (page.length >= maxItems && remaining > 0) {
       reportUnreadable();
       return cutPage(query, { prefix, revision: at, page, lastKey, remaining });
     }
@@ -191,7 +191,7 @@ async function fromStore(
       return { revision: at, entries: page };
     }
     from = encodeKey(`${lastKey}\0`);
-    size = Math.min(size * 2, storePageMax);
+    size = Math.min(size * 2, maxStorePageSize);
   }
 }
 

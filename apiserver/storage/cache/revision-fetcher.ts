@@ -1,13 +1,13 @@
 // Fetches the store's current revision, batching concurrent callers. A caller never joins a request
 // that is already in flight, so the result covers every write acknowledged before the call.
 import { encodeKey } from '../store-keys.js';
-import { guarded } from '../store-errors.js';
+import { mapStoreErrors } from '../store-errors.js';
 import type { KeyValueStore } from '../../../store/index.js';
 
-export class Freshness {
+export class RevisionFetcher {
   private readonly store: KeyValueStore;
   private readonly probe: Uint8Array;
-  private underWay: Promise<number> | undefined;
+  private inFlight: Promise<number> | undefined;
   private next: Promise<number> | undefined;
 
   constructor(store: KeyValueStore, root: string) {
@@ -17,24 +17,24 @@ export class Freshness {
   }
 
   revision(): Promise<number> {
-    if (this.underWay === undefined) return this.ask();
-    this.next ??= this.underWay.then(
-      () => this.ask(),
-      () => this.ask(),
+    if (this.inFlight === undefined) return this.fetchRevision();
+    this.next ??= this.inFlight.then(
+      () => this.fetchRevision(),
+      () => this.fetchRevision(),
     );
     return this.next;
   }
 
-  private ask(): Promise<number> {
+  private fetchRevision(): Promise<number> {
     this.next = undefined;
-    const question = guarded(
+    const request = mapStoreErrors(
       this.store.range({ key: this.probe, countOnly: true, linearizable: true }),
     ).then(({ revision }) => revision);
-    this.underWay = question;
+    this.inFlight = request;
     const clear = (): void => {
-      if (this.underWay === question) this.underWay = undefined;
+      if (this.inFlight === request) this.inFlight = undefined;
     };
-    question.then(clear, clear);
-    return question;
+    request.then(clear, clear);
+    return request;
   }
 }

@@ -2,11 +2,11 @@
 // cause, which client-go checks before it falls back.
 import { ApiError } from '../../apimachinery/api-error.js';
 
-export function tooLargeVersion(asked: number, current: number): ApiError {
+export function tooLargeVersion(requested: number, current: number): ApiError {
   return new ApiError(
     504,
     'Timeout',
-    `Timeout: Too large resource version: ${asked}, current: ${current}`,
+    `Timeout: Too large resource version: ${requested}, current: ${current}`,
     {
       details: {
         causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],

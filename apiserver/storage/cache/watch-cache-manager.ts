@@ -1,19 +1,19 @@
 // Runs one store watch over the whole registry and dispatches its events to a WatchCache per served
 // kind. All caches are at the same revision, so one number tracks their freshness.
 import { apiVersionOf } from '../../apimachinery/kube-object.js';
-import type { InsteadOfCopies } from '../../apimachinery/json/spliced-defaults.js';
+import type { DefaultsSharing } from '../../apimachinery/json/spliced-defaults.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { Codec } from '../codec.js';
-import { Freshness } from './revision-fetcher.js';
+import { RevisionFetcher } from './revision-fetcher.js';
 import type { KeyedResource, KeyLayout, StoredKind } from '../keys.js';
 import type { CacheLimits, CacheSource } from './cache-source.js';
 import { WatchCache } from './watch-cache.js';
-import { nextTurn, Slices } from '../../../runtime/scheduler/work-budget.js';
+import { nextIteration, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { decodeKey, encodeKey } from '../store-keys.js';
 import type { Stop } from './watch-cache-types.js';
 import { tooLargeVersion } from './version-errors.js';
 import {
-  pause,
+  sleep,
   prefixEnd,
   StoreError,
   type Clock,
@@ -32,11 +32,11 @@ export interface CachedResource extends KeyedResource {
   readonly kind: string;
   readonly storage: StoredKind & {
     readonly conversion?: {
-      readonly fromStored: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
+      readonly fromStored: (object: KubeObject, sharing?: DefaultsSharing) => KubeObject;
       readonly toStored: (object: KubeObject) => KubeObject;
     };
     readonly upgrade?: (object: KubeObject) => KubeObject;
-    readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
+    readonly repair?: (object: KubeObject, sharing?: DefaultsSharing) => boolean;
     readonly fillZeros?: (object: KubeObject) => boolean;
     readonly trim?: (object: KubeObject) => void;
     readonly keepsVersion?: boolean;
@@ -49,12 +49,12 @@ export interface CachedResource extends KeyedResource {
 /** Called for every changed key under the root, for example with `pods` and `default/web-1`. */
 export type KeyObserver = (storagePath: string, objectPath: string) => void;
 
-const defaultLimits: CacheLimits = { historyCountMax: 20_000, historyBytesMax: 16 << 20 };
+const defaultLimits: CacheLimits = { maxHistoryCount: 20_000, maxHistoryBytes: 16 << 20 };
 /** How long a read waits for a revision that has not come yet, as kube-apiserver does. */
-const waitMaxMs = 3_000;
+const maxWaitMs = 3_000;
 const retryFeedMs = 500;
 /** The maximum number of events dispatched in one event-loop iteration. */
-const dealtMax = 200;
+const maxEventsPerIteration = 200;
 
 interface Waiter {
   readonly revision: number;
@@ -65,9 +65,9 @@ export class WatchCaches implements CacheSource {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly layout: KeyLayout;
-  readonly freshness: Freshness;
+  readonly revisionFetcher: RevisionFetcher;
   readonly trace: Tracer;
-  readonly slices = new Slices();
+  readonly slices = new WorkBudget();
   private readonly limits: CacheLimits;
   private readonly rootPrefix: string;
   /** Storage path -> the caches of the versions served from it (nearly always one). */
@@ -75,7 +75,7 @@ export class WatchCaches implements CacheSource {
   private readonly byResource = new Map<string, { row: CachedResource; cache: WatchCache }>();
   private readonly retired = new WeakSet<CachedResource>();
   private readonly observers = new Set<KeyObserver>();
-  private tellReached: (revision: number) => void = () => undefined;
+  private onRevision: (revision: number) => void = () => undefined;
   /** In order of revision. */
   private waiters: Waiter[] = [];
   private seen = 0;
@@ -96,7 +96,7 @@ export class WatchCaches implements CacheSource {
     this.clock = clock;
     this.limits = limits;
     this.rootPrefix = `${layout.root}/`;
-    this.freshness = new Freshness(store, layout.root);
+    this.revisionFetcher = new RevisionFetcher(store, layout.root);
   }
 
   get revision(): number {
@@ -131,13 +131,13 @@ export class WatchCaches implements CacheSource {
 
   /** Resolves when the caches can be read; they then follow the store until `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
-    this.reach(await this.freshness.revision());
+    this.reach(await this.revisionFetcher.revision());
     this.ended = this.run(signal);
   }
 
   /** Sets the single callback that is called for each new revision. */
-  follow(tellReached: (revision: number) => void): void {
-    this.tellReached = tellReached;
+  follow(onRevision: (revision: number) => void): void {
+    this.onRevision = onRevision;
   }
 
   observe(observer: KeyObserver): Stop {
@@ -147,7 +147,7 @@ export class WatchCaches implements CacheSource {
 
   async storeRevision(): Promise<number> {
     const { seen, epoch } = this;
-    const revision = await this.freshness.revision();
+    const revision = await this.revisionFetcher.revision();
     // A linearizable read covers every event seen before it, unless etcd was restored in between.
     if (revision < seen && epoch === this.epoch) {
       this.epoch = new AbortController();
@@ -168,7 +168,7 @@ export class WatchCaches implements CacheSource {
           resolve(true);
         },
       };
-      const cancel = this.clock.after(waitMaxMs, () => {
+      const cancel = this.clock.after(maxWaitMs, () => {
         this.waiters = this.waiters.filter((other) => other !== waiter);
         resolve(false);
       });
@@ -180,12 +180,12 @@ export class WatchCaches implements CacheSource {
   /**
    * Resolves when all listeners have seen this revision or the feed has stopped. It has no timeout.
    */
-  async told(revision: number): Promise<void> {
+  async dispatched(revision: number): Promise<void> {
     if (revision <= this.seen) return;
-    const isTold = new Promise<void>((resolve) => {
+    const isDispatched = new Promise<void>((resolve) => {
       this.addWaiter({ revision, resolve });
     });
-    await Promise.race([isTold, this.ended]);
+    await Promise.race([isDispatched, this.ended]);
   }
 
   private addWaiter(waiter: Waiter): void {
@@ -220,10 +220,10 @@ export class WatchCaches implements CacheSource {
       if (!isCompacted) {
         this.resetAll();
         if (signal.aborted) return;
-        await pause(this.clock, retryFeedMs, signal);
+        await sleep(this.clock, retryFeedMs, signal);
       }
       try {
-        this.reach(await this.freshness.revision());
+        this.reach(await this.revisionFetcher.revision());
       } catch {
         // The store is still unavailable. The next iteration retries.
       }
@@ -245,16 +245,16 @@ export class WatchCaches implements CacheSource {
     )) {
       for (const [at, event] of events.entries()) {
         // A cluster reset can produce thousands of events in one batch.
-        if (at > 0 && at % dealtMax === 0) await nextTurn();
+        if (at > 0 && at % maxEventsPerIteration === 0) await nextIteration();
         if (epoch.aborted) return;
-        this.deal(event);
+        this.dispatch(event);
       }
       if (epoch.aborted) return;
       this.reach(Math.max(this.seen, revision));
     }
   }
 
-  private deal(event: WatchEvent): void {
+  private dispatch(event: WatchEvent): void {
     const below = decodeKey(event.kv.key).slice(this.rootPrefix.length);
     const slash = below.indexOf('/');
     const second = below.indexOf('/', slash + 1);
@@ -267,7 +267,7 @@ export class WatchCaches implements CacheSource {
   }
 
   private reach(revision: number): void {
-    if (revision !== this.seen) this.tellReached(revision);
+    if (revision !== this.seen) this.onRevision(revision);
     this.seen = revision;
     let due = 0;
     while (due < this.waiters.length && (this.waiters[due]?.revision ?? 0) <= this.seen) due += 1;

@@ -38,7 +38,7 @@ export interface WatchFrameEvent {
   readonly type: WatchEventType;
   readonly object: ListedEntry;
   readonly frames: Pick<Map<string, Uint8Array>, 'get' | 'has'> & {
-    set(form: string, bytes: Uint8Array): unknown;
+    set(format: string, bytes: Uint8Array): unknown;
   };
   /** The previous state. Set only for MODIFIED. */
   readonly before?: Pick<CacheEntry, 'bytes'>;

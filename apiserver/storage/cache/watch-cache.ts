@@ -7,12 +7,12 @@ import type { CachedKind, CacheLimits, CacheSource } from './cache-source.js';
 import { StoredEntry, type EntryReader } from './entry.js';
 import { EntryTable } from './entry-table.js';
 import { Change } from './event-history.js';
-import { guarded } from '../store-errors.js';
+import { mapStoreErrors } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../store-keys.js';
 import { loadKind } from './initial-list.js';
-import { KindWatches } from './watcher-set.js';
+import { WatcherSet } from './watcher-set.js';
 import type { ReadVersion, WatchStart } from './read-version.js';
-import type { Slices } from '../../../runtime/scheduler/work-budget.js';
+import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { tooLargeVersion } from './version-errors.js';
 import type { Stop, WatchSink } from './watch-cache-types.js';
 import type { WatchFilter, WatchOptions } from './watcher.js';
@@ -33,17 +33,17 @@ export interface Listener {
   lost(known: KnownEntries): void;
 }
 
-const loadTriesMax = 5;
+const maxLoadAttempts = 5;
 
 /** Detects a different object of the same name. A cluster reset recreates keys in one revision. */
-const isAnother = ({ kv }: WatchEvent, before: StoredEntry, after: StoredEntry): boolean =>
+const isRecreated = ({ kv }: WatchEvent, before: StoredEntry, after: StoredEntry): boolean =>
   kv.version === 1 && before.parse().metadata.uid !== after.parse().metadata.uid;
 
 export class WatchCache {
   readonly kind: CachedKind;
   private readonly source: CacheSource;
   private readonly reader: EntryReader;
-  private readonly watches: KindWatches;
+  private readonly watches: WatcherSet;
   private readonly listeners = new Set<Listener>();
   private entries = new EntryTable();
   /** The revision the entries were loaded at; 0: not loaded. */
@@ -60,7 +60,7 @@ export class WatchCache {
       isNamespaced: kind.isNamespaced,
       selectableFields: kind.selectableFields,
     };
-    this.watches = new KindWatches(this, this.reader, limits);
+    this.watches = new WatcherSet(this, this.reader, limits);
   }
 
   get clock(): Clock {
@@ -75,7 +75,7 @@ export class WatchCache {
     return this.source.trace;
   }
 
-  get slices(): Slices {
+  get slices(): WorkBudget {
     return this.source.slices;
   }
 
@@ -116,7 +116,7 @@ export class WatchCache {
     }
     // A load is discarded if the cache was reset while it ran.
     for (let tries = 0; this.loadedAt === 0; tries++) {
-      if (tries >= loadTriesMax) throw serviceUnavailable('the watch cache is being rebuilt');
+      if (tries >= maxLoadAttempts) throw serviceUnavailable('the watch cache is being rebuilt');
       await this.load();
     }
   }
@@ -148,7 +148,7 @@ export class WatchCache {
 
   private async read(path: string): Promise<StoredEntry | undefined> {
     const key = this.kind.prefix + path;
-    const { kvs } = await guarded(this.store.range({ key: encodeKey(key) }));
+    const { kvs } = await mapStoreErrors(this.store.range({ key: encodeKey(key) }));
     const [kv] = kvs;
     return kv && this.entry(key, kv.modRevision, kv.value);
   }
@@ -176,8 +176,8 @@ export class WatchCache {
     return new StoredEntry(this.reader, key, revision, value);
   }
 
-  tooLarge(asked: number): ApiError {
-    return tooLargeVersion(asked, this.revision);
+  tooLarge(requested: number): ApiError {
+    return tooLargeVersion(requested, this.revision);
   }
 
   /** Applies a store event. Events up to the revision of the initial load are skipped. */
@@ -197,13 +197,13 @@ export class WatchCache {
       if (before === undefined) return;
       this.entries.delete(path);
     }
-    if (after !== undefined && before !== undefined && isAnother(event, before, after)) {
-      this.tell(event, path, before, undefined);
-      this.tell(event, path, undefined, after);
-    } else this.tell(event, path, before, after);
+    if (after !== undefined && before !== undefined && isRecreated(event, before, after)) {
+      this.notify(event, path, before, undefined);
+      this.notify(event, path, undefined, after);
+    } else this.notify(event, path, before, after);
   }
 
-  private tell(
+  private notify(
     { kv }: WatchEvent,
     path: string,
     before: StoredEntry | undefined,

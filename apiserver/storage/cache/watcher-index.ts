@@ -21,7 +21,7 @@ export class WatcherIndex {
   }
 
   add(watcher: Watcher): void {
-    const [map, key] = this.placeOf(watcher);
+    const [map, key] = this.bucketOf(watcher);
     if (map === undefined) {
       this.all.add(watcher);
       return;
@@ -32,7 +32,7 @@ export class WatcherIndex {
   }
 
   delete(watcher: Watcher): void {
-    const [map, key] = this.placeOf(watcher);
+    const [map, key] = this.bucketOf(watcher);
     if (map === undefined) {
       this.all.delete(watcher);
       return;
@@ -48,13 +48,13 @@ export class WatcherIndex {
     if (this.byPath.size > 0) this.byPath.get(path)?.forEach(visit);
   }
 
-  everyone(): readonly Watcher[] {
+  allWatchers(): readonly Watcher[] {
     return [this.all, ...this.byNamespace.values(), ...this.byPath.values()].flatMap((set) => [
       ...set,
     ]);
   }
 
-  private placeOf({ options }: Watcher): [Map<string, Set<Watcher>> | undefined, string] {
+  private bucketOf({ options }: Watcher): [Map<string, Set<Watcher>> | undefined, string] {
     const { namespace, name } = options;
     if (!this.isNamespaced) return name === undefined ? [undefined, ''] : [this.byPath, name];
     if (namespace === undefined) return [undefined, ''];

@@ -1,18 +1,18 @@
 // The open watches of one kind, and the event history from which they start or catch up.
 import type { Codec } from '../codec.js';
-import type { Slices } from '../../../runtime/scheduler/work-budget.js';
-import { followFromStore, type ReplayVisitor } from '../store-replay.js';
+import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
+import { replayFromStore, type ReplayVisitor } from '../store-replay.js';
 import type { CachedKind, CacheLimits } from './cache-source.js';
 import type { EntryReader, StoredEntry } from './entry.js';
-import { Change, frame, History } from './event-history.js';
+import { Change, frame, EventHistory } from './event-history.js';
 import type { WatchStart } from './read-version.js';
 import type { WatchFrameEvent, WatchSink } from './watch-cache-types.js';
-import { Watcher, type Watched, type WatchFilter, type WatchOptions } from './watcher.js';
+import { Watcher, type WatcherSource, type WatchFilter, type WatchOptions } from './watcher.js';
 import { WatcherIndex } from './watcher-index.js';
 import type { Clock, KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
 /** The maximum number of watcher IDs in a trace event. */
-const toldMax = 20;
+const maxTracedWatchers = 20;
 
 /** The cache whose kind is watched. */
 export interface WatchedCache {
@@ -23,19 +23,19 @@ export interface WatchedCache {
   /** Everything up to this revision has been offered. */
   readonly revision: number;
   readonly isLoaded: boolean;
-  readonly slices: Slices;
+  readonly slices: WorkBudget;
   /** Returns the current entries that match the filter's namespace and name. */
   inScope(filter: WatchFilter): StoredEntry[];
 }
 
-export class KindWatches implements Watched {
+export class WatcherSet implements WatcherSource {
   private readonly cache: WatchedCache;
   private readonly reader: EntryReader;
   private readonly limits: CacheLimits;
   private readonly watchers: WatcherIndex;
   /** Shares replayed changes between watches for as long as their events are referenced. */
   private readonly replayed = new WeakMap<WatchEvent, Change>();
-  history: History;
+  history: EventHistory;
 
   constructor(cache: WatchedCache, reader: EntryReader, limits: CacheLimits) {
     this.cache = cache;
@@ -45,7 +45,7 @@ export class KindWatches implements Watched {
     // On a historical store, earlier changes are replayed from the store.
     const { standsStill, currentRevision = 0 } = cache.store;
     const start = standsStill === true ? currentRevision : 0;
-    this.history = new History(start, limits.historyCountMax, limits.historyBytesMax);
+    this.history = new EventHistory(start, limits.maxHistoryCount, limits.maxHistoryBytes);
   }
 
   get trace(): Tracer {
@@ -64,7 +64,7 @@ export class KindWatches implements Watched {
     return this.cache.kind.isNamespaced;
   }
 
-  get slices(): Slices {
+  get slices(): WorkBudget {
     return this.cache.slices;
   }
 
@@ -94,28 +94,28 @@ export class KindWatches implements Watched {
     this.watchers.forEach(change.path, (watcher) => {
       watcher.offer(change);
     });
-    if (this.cache.trace.mark !== undefined) this.tellOf(change);
+    if (this.cache.trace.mark !== undefined) this.traceChange(change);
   }
 
-  private tellOf({ revision, path }: Change): void {
+  private traceChange({ revision, path }: Change): void {
     const ids: string[] = [];
     let watchers = 0;
     this.watchers.forEach(path, ({ id }) => {
       watchers++;
-      if (id !== undefined && ids.length < toldMax) ids.push(id);
+      if (id !== undefined && ids.length < maxTracedWatchers) ids.push(id);
     });
     const key = this.cache.kind.prefix + path;
     this.cache.trace.mark?.('watched', { revision, key, watchers, ids });
   }
 
   endAll(): void {
-    for (const watcher of this.watchers.everyone()) watcher.end();
+    for (const watcher of this.watchers.allWatchers()) watcher.end();
   }
 
   /** Starts a new history after the kind was loaded at `revision`. */
   restart(revision: number): void {
-    const { historyCountMax, historyBytesMax } = this.limits;
-    this.history = new History(revision, historyCountMax, historyBytesMax);
+    const { maxHistoryCount, maxHistoryBytes } = this.limits;
+    this.history = new EventHistory(revision, maxHistoryCount, maxHistoryBytes);
   }
 
   detach(watcher: Watcher): void {
@@ -132,13 +132,13 @@ export class KindWatches implements Watched {
       apiVersion,
       metadata: { resourceVersion: String(revision), creationTimestamp: null, ...annotations },
     };
-    const made = frame('BOOKMARK', { bytes: Buffer.from(JSON.stringify(object)) });
-    return endsInitialEvents ? { ...made, endsInitialEvents } : made;
+    const event = frame('BOOKMARK', { bytes: Buffer.from(JSON.stringify(object)) });
+    return endsInitialEvents ? { ...event, endsInitialEvents } : event;
   }
 
   async replay(after: number, signal: AbortSignal, visit: ReplayVisitor): Promise<void> {
     const { store, kind } = this.cache;
-    await followFromStore(
+    await replayFromStore(
       { store, prefix: kind.prefix, reader: this.reader, shared: this.replayed },
       after,
       signal,

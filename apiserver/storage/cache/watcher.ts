@@ -3,9 +3,9 @@
 // store once that history is evicted. A slow client thus needs no buffer and misses nothing.
 import { ApiError, gone, internalError } from '../../apimachinery/api-error.js';
 import type { ReplayVisitor } from '../store-replay.js';
-import type { Slices } from '../../../runtime/scheduler/work-budget.js';
+import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { UnreadableValue } from '../decryption-state.js';
-import { frame, type Change, type History, type Seen } from './event-history.js';
+import { frame, type Change, type EventHistory, type WatchCursor } from './event-history.js';
 import type { CacheEntry, Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
 import type { Clock, Tracer } from '../../../store/index.js';
 
@@ -23,14 +23,14 @@ export interface WatchOptions extends WatchFilter {
 }
 
 /** The parts of the watch cache that a watcher uses. */
-export interface Watched {
+export interface WatcherSource {
   readonly clock: Clock;
   readonly trace: Tracer;
   /** Everything up to this revision is in the history, and has been offered to live watchers. */
   readonly revision: number;
-  readonly history: History;
+  readonly history: EventHistory;
   /** The work budget that all bulk scans share. */
-  readonly slices: Slices;
+  readonly slices: WorkBudget;
   readonly isNamespaced: boolean;
   bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent;
   /** Changes after a revision, from the store. */
@@ -39,23 +39,23 @@ export interface Watched {
 }
 
 /** Small events go out together. */
-const batchBytesMax = 64 * 1024;
+const maxBatchBytes = 64 * 1024;
 const bookmarkEveryMs = 60_000;
 const lastBookmarkBeforeMs = 2_000;
 
 export class Watcher {
   readonly options: WatchOptions;
   private readonly sink: WatchSink;
-  private readonly cache: Watched;
+  private readonly cache: WatcherSource;
   private readonly isInScope: (path: string) => boolean;
   private readonly aborter = new AbortController();
   private isLive = false;
-  private seen: Seen = { revision: 0 };
+  private seen: WatchCursor = { revision: 0 };
   /** The history position of the next change to process. It is not updated while live. */
-  private place = 0;
+  private position = 0;
   private cancelTimers: Stop[] = [];
 
-  constructor(cache: Watched, options: WatchOptions, sink: WatchSink) {
+  constructor(cache: WatcherSource, options: WatchOptions, sink: WatchSink) {
     this.cache = cache;
     this.options = options;
     this.sink = sink;
@@ -75,21 +75,21 @@ export class Watcher {
   beginAfter(revision: number): void {
     const { history } = this.cache;
     this.seen = { revision };
-    this.place =
-      revision < history.startRevision ? history.first - 1 : history.placeAfter(revision);
+    this.position =
+      revision < history.startRevision ? history.first - 1 : history.positionAfter(revision);
     this.armBookmarks();
-    this.run(() => this.follow());
+    this.run(() => this.catchUp());
   }
 
   /** Sends `state`, which must be current, followed by later changes. */
   beginWith(state: Iterable<Change>, endBookmark: boolean): void {
     const { revision, history } = this.cache;
     this.seen = { revision };
-    this.place = history.end;
+    this.position = history.end;
     this.armBookmarks();
     this.run(async () => {
-      await this.tell(state, endBookmark ? [this.cache.bookmark(revision, true)] : []);
-      await this.follow();
+      await this.sendChanges(state, endBookmark ? [this.cache.bookmark(revision, true)] : []);
+      await this.catchUp();
     });
   }
 
@@ -109,17 +109,17 @@ export class Watcher {
     const { selects } = this.options;
     // A kind may have thousands of watchers. Once the work budget is spent, catch up from the
     // history.
-    const later = (): void => {
+    const deferChange = (): void => {
       this.fallBehind(history.beforeNewest, history.end - 1);
     };
     if (selects !== undefined && change.hasManyLabels && !slices.take(change.readBytes)) {
-      later();
+      deferChange();
       return;
     }
     const event = change.frameFor(selects);
     if (event === undefined) return;
     if (slices.take(event.object.bytes.length)) this.sendLive(event, change);
-    else later();
+    else deferChange();
   }
 
   /** Ends the watch from the server side and notifies the client. */
@@ -160,40 +160,44 @@ export class Watcher {
     return revision < seen.revision || (revision === seen.revision && seen.path === undefined);
   }
 
-  private sendLive(event: WatchFrameEvent, seen: Seen): void {
+  private sendLive(event: WatchFrameEvent, seen: WatchCursor): void {
     if (this.sink.send([event])) return;
     this.fallBehind(seen, this.cache.history.end, () => this.drained());
   }
 
   /** Leaves live mode and catches up from a position in the history. */
-  private fallBehind({ revision, path }: Seen, place: number, first?: () => Promise<void>): void {
+  private fallBehind(
+    { revision, path }: WatchCursor,
+    position: number,
+    first?: () => Promise<void>,
+  ): void {
     this.isLive = false;
     this.seen = { revision, path };
-    this.place = place;
+    this.position = position;
     this.run(async () => {
       await first?.();
-      await this.follow();
+      await this.catchUp();
     });
   }
 
   /** Catches up until the watcher is live. */
-  private async follow(): Promise<void> {
+  private async catchUp(): Promise<void> {
     const { history } = this.cache;
     while (!this.isStopped) {
-      await this.tell(this.unseen(history));
-      if (this.place < history.first) await this.replay(history);
-      else if (this.place === history.end) {
+      await this.sendChanges(this.unseen(history));
+      if (this.position < history.first) await this.replay(history);
+      else if (this.position === history.end) {
         this.isLive = !this.isStopped;
         return;
       }
     }
   }
 
-  private *unseen(history: History): Generator<Change> {
+  private *unseen(history: EventHistory): Generator<Change> {
     for (;;) {
-      const change = history.at(this.place);
+      const change = history.at(this.position);
       if (change === undefined) return;
-      this.place += 1;
+      this.position += 1;
       if (this.isSeen(change)) continue;
       this.seen = { revision: change.revision, path: change.path };
       yield change;
@@ -201,18 +205,18 @@ export class Watcher {
   }
 
   /** Replays evicted changes from the store until the history covers the rest. */
-  private async replay(history: History): Promise<void> {
+  private async replay(history: EventHistory): Promise<void> {
     const { revision, path } = this.seen;
     const after = path === undefined ? revision : revision - 1;
     try {
       await this.cache.replay(after, this.aborter.signal, async (changes, reached) => {
         const isBegun = path !== undefined && reached === revision;
         const from = isBegun ? changes.findIndex((change) => change.path === path) + 1 : 0;
-        await this.tell(changes.slice(from));
+        await this.sendChanges(changes.slice(from));
         if (this.isStopped) return 'stop';
         this.seen = { revision: reached };
         if (reached < history.startRevision) return 'go-on';
-        this.place = history.placeAfter(reached);
+        this.position = history.positionAfter(reached);
         return 'stop';
       });
     } catch (error) {
@@ -223,7 +227,7 @@ export class Watcher {
   }
 
   /** Sends the changes and then `last`, respecting backpressure and the work budget. */
-  private async tell(
+  private async sendChanges(
     changes: Iterable<Change>,
     last: readonly WatchFrameEvent[] = [],
   ): Promise<void> {
@@ -237,7 +241,7 @@ export class Watcher {
       if (event === undefined) continue;
       events.push(event);
       bytes += event.object.bytes.length;
-      if (bytes < batchBytesMax) continue;
+      if (bytes < maxBatchBytes) continue;
       await this.send(events);
       events = [];
       bytes = 0;

@@ -25,16 +25,16 @@ export interface PeerTls extends TlsRules {
   readonly trustsAnyone?: boolean;
 }
 
-export interface ConnectionParts {
+export interface ConnectionOptions {
   readonly url: string;
   readonly tls: PeerTls | undefined;
   readonly clock: Clock;
   /** The time allowed for the handshake. An open connection may be silent for twice as long. */
-  readonly patienceMs: number;
+  readonly livenessTimeoutMs: number;
 }
 
 /** A failed gRPC call. The status is 14 (UNAVAILABLE) if the connection broke. */
-export class CallFailure extends Error {
+export class PeerCallError extends Error {
   readonly status: number;
 
   constructor(status: number, details: string) {
@@ -51,38 +51,38 @@ const deadlineExceeded = 4;
  * Liveness is measured in checks rather than elapsed time, so that a pause of this process counts
  * as only one missed check.
  */
-const looksPerPatience = 2;
-const looksUntilOpen = looksPerPatience;
-const looksOfSilence = 2 * looksPerPatience;
+const checksPerTimeout = 2;
+const maxHandshakeChecks = checksPerTimeout;
+const maxSilentChecks = 2 * checksPerTimeout;
 
 const sessionMemoryMb = 4096;
 const prefixBytes = 5;
 
 export class Connection {
   readonly #session: ClientHttp2Session;
-  readonly #parts: ConnectionParts;
+  readonly #options: ConnectionOptions;
   #isOpen = false;
-  #looksSinceHeard = 0;
-  #cancelLook: () => void = () => undefined;
+  #missedChecks = 0;
+  #cancelCheck: () => void = () => undefined;
 
-  constructor(parts: ConnectionParts) {
-    const { url, tls } = parts;
+  constructor(options: ConnectionOptions) {
+    const { url, tls } = options;
     const authority = url.startsWith('unix') ? 'http://localhost' : url;
-    this.#parts = parts;
+    this.#options = options;
     this.#session = connect(authority, {
       maxSessionMemory: sessionMemoryMb,
-      createConnection: () => socketTo(url, tls),
+      createConnection: () => openSocket(url, tls),
     });
     // Errors are reported through the calls, which fail when the connection closes.
     this.#session.on('error', () => undefined);
     this.#session.once('remoteSettings', () => {
       this.#isOpen = true;
-      this.#looksSinceHeard = 0;
+      this.#missedChecks = 0;
     });
     this.#session.once('close', () => {
-      this.#cancelLook();
+      this.#cancelCheck();
     });
-    this.#lookLater();
+    this.#scheduleCheck();
   }
 
   /**
@@ -100,27 +100,27 @@ export class Connection {
       },
       { endStream: false },
     );
-    return { stream, answer: answerOn(stream) };
+    return { stream, response: readResponse(stream) };
   }
 
   /** Makes a unary call. */
-  async ask(
+  async unaryCall(
     path: string,
     headers: Readonly<Record<string, string>>,
     request: Uint8Array,
     timeoutMs: number,
   ): Promise<Buffer> {
-    const { stream, answer } = this.open(path, headers);
-    stream.end(frameOf(request));
+    const { stream, response } = this.open(path, headers);
+    stream.end(encodeGrpcFrame(request));
     let cancel: () => void = () => undefined;
-    const late = new Promise<never>((_, reject) => {
-      cancel = this.#parts.clock.after(timeoutMs, () => {
-        reject(new CallFailure(deadlineExceeded, 'deadline exceeded'));
+    const timeout = new Promise<never>((_, reject) => {
+      cancel = this.#options.clock.after(timeoutMs, () => {
+        reject(new PeerCallError(deadlineExceeded, 'deadline exceeded'));
         cancelCall(stream);
       });
     });
     try {
-      return await Promise.race([answer, late]);
+      return await Promise.race([response, timeout]);
     } finally {
       cancel();
     }
@@ -128,45 +128,45 @@ export class Connection {
 
   /** Closes the connection and aborts all calls in progress. */
   destroy(): void {
-    soon(() => {
+    defer(() => {
       this.#session.destroy();
     });
   }
 
-  #lookLater(): void {
-    const { clock, patienceMs } = this.#parts;
-    this.#cancelLook = clock.after(patienceMs / looksPerPatience, () => {
-      this.#looksSinceHeard++;
-      if (this.#looksSinceHeard >= (this.#isOpen ? looksOfSilence : looksUntilOpen)) {
+  #scheduleCheck(): void {
+    const { clock, livenessTimeoutMs } = this.#options;
+    this.#cancelCheck = clock.after(livenessTimeoutMs / checksPerTimeout, () => {
+      this.#missedChecks++;
+      if (this.#missedChecks >= (this.#isOpen ? maxSilentChecks : maxHandshakeChecks)) {
         this.destroy();
         return;
       }
       if (this.#isOpen && !this.#session.destroyed) {
         this.#session.ping((error) => {
-          if (!error) this.#looksSinceHeard = 0;
+          if (!error) this.#missedChecks = 0;
         });
       }
-      this.#lookLater();
+      this.#scheduleCheck();
     });
   }
 }
 
-function socketTo(url: string, tls: Partial<PeerTls> = {}): Socket {
+function openSocket(url: string, tls: Partial<PeerTls> = {}): Socket {
   const [scheme = '', address = ''] = url.split('://', 2);
-  const place = scheme.startsWith('unix') ? { path: address } : hostAndPort(new URL(url));
-  if (scheme !== 'https' && scheme !== 'unixs') return connectPlain(place);
+  const endpoint = scheme.startsWith('unix') ? { path: address } : hostAndPort(new URL(url));
+  if (scheme !== 'https' && scheme !== 'unixs') return connectPlain(endpoint);
   const { refusal, trustsAnyone } = tls;
   return connectTls({
-    ...place,
-    ...('host' in place && { servername: serverNameOf(place.host) }),
+    ...endpoint,
+    ...('host' in endpoint && { servername: serverNameOf(endpoint.host) }),
     ALPNProtocols: ['h2'],
     ...clientTlsOptions(tls),
     rejectUnauthorized: trustsAnyone !== true,
     // Verify the host name, and apply the same certificate rules as for incoming connections.
     checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
       const error = trustsAnyone === true ? undefined : checkIdentity(host, certificate);
-      const why = error ? undefined : refusal?.(new X509Certificate(certificate.raw));
-      return why === undefined ? error : new Error(why);
+      const reason = error ? undefined : refusal?.(new X509Certificate(certificate.raw));
+      return reason === undefined ? error : new Error(reason);
     },
   });
 }
@@ -178,20 +178,20 @@ function hostAndPort({ protocol, hostname, port }: URL): { host: string; port: n
 
 export interface OpenCall {
   readonly stream: ClientHttp2Stream;
-  readonly answer: Promise<Buffer>;
+  readonly response: Promise<Buffer>;
 }
 
 /** Node.js 20 loops forever if a session is closed while it is delivering data. */
-const soon = setImmediate;
+const defer = setImmediate;
 
 export function cancelCall(stream: ClientHttp2Stream): void {
-  soon(() => {
+  defer(() => {
     if (!stream.destroyed) stream.close(constants.NGHTTP2_CANCEL);
   });
 }
 
 /** Adds gRPC's message prefix: a compression flag of 0 and the length. */
-export function frameOf(message: Uint8Array): Buffer {
+export function encodeGrpcFrame(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(prefixBytes + message.length);
   frame[0] = 0;
   frame.writeUInt32BE(message.length, 1);
@@ -199,25 +199,25 @@ export function frameOf(message: Uint8Array): Buffer {
   return frame;
 }
 
-function answerOn(stream: ClientHttp2Stream): Promise<Buffer> {
+function readResponse(stream: ClientHttp2Stream): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  let told: Readonly<Record<string, unknown>> = {};
+  let metadata: Readonly<Record<string, unknown>> = {};
   let isEnded = false;
-  const answer = new Promise<Buffer>((resolve, reject) => {
+  const response = new Promise<Buffer>((resolve, reject) => {
     const settle = (): void => {
-      const status = told['grpc-status'];
+      const status = metadata['grpc-status'];
       // The status and the end of data arrive in either order. 'close' cannot be used, because a
       // rejected stream stays open on this side.
       if (!isEnded || status === undefined) return;
       if (status === '0') resolve(Buffer.concat(chunks).subarray(prefixBytes));
-      else reject(new CallFailure(Number(status), detailsOf(told['grpc-message'])));
+      else reject(new PeerCallError(Number(status), decodeGrpcMessage(metadata['grpc-message'])));
     };
     stream.on('response', (headers) => {
       // A trailers-only response has its status in the headers.
-      if (headers['grpc-status'] !== undefined) told = headers;
+      if (headers['grpc-status'] !== undefined) metadata = headers;
     });
     stream.on('trailers', (trailers: Readonly<Record<string, unknown>>) => {
-      told = trailers;
+      metadata = trailers;
       settle();
     });
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -227,16 +227,16 @@ function answerOn(stream: ClientHttp2Stream): Promise<Buffer> {
     });
     stream.on('error', () => undefined);
     stream.once('close', () => {
-      reject(new CallFailure(unavailable, 'the connection broke'));
+      reject(new PeerCallError(unavailable, 'the connection broke'));
     });
   });
   // Callers that only write do not have to await the response.
-  answer.catch(() => undefined);
-  return answer;
+  response.catch(() => undefined);
+  return response;
 }
 
 /** Decodes the percent-encoded `grpc-message` header. */
-function detailsOf(message: unknown): string {
+function decodeGrpcMessage(message: unknown): string {
   if (typeof message !== 'string') return '';
   try {
     return decodeURIComponent(message);

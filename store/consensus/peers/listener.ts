@@ -12,45 +12,48 @@ import {
 } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { StoreError } from '../../errors.js';
-import { http2ServersOf, withoutGone } from '../../../runtime/net/http2-aborted-streams.js';
-import { listenTo, type Listening, type ListenParts } from '../../../runtime/net/listen.js';
+import {
+  http2ServersOf,
+  ignoreAbortedStreams,
+} from '../../../runtime/net/http2-aborted-streams.js';
+import { listenTo, type Listeners, type ListenOptions } from '../../../runtime/net/listen.js';
 import type { MemberId, Message } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
 import type { PeerRequest } from '../peer-request.js';
 import type { TransportHandlers } from '../transport.js';
 import { decodeMessages } from './message-codec.js';
 import {
-  announcement,
-  callerOf,
+  versionMetadata,
+  identifyPeer,
   methods,
   outcomes,
   refusal,
-  removal,
+  removedStatus,
   serverOptions,
-  termOf,
-  urlsIn,
-  type AskAnswer,
+  parseTermHeader,
+  parseUrlsHeader,
+  type PeerResponse,
   type KnownMembers,
 } from './service.js';
 import { packr } from '../msgpack.js';
 
-export interface ListenerParts extends KnownMembers {
+export interface PeerListenerDeps extends KnownMembers {
   readonly self: LogIdentity;
   readonly handlers: TransportHandlers;
   /** Called when a member connects and advertises its peer URLs. */
-  readonly called: (member: MemberId, urls: readonly string[]) => void;
+  readonly onPeerConnected: (member: MemberId, urls: readonly string[]) => void;
 }
 
 /** Binds every URL and passes incoming connections to `server`. Rejects if a bind fails. */
 export function listen(
   server: Server,
   urls: readonly string[],
-  parts: Pick<ListenParts, 'tls' | 'rejected'>,
-): Promise<Listening> {
+  options: Pick<ListenOptions, 'tls' | 'rejected'>,
+): Promise<Listeners> {
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
-  for (const each of http2ServersOf(server)) withoutGone(each);
+  for (const http2Server of http2ServersOf(server)) ignoreAbortedStreams(http2Server);
   return listenTo(urls, {
-    ...parts,
+    ...options,
     protocols: ['h2'],
     serve: (socket) => {
       injector.injectConnection(socket);
@@ -58,14 +61,14 @@ export function listen(
   });
 }
 
-export function buildServer(parts: ListenerParts): Server {
+export function buildServer(deps: PeerListenerDeps): Server {
   const server = new Server(serverOptions);
   const implementation: UntypedServiceImplementation = {
     messages: (call: Incoming, done: Done) => {
-      receiveMessages(parts, call, done);
+      receiveMessages(deps, call, done);
     },
     snapshot: (call: Incoming, done: Done) => {
-      receiveSnapshot(parts, call).then(
+      receiveSnapshot(deps, call).then(
         () => {
           done(null, Buffer.alloc(0));
         },
@@ -75,10 +78,10 @@ export function buildServer(parts: ListenerParts): Server {
       );
     },
     forward: (call: ServerUnaryCall<Buffer, Buffer>, done: Done) => {
-      answer(() => Promise.resolve(forwarded(parts, call)), done);
+      respond(() => Promise.resolve(handleForward(deps, call)), done);
     },
     ask: (call: ServerUnaryCall<Buffer, Buffer>, done: Done) => {
-      answer(() => asked(parts, call), done);
+      respond(() => handleRequest(deps, call), done);
     },
   };
   server.addService(methods, implementation);
@@ -88,59 +91,61 @@ export function buildServer(parts: ListenerParts): Server {
 type Incoming = ServerReadableStream<Buffer, Buffer>;
 type Done = sendUnaryData<Buffer>;
 
-class Refusal extends Error {
+class RejectedCallError extends Error {
   readonly status: ReturnType<typeof refusal>;
-  constructor(why: ReturnType<typeof refusal>) {
-    super(why.details);
-    this.status = why;
+  constructor(rejection: ReturnType<typeof refusal>) {
+    super(rejection.details);
+    this.status = rejection;
   }
 }
 
 const asStatus = (error: unknown): ReturnType<typeof refusal> =>
-  error instanceof Refusal
+  error instanceof RejectedCallError
     ? error.status
     : { code: status.UNKNOWN, details: error instanceof Error ? error.message : 'failed' };
 
-function checkCaller(parts: ListenerParts, metadata: Metadata): MemberId | undefined {
-  const caller = callerOf(metadata, parts.self, parts);
-  if ('refusal' in caller) throw new Refusal(caller.refusal);
+function checkCaller(deps: PeerListenerDeps, metadata: Metadata): MemberId | undefined {
+  const caller = identifyPeer(metadata, deps.self, deps);
+  if ('refusal' in caller) throw new RejectedCallError(caller.refusal);
   return caller.from;
 }
 
-function checkMember(parts: ListenerParts, metadata: Metadata): MemberId {
-  const from = checkCaller(parts, metadata);
-  if (from === undefined) throw new Refusal(refusal('only members of the cluster may do this'));
+function checkMember(deps: PeerListenerDeps, metadata: Metadata): MemberId {
+  const from = checkCaller(deps, metadata);
+  if (from === undefined)
+    throw new RejectedCallError(refusal('only members of the cluster may do this'));
   return from;
 }
 
-function receiveMessages(parts: ListenerParts, call: Incoming, done: Done): void {
+function receiveMessages(deps: PeerListenerDeps, call: Incoming, done: Done): void {
   let from: MemberId;
   try {
-    from = checkMember(parts, call.metadata);
+    from = checkMember(deps, call.metadata);
   } catch (error) {
     done(asStatus(error));
     return;
   }
   // The response headers tell the sender that the stream is established.
-  call.sendMetadata(announcement());
-  parts.called(from, urlsIn(call.metadata));
-  let isOver = false;
+  call.sendMetadata(versionMetadata());
+  deps.onPeerConnected(from, parseUrlsHeader(call.metadata));
+  let isEnded = false;
   const end = (error?: unknown): void => {
-    if (isOver) return;
-    isOver = true;
+    if (isEnded) return;
+    isEnded = true;
     if (error === undefined) done(null, Buffer.alloc(0));
     else done(asStatus(error));
   };
   call.on('data', (frame: Buffer) => {
-    if (isOver) return;
+    if (isEnded) return;
     try {
-      const { memberId } = parts.self;
+      const { memberId } = deps.self;
       const messages = decodeMessages(frame);
       // The sender was removed after it opened the stream and does not know yet. Only its vote
       // requests are rejected: a removed leader keeps replicating until another member takes over,
       // so that the others learn that the removal is committed.
-      if (parts.isRemoved(from) && messages.some(isCampaign)) throw new Refusal(removal);
-      parts.handlers.messages(
+      if (deps.isRemoved(from) && messages.some(isCampaign))
+        throw new RejectedCallError(removedStatus);
+      deps.handlers.messages(
         messages.filter((message) => message.from === from && message.to === memberId),
       );
     } catch (error) {
@@ -152,14 +157,14 @@ function receiveMessages(parts: ListenerParts, call: Incoming, done: Done): void
   });
   call.on('error', end);
   call.on('cancelled', () => {
-    isOver = true;
+    isEnded = true;
   });
 }
 
 const isCampaign = ({ type }: Message): boolean => type === 'pre-vote' || type === 'vote';
 
-async function receiveSnapshot(parts: ListenerParts, call: Incoming): Promise<void> {
-  checkMember(parts, call.metadata);
+async function receiveSnapshot(deps: PeerListenerDeps, call: Incoming): Promise<void> {
+  checkMember(deps, call.metadata);
   call.on('cancelled', () => {
     call.destroy(new Error('the sender canceled the snapshot'));
   });
@@ -168,25 +173,30 @@ async function receiveSnapshot(parts: ListenerParts, call: Incoming): Promise<vo
   const first = await frames.next();
   const [message] = first.done === true ? [] : decodeMessages(first.value);
   if (message?.type !== 'snapshot')
-    throw new Refusal(refusal('a snapshot starts with its message'));
-  await parts.handlers.snapshot(message, frames);
+    throw new RejectedCallError(refusal('a snapshot starts with its message'));
+  await deps.handlers.snapshot(message, frames);
 }
 
-function forwarded(parts: ListenerParts, call: ServerUnaryCall<Buffer, Buffer>): Buffer {
-  checkMember(parts, call.metadata);
-  return Buffer.of(outcomes.indexOf(parts.handlers.forwarded(call.request, termOf(call.metadata))));
+function handleForward(deps: PeerListenerDeps, call: ServerUnaryCall<Buffer, Buffer>): Buffer {
+  checkMember(deps, call.metadata);
+  return Buffer.of(
+    outcomes.indexOf(deps.handlers.forwarded(call.request, parseTermHeader(call.metadata))),
+  );
 }
 
-async function asked(parts: ListenerParts, call: ServerUnaryCall<Buffer, Buffer>): Promise<Buffer> {
-  const from = checkCaller(parts, call.metadata);
+async function handleRequest(
+  deps: PeerListenerDeps,
+  call: ServerUnaryCall<Buffer, Buffer>,
+): Promise<Buffer> {
+  const from = checkCaller(deps, call.metadata);
   // Safe because members send only PeerRequests, and the handler rejects anything else.
   const request = packr.unpack(call.request) as PeerRequest;
   if (from === undefined && request.type !== 'members') {
-    throw new Refusal(refusal('only members of the cluster may ask this'));
+    throw new RejectedCallError(refusal('only members of the cluster may ask this'));
   }
-  let reply: AskAnswer;
+  let reply: PeerResponse;
   try {
-    reply = { reply: await parts.handlers.ask(request, from) };
+    reply = { reply: await deps.handlers.handleRequest(request, from) };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     reply = { error: error.code };
@@ -194,7 +204,7 @@ async function asked(parts: ListenerParts, call: ServerUnaryCall<Buffer, Buffer>
   return packr.pack(reply);
 }
 
-function answer(work: () => Promise<Buffer>, done: Done): void {
+function respond(work: () => Promise<Buffer>, done: Done): void {
   new Promise<Buffer>((resolve) => {
     resolve(work());
   }).then(

@@ -21,24 +21,24 @@ const types = [
 ] as const satisfies readonly Message['type'][];
 
 /** An upper bound on the size of a message without its entries. */
-const headBytes = 96;
-const entryHeadBytes = 21;
+const headerBytes = 96;
+const entryHeaderBytes = 21;
 
 /** Returns an upper bound on the encoded size, for queue limits and for splitting frames. */
-export function sizeOf(message: Message): number {
+export function estimateMessageBytes(message: Message): number {
   if (message.type === 'snapshot') {
     const { voters, learners } = message.snapshot.membership;
-    return headBytes + 8 * (voters.length + learners.length);
+    return headerBytes + 8 * (voters.length + learners.length);
   }
-  if (message.type !== 'append') return headBytes;
-  let bytes = headBytes;
-  for (const { data } of message.entries) bytes += entryHeadBytes + data.length;
+  if (message.type !== 'append') return headerBytes;
+  let bytes = headerBytes;
+  for (const { data } of message.entries) bytes += entryHeaderBytes + data.length;
   return bytes;
 }
 
 export function encodeMessages(messages: readonly Message[]): Buffer {
   let bytes = 0;
-  for (const message of messages) bytes += sizeOf(message);
+  for (const message of messages) bytes += estimateMessageBytes(message);
   const writer = new Writer(Buffer.allocUnsafe(bytes));
   for (const message of messages) encodeMessage(writer, message);
   return writer.bytes();
@@ -150,26 +150,26 @@ function decodeMessage(reader: Reader): Message {
 
 class Writer {
   readonly #bytes: Buffer;
-  #at = 0;
+  #offset = 0;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
   }
 
   bytes(): Buffer {
-    return this.#bytes.subarray(0, this.#at);
+    return this.#bytes.subarray(0, this.#offset);
   }
 
   byte(value: number): void {
-    this.#at = this.#bytes.writeUInt8(value, this.#at);
+    this.#offset = this.#bytes.writeUInt8(value, this.#offset);
   }
 
   number(value: number): void {
-    this.#at = this.#bytes.writeDoubleLE(value, this.#at);
+    this.#offset = this.#bytes.writeDoubleLE(value, this.#offset);
   }
 
   id(value: bigint): void {
-    this.#at = this.#bytes.writeBigUInt64LE(value, this.#at);
+    this.#offset = this.#bytes.writeBigUInt64LE(value, this.#offset);
   }
 
   knownCommit({ commit, commitTerm }: KnownCommit): void {
@@ -178,14 +178,14 @@ class Writer {
   }
 
   entries(entries: readonly Entry[]): void {
-    this.#at = this.#bytes.writeUInt32LE(entries.length, this.#at);
+    this.#offset = this.#bytes.writeUInt32LE(entries.length, this.#offset);
     for (const { index, term, type, data } of entries) {
       this.number(index);
       this.number(term);
       this.byte(type === 'normal' ? 0 : 1);
-      this.#at = this.#bytes.writeUInt32LE(data.length, this.#at);
-      this.#bytes.set(data, this.#at);
-      this.#at += data.length;
+      this.#offset = this.#bytes.writeUInt32LE(data.length, this.#offset);
+      this.#bytes.set(data, this.#offset);
+      this.#offset += data.length;
     }
   }
 
@@ -193,7 +193,7 @@ class Writer {
     this.number(index);
     this.number(term);
     for (const ids of [voters, learners]) {
-      this.#at = this.#bytes.writeUInt16LE(ids.length, this.#at);
+      this.#offset = this.#bytes.writeUInt16LE(ids.length, this.#offset);
       for (const id of ids) this.id(id);
     }
   }
@@ -201,30 +201,30 @@ class Writer {
 
 class Reader {
   readonly #bytes: Buffer;
-  #at = 0;
+  #offset = 0;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
   get isAtEnd(): boolean {
-    return this.#at >= this.#bytes.length;
+    return this.#offset >= this.#bytes.length;
   }
 
   byte(): number {
-    return this.#bytes.readUInt8(this.#at++);
+    return this.#bytes.readUInt8(this.#offset++);
   }
 
   number(): number {
-    const value = this.#bytes.readDoubleLE(this.#at);
-    this.#at += 8;
+    const value = this.#bytes.readDoubleLE(this.#offset);
+    this.#offset += 8;
     if (!Number.isSafeInteger(value) || value < 0) throw new Error('a number is out of range');
     return value;
   }
 
   id(): bigint {
-    const value = this.#bytes.readBigUInt64LE(this.#at);
-    this.#at += 8;
+    const value = this.#bytes.readBigUInt64LE(this.#offset);
+    this.#offset += 8;
     return value;
   }
 
@@ -240,10 +240,10 @@ class Reader {
       const term = this.number();
       const type = this.byte() === 0 ? 'normal' : 'conf-change';
       const length = this.#count(4);
-      const end = this.#at + length;
+      const end = this.#offset + length;
       if (end > this.#bytes.length) throw new RangeError('an entry is truncated');
-      entries.push({ index, term, type, data: this.#bytes.subarray(this.#at, end) });
-      this.#at = end;
+      entries.push({ index, term, type, data: this.#bytes.subarray(this.#offset, end) });
+      this.#offset = end;
     }
     return entries;
   }
@@ -260,8 +260,8 @@ class Reader {
   }
 
   #count(width: 2 | 4): number {
-    const value = this.#bytes.readUIntLE(this.#at, width);
-    this.#at += width;
+    const value = this.#bytes.readUIntLE(this.#offset, width);
+    this.#offset += width;
     return value;
   }
 }

@@ -8,20 +8,26 @@ import type { Clock } from '../../../runtime/clock.js';
 import type { MemberId, Message } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
 import type { SnapshotMessage } from '../transport.js';
-import { CallFailure, Connection, frameOf, unavailable, type PeerTls } from './connection.js';
-import { encodeMessages, sizeOf } from './message-codec.js';
 import {
-  announcedIn,
-  frameBytesMax,
-  headersOf,
-  isLoss,
-  isRemoval,
+  PeerCallError,
+  Connection,
+  encodeGrpcFrame,
+  unavailable,
+  type PeerTls,
+} from './connection.js';
+import { encodeMessages, estimateMessageBytes } from './message-codec.js';
+import {
+  parseAnnouncedVersion,
+  maxFrameBytes,
+  identityHeaders,
+  isDataLossError,
+  isRemovedError,
   methods,
   urlsHeader,
 } from './service.js';
 import { streamSnapshot } from './snapshot-call.js';
 
-export interface PeerLinkParts {
+export interface PeerLinkDeps {
   readonly self: LogIdentity;
   readonly to: MemberId;
   readonly urls: readonly string[];
@@ -30,18 +36,18 @@ export interface PeerLinkParts {
   readonly tls: PeerTls | undefined;
   readonly clock: Clock;
   /** See ConnectionOptions. */
-  readonly patienceMs: number;
+  readonly livenessTimeoutMs: number;
   readonly unreachable: () => void;
-  readonly removed: () => void;
+  readonly onRemoved: () => void;
   readonly isEmpty: () => boolean;
-  readonly lostData: () => void;
+  readonly onDataLost: () => void;
 }
 
-const queueBytesMax = 16 << 20;
+const maxQueueBytes = 16 << 20;
 const redialAfterMs = 100;
 
 /** A connection and its Raft message stream. */
-interface Line {
+interface Session {
   readonly connection: Connection;
   readonly stream: ClientHttp2Stream;
   /** When the peer accepted the stream. */
@@ -52,11 +58,11 @@ interface Line {
 }
 
 export class PeerLink {
-  readonly #parts: PeerLinkParts;
+  readonly #deps: PeerLinkDeps;
   /** Selects the URL in use, modulo the number of URLs. */
-  #urlAt = 0;
+  #urlIndex = 0;
   /** Undefined while waiting to redial. */
-  #line: Line | undefined;
+  #session: Session | undefined;
   #queue: Message[] = [];
   #queueBytes = 0;
   #cancelDial: () => void = () => undefined;
@@ -64,41 +70,41 @@ export class PeerLink {
   readonly #calls = new Set<Promise<unknown>>();
   #isClosed = false;
 
-  constructor(parts: PeerLinkParts) {
-    this.#parts = parts;
+  constructor(deps: PeerLinkDeps) {
+    this.#deps = deps;
     // Dial eagerly, because a newly elected leader needs to know how long each peer has been
     // connected.
     this.#dial();
   }
 
   get urls(): readonly string[] {
-    return this.#parts.urls;
+    return this.#deps.urls;
   }
 
   get activeSinceMs(): number | undefined {
-    return this.#line?.activeSinceMs;
+    return this.#session?.activeSinceMs;
   }
 
   send(messages: readonly Message[]): void {
     if (this.#isClosed) return;
-    if (!this.#line) {
-      this.#parts.unreachable();
+    if (!this.#session) {
+      this.#deps.unreachable();
       return;
     }
     for (const message of messages) {
       this.#queue.push(message);
-      this.#queueBytes += sizeOf(message);
+      this.#queueBytes += estimateMessageBytes(message);
     }
-    this.#flush(this.#line);
-    if (this.#queueBytes > queueBytesMax) {
+    this.#flush(this.#session);
+    if (this.#queueBytes > maxQueueBytes) {
       this.#dropQueue();
-      this.#parts.unreachable();
+      this.#deps.unreachable();
     }
   }
 
   /** The peer's protocol version, or 0 if it announced none or is not connected. */
   get version(): number {
-    return this.#line?.version ?? 0;
+    return this.#session?.version ?? 0;
   }
 
   call(
@@ -107,23 +113,23 @@ export class PeerLink {
     timeoutMs: number,
     headers: Readonly<Record<string, string>> = {},
   ): Promise<Buffer> {
-    const { self, to, isEmpty } = this.#parts;
-    if (!this.#line) return Promise.reject(new CallFailure(unavailable, 'not connected'));
-    const all = { ...headersOf(self, to, isEmpty()), ...headers };
-    const answer = this.#line.connection.ask(path, all, request, timeoutMs);
-    this.#calls.add(answer);
+    const { self, to, isEmpty } = this.#deps;
+    if (!this.#session) return Promise.reject(new PeerCallError(unavailable, 'not connected'));
+    const all = { ...identityHeaders(self, to, isEmpty()), ...headers };
+    const response = this.#session.connection.unaryCall(path, all, request, timeoutMs);
+    this.#calls.add(response);
     const forget = (): void => {
-      this.#calls.delete(answer);
+      this.#calls.delete(response);
     };
-    answer.then(forget, forget);
-    return answer;
+    response.then(forget, forget);
+    return response;
   }
 
   async sendSnapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { self, to, isEmpty, clock } = this.#parts;
-    if (!this.#line) throw new CallFailure(unavailable, 'not connected');
-    const headers = headersOf(self, to, isEmpty());
-    const call = this.#line.connection.open(methods.snapshot.path, headers);
+    const { self, to, isEmpty, clock } = this.#deps;
+    if (!this.#session) throw new PeerCallError(unavailable, 'not connected');
+    const headers = identityHeaders(self, to, isEmpty());
+    const call = this.#session.connection.open(methods.snapshot.path, headers);
     await streamSnapshot(call, message, chunks, clock);
   }
 
@@ -143,48 +149,48 @@ export class PeerLink {
   close(): void {
     this.#isClosed = true;
     this.#cancelDial();
-    this.#line?.connection.destroy();
+    this.#session?.connection.destroy();
   }
 
   #dial(): void {
-    const { self, to, isEmpty, urls, ownUrls, tls, clock, patienceMs } = this.#parts;
-    const url = urls[this.#urlAt % Math.max(1, urls.length)] ?? 'http://invalid:1';
-    const connection = new Connection({ url, tls, clock, patienceMs });
-    const { stream, answer } = connection.open(methods.messages.path, {
-      ...headersOf(self, to, isEmpty()),
+    const { self, to, isEmpty, urls, ownUrls, tls, clock, livenessTimeoutMs } = this.#deps;
+    const url = urls[this.#urlIndex % Math.max(1, urls.length)] ?? 'http://invalid:1';
+    const connection = new Connection({ url, tls, clock, livenessTimeoutMs });
+    const { stream, response } = connection.open(methods.messages.path, {
+      ...identityHeaders(self, to, isEmpty()),
       ...urlsHeader(ownUrls),
     });
-    const line: Line = {
+    const session: Session = {
       connection,
       stream,
       activeSinceMs: undefined,
       version: 0,
       isBlocked: false,
     };
-    this.#line = line;
+    this.#session = session;
     // The peer sends its headers as soon as it accepts the stream. A rejection has a status in
     // them.
     stream.on('response', (headers) => {
       if (headers['grpc-status'] !== undefined) return;
-      line.activeSinceMs = clock.monotonic();
-      line.version = announcedIn(headers);
+      session.activeSinceMs = clock.monotonic();
+      session.version = parseAnnouncedVersion(headers);
     });
     stream.on('drain', () => {
-      line.isBlocked = false;
-      if (this.#line === line) this.#flush(line);
+      session.isBlocked = false;
+      if (this.#session === session) this.#flush(session);
     });
-    answer.then(
+    response.then(
       () => {
-        this.#lost(line, undefined);
+        this.#onDisconnect(session, undefined);
       },
       (error: unknown) => {
-        this.#lost(line, error);
+        this.#onDisconnect(session, error);
       },
     );
   }
 
-  #flush(line: Line): void {
-    if (this.#queue.length === 0 || line.isBlocked) return;
+  #flush(session: Session): void {
+    if (this.#queue.length === 0 || session.isBlocked) return;
     const isSmall = (message: Message): boolean => message.type !== 'append';
     // Raft tolerates reordering, and an election must not wait behind megabytes of entries.
     const messages =
@@ -192,31 +198,36 @@ export class PeerLink {
         ? this.#queue
         : [...this.#queue.filter(isSmall), ...this.#queue.filter((one) => !isSmall(one))];
     let at = 0;
-    while (at < messages.length && !line.isBlocked) {
+    while (at < messages.length && !session.isBlocked) {
       const end = frameEnd(messages, at);
-      line.isBlocked = !line.stream.write(frameOf(encodeMessages(messages.slice(at, end))));
+      session.isBlocked = !session.stream.write(
+        encodeGrpcFrame(encodeMessages(messages.slice(at, end))),
+      );
       at = end;
     }
     this.#queue = messages.slice(at);
-    this.#queueBytes = this.#queue.reduce((bytes, message) => bytes + sizeOf(message), 0);
+    this.#queueBytes = this.#queue.reduce(
+      (bytes, message) => bytes + estimateMessageBytes(message),
+      0,
+    );
   }
 
-  #lost(line: Line, error: unknown): void {
-    if (this.#line !== line) return;
-    this.#line = undefined;
-    line.connection.destroy();
+  #onDisconnect(session: Session, error: unknown): void {
+    if (this.#session !== session) return;
+    this.#session = undefined;
+    session.connection.destroy();
     this.#dropQueue();
     if (this.#isClosed) return;
-    if (error instanceof CallFailure) {
-      if (isRemoval(error)) this.#parts.removed();
-      if (isLoss(error)) this.#parts.lostData();
+    if (error instanceof PeerCallError) {
+      if (isRemovedError(error)) this.#deps.onRemoved();
+      if (isDataLossError(error)) this.#deps.onDataLost();
       // The URL is unreachable or now belongs to another member, so try the next one.
-      this.#urlAt++;
+      this.#urlIndex++;
     }
-    this.#cancelDial = this.#parts.clock.after(redialAfterMs, () => {
+    this.#cancelDial = this.#deps.clock.after(redialAfterMs, () => {
       this.#dial();
     });
-    this.#parts.unreachable();
+    this.#deps.unreachable();
   }
 
   #dropQueue(): void {
@@ -230,8 +241,8 @@ function frameEnd(messages: readonly Message[], from: number): number {
   let end = from;
   for (; end < messages.length; end++) {
     const message = messages[end];
-    bytes += message ? sizeOf(message) : 0;
-    if (bytes > frameBytesMax && end > from) break;
+    bytes += message ? estimateMessageBytes(message) : 0;
+    if (bytes > maxFrameBytes && end > from) break;
   }
   return end;
 }

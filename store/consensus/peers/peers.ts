@@ -6,7 +6,7 @@ import type { Server } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError, storeErrorCodes } from '../../errors.js';
-import type { ListenerTls, Listening } from '../../../runtime/net/listen.js';
+import type { ListenerTls, Listeners } from '../../../runtime/net/listen.js';
 import type { MemberId, Message } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
 import type { PeerReply, PeerRequest } from '../peer-request.js';
@@ -21,7 +21,7 @@ import { buildServer, listen } from './listener.js';
 import { Connection, type PeerTls } from './connection.js';
 import { PeerLink } from './peer-link.js';
 import { packr } from '../msgpack.js';
-import { methods, outcomes, termHeader, type AskAnswer } from './service.js';
+import { methods, outcomes, termHeader, type PeerResponse } from './service.js';
 
 export type { PeerTls } from './connection.js';
 
@@ -35,7 +35,7 @@ export interface PeersOptions {
   /** The client certificate and CA bundle for connections to HTTPS peers. */
   readonly tls?: PeerTls;
   /** Called with the remote address and the reason when a TLS client is rejected. */
-  readonly rejected?: (from: string, why: string) => void;
+  readonly rejected?: (from: string, reason: string) => void;
   readonly clock: Clock;
   /**
    * etcd's --election-timeout, 1,000 by default. A connection silent for twice as long is closed.
@@ -44,9 +44,9 @@ export interface PeersOptions {
 }
 
 const forwardTimeoutMs = 7_000;
-const electionMsDefault = 1_000;
+const defaultElectionMs = 1_000;
 /** Limits the number of members whose advertised URLs are cached. */
-const toldMax = 64;
+const maxAdvertisedPeers = 64;
 
 export class Peers implements Transport {
   readonly #options: PeersOptions;
@@ -58,14 +58,14 @@ export class Peers implements Transport {
    * The URLs that members advertised when they connected. A member that was down while others moved
    * or joined can only catch up from them, and needs these URLs to respond.
    */
-  readonly #told = new Map<MemberId, readonly string[]>();
+  readonly #advertisedUrls = new Map<MemberId, readonly string[]>();
   #removed: ReadonlySet<MemberId> = new Set();
   #started: ReadonlySet<MemberId> = new Set();
   #server: Server | undefined;
   #self: LogIdentity | undefined;
   #handlers: TransportHandlers | undefined;
-  #opening: Promise<Listening> | undefined;
-  #listening: Listening | undefined;
+  #opening: Promise<Listeners> | undefined;
+  #listening: Listeners | undefined;
   #isStopped = false;
 
   constructor(options: PeersOptions) {
@@ -86,8 +86,8 @@ export class Peers implements Transport {
       handlers,
       isRemoved: (member) => this.#removed.has(member),
       isStarted: (member) => this.#started.has(member),
-      called: (member, urls) => {
-        this.#noteCaller(member, urls);
+      onPeerConnected: (member, urls) => {
+        this.#onPeerConnected(member, urls);
       },
     });
     this.#server = server;
@@ -102,8 +102,8 @@ export class Peers implements Transport {
     this.#peers = peers;
     this.#removed = new Set(removed);
     this.#started = new Set(peers.filter((peer) => peer.isStarted).map(({ id }) => id));
-    for (const id of removed) this.#told.delete(id);
-    this.#relink();
+    for (const id of removed) this.#advertisedUrls.delete(id);
+    this.#reconcileLinks();
   }
 
   send(messages: readonly Message[]): void {
@@ -125,13 +125,13 @@ export class Peers implements Transport {
   async forward(leader: MemberId, payload: Uint8Array, term: number): Promise<ForwardOutcome> {
     const link = this.#links.get(leader);
     if (link?.activeSinceMs === undefined) return 'not-sent';
-    const answer = await link.call(methods.forward, payload, forwardTimeoutMs, termHeader(term));
-    const outcome = outcomes[answer[0] ?? outcomes.length];
+    const response = await link.call(methods.forward, payload, forwardTimeoutMs, termHeader(term));
+    const outcome = outcomes[response[0] ?? outcomes.length];
     if (!outcome) throw new Error('the leader returned an unknown forwarding outcome');
     return outcome;
   }
 
-  keepsTerm(member: MemberId): boolean {
+  supportsTermCheck(member: MemberId): boolean {
     return (this.#links.get(member)?.version ?? 0) >= 1;
   }
 
@@ -141,17 +141,24 @@ export class Peers implements Transport {
     await link.sendSnapshot(message, chunks);
   }
 
-  async ask(member: MemberId, request: PeerRequest, timeoutMs: number): Promise<PeerReply> {
+  async request(member: MemberId, request: PeerRequest, timeoutMs: number): Promise<PeerReply> {
     const link = this.#links.get(member);
     if (!link) throw new StoreError('timeout');
-    return answerOf(link.call(methods.ask, packr.pack(request), timeoutMs));
+    return decodeResponse(link.call(methods.ask, packr.pack(request), timeoutMs));
   }
 
-  async askUrl(url: string, request: PeerRequest, timeoutMs: number): Promise<PeerReply> {
+  async requestUrl(url: string, request: PeerRequest, timeoutMs: number): Promise<PeerReply> {
     const { tls, clock } = this.#options;
-    const connection = new Connection({ url, tls, clock, patienceMs: this.#patienceMs });
+    const connection = new Connection({
+      url,
+      tls,
+      clock,
+      livenessTimeoutMs: this.#livenessTimeoutMs,
+    });
     try {
-      return await answerOf(connection.ask(methods.ask.path, {}, packr.pack(request), timeoutMs));
+      return await decodeResponse(
+        connection.unaryCall(methods.ask.path, {}, packr.pack(request), timeoutMs),
+      );
     } finally {
       connection.destroy();
     }
@@ -173,33 +180,34 @@ export class Peers implements Transport {
     await stopped;
   }
 
-  get #patienceMs(): number {
-    return this.#options.electionMs ?? electionMsDefault;
+  get #livenessTimeoutMs(): number {
+    return this.#options.electionMs ?? defaultElectionMs;
   }
 
-  #noteCaller(member: MemberId, urls: readonly string[]): void {
-    const hasRoom = this.#told.has(member) || this.#told.size < toldMax;
-    if (this.#isStopped || !hasRoom || isSame(this.#told.get(member), urls)) return;
-    this.#told.set(member, urls);
-    this.#relink();
+  #onPeerConnected(member: MemberId, urls: readonly string[]): void {
+    const hasCapacity =
+      this.#advertisedUrls.has(member) || this.#advertisedUrls.size < maxAdvertisedPeers;
+    if (this.#isStopped || !hasCapacity || sameUrls(this.#advertisedUrls.get(member), urls)) return;
+    this.#advertisedUrls.set(member, urls);
+    this.#reconcileLinks();
   }
 
   /**
    * Reconciles the links with the peers. URLs from the member list are tried before advertised
    * ones.
    */
-  #relink(): void {
-    const wanted = new Map(this.#peers.map((peer) => [peer.id, peer.urls]));
-    for (const [id, told] of this.#told)
-      wanted.set(id, [...new Set([...(wanted.get(id) ?? []), ...told])]);
+  #reconcileLinks(): void {
+    const desired = new Map(this.#peers.map((peer) => [peer.id, peer.urls]));
+    for (const [id, advertised] of this.#advertisedUrls)
+      desired.set(id, [...new Set([...(desired.get(id) ?? []), ...advertised])]);
     for (const [id, link] of this.#links) {
-      if (isSame(wanted.get(id), link.urls)) continue;
+      if (sameUrls(desired.get(id), link.urls)) continue;
       this.#links.delete(id);
       this.#retired.add(link);
       void link.retire().then(() => this.#retired.delete(link));
     }
-    for (const [id, urls] of wanted)
-      if (!this.#links.has(id) && urls.length > 0) this.#links.set(id, this.#link(id, urls));
+    for (const [id, urls] of desired)
+      if (!this.#links.has(id) && urls.length > 0) this.#links.set(id, this.#createLink(id, urls));
   }
 
   #sendTo(to: MemberId, messages: readonly Message[]): void {
@@ -207,7 +215,7 @@ export class Peers implements Transport {
     if (link) link.send(messages);
   }
 
-  #link(to: MemberId, urls: readonly string[]): PeerLink {
+  #createLink(to: MemberId, urls: readonly string[]): PeerLink {
     const self = this.#self;
     if (!self) throw new Error('peers are set after start');
     const { tls, clock } = this.#options;
@@ -218,37 +226,37 @@ export class Peers implements Transport {
       ownUrls: this.#options.advertiseUrls ?? this.urls,
       tls,
       clock,
-      patienceMs: this.#patienceMs,
+      livenessTimeoutMs: this.#livenessTimeoutMs,
       unreachable: () => {
         if (!this.#isStopped) this.#handlers?.unreachable(to);
       },
-      removed: () => {
+      onRemoved: () => {
         if (!this.#isStopped) this.#handlers?.removed();
       },
       isEmpty: () => this.#handlers?.isEmpty() === true,
-      lostData: () => {
+      onDataLost: () => {
         if (!this.#isStopped) this.#handlers?.lostData();
       },
     });
   }
 }
 
-const isSame = (a: readonly string[] | undefined, b: readonly string[]): boolean =>
+const sameUrls = (a: readonly string[] | undefined, b: readonly string[]): boolean =>
   a?.length === b.length && a.every((url, at) => url === b[at]);
 
 /**
  * Decodes a peer's response. Any transport error becomes 'timeout', because the request may or may
  * not have been processed.
  */
-async function answerOf(answer: Promise<Buffer>): Promise<PeerReply> {
+async function decodeResponse(response: Promise<Buffer>): Promise<PeerReply> {
   let bytes: Buffer;
   try {
-    bytes = await answer;
+    bytes = await response;
   } catch (cause) {
     throw new StoreError('timeout', { cause });
   }
   // Safe because members respond only with a PeerResponse.
-  const result = packr.unpack(bytes) as AskAnswer;
+  const result = packr.unpack(bytes) as PeerResponse;
   if ('reply' in result) return result.reply;
   const code = storeErrorCodes.find((known) => known === result.error);
   throw new StoreError(code ?? 'timeout');

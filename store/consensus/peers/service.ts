@@ -11,9 +11,9 @@ import type { MemberId } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
 import type { PeerReply } from '../peer-request.js';
 import type { ForwardOutcome } from '../transport.js';
-import type { CallFailure } from './connection.js';
+import type { PeerCallError } from './connection.js';
 
-export type AskAnswer = { readonly reply: PeerReply } | { readonly error: StoreErrorCode };
+export type PeerResponse = { readonly reply: PeerReply } | { readonly error: StoreErrorCode };
 
 export const outcomes: readonly ForwardOutcome[] = ['accepted', 'not-leader', 'backlog-full'];
 
@@ -37,7 +37,7 @@ export const methods = {
 } as const;
 
 /** Appends are limited to 512 KiB, but a single entry can be as large as a request. */
-export const frameBytesMax = 1 << 20;
+export const maxFrameBytes = 1 << 20;
 
 /** Keepalive pings detect broken connections in seconds; TCP would take minutes. */
 export const serverOptions = {
@@ -64,29 +64,29 @@ const key = {
  */
 const version = 1;
 
-export const announcement = (): Metadata => {
+export const versionMetadata = (): Metadata => {
   const metadata = new Metadata();
   metadata.set(key.version, String(version));
   return metadata;
 };
 
-export const announcedIn = (headers: Readonly<Record<string, unknown>>): number =>
+export const parseAnnouncedVersion = (headers: Readonly<Record<string, unknown>>): number =>
   Number(headers[key.version] ?? 0);
 
 export const termHeader = (term: number): Readonly<Record<string, string>> => ({
   [key.term]: String(term),
 });
 
-export function termOf(metadata: Metadata): number | undefined {
+export function parseTermHeader(metadata: Metadata): number | undefined {
   const [term] = metadata.get(key.term);
   return term === undefined ? undefined : Number(term);
 }
 
 const emptyLog = 'empty';
-const removedText = 'the member has been removed from the cluster';
+const removedMessage = 'the member has been removed from the cluster';
 
 /** Returns the headers that identify the caller and the intended recipient. */
-export function headersOf(
+export function identityHeaders(
   self: LogIdentity,
   to: MemberId,
   isEmpty: boolean,
@@ -100,20 +100,20 @@ export function headersOf(
   };
 }
 
-const urlsMax = 16;
+const maxUrls = 16;
 /** Allows printable ASCII characters except the comma. */
-const urlForm = /^(?:https?|unixs?):\/\/[!-+\--~]{1,300}$/;
+const urlPattern = /^(?:https?|unixs?):\/\/[!-+\--~]{1,300}$/;
 
 /** Advertises the caller's peer URLs. It is sent once per connection. */
 export function urlsHeader(urls: readonly string[]): Readonly<Record<string, string>> {
-  const told = urls.filter((url) => urlForm.test(url)).slice(0, urlsMax);
-  return told.length === 0 ? {} : { [key.urls]: told.join(',') };
+  const advertised = urls.filter((url) => urlPattern.test(url)).slice(0, maxUrls);
+  return advertised.length === 0 ? {} : { [key.urls]: advertised.join(',') };
 }
 
-export function urlsIn(metadata: Metadata): readonly string[] {
-  const [told] = metadata.get(key.urls);
-  const urls = typeof told === 'string' ? told.split(',', urlsMax) : [];
-  return urls.filter((url) => urlForm.test(url));
+export function parseUrlsHeader(metadata: Metadata): readonly string[] {
+  const [advertised] = metadata.get(key.urls);
+  const urls = typeof advertised === 'string' ? advertised.split(',', maxUrls) : [];
+  return urls.filter((url) => urlPattern.test(url));
 }
 
 export interface KnownMembers {
@@ -122,7 +122,7 @@ export interface KnownMembers {
 }
 
 /** Returns the calling member's ID, undefined for an anonymous caller, or a rejection. */
-export function callerOf(
+export function identifyPeer(
   metadata: Metadata,
   self: LogIdentity,
   { isRemoved, isStarted }: KnownMembers,
@@ -137,8 +137,8 @@ export function callerOf(
   if (from === undefined) return { from };
   if (read(key.cluster) !== self.clusterId) return { refusal: refusal('cluster ID mismatch') };
   if (read(key.to) !== self.memberId) return { refusal: refusal('another member listens here') };
-  if (isRemoved(from)) return { refusal: removal };
-  if (metadata.get(key.log)[0] === emptyLog && isStarted(from)) return { refusal: loss };
+  if (isRemoved(from)) return { refusal: removedStatus };
+  if (metadata.get(key.log)[0] === emptyLog && isStarted(from)) return { refusal: dataLossStatus };
   return { from };
 }
 
@@ -148,9 +148,9 @@ export const refusal = (details: string): Partial<StatusObject> => ({
 });
 
 /** The response to every call from a removed member, which is how it learns of its removal. */
-export const removal: Partial<StatusObject> = {
+export const removedStatus: Partial<StatusObject> = {
   code: status.PERMISSION_DENIED,
-  details: removedText,
+  details: removedMessage,
 };
 
 /**
@@ -158,7 +158,7 @@ export const removal: Partial<StatusObject> = {
  * votes and acknowledged entries. This covers the case where no peer was reachable when it
  * bootstrapped. Its vote could otherwise elect a leader that lacks committed entries.
  */
-export const loss: Partial<StatusObject> = {
+export const dataLossStatus: Partial<StatusObject> = {
   code: status.DATA_LOSS,
   details: 'the member has already been bootstrapped',
 };
@@ -166,7 +166,7 @@ export const loss: Partial<StatusObject> = {
 const permissionDenied: number = status.PERMISSION_DENIED;
 const dataLoss: number = status.DATA_LOSS;
 
-export const isLoss = (failure: CallFailure): boolean => failure.status === dataLoss;
+export const isDataLossError = (failure: PeerCallError): boolean => failure.status === dataLoss;
 
-export const isRemoval = (failure: CallFailure): boolean =>
-  failure.status === permissionDenied && failure.message === removedText;
+export const isRemovedError = (failure: PeerCallError): boolean =>
+  failure.status === permissionDenied && failure.message === removedMessage;

@@ -1,7 +1,7 @@
 // Streams a snapshot to a peer with backpressure: first the Raft message, then the data chunks.
 import type { Clock } from '../../../runtime/clock.js';
 import type { SnapshotMessage } from '../transport.js';
-import { cancelCall, frameOf, type OpenCall } from './connection.js';
+import { cancelCall, encodeGrpcFrame, type OpenCall } from './connection.js';
 import { encodeMessages } from './message-codec.js';
 
 const timeoutMs = 3_600_000;
@@ -13,13 +13,13 @@ export async function streamSnapshot(
   chunks: AsyncIterable<Uint8Array>,
   clock: Clock,
 ): Promise<void> {
-  const { stream, answer } = call;
+  const { stream, response } = call;
   const cancelTimeout = clock.after(timeoutMs, () => {
     cancelCall(stream);
   });
   try {
-    await Promise.race([answer, writeAll(call, message, chunks)]);
-    await answer;
+    await Promise.race([response, writeAll(call, message, chunks)]);
+    await response;
   } catch (error) {
     cancelCall(stream);
     throw error;
@@ -30,17 +30,17 @@ export async function streamSnapshot(
 
 /** Waits whenever the stream is full, but not after the response, when the peer stops reading. */
 async function writeAll(
-  { stream, answer }: OpenCall,
+  { stream, response }: OpenCall,
   message: SnapshotMessage,
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<void> {
   const write = async (bytes: Uint8Array): Promise<void> => {
-    if (stream.write(frameOf(bytes))) return;
+    if (stream.write(encodeGrpcFrame(bytes))) return;
     const drained = new Promise<void>((resolve) => stream.once('drain', resolve));
-    await Promise.race([drained, answer]);
+    await Promise.race([drained, response]);
   };
   await write(encodeMessages([message]));
   for await (const chunk of chunks) await write(chunk);
   stream.end();
-  await answer;
+  await response;
 }

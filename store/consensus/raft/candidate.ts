@@ -5,12 +5,12 @@
 import { countVotes } from './quorum.js';
 import { noMember } from './message.js';
 import { knownCommit, learnCommit } from './votes.js';
-import type { Campaign, Core, RoleBehaviour } from './core.js';
+import type { Campaign, Core, RoleBehavior } from './core.js';
 import type { MemberId, Message, Role } from './message.js';
 
 type VoteReply = Message & { type: 'vote-reply' | 'pre-vote-reply' };
 
-export class Candidate implements RoleBehaviour {
+export class Candidate implements RoleBehavior {
   readonly name: Role;
   private readonly core: Core;
   private readonly campaign: Campaign;
@@ -44,9 +44,9 @@ export class Candidate implements RoleBehaviour {
       // A vote request waits for the save. Otherwise a crash could leave this member with a shorter
       // log in the same term, while votes granted to the longer log are in flight.
       if (isPreVote) core.sendNow(voter, { type: 'pre-vote', ...request }, core.term + 1);
-      else core.sendPromise(voter, { type: 'vote', ...request });
+      else core.sendWhenSaved(voter, { type: 'vote', ...request });
     }
-    if (isPreVote) this.count(core.id, true);
+    if (isPreVote) this.recordVote(core.id, true);
   }
 
   tick(): void {
@@ -61,10 +61,10 @@ export class Candidate implements RoleBehaviour {
   step(message: Message): void {
     switch (message.type) {
       case 'pre-vote-reply':
-        if (this.campaign === 'pre-vote') this.counted(message);
+        if (this.campaign === 'pre-vote') this.handleVoteReply(message);
         break;
       case 'vote-reply':
-        if (this.campaign !== 'pre-vote') this.counted(message);
+        if (this.campaign !== 'pre-vote') this.handleVoteReply(message);
         break;
       default:
         // Raft.step() has already stepped down for a leader's message. The rest are for other
@@ -81,31 +81,31 @@ export class Candidate implements RoleBehaviour {
     // The vote requests were sent when the campaign started.
   }
 
-  givenOut(): void {
+  onEntriesEmitted(): void {
     // Only the leader tracks uncommitted bytes.
   }
 
   saved(): void {
     const { core } = this;
     if (this.campaign !== 'pre-vote' && core.ownVoteSavedIn === core.term)
-      this.count(core.id, true);
+      this.recordVote(core.id, true);
   }
 
   stop(): void {
     // A candidate has no pending reads.
   }
 
-  private counted(reply: VoteReply): void {
+  private handleVoteReply(reply: VoteReply): void {
     const { core } = this;
     if (learnCommit(core, reply) && !core.mayCampaign) {
       // A membership change turns out to be committed, and must be applied before campaigning.
       core.transitions.follow(core.term);
       return;
     }
-    this.count(reply.from, reply.granted);
+    this.recordVote(reply.from, reply.granted);
   }
 
-  private count(voter: MemberId, granted: boolean): void {
+  private recordVote(voter: MemberId, granted: boolean): void {
     const { core } = this;
     if (!this.votes.has(voter)) this.votes.set(voter, granted);
     switch (countVotes(core.membership.voters, this.votes)) {

@@ -34,7 +34,7 @@ export interface Transitions {
   readonly lead: () => void;
 }
 
-export interface RoleBehaviour {
+export interface RoleBehavior {
   readonly name: Role;
   tick(): void;
   /**
@@ -45,7 +45,7 @@ export interface RoleBehaviour {
   /** Called before a Ready is built, to turn all queued work into messages at once. */
   flush(): void;
   /** Called with the committed entries that are being emitted for applying. */
-  givenOut(entries: readonly Entry[]): void;
+  onEntriesEmitted(entries: readonly Entry[]): void;
   /** Called when this member's log or vote has been persisted. */
   saved(): void;
   /** Called when the role ends. Drops the reads that it can no longer serve. */
@@ -71,9 +71,9 @@ export class Core {
   reads: ReadState[] = [];
   droppedReads: bigint[] = [];
   /** Membership changes emitted for applying but not yet passed to applyConfChange. */
-  private confChangesGivenOut = 0;
+  private pendingConfChanges = 0;
   /** How many of the pending changes are already included in a restored snapshot's membership. */
-  private confChangesOvertaken = 0;
+  private supersededConfChanges = 0;
 
   constructor(config: RaftConfig, stable: StableLog, transitions: Transitions) {
     this.id = config.id;
@@ -116,14 +116,14 @@ export class Core {
     return (
       this.isVoter &&
       !this.log.hasUnsavedSnapshot &&
-      this.confChangesGivenOut === 0 &&
+      this.pendingConfChanges === 0 &&
       !this.log.hasUnappliedConfChange()
     );
   }
 
   /** Returns true if everything up to `index` has been applied, including membership changes. */
   hasApplied(index: number): boolean {
-    return this.confChangesGivenOut === 0 && this.log.applied >= index;
+    return this.pendingConfChanges === 0 && this.log.applied >= index;
   }
 
   enterTerm(term: number): void {
@@ -169,27 +169,27 @@ export class Core {
   }
 
   /** Queues a message that is sent only after all state changes so far are persisted. */
-  sendPromise(to: MemberId, body: MessageBody, term = this.term): void {
+  sendWhenSaved(to: MemberId, body: MessageBody, term = this.term): void {
     assert(to !== this.id, 'a member does not send messages to itself');
     this.sendAfterSave.push({ from: this.id, to, term, ...body });
   }
 
-  takeApplicable(bytesMax: number): readonly Entry[] {
-    const entries = this.log.takeApplicable(bytesMax);
-    for (const entry of entries) if (entry.type === 'conf-change') this.confChangesGivenOut++;
+  takeApplicable(maxBytes: number): readonly Entry[] {
+    const entries = this.log.takeApplicable(maxBytes);
+    for (const entry of entries) if (entry.type === 'conf-change') this.pendingConfChanges++;
     return entries;
   }
 
   /** Activates a membership change whose entry was emitted for applying. */
   applyConfChange(change: ConfChange): void {
-    assert(this.confChangesGivenOut > 0, 'a membership change comes from a committed entry');
-    this.confChangesGivenOut--;
-    if (this.confChangesOvertaken > 0) this.confChangesOvertaken--;
+    assert(this.pendingConfChanges > 0, 'a membership change comes from a committed entry');
+    this.pendingConfChanges--;
+    if (this.supersededConfChanges > 0) this.supersededConfChanges--;
     else this.membership = changeMembership(this.membership, change);
   }
 
   restoreMembership(membership: Membership): void {
-    this.confChangesOvertaken = this.confChangesGivenOut;
+    this.supersededConfChanges = this.pendingConfChanges;
     this.membership = membership;
   }
 }

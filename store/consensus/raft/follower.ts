@@ -2,21 +2,21 @@
 // (Raft §5.2, §5.3).
 
 import assert from 'node:assert/strict';
-import { ForwardedReads } from './forwarded-read-index.js';
-import type { Core, MessageBody, RoleBehaviour } from './core.js';
+import { ForwardedReadIndex } from './forwarded-read-index.js';
+import type { Core, MessageBody, RoleBehavior } from './core.js';
 import type { Message, SnapshotMark } from './message.js';
 
 type Append = Message & { type: 'append' };
 type AppendReply = MessageBody & { type: 'append-reply' };
 
-export class Follower implements RoleBehaviour {
+export class Follower implements RoleBehavior {
   readonly name = 'follower';
   private readonly core: Core;
-  private readonly reads: ForwardedReads;
+  private readonly reads: ForwardedReadIndex;
 
   constructor(core: Core) {
     this.core = core;
-    this.reads = new ForwardedReads(core);
+    this.reads = new ForwardedReadIndex(core);
   }
 
   tick(): void {
@@ -49,13 +49,13 @@ export class Follower implements RoleBehaviour {
       case 'snapshot':
         core.heardFromLeader(message.from);
         this.restore(message.snapshot);
-        core.sendPromise(message.from, accepted(core.log.commit));
+        core.sendWhenSaved(message.from, acceptance(core.log.commit));
         break;
       case 'timeout-now':
         core.transitions.campaign('transfer');
         break;
       case 'read-index-reply':
-        this.reads.answered(message.readContext, message.index);
+        this.reads.handleReply(message.readContext, message.index);
         break;
       case 'transfer-leader':
       case 'read-index':
@@ -75,7 +75,7 @@ export class Follower implements RoleBehaviour {
     this.reads.flush();
   }
 
-  givenOut(): void {
+  onEntriesEmitted(): void {
     // Only the leader tracks uncommitted bytes.
   }
 
@@ -97,14 +97,14 @@ export class Follower implements RoleBehaviour {
     // Every leader has all committed entries (Leader Completeness, Raft §5.4.3), so the consistency
     // check is needed only above the commit index.
     if (prevIndex > log.commit && !log.matches(prevIndex, prevTerm)) {
-      core.sendPromise(from, this.refused(prevIndex, prevTerm));
+      core.sendWhenSaved(from, this.rejection(prevIndex, prevTerm));
       return;
     }
     log.accept(entries.filter(({ index }) => index > log.commit));
     // Entries after this index may come from a deposed leader, so they must not be committed.
     const matching = prevIndex + entries.length;
     log.commitTo(Math.min(commit, matching));
-    core.sendPromise(from, accepted(Math.max(matching, log.commit)));
+    core.sendWhenSaved(from, acceptance(Math.max(matching, log.commit)));
   }
 
   /**
@@ -112,9 +112,13 @@ export class Follower implements RoleBehaviour {
    * leader has no term above `prevTerm` up to `prevIndex`, so local entries of later terms are
    * skipped (end of Raft §5.3).
    */
-  private refused(prevIndex: number, prevTerm: number): AppendReply {
+  private rejection(prevIndex: number, prevTerm: number): AppendReply {
     const { log } = this.core;
-    const hintIndex = log.lastOfTermsUpTo(prevTerm, log.commit, Math.min(prevIndex, log.lastIndex));
+    const hintIndex = log.findLastWithTermAtMost(
+      prevTerm,
+      log.commit,
+      Math.min(prevIndex, log.lastIndex),
+    );
     const hintTerm = hintIndex === undefined ? undefined : log.term(hintIndex);
     assert(
       hintIndex !== undefined && hintTerm !== undefined,
@@ -136,6 +140,6 @@ export class Follower implements RoleBehaviour {
   }
 }
 
-function accepted(index: number): AppendReply {
+function acceptance(index: number): AppendReply {
   return { type: 'append-reply', index, rejected: false, hintIndex: 0, hintTerm: 0 };
 }

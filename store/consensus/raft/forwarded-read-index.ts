@@ -7,19 +7,19 @@ import { noMember } from './message.js';
 import type { Core } from './core.js';
 
 /** Reads beyond this limit are reported in `Ready.droppedReads`. */
-export const readsWaitingMax = 65_536;
+export const maxPendingReads = 65_536;
 
 interface Batch {
   readonly context: bigint;
   readonly ids: readonly bigint[];
 }
 
-export class ForwardedReads {
+export class ForwardedReadIndex {
   private readonly core: Core;
   private waiting: bigint[] = [];
-  private asked: Batch[] = [];
-  private askedCount = 0;
-  private ticksSinceAsked = 0;
+  private inflight: Batch[] = [];
+  private inflightCount = 0;
+  private ticksSinceRequest = 0;
   private context: bigint;
 
   constructor(core: Core) {
@@ -28,7 +28,7 @@ export class ForwardedReads {
   }
 
   add(id: bigint): void {
-    const isFull = this.waiting.length + this.askedCount >= readsWaitingMax;
+    const isFull = this.waiting.length + this.inflightCount >= maxPendingReads;
     if (isFull || this.core.leader === noMember) this.core.droppedReads.push(id);
     else this.waiting.push(id);
   }
@@ -36,43 +36,43 @@ export class ForwardedReads {
   flush(): void {
     if (this.waiting.length === 0) return;
     this.context++;
-    this.asked.push({ context: this.context, ids: this.waiting });
-    this.askedCount += this.waiting.length;
+    this.inflight.push({ context: this.context, ids: this.waiting });
+    this.inflightCount += this.waiting.length;
     this.waiting = [];
-    this.ask(this.context);
+    this.sendRequest(this.context);
   }
 
   /** Retries in case a message was lost. The latest context covers all earlier batches. */
   tick(): void {
-    const last = this.asked.at(-1);
+    const last = this.inflight.at(-1);
     if (last === undefined) return;
-    this.ticksSinceAsked++;
-    if (this.ticksSinceAsked >= this.core.config.heartbeatTicks) this.ask(last.context);
+    this.ticksSinceRequest++;
+    if (this.ticksSinceRequest >= this.core.config.heartbeatTicks) this.sendRequest(last.context);
   }
 
   /**
    * An index that the leader confirmed after receiving `context` also serves all earlier batches.
    */
-  answered(context: bigint, index: number): void {
-    const last = this.asked.at(-1);
+  handleReply(context: bigint, index: number): void {
+    const last = this.inflight.at(-1);
     if (last === undefined || context > last.context) return;
-    while (this.asked[0] !== undefined && this.asked[0].context <= context) {
-      for (const id of this.asked[0].ids) this.core.reads.push({ id, index });
-      this.askedCount -= this.asked[0].ids.length;
-      this.asked.shift();
+    while (this.inflight[0] !== undefined && this.inflight[0].context <= context) {
+      for (const id of this.inflight[0].ids) this.core.reads.push({ id, index });
+      this.inflightCount -= this.inflight[0].ids.length;
+      this.inflight.shift();
     }
   }
 
   drop(): void {
-    for (const { ids } of [...this.asked, { ids: this.waiting }])
+    for (const { ids } of [...this.inflight, { ids: this.waiting }])
       for (const id of ids) this.core.droppedReads.push(id);
-    this.asked = [];
-    this.askedCount = 0;
+    this.inflight = [];
+    this.inflightCount = 0;
     this.waiting = [];
   }
 
-  private ask(context: bigint): void {
-    this.ticksSinceAsked = 0;
+  private sendRequest(context: bigint): void {
+    this.ticksSinceRequest = 0;
     this.core.sendNow(this.core.leader, { type: 'read-index', readContext: context });
   }
 }

@@ -2,21 +2,21 @@
 // quorum.
 
 import assert from 'node:assert/strict';
-import { LeaderReads } from './read-index.js';
+import { LeaderReadIndex } from './read-index.js';
 import { noMember } from './message.js';
 import { Replication } from './replication.js';
-import type { Core, RoleBehaviour } from './core.js';
+import type { Core, RoleBehavior } from './core.js';
 import type { Entry, MemberId, Message } from './message.js';
 
-const nothing = new Uint8Array(0);
+const emptyData = new Uint8Array(0);
 
 export type ProposalOutcome = 'accepted' | 'not-leader' | 'backlog-full';
 
-export class Leader implements RoleBehaviour {
+export class Leader implements RoleBehavior {
   readonly name = 'leader';
   readonly replication: Replication;
   private readonly core: Core;
-  private readonly reads: LeaderReads;
+  private readonly reads: LeaderReadIndex;
   private heartbeatElapsed = 0;
   private transferee: MemberId = noMember;
   /** No membership change may be proposed until this index has been applied. */
@@ -27,7 +27,7 @@ export class Leader implements RoleBehaviour {
   constructor(core: Core) {
     this.core = core;
     this.replication = new Replication(core);
-    this.reads = new LeaderReads(core);
+    this.reads = new LeaderReadIndex(core);
     // The log may end with a change from an earlier leader. Waiting is cheaper than scanning for
     // it.
     this.confChangeIndex = core.log.lastIndex;
@@ -35,7 +35,7 @@ export class Leader implements RoleBehaviour {
     core.resetElectionTimer();
     // Only an entry of the current term can be committed by counting replicas, so append a no-op
     // that commits all earlier entries with it (Raft §5.4.2, §8).
-    this.append('normal', nothing);
+    this.append('normal', emptyData);
   }
 
   tick(): void {
@@ -50,7 +50,7 @@ export class Leader implements RoleBehaviour {
         core.transitions.follow(core.term);
         return;
       }
-      if (!core.isVoter) this.handOver();
+      if (!core.isVoter) this.transferToBestVoter();
     }
     this.replication.tick();
     this.heartbeatElapsed++;
@@ -60,12 +60,12 @@ export class Leader implements RoleBehaviour {
   step(message: Message): void {
     switch (message.type) {
       case 'append-reply':
-        this.replication.appendAnswered(message);
+        this.replication.handleAppendReply(message);
         this.replication.commitByQuorum();
         if (message.from === this.transferee) this.finishTransfer();
         break;
       case 'heartbeat-reply':
-        this.heartbeatAnswered(message.from, Number(message.readContext));
+        this.handleHeartbeatReply(message.from, Number(message.readContext));
         break;
       case 'read-index':
         this.reads.add(message.from, message.readContext);
@@ -88,7 +88,7 @@ export class Leader implements RoleBehaviour {
     if (this.transferee !== noMember) return 'not-leader';
     const bytes = this.uncommittedBytes + data.length;
     // A single proposal is always accepted, regardless of its size.
-    if (this.uncommittedBytes > 0 && bytes > this.core.config.uncommittedBytesMax)
+    if (this.uncommittedBytes > 0 && bytes > this.core.config.maxUncommittedBytes)
       return 'backlog-full';
     this.uncommittedBytes = bytes;
     this.append(type, data);
@@ -100,7 +100,7 @@ export class Leader implements RoleBehaviour {
    * empty entry.
    */
   proposeConfChange(data: Uint8Array): ProposalOutcome {
-    if (!this.core.hasApplied(this.confChangeIndex)) return this.propose('normal', nothing);
+    if (!this.core.hasApplied(this.confChangeIndex)) return this.propose('normal', emptyData);
     const outcome = this.propose('conf-change', data);
     if (outcome === 'accepted') this.confChangeIndex = this.core.log.lastIndex;
     return outcome;
@@ -118,12 +118,12 @@ export class Leader implements RoleBehaviour {
     const { core } = this;
     this.replication.refresh();
     if (!core.membership.voters.includes(this.transferee)) this.transferee = noMember;
-    if (!core.isVoter) this.handOver();
+    if (!core.isVoter) this.transferToBestVoter();
     this.replication.commitByQuorum();
     this.confirmReads();
   }
 
-  givenOut(entries: readonly Entry[]): void {
+  onEntriesEmitted(entries: readonly Entry[]): void {
     for (const { term, data } of entries)
       if (term === this.core.term) this.uncommittedBytes -= data.length;
     assert(this.uncommittedBytes >= 0, 'uncommitted bytes never go negative');
@@ -159,16 +159,16 @@ export class Leader implements RoleBehaviour {
    * until then, without counting itself (dissertation §4.2.2). If it stepped down immediately, the
    * others might never learn of its removal and would wait for its vote.
    */
-  private handOver(): void {
+  private transferToBestVoter(): void {
     const matchOf = (voter: MemberId): number => this.replication.progress.get(voter)?.match ?? 0;
     const { voters } = this.core.membership;
     this.transfer(voters.reduce((best, voter) => (matchOf(voter) > matchOf(best) ? voter : best)));
   }
 
-  private heartbeatAnswered(from: MemberId, readRound: number): void {
+  private handleHeartbeatReply(from: MemberId, readRound: number): void {
     const progress = this.replication.progress.get(from);
     if (progress === undefined) return;
-    this.replication.heartbeatAnswered(from);
+    this.replication.handleHeartbeatReply(from);
     progress.readRound = Math.max(progress.readRound, readRound);
     this.confirmReads();
     if (from === this.transferee) this.finishTransfer();

@@ -13,7 +13,7 @@ import type { Entry, SnapshotMark, StableLog } from './message.js';
 
 /** Added to each entry's size, so that size limits also bound the number of empty entries. */
 const entryOverheadBytes = 32;
-const scanBytesMax = 1 << 20;
+const maxScanBytes = 1 << 20;
 
 interface Save {
   lastIndex: number;
@@ -56,19 +56,19 @@ export class ReplicatedLog {
   private readonly stable: StableLog;
   private unstable: Entry[] = [];
   /** The highest index emitted for saving. */
-  private handedOut: number;
+  private savingIndex: number;
   private readonly saves: Save[] = [];
   /**
    * A snapshot that was restored but not yet saved. It replaces everything before the unstable
    * tail.
    */
   private restored: SnapshotMark | undefined;
-  private restoredHandedOut = true;
+  private isRestoredEmitted = true;
 
   constructor(stable: StableLog, commit: number, applied: number) {
     this.stable = stable;
     this.stableIndex = stable.lastIndex;
-    this.handedOut = stable.lastIndex;
+    this.savingIndex = stable.lastIndex;
     // The saved commit index can lag behind `applied`, because it is written only along with
     // entries.
     this.commit = Math.max(commit, applied, stable.firstIndex - 1);
@@ -121,18 +121,18 @@ export class ReplicatedLog {
   }
 
   /** Returns the entries in [from, to), limited to `maxBytes` but including at least one. */
-  entries(from: number, to: number, bytesMax: number): readonly Entry[] {
+  entries(from: number, to: number, maxBytes: number): readonly Entry[] {
     if (from >= to) return [];
     const stableEnd = this.stableIndex + 1;
     if (from >= stableEnd) {
-      return cut(this.unstable, from - stableEnd, to - stableEnd, bytesMax);
+      return sliceByBytes(this.unstable, from - stableEnd, to - stableEnd, maxBytes);
     }
-    const stored = this.stable.entries(from, Math.min(to, stableEnd), bytesMax);
+    const stored = this.stable.entries(from, Math.min(to, stableEnd), maxBytes);
     if (to <= stableEnd || stored.length < stableEnd - from) return stored;
-    const bytesLeft = bytesMax - stored.reduce((sum, entry) => sum + entryBytes(entry), 0);
+    const bytesLeft = maxBytes - stored.reduce((sum, entry) => sum + entryBytes(entry), 0);
     const next = this.unstable[0];
     if (next === undefined || entryBytes(next) > bytesLeft) return stored;
-    return [...stored, ...cut(this.unstable, 0, to - stableEnd, bytesLeft)];
+    return [...stored, ...sliceByBytes(this.unstable, 0, to - stableEnd, bytesLeft)];
   }
 
   /**
@@ -170,7 +170,7 @@ export class ReplicatedLog {
    * none. Terms never decrease along a log, so this is a binary search. The terms of all indexes in
    * the range must be known.
    */
-  lastOfTermsUpTo(term: number, from: number, to: number): number | undefined {
+  findLastWithTermAtMost(term: number, from: number, to: number): number | undefined {
     if (from > to || this.knownTerm(from) > term) return undefined;
     let found = from;
     let end = to;
@@ -188,11 +188,11 @@ export class ReplicatedLog {
     assert(snapshot.index > this.commit, 'a snapshot must be ahead of the commit index');
     this.unstable = [];
     this.stableIndex = snapshot.index;
-    this.handedOut = snapshot.index;
+    this.savingIndex = snapshot.index;
     this.commit = snapshot.index;
     this.applied = snapshot.index;
     this.restored = snapshot;
-    this.restoredHandedOut = false;
+    this.isRestoredEmitted = false;
     for (const save of this.saves) save.lastIndex = 0;
   }
 
@@ -201,15 +201,15 @@ export class ReplicatedLog {
   }
 
   get hasUnsaved(): boolean {
-    return this.handedOut < this.lastIndex || !this.restoredHandedOut;
+    return this.savingIndex < this.lastIndex || !this.isRestoredEmitted;
   }
 
   /** Returns what the driver must save next. Each call needs one saveFinished() call, in order. */
   takeUnsaved(): UnsavedPart {
-    const entries = this.unstable.slice(this.handedOut - this.stableIndex);
-    const snapshot = this.restoredHandedOut ? undefined : this.restored;
-    this.handedOut = this.lastIndex;
-    this.restoredHandedOut = true;
+    const entries = this.unstable.slice(this.savingIndex - this.stableIndex);
+    const snapshot = this.isRestoredEmitted ? undefined : this.restored;
+    this.savingIndex = this.lastIndex;
+    this.isRestoredEmitted = true;
     this.saves.push({ lastIndex: this.lastIndex, snapshot });
     return { entries, snapshot };
   }
@@ -225,10 +225,10 @@ export class ReplicatedLog {
   }
 
   /** Returns the next entries to apply, which are both committed and persisted locally. */
-  takeApplicable(bytesMax: number): readonly Entry[] {
+  takeApplicable(maxBytes: number): readonly Entry[] {
     const end = Math.min(this.commit, this.stableIndex);
     if (this.applied >= end) return [];
-    const entries = this.entries(this.applied + 1, end + 1, bytesMax);
+    const entries = this.entries(this.applied + 1, end + 1, maxBytes);
     this.applied += entries.length;
     return entries;
   }
@@ -236,7 +236,7 @@ export class ReplicatedLog {
   /** Returns true if a committed membership change has not yet been emitted for applying. */
   hasUnappliedConfChange(): boolean {
     for (let from = this.applied + 1; from <= this.commit;) {
-      const page = this.entries(from, this.commit + 1, scanBytesMax);
+      const page = this.entries(from, this.commit + 1, maxScanBytes);
       if (page.some((entry) => entry.type === 'conf-change')) return true;
       from += page.length;
     }
@@ -256,7 +256,7 @@ export class ReplicatedLog {
     } else {
       this.unstable.length = from - this.stableIndex - 1;
     }
-    this.handedOut = Math.min(this.handedOut, from - 1);
+    this.savingIndex = Math.min(this.savingIndex, from - 1);
     for (const save of this.saves) save.lastIndex = Math.min(save.lastIndex, from - 1);
   }
 }
@@ -265,14 +265,19 @@ function entryBytes(entry: Entry): number {
   return entry.data.length + entryOverheadBytes;
 }
 
-function cut(entries: readonly Entry[], from: number, to: number, bytesMax: number): Entry[] {
+function sliceByBytes(
+  entries: readonly Entry[],
+  from: number,
+  to: number,
+  maxBytes: number,
+): Entry[] {
   let bytes = 0;
   let end = from;
   for (; end < to; end++) {
     const entry = entries[end];
     if (entry === undefined) break;
     bytes += entryBytes(entry);
-    if (bytes > bytesMax && end > from) break;
+    if (bytes > maxBytes && end > from) break;
   }
   return entries.slice(from, end);
 }

@@ -108,7 +108,7 @@ export interface StableLog {
   /** Requires firstIndex - 1 <= index <= lastIndex. */
   term(index: number): number;
   /** Returns the entries in [from, to), limited to `maxBytes` but including at least one. */
-  entries(from: number, to: number, bytesMax: number): readonly Entry[];
+  entries(from: number, to: number, maxBytes: number): readonly Entry[];
   snapshot(): SnapshotMark;
 }
 
@@ -125,9 +125,9 @@ export interface RaftConfig {
   readonly applied: number;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  readonly appendBytesMax: number;
-  readonly inflightMessagesMax: number;
-  readonly uncommittedBytesMax: number;
+  readonly maxAppendBytes: number;
+  readonly maxInflightMessages: number;
+  readonly maxUncommittedBytes: number;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
 }

@@ -13,34 +13,34 @@ export type ReplicationState = 'probe' | 'replicate' | 'snapshot';
  * The initial number of in-flight appends in the replicate state. Each acknowledgement allows one
  * more, so a follower that is far behind is not flooded.
  */
-const firstWindow = 8;
+const initialWindow = 8;
 
-export class MemberLog {
+export class Progress {
   /** True if the follower has responded since the last CheckQuorum. */
-  isHeard = false;
+  isRecentlyActive = false;
   /** The latest heartbeat round that the follower has acknowledged. See read-index.ts. */
   readRound = 0;
-  private readonly windowMax: number;
-  private provenIndex = 0;
+  private readonly maxWindow: number;
+  private matchIndex = 0;
   private nextIndex: number;
   private current: ReplicationState = 'probe';
   /** The number of appends that may currently be in flight. */
   private window = 1;
   /** The last index of each in-flight append, oldest first. */
-  private unanswered: number[] = [];
+  private inflightEnds: number[] = [];
   /** The highest commit index sent to the follower. Heartbeats repeat it in case it was lost. */
-  private commitTold = 0;
+  private sentCommit = 0;
   /** True if a tick has passed since the last acknowledged append. */
   private isQuiet = false;
 
-  constructor(lastIndex: number, windowMax: number) {
+  constructor(lastIndex: number, maxWindow: number) {
     this.nextIndex = lastIndex + 1;
-    this.windowMax = windowMax;
+    this.maxWindow = maxWindow;
   }
 
   /** The highest index known to be replicated and persisted on the follower. */
   get match(): number {
-    return this.provenIndex;
+    return this.matchIndex;
   }
 
   get next(): number {
@@ -52,66 +52,71 @@ export class MemberLog {
   }
 
   get inflight(): number {
-    return this.unanswered.length;
+    return this.inflightEnds.length;
   }
 
   get isPaused(): boolean {
-    return this.current === 'snapshot' || this.unanswered.length >= this.window;
+    return this.current === 'snapshot' || this.inflightEnds.length >= this.window;
   }
 
   /** Returns true if an append should be sent now. */
-  wants(lastIndex: number, commit: number): boolean {
+  shouldSend(lastIndex: number, commit: number): boolean {
     if (this.isPaused) return false;
-    return this.current === 'probe' || this.nextIndex <= lastIndex || this.commitTold < commit;
+    return this.current === 'probe' || this.nextIndex <= lastIndex || this.sentCommit < commit;
   }
 
   appendSent(lastIndex: number, commit: number): void {
     assert(!this.isPaused, 'in-flight appends stay within the window');
-    this.unanswered.push(lastIndex);
-    this.tell(Math.min(commit, lastIndex));
+    this.inflightEnds.push(lastIndex);
+    this.recordSentCommit(Math.min(commit, lastIndex));
     if (this.current === 'replicate') this.nextIndex = lastIndex + 1;
   }
 
   /** Records that a message carrying this commit index was sent. */
-  tell(commit: number): void {
-    this.commitTold = Math.max(this.commitTold, commit);
+  recordSentCommit(commit: number): void {
+    this.sentCommit = Math.max(this.sentCommit, commit);
   }
 
   /**
    * Records that the follower's log matches up to `index`.
    * @param isRetained whether the leader's log still has the entries that follow it.
    */
-  accepted(index: number, isKept: boolean): void {
-    const isNews = index > this.provenIndex;
-    this.provenIndex = Math.max(this.provenIndex, index);
-    this.nextIndex = Math.max(this.nextIndex, this.provenIndex + 1);
+  accepted(index: number, isRetained: boolean): void {
+    const hasAdvanced = index > this.matchIndex;
+    this.matchIndex = Math.max(this.matchIndex, index);
+    this.nextIndex = Math.max(this.nextIndex, this.matchIndex + 1);
     this.isQuiet = false;
-    const isAllProven = this.nextIndex === this.provenIndex + 1;
+    const isAllAcknowledged = this.nextIndex === this.matchIndex + 1;
     if (this.current === 'replicate') {
-      this.unanswered = this.unanswered.filter((end) => end > index);
-      this.window = Math.min(this.window + 1, this.windowMax);
-      assert(isAllProven || this.unanswered.length > 0, 'unacknowledged entries are in flight');
-    } else if (this.current === 'probe' ? isNews || isAllProven : isNews && isKept) {
+      this.inflightEnds = this.inflightEnds.filter((end) => end > index);
+      this.window = Math.min(this.window + 1, this.maxWindow);
+      assert(
+        isAllAcknowledged || this.inflightEnds.length > 0,
+        'unacknowledged entries are in flight',
+      );
+    } else if (
+      this.current === 'probe' ? hasAdvanced || isAllAcknowledged : hasAdvanced && isRetained
+    ) {
       // The logs are now known to match at `matchIndex`, whichever index was being probed.
       this.current = 'replicate';
-      this.nextIndex = this.provenIndex + 1;
-      this.unanswered = [];
-      this.window = Math.min(firstWindow, this.windowMax);
+      this.nextIndex = this.matchIndex + 1;
+      this.inflightEnds = [];
+      this.window = Math.min(initialWindow, this.maxWindow);
     }
   }
 
   /** Returns false if a rejection at `index` is stale, because newer responses superseded it. */
-  isOpen(index: number): boolean {
-    if (index <= this.provenIndex || this.current === 'snapshot') return false;
+  isRejectionCurrent(index: number): boolean {
+    if (index <= this.matchIndex || this.current === 'snapshot') return false;
     return this.current === 'probe' ? index === this.nextIndex - 1 : index < this.nextIndex;
   }
 
   /** Enters the probe state. The next append tests whether the logs match at `index`. */
   probe(index: number): void {
-    assert(index >= this.provenIndex, 'the match index never decreases');
+    assert(index >= this.matchIndex, 'the match index never decreases');
     this.current = 'probe';
     this.nextIndex = index + 1;
-    this.unanswered = [];
+    this.inflightEnds = [];
     this.window = 1;
   }
 
@@ -127,7 +132,7 @@ export class MemberLog {
   snapshotFinished(): void {
     if (this.current !== 'snapshot') return;
     this.probe(this.nextIndex - 1);
-    this.unanswered = [this.nextIndex - 1];
+    this.inflightEnds = [this.nextIndex - 1];
     this.isQuiet = true;
   }
 
@@ -147,9 +152,9 @@ export class MemberLog {
    * tick, so the append may have been lost. Returns true at most once per tick, because the
    * follower may just have a slow disk.
    */
-  takeDoubt(): boolean {
-    const isInDoubt = this.isQuiet && this.current !== 'snapshot' && this.unanswered.length > 0;
-    if (isInDoubt) this.isQuiet = false;
-    return isInDoubt;
+  shouldResend(): boolean {
+    const mayBeLost = this.isQuiet && this.current !== 'snapshot' && this.inflightEnds.length > 0;
+    if (mayBeLost) this.isQuiet = false;
+    return mayBeLost;
   }
 }

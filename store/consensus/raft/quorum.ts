@@ -26,12 +26,12 @@ export function countVotes(
 ): VoteOutcome {
   const needed = majority(voters.length);
   let granted = 0;
-  let silent = 0;
+  let missing = 0;
   for (const voter of voters) {
     const vote = votes.get(voter);
-    if (vote === undefined) silent++;
+    if (vote === undefined) missing++;
     else if (vote) granted++;
   }
   if (granted >= needed) return 'won';
-  return granted + silent >= needed ? 'pending' : 'lost';
+  return granted + missing >= needed ? 'pending' : 'lost';
 }

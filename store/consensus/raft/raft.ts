@@ -17,12 +17,12 @@ import assert from 'node:assert/strict';
 import { Candidate } from './candidate.js';
 import { Core } from './core.js';
 import { Follower } from './follower.js';
-import { Handover } from './ready.js';
+import { ReadyBuilder } from './ready.js';
 import { Leader } from './leader.js';
 import { encodeConfChange } from './membership.js';
-import { isFromLeader, receptionOf } from './term-check.js';
-import { answerVote, isVoteRequest } from './votes.js';
-import type { Campaign, RoleBehaviour } from './core.js';
+import { isFromLeader, checkTerm } from './term-check.js';
+import { handleVoteRequest, isVoteRequest } from './votes.js';
+import type { Campaign, RoleBehavior } from './core.js';
 import type { ProposalOutcome } from './leader.js';
 import type { ReplicationState } from './progress.js';
 import type {
@@ -49,8 +49,8 @@ export interface MemberProgress {
 
 export class Raft {
   private readonly core: Core;
-  private readonly handover: Handover;
-  private current: RoleBehaviour;
+  private readonly readyBuilder: ReadyBuilder;
+  private current: RoleBehavior;
   constructor(config: RaftConfig, stable: StableLog) {
     checkConfig(config);
     this.core = new Core(config, stable, {
@@ -65,7 +65,7 @@ export class Raft {
       },
     });
     this.current = new Follower(this.core);
-    this.handover = new Handover(this.core, config.hardState);
+    this.readyBuilder = new ReadyBuilder(this.core, config.hardState);
   }
 
   get id(): MemberId {
@@ -97,7 +97,7 @@ export class Raft {
   }
 
   /** The ticks since the last message from the leader, and the randomized election timeout. */
-  get patience(): { readonly elapsedTicks: number; readonly timeoutTicks: number } {
+  get electionTimer(): { readonly elapsedTicks: number; readonly timeoutTicks: number } {
     const { electionElapsed, electionTimeoutTicks } = this.core;
     return { elapsedTicks: electionElapsed, timeoutTicks: electionTimeoutTicks };
   }
@@ -110,7 +110,7 @@ export class Raft {
       match: progress.match,
       next: progress.next,
       state: progress.state,
-      recentActive: progress.isHeard,
+      recentActive: progress.isRecentlyActive,
       paused: progress.isPaused,
       inflight: progress.inflight,
     }));
@@ -131,12 +131,12 @@ export class Raft {
   step(message: Message): void {
     const { core } = this;
     assert.equal(message.to, core.id, 'messages are delivered to the member they name');
-    const reception = receptionOf(core, message);
-    if (reception === 'drop') return;
-    if (reception === 'enter its term') this.follow(message.term);
+    const action = checkTerm(core, message);
+    if (action === 'drop') return;
+    if (action === 'enter its term') this.follow(message.term);
     if (isVoteRequest(message)) {
-      answerVote(core, message);
-      this.giveUpUnapplied();
+      handleVoteRequest(core, message);
+      this.stepDownIfConfChangePending();
       return;
     }
     // Another member won the election for this term (Raft §5.2).
@@ -220,13 +220,13 @@ export class Raft {
 
   takeReady(): Ready | undefined {
     this.current.flush();
-    return this.handover.take(this.current);
+    return this.readyBuilder.take(this.current);
   }
 
   /** Reports that `ready.save` is durable. A Ready without `save` does not need to be reported. */
   saved(ready: Ready): void {
     if (!ready.save) return;
-    this.handover.saved(ready);
+    this.readyBuilder.saved(ready);
     this.current.saved();
   }
 
@@ -234,7 +234,7 @@ export class Raft {
    * A candidate can learn from a vote request that a membership change is committed. It then steps
    * down, to apply the change first.
    */
-  private giveUpUnapplied(): void {
+  private stepDownIfConfChangePending(): void {
     if (this.current instanceof Candidate && !this.core.mayCampaign) this.follow(this.core.term);
   }
 
@@ -266,7 +266,7 @@ function checkConfig(config: RaftConfig): void {
     'elections must be slower than heartbeats (Raft §5.6)',
   );
   assert(
-    config.inflightMessagesMax > 0 && config.appendBytesMax > 0,
+    config.maxInflightMessages > 0 && config.maxAppendBytes > 0,
     'append limits must be positive',
   );
 }

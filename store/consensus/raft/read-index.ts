@@ -3,7 +3,7 @@
 // round, and acknowledging a round also confirms the earlier ones. See forwarded-read-index.ts for
 // the follower's side.
 
-import { readsWaitingMax } from './forwarded-read-index.js';
+import { maxPendingReads } from './forwarded-read-index.js';
 import { quorumIndex } from './quorum.js';
 import type { Core } from './core.js';
 import type { MemberId } from './message.js';
@@ -20,7 +20,7 @@ interface Round {
   readonly reads: readonly Read[];
 }
 
-export class LeaderReads {
+export class LeaderReadIndex {
   /** The number of the latest round, which heartbeats carry. */
   round = 0;
   private readonly core: Core;
@@ -33,7 +33,7 @@ export class LeaderReads {
   }
 
   add(from: MemberId, id: bigint): void {
-    if (this.pendingCount < readsWaitingMax) {
+    if (this.pendingCount < maxPendingReads) {
       this.waiting.push({ from, id });
       this.pendingCount++;
     } else if (from === this.core.id) {
@@ -58,14 +58,14 @@ export class LeaderReads {
   /**
    * Completes the rounds that a quorum has acknowledged. `ackedRound` returns a member's latest.
    */
-  confirm(answered: (member: MemberId) => number): void {
+  confirm(ackedRound: (member: MemberId) => number): void {
     if (this.rounds.length === 0) return;
     const { id, membership } = this.core;
     const confirmed = quorumIndex(membership.voters, (voter) =>
-      voter === id ? this.round : answered(voter),
+      voter === id ? this.round : ackedRound(voter),
     );
     while (this.rounds[0] !== undefined && this.rounds[0].number <= confirmed) {
-      this.answer(this.rounds[0]);
+      this.completeRound(this.rounds[0]);
       this.rounds.shift();
     }
   }
@@ -81,7 +81,7 @@ export class LeaderReads {
     this.waiting = [];
   }
 
-  private answer(round: Round): void {
+  private completeRound(round: Round): void {
     const { core } = this;
     const { index } = round;
     this.pendingCount -= round.reads.length;

@@ -2,15 +2,15 @@
 // emitted exactly once, and saves are emitted in log order.
 
 import assert from 'node:assert/strict';
-import type { Core, RoleBehaviour } from './core.js';
+import type { Core, RoleBehavior } from './core.js';
 import type { HardState, Ready } from './message.js';
 
 /** Limits the committed entries in one Ready. The rest follow in the next. */
-const applyBytesMax = 8 << 20;
+const maxApplyBytes = 8 << 20;
 
 type State = NonNullable<Ready['state']>;
 
-export class Handover {
+export class ReadyBuilder {
   private readonly core: Core;
   /** Readies with a `save` that were emitted but not yet reported as persisted. */
   private readonly saving: Ready[] = [];
@@ -23,10 +23,10 @@ export class Handover {
     this.lastState = { role: 'follower', leader: core.leader, term: core.term };
   }
 
-  take(role: RoleBehaviour): Ready | undefined {
+  take(role: RoleBehavior): Ready | undefined {
     const { core } = this;
-    const apply = core.takeApplicable(applyBytesMax);
-    role.givenOut(apply);
+    const apply = core.takeApplicable(maxApplyBytes);
+    role.onEntriesEmitted(apply);
     // The commit index must be persisted before a membership change takes effect. See raft.ts.
     const isMembershipNew = apply.some(
       ({ type, index }) => type === 'conf-change' && index > this.lastHardState.commit,
@@ -62,7 +62,7 @@ export class Handover {
     core.log.saveFinished();
   }
 
-  private takeState({ name }: RoleBehaviour): State | undefined {
+  private takeState({ name }: RoleBehavior): State | undefined {
     const { core, lastState } = this;
     const { leader, term } = core;
     if (name === lastState.role && leader === lastState.leader && term === lastState.term)

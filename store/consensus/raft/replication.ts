@@ -6,7 +6,7 @@
 
 import assert from 'node:assert/strict';
 import { CommittedEntryMissing } from './log.js';
-import { MemberLog } from './progress.js';
+import { Progress } from './progress.js';
 import { majority, quorumIndex } from './quorum.js';
 import type { Core } from './core.js';
 import type { MemberId, Message } from './message.js';
@@ -15,7 +15,7 @@ type AppendReply = Message & { type: 'append-reply' };
 
 export class Replication {
   /** The progress of every member except the leader. */
-  readonly progress = new Map<MemberId, MemberLog>();
+  readonly progress = new Map<MemberId, Progress>();
   private readonly core: Core;
 
   constructor(core: Core) {
@@ -28,7 +28,7 @@ export class Replication {
     const peers = new Set(this.core.peers);
     for (const member of this.progress.keys()) if (!peers.has(member)) this.progress.delete(member);
     // A new member counts as active, because it may not respond before the next CheckQuorum.
-    for (const peer of peers) if (!this.progress.has(peer)) this.add(peer).isHeard = true;
+    for (const peer of peers) if (!this.progress.has(peer)) this.add(peer).isRecentlyActive = true;
   }
 
   tick(): void {
@@ -38,8 +38,8 @@ export class Replication {
   sendAppends(): void {
     const { log } = this.core;
     for (const [id, member] of this.progress) {
-      while (member.wants(log.lastIndex, log.commit)) {
-        const end = this.sendAppend(id, member, this.core.config.appendBytesMax);
+      while (member.shouldSend(log.lastIndex, log.commit)) {
+        const end = this.sendAppend(id, member, this.core.config.maxAppendBytes);
         member.appendSent(end, log.commit);
       }
     }
@@ -51,30 +51,30 @@ export class Replication {
   sendHeartbeats(readRound: number): void {
     for (const [id, member] of this.progress) {
       const commit = Math.min(member.match, this.core.log.commit);
-      member.tell(commit);
+      member.recordSentCommit(commit);
       this.core.sendNow(id, { type: 'heartbeat', commit, readContext: BigInt(readRound) });
     }
   }
 
-  heartbeatAnswered(from: MemberId): void {
+  handleHeartbeatReply(from: MemberId): void {
     const member = this.progress.get(from);
     if (!member) return;
-    member.isHeard = true;
-    if (member.takeDoubt()) this.sendAppend(from, member, 0);
+    member.isRecentlyActive = true;
+    if (member.shouldResend()) this.sendAppend(from, member, 0);
   }
 
-  appendAnswered(reply: AppendReply): void {
+  handleAppendReply(reply: AppendReply): void {
     const { log } = this.core;
     const member = this.progress.get(reply.from);
     if (!member) return;
-    member.isHeard = true;
+    member.isRecentlyActive = true;
     if (!reply.rejected) {
       // The acknowledged entries came from this leader or are committed, so the leader must have
       // them (§5.4.3).
       if (reply.index > log.lastIndex) throw new CommittedEntryMissing(reply.index, log.lastIndex);
       member.accepted(reply.index, log.term(reply.index) !== undefined);
-    } else if (member.isOpen(reply.index)) {
-      const index = this.meetingPoint(member, reply);
+    } else if (member.isRejectionCurrent(reply.index)) {
+      const index = this.findProbeIndex(member, reply);
       if (index === undefined) this.sendSnapshot(reply.from, member);
       else member.probe(index);
     }
@@ -96,16 +96,16 @@ export class Replication {
   /** Implements CheckQuorum: returns true if a quorum has responded since the last call. */
   takeQuorumActive(): boolean {
     const { id, membership } = this.core;
-    const heard = membership.voters.filter(
-      (voter) => voter === id || this.progress.get(voter)?.isHeard === true,
+    const active = membership.voters.filter(
+      (voter) => voter === id || this.progress.get(voter)?.isRecentlyActive === true,
     );
-    for (const member of this.progress.values()) member.isHeard = false;
-    return heard.length >= majority(membership.voters.length);
+    for (const member of this.progress.values()) member.isRecentlyActive = false;
+    return active.length >= majority(membership.voters.length);
   }
 
-  private add(id: MemberId): MemberLog {
+  private add(id: MemberId): Progress {
     const { config, log } = this.core;
-    const member = new MemberLog(log.lastIndex, config.inflightMessagesMax);
+    const member = new Progress(log.lastIndex, config.maxInflightMessages);
     this.progress.set(id, member);
     return member;
   }
@@ -114,14 +114,14 @@ export class Replication {
    * Sends entries from `next`, or an empty probe if `maxBytes` is 0. Returns the last index
    * covered.
    */
-  private sendAppend(to: MemberId, member: MemberLog, bytesMax: number): number {
+  private sendAppend(to: MemberId, member: Progress, maxBytes: number): number {
     const { log } = this.core;
     // The entry was compacted. Probe the follower's current position before sending a snapshot.
     if (log.term(member.next - 1) === undefined) member.probe(log.lastIndex);
     const prevIndex = member.next - 1;
     const prevTerm = log.term(prevIndex);
     assert(prevTerm !== undefined, 'an append follows an entry in the log');
-    const entries = bytesMax > 0 ? log.entries(member.next, log.lastIndex + 1, bytesMax) : [];
+    const entries = maxBytes > 0 ? log.entries(member.next, log.lastIndex + 1, maxBytes) : [];
     this.core.sendNow(to, { type: 'append', prevIndex, prevTerm, entries, commit: log.commit });
     return prevIndex + entries.length;
   }
@@ -131,19 +131,20 @@ export class Replication {
    * term above `hintTerm` up to its hint, so the leader skips its entries of later terms (end of
    * §5.3). Returns undefined if that index has been compacted.
    */
-  private meetingPoint(member: MemberLog, reply: AppendReply): number | undefined {
+  private findProbeIndex(member: Progress, reply: AppendReply): number | undefined {
     const { log } = this.core;
     const from = Math.max(member.match, log.firstIndex - 1);
     const to = Math.min(reply.hintIndex, reply.index - 1);
     return (
-      log.lastOfTermsUpTo(reply.hintTerm, from, to) ?? (member.match === from ? from : undefined)
+      log.findLastWithTermAtMost(reply.hintTerm, from, to) ??
+      (member.match === from ? from : undefined)
     );
   }
 
   /**
    * Called after a rejection showed that the follower is alive and needs compacted entries (§7).
    */
-  private sendSnapshot(to: MemberId, member: MemberLog): void {
+  private sendSnapshot(to: MemberId, member: Progress): void {
     const { log } = this.core;
     this.core.sendNow(to, { type: 'snapshot', snapshot: log.storedSnapshot() });
     member.snapshotSent(log.lastIndex);

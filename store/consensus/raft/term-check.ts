@@ -4,17 +4,17 @@ import { isUnderLease, isVoteRequest } from './votes.js';
 import type { Core } from './core.js';
 import type { Message } from './message.js';
 
-export type Reception = 'take' | 'enter its term' | 'drop';
+export type TermAction = 'take' | 'enter its term' | 'drop';
 
-export function receptionOf(core: Core, message: Message): Reception {
-  if (message.term < core.term) return receptionOfOld(core, message);
+export function checkTerm(core: Core, message: Message): TermAction {
+  if (message.term < core.term) return handleStaleTerm(core, message);
   if (isVoteRequest(message) && isUnderLease(core, message)) return 'drop';
-  if (message.term === core.term || isAboutLaterTerm(message)) return 'take';
+  if (message.term === core.term || carriesProspectiveTerm(message)) return 'take';
   return 'enter its term';
 }
 
 /** A pre-vote request or grant carries the term of an election that may never happen. */
-function isAboutLaterTerm(message: Message): boolean {
+function carriesProspectiveTerm(message: Message): boolean {
   return message.type === 'pre-vote' || (message.type === 'pre-vote-reply' && message.granted);
 }
 
@@ -23,7 +23,7 @@ function isAboutLaterTerm(message: Message): boolean {
  * advanced during a partition could stay isolated forever: it would ignore the leader, and the
  * others would ignore its vote requests.
  */
-function receptionOfOld(core: Core, message: Message): Reception {
+function handleStaleTerm(core: Core, message: Message): TermAction {
   // A stale pre-vote is processed, so that it gets a rejection with the current term.
   if (message.type === 'pre-vote') return 'take';
   if (isFromLeader(message))

@@ -23,21 +23,21 @@ export function isUnderLease(core: Core, { transfer }: VoteRequest): boolean {
  * Responds to a vote or pre-vote request. For a real vote, the caller has already entered its term.
  * Learners respond like voters, because they may have been promoted without knowing it.
  */
-export function answerVote(core: Core, request: VoteRequest): void {
+export function handleVoteRequest(core: Core, request: VoteRequest): void {
   learnCommit(core, request);
   const { from, term, lastIndex, lastTerm } = request;
-  const isFree = term > core.term || (term === core.term && [noMember, from].includes(core.vote));
-  const granted = isFree && core.log.isUpToDate(lastIndex, lastTerm);
-  const answer = { granted, ...knownCommit(core) };
+  const canVote = term > core.term || (term === core.term && [noMember, from].includes(core.vote));
+  const granted = canVote && core.log.isUpToDate(lastIndex, lastTerm);
+  const reply = { granted, ...knownCommit(core) };
   if (request.type === 'pre-vote') {
-    core.sendNow(from, { type: 'pre-vote-reply', ...answer }, granted ? term : core.term);
+    core.sendNow(from, { type: 'pre-vote-reply', ...reply }, granted ? term : core.term);
     return;
   }
   if (granted) {
     core.voteFor(from);
     core.resetElectionTimer();
   }
-  core.sendPromise(from, { type: 'vote-reply', ...answer });
+  core.sendWhenSaved(from, { type: 'vote-reply', ...reply });
 }
 
 export function knownCommit({ log }: Core): KnownCommit {

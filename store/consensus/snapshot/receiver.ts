@@ -13,31 +13,31 @@
 import assert from 'node:assert/strict';
 import type { StateMachine } from '../../state/state-machine.js';
 import { readApplied } from '../../state/state.js';
-import type { StoredKeys } from '../../state/mvcc/index-restore.js';
+import type { RestoredIndex } from '../../state/mvcc/index-restore.js';
 import type { SnapshotMark } from '../raft/message.js';
 import { commitFailure } from '../../backend/commit-failure.js';
-import { dropRowsAhead } from '../../backend/chunked-commit.js';
-import type { Tables, TableWrite } from '../../backend/backend.js';
-import { snapshotRows } from './stream.js';
-import type { TablesHome } from '../backend-storage.js';
+import { dropUncommittedEntries } from '../../backend/chunked-commit.js';
+import type { Backend, BackendWrite } from '../../backend/backend.js';
+import { decodeSnapshotChunks } from './stream.js';
+import type { BackendStorage } from '../backend-storage.js';
 import type { SnapshotMessage } from '../transport.js';
 
 /** A received snapshot that is waiting to be passed to the Raft core. */
-export interface Arrival {
+export interface ReceivedSnapshot {
   readonly message: SnapshotMessage;
   /**
    * The snapshot's preloaded index, which lets the state machine switch synchronously. Undefined if
    * the snapshot was stale and was not read. The core then only responds with its position.
    */
-  readonly stored: StoredKeys | undefined;
+  readonly stored: RestoredIndex | undefined;
   readonly installed: () => void;
   readonly failed: (error: unknown) => void;
 }
 
 /** The snapshot is not needed or cannot be accepted now. This does not indicate a fault. */
-export class SnapshotNotTaken extends Error {
-  constructor(why: string) {
-    super(why);
+export class SnapshotRejectedError extends Error {
+  constructor(reason: string) {
+    super(reason);
     this.name = 'SnapshotRejectedError';
   }
 }
@@ -46,16 +46,16 @@ export class SnapshotNotTaken extends Error {
 const commitBytes = 4 << 20;
 
 export class SnapshotReceiver {
-  readonly #home: TablesHome;
+  readonly #storage: BackendStorage;
   readonly #machine: StateMachine;
   readonly #wake: () => void;
   #isBusy = false;
   #isClosed = false;
-  #arrival: Arrival | undefined;
+  #received: ReceivedSnapshot | undefined;
 
   /** @param wake called when a received snapshot is ready for the driver. */
-  constructor(home: TablesHome, machine: StateMachine, wake: () => void) {
-    this.#home = home;
+  constructor(storage: BackendStorage, machine: StateMachine, wake: () => void) {
+    this.#storage = storage;
     this.#machine = machine;
     this.#wake = wake;
   }
@@ -65,18 +65,19 @@ export class SnapshotReceiver {
    * another one is being received.
    */
   async receive(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    if (this.#isBusy || this.#isClosed) throw new SnapshotNotTaken('cannot receive a snapshot now');
+    if (this.#isBusy || this.#isClosed)
+      throw new SnapshotRejectedError('cannot receive a snapshot now');
     this.#isBusy = true;
     try {
-      const isOld = message.snapshot.index <= this.#machine.appliedIndex;
-      const stored = isOld ? undefined : await this.#stage(message.snapshot, chunks);
+      const isStale = message.snapshot.index <= this.#machine.appliedIndex;
+      const stored = isStale ? undefined : await this.#stage(message.snapshot, chunks);
       await new Promise<void>((installed, failed) => {
-        this.#arrival = { message, stored, installed, failed };
+        this.#received = { message, stored, installed, failed };
         if (this.#isClosed) this.close();
         else this.#wake();
       });
     } catch (error) {
-      await this.#home.discard();
+      await this.#storage.discard();
       throw error;
     } finally {
       this.#isBusy = false;
@@ -84,46 +85,46 @@ export class SnapshotReceiver {
   }
 
   /** Returns the received snapshot to the driver, at most once. */
-  take(): Arrival | undefined {
-    const arrival = this.#arrival;
-    this.#arrival = undefined;
-    return arrival;
+  take(): ReceivedSnapshot | undefined {
+    const received = this.#received;
+    this.#received = undefined;
+    return received;
   }
 
   /**
    * Called when the core ignores the snapshot, because it has that data or follows another leader.
    */
-  refuse(arrival: Arrival): void {
-    arrival.failed(new SnapshotNotTaken('the snapshot is not needed'));
+  reject(received: ReceivedSnapshot): void {
+    received.failed(new SnapshotRejectedError('the snapshot is not needed'));
   }
 
   /**
    * Called after the WAL has saved the mark. Errors are fatal; the next start completes the
    * install.
    */
-  async install(arrival: Arrival): Promise<void> {
-    assert(arrival.stored, 'Raft never restores a stale snapshot');
-    const tables = await this.#home.adopt();
+  async install(received: ReceivedSnapshot): Promise<void> {
+    assert(received.stored, 'Raft never restores a stale snapshot');
+    const backend = await this.#storage.adopt();
     // The old backend closes in the background, so that a running backup can finish.
-    this.#machine.install(tables, arrival.stored).catch(() => undefined);
-    arrival.installed();
+    this.#machine.install(backend, received.stored).catch(() => undefined);
+    received.installed();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.take()?.failed(new SnapshotNotTaken('the member is stopping'));
+    this.take()?.failed(new SnapshotRejectedError('the member is stopping'));
   }
 
-  async #stage(mark: SnapshotMark, chunks: AsyncIterable<Uint8Array>): Promise<StoredKeys> {
-    const staged = await this.#home.stage();
-    const commit = (rows: readonly TableWrite[]): Promise<void> =>
+  async #stage(mark: SnapshotMark, chunks: AsyncIterable<Uint8Array>): Promise<RestoredIndex> {
+    const staged = await this.#storage.stage();
+    const commit = (rows: readonly BackendWrite[]): Promise<void> =>
       staged.commit(rows).catch((error: unknown) => {
         throw commitFailure(error);
       });
-    let waiting: TableWrite[] = [];
+    let waiting: BackendWrite[] = [];
     let bytes = 0;
-    for await (const rows of snapshotRows(chunks)) {
-      if (this.#isClosed) throw new SnapshotNotTaken('the member is stopping');
+    for await (const rows of decodeSnapshotChunks(chunks)) {
+      if (this.#isClosed) throw new SnapshotRejectedError('the member is stopping');
       waiting.push(...rows);
       for (const { key, value } of rows) bytes += key.length + (value?.length ?? 0);
       if (bytes < commitBytes) continue;
@@ -135,22 +136,22 @@ export class SnapshotReceiver {
     const { index, term } = readApplied(staged);
     if (index !== mark.index || term !== mark.term)
       throw new Error('the snapshot data does not match its index and term');
-    const stored = await this.#machine.readAhead(staged);
-    await this.#home.seal(index);
+    const stored = await this.#machine.preloadIndex(staged);
+    await this.#storage.seal(index);
     return stored;
   }
 }
 
 /** Opens the backend at startup, completing or discarding an interrupted snapshot install. */
-export async function openTables(home: TablesHome, mark: SnapshotMark): Promise<Tables> {
-  const tables = await home.open();
-  const { index } = readApplied(tables);
-  if (index < mark.index && home.sealedIndex() === mark.index) {
-    const adopted = await home.adopt();
-    await tables.close();
+export async function openBackend(storage: BackendStorage, mark: SnapshotMark): Promise<Backend> {
+  const backend = await storage.open();
+  const { index } = readApplied(backend);
+  if (index < mark.index && storage.sealedIndex() === mark.index) {
+    const adopted = await storage.adopt();
+    await backend.close();
     return adopted;
   }
-  await home.discard();
-  await dropRowsAhead(tables);
-  return tables;
+  await storage.discard();
+  await dropUncommittedEntries(backend);
+  return backend;
 }

@@ -2,8 +2,8 @@
 // cause such as a full disk persists. The first delay is short, for a follower that only restarted.
 import type { MemberId } from '../raft/message.js';
 
-const firstMs = 500;
-const longestMs = 30_000;
+const initialDelayMs = 500;
+const maxDelayMs = 30_000;
 
 export class SnapshotRetries {
   /** The delay to use after each member's next failure. */
@@ -11,12 +11,12 @@ export class SnapshotRetries {
 
   /** Records a failure and returns the delay before the next attempt. */
   failed(member: MemberId): number {
-    const waitMs = this.#waitsMs.get(member) ?? firstMs;
-    this.#waitsMs.set(member, Math.min(2 * waitMs, longestMs));
+    const waitMs = this.#waitsMs.get(member) ?? initialDelayMs;
+    this.#waitsMs.set(member, Math.min(2 * waitMs, maxDelayMs));
     return waitMs;
   }
 
-  arrived(member: MemberId): void {
+  succeeded(member: MemberId): void {
     this.#waitsMs.delete(member);
   }
 }

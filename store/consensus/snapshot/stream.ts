@@ -6,25 +6,25 @@
 import { Buffer } from 'node:buffer';
 import { crc32 } from 'node:zlib';
 import {
-  tableNames,
-  type TableName,
-  type TablesView,
-  type TableWrite,
+  bucketNames,
+  type BucketName,
+  type BackendView,
+  type BackendWrite,
 } from '../../backend/backend.js';
 
-const rowHeadBytes = 9;
-const endBytes = 13;
-const endMark = 255;
+const entryHeaderBytes = 9;
+const trailerBytes = 13;
+const trailerTag = 255;
 
 /** Reads each chunk on demand. The caller must close the view afterwards. */
 // eslint-disable-next-line @typescript-eslint/require-await -- pulled by transports, which wait between chunks
 export async function* snapshotChunks(
-  view: TablesView,
+  view: BackendView,
   chunkBytes: number,
 ): AsyncGenerator<Uint8Array, undefined> {
   let crc = 0;
   let rowCount = 0;
-  for (const [number, table] of tableNames.entries()) {
+  for (const [number, table] of bucketNames.entries()) {
     let next: Uint8Array | undefined = new Uint8Array(0);
     while (next) {
       const page: Page = readPage(view, { table, number }, next, chunkBytes);
@@ -35,8 +35,8 @@ export async function* snapshotChunks(
       yield page.bytes;
     }
   }
-  const end = Buffer.alloc(endBytes);
-  end[0] = endMark;
+  const end = Buffer.alloc(trailerBytes);
+  end[0] = trailerTag;
   end.writeDoubleLE(rowCount, 1);
   end.writeUInt32LE(crc, 9);
   yield end;
@@ -51,42 +51,42 @@ interface Page {
 }
 
 function readPage(
-  view: TablesView,
-  { table, number }: { readonly table: TableName; readonly number: number },
+  view: BackendView,
+  { table, number }: { readonly table: BucketName; readonly number: number },
   start: Uint8Array,
-  bytesMax: number,
+  maxBytes: number,
 ): Page {
   const parts: Uint8Array[] = [];
   let bytes = 0;
   let rowCount = 0;
   for (const { key, value } of view.scan(table, start)) {
-    if (bytes >= bytesMax) {
+    if (bytes >= maxBytes) {
       return { bytes: Buffer.concat(parts, bytes), rowCount, next: Uint8Array.from(key) };
     }
-    const head = Buffer.alloc(rowHeadBytes);
-    head[0] = number;
-    head.writeUInt32LE(key.length, 1);
-    head.writeUInt32LE(value.length, 5);
+    const header = Buffer.alloc(entryHeaderBytes);
+    header[0] = number;
+    header.writeUInt32LE(key.length, 1);
+    header.writeUInt32LE(value.length, 5);
     // Copy the bytes, because a scan's results are valid only until its next step.
-    parts.push(head, Uint8Array.from(key), Uint8Array.from(value));
-    bytes += rowHeadBytes + key.length + value.length;
+    parts.push(header, Uint8Array.from(key), Uint8Array.from(value));
+    bytes += entryHeaderBytes + key.length + value.length;
     rowCount++;
   }
   return { bytes: Buffer.concat(parts, bytes), rowCount, next: undefined };
 }
 
 /** Yields the entries of each chunk. Throws if the stream is truncated, too long or corrupt. */
-export async function* snapshotRows(
+export async function* decodeSnapshotChunks(
   chunks: AsyncIterable<Uint8Array>,
-): AsyncGenerator<readonly TableWrite[], undefined> {
+): AsyncGenerator<readonly BackendWrite[], undefined> {
   let crc = 0;
   let rowCount = 0;
-  let isWhole = false;
+  let isComplete = false;
   for await (const chunk of chunks) {
-    if (isWhole) throw new Error('the snapshot has data after its trailer');
-    if (chunk[0] === endMark) {
-      checkEnd(chunk, rowCount, crc);
-      isWhole = true;
+    if (isComplete) throw new Error('the snapshot has data after its trailer');
+    if (chunk[0] === trailerTag) {
+      checkTrailer(chunk, rowCount, crc);
+      isComplete = true;
       continue;
     }
     crc = crc32(chunk, crc);
@@ -94,34 +94,35 @@ export async function* snapshotRows(
     rowCount += rows.length;
     yield rows;
   }
-  if (!isWhole) throw new Error('the snapshot is truncated');
+  if (!isComplete) throw new Error('the snapshot is truncated');
   return undefined;
 }
 
 const view = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
-function checkEnd(chunk: Uint8Array, rowCount: number, crc: number): void {
+function checkTrailer(chunk: Uint8Array, rowCount: number, crc: number): void {
   const end = view(chunk);
-  if (end.length !== endBytes) throw new Error('the snapshot trailer is damaged');
+  if (end.length !== trailerBytes) throw new Error('the snapshot trailer is damaged');
   if (end.readDoubleLE(1) !== rowCount)
     throw new Error('the snapshot has the wrong number of entries');
   if (end.readUInt32LE(9) !== crc) throw new Error('the checksum of the snapshot is wrong');
 }
 
-function decodeRows(chunk: Uint8Array): TableWrite[] {
+function decodeRows(chunk: Uint8Array): BackendWrite[] {
   const bytes = view(chunk);
-  const rows: TableWrite[] = [];
-  let at = 0;
-  while (at < bytes.length) {
-    const table = tableNames[bytes[at] ?? endMark];
-    if (!table || at + rowHeadBytes > bytes.length) throw new Error('the snapshot is damaged');
-    const keyEnd = at + rowHeadBytes + bytes.readUInt32LE(at + 1);
-    const end = keyEnd + bytes.readUInt32LE(at + 5);
+  const rows: BackendWrite[] = [];
+  let offset = 0;
+  while (offset < bytes.length) {
+    const table = bucketNames[bytes[offset] ?? trailerTag];
+    if (!table || offset + entryHeaderBytes > bytes.length)
+      throw new Error('the snapshot is damaged');
+    const keyEnd = offset + entryHeaderBytes + bytes.readUInt32LE(offset + 1);
+    const end = keyEnd + bytes.readUInt32LE(offset + 5);
     if (end > bytes.length) throw new Error('the snapshot is damaged');
-    const key = bytes.subarray(at + rowHeadBytes, keyEnd);
+    const key = bytes.subarray(offset + entryHeaderBytes, keyEnd);
     rows.push({ table, key, value: bytes.subarray(keyEnd, end) });
-    at = end;
+    offset = end;
   }
   return rows;
 }

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { syncPath } from '../../../runtime/sync-path.js';
 
-export interface LogFile {
+export interface WalFile {
   readonly sizeBytes: number;
   /** Returns fewer than `length` bytes only at the end of the file. */
   read(offset: number, length: number): Uint8Array;
@@ -22,32 +22,32 @@ export interface LogFile {
   close(): void;
 }
 
-export interface LogDisk {
+export interface WalDisk {
   /** Returns the path to use in error messages. */
   path(name: string): string;
   list(): string[];
   /** Creates a sparse, zero-filled file of `sizeBytes`, so that writes do not change its size. */
-  create(name: string, sizeBytes: number): LogFile;
-  open(name: string): LogFile;
+  create(name: string, sizeBytes: number): WalFile;
+  open(name: string): WalFile;
   rename(from: string, to: string): void;
   remove(name: string): void;
   /** Makes file creations, renames and removals durable. */
-  syncFolder(): void;
+  syncDir(): void;
   /** Returns 32 random bits that clients cannot predict. */
-  draw(): number;
+  randomUint32(): number;
 }
 
 /** Wraps each fdatasync, for example to measure its duration. */
-type Around = (sync: () => Promise<void>) => Promise<void>;
+type SyncWrapper = (sync: () => Promise<void>) => Promise<void>;
 
-class NodeFile implements LogFile {
+class NodeFile implements WalFile {
   readonly #fd: number;
-  readonly #around: Around;
+  readonly #wrapSync: SyncWrapper;
   #sizeBytes: number;
 
-  constructor(fd: number, sizeBytes: number, around: Around) {
+  constructor(fd: number, sizeBytes: number, wrapSync: SyncWrapper) {
     this.#fd = fd;
-    this.#around = around;
+    this.#wrapSync = wrapSync;
     this.#sizeBytes = sizeBytes;
   }
 
@@ -80,7 +80,7 @@ class NodeFile implements LogFile {
   }
 
   sync(): Promise<void> {
-    return this.#around(
+    return this.#wrapSync(
       () =>
         new Promise((resolve, reject) => {
           fs.fdatasync(this.#fd, (error) => {
@@ -101,31 +101,31 @@ class NodeFile implements LogFile {
 }
 
 /** Returns a disk backed by files in `dir`, which is created durably if it is missing. */
-export function nodeDisk(folder: string, around: Around = (sync) => sync()): LogDisk {
-  if (fs.mkdirSync(folder, { recursive: true, mode: 0o700 }) !== undefined) {
-    syncPath(join(folder, '..'));
+export function nodeDisk(dir: string, wrapSync: SyncWrapper = (sync) => sync()): WalDisk {
+  if (fs.mkdirSync(dir, { recursive: true, mode: 0o700 }) !== undefined) {
+    syncPath(join(dir, '..'));
   }
   return {
-    path: (name) => join(folder, name),
-    list: () => fs.readdirSync(folder).sort(),
+    path: (name) => join(dir, name),
+    list: () => fs.readdirSync(dir).sort(),
     create(name, sizeBytes) {
-      const fd = fs.openSync(join(folder, name), 'w+', 0o600);
+      const fd = fs.openSync(join(dir, name), 'w+', 0o600);
       fs.ftruncateSync(fd, sizeBytes);
-      return new NodeFile(fd, sizeBytes, around);
+      return new NodeFile(fd, sizeBytes, wrapSync);
     },
     open(name) {
-      const fd = fs.openSync(join(folder, name), 'r+');
-      return new NodeFile(fd, fs.fstatSync(fd).size, around);
+      const fd = fs.openSync(join(dir, name), 'r+');
+      return new NodeFile(fd, fs.fstatSync(fd).size, wrapSync);
     },
     rename: (from, to) => {
-      fs.renameSync(join(folder, from), join(folder, to));
+      fs.renameSync(join(dir, from), join(dir, to));
     },
     remove: (name) => {
-      fs.rmSync(join(folder, name));
+      fs.rmSync(join(dir, name));
     },
-    syncFolder: () => {
-      syncPath(folder);
+    syncDir: () => {
+      syncPath(dir);
     },
-    draw: () => randomBytes(4).readUInt32LE(),
+    randomUint32: () => randomBytes(4).readUInt32LE(),
   };
 }

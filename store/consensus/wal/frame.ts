@@ -13,7 +13,7 @@
 // the first frame, which contains no client data.
 import { Buffer } from 'node:buffer';
 import { crc32 } from 'node:zlib';
-import type { LogFile } from './disk.js';
+import type { WalFile } from './disk.js';
 
 export const frameAlignment = 16;
 const headerBytes = 16;
@@ -21,12 +21,12 @@ const sectorBytes = 512;
 const scanChunkBytes = 1 << 20;
 
 /** The WAL has damage that a crash cannot explain. The store must not start from it. */
-export class LogCorruption extends Error {
+export class WalCorruptionError extends Error {
   readonly file: string;
   readonly offset: number;
 
-  constructor(file: string, offset: number, what: string) {
-    super(`write-ahead log ${file} is corrupt at offset ${offset}: ${what}`);
+  constructor(file: string, offset: number, reason: string) {
+    super(`write-ahead log ${file} is corrupt at offset ${offset}: ${reason}`);
     this.name = 'WalCorruptionError';
     this.file = file;
     this.offset = offset;
@@ -34,11 +34,11 @@ export class LogCorruption extends Error {
 }
 
 /** The seed of a file's first frame, and of all frames in files that predate per-file seeds. */
-export const openSeed = 0x57414c31;
+export const defaultSeed = 0x57414c31;
 
 /** @param random returns 32 unpredictable bits. */
-export function drawSeed(draw: () => number): number {
-  const seed = draw() >>> 0;
+export function generateSeed(random: () => number): number {
+  const seed = random() >>> 0;
   // Sixteen zero bytes must not be a valid header.
   return crc32(Buffer.alloc(12), seed) === 0 ? seed ^ 1 : seed;
 }
@@ -99,24 +99,24 @@ export interface ScanEnd {
  * @throws WalCorruptionError if the damage is not a torn write.
  */
 export function scanFrames(
-  file: LogFile,
+  file: WalFile,
   path: string,
   firstSequence: number,
-  each: (payload: Uint8Array) => number | undefined,
+  onFrame: (payload: Uint8Array) => number | undefined,
 ): ScanEnd {
   let offset = 0;
   let lastFrame = 0;
   let sequence = firstSequence;
-  let seed = openSeed;
-  const window = new Window(file);
+  let seed = defaultSeed;
+  const reader = new BufferedReader(file);
   for (;;) {
-    const header = readHeader(window.at(offset, headerBytes), seed);
+    const header = readHeader(reader.at(offset, headerBytes), seed);
     if (header?.sequence !== sequence >>> 0) break;
-    const payload = window.at(offset + headerBytes, header.length);
-    const whole =
+    const payload = reader.at(offset + headerBytes, header.length);
+    const isValid =
       payload.length === header.length && crc32(payload, header.sequence) === header.crc;
-    if (!whole) break;
-    seed = each(Buffer.from(payload)) ?? seed;
+    if (!isValid) break;
+    seed = onFrame(Buffer.from(payload)) ?? seed;
     lastFrame = offset;
     offset += frameBytes(header.length);
     sequence++;
@@ -126,8 +126,8 @@ export function scanFrames(
 }
 
 /** Returns the payload of the file's first frame, or undefined if that frame is invalid. */
-export function readFirstFrame(file: LogFile, sequence: number): Uint8Array | undefined {
-  const header = readHeader(file.read(0, headerBytes), openSeed);
+export function readFirstFrame(file: WalFile, sequence: number): Uint8Array | undefined {
+  const header = readHeader(file.read(0, headerBytes), defaultSeed);
   if (header?.sequence !== sequence >>> 0) return undefined;
   const payload = file.read(headerBytes, header.length);
   if (payload.length !== header.length) return undefined;
@@ -142,12 +142,12 @@ interface NextFrame {
 }
 
 /** Returns true if a torn write follows the last valid frame. Throws on any other damage. */
-function checkTail(file: LogFile, path: string, next: NextFrame): boolean {
+function checkTail(file: WalFile, path: string, next: NextFrame): boolean {
   const { offset: end, sequence, seed } = next;
   const header = readHeader(file.read(end, headerBytes), seed);
   const tail = scanTail(file, next);
   if (tail.laterFrame !== undefined) {
-    throw new LogCorruption(
+    throw new WalCorruptionError(
       path,
       end,
       `the frame is damaged, but a later one is intact at ${tail.laterFrame}`,
@@ -156,12 +156,16 @@ function checkTail(file: LogFile, path: string, next: NextFrame): boolean {
   if (header?.sequence === sequence >>> 0) {
     const bytes = file.read(end, frameBytes(header.length));
     if (bytes.length === frameBytes(header.length) && !hasZeroSector(bytes, end)) {
-      throw new LogCorruption(path, end, 'the last frame is complete but its checksum is wrong');
+      throw new WalCorruptionError(
+        path,
+        end,
+        'the last frame is complete but its checksum is wrong',
+      );
     }
     return true;
   }
   if (file.read(end, headerBytes).some((byte) => byte !== 0)) {
-    throw new LogCorruption(path, end, 'the frame header is damaged');
+    throw new WalCorruptionError(path, end, 'the frame header is damaged');
   }
   return !tail.isZero;
 }
@@ -175,7 +179,7 @@ interface Tail {
 /**
  * Scans the bytes after the last valid frame. They are usually zeros, which memcmp skips quickly.
  */
-function scanTail(file: LogFile, next: NextFrame): Tail {
+function scanTail(file: WalFile, next: NextFrame): Tail {
   const zeros = Buffer.alloc(scanChunkBytes);
   let isZero = true;
   for (let base = next.offset; base < file.sizeBytes; base += scanChunkBytes) {
@@ -195,14 +199,14 @@ function scanTail(file: LogFile, next: NextFrame): Tail {
 function findLaterFrame(
   chunk: Uint8Array,
   { sequence, seed }: NextFrame,
-  framesMax: number,
+  maxFrames: number,
 ): number | undefined {
-  const words = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
-  for (let at = 0; at + headerBytes <= words.length; at += frameAlignment) {
-    if (words.readUInt32LE(at + 12) === 0) continue; // Fast path for zeros.
-    const header = readHeader(words.subarray(at, at + headerBytes), seed);
+  const buffer = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+  for (let at = 0; at + headerBytes <= buffer.length; at += frameAlignment) {
+    if (buffer.readUInt32LE(at + 12) === 0) continue; // Fast path for zeros.
+    const header = readHeader(buffer.subarray(at, at + headerBytes), seed);
     const ahead = header ? (header.sequence - sequence) | 0 : 0;
-    if (ahead > 0 && ahead <= framesMax) return at;
+    if (ahead > 0 && ahead <= maxFrames) return at;
   }
   return undefined;
 }
@@ -219,12 +223,12 @@ function hasZeroSector(frame: Uint8Array, offset: number): boolean {
 }
 
 /** Buffers sequential reads, so that small frames do not each need a system call. */
-class Window {
-  readonly #file: LogFile;
+class BufferedReader {
+  readonly #file: WalFile;
   #base = 0;
   #bytes: Uint8Array = new Uint8Array(0);
 
-  constructor(file: LogFile) {
+  constructor(file: WalFile) {
     this.#file = file;
   }
 

@@ -9,7 +9,7 @@ export interface LogIdentity {
   readonly memberId: bigint;
 }
 
-export type LogRecord =
+export type WalRecord =
   | { readonly type: 'identity'; readonly identity: LogIdentity }
   | { readonly type: 'hard-state'; readonly hardState: HardState }
   | { readonly type: 'mark'; readonly mark: SnapshotMark }
@@ -18,9 +18,9 @@ export type LogRecord =
   | { readonly type: 'seed'; readonly seed: number };
 
 const code = { identity: 1, 'hard-state': 2, mark: 3, entry: 4, seed: 5 } as const;
-const entryHeadBytes = 1 + 4 + 8 + 8 + 1;
+const entryHeaderBytes = 1 + 4 + 8 + 8 + 1;
 
-export function encodeRecord(record: LogRecord): Uint8Array[] {
+export function encodeRecord(record: WalRecord): Uint8Array[] {
   switch (record.type) {
     case 'entry':
       return encodeEntry(record.entry);
@@ -51,21 +51,21 @@ export function encodeRecord(record: LogRecord): Uint8Array[] {
 }
 
 function encodeEntry(entry: Entry): Uint8Array[] {
-  const head = Buffer.allocUnsafe(entryHeadBytes);
-  head[0] = code.entry;
-  head.writeUInt32LE(entry.data.length, 1);
-  writeSafe(head, entry.index, 5);
-  writeSafe(head, entry.term, 13);
-  head[21] = entry.type === 'normal' ? 0 : 1;
-  return [head, entry.data];
+  const header = Buffer.allocUnsafe(entryHeaderBytes);
+  header[0] = code.entry;
+  header.writeUInt32LE(entry.data.length, 1);
+  writeSafeInteger(header, entry.index, 5);
+  writeSafeInteger(header, entry.term, 13);
+  header[21] = entry.type === 'normal' ? 0 : 1;
+  return [header, entry.data];
 }
 
 function encodeMark(mark: SnapshotMark): Uint8Array {
   const { voters, learners } = mark.membership;
   const bytes = Buffer.alloc(1 + 8 + 8 + 2 + 2 + 8 * (voters.length + learners.length));
   bytes[0] = code.mark;
-  writeSafe(bytes, mark.index, 1);
-  writeSafe(bytes, mark.term, 9);
+  writeSafeInteger(bytes, mark.index, 1);
+  writeSafeInteger(bytes, mark.term, 9);
   bytes.writeUInt16LE(voters.length, 17);
   bytes.writeUInt16LE(learners.length, 19);
   [...voters, ...learners].forEach((id, at) => bytes.writeBigUInt64LE(id, 21 + 8 * at));
@@ -76,45 +76,45 @@ function encodeMark(mark: SnapshotMark): Uint8Array {
  * Decodes a frame's payload. Its checksum was valid, so an unknown record type means that a newer
  * version wrote it, which is an error.
  */
-export function decodeRecords(payload: Uint8Array): LogRecord[] {
+export function decodeRecords(payload: Uint8Array): WalRecord[] {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
-  const records: LogRecord[] = [];
-  let at = 0;
-  while (at < bytes.length) {
-    const type = bytes[at];
+  const records: WalRecord[] = [];
+  let offset = 0;
+  while (offset < bytes.length) {
+    const type = bytes[offset];
     if (type === code.entry) {
-      const length = bytes.readUInt32LE(at + 1);
-      const end = at + entryHeadBytes + length;
+      const length = bytes.readUInt32LE(offset + 1);
+      const end = offset + entryHeaderBytes + length;
       const entry: Entry = {
-        index: readSafe(bytes, at + 5),
-        term: readSafe(bytes, at + 13),
-        type: bytes[at + 21] === 0 ? 'normal' : 'conf-change',
-        data: bytes.subarray(at + entryHeadBytes, end),
+        index: readSafeInteger(bytes, offset + 5),
+        term: readSafeInteger(bytes, offset + 13),
+        type: bytes[offset + 21] === 0 ? 'normal' : 'conf-change',
+        data: bytes.subarray(offset + entryHeaderBytes, end),
       };
       records.push({ type: 'entry', entry });
-      at = end;
+      offset = end;
     } else if (type === code['hard-state']) {
       const hardState = {
-        term: readSafe(bytes, at + 1),
-        vote: bytes.readBigUInt64LE(at + 9),
-        commit: readSafe(bytes, at + 17),
+        term: readSafeInteger(bytes, offset + 1),
+        vote: bytes.readBigUInt64LE(offset + 9),
+        commit: readSafeInteger(bytes, offset + 17),
       };
       records.push({ type: 'hard-state', hardState });
-      at += 25;
+      offset += 25;
     } else if (type === code.identity) {
       const identity = {
-        clusterId: bytes.readBigUInt64LE(at + 1),
-        memberId: bytes.readBigUInt64LE(at + 9),
+        clusterId: bytes.readBigUInt64LE(offset + 1),
+        memberId: bytes.readBigUInt64LE(offset + 9),
       };
       records.push({ type: 'identity', identity });
-      at += 17;
+      offset += 17;
     } else if (type === code.mark) {
-      const { mark, end } = decodeMark(bytes, at);
+      const { mark, end } = decodeMark(bytes, offset);
       records.push({ type: 'mark', mark });
-      at = end;
+      offset = end;
     } else if (type === code.seed) {
-      records.push({ type: 'seed', seed: bytes.readUInt32LE(at + 1) });
-      at += 5;
+      records.push({ type: 'seed', seed: bytes.readUInt32LE(offset + 1) });
+      offset += 5;
     } else {
       throw new Error(
         `unknown write-ahead log record type ${String(type)}: a newer version has written to this data directory`,
@@ -124,27 +124,31 @@ export function decodeRecords(payload: Uint8Array): LogRecord[] {
   return records;
 }
 
-function decodeMark(bytes: Buffer, at: number): { mark: SnapshotMark; end: number } {
-  const voterCount = bytes.readUInt16LE(at + 17);
-  const learnerCount = bytes.readUInt16LE(at + 19);
+function decodeMark(bytes: Buffer, offset: number): { mark: SnapshotMark; end: number } {
+  const voterCount = bytes.readUInt16LE(offset + 17);
+  const learnerCount = bytes.readUInt16LE(offset + 19);
   const ids = (from: number, count: number): bigint[] =>
     Array.from({ length: count }, (_, i) => bytes.readBigUInt64LE(from + 8 * i));
   const membership: Membership = {
-    voters: ids(at + 21, voterCount),
-    learners: ids(at + 21 + 8 * voterCount, learnerCount),
+    voters: ids(offset + 21, voterCount),
+    learners: ids(offset + 21 + 8 * voterCount, learnerCount),
   };
   return {
-    mark: { index: readSafe(bytes, at + 1), term: readSafe(bytes, at + 9), membership },
-    end: at + 21 + 8 * (voterCount + learnerCount),
+    mark: {
+      index: readSafeInteger(bytes, offset + 1),
+      term: readSafeInteger(bytes, offset + 9),
+      membership,
+    },
+    end: offset + 21 + 8 * (voterCount + learnerCount),
   };
 }
 
 // Writing a safe integer as two 32-bit halves is several times faster than converting to bigint.
-function writeSafe(bytes: Buffer, value: number, at: number): void {
+function writeSafeInteger(bytes: Buffer, value: number, at: number): void {
   bytes.writeUInt32LE(value >>> 0, at);
   bytes.writeUInt32LE(Math.floor(value / 0x1_0000_0000), at + 4);
 }
 
-function readSafe(bytes: Buffer, at: number): number {
+function readSafeInteger(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 0x1_0000_0000;
 }

@@ -3,18 +3,18 @@
 // HardState and snapshot mark, so earlier segments can be deleted once the mark covers their
 // entries.
 import assert from 'node:assert/strict';
-import type { LogDisk, LogFile } from './disk.js';
+import type { WalDisk, WalFile } from './disk.js';
 import {
-  drawSeed,
+  generateSeed,
   encodeFrame,
   frameBytes,
-  LogCorruption,
-  openSeed,
+  WalCorruptionError,
+  defaultSeed,
   readFirstFrame,
   scanFrames,
   type ScanEnd,
 } from './frame.js';
-import { decodeRecords, encodeRecord, type LogRecord } from './record.js';
+import { decodeRecords, encodeRecord, type WalRecord } from './record.js';
 
 interface Segment {
   readonly name: string;
@@ -23,16 +23,16 @@ interface Segment {
 }
 
 export class Segments {
-  readonly #disk: LogDisk;
+  readonly #disk: WalDisk;
   readonly #segmentBytes: number;
   readonly #segments: Segment[] = [];
-  #file: LogFile | undefined;
+  #file: WalFile | undefined;
   #offset = 0;
   #sequence = 1;
   /** The checksum seed of the open segment. */
-  #seed = openSeed;
+  #seed = defaultSeed;
 
-  constructor(disk: LogDisk, segmentBytes: number) {
+  constructor(disk: WalDisk, segmentBytes: number) {
     this.#disk = disk;
     this.#segmentBytes = segmentBytes;
   }
@@ -41,15 +41,19 @@ export class Segments {
    * Returns the header of the newest segment, or undefined if there are no segments.
    * @throws WalCorruptionError if the header is damaged.
    */
-  newestHead(): readonly LogRecord[] | undefined {
+  readNewestHeader(): readonly WalRecord[] | undefined {
     const name = this.#names().at(-1);
     if (name === undefined) return undefined;
     const file = this.#disk.open(name);
-    const head = readFirstFrame(file, sequenceOf(name));
+    const header = readFirstFrame(file, parseSequence(name));
     file.close();
-    if (!head)
-      throw new LogCorruption(this.#disk.path(name), 0, 'the segment header is missing or damaged');
-    return decodeRecords(head);
+    if (!header)
+      throw new WalCorruptionError(
+        this.#disk.path(name),
+        0,
+        'the segment header is missing or damaged',
+      );
+    return decodeRecords(header);
   }
 
   /**
@@ -57,31 +61,35 @@ export class Segments {
    * @param onFrame returns the log's last index after those records.
    * @throws WalCorruptionError if a segment is damaged or missing.
    */
-  read(each: (records: readonly LogRecord[], isHead: boolean, path: string) => number): void {
+  read(onFrame: (records: readonly WalRecord[], isHeader: boolean, path: string) => number): void {
     const names = this.#names();
     names.forEach((name, at) => {
       const path = this.#disk.path(name);
-      const sequence = sequenceOf(name);
+      const sequence = parseSequence(name);
       if (at > 0 && sequence !== this.#sequence)
-        throw new LogCorruption(path, 0, `expected the file of frame ${this.#sequence}`);
+        throw new WalCorruptionError(path, 0, `expected the file of frame ${this.#sequence}`);
       const file = this.#disk.open(name);
       const segment = { name, lastIndex: 0 };
       const end = scanFrames(file, path, sequence, (payload) => {
         const records = decodeRecords(payload);
-        const isHead = records[0]?.type === 'identity';
-        segment.lastIndex = each(records, isHead, path);
-        return isHead ? records.find((record) => record.type === 'seed')?.seed : undefined;
+        const isHeader = records[0]?.type === 'identity';
+        segment.lastIndex = onFrame(records, isHeader, path);
+        return isHeader ? records.find((record) => record.type === 'seed')?.seed : undefined;
       });
       // A segment is renamed into place only after its header is durable.
       if (end.offset === 0)
-        throw new LogCorruption(path, 0, 'the segment header is missing or damaged');
+        throw new WalCorruptionError(path, 0, 'the segment header is missing or damaged');
       this.#segments.push(segment);
       this.#sequence = end.nextSequence;
       if (at < names.length - 1) {
         if (end.torn)
-          throw new LogCorruption(path, end.offset, 'only the last segment may have a torn write');
+          throw new WalCorruptionError(
+            path,
+            end.offset,
+            'only the last segment may have a torn write',
+          );
         file.close();
-      } else this.#goOn(file, end);
+      } else this.#resume(file, end);
     });
   }
 
@@ -92,14 +100,14 @@ export class Segments {
    * @returns true if a new segment was started.
    */
   async append(
-    records: readonly LogRecord[],
+    records: readonly WalRecord[],
     lastIndex: number,
-    head: readonly LogRecord[],
+    header: readonly WalRecord[],
   ): Promise<boolean> {
     const parts = records.flatMap(encodeRecord);
-    const payloadBytes = bytesOf(parts);
+    const payloadBytes = totalBytes(parts);
     const isFull = !this.#file || this.#offset + frameBytes(payloadBytes) > this.#file.sizeBytes;
-    if (isFull) this.#roll(payloadBytes, lastIndex, head);
+    if (isFull) this.#roll(payloadBytes, lastIndex, header);
     const segment = this.#segments.at(-1);
     assert.ok(this.#file && segment, 'a segment is open');
     segment.lastIndex = lastIndex;
@@ -126,13 +134,13 @@ export class Segments {
   }
 
   /** Prepares the last segment for appending. */
-  #goOn(file: LogFile, end: ScanEnd): void {
+  #resume(file: WalFile, end: ScanEnd): void {
     if (end.torn) file.zeroFrom(end.offset);
     makeDurable(this.#disk, file, end);
     this.#offset = end.offset;
     this.#seed = end.seed;
     // Do not append to a segment that predates per-file seeds. The next save starts a new one.
-    if (end.seed === openSeed) file.close();
+    if (end.seed === defaultSeed) file.close();
     else this.#file = file;
   }
 
@@ -148,22 +156,22 @@ export class Segments {
    * Starts a new segment. It is created under a temporary name and renamed once its header is
    * durable, so recovery never sees a partial one.
    */
-  #roll(payloadBytes: number, lastIndex: number, head: readonly LogRecord[]): void {
+  #roll(payloadBytes: number, lastIndex: number, header: readonly WalRecord[]): void {
     const disk = this.#disk;
-    const seed = drawSeed(() => disk.draw());
-    const parts = [...head, { type: 'seed', seed } as const].flatMap(encodeRecord);
-    const needed = frameBytes(bytesOf(parts)) + frameBytes(payloadBytes);
+    const seed = generateSeed(() => disk.randomUint32());
+    const parts = [...header, { type: 'seed', seed } as const].flatMap(encodeRecord);
+    const needed = frameBytes(totalBytes(parts)) + frameBytes(payloadBytes);
     const name = `${hex(this.#sequence)}-${hex(lastIndex + 1)}.wal`;
     const file = disk.create(`${name}.tmp`, Math.max(this.#segmentBytes, needed));
     this.#file?.close();
     this.#file = file;
     this.#offset = 0;
-    this.#seed = openSeed;
+    this.#seed = defaultSeed;
     this.#write(parts);
     this.#seed = seed;
     file.syncNow();
     disk.rename(`${name}.tmp`, name);
-    disk.syncFolder();
+    disk.syncDir();
     this.#segments.push({ name, lastIndex });
   }
 }
@@ -174,15 +182,15 @@ export class Segments {
  * pages as clean. Nothing may be acknowledged until that frame is on disk. Earlier frames are
  * durable, because each write waits for the previous one.
  */
-function makeDurable(disk: LogDisk, file: LogFile, end: ScanEnd): void {
+function makeDurable(disk: WalDisk, file: WalFile, end: ScanEnd): void {
   file.write(end.lastFrame, file.read(end.lastFrame, end.offset - end.lastFrame));
   file.syncNow();
-  disk.syncFolder();
+  disk.syncDir();
 }
 
-const bytesOf = (parts: readonly Uint8Array[]): number =>
+const totalBytes = (parts: readonly Uint8Array[]): number =>
   parts.reduce((bytes, part) => bytes + part.length, 0);
 
-const sequenceOf = (name: string): number => parseInt(name.slice(0, 16), 16);
+const parseSequence = (name: string): number => parseInt(name.slice(0, 16), 16);
 
 const hex = (value: number): string => value.toString(16).padStart(16, '0');

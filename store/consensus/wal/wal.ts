@@ -3,11 +3,11 @@
 // disk, only the in-memory log is kept.
 import assert from 'node:assert/strict';
 import type { Entry, HardState, SnapshotMark, StableLog } from '../raft/message.js';
-import type { LogDisk } from './disk.js';
-import type { LogIdentity, LogRecord } from './record.js';
+import type { WalDisk } from './disk.js';
+import type { LogIdentity, WalRecord } from './record.js';
 import { Segments } from './segments.js';
 
-export interface RaftLogOptions {
+export interface WalOptions {
   /** The identity for a new WAL. An existing WAL keeps the identity that it was created with. */
   readonly identity: LogIdentity;
   /**
@@ -27,7 +27,7 @@ export interface SaveBatch {
 export const defaultSegmentBytes = 8 << 20;
 const emptyHardState: HardState = { term: 0, vote: 0n, commit: 0 };
 
-export class RaftLog implements StableLog {
+export class Wal implements StableLog {
   readonly #segments: Segments | undefined;
   #identity: LogIdentity;
   #mark: SnapshotMark;
@@ -42,7 +42,7 @@ export class RaftLog implements StableLog {
    * Replays the existing WAL and truncates a torn tail.
    * @throws WalCorruptionError, or an Error if the segments belong to different members.
    */
-  constructor(disk: LogDisk | undefined, options: RaftLogOptions) {
+  constructor(disk: WalDisk | undefined, options: WalOptions) {
     this.#identity = options.identity;
     this.#mark = options.start;
     if (!disk) return;
@@ -77,14 +77,14 @@ export class RaftLog implements StableLog {
     return this.#at(index).term;
   }
 
-  entries(from: number, to: number, bytesMax: number): readonly Entry[] {
+  entries(from: number, to: number, maxBytes: number): readonly Entry[] {
     assert.ok(from >= this.firstIndex && to <= this.lastIndex + 1, 'range is in the log');
     const start = from - this.firstIndex;
     let end = start;
     let bytes = 0;
     for (; end < to - this.firstIndex; end++) {
       bytes += this.#entries[end]?.data.length ?? 0;
-      if (bytes > bytesMax && end > start) break;
+      if (bytes > maxBytes && end > start) break;
     }
     return this.#entries.slice(start, end);
   }
@@ -106,14 +106,14 @@ export class RaftLog implements StableLog {
     // A new segment's header must hold the state from before this save, because it can survive a
     // crash that the save does not. A new commit index would point past the end of the log, and a
     // new snapshot mark would retain entries that the snapshot replaces.
-    const head: readonly LogRecord[] = [
+    const header: readonly WalRecord[] = [
       { type: 'identity', identity: this.#identity },
       { type: 'mark', mark: this.#mark },
       { type: 'hard-state', hardState: this.#hardState },
     ];
-    this.#remember(batch);
+    this.#updateMemory(batch);
     if (!this.#segments) return;
-    const isRolled = await this.#segments.append(recordsOf(batch), this.lastIndex, head);
+    const isRolled = await this.#segments.append(toRecords(batch), this.lastIndex, header);
     if (isRolled) this.#segments.dropCovered(this.#mark.index);
   }
 
@@ -124,10 +124,10 @@ export class RaftLog implements StableLog {
   compactTo(mark: SnapshotMark): void {
     if (mark.index <= this.#mark.index) return;
     assert.ok(mark.index <= this.lastIndex, 'only entries that exist are compacted');
-    const behind = this.#entries.slice(mark.index - this.#mark.index);
-    this.#entries.length -= behind.length;
-    this.#entriesBytes -= bytesOf(this.#entries);
-    this.#entries = behind;
+    const remaining = this.#entries.slice(mark.index - this.#mark.index);
+    this.#entries.length -= remaining.length;
+    this.#entriesBytes -= totalBytes(this.#entries);
+    this.#entries = remaining;
     this.#mark = mark;
   }
 
@@ -135,13 +135,13 @@ export class RaftLog implements StableLog {
    * Returns the index to compact to in order to retain a tail, ending at `limit`, of at most
    * `entries` entries and `bytes` bytes.
    */
-  markWithTail(limit: number, entries: number, bytes: number): number {
+  findCompactionIndex(limit: number, entries: number, bytes: number): number {
     let index = Math.min(limit, this.lastIndex);
     const floor = Math.max(this.#mark.index, index - entries);
-    let kept = 0;
+    let retainedBytes = 0;
     while (index > floor) {
-      kept += this.#at(index).data.length;
-      if (kept > bytes) break;
+      retainedBytes += this.#at(index).data.length;
+      if (retainedBytes > bytes) break;
       index--;
     }
     return index;
@@ -157,7 +157,7 @@ export class RaftLog implements StableLog {
     return entry;
   }
 
-  #remember(batch: SaveBatch): void {
+  #updateMemory(batch: SaveBatch): void {
     if (batch.hardState) this.#hardState = batch.hardState;
     if (batch.snapshot) {
       // A snapshot from the leader replaces the whole log (Raft §7).
@@ -169,19 +169,19 @@ export class RaftLog implements StableLog {
     if (!first) return;
     assert.ok(first.index >= this.firstIndex, 'committed entries are never overwritten');
     assert.ok(first.index <= this.lastIndex + 1, 'the log has no holes');
-    this.#entriesBytes -= bytesOf(this.#entries.splice(first.index - this.firstIndex));
+    this.#entriesBytes -= totalBytes(this.#entries.splice(first.index - this.firstIndex));
     for (const entry of batch.entries) this.#entries.push(entry);
-    this.#entriesBytes += bytesOf(batch.entries);
+    this.#entriesBytes += totalBytes(batch.entries);
   }
 
   #replay(segments: Segments): void {
     // Segments before the newest mark may have been deleted, so the log starts at that mark
     // regardless of older segment headers.
-    for (const record of segments.newestHead() ?? [])
+    for (const record of segments.readNewestHeader() ?? [])
       if (record.type === 'mark') this.#mark = record.mark;
-    segments.read((records, isHead, path) => {
+    segments.read((records, isHeader, path) => {
       for (const record of records) {
-        if (record.type === 'mark' && !isHead) this.#replaySnapshot(record.mark);
+        if (record.type === 'mark' && !isHeader) this.#replaySnapshot(record.mark);
         else this.#replayRecord(record, path);
       }
       return this.lastIndex;
@@ -193,10 +193,10 @@ export class RaftLog implements StableLog {
    */
   #replaySnapshot(mark: SnapshotMark): void {
     const isNewer = mark.index > this.#mark.index;
-    this.#remember({ entries: [], snapshot: isNewer ? mark : this.#mark });
+    this.#updateMemory({ entries: [], snapshot: isNewer ? mark : this.#mark });
   }
 
-  #replayRecord(record: LogRecord, path: string): void {
+  #replayRecord(record: WalRecord, path: string): void {
     switch (record.type) {
       case 'identity': {
         const { memberId, clusterId } = this.#identity;
@@ -216,7 +216,7 @@ export class RaftLog implements StableLog {
         if (mark.index <= this.#mark.index) return;
         if (mark.index <= this.lastIndex && this.term(mark.index) === mark.term)
           this.compactTo(mark);
-        else this.#remember({ entries: [], snapshot: mark });
+        else this.#updateMemory({ entries: [], snapshot: mark });
         return;
       }
       case 'seed':
@@ -224,17 +224,17 @@ export class RaftLog implements StableLog {
       case 'entry':
         // The backend already has this entry. Its segment was retained for later entries.
         if (record.entry.index <= this.#mark.index) return;
-        this.#remember({ entries: [record.entry] });
+        this.#updateMemory({ entries: [record.entry] });
     }
   }
 }
 
-function recordsOf({ entries, snapshot, hardState }: SaveBatch): readonly LogRecord[] {
-  const records: LogRecord[] = entries.map((entry) => ({ type: 'entry', entry }));
+function toRecords({ entries, snapshot, hardState }: SaveBatch): readonly WalRecord[] {
+  const records: WalRecord[] = entries.map((entry) => ({ type: 'entry', entry }));
   if (snapshot) records.unshift({ type: 'mark', mark: snapshot });
   if (hardState) records.push({ type: 'hard-state', hardState });
   return records;
 }
 
-const bytesOf = (entries: readonly Entry[]): number =>
+const totalBytes = (entries: readonly Entry[]): number =>
   entries.reduce((bytes, { data }) => bytes + data.length, 0);

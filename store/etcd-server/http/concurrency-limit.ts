@@ -1,9 +1,9 @@
 // Limits the number of concurrent HTTP responses. Excess requests wait in FIFO order.
 import type { ServerResponse } from 'node:http';
 
-export class Turns {
+export class ConcurrencyLimit {
   readonly #max: number;
-  #taken = 0;
+  #active = 0;
   readonly #waiting = new Set<() => void>();
 
   constructor(max: number) {
@@ -14,11 +14,11 @@ export class Turns {
    * Calls `begin` when a slot is free, unless the client disconnects first. The slot is released
    * when the response closes.
    */
-  take(response: ServerResponse, begin: () => void): void {
+  acquire(response: ServerResponse, begin: () => void): void {
     const start = (): void => {
-      this.#taken++;
+      this.#active++;
       response.once('close', () => {
-        this.#taken--;
+        this.#active--;
         this.#next();
       });
       begin();
@@ -30,7 +30,7 @@ export class Turns {
 
   #next(): void {
     const [start] = this.#waiting;
-    if (start === undefined || this.#taken >= this.#max) return;
+    if (start === undefined || this.#active >= this.#max) return;
     this.#waiting.delete(start);
     start();
   }

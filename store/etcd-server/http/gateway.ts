@@ -3,18 +3,18 @@
 // the user. A client certificate authenticates only the connection.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Metadata } from '@grpc/grpc-js';
-import type { Caller, StoreNode } from '../../member-api.js';
-import { CallError, statusCode, type Call, type Served } from '../handler-types.js';
-import { callerOf } from '../caller-identity.js';
+import type { Caller, MemberApi } from '../../member-api.js';
+import { CallError, statusCode, type Call, type MethodHandler } from '../handler-types.js';
+import { resolveCaller } from '../caller-identity.js';
 import { checkCall } from '../grpc-call.js';
-import { cutUnread } from '../slow-reader-timeout.js';
+import { abortOnSlowReader } from '../slow-reader-timeout.js';
 import { gatewayPaths } from './gateway-paths.js';
-import { answerError, statusOf } from './http-status.js';
+import { sendGatewayError, toGatewayStatus } from './http-status.js';
 import { JsonLines } from './json-lines.js';
 import { messageFromJson, messageToJson } from './json-messages.js';
-import { JsonValues } from './json-stream-splitter.js';
-import { writeLongJson } from './streaming-json.js';
-import { Turns } from './concurrency-limit.js';
+import { JsonStreamSplitter } from './json-stream-splitter.js';
+import { writeStreamingJson } from './streaming-json.js';
+import { ConcurrencyLimit } from './concurrency-limit.js';
 
 export interface GatewayOptions {
   /** etcd --max-request-bytes. */
@@ -23,7 +23,7 @@ export interface GatewayOptions {
    * etcd --max-concurrent-streams, which limits etcd's gateway because it uses one gRPC connection.
    * Excess calls wait.
    */
-  readonly callsMax: number;
+  readonly maxCalls: number;
   /** A response is aborted if the client reads nothing for this long. */
   readonly unreadMs: number;
   /** Called with unexpected errors. */
@@ -34,44 +34,44 @@ export interface GatewayOptions {
 const overheadBytes = 512 * 1024;
 const charactersPerByte = 4 / 3;
 /** The gateway prefix before etcd 3.4, which etcd still serves. */
-const formerRoot = /^\/v3beta\//;
+const legacyPrefix = /^\/v3beta\//;
 
 export class Gateway {
-  readonly #node: StoreNode;
-  readonly #served: ReadonlyMap<string, Served>;
-  readonly #charactersMax: number;
+  readonly #node: MemberApi;
+  readonly #handlers: ReadonlyMap<string, MethodHandler>;
+  readonly #maxCharacters: number;
   readonly #report: (error: unknown) => void;
-  readonly #turns: Turns;
+  readonly #limit: ConcurrencyLimit;
   readonly #unreadMs: number;
 
   constructor(
-    node: StoreNode,
-    served: readonly Served[],
-    { maxRequestBytes, callsMax, unreadMs, report }: GatewayOptions,
+    node: MemberApi,
+    served: readonly MethodHandler[],
+    { maxRequestBytes, maxCalls, unreadMs, report }: GatewayOptions,
   ) {
     this.#report = report;
-    this.#turns = new Turns(callsMax);
+    this.#limit = new ConcurrencyLimit(maxCalls);
     this.#unreadMs = unreadMs;
     this.#node = node;
-    this.#served = new Map(served.map((each) => [each.method.path, each]));
-    this.#charactersMax = Math.ceil((maxRequestBytes + overheadBytes) * charactersPerByte);
+    this.#handlers = new Map(served.map((each) => [each.method.path, each]));
+    this.#maxCharacters = Math.ceil((maxRequestBytes + overheadBytes) * charactersPerByte);
   }
 
   /** Returns false if the path does not belong to the gateway. */
-  handle(request: IncomingMessage, response: ServerResponse, asked: string): boolean {
-    const path = asked.replace(formerRoot, '/v3/');
+  handle(request: IncomingMessage, response: ServerResponse, requestPath: string): boolean {
+    const path = requestPath.replace(legacyPrefix, '/v3/');
     if (path !== '/v3' && !path.startsWith('/v3/')) return false;
     const method = Object.hasOwn(gatewayPaths, path) ? gatewayPaths[path] : undefined;
-    const served = method && this.#served.get(`/${method}`);
+    const served = method && this.#handlers.get(`/${method}`);
     if (!served) {
-      answerError(response, { code: statusCode.notFound, http: 404, message: 'Not Found' });
+      sendGatewayError(response, { code: statusCode.notFound, http: 404, message: 'Not Found' });
     } else if (request.method !== 'POST') {
       response.setHeader('Allow', 'POST');
       const message = 'Method Not Allowed';
-      answerError(response, { code: statusCode.unimplemented, http: 405, message });
+      sendGatewayError(response, { code: statusCode.unimplemented, http: 405, message });
     } else {
-      this.#turns.take(response, () => {
-        cutUnread(response, this.#unreadMs, () => response.destroy());
+      this.#limit.acquire(response, () => {
+        abortOnSlowReader(response, this.#unreadMs, () => response.destroy());
         if (served.type === 'unary') void this.#runUnary(served, request, response);
         else this.#runStream(served, request, response);
       });
@@ -80,29 +80,29 @@ export class Gateway {
   }
 
   async #runUnary(
-    { method, handle }: Extract<Served, { type: 'unary' }>,
+    { method, handle }: Extract<MethodHandler, { type: 'unary' }>,
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
     const call = new GatewayCall(this.#node, request, response);
     try {
       const values: unknown[] = [];
-      for await (const each of jsonValuesOf(request, this.#charactersMax)) values.push(each);
+      for await (const each of readJsonValues(request, this.#maxCharacters)) values.push(each);
       // As in etcd, any values after the first are ignored.
       const message = messageFromJson(method.request.name, values[0]);
       call.check(method.path, message);
-      const answered = await handle(message, call);
+      const result = await handle(message, call);
       response.setHeader('Content-Type', 'application/json');
       const { name } = method.response;
-      if (Buffer.isBuffer(answered)) await writeLongJson(response, name, answered, call.signal);
-      else response.end(JSON.stringify(messageToJson(name, answered)));
+      if (Buffer.isBuffer(result)) await writeStreamingJson(response, name, result, call.signal);
+      else response.end(JSON.stringify(messageToJson(name, result)));
     } catch (error) {
-      answerError(response, statusOf(error, this.#report));
+      sendGatewayError(response, toGatewayStatus(error, this.#report));
     }
   }
 
   #runStream(
-    { method, handle }: Extract<Served, { type: 'stream' }>,
+    { method, handle }: Extract<MethodHandler, { type: 'stream' }>,
     request: IncomingMessage,
     response: ServerResponse,
   ): void {
@@ -121,29 +121,30 @@ export class Gateway {
     response.once('close', () => {
       incoming.closed();
     });
-    const ask = (value: unknown) => incoming.message(messageFromJson(method.request.name, value));
-    const take = async (): Promise<void> => {
+    const deliver = (value: unknown) =>
+      incoming.message(messageFromJson(method.request.name, value));
+    const readRequests = async (): Promise<void> => {
       let asked = 0;
-      for await (const value of jsonValuesOf(request, this.#charactersMax))
-        if (method.requestStream || asked++ === 0) await ask(value);
+      for await (const value of readJsonValues(request, this.#maxCharacters))
+        if (method.requestStream || asked++ === 0) await deliver(value);
       // An empty body is an empty message.
-      if (!method.requestStream && asked === 0) await ask(undefined);
+      if (!method.requestStream && asked === 0) await deliver(undefined);
       incoming.halfClosed();
     };
-    take().catch((error: unknown) => {
+    readRequests().catch((error: unknown) => {
       out.end(error);
     });
   }
 }
 
 /** Throws CallError. */
-async function* jsonValuesOf(request: IncomingMessage, charactersMax: number): AsyncGenerator {
-  const values = new JsonValues(charactersMax);
-  for await (const chunk of bodyOf(request)) yield* values.push(chunk);
+async function* readJsonValues(request: IncomingMessage, maxCharacters: number): AsyncGenerator {
+  const values = new JsonStreamSplitter(maxCharacters);
+  for await (const chunk of readBody(request)) yield* values.push(chunk);
   yield* values.end();
 }
 
-async function* bodyOf(request: IncomingMessage): AsyncGenerator<Uint8Array> {
+async function* readBody(request: IncomingMessage): AsyncGenerator<Uint8Array> {
   try {
     // Keep the socket open on an early return, so that the response can still be sent.
     for await (const chunk of request.iterator({ destroyOnReturn: false }))
@@ -158,10 +159,10 @@ async function* bodyOf(request: IncomingMessage): AsyncGenerator<Uint8Array> {
 class GatewayCall implements Call {
   readonly signal: AbortSignal;
   readonly needsLeader: boolean;
-  readonly #node: StoreNode;
+  readonly #node: MemberApi;
   readonly #token: string | undefined;
 
-  constructor(node: StoreNode, { headers }: IncomingMessage, response: ServerResponse) {
+  constructor(node: MemberApi, { headers }: IncomingMessage, response: ServerResponse) {
     const aborting = new AbortController();
     response.once('close', () => {
       aborting.abort();
@@ -169,7 +170,8 @@ class GatewayCall implements Call {
     this.signal = aborting.signal;
     this.needsLeader = headers['grpc-metadata-hasleader'] === 'true';
     this.#node = node;
-    this.#token = tokenOf(headers['grpc-metadata-token']) ?? tokenOf(headers.authorization);
+    this.#token =
+      parseTokenHeader(headers['grpc-metadata-token']) ?? parseTokenHeader(headers.authorization);
   }
 
   get isOver(): boolean {
@@ -177,19 +179,19 @@ class GatewayCall implements Call {
   }
 
   caller(): Promise<Caller> {
-    return callerOf(this.#node, this.#token);
+    return resolveCaller(this.#node, this.#token);
   }
 
   /** Throws a StoreError if the call must be rejected before its handler runs. */
   check(path: string, message: unknown): void {
     const metadata = new Metadata();
     if (this.needsLeader) metadata.set('hasleader', 'true');
-    const refusal = checkCall(this.#node, path, metadata, message);
-    if (refusal) throw refusal;
+    const rejection = checkCall(this.#node, path, metadata, message);
+    if (rejection) throw rejection;
   }
 }
 
-function tokenOf(header: string | readonly string[] | undefined): string | undefined {
+function parseTokenHeader(header: string | readonly string[] | undefined): string | undefined {
   const text = typeof header === 'string' ? header : header?.[0];
   return text?.replace(/^Bearer /i, '');
 }

@@ -1,15 +1,15 @@
 // Routes non-gRPC requests to the JSON gateway, the health endpoints and /metrics. The
 // --listen-metrics-urls use the same handler without the gateway.
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { metricsContentType, metricsText, type MetricFamily } from '../../../runtime/metrics.js';
-import type { StoreNode } from '../../member-api.js';
+import { metricsContentType, formatMetrics, type MetricFamily } from '../../../runtime/metrics.js';
+import type { MemberApi } from '../../member-api.js';
 import type { HttpHandler } from '../grpc-http-mux.js';
 import type { Gateway } from './gateway.js';
-import { leaveBody } from './http-status.js';
+import { abandonRequestBody } from './http-status.js';
 import { isStatusPage, statusPage, type Page } from './health-endpoints.js';
 
-export interface HttpParts {
-  readonly node: StoreNode;
+export interface HttpHandlerDeps {
+  readonly node: MemberApi;
   readonly metrics: () => readonly MetricFamily[];
   /** If absent, only health and metrics are served. */
   readonly gateway?: Gateway;
@@ -17,17 +17,17 @@ export interface HttpParts {
   readonly report: (error: unknown) => void;
 }
 
-export function httpHandler(parts: HttpParts): HttpHandler {
+export function httpHandler(deps: HttpHandlerDeps): HttpHandler {
   return (request, response) => {
-    const { path, query } = targetOf(request);
-    if (parts.gateway?.handle(request, response, path)) return;
-    pageFor(parts, request.method ?? '', path, query).then(
+    const { path, query } = splitUrl(request);
+    if (deps.gateway?.handle(request, response, path)) return;
+    renderPage(deps, request.method ?? '', path, query).then(
       (page) => {
-        answer(response, page);
+        sendPage(response, page);
       },
       (error: unknown) => {
-        parts.report(error);
-        answer(response, { status: 500, type: 'text/plain', body: 'internal error\n' });
+        deps.report(error);
+        sendPage(response, { status: 500, type: 'text/plain', body: 'internal error\n' });
       },
     );
   };
@@ -37,8 +37,8 @@ const plainText = 'text/plain; charset=utf-8';
 const notFound: Page = { status: 404, type: plainText, body: '404 page not found\n' };
 const notAllowed: Page = { status: 405, type: plainText, body: 'Method Not Allowed\n' };
 
-async function pageFor(
-  { node, metrics }: HttpParts,
+async function renderPage(
+  { node, metrics }: HttpHandlerDeps,
   method: string,
   path: string,
   query: URLSearchParams,
@@ -46,12 +46,12 @@ async function pageFor(
   const isMetrics = path === '/metrics';
   if (!isMetrics && !isStatusPage(path)) return notFound;
   if (method !== 'GET' && method !== 'HEAD') return notAllowed;
-  if (isMetrics) return { status: 200, type: metricsContentType, body: metricsText(metrics()) };
+  if (isMetrics) return { status: 200, type: metricsContentType, body: formatMetrics(metrics()) };
   return statusPage(node, path, query);
 }
 
-function answer(response: ServerResponse, { status, type, body }: Page): void {
-  leaveBody(response);
+function sendPage(response: ServerResponse, { status, type, body }: Page): void {
+  abandonRequestBody(response);
   if (status === notAllowed.status) response.setHeader('Allow', 'GET');
   response.setHeader('X-Content-Type-Options', 'nosniff');
   response.setHeader('Content-Type', type);
@@ -60,7 +60,7 @@ function answer(response: ServerResponse, { status, type, body }: Page): void {
 }
 
 /** Splits the URL without validating it. A malformed URL matches no route. */
-function targetOf({ url = '' }: IncomingMessage): { path: string; query: URLSearchParams } {
+function splitUrl({ url = '' }: IncomingMessage): { path: string; query: URLSearchParams } {
   const [path = '', query = ''] = url.split('?', 2);
   return { path, query: new URLSearchParams(query) };
 }

@@ -1,7 +1,7 @@
 // etcd's unauthenticated status endpoints: /version, /health (since etcd 3.0), and /livez and
 // /readyz with a subpath per check (since 3.5.11).
 import { StoreError } from '../../errors.js';
-import type { StoreNode } from '../../member-api.js';
+import type { MemberApi } from '../../member-api.js';
 import { clusterVersion, etcdVersion, storageVersion } from '../version.js';
 
 export interface Page {
@@ -19,7 +19,7 @@ export function isStatusPage(path: string): boolean {
 
 /** `path` must satisfy isStatusPage. */
 export async function statusPage(
-  node: StoreNode,
+  node: MemberApi,
   path: string,
   query: URLSearchParams,
 ): Promise<Page> {
@@ -33,7 +33,7 @@ export async function statusPage(
 function checksAt(path: string): readonly CheckName[] | undefined {
   const [, root = '', name, ...more] = path.replace(/\/$/, '').split('/');
   if ((root !== 'livez' && root !== 'readyz') || more.length > 0) return undefined;
-  const names = checksOf[root];
+  const names = checksByEndpoint[root];
   return name === undefined
     ? names
     : names.some((each) => each === name)
@@ -51,7 +51,7 @@ function versionPage(): Page {
 }
 
 /** Serves the subset of Go's expvar page that applies to this server. */
-async function variablesPage(node: StoreNode): Promise<Page> {
+async function variablesPage(node: MemberApi): Promise<Page> {
   const { memberId } = node.header();
   const { leader, raftTerm, raftIndex, raftAppliedIndex } = await node.maintenance.status();
   const { rss, heapUsed, heapTotal } = process.memoryUsage();
@@ -70,14 +70,14 @@ async function variablesPage(node: StoreNode): Promise<Page> {
 }
 
 /** `?exclude=NOSPACE` ignores an alarm. `?serializable=true` checks only the local member. */
-async function healthPage(node: StoreNode, query: URLSearchParams): Promise<Page> {
-  const reason = await illness(node, query);
+async function healthPage(node: MemberApi, query: URLSearchParams): Promise<Page> {
+  const reason = await unhealthyReason(node, query);
   const body = JSON.stringify({ health: reason === '' ? 'true' : 'false', reason });
   return { status: reason === '' ? 200 : 503, type: json, body };
 }
 
 /** Returns an empty string if the member is healthy. */
-async function illness(node: StoreNode, query: URLSearchParams): Promise<string> {
+async function unhealthyReason(node: MemberApi, query: URLSearchParams): Promise<string> {
   const excluded = query.getAll('exclude').map((name) => name.toLowerCase());
   const isLocal = query.get('serializable') === 'true';
   const { alarms } = await node.storeFor().status();
@@ -88,7 +88,7 @@ async function illness(node: StoreNode, query: URLSearchParams): Promise<string>
   return failure === undefined ? '' : `RANGE ERROR:${failure}`;
 }
 
-async function readFailure(node: StoreNode, linearizable: boolean): Promise<string | undefined> {
+async function readFailure(node: MemberApi, linearizable: boolean): Promise<string | undefined> {
   try {
     const key = Buffer.from('health');
     await node.storeFor().range({ key, limit: 1, keysOnly: true, linearizable });
@@ -99,7 +99,7 @@ async function readFailure(node: StoreNode, linearizable: boolean): Promise<stri
   }
 }
 
-type Check = (node: StoreNode) => Promise<string | undefined>;
+type Check = (node: MemberApi) => Promise<string | undefined>;
 
 /** Each check returns the reason for its failure, or undefined. */
 const checks = {
@@ -114,14 +114,14 @@ const checks = {
 
 type CheckName = keyof typeof checks;
 
-const checksOf: Readonly<Record<'livez' | 'readyz', readonly CheckName[]>> = {
+const checksByEndpoint: Readonly<Record<'livez' | 'readyz', readonly CheckName[]>> = {
   livez: ['serializable_read'],
   readyz: ['data_corruption', 'linearizable_read', 'non_learner', 'serializable_read'],
 };
 
 /** `?exclude=NAME` and `?allowlist=NAME` select the checks. `?verbose` lists their results. */
 async function checksPage(
-  node: StoreNode,
+  node: MemberApi,
   path: string,
   names: readonly CheckName[],
   query: URLSearchParams,
@@ -136,13 +136,13 @@ async function checksPage(
     (name) => !excluded.includes(name) && (allowed.length === 0 || allowed.includes(name)),
   );
   let report = '';
-  let isWell = true;
+  let isHealthy = true;
   for (const name of chosen) {
     const failure = await checks[name](node);
     report += failure === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${failure}\n`;
-    isWell &&= failure === undefined;
+    isHealthy &&= failure === undefined;
   }
-  if (!isWell)
+  if (!isHealthy)
     return { status: 503, type: plainText, body: `${report}${path.slice(1)} check failed\n` };
   const body = query.has('verbose') ? `${report}ok\n` : 'ok\n';
   return { status: 200, type: plainText, body };

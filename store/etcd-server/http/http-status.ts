@@ -1,7 +1,7 @@
 // Formats gateway errors with the gRPC status, the corresponding HTTP status and etcd's message.
 import { STATUS_CODES, type ServerResponse } from 'node:http';
 import { Http2ServerResponse } from 'node:http2';
-import { statusOf as grpcStatusOf } from '../grpc-call.js';
+import { toGrpcStatus as grpcStatusOf } from '../grpc-call.js';
 
 export interface CallStatus {
   /** The gRPC status code. */
@@ -16,26 +16,29 @@ const httpStatuses = [
 ];
 const unauthenticated = 16;
 
-export function statusOf(error: unknown, report: (error: unknown) => void): CallStatus {
+export function toGatewayStatus(error: unknown, report: (error: unknown) => void): CallStatus {
   const { code, details } = grpcStatusOf(error, report);
   const http = code === unauthenticated ? 401 : (httpStatuses[code] ?? 500);
   return { code, message: details, http };
 }
 
 /** Sends the fields of every gateway version: `error` (3.4), and `message` and `code` (all). */
-export function answerError(response: ServerResponse, { code, http, message }: CallStatus): void {
+export function sendGatewayError(
+  response: ServerResponse,
+  { code, http, message }: CallStatus,
+): void {
   if (response.headersSent || response.destroyed) {
     response.destroy();
     return;
   }
-  leaveBody(response);
+  abandonRequestBody(response);
   response.statusCode = http;
   response.setHeader('Content-Type', 'application/json');
   response.end(JSON.stringify({ error: message, message, code }));
 }
 
 /** Closes the connection or stream after the response, instead of reading the rest of the body. */
-export function leaveBody(response: ServerResponse): void {
+export function abandonRequestBody(response: ServerResponse): void {
   if (response.req.complete) return;
   const either: unknown = response;
   if (!(either instanceof Http2ServerResponse)) {

@@ -1,15 +1,15 @@
 // Writes a streaming response as one JSON object per line.
 import type { ServerResponse } from 'node:http';
-import type { Outgoing } from '../handler-types.js';
+import type { ResponseStream } from '../handler-types.js';
 import type { MessageType } from '../codec.js';
-import { answerError, errorLine, statusOf } from './http-status.js';
+import { sendGatewayError, errorLine, toGatewayStatus } from './http-status.js';
 import { messageToJson } from './json-messages.js';
 
-export class JsonLines implements Outgoing<unknown> {
+export class JsonLines implements ResponseStream<unknown> {
   readonly #response: ServerResponse;
   readonly #type: MessageType<unknown>;
   readonly #report: (error: unknown) => void;
-  #isOver = false;
+  #isEnded = false;
 
   constructor(
     response: ServerResponse,
@@ -22,25 +22,25 @@ export class JsonLines implements Outgoing<unknown> {
   }
 
   send(message: unknown): boolean {
-    if (this.#isOver || this.#response.destroyed) return true;
+    if (this.#isEnded || this.#response.destroyed) return true;
     this.#begin();
-    const whole = Buffer.isBuffer(message) ? this.#type.decode(message) : message;
-    const result = messageToJson(this.#type.name, whole);
+    const decoded = Buffer.isBuffer(message) ? this.#type.decode(message) : message;
+    const result = messageToJson(this.#type.name, decoded);
     return this.#response.write(`${JSON.stringify({ result })}\n`);
   }
 
   /** A stream that fails before its first message gets an ordinary error response. */
   end(error?: unknown): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+    if (this.#isEnded) return;
+    this.#isEnded = true;
     if (error === undefined) {
       this.#begin();
       this.#response.end();
       return;
     }
-    const status = statusOf(error, this.#report);
+    const status = toGatewayStatus(error, this.#report);
     if (this.#response.headersSent) this.#response.end(errorLine(status));
-    else answerError(this.#response, status);
+    else sendGatewayError(this.#response, status);
   }
 
   #begin(): void {

@@ -3,7 +3,7 @@
 // lowerCamelCase names, JSON numbers for integers and enums, and null. Unknown fields are ignored.
 import { CallError, statusCode } from '../handler-types.js';
 import { untypedMessage } from '../codec.js';
-import { schema, type FieldRow } from '../schema.js';
+import { schema, type ProtoFieldDescriptor } from '../schema.js';
 
 interface Struct {
   readonly [name: string]: unknown;
@@ -31,7 +31,7 @@ function isZero(value: unknown): boolean {
   return value === 0 || value === 0n || value === '' || value === false;
 }
 
-function valueToJson(field: FieldRow, value: unknown): unknown {
+function valueToJson(field: ProtoFieldDescriptor, value: unknown): unknown {
   switch (field.kind) {
     case 'message':
       return messageToJson(field.type, value);
@@ -61,65 +61,67 @@ function enumName(type: string, number: number): string | undefined {
  */
 export function messageFromJson(name: string, json: unknown): unknown {
   const type = untypedMessage(name);
-  const part = structOf(name, json ?? {});
+  const partial = parseStruct(name, json ?? {});
   try {
-    return type.decode(type.encode(part));
+    return type.decode(type.encode(partial));
   } catch (error) {
-    throw wrong(`${name}: ${String(error)}`);
+    throw invalidArgumentError(`${name}: ${String(error)}`);
   }
 }
 
-function structOf(name: string, json: unknown): Record<string, unknown> {
+function parseStruct(name: string, json: unknown): Record<string, unknown> {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
-    throw wrong(`${name} must be a JSON object`);
+    throw invalidArgumentError(`${name} must be a JSON object`);
   const fields = fieldsByJsonName(name);
-  const part: Record<string, unknown> = {};
+  const partial: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(json)) {
     const field = fields.get(key);
     if (field === undefined || value === null) continue;
-    part[field.name] = field.isRepeated ? listOf(field, value) : valueOf(field, value);
+    partial[field.name] = field.isRepeated ? parseList(field, value) : parseValue(field, value);
   }
-  return part;
+  return partial;
 }
 
-function listOf(field: FieldRow, json: unknown): unknown[] {
-  if (!Array.isArray(json)) throw wrong(`${field.name} must be a list`);
-  return json.map((each: unknown) => valueOf(field, each));
+function parseList(field: ProtoFieldDescriptor, json: unknown): unknown[] {
+  if (!Array.isArray(json)) throw invalidArgumentError(`${field.name} must be a list`);
+  return json.map((each: unknown) => parseValue(field, each));
 }
 
-function valueOf(field: FieldRow, json: unknown): unknown {
+function parseValue(field: ProtoFieldDescriptor, json: unknown): unknown {
   switch (field.kind) {
     case 'message':
-      return structOf(field.type, json);
+      return parseStruct(field.type, json);
     case 'bytes':
-      return bytesOf(field, json);
+      return parseBytes(field, json);
     case 'string':
-      if (typeof json !== 'string') throw wrong(`${field.name} must be a string`);
+      if (typeof json !== 'string') throw invalidArgumentError(`${field.name} must be a string`);
       return json;
     case 'bool':
-      if (typeof json !== 'boolean') throw wrong(`${field.name} must be true or false`);
+      if (typeof json !== 'boolean')
+        throw invalidArgumentError(`${field.name} must be true or false`);
       return json;
     case 'enum':
-      return enumOf(field, json);
+      return parseEnum(field, json);
     default:
-      return numberOf(field, json);
+      return parseInteger(field, json);
   }
 }
 
 /** Accepts standard and URL-safe base64, with or without padding. */
-function bytesOf({ name }: FieldRow, json: unknown): Uint8Array {
+function parseBytes({ name }: ProtoFieldDescriptor, json: unknown): Uint8Array {
   const text = typeof json === 'string' ? json.replace(/={1,2}$/, '') : undefined;
   if (text === undefined || !/^[\w+/-]*$/.test(text) || text.length % 4 === 1)
-    throw wrong(`${name} must be bytes in base64`);
+    throw invalidArgumentError(`${name} must be bytes in base64`);
   return Buffer.from(text, 'base64');
 }
 
-function enumOf({ name, type }: FieldRow, json: unknown): number {
+function parseEnum({ name, type }: ProtoFieldDescriptor, json: unknown): number {
   if (typeof json === 'number' && Number.isInteger(json)) return json;
   const numbers = schema.enums.get(type) ?? {};
   const number =
     typeof json === 'string' && Object.hasOwn(numbers, json) ? numbers[json] : undefined;
-  if (number === undefined) throw wrong(`unknown value ${JSON.stringify(json)} for ${name}`);
+  if (number === undefined)
+    throw invalidArgumentError(`unknown value ${JSON.stringify(json)} for ${name}`);
   return number;
 }
 
@@ -130,23 +132,23 @@ const limits = {
   uint64: [0n, 2n ** 64n - 1n],
 } as const;
 
-function numberOf(field: FieldRow, json: unknown): number | bigint {
+function parseInteger(field: ProtoFieldDescriptor, json: unknown): number | bigint {
   const text = typeof json === 'number' ? String(json) : json;
   if (typeof text !== 'string' || !/^-?\d{1,20}$/.test(text))
-    throw wrong(`${field.name} must be an integer`);
+    throw invalidArgumentError(`${field.name} must be an integer`);
   const number = BigInt(text);
   // Safe because parseValue handles the other kinds.
   const [min, max] = limits[field.kind as keyof typeof limits];
-  if (number < min || number > max) throw wrong(`${field.name} is out of range`);
+  if (number < min || number > max) throw invalidArgumentError(`${field.name} is out of range`);
   if (field.isIdentity) return number;
   const counter = Number(number);
-  if (!Number.isSafeInteger(counter)) throw wrong(`${field.name} is out of range`);
+  if (!Number.isSafeInteger(counter)) throw invalidArgumentError(`${field.name} is out of range`);
   return counter;
 }
 
-const byJsonName = new Map<string, ReadonlyMap<string, FieldRow>>();
+const byJsonName = new Map<string, ReadonlyMap<string, ProtoFieldDescriptor>>();
 
-function fieldsByJsonName(name: string): ReadonlyMap<string, FieldRow> {
+function fieldsByJsonName(name: string): ReadonlyMap<string, ProtoFieldDescriptor> {
   let fields = byJsonName.get(name);
   if (!fields) {
     fields = new Map(
@@ -164,10 +166,10 @@ function camelCase(name: string): string {
   return name.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-function fieldsOf(name: string): readonly FieldRow[] {
+function fieldsOf(name: string): readonly ProtoFieldDescriptor[] {
   return untypedMessage(name).fields;
 }
 
-function wrong(why: string): CallError {
-  return new CallError(statusCode.invalidArgument, why);
+function invalidArgumentError(message: string): CallError {
+  return new CallError(statusCode.invalidArgument, message);
 }

@@ -12,20 +12,20 @@ const character = {
 } as const;
 
 /** Bounds the recursion of the message parser. Nested transactions need only a few levels. */
-const depthMax = 1_000;
+const maxDepth = 1_000;
 
-export class JsonValues {
-  readonly #charactersMax: number;
+export class JsonStreamSplitter {
+  readonly #maxCharacters: number;
   readonly #decoder = new TextDecoder('utf-8', { fatal: true });
   /** The buffered input of the current value. `#offset` is how far it has been scanned. */
   #text = '';
-  #at = 0;
+  #offset = 0;
   #depth = 0;
   #isInString = false;
 
   /** @param maxCharacters The size limit of one value. A larger value is ResourceExhausted. */
-  constructor(charactersMax: number) {
-    this.#charactersMax = charactersMax;
+  constructor(maxCharacters: number) {
+    this.#maxCharacters = maxCharacters;
   }
 
   /** Returns the values that this chunk completes. Throws a CallError for invalid input. */
@@ -35,11 +35,11 @@ export class JsonValues {
     for (let end = this.#endOfValue(); end !== undefined; end = this.#endOfValue()) {
       values.push(parse(this.#text.slice(0, end)));
       this.#text = this.#text.slice(end).trimStart();
-      this.#at = 0;
+      this.#offset = 0;
     }
-    if (this.#text.length > this.#charactersMax) {
-      const why = `grpc: received message larger than max (${this.#text.length} vs. ${this.#charactersMax})`;
-      throw new CallError(statusCode.resourceExhausted, why);
+    if (this.#text.length > this.#maxCharacters) {
+      const message = `grpc: received message larger than max (${this.#text.length} vs. ${this.#maxCharacters})`;
+      throw new CallError(statusCode.resourceExhausted, message);
     }
     return values;
   }
@@ -61,20 +61,20 @@ export class JsonValues {
 
   /** Returns the offset after the first value, or undefined if the value is incomplete. */
   #endOfValue(): number | undefined {
-    while (this.#at < this.#text.length) {
-      const code = this.#text.charCodeAt(this.#at++);
+    while (this.#offset < this.#text.length) {
+      const code = this.#text.charCodeAt(this.#offset++);
       if (this.#isInString) {
         if (code === character.quote) this.#isInString = false;
-        else if (code === character.backslash) this.#at++;
+        else if (code === character.backslash) this.#offset++;
         continue;
       }
       if (code === character.quote) this.#isInString = true;
       else if (code === character.openBrace || code === character.openBracket) {
-        if (++this.#depth > depthMax)
+        if (++this.#depth > maxDepth)
           throw new CallError(statusCode.invalidArgument, 'invalid JSON: exceeded max depth');
       } else if (code === character.closeBrace || code === character.closeBracket) {
         this.#depth = Math.max(0, this.#depth - 1);
-        if (this.#depth === 0) return this.#at;
+        if (this.#depth === 0) return this.#offset;
       }
     }
     return undefined;

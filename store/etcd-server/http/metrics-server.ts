@@ -1,22 +1,22 @@
 // The HTTP-only server for --listen-metrics-urls and --listen-client-http-urls.
-import { givenServer } from '../../../runtime/net/http1-pipelining.js';
+import { createUnboundHttpServer } from '../../../runtime/net/http1-pipelining.js';
 import { listen, type ListenerOptions } from '../listener.js';
-import { plainHttp2, type HttpHandler } from '../grpc-http-mux.js';
+import { createPlainHttp2Server, type HttpHandler } from '../grpc-http-mux.js';
 
-export interface PagesServer {
+export interface HttpOnlyServer {
   /** The configured URLs, with the ports that were bound. */
   readonly urls: readonly string[];
   close(): Promise<void>;
 }
 
 /** @throws TypeError for an invalid URL, or a system error such as EADDRINUSE. */
-export async function startPagesServer(
+export async function startHttpOnlyServer(
   urls: readonly string[],
   handler: HttpHandler,
   options: Omit<ListenerOptions, 'http1' | 'http2'>,
-): Promise<PagesServer> {
-  const http1 = givenServer(handler);
-  const http2 = plainHttp2(handler);
+): Promise<HttpOnlyServer> {
+  const http1 = createUnboundHttpServer(handler);
+  const http2 = createPlainHttp2Server(handler);
   const listening = await listen(urls, {
     ...options,
     http1: (socket) => http1.emit('connection', socket),

@@ -7,9 +7,9 @@ import { WireReader, wireTypes } from '../wire.js';
 import { messageToJson } from './json-messages.js';
 
 /** Smaller messages are converted in one step. */
-const longBytes = 16 * 1024;
+const minStreamedBytes = 16 * 1024;
 const chunkCharacters = 64 * 1024;
-const elementsPerTurn = 10_000;
+const elementsPerYield = 10_000;
 
 /**
  * Yields `JSON.stringify(messageToJson(…))` in pieces. Undefined marks a point at which the caller
@@ -17,23 +17,23 @@ const elementsPerTurn = 10_000;
  */
 export function* jsonPieces(name: string, bytes: Uint8Array): Generator<string | undefined> {
   const type = untypedMessage(name);
-  if (bytes.length < longBytes) {
+  if (bytes.length < minStreamedBytes) {
     yield JSON.stringify(messageToJson(name, type.decode(bytes)));
     return;
   }
   const { messages, rest } = yield* split(name, bytes);
   const plain = messageToJson(name, type.decode(rest));
-  let lead = '{';
+  let separator = '{';
   for (const field of type.fields) {
     const found = messages.get(field.number);
     if (found === undefined && !Object.hasOwn(plain, field.name)) continue;
-    yield `${lead}${JSON.stringify(field.name)}:`;
-    lead = ',';
+    yield `${separator}${JSON.stringify(field.name)}:`;
+    separator = ',';
     if (found === undefined) yield JSON.stringify(plain[field.name]);
     else if (field.isRepeated) yield* listPieces(field.type, found);
     else yield* jsonPieces(field.type, joined(found));
   }
-  yield lead === '{' ? '{}' : '}';
+  yield separator === '{' ? '{}' : '}';
 }
 
 /** Merges the occurrences of a singular message field, which protobuf does by concatenation. */
@@ -43,23 +43,23 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 function* listPieces(type: string, list: readonly Uint8Array[]): Generator<string | undefined> {
-  let lead = '[';
+  let separator = '[';
   for (const each of list) {
-    yield lead;
-    lead = ',';
+    yield separator;
+    separator = ',';
     yield* jsonPieces(type, each);
   }
   yield ']';
 }
 
-interface Parts {
+interface SplitMessage {
   /** The encoded message-typed fields, by field number. */
   readonly messages: ReadonlyMap<number, readonly Uint8Array[]>;
   /** The encoding of all other fields. */
   readonly rest: Uint8Array;
 }
 
-function* split(name: string, bytes: Uint8Array): Generator<undefined, Parts> {
+function* split(name: string, bytes: Uint8Array): Generator<undefined, SplitMessage> {
   const numbers = new Set(
     untypedMessage(name).fields.flatMap(({ kind, number }) => (kind === 'message' ? [number] : [])),
   );
@@ -78,13 +78,13 @@ function* split(name: string, bytes: Uint8Array): Generator<undefined, Parts> {
       reader.skip(tag % 8);
       rest.push(bytes.subarray(start, reader.at));
     }
-    if (count % elementsPerTurn === 0) yield undefined;
+    if (count % elementsPerYield === 0) yield undefined;
   }
   return { messages, rest: Buffer.concat(rest) };
 }
 
 /** `signal` aborts when the client disconnects. */
-export async function writeLongJson(
+export async function writeStreamingJson(
   response: ServerResponse,
   name: string,
   bytes: Uint8Array,

@@ -1,36 +1,36 @@
 // Implements etcdserverpb.Cluster. Its response headers carry no revision.
-import type { MemberInfo, StoreNode } from '../../member-api.js';
-import { unary, type Served } from '../handler-types.js';
+import type { MemberInfo, MemberApi } from '../../member-api.js';
+import { unary, type MethodHandler } from '../handler-types.js';
 import type { Member, ResponseHeader } from '../messages.js';
-import { headerOf } from './headers.js';
+import { responseHeader } from './headers.js';
 
-export function clusterService(node: StoreNode): readonly Served[] {
+export function clusterService(node: MemberApi): readonly MethodHandler[] {
   const { cluster } = node;
-  const header = (): ResponseHeader => headerOf(node, 0);
+  const header = (): ResponseHeader => responseHeader(node, 0);
   return [
     unary('etcdserverpb.Cluster/MemberAdd', async ({ peerURLs, isLearner }, call) => {
       const { member, members } = await cluster.addMember(peerURLs, isLearner, await call.caller());
-      return { header: header(), member: memberOf(member), members: members.map(memberOf) };
+      return { header: header(), member: toWireMember(member), members: members.map(toWireMember) };
     }),
     unary('etcdserverpb.Cluster/MemberRemove', async ({ ID }, call) => {
       const members = await cluster.removeMember(ID, await call.caller());
-      return { header: header(), members: members.map(memberOf) };
+      return { header: header(), members: members.map(toWireMember) };
     }),
     unary('etcdserverpb.Cluster/MemberUpdate', async ({ ID, peerURLs }, call) => {
       const members = await cluster.updateMember(ID, peerURLs, await call.caller());
-      return { header: header(), members: members.map(memberOf) };
+      return { header: header(), members: members.map(toWireMember) };
     }),
     unary('etcdserverpb.Cluster/MemberList', async ({ linearizable }, call) => {
       const members = await cluster.members(linearizable, await call.caller());
-      return { header: header(), members: members.map(memberOf) };
+      return { header: header(), members: members.map(toWireMember) };
     }),
     unary('etcdserverpb.Cluster/MemberPromote', async ({ ID }, call) => {
       const members = await cluster.promoteMember(ID, await call.caller());
-      return { header: header(), members: members.map(memberOf) };
+      return { header: header(), members: members.map(toWireMember) };
     }),
   ];
 }
 
-function memberOf({ id, name, peerUrls, clientUrls, isLearner }: MemberInfo): Member {
+function toWireMember({ id, name, peerUrls, clientUrls, isLearner }: MemberInfo): Member {
   return { ID: id, name, peerURLs: peerUrls, clientURLs: clientUrls, isLearner };
 }

@@ -2,7 +2,7 @@
 // leader. Candidates are read at the revision where the previous leader left, so a slow observer
 // misses nothing unless that revision has been compacted.
 import type { KeyRange, KeyValue, KeyValueStore, Revision } from '../../kv.js';
-import { isForgotten, lineOf } from './lock-queue.js';
+import { isCompactedError, queueRange } from './lock-queue.js';
 
 export interface Leader {
   readonly kv: KeyValue;
@@ -11,43 +11,44 @@ export interface Leader {
 }
 
 /** Reads the leader at revision `at`, or at the latest revision if `at` is 0. */
-export async function leaderOf(
+export async function readElectionLeader(
   store: KeyValueStore,
-  line: KeyRange,
+  candidates: KeyRange,
   at: Revision = 0,
 ): Promise<{ readonly kv: KeyValue | undefined; readonly revision: Revision }> {
   const sort = { target: 'create', order: 'ascend' } as const;
-  const { kvs, revision } = await store.range({ ...line, revision: at, sort, limit: 1 });
+  const { kvs, revision } = await store.range({ ...candidates, revision: at, sort, limit: 1 });
   return { kv: kvs[0], revision: at === 0 ? revision : at };
 }
 
 /** Yields each change of the leader or its value until `signal` aborts. */
-export async function* leadersOf(
+export async function* observeLeaders(
   store: KeyValueStore,
   name: Uint8Array,
   signal: AbortSignal,
 ): AsyncGenerator<Leader, void> {
-  const line = lineOf(name);
+  const candidates = queueRange(name);
   /** The modRevision of the last value yielded. Prevents a duplicate after a compaction. */
-  let told: Revision = 0;
+  let lastYielded: Revision = 0;
   for (let at: Revision = 0; !signal.aborted;) {
     try {
-      const { kv: leader, revision } = await leaderOf(store, line, at);
-      if (leader !== undefined && leader.modRevision !== told) {
+      const { kv: leader, revision } = await readElectionLeader(store, candidates, at);
+      if (leader !== undefined && leader.modRevision !== lastYielded) {
         yield { kv: leader, revision };
-        told = leader.modRevision;
+        lastYielded = leader.modRevision;
       }
-      const watched = leader === undefined ? { ...line, noDelete: true } : { key: leader.key };
+      const watched =
+        leader === undefined ? { ...candidates, noDelete: true } : { key: leader.key };
       for await (const batch of store.watch({ ...watched, startRevision: revision + 1 }, signal)) {
         const [event] = batch.events;
         if (event === undefined) continue;
         at = batch.revision;
         if (leader === undefined || event.type === 'delete') break;
         yield { kv: event.kv, revision: at };
-        told = at;
+        lastYielded = at;
       }
     } catch (error) {
-      if (!isForgotten(error)) throw error;
+      if (!isCompactedError(error)) throw error;
       at = 0;
     }
   }

@@ -1,10 +1,10 @@
 // Builds the ResponseHeader that every etcd response carries.
 import type { Revision } from '../../kv.js';
-import type { StoreNode } from '../../member-api.js';
+import type { MemberApi } from '../../member-api.js';
 import type { ResponseHeader } from '../messages.js';
 
 /** `revision` is the revision that the response reflects. It defaults to the current revision. */
-export function headerOf(node: StoreNode, revision?: Revision): ResponseHeader {
+export function responseHeader(node: MemberApi, revision?: Revision): ResponseHeader {
   const header = node.header();
   return {
     cluster_id: header.clusterId,

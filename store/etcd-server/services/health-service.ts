@@ -1,10 +1,10 @@
 // Implements grpc.health.v1. As in etcd, a running member reports SERVING even without a leader.
 // /readyz has stricter checks.
-import { CallError, statusCode, stream, unary, type Served } from '../handler-types.js';
+import { CallError, statusCode, stream, unary, type MethodHandler } from '../handler-types.js';
 import { enums } from '../messages.js';
 import { schema } from '../schema.js';
 
-export function healthService(): readonly Served[] {
+export function healthService(): readonly MethodHandler[] {
   const known = new Set(['', ...[...schema.methods.values()].map(({ service }) => service)]);
   return [
     // eslint-disable-next-line @typescript-eslint/require-await -- a refusal is a rejected promise

@@ -1,58 +1,70 @@
 // Runs KV requests under two budgets. Large responses count against a memory budget until the
 // client has read them, and against a per-iteration send budget while they are encoded.
 import type { KeyValue, OpResult, Txn, TxnResult } from '../../kv.js';
-import type { NodeStore } from '../../member-api.js';
+import type { MemberKeyValueStore } from '../../member-api.js';
 import type { Call } from '../handler-types.js';
-import { encodeLong } from '../chunked-encoder.js';
+import { encodeChunked } from '../chunked-encoder.js';
 import type { Messages } from '../messages.js';
-import { longBytes, LongAnswers, tooLarge, type AnswerSize } from './response-memory-budget.js';
-import { LongWrites } from './large-txn-precheck.js';
-import { SharedTurn } from './send-budget.js';
+import {
+  largeResponseBytes,
+  ResponseMemoryBudget,
+  tooLarge,
+  type ResponseReservation,
+} from './response-memory-budget.js';
+import { LargeTxnPrecheck } from './large-txn-precheck.js';
+import { SendBudget } from './send-budget.js';
 
 export class KvCalls {
-  readonly #answers: LongAnswers;
-  readonly #writes: LongWrites;
-  readonly #turn = new SharedTurn();
+  readonly #memoryBudget: ResponseMemoryBudget;
+  readonly #writes: LargeTxnPrecheck;
+  readonly #sendBudget = new SendBudget();
 
   /** `maxBytes` is the memory budget. A response exists twice while gRPC copies it. */
-  constructor(bytesMax: number) {
-    this.#answers = new LongAnswers(bytesMax);
-    this.#writes = new LongWrites(this.#answers);
+  constructor(maxBytes: number) {
+    this.#memoryBudget = new ResponseMemoryBudget(maxBytes);
+    this.#writes = new LargeTxnPrecheck(this.#memoryBudget);
   }
 
   /** Builds a response within the budgets. `build` may be called twice. */
-  give<Answer>(call: Call, build: (size: AnswerSize) => Promise<Answer>): Promise<Answer> {
-    return this.#answers.give(call, async (size) => {
-      const answer = await build(size);
-      if (size.bytes >= longBytes) await this.#turn.wait(size.bytes);
-      return answer;
+  respond<Response>(
+    call: Call,
+    build: (reservation: ResponseReservation) => Promise<Response>,
+  ): Promise<Response> {
+    return this.#memoryBudget.run(call, async (reservation) => {
+      const response = await build(reservation);
+      if (reservation.bytes >= largeResponseBytes) await this.#sendBudget.wait(reservation.bytes);
+      return response;
     });
   }
 
-  txn<Answer extends object>(
+  txn<Response extends object>(
     call: Call,
-    store: NodeStore,
+    store: MemberKeyValueStore,
     txn: Txn,
     type: keyof Messages,
-    answerOf: (result: TxnResult) => Answer,
-  ): Promise<Answer | Buffer> {
-    return this.give(call, async (size) => {
+    toResponse: (result: TxnResult) => Response,
+  ): Promise<Response | Buffer> {
+    return this.respond(call, async (reservation) => {
       const result = hasWrites(txn)
-        ? await this.#write(store, txn, size)
+        ? await this.#write(store, txn, reservation)
         : await store.txn(txn, (kvs) => {
-            size.add(kvs);
+            reservation.add(kvs);
           });
-      const bytes = bytesOf(result.responses);
-      if (bytes <= oneTurnBytes) return answerOf(result);
-      await this.#turn.wait(bytes);
-      return encodeLong(type, answerOf(result));
+      const bytes = resultBytes(result.responses);
+      if (bytes <= maxSyncEncodeBytes) return toResponse(result);
+      await this.#sendBudget.wait(bytes);
+      return encodeChunked(type, toResponse(result));
     });
   }
 
-  async #write(store: NodeStore, txn: Txn, size: AnswerSize): Promise<TxnResult> {
-    const result = await this.#writes.make(store, txn, size);
+  async #write(
+    store: MemberKeyValueStore,
+    txn: Txn,
+    reservation: ResponseReservation,
+  ): Promise<TxnResult> {
+    const result = await this.#writes.apply(store, txn, reservation);
     if (result.tooLong) throw tooLarge(result.tooLong);
-    size.addBytes(bytesOf(result.responses));
+    reservation.addBytes(resultBytes(result.responses));
     return result;
   }
 }
@@ -60,24 +72,24 @@ export class KvCalls {
 const hasWrites = ({ success, failure }: Txn): boolean =>
   [...success, ...failure].some(({ type }) => type !== 'range');
 
-function bytesOf(results: readonly OpResult[]): number {
+function resultBytes(results: readonly OpResult[]): number {
   let bytes = 0;
   for (const result of results) {
-    if (result.type === 'range') bytes += bytesIn(result.kvs);
-    else if (result.type === 'delete') bytes += bytesIn(result.prevKvs);
-    else if (result.type === 'put') bytes += result.prevKv ? bytesIn([result.prevKv]) : 0;
-    else bytes += bytesOf(result.responses);
+    if (result.type === 'range') bytes += keyValueBytes(result.kvs);
+    else if (result.type === 'delete') bytes += keyValueBytes(result.prevKvs);
+    else if (result.type === 'put') bytes += result.prevKv ? keyValueBytes([result.prevKv]) : 0;
+    else bytes += resultBytes(result.responses);
   }
   return bytes;
 }
 
-function bytesIn(kvs: readonly KeyValue[]): number {
+function keyValueBytes(kvs: readonly KeyValue[]): number {
   let bytes = 0;
-  for (const { key, value } of kvs) bytes += bytesOfNumbers + key.length + value.length;
+  for (const { key, value } of kvs) bytes += perKeyCostBytes + key.length + value.length;
   return bytes;
 }
 
 /** Larger responses are encoded across several event-loop iterations. */
-const oneTurnBytes = 2 ** 20;
+const maxSyncEncodeBytes = 2 ** 20;
 /** The cost charged per key-value, so that a thousand small ones count as a large response. */
-const bytesOfNumbers = 1024;
+const perKeyCostBytes = 1024;

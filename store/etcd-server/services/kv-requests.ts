@@ -19,7 +19,7 @@ const sortTargets: readonly SortTarget[] = ['key', 'version', 'create', 'mod', '
 const sortOrders = ['none', 'ascend', 'descend'] as const;
 const compareResults: readonly CompareResult[] = ['equal', 'greater', 'less', 'not-equal'];
 
-export function rangeQueryOf(request: wire.RangeRequest): RangeQuery {
+export function toRangeQuery(request: wire.RangeRequest): RangeQuery {
   const isPlain = request.sort_order === 0 && request.sort_target === 0;
   return {
     ...keyRangeOf(request.key, request.range_end),
@@ -32,19 +32,19 @@ export function rangeQueryOf(request: wire.RangeRequest): RangeQuery {
     minCreateRevision: request.min_create_revision,
     maxCreateRevision: request.max_create_revision,
     linearizable: !request.serializable,
-    ...(isPlain ? {} : { sort: sortOf(request) }),
+    ...(isPlain ? {} : { sort: toSort(request) }),
   };
 }
 
 type Sort = NonNullable<RangeQuery['sort']>;
 
-function sortOf({ sort_target, sort_order }: wire.RangeRequest): Sort {
+function toSort({ sort_target, sort_order }: wire.RangeRequest): Sort {
   const target = sortTargets[sort_target] ?? 'unknown';
   const order = sortOrders[sort_order] ?? 'unknown';
   return { target, order } as Sort; // Safe because the store's validation rejects 'unknown'.
 }
 
-export function putOpOf(request: wire.PutRequest): PutOp {
+export function toPutOp(request: wire.PutRequest): PutOp {
   return {
     type: 'put',
     key: request.key,
@@ -56,7 +56,7 @@ export function putOpOf(request: wire.PutRequest): PutOp {
   };
 }
 
-export function deleteOpOf(request: wire.DeleteRangeRequest): DeleteOp {
+export function toDeleteOp(request: wire.DeleteRangeRequest): DeleteOp {
   return {
     type: 'delete',
     ...keyRangeOf(request.key, request.range_end),
@@ -68,40 +68,40 @@ export function deleteOpOf(request: wire.DeleteRangeRequest): DeleteOp {
  * The limit on all ops, including nested ones. etcd limits only each level, and one message can
  * hold about 100,000 ops.
  */
-const allOpsMax = 2_000;
+const maxTotalOps = 2_000;
 
 /** Throws StoreError `too-many-ops`. The store enforces the exact per-level limit, `maxOps`. */
-export function txnOf(request: wire.TxnRequest, opsMax: number): Txn {
-  if (opsIn(request) > Math.max(allOpsMax, 3 * opsMax)) throw new StoreError('too-many-ops');
-  return anyTxnOf(request);
+export function parseTxnRequest(request: wire.TxnRequest, maxOps: number): Txn {
+  if (countOps(request) > Math.max(maxTotalOps, 3 * maxOps)) throw new StoreError('too-many-ops');
+  return convertTxn(request);
 }
 
 /** Counts ops and comparisons, including nested ones. */
-function opsIn({ compare, success, failure }: wire.TxnRequest): number {
+function countOps({ compare, success, failure }: wire.TxnRequest): number {
   let count = compare.length + success.length + failure.length;
   for (const ops of [success, failure])
-    for (const { request_txn: nested } of ops) if (nested) count += opsIn(nested);
+    for (const { request_txn: nested } of ops) if (nested) count += countOps(nested);
   return count;
 }
 
-function anyTxnOf(request: wire.TxnRequest): Txn {
+function convertTxn(request: wire.TxnRequest): Txn {
   return {
-    compare: request.compare.map(compareOf),
-    success: request.success.map(opOf),
-    failure: request.failure.map(opOf),
+    compare: request.compare.map(toCompare),
+    success: request.success.map(toOp),
+    failure: request.failure.map(toOp),
   };
 }
 
-function opOf(op: wire.RequestOp): Op {
-  if (op.request_range) return { type: 'range', ...rangeQueryOf(op.request_range) };
-  if (op.request_put) return putOpOf(op.request_put);
-  if (op.request_delete_range) return deleteOpOf(op.request_delete_range);
-  if (op.request_txn) return { type: 'txn', txn: anyTxnOf(op.request_txn) };
+function toOp(op: wire.RequestOp): Op {
+  if (op.request_range) return { type: 'range', ...toRangeQuery(op.request_range) };
+  if (op.request_put) return toPutOp(op.request_put);
+  if (op.request_delete_range) return toDeleteOp(op.request_delete_range);
+  if (op.request_txn) return { type: 'txn', txn: convertTxn(op.request_txn) };
   // Safe because the store's validation rejects it with `key-not-found`.
   return { type: 'none' } as unknown as Op;
 }
 
-function compareOf(compare: wire.Compare): Compare {
+function toCompare(compare: wire.Compare): Compare {
   const range = keyRangeOf(compare.key, compare.range_end);
   const result = compareResults[compare.result];
   // In etcd, an unknown operator evaluates to true, but a value comparison needs the key to exist.

@@ -1,9 +1,9 @@
 // Converts store results to KV protobuf responses.
 import type { KeyValue, OpResult, RangeResult, Revision, TxnResult } from '../../kv.js';
-import type { Partially } from '../codec.js';
+import type { PartialMessage } from '../codec.js';
 import type * as wire from '../messages.js';
 
-export function keyValueOf(kv: KeyValue): wire.KeyValue {
+export function toWireKeyValue(kv: KeyValue): wire.KeyValue {
   return {
     key: kv.key,
     create_revision: kv.createRevision,
@@ -14,32 +14,32 @@ export function keyValueOf(kv: KeyValue): wire.KeyValue {
   };
 }
 
-type Header = Partially<wire.ResponseHeader>;
+type Header = PartialMessage<wire.ResponseHeader>;
 
-export function rangeResponseOf(
+export function toRangeResponse(
   header: Header,
   { kvs, more, count }: RangeResult,
-): Partially<wire.RangeResponse> {
-  return { header, kvs: kvs.map(keyValueOf), more, count };
+): PartialMessage<wire.RangeResponse> {
+  return { header, kvs: kvs.map(toWireKeyValue), more, count };
 }
 
-export function putResponseOf(
+export function toPutResponse(
   header: Header,
   { prevKv }: OpResult & { type: 'put' },
-): Partially<wire.PutResponse> {
-  return prevKv ? { header, prev_kv: keyValueOf(prevKv) } : { header };
+): PartialMessage<wire.PutResponse> {
+  return prevKv ? { header, prev_kv: toWireKeyValue(prevKv) } : { header };
 }
 
-export function deleteResponseOf(
+export function toDeleteResponse(
   header: Header,
   { deleted, prevKvs }: OpResult & { type: 'delete' },
-): Partially<wire.DeleteRangeResponse> {
-  return { header, deleted, prev_kvs: prevKvs.map(keyValueOf) };
+): PartialMessage<wire.DeleteRangeResponse> {
+  return { header, deleted, prev_kvs: prevKvs.map(toWireKeyValue) };
 }
 
-export function txnResponseOf(header: Header, result: TxnResult): Partially<wire.TxnResponse> {
+export function toTxnResponse(header: Header, result: TxnResult): PartialMessage<wire.TxnResponse> {
   const wrote = { before: hasWrites(result) ? result.revision - 1 : result.revision };
-  return txnPart(header, result, wrote);
+  return convertTxnResult(header, result, wrote);
 }
 
 /**
@@ -49,33 +49,33 @@ interface Progress {
   before: Revision;
 }
 
-function txnPart(
+function convertTxnResult(
   header: Header,
   { revision, succeeded, responses }: TxnResult,
   progress: Progress,
-): Partially<wire.TxnResponse> {
+): PartialMessage<wire.TxnResponse> {
   return {
     header,
     succeeded,
     responses: responses.map((result) => {
       if (isWrite(result)) progress.before = revision;
-      return responseOpOf(result, progress);
+      return toResponseOp(result, progress);
     }),
   };
 }
 
 /** Headers inside a txn contain only a revision. The header of a nested txn is empty. */
-function responseOpOf(result: OpResult, progress: Progress): Partially<wire.ResponseOp> {
+function toResponseOp(result: OpResult, progress: Progress): PartialMessage<wire.ResponseOp> {
   const header = { revision: progress.before };
   switch (result.type) {
     case 'range':
-      return { response_range: rangeResponseOf({ revision: result.revision }, result) };
+      return { response_range: toRangeResponse({ revision: result.revision }, result) };
     case 'put':
-      return { response_put: putResponseOf(header, result) };
+      return { response_put: toPutResponse(header, result) };
     case 'delete':
-      return { response_delete_range: deleteResponseOf(header, result) };
+      return { response_delete_range: toDeleteResponse(header, result) };
     case 'txn':
-      return { response_txn: txnPart({}, result, progress) };
+      return { response_txn: convertTxnResult({}, result, progress) };
   }
 }
 

@@ -2,64 +2,67 @@
 import assert from 'node:assert/strict';
 import { StoreError } from '../../errors.js';
 import type { Op, OpResult, Txn, TxnResult } from '../../kv.js';
-import type { StoreNode } from '../../member-api.js';
-import { unary, type Call, type Served } from '../handler-types.js';
-import { headerOf } from './headers.js';
-import { deleteResponseOf, putResponseOf, txnResponseOf } from './kv-responses.js';
+import type { MemberApi } from '../../member-api.js';
+import { unary, type Call, type MethodHandler } from '../handler-types.js';
+import { responseHeader } from './headers.js';
+import { toDeleteResponse, toPutResponse, toTxnResponse } from './kv-responses.js';
 import { KvCalls } from './kv-calls.js';
-import { RangeAnswer } from './range-response.js';
-import { deleteOpOf, putOpOf, rangeQueryOf, txnOf } from './kv-requests.js';
+import { RangeResponseBuilder } from './range-response.js';
+import { toDeleteOp, toPutOp, toRangeQuery, parseTxnRequest } from './kv-requests.js';
 
-const answersBytesMax = 256 * 2 ** 20;
+const defaultResponseBudgetBytes = 256 * 2 ** 20;
 
-export function kvService(node: StoreNode, bytesMax = answersBytesMax): readonly Served[] {
-  const calls = new KvCalls(bytesMax);
+export function kvService(
+  node: MemberApi,
+  maxBytes = defaultResponseBudgetBytes,
+): readonly MethodHandler[] {
+  const calls = new KvCalls(maxBytes);
   const storeOf = async (call: Call) => node.storeFor(await call.caller());
   return [
     unary('etcdserverpb.KV/Range', async (request, call) => {
       const store = await storeOf(call);
-      const query = rangeQueryOf(request);
-      return calls.give(call, async (size) => {
-        const answer = new RangeAnswer(size);
-        const take = answer.take.bind(answer);
+      const query = toRangeQuery(request);
+      return calls.respond(call, async (reservation) => {
+        const builder = new RangeResponseBuilder(reservation);
+        const take = builder.take.bind(builder);
         const { revision, more, count } = await store.rangeTo(query, take, () => {
-          size.check();
+          reservation.check();
         });
-        return answer.finish({ header: headerOf(node, revision), more, count });
+        return builder.finish({ header: responseHeader(node, revision), more, count });
       });
     }),
     unary('etcdserverpb.KV/Put', async (request, call) => {
       const store = await storeOf(call);
-      const txn = only(putOpOf(request));
+      const txn = singleOpTxn(toPutOp(request));
       return calls.txn(call, store, txn, 'etcdserverpb.PutResponse', (result) =>
-        putResponseOf(headerOf(node, result.revision), onlyResult(result, 'put')),
+        toPutResponse(responseHeader(node, result.revision), singleResult(result, 'put')),
       );
     }),
     unary('etcdserverpb.KV/DeleteRange', async (request, call) => {
       const store = await storeOf(call);
-      const op = deleteOpOf(request);
+      const op = toDeleteOp(request);
       if (op.key.length === 0) throw new StoreError('key-not-provided');
-      return calls.txn(call, store, only(op), 'etcdserverpb.DeleteRangeResponse', (result) =>
-        deleteResponseOf(headerOf(node, result.revision), onlyResult(result, 'delete')),
+      return calls.txn(call, store, singleOpTxn(op), 'etcdserverpb.DeleteRangeResponse', (result) =>
+        toDeleteResponse(responseHeader(node, result.revision), singleResult(result, 'delete')),
       );
     }),
     unary('etcdserverpb.KV/Txn', async (request, call) => {
       const store = await storeOf(call);
-      const txn = txnOf(request, node.maxTxnOps);
+      const txn = parseTxnRequest(request, node.maxTxnOps);
       return calls.txn(call, store, txn, 'etcdserverpb.TxnResponse', (result) =>
-        txnResponseOf(headerOf(node, result.revision), result),
+        toTxnResponse(responseHeader(node, result.revision), result),
       );
     }),
     unary('etcdserverpb.KV/Compact', async (request, call) => {
       const revision = await (await storeOf(call)).compact(request.revision, request.physical);
-      return { header: headerOf(node, revision) };
+      return { header: responseHeader(node, revision) };
     }),
   ];
 }
 
-const only = (op: Op): Txn => ({ compare: [], success: [op], failure: [] });
+const singleOpTxn = (op: Op): Txn => ({ compare: [], success: [op], failure: [] });
 
-function onlyResult<Type extends 'put' | 'delete'>(
+function singleResult<Type extends 'put' | 'delete'>(
   { responses: [result] }: TxnResult,
   type: Type,
 ): OpResult & { type: Type } {

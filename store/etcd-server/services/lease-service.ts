@@ -1,20 +1,30 @@
 // Implements etcdserverpb.Lease.
 import { StoreError } from '../../errors.js';
-import type { StoreNode } from '../../member-api.js';
-import { stream, unary, type Call, type Outgoing, type Served } from '../handler-types.js';
+import type { MemberApi } from '../../member-api.js';
+import {
+  stream,
+  unary,
+  type Call,
+  type ResponseStream,
+  type MethodHandler,
+} from '../handler-types.js';
 import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../messages.js';
-import { headerOf } from './headers.js';
+import { responseHeader } from './headers.js';
 
-export function leaseService(node: StoreNode): readonly Served[] {
+export function leaseService(node: MemberApi): readonly MethodHandler[] {
   const storeOf = async (call: Call) => node.storeFor(await call.caller());
   return [
     unary('etcdserverpb.Lease/LeaseGrant', async ({ TTL, ID }, call) => {
       const lease = await (await storeOf(call)).grantLease(TTL, ID);
-      return { header: headerOf(node, lease.revision), ID: lease.id, TTL: lease.grantedTtlSeconds };
+      return {
+        header: responseHeader(node, lease.revision),
+        ID: lease.id,
+        TTL: lease.grantedTtlSeconds,
+      };
     }),
     unary('etcdserverpb.Lease/LeaseRevoke', async ({ ID }, call) => {
       const revision = await (await storeOf(call)).revokeLease(ID);
-      return { header: headerOf(node, revision) };
+      return { header: responseHeader(node, revision) };
     }),
     stream('etcdserverpb.Lease/LeaseKeepAlive', (call, out) => ({
       message: (request) => keepAlive(node, request, call, out),
@@ -26,7 +36,7 @@ export function leaseService(node: StoreNode): readonly Served[] {
     })),
     unary('etcdserverpb.Lease/LeaseTimeToLive', async ({ ID, keys }, call) => {
       const lease = await (await storeOf(call)).leaseTimeToLive(ID, keys);
-      const header = headerOf(node);
+      const header = responseHeader(node);
       if (!lease) return { header, ID, TTL: -1 };
       return {
         header,
@@ -38,20 +48,20 @@ export function leaseService(node: StoreNode): readonly Served[] {
     }),
     unary('etcdserverpb.Lease/LeaseLeases', async (_, call) => {
       const leases = await (await storeOf(call)).leases();
-      return { header: headerOf(node), leases: leases.map((ID) => ({ ID })) };
+      return { header: responseHeader(node), leases: leases.map((ID) => ({ ID })) };
     }),
   ];
 }
 
 /** Sends one response per request. A missing lease is reported as a TTL of 0, not as an error. */
 async function keepAlive(
-  node: StoreNode,
+  node: MemberApi,
   { ID }: LeaseKeepAliveRequest,
   call: Call,
-  out: Outgoing<LeaseKeepAliveResponse>,
+  out: ResponseStream<LeaseKeepAliveResponse>,
 ): Promise<void> {
   // As in etcd, the header is taken before the renewal.
-  const header = headerOf(node);
+  const header = responseHeader(node);
   try {
     const lease = await node.storeFor(await call.caller()).keepLeaseAlive(ID);
     out.send({ header, ID, TTL: lease.ttlSeconds });

@@ -13,14 +13,14 @@ import {
 } from '../../kv.js';
 import { CallError, statusCode } from '../handler-types.js';
 
-export interface Place {
+export interface QueueEntry {
   readonly key: Uint8Array;
   readonly lease: bigint;
   /** The key's create revision, which distinguishes it from a later entry with the same lease. */
-  readonly since: Revision;
+  readonly createRevision: Revision;
 }
 
-export interface Wish {
+export interface QueueRequest {
   readonly name: Uint8Array;
   /** 0n grants a new lease. */
   readonly lease: bigint;
@@ -30,18 +30,18 @@ export interface Wish {
 /**
  * A comparison that holds if the key was created at this revision. 0 means that it does not exist.
  */
-export const madeAt = (key: Uint8Array, since: Revision): Compare => ({
+export const createdAt = (key: Uint8Array, createRevision: Revision): Compare => ({
   target: 'create',
   result: 'equal',
   key,
-  number: since,
+  number: createRevision,
 });
 
 /** The TTL of the lease that is granted when the request has none. It is never renewed. */
 const leaseSeconds = 60;
 
 /** The key range of all entries under a name. */
-export function lineOf(name: Uint8Array): KeyRange {
+export function queueRange(name: Uint8Array): KeyRange {
   const key = Buffer.concat([name, Buffer.from('/')]);
   return { key, end: prefixEnd(key) };
 }
@@ -51,31 +51,34 @@ export function lineOf(name: Uint8Array): KeyRange {
  * deleted or its lease expired while it waited. On cancellation or error, it removes the entry
  * before rejecting.
  */
-export async function standInLine(
+export async function acquireInQueue(
   store: KeyValueStore,
-  wish: Wish,
+  request: QueueRequest,
   signal: AbortSignal,
-): Promise<Place | undefined> {
-  const place = await takePlace(store, wish);
+): Promise<QueueEntry | undefined> {
+  const entry = await enqueue(store, request);
   try {
-    const isHeld = await untilFirst(store, lineOf(wish.name), place, signal);
+    const isHeld = await waitUntilFirst(store, queueRange(request.name), entry, signal);
     if (signal.aborted) throw new CallError(statusCode.cancelled, 'context canceled');
-    return isHeld ? place : undefined;
+    return isHeld ? entry : undefined;
   } catch (error) {
     // If this also fails, the lease expiry removes the entry.
-    await leave(store, place).catch(() => undefined);
+    await leaveQueue(store, entry).catch(() => undefined);
     throw error;
   }
 }
 
 /** If the lease already has an entry, that entry keeps its position and gets the new value. */
-async function takePlace(store: KeyValueStore, { name, lease, value }: Wish): Promise<Place> {
+async function enqueue(
+  store: KeyValueStore,
+  { name, lease, value }: QueueRequest,
+): Promise<QueueEntry> {
   const id = lease === 0n ? (await store.grantLease(leaseSeconds)).id : lease;
   const key = Buffer.concat([name, Buffer.from(`/${id.toString(16)}`)]);
   const put: PutOp = { type: 'put', key, value, lease: id };
   const hasValue: Compare = { target: 'value', result: 'equal', key, value };
   const { revision, succeeded, responses } = await store.txn({
-    compare: [madeAt(key, 0)],
+    compare: [createdAt(key, 0)],
     success: [put],
     failure: [
       { type: 'range', key, keysOnly: true },
@@ -84,34 +87,34 @@ async function takePlace(store: KeyValueStore, { name, lease, value }: Wish): Pr
   });
   const [found] = responses;
   const before = found?.type === 'range' ? found.kvs[0]?.createRevision : undefined;
-  return { key, lease: id, since: succeeded ? revision : (before ?? revision) };
+  return { key, lease: id, createRevision: succeeded ? revision : (before ?? revision) };
 }
 
 /** Returns false if the entry was deleted or `signal` aborted. */
-async function untilFirst(
+async function waitUntilFirst(
   store: KeyValueStore,
-  line: KeyRange,
-  { key, since }: Place,
+  queue: KeyRange,
+  { key, createRevision }: QueueEntry,
   signal: AbortSignal,
 ): Promise<boolean> {
   const ahead: RangeOp = {
-    ...line,
+    ...queue,
     type: 'range',
-    maxCreateRevision: since - 1,
+    maxCreateRevision: createRevision - 1,
     sort: { target: 'create', order: 'descend' },
     limit: 1,
     keysOnly: true,
   };
   while (!signal.aborted) {
     const { succeeded, revision, responses } = await store.txn({
-      compare: [madeAt(key, since)],
+      compare: [createdAt(key, createRevision)],
       success: [ahead],
       failure: [],
     });
     const [found] = responses;
     const next = found?.type === 'range' ? found.kvs[0] : undefined;
     if (!succeeded || next === undefined) return succeeded;
-    await untilGone(store, next.key, revision, signal);
+    await waitForDelete(store, next.key, revision, signal);
   }
   return false;
 }
@@ -120,7 +123,7 @@ async function untilFirst(
  * Waits for the deletion of a key that exists at `revision`. It returns early if that revision is
  * compacted, so the caller must check again.
  */
-async function untilGone(
+async function waitForDelete(
   store: KeyValueStore,
   key: Uint8Array,
   revision: Revision,
@@ -130,20 +133,20 @@ async function untilGone(
   try {
     for await (const { events } of store.watch(query, signal)) if (events.length > 0) return;
   } catch (error) {
-    if (!isForgotten(error)) throw error;
+    if (!isCompactedError(error)) throw error;
   }
 }
 
-export const isForgotten = (error: unknown): boolean =>
+export const isCompactedError = (error: unknown): boolean =>
   error instanceof StoreError && error.code === 'compacted';
 
 /** Deletes the entry, unless the key has been recreated. Resolves to the store's revision. */
-export async function leave(
+export async function leaveQueue(
   store: KeyValueStore,
-  { key, since }: Pick<Place, 'key' | 'since'>,
+  { key, createRevision }: Pick<QueueEntry, 'key' | 'createRevision'>,
 ): Promise<Revision> {
   const { revision } = await store.txn({
-    compare: [madeAt(key, since)],
+    compare: [createdAt(key, createRevision)],
     success: [{ type: 'delete', key }],
     failure: [],
   });

@@ -1,29 +1,36 @@
 // Implements etcdserverpb.Maintenance.
-import type { Caller, NodeAlarm, StoreNode } from '../../member-api.js';
-import { CallError, statusCode, stream, unary, type Call, type Served } from '../handler-types.js';
+import type { Caller, NodeAlarm, MemberApi } from '../../member-api.js';
+import {
+  CallError,
+  statusCode,
+  stream,
+  unary,
+  type Call,
+  type MethodHandler,
+} from '../handler-types.js';
 import { enums } from '../messages.js';
 import type { AlarmMember, AlarmRequest, DowngradeRequest } from '../messages.js';
 import { clusterVersion, etcdVersion, storageVersion } from '../version.js';
-import { headerOf } from './headers.js';
-import { LongAnswers } from './response-memory-budget.js';
-import { snapshotsBytesMax, snapshotStream } from './snapshot-stream.js';
+import { responseHeader } from './headers.js';
+import { ResponseMemoryBudget } from './response-memory-budget.js';
+import { snapshotBudgetBytes, snapshotStream } from './snapshot-stream.js';
 
-export function maintenanceService(node: StoreNode): readonly Served[] {
-  return [...condition(node), ...upkeep(node)];
+export function maintenanceService(node: MemberApi): readonly MethodHandler[] {
+  return [...statusMethods(node), ...adminMethods(node)];
 }
 
-function condition(node: StoreNode): readonly Served[] {
+function statusMethods(node: MemberApi): readonly MethodHandler[] {
   const { maintenance } = node;
-  const hashes = new LongAnswers(hashBytes);
+  const hashes = new ResponseMemoryBudget(hashBytes);
   /** Runs one hash at a time, because each reads the whole database. */
-  const hashed = async <T>(call: Call, hash: (caller: Caller) => Promise<T>): Promise<T> => {
+  const runHash = async <T>(call: Call, hash: (caller: Caller) => Promise<T>): Promise<T> => {
     const caller = await call.caller();
-    return hashes.give(call, async (size) => {
-      size.addBytes(hashBytes);
+    return hashes.run(call, async (reservation) => {
+      reservation.addBytes(hashBytes);
       try {
         return await hash(caller);
       } finally {
-        size.release();
+        reservation.release();
       }
     });
   };
@@ -31,7 +38,7 @@ function condition(node: StoreNode): readonly Served[] {
     unary('etcdserverpb.Maintenance/Status', async (_, call) => {
       const status = await maintenance.status(await call.caller());
       return {
-        header: headerOf(node),
+        header: responseHeader(node),
         version: etcdVersion,
         dbSize: status.dbSizeBytes,
         leader: status.leader,
@@ -47,28 +54,28 @@ function condition(node: StoreNode): readonly Served[] {
       };
     }),
     unary('etcdserverpb.Maintenance/Alarm', async (request, call) => {
-      const alarms = await alarmsOf(node, request, await call.caller());
-      return { header: headerOf(node), alarms: alarms.map(alarmMemberOf) };
+      const alarms = await handleAlarm(node, request, await call.caller());
+      return { header: responseHeader(node), alarms: alarms.map(toAlarmMember) };
     }),
     unary('etcdserverpb.Maintenance/Hash', async (_, call) => {
-      const hash = await hashed(call, (caller) => maintenance.hash(caller));
-      return { header: headerOf(node), hash };
+      const hash = await runHash(call, (caller) => maintenance.hash(caller));
+      return { header: responseHeader(node), hash };
     }),
     unary('etcdserverpb.Maintenance/HashKV', async ({ revision }, call) => {
-      const answer = await hashed(call, (caller) => maintenance.hashKv(revision, caller));
+      const result = await runHash(call, (caller) => maintenance.hashKv(revision, caller));
       return {
-        header: headerOf(node),
-        hash: answer.hash,
-        compact_revision: answer.compactRevision,
-        hash_revision: answer.hashRevision,
+        header: responseHeader(node),
+        hash: result.hash,
+        compact_revision: result.compactRevision,
+        hash_revision: result.hashRevision,
       };
     }),
   ];
 }
 
-function upkeep(node: StoreNode): readonly Served[] {
+function adminMethods(node: MemberApi): readonly MethodHandler[] {
   const { maintenance, cluster } = node;
-  const snapshots = new LongAnswers(snapshotsBytesMax);
+  const snapshots = new ResponseMemoryBudget(snapshotBudgetBytes);
   return [
     unary('etcdserverpb.Maintenance/Defragment', async (_, call) => {
       await maintenance.defragment(await call.caller());
@@ -90,10 +97,10 @@ function upkeep(node: StoreNode): readonly Served[] {
 /** Each hash reserves the whole budget, which serializes them. */
 const hashBytes = 2 ** 20;
 
-async function alarmsOf(
-  { maintenance }: StoreNode,
+async function handleAlarm(
+  { maintenance }: MemberApi,
   { action, alarm, memberID }: AlarmRequest,
-  caller: Parameters<StoreNode['storeFor']>[0],
+  caller: Parameters<MemberApi['storeFor']>[0],
 ): Promise<readonly NodeAlarm[]> {
   const name = alarmNames[alarm];
   if (action === enums.AlarmAction.GET) {
@@ -122,7 +129,7 @@ const alarmNumbers = {
   corrupt: enums.AlarmType.CORRUPT,
 } as const;
 
-function alarmMemberOf({ memberId, alarm }: NodeAlarm): AlarmMember {
+function toAlarmMember({ memberId, alarm }: NodeAlarm): AlarmMember {
   return { memberID: memberId, alarm: alarmNumbers[alarm] };
 }
 

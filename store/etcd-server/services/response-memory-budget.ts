@@ -6,33 +6,33 @@ import type { KeyValue, TxnResult } from '../../kv.js';
 import { CallError, statusCode, type Call } from '../handler-types.js';
 
 /** Smaller responses are not counted. */
-export const longBytes = 64 * 1024;
+export const largeResponseBytes = 64 * 1024;
 /** The size of a key-value's numeric fields. */
 export const overheadBytes = 32;
-const waitingMax = 10_000;
+const maxWaiting = 10_000;
 /** etcd's maximum response size, which is the limit of grpc-go. */
-const answerBytesMax = 2 ** 31 - 1;
+const maxResponseBytes = 2 ** 31 - 1;
 
 /**
  * The number of concurrent non-restartable responses (see beginOnce). Each may exceed the budget.
  */
-const onceMax = 4;
+const maxNonRestartable = 4;
 
 /** Aborts the building of a response that must wait for memory. */
-class NoRoom extends Error {}
+class BudgetExhausted extends Error {}
 
-export class LongAnswers {
-  readonly #bytesMax: number;
+export class ResponseMemoryBudget {
+  readonly #maxBytes: number;
   #bytes = 0;
   /** The responses being built, oldest first. */
-  readonly #building = new Set<AnswerSize>();
+  readonly #building = new Set<ResponseReservation>();
   /** The subset of `#building` that cannot be restarted. */
-  readonly #once = new Set<AnswerSize>();
-  readonly #waiting = new Map<AnswerSize, () => void>();
+  readonly #nonRestartable = new Set<ResponseReservation>();
+  readonly #waiting = new Map<ResponseReservation, () => void>();
 
   /** One response may exceed `maxBytes`, because its size is not known in advance. */
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
   /**
@@ -40,26 +40,29 @@ export class LongAnswers {
    * beginOnce.
    * @throws StoreError `too-many-requests`, a CallError, or the error of `build`.
    */
-  async give<T>(call: Call, build: (size: AnswerSize) => Promise<T>): Promise<T> {
-    const first = new AnswerSize(this, call);
+  async run<T>(call: Call, build: (reservation: ResponseReservation) => Promise<T>): Promise<T> {
+    const first = new ResponseReservation(this, call);
     try {
       return await this.#build(first, build);
     } catch (error) {
-      if (!(error instanceof NoRoom)) throw error;
+      if (!(error instanceof BudgetExhausted)) throw error;
     }
-    const size = new AnswerSize(this, call, first.isOnce);
-    await this.#turn(size, call.signal);
-    return this.#build(size, build);
+    const reservation = new ResponseReservation(this, call, first.isNonRestartable);
+    await this.#waitForCapacity(reservation, call.signal);
+    return this.#build(reservation, build);
   }
 
-  async #build<T>(size: AnswerSize, build: (size: AnswerSize) => Promise<T>): Promise<T> {
+  async #build<T>(
+    reservation: ResponseReservation,
+    build: (reservation: ResponseReservation) => Promise<T>,
+  ): Promise<T> {
     try {
-      const answer = await build(size);
-      this.#end(size);
-      return answer;
+      const response = await build(reservation);
+      this.#end(reservation);
+      return response;
     } catch (error) {
-      size.release();
-      this.#end(size);
+      reservation.release();
+      this.#end(reservation);
       throw error;
     }
   }
@@ -68,57 +71,57 @@ export class LongAnswers {
    * Reserves bytes or throws BudgetExhausted. The oldest response and non-restartable responses
    * always succeed, which guarantees progress.
    */
-  take(size: AnswerSize, bytes: number): void {
-    if (!size.isOnce) this.#checkRoom(size);
+  reserve(reservation: ResponseReservation, bytes: number): void {
+    if (!reservation.isNonRestartable) this.#checkCapacity(reservation);
     this.#bytes += bytes;
   }
 
-  #checkRoom(size: AnswerSize): void {
-    if (!this.#building.has(size)) {
-      if (this.#isFull || this.#waiting.size > 0) throw new NoRoom();
-      this.#building.add(size);
+  #checkCapacity(reservation: ResponseReservation): void {
+    if (!this.#building.has(reservation)) {
+      if (this.#isFull || this.#waiting.size > 0) throw new BudgetExhausted();
+      this.#building.add(reservation);
     }
     const [oldest] = this.#building;
-    if (this.#isFull && size !== oldest) throw new NoRoom();
+    if (this.#isFull && reservation !== oldest) throw new BudgetExhausted();
   }
 
   /** Admits a non-restartable response or throws BudgetExhausted. */
-  beginOnce(size: AnswerSize): void {
-    if (this.#building.has(size)) return;
-    if (this.#waiting.size > 0 || !this.#hasRoomFor(size)) throw new NoRoom();
-    this.#begin(size);
+  beginOnce(reservation: ResponseReservation): void {
+    if (this.#building.has(reservation)) return;
+    if (this.#waiting.size > 0 || !this.#hasCapacityFor(reservation)) throw new BudgetExhausted();
+    this.#begin(reservation);
   }
 
-  giveBack(bytes: number): void {
+  free(bytes: number): void {
     this.#bytes -= bytes;
     this.#next();
   }
 
   /** True if at least half of the budget is in use. */
-  get isCrowded(): boolean {
-    return this.#bytes * 2 >= this.#bytesMax;
+  get isHalfFull(): boolean {
+    return this.#bytes * 2 >= this.#maxBytes;
   }
 
   get #isFull(): boolean {
-    return this.#bytes >= this.#bytesMax;
+    return this.#bytes >= this.#maxBytes;
   }
 
-  #end(size: AnswerSize): void {
-    this.#once.delete(size);
-    if (this.#building.delete(size)) this.#next();
+  #end(reservation: ResponseReservation): void {
+    this.#nonRestartable.delete(reservation);
+    if (this.#building.delete(reservation)) this.#next();
   }
 
-  async #turn(size: AnswerSize, signal: AbortSignal): Promise<void> {
-    if (this.#waiting.size >= waitingMax) throw new StoreError('too-many-requests');
+  async #waitForCapacity(reservation: ResponseReservation, signal: AbortSignal): Promise<void> {
+    if (this.#waiting.size >= maxWaiting) throw new StoreError('too-many-requests');
     if (signal.aborted) throw cancelled();
     await new Promise<void>((resolve, reject) => {
-      const leave = (): void => {
-        this.#waiting.delete(size);
+      const onAbort = (): void => {
+        this.#waiting.delete(reservation);
         reject(cancelled());
       };
-      signal.addEventListener('abort', leave, { once: true });
-      this.#waiting.set(size, () => {
-        signal.removeEventListener('abort', leave);
+      signal.addEventListener('abort', onAbort, { once: true });
+      this.#waiting.set(reservation, () => {
+        signal.removeEventListener('abort', onAbort);
         resolve();
       });
       this.#next();
@@ -126,36 +129,39 @@ export class LongAnswers {
   }
 
   #next(): void {
-    for (const [size, begin] of this.#waiting) {
-      if (!this.#hasRoomFor(size)) return;
-      this.#waiting.delete(size);
-      this.#begin(size);
+    for (const [reservation, begin] of this.#waiting) {
+      if (!this.#hasCapacityFor(reservation)) return;
+      this.#waiting.delete(reservation);
+      this.#begin(reservation);
       begin();
     }
   }
 
-  #hasRoomFor({ isOnce }: AnswerSize): boolean {
-    return !this.#isFull && (isOnce ? this.#once.size < onceMax : this.#building.size === 0);
+  #hasCapacityFor({ isNonRestartable }: ResponseReservation): boolean {
+    return (
+      !this.#isFull &&
+      (isNonRestartable ? this.#nonRestartable.size < maxNonRestartable : this.#building.size === 0)
+    );
   }
 
-  #begin(size: AnswerSize): void {
-    this.#building.add(size);
-    if (size.isOnce) this.#once.add(size);
+  #begin(reservation: ResponseReservation): void {
+    this.#building.add(reservation);
+    if (reservation.isNonRestartable) this.#nonRestartable.add(reservation);
   }
 }
 
 /** The memory that one response holds. */
-export class AnswerSize {
-  readonly #all: LongAnswers;
+export class ResponseReservation {
+  readonly #budget: ResponseMemoryBudget;
   readonly #call: Call;
   #bytes = 0;
   #isCounted = false;
-  isOnce: boolean;
+  isNonRestartable: boolean;
 
-  constructor(all: LongAnswers, call: Call, isOnce = false) {
-    this.#all = all;
+  constructor(budget: ResponseMemoryBudget, call: Call, isNonRestartable = false) {
+    this.#budget = budget;
     this.#call = call;
-    this.isOnce = isOnce;
+    this.isNonRestartable = isNonRestartable;
   }
 
   get bytes(): number {
@@ -171,9 +177,9 @@ export class AnswerSize {
    * Marks the response as non-restartable. Call it before a side effect. `isLarge` is an estimate,
    * and a small response never waits.
    */
-  beginOnce(isLong: boolean): void {
-    this.isOnce = true;
-    if (isLong) this.#all.beginOnce(this);
+  beginOnce(isLarge: boolean): void {
+    this.isNonRestartable = true;
+    if (isLarge) this.#budget.beginOnce(this);
   }
 
   /** Throws if the budget is exhausted, the response is too large or the call has been canceled. */
@@ -186,14 +192,14 @@ export class AnswerSize {
   /** Throws under the same conditions as `add`. */
   addBytes(bytes: number): void {
     const before = this.#bytes;
-    if (before + bytes < longBytes) {
+    if (before + bytes < largeResponseBytes) {
       this.#bytes += bytes;
       return;
     }
     this.check();
-    if (before + bytes > answerBytesMax)
-      throw tooLarge({ bytes: before + bytes, bytesMax: answerBytesMax });
-    this.#all.take(this, this.#isCounted ? bytes : before + bytes);
+    if (before + bytes > maxResponseBytes)
+      throw tooLarge({ bytes: before + bytes, bytesMax: maxResponseBytes });
+    this.#budget.reserve(this, this.#isCounted ? bytes : before + bytes);
     this.#bytes += bytes;
     if (this.#isCounted) return;
     this.#isCounted = true;
@@ -203,14 +209,14 @@ export class AnswerSize {
   readonly release = (): void => {
     if (!this.#isCounted) return;
     this.#isCounted = false;
-    this.#all.giveBack(this.#bytes);
+    this.#budget.free(this.#bytes);
     this.#bytes = 0;
   };
 }
 
 const cancelled = (): CallError => new CallError(statusCode.cancelled, 'context canceled');
 
-export function tooLarge({ bytes, bytesMax }: Required<TxnResult>['tooLong']): CallError {
-  const what = `grpc: trying to send message larger than max (${bytes} vs. ${bytesMax})`;
-  return new CallError(statusCode.resourceExhausted, what);
+export function tooLarge({ bytes, bytesMax: maxBytes }: Required<TxnResult>['tooLong']): CallError {
+  const message = `grpc: trying to send message larger than max (${bytes} vs. ${maxBytes})`;
+  return new CallError(statusCode.resourceExhausted, message);
 }

@@ -3,21 +3,21 @@
 // a megabyte before any other request is served.
 import { setImmediate } from 'node:timers';
 
-const bytesMax = 2 * 2 ** 20;
+const maxBytesPerIteration = 2 * 2 ** 20;
 
-interface Waiting {
+interface Waiter {
   readonly bytes: number;
   readonly begin: () => void;
 }
 
-export class SharedTurn {
+export class SendBudget {
   #usedBytes = 0;
   /** In FIFO order. */
-  readonly #waiting: Waiting[] = [];
+  readonly #waiting: Waiter[] = [];
 
   /** True if further work must wait for a later iteration. */
   get isFull(): boolean {
-    return this.#usedBytes >= bytesMax;
+    return this.#usedBytes >= maxBytesPerIteration;
   }
 
   use(bytes: number): void {

@@ -1,11 +1,11 @@
 // Implements Maintenance.Snapshot. It streams the backup in 32 KiB chunks with backpressure,
 // followed by its SHA-256.
 import { createHash } from 'node:crypto';
-import type { NodeSnapshot, StoreNode } from '../../member-api.js';
-import type { Call, Incoming, Outgoing } from '../handler-types.js';
+import type { NodeSnapshot, MemberApi } from '../../member-api.js';
+import type { Call, StreamListener, ResponseStream } from '../handler-types.js';
 import type { SnapshotRequest, SnapshotResponse } from '../messages.js';
 import { storageVersion } from '../version.js';
-import type { LongAnswers } from './response-memory-budget.js';
+import type { ResponseMemoryBudget } from './response-memory-budget.js';
 
 const blobBytes = 32 * 1024;
 /**
@@ -14,32 +14,32 @@ const blobBytes = 32 * 1024;
  */
 const snapshotBytes = 16 * 2 ** 20;
 /** Allows four concurrent snapshots. Further requests wait. */
-export const snapshotsBytesMax = 4 * snapshotBytes;
+export const snapshotBudgetBytes = 4 * snapshotBytes;
 
 export function snapshotStream(
-  node: StoreNode,
-  answers: LongAnswers,
+  node: MemberApi,
+  budget: ResponseMemoryBudget,
   call: Call,
-  out: Outgoing<SnapshotResponse>,
-): Incoming<SnapshotRequest> {
-  let isOver = false;
+  out: ResponseStream<SnapshotResponse>,
+): StreamListener<SnapshotRequest> {
+  let isClosed = false;
   let resume = (): void => undefined;
   const send = async (blob: Uint8Array, remaining_bytes: number): Promise<void> => {
-    if (out.send({ blob, remaining_bytes, version: storageVersion }) || isOver) return;
+    if (out.send({ blob, remaining_bytes, version: storageVersion }) || isClosed) return;
     await new Promise<void>((resolve) => {
       resume = resolve;
     });
   };
   const run = async (): Promise<void> => {
-    const snapshot = await answers.give(call, async (size): Promise<NodeSnapshot> => {
+    const snapshot = await budget.run(call, async (reservation): Promise<NodeSnapshot> => {
       const caller = await call.caller();
-      size.addBytes(snapshotBytes);
+      reservation.addBytes(snapshotBytes);
       return node.maintenance.snapshot(caller);
     });
     const hash = createHash('sha256');
     let remaining = snapshot.sizeBytes;
-    for await (const blob of inBlobs(snapshot.chunks)) {
-      if (isOver) return;
+    for await (const blob of rechunk(snapshot.chunks)) {
+      if (isClosed) return;
       hash.update(blob);
       remaining -= blob.length;
       await send(blob, remaining);
@@ -58,14 +58,14 @@ export function snapshotStream(
       resume();
     },
     closed() {
-      isOver = true;
+      isClosed = true;
       resume();
     },
   };
 }
 
 /** Re-chunks the bytes into blobs of a fixed size. The last may be shorter. */
-async function* inBlobs(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* rechunk(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let rest: Uint8Array = new Uint8Array(0);
   for await (const chunk of chunks) {
     let bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);

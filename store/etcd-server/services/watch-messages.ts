@@ -4,7 +4,7 @@ import type { WatchEvent } from '../../kv.js';
 import { messageType } from '../codec.js';
 import { enums, type ResponseHeader } from '../messages.js';
 import { WireWriter } from '../wire.js';
-import { keyValueOf } from './kv-responses.js';
+import { toWireKeyValue } from './kv-responses.js';
 
 const eventMessage = messageType('mvccpb.Event');
 const headerMessage = messageType('etcdserverpb.ResponseHeader');
@@ -12,13 +12,13 @@ const headerMessage = messageType('etcdserverpb.ResponseHeader');
 /** WatchResponse tags (field number << 3 | wire type). */
 const tags = { header: 0x0a, watchId: 0x10, fragment: 0x38, events: 0x5a } as const;
 /** The event cache is large enough to span slow and fast streams at the same time. */
-const keptEventsMax = 1_000;
-const keptBytesMax = 4 * 2 ** 20;
+const maxCachedEvents = 1_000;
+const maxCachedBytes = 4 * 2 ** 20;
 /** The number of events encoded per event-loop iteration, a few milliseconds of work. */
 export const eventsPerStep = 2_000;
-const stepBytesMax = 8 * 2 ** 20;
+const maxStepBytes = 8 * 2 ** 20;
 
-interface Answer {
+interface CachedResponse {
   readonly header: Buffer;
   readonly watchId: bigint;
   readonly events: readonly WatchEvent[];
@@ -27,17 +27,17 @@ interface Answer {
 
 export class WatchMessages {
   readonly #events = new Map<WatchEvent, Buffer>();
-  #keptBytes = 0;
+  #cachedBytes = 0;
   readonly #writer = new WireWriter();
   #lastHeader: { readonly of: ResponseHeader; readonly bytes: Buffer } | undefined;
-  #lastAnswer: Answer | undefined;
+  #lastResponse: CachedResponse | undefined;
 
   /** Returns an event encoded as a WatchResponse field, including its tag and length. */
   event(event: WatchEvent): Buffer {
     const known = this.#events.get(event);
     if (known) return known;
     const bytes = this.#encode(event);
-    this.#keep(event, bytes);
+    this.#cache(event, bytes);
     return bytes;
   }
 
@@ -46,8 +46,8 @@ export class WatchMessages {
     writer.raw(
       eventMessage.encode({
         type: event.type === 'put' ? enums.EventType.PUT : enums.EventType.DELETE,
-        kv: keyValueOf(event.kv),
-        ...(event.prevKv && { prev_kv: keyValueOf(event.prevKv) }),
+        kv: toWireKeyValue(event.kv),
+        ...(event.prevKv && { prev_kv: toWireKeyValue(event.prevKv) }),
       }),
     );
     writer.varint(writer.length);
@@ -55,15 +55,15 @@ export class WatchMessages {
     return writer.take();
   }
 
-  answer(header: ResponseHeader, watchId: bigint, events: readonly WatchEvent[]): Buffer {
+  response(header: ResponseHeader, watchId: bigint, events: readonly WatchEvent[]): Buffer {
     const headerBytes = this.#header(header);
-    const last = this.#lastAnswer;
+    const last = this.#lastResponse;
     if (last?.header === headerBytes && last.watchId === watchId && isSame(last.events, events))
       return last.bytes;
     const parts = events.map((event) => this.event(event));
     const bytes = this.#join(headerBytes, watchId, false, parts);
-    this.#lastAnswer =
-      bytes.length > keptBytesMax ? undefined : { header: headerBytes, watchId, events, bytes };
+    this.#lastResponse =
+      bytes.length > maxCachedBytes ? undefined : { header: headerBytes, watchId, events, bytes };
     return bytes;
   }
 
@@ -75,10 +75,10 @@ export class WatchMessages {
     header: ResponseHeader,
     watchId: bigint,
     events: readonly WatchEvent[],
-    fragmentBytesMax = Infinity,
+    maxFragmentBytes = Infinity,
   ): Generator<Buffer | undefined, undefined> {
     const headerBytes = this.#header(header);
-    const roomMax = fragmentBytesMax - headBytesMax;
+    const capacity = maxFragmentBytes - maxEnvelopeBytes;
     let parts: Buffer[] = [];
     let partsBytes = 0;
     let stepBytes = 0;
@@ -87,7 +87,7 @@ export class WatchMessages {
       Buffer.concat([this.#join(headerBytes, watchId, isFragment, []), ...parts]);
     for (const [index, event] of events.entries()) {
       const bytes = this.#encode(event);
-      if (partsBytes > 0 && partsBytes + bytes.length > roomMax) {
+      if (partsBytes > 0 && partsBytes + bytes.length > capacity) {
         yield finish(true);
         parts = [];
         partsBytes = 0;
@@ -97,7 +97,7 @@ export class WatchMessages {
       parts.push(bytes);
       partsBytes += bytes.length;
       stepBytes += bytes.length;
-      if (index % eventsPerStep !== eventsPerStep - 1 && stepBytes < stepBytesMax) continue;
+      if (index % eventsPerStep !== eventsPerStep - 1 && stepBytes < maxStepBytes) continue;
       // Concatenating once per step leaves about a thousand times fewer buffers to join at the end.
       parts = [...parts.slice(0, stepFrom), Buffer.concat(parts.slice(stepFrom))];
       stepFrom = parts.length;
@@ -113,19 +113,19 @@ export class WatchMessages {
     header: ResponseHeader,
     watchId: bigint,
     events: readonly WatchEvent[],
-    bytesMax: number,
+    maxBytes: number,
   ): Buffer[] {
     const groups: Buffer[][] = [];
-    let room = 0;
+    let remaining = 0;
     for (const event of events) {
       const bytes = this.event(event);
       const group = groups.at(-1);
-      if (group && room >= bytes.length) group.push(bytes);
+      if (group && remaining >= bytes.length) group.push(bytes);
       else {
         groups.push([bytes]);
-        room = bytesMax - headBytesMax;
+        remaining = maxBytes - maxEnvelopeBytes;
       }
-      room -= bytes.length;
+      remaining -= bytes.length;
     }
     const headerBytes = this.#header(header);
     return groups.map((group, index) =>
@@ -162,18 +162,18 @@ export class WatchMessages {
     return writer.take();
   }
 
-  #keep(event: WatchEvent, bytes: Buffer): void {
-    if (this.#events.size >= keptEventsMax || this.#keptBytes > keptBytesMax) {
+  #cache(event: WatchEvent, bytes: Buffer): void {
+    if (this.#events.size >= maxCachedEvents || this.#cachedBytes > maxCachedBytes) {
       this.#events.clear();
-      this.#keptBytes = 0;
+      this.#cachedBytes = 0;
     }
     this.#events.set(event, bytes);
-    this.#keptBytes += bytes.length;
+    this.#cachedBytes += bytes.length;
   }
 }
 
 /** An upper bound on the size of a response's header, watch ID and fragment flag. */
-const headBytesMax = 64;
+const maxEnvelopeBytes = 64;
 
 function isSame(a: readonly WatchEvent[], b: readonly WatchEvent[]): boolean {
   return a.length === b.length && a.every((event, index) => event === b[index]);

@@ -8,7 +8,7 @@ const filterNoPut = 0;
 const filterNoDelete = 1;
 
 /** Returns the cancel reason if the request is invalid. */
-export function refusalOf(
+export function validateWatchRequest(
   { key, range_end, start_revision, watch_id }: WatchCreateRequest,
   isTaken: (id: bigint) => boolean,
 ): string | undefined {
@@ -22,7 +22,7 @@ export function refusalOf(
   return undefined;
 }
 
-export function queryOf(request: WatchCreateRequest): WatchQuery {
+export function toWatchQuery(request: WatchCreateRequest): WatchQuery {
   const { key, range_end, start_revision, filters, prev_kv } = request;
   return {
     // An empty key means the smallest possible key.

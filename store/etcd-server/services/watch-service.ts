@@ -1,16 +1,16 @@
 // Implements etcdserverpb.Watch with one WatchStream per call.
-import type { StoreNode } from '../../member-api.js';
-import { stream, type Served } from '../handler-types.js';
-import { SharedTurn } from './send-budget.js';
+import type { MemberApi } from '../../member-api.js';
+import { stream, type MethodHandler } from '../handler-types.js';
+import { SendBudget } from './send-budget.js';
 import { WatchMessages } from './watch-messages.js';
 import { WatchStream, type WatchContext, type WatchOptions } from './watch-stream.js';
 
-export function watchService(node: StoreNode, options: WatchOptions): readonly Served[] {
+export function watchService(node: MemberApi, options: WatchOptions): readonly MethodHandler[] {
   const context: WatchContext = {
     ...options,
     node,
     messages: new WatchMessages(),
-    turn: new SharedTurn(),
+    sendBudget: new SendBudget(),
   };
   return [stream('etcdserverpb.Watch/Watch', (call, out) => new WatchStream(context, call, out))];
 }

@@ -1,10 +1,10 @@
 // The state of one watch on a Watch stream.
 import type { WatchBatch } from '../../kv.js';
-import type { NodeWatch } from '../../member-api.js';
+import type { PollableWatch } from '../../member-api.js';
 
-export interface Followed {
+export interface WatchState {
   readonly id: bigint;
-  readonly watch: NodeWatch;
+  readonly watch: PollableWatch;
   readonly stop: AbortController;
   readonly startRevision: number;
   readonly wantsProgress: boolean;
@@ -22,20 +22,20 @@ export interface Followed {
 }
 
 /** Pending revisions of a watch are combined into one response, up to these limits. */
-const answerBytesMax = 2 ** 20;
-const answerRevisionsMax = 1_000;
+const maxResponseBytes = 2 ** 20;
+const maxResponseRevisions = 1_000;
 
 /**
  * Takes pending revisions up to the limits, and the error that ended the watch after them, if any.
  */
-export function takeFrom({ watch, mayFragment }: Followed): {
+export function takePending({ watch, mayFragment }: WatchState): {
   readonly batches: readonly WatchBatch[];
-  readonly end?: Followed['end'];
+  readonly end?: WatchState['end'];
 } {
   const batches: WatchBatch[] = [];
   let bytes = 0;
   try {
-    while (batches.length < answerRevisionsMax && bytes < answerBytesMax) {
+    while (batches.length < maxResponseRevisions && bytes < maxResponseBytes) {
       const batch = watch.take();
       if (!batch) break;
       batches.push(batch);
@@ -49,7 +49,7 @@ export function takeFrom({ watch, mayFragment }: Followed): {
 }
 
 /** Reports whether all events up to `revision` have been sent. */
-export function isCaughtUp({ watch, startRevision, rest }: Followed, revision: number): boolean {
+export function isCaughtUp({ watch, startRevision, rest }: WatchState, revision: number): boolean {
   return rest === undefined && startRevision <= revision && (watch.takenTo ?? -1) >= revision;
 }
 

@@ -6,15 +6,15 @@ import { setImmediate } from 'node:timers';
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
 import type { WatchEvent } from '../../kv.js';
-import type { NodeWatch, StoreNode } from '../../member-api.js';
-import type { Call, Incoming, Outgoing } from '../handler-types.js';
+import type { PollableWatch, MemberApi } from '../../member-api.js';
+import type { Call, StreamListener, ResponseStream } from '../handler-types.js';
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../messages.js';
 import type { EtcdMetrics } from '../metrics.js';
-import { headerOf } from './headers.js';
-import { isCaughtUp, takeFrom, type Followed } from './watch-state.js';
+import { responseHeader } from './headers.js';
+import { isCaughtUp, takePending, type WatchState } from './watch-state.js';
 import { eventsPerStep, type WatchMessages } from './watch-messages.js';
-import type { SharedTurn } from './send-budget.js';
-import { queryOf, refusalOf } from './watch-requests.js';
+import type { SendBudget } from './send-budget.js';
+import { toWatchQuery, validateWatchRequest } from './watch-requests.js';
 
 export interface WatchOptions {
   readonly clock: Clock;
@@ -29,28 +29,28 @@ export interface WatchOptions {
 
 /** The state that all watch streams share. */
 export interface WatchContext extends WatchOptions {
-  readonly node: StoreNode;
+  readonly node: MemberApi;
   readonly messages: WatchMessages;
-  readonly turn: SharedTurn;
+  readonly sendBudget: SendBudget;
 }
 
 /** The number of responses sent before yielding to the event loop. */
-const answersPerTurn = 64;
+const maxResponsesPerIteration = 64;
 const noId = -1n;
-export class WatchStream implements Incoming<WatchRequest> {
+export class WatchStream implements StreamListener<WatchRequest> {
   readonly #context: WatchContext;
   readonly #call: Call;
-  readonly #out: Outgoing<WatchResponse>;
-  readonly #watches = new Map<bigint, Followed>();
+  readonly #out: ResponseStream<WatchResponse>;
+  readonly #watches = new Map<bigint, WatchState>();
   /** Watches that may have pending events. */
-  readonly #ready = new Set<Followed>();
+  readonly #ready = new Set<WatchState>();
   #nextId = 0n;
   #isBlocked = false;
   #isScheduled = false;
-  #isOver = false;
+  #isClosed = false;
   #stopTimer: () => void = () => undefined;
 
-  constructor(context: WatchContext, call: Call, out: Outgoing<WatchResponse>) {
+  constructor(context: WatchContext, call: Call, out: ResponseStream<WatchResponse>) {
     this.#context = context;
     this.#call = call;
     this.#out = out;
@@ -61,7 +61,7 @@ export class WatchStream implements Incoming<WatchRequest> {
   async message(request: WatchRequest): Promise<void> {
     if (request.create_request) await this.#create(request.create_request);
     else if (request.cancel_request) this.#cancel(request.cancel_request.watch_id);
-    else if (request.progress_request) this.#tellProgress();
+    else if (request.progress_request) this.#sendProgress();
   }
 
   /** As in etcd, watches continue after the client half-closes the stream. */
@@ -77,9 +77,9 @@ export class WatchStream implements Incoming<WatchRequest> {
   }
 
   closed(): void {
-    this.#isOver = true;
+    this.#isClosed = true;
     this.#stopTimer();
-    for (const followed of this.#watches.values()) followed.stop.abort();
+    for (const state of this.#watches.values()) state.stop.abort();
     const { metrics } = this.#context;
     metrics.watches -= this.#watches.size;
     metrics.watchStreams--;
@@ -89,24 +89,24 @@ export class WatchStream implements Incoming<WatchRequest> {
   }
 
   async #create(request: WatchCreateRequest): Promise<void> {
-    const refusal = refusalOf(request, (id) => this.#watches.has(id));
-    if (refusal !== undefined) {
-      this.#refuse(refusal);
+    const cancelReason = validateWatchRequest(request, (id) => this.#watches.has(id));
+    if (cancelReason !== undefined) {
+      this.#rejectCreate(cancelReason);
       return;
     }
     const stop = new AbortController();
-    let watch: NodeWatch;
+    let watch: PollableWatch;
     try {
       const caller = await this.#call.caller();
-      if (this.#isOver) return;
-      watch = this.#context.node.storeFor(caller).watch(queryOf(request), stop.signal);
+      if (this.#isClosed) return;
+      watch = this.#context.node.storeFor(caller).watch(toWatchQuery(request), stop.signal);
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      this.#refuse(`rpc error: code = ${codeName(error)} desc = ${error.message}`);
+      this.#rejectCreate(`rpc error: code = ${codeName(error)} desc = ${error.message}`);
       return;
     }
     const id = request.watch_id === 0n ? this.#freeId() : request.watch_id;
-    this.#follow({
+    this.#register({
       id,
       watch,
       stop,
@@ -117,20 +117,20 @@ export class WatchStream implements Incoming<WatchRequest> {
     });
   }
 
-  #follow(followed: Followed): void {
-    this.#watches.set(followed.id, followed);
+  #register(state: WatchState): void {
+    this.#watches.set(state.id, state);
     this.#context.metrics.watches++;
-    this.#send({ header: headerOf(this.#context.node), watch_id: followed.id, created: true });
-    followed.watch.onReady(() => {
-      this.#ready.add(followed);
+    this.#send({ header: responseHeader(this.#context.node), watch_id: state.id, created: true });
+    state.watch.onReady(() => {
+      this.#ready.add(state);
       this.#schedule();
     });
-    this.#ready.add(followed);
+    this.#ready.add(state);
     this.#schedule();
   }
 
-  #refuse(reason: string): void {
-    const header = headerOf(this.#context.node);
+  #rejectCreate(reason: string): void {
+    const header = responseHeader(this.#context.node);
     this.#send({ header, watch_id: noId, created: true, canceled: true, cancel_reason: reason });
   }
 
@@ -140,17 +140,17 @@ export class WatchStream implements Incoming<WatchRequest> {
   }
 
   #cancel(id: bigint): void {
-    const followed = this.#watches.get(id);
-    if (!followed) return;
-    this.#forget(followed);
-    this.#send({ header: headerOf(this.#context.node), watch_id: id, canceled: true });
+    const state = this.#watches.get(id);
+    if (!state) return;
+    this.#unregister(state);
+    this.#send({ header: responseHeader(this.#context.node), watch_id: id, canceled: true });
   }
 
-  #forget(followed: Followed): void {
-    this.#watches.delete(followed.id);
-    this.#ready.delete(followed);
+  #unregister(state: WatchState): void {
+    this.#watches.delete(state.id);
+    this.#ready.delete(state);
     this.#context.metrics.watches--;
-    followed.stop.abort();
+    state.stop.abort();
   }
 
   /** Defers sending to a microtask, so that a burst of revisions is sent together. */
@@ -165,25 +165,25 @@ export class WatchStream implements Incoming<WatchRequest> {
 
   /** Sends pending events until the stream blocks or this iteration's budget is used up. */
   #pump(): void {
-    let answers = 0;
-    for (const followed of this.#ready) {
-      while (!this.#isBlocked && !this.#isOver) {
-        if (answers++ >= answersPerTurn || this.#context.turn.isFull) {
+    let responses = 0;
+    for (const state of this.#ready) {
+      while (!this.#isBlocked && !this.#isClosed) {
+        if (responses++ >= maxResponsesPerIteration || this.#context.sendBudget.isFull) {
           // Move the watch to the back, so that a long history does not starve the others.
-          this.#ready.delete(followed);
-          this.#ready.add(followed);
+          this.#ready.delete(state);
+          this.#ready.add(state);
           this.#continueLater();
           return;
         }
-        if (this.#sendNext(followed)) {
+        if (this.#sendNext(state)) {
           // One step of a large response uses up the iteration.
-          if (followed.rest) answers = answersPerTurn;
+          if (state.rest) responses = maxResponsesPerIteration;
           continue;
         }
-        this.#ready.delete(followed);
+        this.#ready.delete(state);
         break;
       }
-      if (this.#isBlocked || this.#isOver) return;
+      if (this.#isBlocked || this.#isClosed) return;
     }
   }
 
@@ -197,60 +197,55 @@ export class WatchStream implements Incoming<WatchRequest> {
   }
 
   /** Returns false if the watch has no pending events or has ended. */
-  #sendNext(followed: Followed): boolean {
-    if (followed.rest) {
-      this.#sendRest(followed, followed.rest);
+  #sendNext(state: WatchState): boolean {
+    if (state.rest) {
+      this.#sendRest(state, state.rest);
       return true;
     }
-    if (followed.end) {
-      this.#finish(followed, followed.end.error);
+    if (state.end) {
+      this.#finish(state, state.end.error);
       return false;
     }
-    const { batches, end } = takeFrom(followed);
-    if (end) followed.end = end;
+    const { batches, end } = takePending(state);
+    if (end) state.end = end;
     const revision = batches.at(-1)?.revision;
     if (revision !== undefined)
       this.#sendEvents(
-        followed,
+        state,
         revision,
         batches.flatMap((batch) => batch.events),
       );
     return revision !== undefined || end !== undefined;
   }
 
-  #sendEvents(followed: Followed, revision: number, events: readonly WatchEvent[]): void {
+  #sendEvents(state: WatchState, revision: number, events: readonly WatchEvent[]): void {
     const { node, messages, metrics, maxRequestBytes } = this.#context;
-    const { id, mayFragment } = followed;
-    const header = headerOf(node, revision);
-    followed.hasSent = true;
+    const { id, mayFragment } = state;
+    const header = responseHeader(node, revision);
+    state.hasSent = true;
     metrics.eventsSent += events.length;
     if (events.length > eventsPerStep)
-      followed.rest = messages.inSteps(
-        header,
-        id,
-        events,
-        mayFragment ? maxRequestBytes : undefined,
-      );
+      state.rest = messages.inSteps(header, id, events, mayFragment ? maxRequestBytes : undefined);
     else if (mayFragment)
       for (const part of messages.fragments(header, id, events, maxRequestBytes)) this.#send(part);
-    else this.#send(messages.answer(header, id, events));
+    else this.#send(messages.response(header, id, events));
   }
 
-  #sendRest(followed: Followed, rest: Iterator<Buffer | undefined, undefined>): void {
+  #sendRest(state: WatchState, rest: Iterator<Buffer | undefined, undefined>): void {
     const { value, done } = rest.next();
-    if (done) followed.rest = undefined;
+    if (done) state.rest = undefined;
     else if (value) this.#send(value);
   }
 
   /** Handles a watch that the store has ended. */
-  #finish(followed: Followed, error: unknown): void {
-    this.#forget(followed);
+  #finish(state: WatchState, error: unknown): void {
+    this.#unregister(state);
     if (!(error instanceof StoreError) || error.code === 'stopped') {
       this.#out.end(error);
       return;
     }
-    const header = headerOf(this.#context.node, 0);
-    const { id: watch_id } = followed;
+    const header = responseHeader(this.#context.node, 0);
+    const { id: watch_id } = state;
     if (error.code === 'compacted') {
       const compact_revision = error.compactRevision ?? 0;
       this.#send({ header, watch_id, canceled: true, compact_revision });
@@ -258,12 +253,11 @@ export class WatchStream implements Incoming<WatchRequest> {
   }
 
   /** Responds only if every watch is synced. Otherwise the client must request progress again. */
-  #tellProgress(): void {
+  #sendProgress(): void {
     this.#pump();
-    if (this.#isBlocked || this.#isOver || this.#watches.size === 0) return;
-    const header = headerOf(this.#context.node);
-    for (const followed of this.#watches.values())
-      if (!isCaughtUp(followed, header.revision)) return;
+    if (this.#isBlocked || this.#isClosed || this.#watches.size === 0) return;
+    const header = responseHeader(this.#context.node);
+    for (const state of this.#watches.values()) if (!isCaughtUp(state, header.revision)) return;
     this.#send({ header, watch_id: noId });
   }
 
@@ -278,18 +272,18 @@ export class WatchStream implements Incoming<WatchRequest> {
   }
 
   #notify(): void {
-    for (const followed of this.#watches.values()) {
-      if (!followed.wantsProgress || this.#isBlocked) continue;
-      const header = headerOf(this.#context.node);
-      if (!followed.hasSent && isCaughtUp(followed, header.revision))
-        this.#send({ header, watch_id: followed.id });
-      followed.hasSent = false;
+    for (const state of this.#watches.values()) {
+      if (!state.wantsProgress || this.#isBlocked) continue;
+      const header = responseHeader(this.#context.node);
+      if (!state.hasSent && isCaughtUp(state, header.revision))
+        this.#send({ header, watch_id: state.id });
+      state.hasSent = false;
     }
   }
 
-  #send(message: Parameters<Outgoing<WatchResponse>['send']>[0]): void {
-    if (Buffer.isBuffer(message)) this.#context.turn.use(message.length);
-    if (this.#out.send(message) || this.#isBlocked || this.#isOver) return;
+  #send(message: Parameters<ResponseStream<WatchResponse>['send']>[0]): void {
+    if (Buffer.isBuffer(message)) this.#context.sendBudget.use(message.length);
+    if (this.#out.send(message) || this.#isBlocked || this.#isClosed) return;
     this.#isBlocked = true;
     this.#context.metrics.slowWatchStreams++;
   }

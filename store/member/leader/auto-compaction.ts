@@ -52,7 +52,7 @@ export class AutoCompaction {
   }
 
   /** Records that the store is compacted to `revision`, by this member or by a client. */
-  compacted(nowMs: number, revision: number): void {
+  onCompacted(nowMs: number, revision: number): void {
     this.#lastRevision = revision;
     if (this.#policy.mode === 'periodic')
       this.#notBeforeMs = nowMs + intervalOf(this.#policy.retentionMs);
@@ -61,8 +61,8 @@ export class AutoCompaction {
   #oldestSample(retentionMs: number, revision: number): number {
     this.#samples.push(revision);
     // Keep the sample from `retentionMs` ago and all later ones, hence the extra one.
-    const kept = Math.round(retentionMs / this.checkEveryMs) + 1;
-    if (this.#samples.length > kept) this.#samples = this.#samples.slice(-kept);
+    const maxSamples = Math.round(retentionMs / this.checkEveryMs) + 1;
+    if (this.#samples.length > maxSamples) this.#samples = this.#samples.slice(-maxSamples);
     return this.#samples[0] ?? 0;
   }
 }
@@ -71,7 +71,7 @@ function intervalOf(retentionMs: number): number {
   return Math.min(retentionMs, hourMs);
 }
 
-export interface Compacted {
+export interface CompactableStore {
   readonly isLeading: boolean;
   readonly revision: number;
   compact(revision: number): Promise<unknown>;
@@ -84,7 +84,7 @@ export interface Compacted {
 export function startAutoCompaction(
   policy: AutoCompactionPolicy,
   clock: Clock,
-  store: Compacted,
+  store: CompactableStore,
 ): () => void {
   const state = new AutoCompaction(policy, clock.monotonic());
   const compact = async (target: number): Promise<void> => {
@@ -94,7 +94,7 @@ export function startAutoCompaction(
       // 'compacted' counts as success. Any other error is retried at the next check.
       if (!(error instanceof StoreError) || error.code !== 'compacted') return;
     }
-    state.compacted(clock.monotonic(), target);
+    state.onCompacted(clock.monotonic(), target);
   };
   let cancel: () => void = () => undefined;
   const round = (): void => {

@@ -5,27 +5,27 @@
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import { StoreError } from '../../errors.js';
 import type { Lease } from '../../kv.js';
-import { keyBytes } from '../../backend/sorted-map.js';
-import type { SharedParts } from '../member-deps.js';
+import { stringToKey } from '../../backend/sorted-map.js';
+import type { BaseMemberDeps } from '../member-deps.js';
 import { startAutoCompaction } from './auto-compaction.js';
-import { LeaseKeeper } from './lease-expiry.js';
+import { LeaseExpiry } from './lease-expiry.js';
 import { MembershipChanges } from './membership-changes.js';
 
 export class Leader {
-  readonly #parts: SharedParts;
-  readonly #leases: LeaseKeeper;
+  readonly #deps: BaseMemberDeps;
+  readonly #leases: LeaseExpiry;
   readonly #changes: MembershipChanges;
   #stopCompaction: () => void = () => undefined;
 
-  constructor(parts: SharedParts) {
-    this.#parts = parts;
-    this.#leases = new LeaseKeeper(parts.replica, parts.clock, parts.options.electionMs);
-    this.#changes = new MembershipChanges(parts);
+  constructor(deps: BaseMemberDeps) {
+    this.#deps = deps;
+    this.#leases = new LeaseExpiry(deps.replica, deps.clock, deps.options.electionMs);
+    this.#changes = new MembershipChanges(deps);
   }
 
   start(): void {
     this.#leases.start();
-    const { options, clock, replica, machine, writer } = this.#parts;
+    const { options, clock, replica, machine, proposer } = this.#deps;
     if (!options.autoCompaction) return;
     this.#stopCompaction = startAutoCompaction(options.autoCompaction, clock, {
       get isLeading() {
@@ -34,7 +34,7 @@ export class Leader {
       get revision() {
         return machine.revision;
       },
-      compact: (revision) => writer.write({ type: 'compact', revision }, 'compact'),
+      compact: (revision) => proposer.write({ type: 'compact', revision }, 'compact'),
     });
   }
 
@@ -47,26 +47,26 @@ export class Leader {
    * Handles a peer request.
    * @throws StoreError, with 'not-leader' if the request needs the leader and this member is not.
    */
-  answer(request: PeerRequest): Promise<PeerReply> {
+  handleRequest(request: PeerRequest): Promise<PeerReply> {
     switch (request.type) {
       case 'lease-renew':
       case 'lease-time-to-live':
       case 'lease-ids':
-        return this.#answerOfLeases(request);
+        return this.#handleLeaseRequest(request);
       default:
-        return this.#changes.answer(request);
+        return this.#changes.handleRequest(request);
     }
   }
 
-  async #answerOfLeases(
+  async #handleLeaseRequest(
     request: PeerRequest & { readonly type: `lease-${string}` },
   ): Promise<PeerReply> {
     if (request.type === 'lease-renew') return leaseReply(await this.#leases.renew(request.id), []);
-    this.#checkLeads();
+    this.#requireLeading();
     // This also makes a lease visible whose grant another member acknowledged.
-    await this.#parts.replica.confirmRead();
-    this.#checkLeads();
-    const { leases } = this.#parts.machine;
+    await this.#deps.replica.confirmRead();
+    this.#requireLeading();
+    const { leases } = this.#deps.machine;
     if (request.type === 'lease-ids')
       return { type: 'lease-ids', ids: leases.list().map(({ id }) => id) };
     const lease = leases.remaining(request.id);
@@ -74,13 +74,13 @@ export class Leader {
     return leaseReply(lease, request.withKeys ? leases.keysOf(request.id) : []);
   }
 
-  #checkLeads(): void {
-    if (!this.#parts.replica.isLeading) throw new StoreError('not-leader');
+  #requireLeading(): void {
+    if (!this.#deps.replica.isLeading) throw new StoreError('not-leader');
   }
 }
 
 const leaseReply = (lease: Lease, keys: readonly string[]): PeerReply => ({
   type: 'lease',
   ...lease,
-  keys: keys.map(keyBytes),
+  keys: keys.map(stringToKey),
 });

@@ -9,13 +9,13 @@ import type { Clock } from '../../../runtime/clock.js';
 import type { Replica } from '../../consensus/replica.js';
 import { StoreError } from '../../errors.js';
 import type { Lease } from '../../kv.js';
-import { leaseCheckpointMsDefault } from '../../state/leases.js';
+import { defaultLeaseCheckpointMs } from '../../state/leases.js';
 
 const expiryEveryMs = 500;
 /** Limits concurrent revokes as etcd does, so that mass expiry cannot starve other writes. */
-const revokesInFlightMax = 16;
+const maxInflightRevokes = 16;
 
-export class LeaseKeeper {
+export class LeaseExpiry {
   readonly #replica: Replica;
   readonly #clock: Clock;
   readonly #electionMs: number;
@@ -36,7 +36,7 @@ export class LeaseKeeper {
     replica: Replica,
     clock: Clock,
     electionMs: number,
-    checkpointMs = leaseCheckpointMsDefault,
+    checkpointMs = defaultLeaseCheckpointMs,
   ) {
     this.#replica = replica;
     this.#clock = clock;
@@ -46,7 +46,7 @@ export class LeaseKeeper {
 
   start(): void {
     this.#stopListening = this.#replica.onStateChange(() => {
-      this.#noteLeadership();
+      this.#syncLeadership();
     });
     const round = (): void => {
       this.#round();
@@ -61,7 +61,7 @@ export class LeaseKeeper {
   }
 
   /** Runs as soon as leadership changes, so that leases granted right afterwards get deadlines. */
-  #noteLeadership(): void {
+  #syncLeadership(): void {
     const { isLeading, term: now } = this.#replica;
     const term = isLeading ? now : 0;
     if (term === this.#leadingTerm) return;
@@ -79,24 +79,24 @@ export class LeaseKeeper {
    */
   async renew(id: bigint): Promise<Lease> {
     const { machine } = this.#replica;
-    this.#checkLeads();
+    this.#requireLeading();
     // Make a lease visible whose grant another member acknowledged.
     await this.#replica.confirmRead();
-    this.#checkLeads();
+    this.#requireLeading();
     const lease = machine.leases.renew(id);
     if (machine.leases.hasCheckpoint(id)) {
       await this.#replica.propose({ type: 'lease-checkpoint', id, remainingSeconds: 0 });
-      this.#checkLeads();
+      this.#requireLeading();
     }
     return lease;
   }
 
-  #checkLeads(): void {
+  #requireLeading(): void {
     if (!this.#replica.isLeading) throw new StoreError('not-leader');
   }
 
   #round(): void {
-    this.#noteLeadership();
+    this.#syncLeadership();
     if (this.#leadingTerm === 0) return;
     this.#checkpoint();
     const { leases } = this.#replica.machine;
@@ -123,7 +123,7 @@ export class LeaseKeeper {
   #revokeExpired(term: number): void {
     const { leases } = this.#replica.machine;
     for (const id of leases.expired(this.#clock.monotonic())) {
-      if (this.#revoking.size >= revokesInFlightMax) return;
+      if (this.#revoking.size >= maxInflightRevokes) return;
       if (this.#revoking.has(id)) continue;
       this.#revoking.add(id);
       this.#replica

@@ -1,28 +1,28 @@
 // Performs membership changes on the leader, one at a time. Only the leader knows which members are
 // reachable and how far a learner has caught up. Each response lists the resulting members.
-import { memberIdOf } from '../../consensus/identity.js';
+import { computeMemberId } from '../../consensus/identity.js';
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import type { ConfChange } from '../../consensus/raft/message.js';
 import { StoreError } from '../../errors.js';
 import { encodeMember } from '../../state/members.js';
-import type { SharedParts } from '../member-deps.js';
+import type { BaseMemberDeps } from '../member-deps.js';
 import { checkAdd, checkPromote, checkRemove, type Health } from './reconfiguration.js';
 
 const noContext = new Uint8Array(0);
 
 export class MembershipChanges {
-  readonly #parts: SharedParts;
+  readonly #deps: BaseMemberDeps;
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: SharedParts) {
-    this.#parts = parts;
+  constructor(deps: BaseMemberDeps) {
+    this.#deps = deps;
   }
 
   /**
    * Handles a membership request. Any member can serve 'members'.
    * @throws StoreError, with 'not-leader' if a change is requested from a follower.
    */
-  answer(request: PeerRequest): Promise<PeerReply> {
+  handleRequest(request: PeerRequest): Promise<PeerReply> {
     if (request.type === 'members') return Promise.resolve(this.#list());
     const result = this.#last.then(() => this.#run(request));
     this.#last = result.catch(() => undefined);
@@ -30,7 +30,7 @@ export class MembershipChanges {
   }
 
   async #run(request: PeerRequest): Promise<PeerReply> {
-    if (!this.#parts.replica.isLeader) throw new StoreError('not-leader');
+    if (!this.#deps.replica.isLeader) throw new StoreError('not-leader');
     switch (request.type) {
       case 'member-add':
         return this.#add(request.peerUrls, request.isLearner);
@@ -39,7 +39,7 @@ export class MembershipChanges {
       case 'member-promote':
         return this.#promote(request.id);
       case 'member-update':
-        await this.#parts.writer.write(request, 'member');
+        await this.#deps.proposer.write(request, 'member');
         return this.#list();
       default:
         throw new Error(`not a membership request: ${request.type}`);
@@ -47,32 +47,32 @@ export class MembershipChanges {
   }
 
   async #add(peerUrls: readonly string[], isLearner: boolean): Promise<PeerReply> {
-    const { machine, clock, options } = this.#parts;
+    const { machine, clock, options } = this.#deps;
     const { members } = machine;
     members.checkPeerUrls(peerUrls);
     const addedAtSeconds = Math.floor(clock.now() / 1000);
-    const id = memberIdOf(peerUrls, options.clusterToken, addedAtSeconds);
+    const id = computeMemberId(peerUrls, options.clusterToken, addedAtSeconds);
     if (members.get(id) || members.removed.includes(id)) throw new StoreError('member-exists');
     if (options.strictReconfigCheck) checkAdd(members.list(), isLearner, this.#health());
-    const told = encodeMember({ id, name: '', peerUrls, clientUrls: [], isLearner });
+    const context = encodeMember({ id, name: '', peerUrls, clientUrls: [], isLearner });
     await this.#propose({
       type: isLearner ? 'add-learner' : 'add-voter',
       member: id,
-      context: told,
+      context,
     });
     return { ...this.#list(), added: id };
   }
 
   async #remove(id: bigint): Promise<PeerReply> {
-    const members = this.#parts.machine.members.list();
+    const members = this.#deps.machine.members.list();
     if (!members.some((member) => member.id === id)) throw new StoreError('member-not-found');
-    if (this.#parts.options.strictReconfigCheck) checkRemove(members, id, this.#health());
+    if (this.#deps.options.strictReconfigCheck) checkRemove(members, id, this.#health());
     await this.#propose({ type: 'remove', member: id, context: noContext });
     return this.#list();
   }
 
   async #promote(id: bigint): Promise<PeerReply> {
-    const { machine, replica } = this.#parts;
+    const { machine, replica } = this.#deps;
     const learner = replica.progress().find(({ member }) => member === id);
     const match = learner && { learner: learner.match, leader: replica.commitIndex };
     checkPromote(machine.members.list(), id, match);
@@ -81,7 +81,7 @@ export class MembershipChanges {
   }
 
   async #propose(change: ConfChange): Promise<void> {
-    const { replica } = this.#parts;
+    const { replica } = this.#deps;
     try {
       await replica.proposeConfChange(change);
     } catch (error) {
@@ -94,13 +94,13 @@ export class MembershipChanges {
   }
 
   #list(): PeerReply & { readonly type: 'members' } {
-    const { machine, replica } = this.#parts;
+    const { machine, replica } = this.#deps;
     const { clusterId } = replica.identity;
     return { type: 'members', clusterId, members: machine.members.list() };
   }
 
   #health(): Health {
-    const { replica, transport, clock } = this.#parts;
+    const { replica, transport, clock } = this.#deps;
     return {
       self: replica.identity.memberId,
       connectedForMs: (id) => {

@@ -16,16 +16,16 @@ export interface LogMatch {
   readonly leader: number;
 }
 
-type Test = (member: MemberInfo) => boolean;
+type MemberPredicate = (member: MemberInfo) => boolean;
 
 /** A member counts as healthy once it has been connected for this long. */
 const healthySinceMs = 5_000;
 
 /** A member publishes its name as soon as it starts. */
-const hasStarted: Test = ({ name }) => name !== '';
+const hasStarted: MemberPredicate = ({ name }) => name !== '';
 
 const isUp =
-  ({ self, connectedForMs }: Health): Test =>
+  ({ self, connectedForMs }: Health): MemberPredicate =>
   ({ id }) =>
     id === self || (connectedForMs(id) ?? 0) >= healthySinceMs;
 
@@ -33,16 +33,16 @@ const votersAmong = (members: readonly MemberInfo[]): readonly MemberInfo[] =>
   members.filter(({ isLearner }) => !isLearner);
 
 /** Throws unless the voters that satisfy `predicate` are a majority of `total`. */
-function demandQuorum(
+function requireQuorum(
   voters: readonly MemberInfo[],
-  test: Test,
+  predicate: MemberPredicate,
   total: number,
-  refusal: StoreErrorCode,
+  errorCode: StoreErrorCode,
 ): void {
-  if (voters.filter(test).length * 2 <= total) throw new StoreError(refusal);
+  if (voters.filter(predicate).length * 2 <= total) throw new StoreError(errorCode);
 }
 
-function memberOf(members: readonly MemberInfo[], id: bigint): MemberInfo {
+function requireMember(members: readonly MemberInfo[], id: bigint): MemberInfo {
   const member = members.find((each) => each.id === id);
   if (member === undefined) throw new StoreError('member-not-found');
   return member;
@@ -56,8 +56,8 @@ export function checkAdd(members: readonly MemberInfo[], isLearner: boolean, hea
   // A single member must be able to grow to two in order to reach three.
   const isAlone = voters.length === 1;
   if (!isLearner && !(isAlone && voters.every(hasStarted)))
-    demandQuorum(voters, hasStarted, total, 'not-enough-started');
-  if (!isAlone) demandQuorum(voters, isUp(health), total, 'unhealthy');
+    requireQuorum(voters, hasStarted, total, 'not-enough-started');
+  if (!isAlone) requireQuorum(voters, isUp(health), total, 'unhealthy');
 }
 
 /**
@@ -65,11 +65,11 @@ export function checkAdd(members: readonly MemberInfo[], isLearner: boolean, hea
  * does not reduce availability. Throws StoreError.
  */
 export function checkRemove(members: readonly MemberInfo[], id: bigint, health: Health): void {
-  if (memberOf(members, id).isLearner) return;
+  if (requireMember(members, id).isLearner) return;
   const rest = votersAmong(members).filter((voter) => voter.id !== id);
-  demandQuorum(rest, hasStarted, rest.length, 'not-enough-started');
+  requireQuorum(rest, hasStarted, rest.length, 'not-enough-started');
   if (id === health.self || health.connectedForMs(id) !== undefined)
-    demandQuorum(rest, isUp(health), rest.length, 'unhealthy');
+    requireQuorum(rest, isUp(health), rest.length, 'unhealthy');
 }
 
 /**
@@ -80,10 +80,10 @@ export function checkPromote(
   id: bigint,
   match: LogMatch | undefined,
 ): void {
-  const learner = memberOf(members, id);
+  const learner = requireMember(members, id);
   if (!learner.isLearner) throw new StoreError('member-not-learner');
   if (match === undefined || match.learner * 10 < match.leader * 9)
     throw new StoreError('learner-not-ready');
   const voters = [...votersAmong(members), learner];
-  demandQuorum(voters, hasStarted, voters.length, 'not-enough-started');
+  requireQuorum(voters, hasStarted, voters.length, 'not-enough-started');
 }

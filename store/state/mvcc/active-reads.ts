@@ -2,7 +2,7 @@
 // compacted, and the backend stays open, until they finish. These reads never wait for a client.
 import { StoreError } from '../../errors.js';
 
-export class RunningReads {
+export class ActiveReads {
   readonly #revisions = new Map<symbol, number>();
   #isClosed = false;
   #idleWaiters: (() => void)[] = [];

@@ -4,16 +4,16 @@
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
 import type { KeyHash } from './hash-kv.js';
-import { droppable } from './key-index.js';
+import { countCompactable } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
-import { parseRowKey, rowKey } from './revision.js';
-import type { RunningReads } from './active-reads.js';
-import type { Tables } from '../../backend/backend.js';
+import { parseRevisionKey, encodeRevisionKey } from './revision.js';
+import type { ActiveReads } from './active-reads.js';
+import type { Backend } from '../../backend/backend.js';
 import type { WriteBuffer } from '../../backend/write-buffer.js';
 
 const scheduledKey = Buffer.from('scheduledCompactRev');
 const finishedKey = Buffer.from('finishedCompactRev');
-const hashesMax = 10;
+const maxHashes = 10;
 
 export interface CompactionMarks {
   /** -1 if the store was never compacted. As in etcd, compacting to 0 is accepted once. */
@@ -27,25 +27,25 @@ export interface CompactionPace {
   readonly pauseMs: number;
 }
 
-export const compactionPaceDefault: CompactionPace = {
+export const defaultCompactionPace: CompactionPace = {
   keysPerBatch: 1_000,
   rowsPerBatch: 2_000,
   pauseMs: 10,
 };
 
-export function readCompactionMarks(tables: Tables): CompactionMarks {
+export function readCompactionMarks(backend: Backend): CompactionMarks {
   const read = (key: Uint8Array): number => {
-    const row = tables.get('meta', key);
-    return row === undefined ? -1 : parseRowKey(row).main;
+    const row = backend.get('meta', key);
+    return row === undefined ? -1 : parseRevisionKey(row).main;
   };
   return { scheduled: read(scheduledKey), finished: read(finishedKey) };
 }
 
-export interface CompactionParts {
+export interface CompactionDeps {
   readonly keyspace: Keyspace;
   readonly buffer: WriteBuffer;
   readonly clock: Clock;
-  readonly reads: RunningReads;
+  readonly reads: ActiveReads;
   /** Computes HashKV, or returns undefined if `compactRevision()` changes meanwhile. */
   readonly hash: (revision: number, compactRevision: () => number) => Promise<KeyHash | undefined>;
 }
@@ -54,13 +54,13 @@ export class Compaction {
   readonly #keyspace: Keyspace;
   readonly #buffer: WriteBuffer;
   readonly #clock: Clock;
-  readonly #reads: RunningReads;
+  readonly #reads: ActiveReads;
   readonly #pace: CompactionPace;
   #scheduled: number;
   #finished: number;
   #cancelPause: (() => void) | undefined;
   #idleWaiters: (() => void)[] = [];
-  readonly #hash: CompactionParts['hash'];
+  readonly #hash: CompactionDeps['hash'];
   #hashing: { readonly revision: number; readonly done: Promise<void> } | undefined;
   #hashes: readonly KeyHash[] = [];
   /** The revision of a reset, for which no hash is needed. */
@@ -69,21 +69,21 @@ export class Compaction {
   #isStopped = false;
 
   constructor(
-    parts: CompactionParts,
+    deps: CompactionDeps,
     start: { readonly marks: CompactionMarks; readonly pace: CompactionPace },
   ) {
-    this.#keyspace = parts.keyspace;
-    this.#buffer = parts.buffer;
-    this.#clock = parts.clock;
-    this.#reads = parts.reads;
-    this.#hash = parts.hash;
+    this.#keyspace = deps.keyspace;
+    this.#buffer = deps.buffer;
+    this.#clock = deps.clock;
+    this.#reads = deps.reads;
+    this.#hash = deps.hash;
     this.#pace = start.pace;
     this.#scheduled = Math.max(start.marks.scheduled, start.marks.finished);
     this.#finished = start.marks.finished;
     if (this.#finished === this.#scheduled) return;
     // Resume an interrupted compaction. It gets no hash, because some of its data is already gone.
     this.#isRunning = true;
-    this.#pauseThen({ revision: this.#scheduled, nextKey: '' });
+    this.#scheduleBatch({ revision: this.#scheduled, nextKey: '' });
   }
 
   /** Reads below this revision are rejected. It is -1 before the first compaction. */
@@ -97,12 +97,12 @@ export class Compaction {
       throw new StoreError('compacted', { compactRevision: this.#scheduled });
     if (revision > this.#keyspace.revision) throw new StoreError('future-revision');
     this.#scheduled = revision;
-    this.#buffer.put('meta', scheduledKey, rowKey(revision, 0));
+    this.#buffer.put('meta', scheduledKey, encodeRevisionKey(revision, 0));
     if (!this.#isRunning) this.#start();
   }
 
   /** Like schedule(), but skips the hash. A store that is reset has no peers to compare it with. */
-  beginAt(revision: number): void {
+  scheduleAfterReset(revision: number): void {
     this.#unhashed = revision;
     this.schedule(revision);
   }
@@ -132,28 +132,28 @@ export class Compaction {
   #start(): void {
     const revision = this.#scheduled;
     this.#isRunning = true;
-    const done = this.#keepHash(revision, this.#finished).then(() => {
+    const done = this.#recordHash(revision, this.#finished).then(() => {
       this.#hashing = undefined;
-      if (!this.#isStopped) this.#pauseThen({ revision, nextKey: '' });
+      if (!this.#isStopped) this.#scheduleBatch({ revision, nextKey: '' });
     });
     this.#hashing = { revision, done };
   }
 
-  async #keepHash(revision: number, compactedAt: number): Promise<void> {
+  async #recordHash(revision: number, compactedAt: number): Promise<void> {
     if (revision === this.#unhashed) return;
     try {
       const hash = await this.#hash(revision, () => (this.#isStopped ? NaN : compactedAt));
-      if (hash) this.#hashes = [...this.#hashes, hash].slice(-hashesMax);
+      if (hash) this.#hashes = [...this.#hashes, hash].slice(-maxHashes);
     } catch {
       // The store is stopping or its disk has failed, which is reported elsewhere.
     }
   }
 
-  #pauseThen(pass: Pass): void {
+  #scheduleBatch(pass: Pass): void {
     this.#cancelPause = this.#clock.after(this.#pace.pauseMs, () => {
       this.#cancelPause = undefined;
       // Wait for reads that started earlier and still need the revisions that would be deleted.
-      if (this.#reads.oldestRevision < pass.revision) this.#pauseThen(pass);
+      if (this.#reads.oldestRevision < pass.revision) this.#scheduleBatch(pass);
       else this.#runBatch(pass);
     });
   }
@@ -168,7 +168,7 @@ export class Compaction {
         next = entry.key;
         return false;
       }
-      if (droppable(entry, revision) > 0) keys.push(entry.key);
+      if (countCompactable(entry, revision) > 0) keys.push(entry.key);
       return true;
     });
     let rowsLeft = rowsPerBatch;
@@ -179,13 +179,13 @@ export class Compaction {
       break;
     }
     if (next === undefined) this.#finish(revision);
-    else this.#pauseThen({ revision, nextKey: next });
+    else this.#scheduleBatch({ revision, nextKey: next });
     this.#buffer.touch();
   }
 
   #finish(revision: number): void {
     this.#finished = revision;
-    this.#buffer.put('meta', finishedKey, rowKey(revision, 0));
+    this.#buffer.put('meta', finishedKey, encodeRevisionKey(revision, 0));
     if (this.#finished < this.#scheduled) {
       this.#start();
       return;

@@ -6,18 +6,18 @@
 // rule that a nested transaction may delete what an earlier one has put.
 import { StoreError } from '../../errors.js';
 import type { Op } from '../../kv.js';
-import { keyText, textRange, type TextRange } from '../../backend/sorted-map.js';
+import { keyToString, toStringRange, type StringRange } from '../../backend/sorted-map.js';
 
 interface Branch {
   readonly puts: string[];
-  readonly deletes: TextRange[];
+  readonly deletes: StringRange[];
   readonly txns: (readonly [Branch, Branch])[];
   /** The number of writes and branches that it contains. */
   size: number;
 }
 
 /** Throws StoreError 'duplicate-key'. Takes O(n log² n) for n writes, however they are nested. */
-export function checkWrittenKeys(ops: readonly Op[]): void {
+export function checkDuplicateKeys(ops: readonly Op[]): void {
   // A single operation cannot conflict. Most transactions from an API server return here.
   if (ops.length === 0 || (ops.length === 1 && ops[0]?.type !== 'txn')) return;
   const keys: string[] = [];
@@ -29,10 +29,10 @@ function readBranch(ops: readonly Op[], keys: string[]): Branch {
   const branch: Branch = { puts: [], deletes: [], txns: [], size: 1 };
   for (const op of ops) {
     if (op.type === 'put') {
-      const key = keyText(op.key);
+      const key = keyToString(op.key);
       keys.push(key);
       branch.puts.push(key);
-    } else if (op.type === 'delete') branch.deletes.push(textRange(op.key, op.end));
+    } else if (op.type === 'delete') branch.deletes.push(toStringRange(op.key, op.end));
     else if (op.type === 'txn') {
       const txn = [readBranch(op.txn.success, keys), readBranch(op.txn.failure, keys)] as const;
       branch.txns.push(txn);
@@ -62,37 +62,37 @@ class Writes {
       // undone.
       const [small, large] = success.size < failure.size ? [success, failure] : [failure, success];
       this.walk(small);
-      this.#setAside(small);
+      this.#undo(small);
       this.walk(large);
-      this.#bringBack(small);
+      this.#redo(small);
     }
     for (const key of puts) {
-      if (this.#put.has(key) || this.#deleted.at(this.#placeOf(key)) > 0)
+      if (this.#put.has(key) || this.#deleted.at(this.#indexOf(key)) > 0)
         throw new StoreError('duplicate-key');
       this.#put.add(key);
     }
   }
 
-  #setAside({ puts, deletes, txns }: Branch): void {
+  #undo({ puts, deletes, txns }: Branch): void {
     for (const key of puts) this.#put.delete(key);
     for (const range of deletes) this.#count(range, -1);
-    for (const branch of txns.flat()) this.#setAside(branch);
+    for (const branch of txns.flat()) this.#undo(branch);
   }
 
-  #bringBack({ puts, deletes, txns }: Branch): void {
+  #redo({ puts, deletes, txns }: Branch): void {
     for (const key of puts) this.#put.add(key);
     for (const range of deletes) this.#count(range, 1);
-    for (const branch of txns.flat()) this.#bringBack(branch);
+    for (const branch of txns.flat()) this.#redo(branch);
   }
 
-  #count({ start, end }: TextRange, times: 1 | -1): void {
-    const first = this.#placeOf(start);
-    const behind = end === undefined ? this.#keys.length : this.#placeOf(end);
-    if (first < behind) this.#deleted.add(first, behind, times);
+  #count({ start, end }: StringRange, times: 1 | -1): void {
+    const first = this.#indexOf(start);
+    const endIndex = end === undefined ? this.#keys.length : this.#indexOf(end);
+    if (first < endIndex) this.#deleted.add(first, endIndex, times);
   }
 
   /** Returns the number of keys that sort before `key`. */
-  #placeOf(key: string): number {
+  #indexOf(key: string): number {
     let [low, high] = [0, this.#keys.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -107,23 +107,23 @@ class Writes {
 class Coverage {
   readonly #sums: Int32Array;
 
-  constructor(places: number) {
-    this.#sums = new Int32Array(places + 1);
+  constructor(size: number) {
+    this.#sums = new Int32Array(size + 1);
   }
 
-  add(first: number, behind: number, times: number): void {
+  add(first: number, endIndex: number, times: number): void {
     this.#shift(first, times);
-    this.#shift(behind, -times);
+    this.#shift(endIndex, -times);
   }
 
-  at(place: number): number {
+  at(index: number): number {
     let sum = 0;
-    for (let node = place + 1; node > 0; node -= node & -node) sum += this.#sums[node] ?? 0;
+    for (let node = index + 1; node > 0; node -= node & -node) sum += this.#sums[node] ?? 0;
     return sum;
   }
 
-  #shift(place: number, by: number): void {
-    for (let node = place + 1; node < this.#sums.length; node += node & -node)
+  #shift(index: number, by: number): void {
+    for (let node = index + 1; node < this.#sums.length; node += node & -node)
       this.#sums[node] = (this.#sums[node] ?? 0) + by;
   }
 }

@@ -9,11 +9,11 @@ import { setImmediate } from 'node:timers';
 import { crc32c } from '../../backend/crc32c.js';
 import { recordAt, type KeyIndex } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
-import { parseRowKey } from './revision.js';
+import { parseRevisionKey } from './revision.js';
 import { decodeKeyValue } from '../codec.js';
-import type { RunningReads } from './active-reads.js';
-import { keyText } from '../../backend/sorted-map.js';
-import type { TableRow, Tables } from '../../backend/backend.js';
+import type { ActiveReads } from './active-reads.js';
+import { keyToString } from '../../backend/sorted-map.js';
+import type { BucketEntry, Backend } from '../../backend/backend.js';
 import type { WriteBuffer } from '../../backend/write-buffer.js';
 
 export interface KeyHash {
@@ -27,10 +27,10 @@ const rowsPerStep = 1_000;
 const bytesPerStep = 2 ** 20;
 
 export interface HashedState {
-  readonly tables: Tables;
+  readonly backend: Backend;
   readonly buffer: WriteBuffer;
   readonly keyspace: Keyspace;
-  readonly reads: RunningReads;
+  readonly reads: ActiveReads;
 }
 
 /**
@@ -38,24 +38,29 @@ export interface HashedState {
  * @returns undefined if a concurrent compaction invalidated the hash.
  * @throws StoreError 'stopped'.
  */
-export async function hashFlushed(
-  { tables, buffer, keyspace, reads }: HashedState,
+export async function computeHashKv(
+  { backend, buffer, keyspace, reads }: HashedState,
   revision: number,
   compactRevision: () => number,
 ): Promise<KeyHash | undefined> {
   const end = reads.begin(revision);
   const compactedAt = compactRevision();
-  const isSpoilt = (): boolean => {
+  const isInvalidated = (): boolean => {
     reads.check();
     return compactRevision() !== compactedAt;
   };
   try {
     // The revision may belong to a log entry that is still being applied and cannot be flushed yet.
-    await buffer.whole();
+    await buffer.whenEntryApplied();
     reads.check();
     await buffer.flush();
-    if (isSpoilt()) return undefined;
-    const hash = await hashKeyspace(tables, keyspace.index, { revision, compactedAt }, isSpoilt);
+    if (isInvalidated()) return undefined;
+    const hash = await hashKeyspace(
+      backend,
+      keyspace.index,
+      { revision, compactedAt },
+      isInvalidated,
+    );
     return hash === undefined
       ? undefined
       : { hash, compactRevision: compactedAt, hashRevision: revision };
@@ -65,12 +70,12 @@ export async function hashFlushed(
 }
 
 async function hashKeyspace(
-  tables: Tables,
+  backend: Backend,
   index: KeyIndex,
   { revision, compactedAt }: { readonly revision: number; readonly compactedAt: number },
-  isSpoilt: () => boolean,
+  isInvalidated: () => boolean,
 ): Promise<number | undefined> {
-  const keptAt = hasLiveKey(index, revision) ? revision : compactedAt;
+  const liveAtRevision = hasLiveKey(index, revision) ? revision : compactedAt;
   let hash = crc32c(0, Buffer.from('key'));
   let next: Uint8Array | undefined = new Uint8Array(0);
   while (next !== undefined) {
@@ -78,28 +83,28 @@ async function hashKeyspace(
     let bytes = 0;
     const start: Uint8Array = next;
     next = undefined;
-    for (const row of tables.scan('key', start)) {
+    for (const row of backend.scan('key', start)) {
       if (rowCount++ === rowsPerStep || bytes > bytesPerStep) {
         next = Uint8Array.from(row.key);
         break;
       }
       bytes += row.value.length;
-      const { main } = parseRowKey(row.key);
+      const { main } = parseRevisionKey(row.key);
       if (main > revision) break;
-      if (main > compactedAt || isKept(row, index, keptAt))
+      if (main > compactedAt || isLatestLive(row, index, liveAtRevision))
         hash = crc32c(crc32c(hash, row.key), row.value);
     }
     if (next !== undefined) await new Promise(setImmediate);
-    if (isSpoilt()) return undefined;
+    if (isInvalidated()) return undefined;
   }
   return hash;
 }
 
 /** Returns true if this is the key's latest live version at `revision`. Tombstones never count. */
-function isKept({ key, value }: TableRow, index: KeyIndex, revision: number): boolean {
-  const { main, sub, tombstone } = parseRowKey(key);
+function isLatestLive({ key, value }: BucketEntry, index: KeyIndex, revision: number): boolean {
+  const { main, sub, tombstone } = parseRevisionKey(key);
   if (tombstone) return false;
-  const entry = index.get(keyText(decodeKeyValue(value).key));
+  const entry = index.get(keyToString(decodeKeyValue(value).key));
   const newest = entry && recordAt(entry, revision);
   return newest?.main === main && newest.sub === sub;
 }

@@ -1,13 +1,13 @@
 // Rebuilds the key index and each lease's key set from the backend, at startup and when a snapshot
 // is received. It runs incrementally, because a million entries take seconds.
 import { KeyIndex } from './key-index.js';
-import { parseRowKey } from './revision.js';
-import { decodeKeyValue, decodeLease, tombstoneOf, type LeaseRow } from '../codec.js';
-import { entryWork, type Steps } from '../incremental.js';
-import { keyText } from '../../backend/sorted-map.js';
-import type { TableName, TableRow, TablesView } from '../../backend/backend.js';
+import { parseRevisionKey } from './revision.js';
+import { decodeKeyValue, decodeLease, tombstoneKeyValue, type LeaseRecord } from '../codec.js';
+import { entryWork, type Incremental } from '../incremental.js';
+import { keyToString } from '../../backend/sorted-map.js';
+import type { BucketName, BucketEntry, BackendView } from '../../backend/backend.js';
 
-export interface StoredKeys {
+export interface RestoredIndex {
   readonly index: KeyIndex;
   /** The highest revision in the `key` bucket. */
   readonly revision: number;
@@ -16,39 +16,43 @@ export interface StoredKeys {
   readonly leases: readonly StoredLease[];
 }
 
-export interface StoredLease extends LeaseRow {
+export interface StoredLease extends LeaseRecord {
   readonly keys: Set<string>;
 }
 
 /** The backend must not change while this runs. */
-export function* readStoredKeys(
-  tables: Pick<TablesView, 'scan'>,
+export function* restoreIndex(
+  backend: Pick<BackendView, 'scan'>,
   sliceBudget: number,
-): Steps<StoredKeys> {
+): Incremental<RestoredIndex> {
   const index = new KeyIndex();
   let revision = 1;
   let sizeBytes = 0;
-  yield* forRows(tables, 'key', sliceBudget, ({ key, value }) => {
-    const { main, sub, tombstone } = parseRowKey(key);
+  yield* forEachEntry(backend, 'key', sliceBudget, ({ key, value }) => {
+    const { main, sub, tombstone } = parseRevisionKey(key);
     const kv = decodeKeyValue(value);
-    const { createRevision: create, version, lease } = tombstone ? tombstoneOf(kv.key, main) : kv;
-    const bytes = rowBytes(key.length, value.length);
-    index.add(keyText(kv.key), { main, sub, create, version, lease, bytes });
+    const {
+      createRevision: create,
+      version,
+      lease,
+    } = tombstone ? tombstoneKeyValue(kv.key, main) : kv;
+    const bytes = estimateStoredBytes(key.length, value.length);
+    index.add(keyToString(kv.key), { main, sub, create, version, lease, bytes });
     sizeBytes += bytes;
     revision = Math.max(revision, main);
   });
-  const leases = yield* readLeases(tables, index, sliceBudget);
+  const leases = yield* readLeases(backend, index, sliceBudget);
   return { index, revision, sizeBytes, leases };
 }
 
 /** The backend stores each key's lease, so each lease's key set is derived from the index. */
 function* readLeases(
-  tables: Pick<TablesView, 'scan'>,
+  backend: Pick<BackendView, 'scan'>,
   index: KeyIndex,
   sliceBudget: number,
-): Steps<readonly StoredLease[]> {
+): Incremental<readonly StoredLease[]> {
   const leases = new Map<bigint, StoredLease>();
-  yield* forRows(tables, 'lease', sliceBudget, ({ value }) => {
+  yield* forEachEntry(backend, 'lease', sliceBudget, ({ value }) => {
     const row = decodeLease(value);
     leases.set(row.id, { ...row, keys: new Set() });
   });
@@ -72,18 +76,18 @@ function* readLeases(
   return [...leases.values()];
 }
 
-export function* forRows(
-  tables: Pick<TablesView, 'scan'>,
-  table: TableName,
+export function* forEachEntry(
+  backend: Pick<BackendView, 'scan'>,
+  table: BucketName,
   sliceBudget: number,
-  visit: (row: TableRow) => void,
-): Steps<void> {
+  visit: (row: BucketEntry) => void,
+): Incremental<void> {
   let next: Uint8Array | undefined = new Uint8Array(0);
   while (next !== undefined) {
     const start: Uint8Array = next;
     next = undefined;
     let work = 0;
-    for (const row of tables.scan(table, start)) {
+    for (const row of backend.scan(table, start)) {
       if (work >= sliceBudget) {
         next = Uint8Array.from(row.key);
         break;
@@ -97,14 +101,14 @@ export function* forRows(
 
 const pageBytes = 4096;
 const nodeOverheadBytes = 24;
-const inlineBytesMax = 2038;
+const maxInlineBytes = 2038;
 
 /**
  * Estimates an entry's size in LMDB, which stores values above half a page in overflow pages. The
  * estimate is the same on every machine.
  */
-export function rowBytes(keyLength: number, valueLength: number): number {
+export function estimateStoredBytes(keyLength: number, valueLength: number): number {
   const bytes = keyLength + valueLength + nodeOverheadBytes;
-  if (bytes <= inlineBytesMax) return bytes;
+  if (bytes <= maxInlineBytes) return bytes;
   return keyLength + nodeOverheadBytes + Math.ceil((valueLength + 16) / pageBytes) * pageBytes;
 }

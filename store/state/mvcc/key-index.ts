@@ -2,10 +2,10 @@
 // at startup, and holds no values. A key's records ascend by (main, sub). The newest record is
 // stored inline, so a key that was written once costs one small object.
 import {
-  compareText,
+  compareKeys,
   sortedMap,
   type SortedMap,
-  type TextRange,
+  type StringRange,
 } from '../../backend/sorted-map.js';
 
 /** One revision of one key. */
@@ -76,9 +76,9 @@ export class KeyIndex {
   }
 
   /** Visits the keys in order until `visit` returns false. The index must not change meanwhile. */
-  forRange(range: TextRange, visit: (entry: KeyEntry) => boolean): void {
+  forRange(range: StringRange, visit: (entry: KeyEntry) => boolean): void {
     const { start, end } = range;
-    if (end !== undefined && compareText(start, end) >= 0) return;
+    if (end !== undefined && compareKeys(start, end) >= 0) return;
     const map = this.#entries;
     const last = end ?? map.maxKey();
     if (last === undefined) return;
@@ -97,7 +97,7 @@ export class KeyIndex {
   compactKey(key: string, revision: number, limit: number): readonly KeyRecord[] {
     const entry = this.#entries.get(key);
     if (entry === undefined) return [];
-    const count = droppable(entry, revision);
+    const count = countCompactable(entry, revision);
     const older = entry.older ?? [];
     const dropped = older.splice(0, Math.min(count, limit));
     if (older.length === 0) {
@@ -113,7 +113,7 @@ export class KeyIndex {
 }
 
 /** Returns how many of the key's oldest records a compaction at `revision` discards. */
-export function droppable(entry: KeyEntry, revision: number): number {
+export function countCompactable(entry: KeyEntry, revision: number): number {
   const older = entry.older ?? [];
   const isNewest = entry.main <= revision;
   const at = isNewest ? older.length : lastAtOrBefore(older, revision);

@@ -2,8 +2,8 @@
 // all use it.
 import type { KeyRange } from '../../kv.js';
 import { recordAt, type KeyEntry, type KeyIndex, type KeyRecord } from './key-index.js';
-import type { Spent, Steps } from '../incremental.js';
-import { keyText, textRange, type TextRange } from '../../backend/sorted-map.js';
+import type { WorkMeter, Incremental } from '../incremental.js';
+import { keyToString, toStringRange, type StringRange } from '../../backend/sorted-map.js';
 
 export interface IndexedKeys {
   readonly index: KeyIndex;
@@ -12,43 +12,43 @@ export interface IndexedKeys {
 }
 
 /** Returned by a visitor to end the iteration. */
-export const stop = -1;
+export const stopIteration = -1;
 
 /** Visits a range's live keys in order. `visit` returns its work units, or `stopIteration`. */
-export function* forLive(
+export function* forEachLiveKey(
   keys: IndexedKeys,
   query: KeyRange,
   revision: number,
   visit: (entry: KeyEntry, record: KeyRecord) => number,
-  spent: Spent,
-): Steps<void> {
+  meter: WorkMeter,
+): Incremental<void> {
   if (query.end === undefined || query.end.length === 0) {
-    const entry = keys.index.get(keyText(query.key));
+    const entry = keys.index.get(keyToString(query.key));
     const record = entry && liveAt(entry, revision);
-    const more = record !== undefined && entry !== undefined ? visit(entry, record) : 0;
+    const extraWork = record !== undefined && entry !== undefined ? visit(entry, record) : 0;
     // Do not yield here, so that a single-key read finishes synchronously. The next operation does.
-    spent.work += 1 + more;
+    meter.work += 1 + extraWork;
     return;
   }
-  const { start, end } = textRange(query.key, query.end);
-  let next = visitSlice(keys, { start, end }, revision, visit, spent);
+  const { start, end } = toStringRange(query.key, query.end);
+  let next = visitSlice(keys, { start, end }, revision, visit, meter);
   while (next !== undefined) {
-    spent.work = 0;
+    meter.work = 0;
     yield undefined;
-    next = visitSlice(keys, { start: next, end }, revision, visit, spent);
+    next = visitSlice(keys, { start: next, end }, revision, visit, meter);
   }
 }
 
 /** Returns the key to resume from, or undefined if the iteration is complete. */
 function visitSlice(
   keys: IndexedKeys,
-  range: TextRange,
+  range: StringRange,
   revision: number,
   visit: (entry: KeyEntry, record: KeyRecord) => number,
-  spent: Spent,
+  meter: WorkMeter,
 ): string | undefined {
   let next: string | undefined;
-  let { work } = spent;
+  let { work } = meter;
   keys.index.forRange(range, (entry) => {
     if (work >= keys.sliceBudget) {
       next = entry.key;
@@ -57,11 +57,11 @@ function visitSlice(
     work++;
     const record = liveAt(entry, revision);
     if (record === undefined) return true;
-    const more = visit(entry, record);
-    work += more;
-    return more !== stop;
+    const extraWork = visit(entry, record);
+    work += extraWork;
+    return extraWork !== stopIteration;
   });
-  spent.work = work;
+  meter.work = work;
   return next;
 }
 
@@ -70,7 +70,7 @@ export function liveRecord(
   key: Uint8Array,
   revision: number,
 ): KeyRecord | undefined {
-  const entry = index.get(keyText(key));
+  const entry = index.get(keyToString(key));
   return entry && liveAt(entry, revision);
 }
 

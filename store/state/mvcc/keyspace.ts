@@ -6,21 +6,21 @@
 import assert from 'node:assert/strict';
 import type { KeyRange, KeyValue, WatchEvent } from '../../kv.js';
 import type { KeyEntry, KeyIndex, KeyRecord } from './key-index.js';
-import { PageCounts } from './range-count-cache.js';
-import { forLive } from './key-iterator.js';
+import { RangeCountCache } from './range-count-cache.js';
+import { forEachLiveKey } from './key-iterator.js';
 import {
-  recentBytesOf,
+  recentChangeBytes,
   RecentRevisions,
   type RecentLimits,
-  type RowEvent,
+  type KeyChange,
 } from './recent-revisions.js';
-import { rowKey } from './revision.js';
-import { decodeKeyValue, encodeKeyValue, tombstoneOf } from '../codec.js';
-import { spend, type Spent, type Steps } from '../incremental.js';
-import { rowBytes, type StoredKeys } from './index-restore.js';
-import { keyBytes, keyText } from '../../backend/sorted-map.js';
-import type { Tables } from '../../backend/backend.js';
-import { TombstoneRows } from './tombstone-pool.js';
+import { encodeRevisionKey } from './revision.js';
+import { decodeKeyValue, encodeKeyValue, tombstoneKeyValue } from '../codec.js';
+import { chargeWork, type WorkMeter, type Incremental } from '../incremental.js';
+import { estimateStoredBytes, type RestoredIndex } from './index-restore.js';
+import { stringToKey, keyToString } from '../../backend/sorted-map.js';
+import type { Backend } from '../../backend/backend.js';
+import { TombstonePool } from './tombstone-pool.js';
 import type { WriteBuffer } from '../../backend/write-buffer.js';
 
 const noBytes = new Uint8Array(0);
@@ -33,9 +33,9 @@ export interface LeaseAttachments {
   detach(lease: bigint, key: string): void;
 }
 
-export interface SealedRevision {
+export interface RevisionChanges {
   readonly revision: number;
-  readonly rows: readonly RowEvent[];
+  readonly rows: readonly KeyChange[];
 }
 
 export interface KeyspaceOptions {
@@ -46,34 +46,34 @@ export interface KeyspaceOptions {
 export class Keyspace {
   readonly index: KeyIndex;
   readonly recent: RecentRevisions;
-  readonly pageCounts = new PageCounts();
+  readonly rangeCounts = new RangeCountCache();
   /** The work budget of one slice of a read or write. See incremental.ts. */
   readonly sliceBudget: number;
-  readonly #tables: Tables;
+  readonly #backend: Backend;
   readonly #buffer: WriteBuffer;
   readonly #leases: LeaseAttachments;
   #revision: number;
   /** An estimate of the space that the keyspace takes in the backend. */
   #sizeBytes: number;
-  #openRows: RowEvent[] = [];
+  #openRows: KeyChange[] = [];
   #openBytes = 0;
-  readonly #tombstones = new TombstoneRows();
+  readonly #tombstones = new TombstonePool();
   /** The numbers of puts and deletes since startup, for metrics. */
   puts = 0;
   deletes = 0;
 
   constructor(
-    parts: {
-      readonly tables: Tables;
+    deps: {
+      readonly backend: Backend;
       readonly buffer: WriteBuffer;
       readonly leases: LeaseAttachments;
     },
-    { index, revision, sizeBytes }: StoredKeys,
+    { index, revision, sizeBytes }: RestoredIndex,
     { recent, sliceBudget }: KeyspaceOptions,
   ) {
-    this.#tables = parts.tables;
-    this.#buffer = parts.buffer;
-    this.#leases = parts.leases;
+    this.#backend = deps.backend;
+    this.#buffer = deps.buffer;
+    this.#leases = deps.leases;
     this.index = index;
     this.#revision = revision;
     this.#sizeBytes = sizeBytes;
@@ -106,7 +106,7 @@ export class Keyspace {
     const recent =
       this.recent.find(record.main, record.sub) ?? this.#openRow(record.main, record.sub);
     if (recent !== undefined) return recent;
-    const row = this.#tables.get('key', rowKey(record.main, record.sub));
+    const row = this.#backend.get('key', encodeRevisionKey(record.main, record.sub));
     assert(row !== undefined, 'an indexed revision is missing from the key bucket');
     return decodeKeyValue(row);
   }
@@ -114,7 +114,7 @@ export class Keyspace {
   /** Like read(), but uses only the index and returns an empty value. */
   readWithoutValue(key: string, record: KeyRecord): KeyValue {
     return {
-      key: keyBytes(key),
+      key: stringToKey(key),
       value: noBytes,
       createRevision: record.create,
       modRevision: record.main,
@@ -125,8 +125,8 @@ export class Keyspace {
 
   put(key: Uint8Array, value: Uint8Array, lease: bigint): void {
     this.puts++;
-    const text = keyText(key);
-    const entry = this.index.get(text);
+    const keyString = keyToString(key);
+    const entry = this.index.get(keyString);
     const old = entry?.version === 0 ? undefined : entry;
     const main = this.#revision + 1;
     const sub = this.#openRows.length;
@@ -134,26 +134,29 @@ export class Keyspace {
     const version = (old?.version ?? 0) + 1;
     const oldLease = old?.lease ?? 0n;
     const kv = { key, value, createRevision: create, modRevision: main, version, lease };
-    const bytes = this.#add(text, rowKey(main, sub), encodeKeyValue(kv), { type: 'put', kv });
-    this.index.add(text, { main, sub, create, version, lease, bytes }, entry);
+    const bytes = this.#add(keyString, encodeRevisionKey(main, sub), encodeKeyValue(kv), {
+      type: 'put',
+      kv,
+    });
+    this.index.add(keyString, { main, sub, create, version, lease, bytes }, entry);
     if (oldLease !== lease) {
-      if (oldLease !== 0n) this.#leases.detach(oldLease, text);
-      if (lease !== 0n) this.#leases.attach(lease, text);
+      if (oldLease !== 0n) this.#leases.detach(oldLease, keyString);
+      if (lease !== 0n) this.#leases.attach(lease, keyString);
     }
   }
 
   /** Deletes the live keys of a range in key order, and returns their number. */
-  *deleteRange(range: KeyRange, spent: Spent): Steps<number> {
+  *deleteRange(range: KeyRange, meter: WorkMeter): Incremental<number> {
     const found: KeyEntry[] = [];
     const visit = (entry: KeyEntry): number => found.push(entry) && 1;
-    yield* forLive(this, range, this.openRevision, visit, spent);
-    yield* this.#deleteAll(found, spent);
+    yield* forEachLiveKey(this, range, this.openRevision, visit, meter);
+    yield* this.#deleteAll(found, meter);
     return found.length;
   }
 
   /** Deletes those of `keys` that exist, in the order listed. */
-  deleteKeys(keys: readonly string[], spent: Spent): Steps<void> {
-    return this.#deleteAll(this.#present(keys), spent);
+  deleteKeys(keys: readonly string[], meter: WorkMeter): Incremental<void> {
+    return this.#deleteAll(this.#present(keys), meter);
   }
 
   *#present(keys: readonly string[]): Iterable<KeyEntry> {
@@ -163,10 +166,10 @@ export class Keyspace {
     }
   }
 
-  *#deleteAll(found: Iterable<KeyEntry>, spent: Spent): Steps<void> {
+  *#deleteAll(found: Iterable<KeyEntry>, meter: WorkMeter): Incremental<void> {
     for (const entry of found) {
       this.#delete(entry);
-      yield* spend(spent, deleteWork, this.sliceBudget);
+      yield* chargeWork(meter, deleteWork, this.sliceBudget);
     }
   }
 
@@ -176,24 +179,24 @@ export class Keyspace {
     const main = this.#revision + 1;
     const sub = this.#openRows.length;
     const value = this.#tombstones.value(key);
-    const kv = tombstoneOf(value.subarray(value.length - key.length), main);
-    const bytes = this.#add(key, rowKey(main, sub, true), value, { type: 'delete', kv });
+    const kv = tombstoneKeyValue(value.subarray(value.length - key.length), main);
+    const bytes = this.#add(key, encodeRevisionKey(main, sub, true), value, { type: 'delete', kv });
     this.index.add(key, { main, sub, create: 0, version: 0, lease: 0n, bytes }, entry);
     if (lease !== 0n) this.#leases.detach(lease, key);
   }
 
   /** The open revision and its changes, or undefined if nothing has been written. */
-  get open(): SealedRevision | undefined {
+  get open(): RevisionChanges | undefined {
     const rows = this.#openRows;
     return rows.length === 0 ? undefined : { revision: this.#revision + 1, rows };
   }
 
   /** Makes the open revision the current one. */
-  seal(): void {
+  finalize(): void {
     const rows = this.#openRows;
     this.#revision++;
     this.#openRows = [];
-    this.#tombstones.next();
+    this.#tombstones.nextRevision();
     this.recent.add(this.#revision, rows, this.#openBytes);
     this.#openBytes = 0;
   }
@@ -204,7 +207,7 @@ export class Keyspace {
   compactKey(key: string, revision: number, limit: number): number {
     const dropped = this.index.compactKey(key, revision, limit);
     for (const { main, sub, version, bytes } of dropped) {
-      this.#buffer.remove('key', rowKey(main, sub, version === 0));
+      this.#buffer.remove('key', encodeRevisionKey(main, sub, version === 0));
       this.#sizeBytes -= bytes;
     }
     return dropped.length;
@@ -213,8 +216,8 @@ export class Keyspace {
   #add(key: string, row: Uint8Array, value: Uint8Array, event: WatchEvent): number {
     this.#buffer.put('key', row, value);
     this.#openRows.push({ key, event, eventWithPrevious: undefined });
-    this.#openBytes += recentBytesOf(key, event.kv.value);
-    const bytes = rowBytes(row.length, value.length);
+    this.#openBytes += recentChangeBytes(key, event.kv.value);
+    const bytes = estimateStoredBytes(row.length, value.length);
     this.#sizeBytes += bytes;
     return bytes;
   }

@@ -5,9 +5,15 @@ import { StoreError } from '../../errors.js';
 import type { KeyValue, RangeQuery, RangeResult, SortTarget } from '../../kv.js';
 import { copyRecord, type KeyEntry, type KeyRecord } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
-import { forLive, stop } from './key-iterator.js';
-import { finish, entryWork, sortInSteps, type Spent, type Steps } from '../incremental.js';
-import { compareText } from '../../backend/sorted-map.js';
+import { forEachLiveKey, stopIteration } from './key-iterator.js';
+import {
+  runToCompletion,
+  entryWork,
+  sortIncrementally,
+  type WorkMeter,
+  type Incremental,
+} from '../incremental.js';
+import { compareKeys } from '../../backend/sorted-map.js';
 
 /** Throws 'compacted' or 'future-revision' if `revision` cannot be read. */
 export function checkRevision(
@@ -23,30 +29,30 @@ export function checkRevision(
 /** A range result without its key-values, which were streamed to a callback. */
 export type RangeSummary = Omit<RangeResult, 'kvs'>;
 
-export type TakeKeyValues = (kvs: readonly KeyValue[]) => void;
+export type KeyValuesCallback = (kvs: readonly KeyValue[]) => void;
 
 /**
  * Runs a query synchronously. `query.revision` must be valid, and `now` is the current revision.
  */
 export function runRange(keyspace: Keyspace, query: RangeQuery, now: number): RangeResult {
-  return finish(collectRange(keyspace, query, now));
+  return runToCompletion(collectRange(keyspace, query, now));
 }
 
 /** Called with each slice of key-values. Returns false to omit the slice from the result. */
-export type KeepsKeyValues = (kvs: readonly KeyValue[]) => boolean;
+export type KeyValuesFilter = (kvs: readonly KeyValue[]) => boolean;
 
 export function* collectRange(
   keyspace: Keyspace,
   query: RangeQuery,
   now: number,
-  spent?: Spent,
-  keeps?: KeepsKeyValues,
-): Steps<RangeResult> {
+  meter?: WorkMeter,
+  shouldRetain?: KeyValuesFilter,
+): Incremental<RangeResult> {
   const slices: (readonly KeyValue[])[] = [];
-  const take = (kvs: readonly KeyValue[]): void => {
-    if (keeps?.(kvs) !== false) slices.push(kvs);
+  const onKvs = (kvs: readonly KeyValue[]): void => {
+    if (shouldRetain?.(kvs) !== false) slices.push(kvs);
   };
-  const summary = yield* rangeSteps(keyspace, query, now, take, spent);
+  const summary = yield* rangeSteps(keyspace, query, now, onKvs, meter);
   return { ...summary, kvs: slices.length === 1 ? (slices[0] ?? []) : slices.flat() };
 }
 
@@ -55,25 +61,25 @@ export function* rangeSteps(
   keyspace: Keyspace,
   query: RangeQuery,
   now: number,
-  take: TakeKeyValues,
-  spent: Spent = { work: 0 },
-): Steps<RangeSummary> {
-  const asked = query.revision ?? 0;
-  const at = asked > 0 && asked < now ? asked : now;
+  onKvs: KeyValuesCallback,
+  meter: WorkMeter = { work: 0 },
+): Incremental<RangeSummary> {
+  const requested = query.revision ?? 0;
+  const at = requested > 0 && requested < now ? requested : now;
   const limit = query.limit !== undefined && query.limit > 0 ? query.limit : Infinity;
   const isPlain = query.countOnly || (query.sort === undefined && !hasFilters(query));
-  const read = isPlain ? readInOrder : readChosen;
-  const { more, count } = yield* read(keyspace, query, { at, limit, spent }, take);
+  const read = isPlain ? readInOrder : readFilteredOrSorted;
+  const { more, count } = yield* read(keyspace, query, { at, limit, meter }, onKvs);
   return { revision: now, more, count };
 }
 
-interface Extent {
+interface ReadContext {
   readonly at: number;
   readonly limit: number;
-  readonly spent: Spent;
+  readonly meter: WorkMeter;
 }
 
-interface Counted {
+interface RangeCount {
   readonly more: boolean;
   readonly count: number;
 }
@@ -81,18 +87,18 @@ interface Counted {
 function* readInOrder(
   keyspace: Keyspace,
   query: RangeQuery,
-  { at, limit, spent }: Extent,
-  take: TakeKeyValues,
-): Steps<Counted> {
-  const wanted = query.countOnly ? 0 : limit;
+  { at, limit, meter }: ReadContext,
+  onKvs: KeyValuesCallback,
+): Incremental<RangeCount> {
+  const maxKvs = query.countOnly ? 0 : limit;
   // A running transaction's own revision can still change, so its counts are not cached.
   const isFixed = at <= keyspace.revision;
-  const known = isFixed ? keyspace.pageCounts.find(query, at) : undefined;
+  const cachedCount = isFixed ? keyspace.rangeCounts.find(query, at) : undefined;
   let kvs: KeyValue[] = [];
   let count = 0;
   let last: Uint8Array | undefined;
   const visit = (entry: KeyEntry, record: KeyRecord): number => {
-    if (count++ >= wanted) return known === undefined ? 0 : stop;
+    if (count++ >= maxKvs) return cachedCount === undefined ? 0 : stopIteration;
     const kv = query.keysOnly
       ? keyspace.readWithoutValue(entry.key, record)
       : keyspace.read(record);
@@ -100,20 +106,20 @@ function* readInOrder(
     last = kv.key;
     return entryWork(kv.value.length);
   };
-  for (const rest of forLive(keyspace, query, at, visit, spent)) {
-    if (kvs.length > 0) take(kvs);
+  for (const rest of forEachLiveKey(keyspace, query, at, visit, meter)) {
+    if (kvs.length > 0) onKvs(kvs);
     kvs = [];
     yield rest;
   }
-  if (kvs.length > 0) take(kvs);
-  const total = known ?? count;
-  const more = total > wanted && !query.countOnly;
-  if (more && last && isFixed) keyspace.pageCounts.keep(query, at, last, total - wanted);
+  if (kvs.length > 0) onKvs(kvs);
+  const total = cachedCount ?? count;
+  const more = total > maxKvs && !query.countOnly;
+  if (more && last && isFixed) keyspace.rangeCounts.remember(query, at, last, total - maxKvs);
   return { more, count: total };
 }
 
 /** A matching key, with a copy of its record. */
-interface Found {
+interface Match {
   readonly key: string;
   readonly record: KeyRecord;
   /** Set only when sorting by value. */
@@ -124,51 +130,51 @@ interface Found {
  * Reads a range with filters or sorting. As in etcd, sort order 'none' sorts only what the limit
  * leaves.
  */
-function* readChosen(
+function* readFilteredOrSorted(
   keyspace: Keyspace,
   query: RangeQuery,
-  { at, limit, spent }: Extent,
-  take: TakeKeyValues,
-): Steps<Counted> {
+  { at, limit, meter }: ReadContext,
+  onKvs: KeyValuesCallback,
+): Incremental<RangeCount> {
   const { sort } = query;
   const needsAll = hasFilters(query) || sort?.order !== 'none';
-  const foundMax = needsAll ? Infinity : limit + 1;
+  const maxMatches = needsAll ? Infinity : limit + 1;
   const needsValue = sort?.target === 'value';
-  const collected: Found[] = [];
+  const collected: Match[] = [];
   let count = 0;
   const visit = (entry: KeyEntry, record: KeyRecord): number => {
     count++;
-    if (collected.length >= foundMax || !passesFilters(record, query)) return 0;
+    if (collected.length >= maxMatches || !passesFilters(record, query)) return 0;
     const kv = needsValue ? keyspace.read(record) : undefined;
     collected.push({ key: entry.key, record: copyRecord(record), kv });
     return kv === undefined ? 1 : entryWork(kv.value.length);
   };
-  yield* forLive(keyspace, query, at, visit, spent);
-  const found = sort === undefined ? collected : yield* sortFound(collected, sort);
-  const kept = found.length > limit ? found.slice(0, limit) : found;
-  yield* readFound(keyspace, query, kept, take, spent);
+  yield* forEachLiveKey(keyspace, query, at, visit, meter);
+  const found = sort === undefined ? collected : yield* sortMatches(collected, sort);
+  const limited = found.length > limit ? found.slice(0, limit) : found;
+  yield* readMatches(keyspace, query, limited, onKvs, meter);
   return { more: found.length > limit, count };
 }
 
-function* readFound(
+function* readMatches(
   keyspace: Keyspace,
   { keysOnly }: RangeQuery,
-  found: readonly Found[],
-  take: TakeKeyValues,
-  spent: Spent,
-): Steps<void> {
+  found: readonly Match[],
+  onKvs: KeyValuesCallback,
+  meter: WorkMeter,
+): Incremental<void> {
   let kvs: KeyValue[] = [];
   for (const { key, record, kv } of found) {
     const read = keysOnly ? keyspace.readWithoutValue(key, record) : (kv ?? keyspace.read(record));
     kvs.push(read);
-    spent.work += entryWork(read.value.length);
-    if (spent.work < keyspace.sliceBudget) continue;
-    take(kvs);
+    meter.work += entryWork(read.value.length);
+    if (meter.work < keyspace.sliceBudget) continue;
+    onKvs(kvs);
     kvs = [];
-    spent.work = 0;
+    meter.work = 0;
     yield undefined;
   }
-  if (kvs.length > 0) take(kvs);
+  if (kvs.length > 0) onKvs(kvs);
 }
 
 function hasFilters(query: RangeQuery): boolean {
@@ -190,8 +196,8 @@ function passesFilters({ main, create }: KeyRecord, query: RangeQuery): boolean 
 
 const noBytes = new Uint8Array(0);
 
-const comparers: Readonly<Record<SortTarget, (a: Found, b: Found) => number>> = {
-  key: (a, b) => compareText(a.key, b.key),
+const comparers: Readonly<Record<SortTarget, (a: Match, b: Match) => number>> = {
+  key: (a, b) => compareKeys(a.key, b.key),
   version: (a, b) => a.record.version - b.record.version,
   create: (a, b) => a.record.create - b.record.create,
   mod: (a, b) => a.record.main - b.record.main,
@@ -199,10 +205,10 @@ const comparers: Readonly<Record<SortTarget, (a: Found, b: Found) => number>> = 
 };
 
 /** Ties stay in key order, although etcd does not guarantee that. */
-function sortFound(
-  found: readonly Found[],
+function sortMatches(
+  found: readonly Match[],
   { target, order }: NonNullable<RangeQuery['sort']>,
-): Steps<readonly Found[]> {
+): Incremental<readonly Match[]> {
   const compare = comparers[target];
-  return sortInSteps(found, order === 'descend' ? (a, b) => compare(b, a) : compare);
+  return sortIncrementally(found, order === 'descend' ? (a, b) => compare(b, a) : compare);
 }

@@ -1,8 +1,8 @@
 // Limits the work that all reads together do in one event-loop iteration. Long reads run one slice
 // per iteration in round-robin order, and new reads start only while the budget lasts.
-import { oneATurn, type Defer } from '../incremental.js';
+import { onePerIteration, type Defer } from '../incremental.js';
 
-export class ReadTurns {
+export class ReadBudget {
   /** Runs one scheduled task per event-loop iteration. */
   readonly defer: Defer;
   readonly #maxWork: number;
@@ -10,11 +10,11 @@ export class ReadTurns {
 
   /** @param maxWork the work budget of one iteration. See incremental.ts. */
   constructor(defer: Defer, maxWork: number) {
-    this.defer = oneATurn(defer);
+    this.defer = onePerIteration(defer);
     this.#maxWork = maxWork;
   }
 
-  use(work: number): void {
+  charge(work: number): void {
     this.#work += work;
   }
 
@@ -23,7 +23,7 @@ export class ReadTurns {
    * The budget is not reset on every iteration, because that would slow down all short reads. As a
    * result, one read in several hundred waits unnecessarily.
    */
-  next(): Promise<void> | undefined {
+  whenAvailable(): Promise<void> | undefined {
     if (this.#work < this.#maxWork) return undefined;
     return new Promise((resolve) => {
       this.defer(() => {

@@ -5,27 +5,27 @@ import assert from 'node:assert/strict';
 import type { KeyValue, WatchEvent } from '../../kv.js';
 
 /** One change to a key. `eventWithPrevious` is filled in when a watcher first needs prevKv. */
-export interface RowEvent {
+export interface KeyChange {
   readonly key: string;
   readonly event: WatchEvent;
   eventWithPrevious: WatchEvent | undefined;
 }
 
 export interface RecentLimits {
-  readonly revisionsMax: number;
-  readonly bytesMax: number;
+  readonly maxRevisions: number;
+  readonly maxBytes: number;
 }
 
-export const recentLimitsDefault: RecentLimits = { revisionsMax: 10_000, bytesMax: 16 * 2 ** 20 };
+export const defaultRecentLimits: RecentLimits = { maxRevisions: 10_000, maxBytes: 16 * 2 ** 20 };
 const rowOverheadBytes = 300;
 
 /** Returns the bytes that one change counts against the size limit. */
-export const recentBytesOf = (key: string, value: Uint8Array): number =>
+export const recentChangeBytes = (key: string, value: Uint8Array): number =>
   rowOverheadBytes + key.length + value.length;
 
 interface Slot {
   /** Indexed by sub-revision. */
-  readonly rows: readonly RowEvent[];
+  readonly rows: readonly KeyChange[];
   readonly bytes: number;
 }
 
@@ -58,13 +58,13 @@ export class RecentRevisions {
    * @param bytes the sum of recentChangeBytes(). The caller accumulates it, because a revision can
    * have a million changes.
    */
-  add(revision: number, rows: readonly RowEvent[], bytes: number): void {
+  add(revision: number, rows: readonly KeyChange[], bytes: number): void {
     assert(revision === this.#base + this.#slots.length, 'revisions have no gaps');
     this.#slots.push({ rows, bytes });
     this.#bytes += bytes;
   }
 
-  rows(revision: number): readonly RowEvent[] | undefined {
+  rows(revision: number): readonly KeyChange[] | undefined {
     return revision < this.#first ? undefined : this.#slots[revision - this.#base]?.rows;
   }
 
@@ -74,22 +74,22 @@ export class RecentRevisions {
 
   /** Evicts revisions that exceed the limits, but none newer than `committedRevision`. */
   trim(committedRevision: number): void {
-    const { revisionsMax, bytesMax } = this.#limits;
+    const { maxRevisions, maxBytes } = this.#limits;
     const end = this.#base + this.#slots.length;
     while (
       this.#first <= committedRevision &&
-      (end - this.#first > revisionsMax || this.#bytes > bytesMax)
+      (end - this.#first > maxRevisions || this.#bytes > maxBytes)
     ) {
       const index = this.#first - this.#base;
       this.#bytes -= this.#slots[index]?.bytes ?? 0;
-      this.#slots[index] = spentSlot;
+      this.#slots[index] = evictedSlot;
       this.#first++;
     }
-    const spent = this.#first - this.#base;
-    if (spent * 2 < this.#slots.length) return;
-    this.#slots = this.#slots.slice(spent);
+    const evicted = this.#first - this.#base;
+    if (evicted * 2 < this.#slots.length) return;
+    this.#slots = this.#slots.slice(evicted);
     this.#base = this.#first;
   }
 }
 
-const spentSlot: Slot = { rows: [], bytes: 0 };
+const evictedSlot: Slot = { rows: [], bytes: 0 };

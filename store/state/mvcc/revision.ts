@@ -3,32 +3,35 @@
 import assert from 'node:assert/strict';
 import { readCounter } from '../../backend/counter.js';
 
-export interface RowRevision {
+export interface RevisionKey {
   readonly main: number;
   readonly sub: number;
   readonly tombstone: boolean;
 }
 
-const rowKeyBytes = 17;
+const revisionKeyBytes = 17;
 const separator = 0x5f; // '_'
 const tombstoneMark = 0x74; // 't'
 const two32 = 0x1_0000_0000;
 
-export function rowKey(main: number, sub: number, tombstone = false): Uint8Array {
-  const key = Buffer.allocUnsafe(tombstone ? rowKeyBytes + 1 : rowKeyBytes);
+export function encodeRevisionKey(main: number, sub: number, tombstone = false): Uint8Array {
+  const key = Buffer.allocUnsafe(tombstone ? revisionKeyBytes + 1 : revisionKeyBytes);
   key.writeUInt32BE(Math.floor(main / two32), 0);
   key.writeUInt32BE(main % two32, 4);
   key[8] = separator;
   key.writeUInt32BE(Math.floor(sub / two32), 9);
   key.writeUInt32BE(sub % two32, 13);
-  if (tombstone) key[rowKeyBytes] = tombstoneMark;
+  if (tombstone) key[revisionKeyBytes] = tombstoneMark;
   return key;
 }
 
-export function parseRowKey(bytes: Uint8Array): RowRevision {
-  assert(bytes.length === rowKeyBytes || bytes.length === rowKeyBytes + 1, 'row key length');
+export function parseRevisionKey(bytes: Uint8Array): RevisionKey {
+  assert(
+    bytes.length === revisionKeyBytes || bytes.length === revisionKeyBytes + 1,
+    'row key length',
+  );
   assert(bytes[8] === separator, 'row key separator');
-  const tombstone = bytes.length > rowKeyBytes;
-  if (tombstone) assert(bytes[rowKeyBytes] === tombstoneMark, 'row key mark');
+  const tombstone = bytes.length > revisionKeyBytes;
+  if (tombstone) assert(bytes[revisionKeyBytes] === tombstoneMark, 'row key mark');
   return { main: readCounter(bytes, 0), sub: readCounter(bytes, 9), tombstone };
 }

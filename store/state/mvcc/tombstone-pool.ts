@@ -2,37 +2,37 @@
 // together, so they can share memory. Otherwise, deleting half a million keys would create as many
 // buffers, and garbage collection would delay writes.
 import { Buffer } from 'node:buffer';
-import { tombstoneHead } from '../codec.js';
+import { tombstonePrefix } from '../codec.js';
 
-const slabBytesMax = 64 << 10;
+const maxSlabBytes = 64 << 10;
 
-export class TombstoneRows {
+export class TombstonePool {
   #slab = Buffer.alloc(0);
-  #at = 0;
+  #offset = 0;
 
   /** Returns the encoded tombstone for `key`, which ends with the key's bytes. */
   value(key: string): Uint8Array {
-    const head = tombstoneHead(key.length);
-    const size = head.length + key.length;
-    if (this.#at + size > this.#slab.length) this.#grow(size);
-    const start = this.#at;
-    this.#at += size;
-    this.#slab.set(head, start);
-    this.#slab.write(key, start + head.length, 'latin1');
-    return this.#slab.subarray(start, this.#at);
+    const prefix = tombstonePrefix(key.length);
+    const size = prefix.length + key.length;
+    if (this.#offset + size > this.#slab.length) this.#grow(size);
+    const start = this.#offset;
+    this.#offset += size;
+    this.#slab.set(prefix, start);
+    this.#slab.write(key, start + prefix.length, 'latin1');
+    return this.#slab.subarray(start, this.#offset);
   }
 
   /** Starts a new slab for the next revision. */
-  next(): void {
+  nextRevision(): void {
     if (this.#slab.length === 0) return;
     this.#slab = Buffer.alloc(0);
-    this.#at = 0;
+    this.#offset = 0;
   }
 
   /** Slabs start at the exact size needed and double up to the limit. */
   #grow(size: number): void {
-    const bytes = Math.max(size, Math.min(2 * this.#slab.length, slabBytesMax));
+    const bytes = Math.max(size, Math.min(2 * this.#slab.length, maxSlabBytes));
     this.#slab = Buffer.allocUnsafeSlow(bytes);
-    this.#at = 0;
+    this.#offset = 0;
   }
 }

@@ -3,15 +3,15 @@
 // without one.
 import { StoreError } from '../../errors.js';
 import type { Op, Txn } from '../../kv.js';
-import { checkWrittenKeys } from './duplicate-key-check.js';
+import { checkDuplicateKeys } from './duplicate-key-check.js';
 
 /**
  * Throws StoreError if invalid. A nested transaction's limit is `maxOps` minus its parent's size.
  */
-export function checkTxn(txn: Txn, opsMax = Infinity): void {
-  checkOps(txn, opsMax);
-  checkWrittenKeys(txn.success);
-  checkWrittenKeys(txn.failure);
+export function checkTxn(txn: Txn, maxOps = Infinity): void {
+  checkOps(txn, maxOps);
+  checkDuplicateKeys(txn.success);
+  checkDuplicateKeys(txn.failure);
 }
 
 /**
@@ -21,15 +21,15 @@ export function isReadOnly(txn: Txn): boolean {
   return [...txn.success, ...txn.failure].every((op) => op.type === 'range');
 }
 
-function checkOps(txn: Txn, opsMax: number): void {
+function checkOps(txn: Txn, maxOps: number): void {
   const size = Math.max(txn.compare.length, txn.success.length, txn.failure.length);
-  if (size > opsMax) throw new StoreError('too-many-ops');
+  if (size > maxOps) throw new StoreError('too-many-ops');
   for (const { key } of txn.compare) checkKey(key);
-  for (const op of txn.success) checkOp(op, opsMax - size);
-  for (const op of txn.failure) checkOp(op, opsMax - size);
+  for (const op of txn.success) checkOp(op, maxOps - size);
+  for (const op of txn.failure) checkOp(op, maxOps - size);
 }
 
-function checkOp(op: Op, opsMax: number): void {
+function checkOp(op: Op, maxOps: number): void {
   switch (op.type) {
     case 'put':
       checkKey(op.key);
@@ -43,7 +43,7 @@ function checkOp(op: Op, opsMax: number): void {
       checkKey(op.key);
       return;
     case 'txn':
-      checkOps(op.txn, opsMax);
+      checkOps(op.txn, maxOps);
       return;
     default:
       // The types rule out an unknown operation, but a log entry can still contain one.

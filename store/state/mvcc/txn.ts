@@ -16,10 +16,10 @@ import type {
 } from '../../kv.js';
 import type { KeyRecord } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
-import { forLive, liveRecord, stop } from './key-iterator.js';
-import { checkRevision, collectRange, type KeepsKeyValues } from './range.js';
-import { entryWork, spend, type Spent, type Steps } from '../incremental.js';
-import { keyText } from '../../backend/sorted-map.js';
+import { forEachLiveKey, liveRecord, stopIteration } from './key-iterator.js';
+import { checkRevision, collectRange, type KeyValuesFilter } from './range.js';
+import { entryWork, chargeWork, type WorkMeter, type Incremental } from '../incremental.js';
+import { keyToString } from '../../backend/sorted-map.js';
 
 export interface TxnContext {
   readonly keyspace: Keyspace;
@@ -28,14 +28,14 @@ export interface TxnContext {
   /** Returns the current revision, which is the transaction's own once it has written anything. */
   readonly now: () => number;
   /** Filters the key-values that are read. It may throw to abort a read-only transaction. */
-  readonly keeps?: KeepsKeyValues | undefined;
+  readonly keeps?: KeyValuesFilter | undefined;
 }
 
 /** If this throws StoreError, nothing has changed. The caller finalizes the revision. */
-export function* txnSteps(context: TxnContext, txn: Txn, spent: Spent): Steps<TxnResult> {
-  const plan = yield* planTxn(context, txn, spent);
+export function* txnSteps(context: TxnContext, txn: Txn, meter: WorkMeter): Incremental<TxnResult> {
+  const plan = yield* planTxn(context, txn, meter);
   for (const op of plan.ops) checkPlanned(context, op);
-  return yield* runPlan(context, plan, spent);
+  return yield* runPlan(context, plan, meter);
 }
 
 type PlainOp = Exclude<Op, { type: 'txn' }>;
@@ -47,14 +47,16 @@ interface Plan {
   readonly ops: readonly (PlainOp | Plan)[];
 }
 
-function* planTxn(context: TxnContext, txn: Txn, spent: Spent): Steps<Plan> {
+function* planTxn(context: TxnContext, txn: Txn, meter: WorkMeter): Incremental<Plan> {
   let succeeded = true;
   for (const compare of txn.compare)
     if (succeeded)
-      succeeded = holdsNow(context, compare, spent) ?? (yield* holds(context, compare, spent));
+      succeeded =
+        tryCompareSync(context, compare, meter) ??
+        (yield* evaluateCompare(context, compare, meter));
   const ops: (PlainOp | Plan)[] = [];
   for (const op of succeeded ? txn.success : txn.failure)
-    ops.push(op.type === 'txn' ? yield* planTxn(context, op.txn, spent) : op);
+    ops.push(op.type === 'txn' ? yield* planTxn(context, op.txn, meter) : op);
   return { type: 'plan', succeeded, ops };
 }
 
@@ -62,37 +64,42 @@ function* planTxn(context: TxnContext, txn: Txn, spent: Spent): Steps<Plan> {
  * A fast path for single-key compares, for which a generator would cost more than the lookup.
  * Returns undefined if it does not apply or the slice's budget is exhausted.
  */
-function holdsNow(
+function tryCompareSync(
   { keyspace, now }: TxnContext,
   compare: Compare,
-  spent: Spent,
+  meter: WorkMeter,
 ): boolean | undefined {
   const { key, end, target } = compare;
-  const isOne = end === undefined || end.length === 0;
-  if (!isOne || target === 'value' || spent.work + 2 >= keyspace.sliceBudget) return undefined;
+  const isSingleKey = end === undefined || end.length === 0;
+  if (!isSingleKey || target === 'value' || meter.work + 2 >= keyspace.sliceBudget)
+    return undefined;
   const record = liveRecord(keyspace, key, now());
-  spent.work += record === undefined ? 1 : 2;
-  return holdsFor(keyspace, compare, record ?? noRecord);
+  meter.work += record === undefined ? 1 : 2;
+  return compareRecord(keyspace, compare, record ?? noRecord);
 }
 
-function* holds({ keyspace, now }: TxnContext, compare: Compare, spent: Spent): Steps<boolean> {
-  const looked = { isFound: false, isHeld: true };
+function* evaluateCompare(
+  { keyspace, now }: TxnContext,
+  compare: Compare,
+  meter: WorkMeter,
+): Incremental<boolean> {
+  const outcome = { isFound: false, isHeld: true };
   const visit = (_: unknown, record: KeyRecord): number => {
-    looked.isFound = true;
-    looked.isHeld = holdsFor(keyspace, compare, record);
-    if (!looked.isHeld) return stop;
+    outcome.isFound = true;
+    outcome.isHeld = compareRecord(keyspace, compare, record);
+    if (!outcome.isHeld) return stopIteration;
     return compare.target === 'value' ? entryWork(record.bytes) : 1;
   };
-  yield* forLive(keyspace, compare, now(), visit, spent);
-  yield* spend(spent, 0, keyspace.sliceBudget);
-  if (looked.isFound) return looked.isHeld;
-  return compare.target !== 'value' && holdsFor(keyspace, compare, noRecord);
+  yield* forEachLiveKey(keyspace, compare, now(), visit, meter);
+  yield* chargeWork(meter, 0, keyspace.sliceBudget);
+  if (outcome.isFound) return outcome.isHeld;
+  return compare.target !== 'value' && compareRecord(keyspace, compare, noRecord);
 }
 
 const noRecord: KeyRecord = { main: 0, sub: 0, create: 0, version: 0, lease: 0n, bytes: 0 };
 
-function holdsFor(keyspace: Keyspace, compare: Compare, record: KeyRecord): boolean {
-  const order = orderOf(keyspace, compare, record);
+function compareRecord(keyspace: Keyspace, compare: Compare, record: KeyRecord): boolean {
+  const order = compareOrder(keyspace, compare, record);
   switch (compare.result) {
     case 'equal':
       return order === 0;
@@ -105,7 +112,7 @@ function holdsFor(keyspace: Keyspace, compare: Compare, record: KeyRecord): bool
   }
 }
 
-function orderOf(keyspace: Keyspace, compare: Compare, record: KeyRecord): number {
+function compareOrder(keyspace: Keyspace, compare: Compare, record: KeyRecord): number {
   const isMalformed =
     compare.target === 'value'
       ? !ArrayBuffer.isView(compare.value)
@@ -133,40 +140,44 @@ function checkPlanned(context: TxnContext, op: PlainOp | Plan): void {
   const { keyspace } = context;
   if (op.type === 'range') checkRevision(op.revision, context.now(), context.compactRevision);
   if (op.type !== 'put') return;
-  if ((op.ignoreValue || op.ignoreLease) && !keyspace.current(keyText(op.key)))
+  if ((op.ignoreValue || op.ignoreLease) && !keyspace.current(keyToString(op.key)))
     throw new StoreError('key-not-found');
   const lease = op.lease ?? 0n;
   if (lease !== 0n && !context.hasLease(lease)) throw new StoreError('lease-not-found');
 }
 
-function* runPlan(context: TxnContext, plan: Plan, spent: Spent): Steps<TxnResult> {
+function* runPlan(context: TxnContext, plan: Plan, meter: WorkMeter): Incremental<TxnResult> {
   const responses: OpResult[] = [];
   for (const op of plan.ops) {
     if (op.type === 'plan') {
-      responses.push({ type: 'txn', ...(yield* runPlan(context, op, spent)) });
+      responses.push({ type: 'txn', ...(yield* runPlan(context, op, meter)) });
       continue;
     }
-    responses.push(yield* runOp(context, op, spent));
-    yield* spend(spent, 0, context.keyspace.sliceBudget);
+    responses.push(yield* runOp(context, op, meter));
+    yield* chargeWork(meter, 0, context.keyspace.sliceBudget);
   }
   return { revision: context.now(), succeeded: plan.succeeded, responses };
 }
 
-function* runOp({ keyspace, now, keeps }: TxnContext, op: PlainOp, spent: Spent): Steps<OpResult> {
-  const collect = (query: RangeQuery): Steps<RangeResult> => {
+function* runOp(
+  { keyspace, now, keeps }: TxnContext,
+  op: PlainOp,
+  meter: WorkMeter,
+): Incremental<OpResult> {
+  const collect = (query: RangeQuery): Incremental<RangeResult> => {
     // Skip reading values that would be discarded.
-    const wanted = keeps?.([]) === false ? { ...query, countOnly: true } : query;
-    return collectRange(keyspace, wanted, now(), spent, keeps);
+    const effectiveQuery = keeps?.([]) === false ? { ...query, countOnly: true } : query;
+    return collectRange(keyspace, effectiveQuery, now(), meter, keeps);
   };
   switch (op.type) {
     case 'put': {
-      const { prevKv } = runPut(keyspace, op, spent);
+      const { prevKv } = runPut(keyspace, op, meter);
       return prevKv && keeps?.([prevKv]) !== false ? { type: 'put', prevKv } : { type: 'put' };
     }
     case 'delete': {
       const range = { key: op.key, ...(op.end && { end: op.end }) };
       const { kvs: prevKvs } = op.prevKv ? yield* collect(range) : { kvs: [] };
-      return { type: 'delete', deleted: yield* keyspace.deleteRange(op, spent), prevKvs };
+      return { type: 'delete', deleted: yield* keyspace.deleteRange(op, meter), prevKvs };
     }
     case 'range':
       return { type: 'range', ...(yield* collect(op)) };
@@ -174,9 +185,13 @@ function* runOp({ keyspace, now, keeps }: TxnContext, op: PlainOp, spent: Spent)
 }
 
 /** Returns the previous key-value if the request asks for it. */
-function runPut(keyspace: Keyspace, op: PutOp, spent: Spent): { prevKv?: KeyValue | undefined } {
+function runPut(
+  keyspace: Keyspace,
+  op: PutOp,
+  meter: WorkMeter,
+): { prevKv?: KeyValue | undefined } {
   const needsOld = op.prevKv || op.ignoreValue || op.ignoreLease;
-  const entry = needsOld ? keyspace.current(keyText(op.key)) : undefined;
+  const entry = needsOld ? keyspace.current(keyToString(op.key)) : undefined;
   let old: KeyValue | undefined;
   if (entry !== undefined) {
     old =
@@ -187,6 +202,6 @@ function runPut(keyspace: Keyspace, op: PutOp, spent: Spent): { prevKv?: KeyValu
   const value = op.ignoreValue ? (old?.value ?? op.value) : op.value;
   const lease = op.ignoreLease ? (old?.lease ?? 0n) : (op.lease ?? 0n);
   keyspace.put(op.key, value, lease);
-  spent.work += entryWork(value.length) + (old === undefined ? 0 : entryWork(old.value.length));
+  meter.work += entryWork(value.length) + (old === undefined ? 0 : entryWork(old.value.length));
   return { prevKv: op.prevKv ? old : undefined };
 }

@@ -2,21 +2,21 @@
 // range start, in which the midpoint of each subarray records that subarray's greatest end. Equal
 // ranges share a node, so a thousand watchers of one prefix cost one comparison. The tree is
 // rebuilt lazily, because changes are rarer than lookups.
-import { compareText, type TextRange } from '../../backend/sorted-map.js';
+import { compareKeys, type StringRange } from '../../backend/sorted-map.js';
 
 interface Group<T> {
-  readonly range: TextRange;
+  readonly range: StringRange;
   readonly items: Set<T>;
 }
 
-export class IntervalIndex<T> {
+export class IntervalTree<T> {
   readonly #groups = new Map<string, Group<T>>();
   #sorted: readonly Group<T>[] | undefined;
   /** The greatest end in each midpoint's subtree. Undefined means unbounded. */
   #greatestEnd: (string | undefined)[] = [];
 
-  add(range: TextRange, item: T): void {
-    const name = nameOf(range);
+  add(range: StringRange, item: T): void {
+    const name = rangeId(range);
     const group = this.#groups.get(name);
     if (group) group.items.add(item);
     else {
@@ -25,8 +25,8 @@ export class IntervalIndex<T> {
     }
   }
 
-  remove(range: TextRange, item: T): void {
-    const name = nameOf(range);
+  remove(range: StringRange, item: T): void {
+    const name = rangeId(range);
     const group = this.#groups.get(name);
     if (!group?.items.delete(item) || group.items.size > 0) return;
     this.#groups.delete(name);
@@ -42,7 +42,7 @@ export class IntervalIndex<T> {
 
   #build(): readonly Group<T>[] {
     const sorted = [...this.#groups.values()].sort((a, b) =>
-      compareText(a.range.start, b.range.start),
+      compareKeys(a.range.start, b.range.start),
     );
     this.#greatestEnd = new Array<string | undefined>(sorted.length).fill('');
     this.#fillEnds(sorted, 0, sorted.length);
@@ -83,6 +83,6 @@ function laterEnd(a: string | undefined, b: string | undefined): string | undefi
 }
 
 /** The length prefix makes the result unique for any key bytes. */
-function nameOf({ start, end }: TextRange): string {
+function rangeId({ start, end }: StringRange): string {
   return end === undefined ? `${start.length}+${start}` : `${start.length} ${start}${end}`;
 }

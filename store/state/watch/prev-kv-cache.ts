@@ -4,7 +4,7 @@
 import type { WatchEvent } from '../../kv.js';
 import { recordAt } from '../mvcc/key-index.js';
 import type { Keyspace } from '../mvcc/keyspace.js';
-import type { RowEvent } from '../mvcc/recent-revisions.js';
+import type { KeyChange } from '../mvcc/recent-revisions.js';
 import { entryWork } from '../incremental.js';
 
 export interface ReadableState {
@@ -14,22 +14,22 @@ export interface ReadableState {
 
 const largeBytes = 16 * 1024;
 
-export class PreviousValues {
-  #found: RowEvent[] = [];
+export class PrevKvCache {
+  #populated: KeyChange[] = [];
   /**
    * Large events stay shared while any watcher holds them, because many may replay the same
    * history.
    */
-  readonly #large = new WeakMap<RowEvent, WeakRef<WatchEvent>>();
+  readonly #large = new WeakMap<KeyChange, WeakRef<WatchEvent>>();
   #work = 0;
 
-  of(row: RowEvent, state: ReadableState): WatchEvent {
+  withPrevKv(row: KeyChange, state: ReadableState): WatchEvent {
     if (row.eventWithPrevious) return row.eventWithPrevious;
     const known = this.#large.get(row)?.deref();
     if (known !== undefined) return known;
-    if (this.#found.push(row) === 1)
+    if (this.#populated.push(row) === 1)
       void Promise.resolve().then(() => {
-        this.#forget();
+        this.#release();
       });
     const event = this.#find(row, state);
     const previousBytes = event.prevKv?.value.length ?? 0;
@@ -44,12 +44,12 @@ export class PreviousValues {
     return work;
   }
 
-  #forget(): void {
-    for (const row of this.#found) row.eventWithPrevious = undefined;
-    this.#found = [];
+  #release(): void {
+    for (const row of this.#populated) row.eventWithPrevious = undefined;
+    this.#populated = [];
   }
 
-  #find({ key, event }: RowEvent, { keyspace, compaction }: ReadableState): WatchEvent {
+  #find({ key, event }: KeyChange, { keyspace, compaction }: ReadableState): WatchEvent {
     const { modRevision, version } = event.kv;
     const before = modRevision - 1;
     if ((event.type === 'put' && version === 1) || before < compaction.revision) return event;

@@ -6,20 +6,20 @@ import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers';
 import { StoreError } from '../../errors.js';
 import type { WatchEvent, WatchQuery } from '../../kv.js';
-import { IntervalIndex } from './interval-tree.js';
-import type { Keyspace, SealedRevision } from '../mvcc/keyspace.js';
-import { PreviousValues } from './prev-kv-cache.js';
-import type { RowEvent } from '../mvcc/recent-revisions.js';
-import { ReplayedRows } from './replay-cache.js';
-import { parseRowKey, rowKey } from '../mvcc/revision.js';
-import type { Steps } from '../incremental.js';
+import { IntervalTree } from './interval-tree.js';
+import type { Keyspace, RevisionChanges } from '../mvcc/keyspace.js';
+import { PrevKvCache } from './prev-kv-cache.js';
+import type { KeyChange } from '../mvcc/recent-revisions.js';
+import { ReplayCache } from './replay-cache.js';
+import { parseRevisionKey, encodeRevisionKey } from '../mvcc/revision.js';
+import type { Incremental } from '../incremental.js';
 import { inRange } from '../../backend/sorted-map.js';
-import type { Tables } from '../../backend/backend.js';
+import type { Backend } from '../../backend/backend.js';
 import { Watcher, type WatcherLimits, type WatcherSource } from './watcher.js';
 
 /** These limits keep one replay step to a few milliseconds. */
-const replayRowsMax = 2_000;
-const replayBytesMax = 4 * 2 ** 20;
+const maxReplayEntries = 2_000;
+const maxReplayBytes = 4 * 2 ** 20;
 /** The work units for matching one change against watchers, and for advancing one revision. */
 const offerWork = 6;
 const revisionWork = 20;
@@ -27,7 +27,7 @@ const revisionWork = 20;
 /** The state that watches are served from. */
 export interface WatchedState {
   readonly keyspace: Keyspace;
-  readonly tables: Tables;
+  readonly backend: Backend;
   /** Watches that start below this revision fail with 'compacted'. */
   readonly compaction: { readonly revision: number };
 }
@@ -38,10 +38,10 @@ export class WatchHub implements WatcherSource {
   /** Maps each watcher to a function that removes its abort listener. */
   readonly #all = new Map<Watcher, () => void>();
   readonly #byKey = new Map<string, Set<Watcher>>();
-  readonly #byRange = new IntervalIndex<Watcher>();
+  readonly #byRange = new IntervalTree<Watcher>();
   readonly #awaitingProgress = new Set<Watcher>();
-  readonly #previous = new PreviousValues();
-  readonly #replayed = new ReplayedRows();
+  readonly #previous = new PrevKvCache();
+  readonly #replayed = new ReplayCache();
   #progressScheduled = false;
   /** True while a revision is partially offered. No watcher may become synced during that time. */
   #isPublishing = false;
@@ -79,7 +79,7 @@ export class WatchHub implements WatcherSource {
    * Offers a revision's changes to the matching watchers incrementally. It then calls `finalize`
    * and delivers them synchronously, so that no watcher sees a revision that cannot be read yet.
    */
-  *publish({ revision, rows }: SealedRevision, seal: () => void): Steps<void> {
+  *publish({ revision, rows }: RevisionChanges, finalize: () => void): Incremental<void> {
     const touched: Watcher[] = [];
     if (this.#all.size > 0) {
       this.#isPublishing = true;
@@ -94,12 +94,12 @@ export class WatchHub implements WatcherSource {
       }
       this.#isPublishing = false;
     }
-    seal();
+    finalize();
     for (const watcher of touched) watcher.deliver(revision);
     if (this.#awaitingProgress.size > 0) this.#scheduleProgress();
   }
 
-  #offer(row: RowEvent, revision: number, touched: Watcher[]): void {
+  #offer(row: KeyChange, revision: number, touched: Watcher[]): void {
     const offer = (watcher: Watcher): void => {
       if (watcher.offer(row, revision)) touched.push(watcher);
     };
@@ -114,7 +114,7 @@ export class WatchHub implements WatcherSource {
       return;
     }
     if (watcher.position >= this.#state.keyspace.recent.first) this.#replayRecent(watcher);
-    else this.#replayTables(watcher);
+    else this.#replayBackend(watcher);
     if (watcher.position > this.#state.keyspace.revision) this.#sync(watcher);
   }
 
@@ -123,8 +123,8 @@ export class WatchHub implements WatcherSource {
     if (watcher.reported < this.#state.keyspace.revision) this.#scheduleProgress();
   }
 
-  withPrevious(row: RowEvent): WatchEvent {
-    return this.#previous.of(row, this.#state);
+  withPrevious(row: KeyChange): WatchEvent {
+    return this.#previous.withPrevKv(row, this.#state);
   }
 
   unsync(watcher: Watcher): void {
@@ -151,7 +151,7 @@ export class WatchHub implements WatcherSource {
     this.#state = state;
     this.#isPublishing = false;
     for (const watcher of [...this.#all.keys()]) {
-      watcher.forgetOffered();
+      watcher.discardOffered();
       if (watcher.isSynced) {
         this.unsync(watcher);
         watcher.position = Math.max(next, watcher.startRevision);
@@ -198,7 +198,7 @@ export class WatchHub implements WatcherSource {
   #replayRecent(watcher: Watcher): void {
     const { revision: current, recent, sliceBudget } = this.#state.keyspace;
     this.#previous.takeWork();
-    for (let work = 0; watcher.position <= current && watcher.hasRoom; work += revisionWork) {
+    for (let work = 0; watcher.position <= current && watcher.hasCapacity; work += revisionWork) {
       const revision = watcher.position;
       const rows = recent.rows(revision) ?? [];
       for (let sub = watcher.positionSub; sub < rows.length; sub++) {
@@ -217,26 +217,27 @@ export class WatchHub implements WatcherSource {
   }
 
   /** Replays from the backend, which has every revision that was evicted from memory. */
-  #replayTables(watcher: Watcher): void {
+  #replayBackend(watcher: Watcher): void {
     const { recent, sliceBudget } = this.#state.keyspace;
     const recentFirst = recent.first;
     let rowCount = 0;
     let bytes = 0;
     let work = 0;
     this.#previous.takeWork();
-    const start = rowKey(watcher.position, watcher.positionSub);
-    for (const row of this.#state.tables.scan('key', start)) {
-      const { main, sub } = parseRowKey(row.key);
+    const start = encodeRevisionKey(watcher.position, watcher.positionSub);
+    for (const row of this.#state.backend.scan('key', start)) {
+      const { main, sub } = parseRevisionKey(row.key);
       if (main > watcher.position) {
         watcher.deliver(watcher.position);
         watcher.position = Math.min(main, recentFirst);
         watcher.positionSub = 0;
-        const isFull = rowCount >= replayRowsMax || bytes >= replayBytesMax || work > sliceBudget;
-        const isEnough = isFull || !watcher.hasRoom;
+        const isFull =
+          rowCount >= maxReplayEntries || bytes >= maxReplayBytes || work > sliceBudget;
+        const isEnough = isFull || !watcher.hasCapacity;
         if (main >= recentFirst || isEnough) return;
       } else if (
-        rowCount >= 2 * replayRowsMax ||
-        bytes >= 2 * replayBytesMax ||
+        rowCount >= 2 * maxReplayEntries ||
+        bytes >= 2 * maxReplayBytes ||
         work > 2 * sliceBudget
       ) {
         // This revision exceeds the budget, so resume within it in the next step.
@@ -245,7 +246,7 @@ export class WatchHub implements WatcherSource {
       }
       rowCount++;
       bytes += row.value.length;
-      const event = this.#replayed.eventOf(row);
+      const event = this.#replayed.decode(row);
       if (inRange(watcher.range, event.key)) watcher.offer(event, main);
       work += this.#previous.takeWork();
     }

@@ -6,18 +6,18 @@ import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers';
 import type { StoreError } from '../../errors.js';
 import type { WatchBatch, WatchEvent, WatchQuery } from '../../kv.js';
-import type { NodeWatch } from '../../member-api.js';
-import { isSingleKey, textRange, type TextRange } from '../../backend/sorted-map.js';
-import type { RowEvent } from '../mvcc/recent-revisions.js';
+import type { PollableWatch } from '../../member-api.js';
+import { isSingleKey, toStringRange, type StringRange } from '../../backend/sorted-map.js';
+import type { KeyChange } from '../mvcc/recent-revisions.js';
 
 export interface WatcherLimits {
-  readonly queueBatchesMax: number;
-  readonly queueBytesMax: number;
+  readonly maxQueueBatches: number;
+  readonly maxQueueBytes: number;
 }
 
-export const watcherLimitsDefault: WatcherLimits = {
-  queueBatchesMax: 1_000,
-  queueBytesMax: 8 * 2 ** 20,
+export const defaultWatcherLimits: WatcherLimits = {
+  maxQueueBatches: 1_000,
+  maxQueueBytes: 8 * 2 ** 20,
 };
 
 /** The part of the WatchHub that a watcher uses. */
@@ -30,7 +30,7 @@ export interface WatcherSource {
   replay(watcher: Watcher): void;
   /** Requests a progress notification for a watcher that has no events to deliver. */
   awaitProgress(watcher: Watcher): void;
-  withPrevious(row: RowEvent): WatchEvent;
+  withPrevious(row: KeyChange): WatchEvent;
   /** Stops offering new revisions to a watcher whose queue overflowed. */
   unsync(watcher: Watcher): void;
   remove(watcher: Watcher): void;
@@ -43,8 +43,8 @@ interface Pull {
 
 const finished: IteratorResult<WatchBatch, undefined> = { done: true, value: undefined };
 
-export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, NodeWatch {
-  readonly range: TextRange;
+export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, PollableWatch {
+  readonly range: StringRange;
   readonly isSingleKey: boolean;
   readonly startRevision: number;
   readonly wantsProgress: boolean;
@@ -70,7 +70,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     this.#query = query;
     this.#limits = limits;
     this.#source = source;
-    this.range = textRange(query.key, query.end);
+    this.range = toStringRange(query.key, query.end);
     this.isSingleKey = isSingleKey(this.range);
     this.startRevision = start;
     this.wantsProgress = query.progress ?? false;
@@ -86,16 +86,16 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     return this.#pull !== undefined;
   }
 
-  get hasRoom(): boolean {
-    const { queueBatchesMax, queueBytesMax } = this.#limits;
-    return this.#queue.length < queueBatchesMax && this.#queueBytes < queueBytesMax;
+  get hasCapacity(): boolean {
+    const { maxQueueBatches, maxQueueBytes } = this.#limits;
+    return this.#queue.length < maxQueueBatches && this.#queueBytes < maxQueueBytes;
   }
 
   async next(): Promise<IteratorResult<WatchBatch, undefined>> {
     assert(!this.#pull, 'a watch is read by one consumer');
     for (;;) {
       const batch = this.#queue.shift();
-      if (batch) return this.#hand(batch);
+      if (batch) return this.#emit(batch);
       if (this.#end?.error) throw this.#takeError(this.#end.error);
       if (this.#end) return finished;
       if (this.isSynced) return this.#wait();
@@ -109,7 +109,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     if (this.#queue.length === 0 && !this.isSynced && !this.#end) this.#source.replay(this);
     const batch = this.#queue.shift();
     if (batch) {
-      this.#noteTaken(batch);
+      this.#onDequeued(batch);
       return batch;
     }
     if (this.#end?.error) throw this.#takeError(this.#end.error);
@@ -136,7 +136,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
   }
 
   /** Collects a change of the revision being published. Returns true for the first one. */
-  offer(row: RowEvent, revision: number): boolean {
+  offer(row: KeyChange, revision: number): boolean {
     if (revision < this.startRevision) return false;
     const { type } = row.event;
     if (type === 'put' ? this.#query.noPut : this.#query.noDelete) return false;
@@ -145,7 +145,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
   }
 
   /** Discards the changes collected for a revision that will not be delivered. */
-  forgetOffered(): void {
+  discardOffered(): void {
     this.positionSub = 0;
     this.#events = [];
   }
@@ -159,12 +159,12 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     if (this.#pull) {
       const { resolve } = this.#pull;
       this.#pull = undefined;
-      resolve(this.#hand(batch));
-    } else if (this.isSynced && !this.hasRoom) {
+      resolve(this.#emit(batch));
+    } else if (this.isSynced && !this.hasCapacity) {
       this.position = revision;
       this.#source.unsync(this);
     } else {
-      this.#queueBytes += bytesOf(batch);
+      this.#queueBytes += estimateBatchBytes(batch);
       if (this.#queue.push(batch) === 1) this.#notify?.();
     }
   }
@@ -203,15 +203,15 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     });
   }
 
-  #hand(batch: WatchBatch): IteratorResult<WatchBatch, undefined> {
-    this.#noteTaken(batch);
+  #emit(batch: WatchBatch): IteratorResult<WatchBatch, undefined> {
+    this.#onDequeued(batch);
     return { done: false, value: batch };
   }
 
-  #noteTaken(batch: WatchBatch): void {
+  #onDequeued(batch: WatchBatch): void {
     this.reported = batch.revision;
     if (this.#queue.length === 0) this.#queueBytes = 0;
-    else this.#queueBytes -= bytesOf(batch);
+    else this.#queueBytes -= estimateBatchBytes(batch);
   }
 
   /**
@@ -238,7 +238,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
   }
 }
 
-function bytesOf({ events }: WatchBatch): number {
+function estimateBatchBytes({ events }: WatchBatch): number {
   let bytes = 0;
   for (const { kv, prevKv } of events) bytes += kv.value.length + (prevKv?.value.length ?? 0) + 200;
   return bytes;

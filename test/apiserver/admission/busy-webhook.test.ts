@@ -42,21 +42,21 @@ beforeAll(async () => {
 
 it('calls the webhook even when the same user has many slow calls in flight', async () => {
   const admin = cluster.client();
-  hook.answer = ({ request }) =>
+  hook.respond = ({ request }) =>
     request.name === 'bad' ? { allowed: false, status: { message: 'never' } } : undefined;
-  const leaving = new AbortController();
-  const { signal } = leaving;
+  const abortController = new AbortController();
+  const { signal } = abortController;
   const slow = Array.from({ length: 70 }, (_, at) =>
     admin.create(configMap(`slow-${at}`), { signal }),
   );
   const ended = Promise.allSettled(slow);
   await expect(admin.create(configMap('bad'))).rejects.toThrow('denied the request: never');
-  leaving.abort();
+  abortController.abort();
   await ended;
 });
 
 it('honors a denial whose message echoes a large object', async () => {
-  hook.answer = ({ request }) => {
+  hook.respond = ({ request }) => {
     const message = `not allowed: ${JSON.stringify(request.object?.['data'])}`;
     return { allowed: false, status: { message } };
   };
@@ -65,7 +65,7 @@ it('honors a denial whose message echoes a large object', async () => {
 });
 
 it('fails the request when the webhook response exceeds the parse limit', async () => {
-  hook.answer = () => `[${'[],'.repeat(300_000)}1]`;
+  hook.respond = () => `[${'[],'.repeat(300_000)}1]`;
   await expect(cluster.client().create(configMap('a'))).rejects.toMatchObject({
     code: 500,
     message: expect.stringMatching(/json parse error: \d+ values or more/),

@@ -13,7 +13,7 @@ const pod = (name: string, spec: object = {}) =>
   make('v1', 'Pod', name, { spec: { containers: [{ name: 'c', image: 'i:1' }], ...spec } });
 const priorityClass = (name: string, value: number, rest: object = {}) =>
   make('scheduling.k8s.io/v1', 'PriorityClass', name, { value, ...rest });
-const claim = (name: string, spec: object = {}) =>
+const createPvc = (name: string, spec: object = {}) =>
   make('v1', 'PersistentVolumeClaim', name, {
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, ...spec },
   });
@@ -114,18 +114,18 @@ describe('a Pod on a node', () => {
     const larger = { resources: { requests: { cpu: '1500m' } } };
     const init = { initContainers: [{ name: 'i', ...larger }] };
     const known = 'InPlacePodVerticalScalingInitContainers';
-    const refused = (features: string) => ({
+    const forbidden = (features: string) => ({
       code: 403,
       message: `pods "a" is forbidden: pod update requires features ${features} which are not available on node "n"`,
     });
     await expect(resize({ ...larger, ...init })).rejects.toMatchObject(
-      refused(`InPlacePodLevelResourcesVerticalScaling, ${known}`),
+      forbidden(`InPlacePodLevelResourcesVerticalScaling, ${known}`),
     );
     await client()
       .subresource(node, 'status')
       .patch({ status: { declaredFeatures: [known] } });
     await expect(resize(larger)).rejects.toMatchObject(
-      refused('InPlacePodLevelResourcesVerticalScaling'),
+      forbidden('InPlacePodLevelResourcesVerticalScaling'),
     );
   });
 });
@@ -143,8 +143,8 @@ it('assigns the default StorageClass to a PVC and the default IngressClass to an
     metadata: { name: 'edge', ...marked('ingressclass') },
     spec: { controller: 'example.com/x' },
   });
-  expect((await claim('a'))['spec']).toMatchObject({ storageClassName: 'fast' });
-  expect((await claim('b', { storageClassName: '' }))['spec']).toMatchObject({
+  expect((await createPvc('a'))['spec']).toMatchObject({ storageClassName: 'fast' });
+  expect((await createPvc('b', { storageClassName: '' }))['spec']).toMatchObject({
     storageClassName: '',
   });
   const defaultBackend = { service: { name: 'a', port: { number: 80 } } };
@@ -160,7 +160,7 @@ it('honors the beta annotation for the default StorageClass', async () => {
       annotations: { 'storageclass.beta.kubernetes.io/is-default-class': 'true' },
     },
   });
-  expect((await claim('a'))['spec']).toMatchObject({ storageClassName: 'old' });
+  expect((await createPvc('a'))['spec']).toMatchObject({ storageClassName: 'old' });
 });
 
 it('merges the scheduling constraints of a RuntimeClass into a Pod without duplicates', async () => {
@@ -185,14 +185,14 @@ it('keeps only the names in the secrets of a ServiceAccount', async () => {
 });
 
 it('removes a deleted PVC only after no scheduled Pod uses it', async () => {
-  const made = await claim('data');
+  const made = await createPvc('data');
   expect(made.metadata.finalizers).toEqual(['kubernetes.io/pvc-protection']);
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
   const user = await pod('user', { nodeName: 'n', volumes });
   const client = cluster.client();
   const left = await client.delete(made);
   expect(left?.metadata.deletionTimestamp).toBeDefined();
-  await client.delete(await claim('free'));
+  await client.delete(await createPvc('free'));
   await cluster.untilGone({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'free' });
   expect(await client.get(made)).toBeDefined();
   await client.delete(user, { gracePeriodSeconds: 0 });

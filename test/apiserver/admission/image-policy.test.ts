@@ -10,11 +10,11 @@ interface ImageReview {
   readonly spec: { readonly containers: readonly { readonly image: string }[] };
 }
 
-let folder = '';
+let dir = '';
 let server: WebhookServer;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+  dir = mkdtempSync(join(tmpdir(), 'frontdesk-'));
   server = await startWebhook((sent) => {
     // Safe because this webhook receives only ImageReviews.
     const review = sent as unknown as ImageReview;
@@ -27,16 +27,16 @@ beforeAll(async () => {
     contexts: [{ name: 'images', context: { cluster: 'images' } }],
     clusters: [{ name: 'images', cluster }],
   };
-  writeFileSync(join(folder, 'kubeconfig'), JSON.stringify(kubeconfig));
+  writeFileSync(join(dir, 'kubeconfig'), JSON.stringify(kubeconfig));
 });
 afterAll(async () => {
   await server.close();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });
 
 const clusterWith = async (more: object) => {
-  const path = join(folder, 'admission.json');
-  const imagePolicy = { kubeConfigFile: join(folder, 'kubeconfig'), ...more };
+  const path = join(dir, 'admission.json');
+  const imagePolicy = { kubeConfigFile: join(dir, 'kubeconfig'), ...more };
   writeFileSync(path, JSON.stringify({ imagePolicy }));
   return start({
     admissionControlConfigFile: path,
@@ -63,9 +63,9 @@ it('rejects a Pod whose image the backend denies and caches allowed reviews', as
 it('admits Pods on a backend failure only if defaultAllow is set', async () => {
   const lenient = await clusterWith({ defaultAllow: true, retryBackoff: 1 });
   const strict = await clusterWith({ retryBackoff: 1 });
-  const { answer } = server;
-  server.answer = () => 'no JSON';
+  const { respond } = server;
+  server.respond = () => 'no JSON';
   expect(await lenient.client().create(pod('a', 'bad/y'))).toBeDefined();
   await expect(strict.client().create(pod('a', 'bad/y'))).rejects.toMatchObject({ code: 403 });
-  server.answer = answer;
+  server.respond = respond;
 });

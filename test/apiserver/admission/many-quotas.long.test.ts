@@ -10,7 +10,7 @@ const quotas = Array.from({ length: 130 }, (_, index) => ({
   spec: { hard: { 'count/configmaps': '10' } },
 }));
 
-async function allSay(count: string): Promise<void> {
+async function waitForUsage(count: string): Promise<void> {
   for (const quota of quotas)
     await cluster.until<KubeObject>(quota, ({ status }) => {
       // Safe because the object is a ResourceQuota.
@@ -23,9 +23,9 @@ it('updates the usage of 130 quotas without blocking writes', async () => {
   const client = cluster.client();
   for (const quota of quotas) await client.create(quota);
   // Every namespace starts with one ConfigMap.
-  await allSay('1');
+  await waitForUsage('1');
   const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
   await client.create(map);
-  await allSay('2');
+  await waitForUsage('2');
   await client.delete(map);
 });

@@ -4,7 +4,7 @@ import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kub
 import { testCluster } from '../../../apiserver/testing/index.js';
 import { start } from '../../support/cluster-in-process.js';
 
-type Whole = KubeObject & JsonObject;
+type FullObject = KubeObject & JsonObject;
 
 const cluster = testCluster(
   { enableAdmissionPlugins: ['NodeRestriction'], authorizationMode: ['AlwaysAllow'] },
@@ -20,27 +20,27 @@ const pod = (name: string, nodeName: string, metadata: object = {}, spec: object
   ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'default', ...metadata } },
   spec: { nodeName, containers: [container], ...spec },
 });
-const refused = (message: string) => ({ code: 403, message: expect.stringContaining(message) });
+const forbidden = (message: string) => ({ code: 403, message: expect.stringContaining(message) });
 
 describe('a node', () => {
   it('can create only its own Node and cannot set restricted labels or change taints', async () => {
     const a = kubelet('a');
     await expect(a.create(node('b'))).rejects.toMatchObject(
-      refused('nodes "b" is forbidden: node "a" is not allowed to modify node "b"'),
+      forbidden('nodes "b" is forbidden: node "a" is not allowed to modify node "b"'),
     );
     const label = 'node-restriction.kubernetes.io/vault';
     await expect(a.create(node('a', { [label]: 'yes' }))).rejects.toMatchObject(
-      refused(`node "a" is not allowed to set the following labels: ${label}`),
+      forbidden(`node "a" is not allowed to set the following labels: ${label}`),
     );
     const made = await a.create(
       node('a', { 'kubernetes.io/os': 'linux', 'node.kubernetes.io/size': '1', mine: '1' }),
     );
     await expect(a.patch(made, { spec: { taints: null } })).rejects.toMatchObject(
-      refused('node "a" is not allowed to modify taints'),
+      forbidden('node "a" is not allowed to modify taints'),
     );
     await expect(
       a.patch(made, { metadata: { labels: { 'x.k8s.io/y': '1' } } }),
-    ).rejects.toMatchObject(refused('is not allowed to modify labels: x.k8s.io/y'));
+    ).rejects.toMatchObject(forbidden('is not allowed to modify labels: x.k8s.io/y'));
   });
 
   it('can create only mirror Pods that it owns and that reference no other objects', async () => {
@@ -59,7 +59,7 @@ describe('a node', () => {
       [pod('p', 'a', mirror, driver), 'can not create pods that reference csidrivers'],
     ];
     for (const [object, message] of wrong)
-      await expect(a.create(object as Whole)).rejects.toMatchObject(refused(message));
+      await expect(a.create(object as FullObject)).rejects.toMatchObject(forbidden(message));
     expect(await a.create(pod('p', 'a', mirror))).toBeDefined();
   });
 
@@ -70,13 +70,13 @@ describe('a node', () => {
     const status = { status: { phase: 'Running' } };
     await a.subresource(own, 'status').patch(status);
     await expect(a.subresource(other, 'status').patch(status)).rejects.toMatchObject(
-      refused('node "a" can only update pod status for pods with spec.nodeName set to itself'),
+      forbidden('node "a" can only update pod status for pods with spec.nodeName set to itself'),
     );
     await expect(a.patch(own, { metadata: { labels: { a: 'b' } } })).rejects.toMatchObject(
-      refused('unexpected operation "UPDATE", node "a" can only create and delete mirror pods'),
+      forbidden('unexpected operation "UPDATE", node "a" can only create and delete mirror pods'),
     );
     await expect(a.delete(other)).rejects.toMatchObject(
-      refused('node "a" can only delete pods with spec.nodeName set to itself'),
+      forbidden('node "a" can only delete pods with spec.nodeName set to itself'),
     );
     await a.delete(own, { gracePeriodSeconds: 0 });
   });
@@ -88,10 +88,10 @@ describe('a node', () => {
     const a = kubelet('a');
     expect(await a.create(lease('a', 'kube-node-lease'))).toBeDefined();
     await expect(a.create(lease('b', 'kube-node-lease'))).rejects.toMatchObject(
-      refused('can only access node lease with the same name as the requesting node'),
+      forbidden('can only access node lease with the same name as the requesting node'),
     );
     await expect(a.create(lease('a', 'default'))).rejects.toMatchObject(
-      refused('can only access leases in the "kube-node-lease" system namespace'),
+      forbidden('can only access leases in the "kube-node-lease" system namespace'),
     );
   });
 });
@@ -100,7 +100,7 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
   const made = await start({ enableAdmissionPlugins: ['NodeRestriction'] });
   const admin = made.client();
   // Safe because every object has a kind and a name.
-  const make = (object: object) => admin.create(object as Whole);
+  const make = (object: object) => admin.create(object as FullObject);
   const rbac = 'rbac.authorization.k8s.io';
   await make({
     ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name: 'kubelet' } },
@@ -140,15 +140,15 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
   const projected = (audience: string) => ({
     projected: { sources: [{ serviceAccountToken: { path: 't', audience } }] },
   });
-  const unheard = (audience: string): string =>
+  const audienceError = (audience: string): string =>
     `audience "${audience}" not found in pod spec volume, system:node:a is not authorized`;
   const cases: readonly [string, object, string, string?][] = [
-    ['plain', { emptyDir: {} }, 'x', unheard('x')],
+    ['plain', { emptyDir: {} }, 'x', audienceError('x')],
     ['plain', { emptyDir: {} }, 'granted'],
     ['token', projected('x'), 'x'],
-    ['token', projected('x'), 'y', unheard('y')],
+    ['token', projected('x'), 'y', audienceError('y')],
     ['driver', { csi: { driver: 'vault' } }, 'for vault'],
-    ['driver', { csi: { driver: 'vault' } }, 'x', unheard('x')],
+    ['driver', { csi: { driver: 'vault' } }, 'x', audienceError('x')],
     ['claimed', claim('bound'), 'for vault'],
     ['own', { ephemeral: { volumeClaimTemplate } }, 'for vault'],
     ['older', { awsElasticBlockStore: { volumeID: 'v' } }, 'for ebs.csi.aws.com'],
@@ -163,7 +163,7 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
     name: 'default',
     namespace: 'default',
   };
-  const asked = made.client('system:node:a', ['system:nodes']).subresource(account, 'token');
+  const tokenClient = made.client('system:node:a', ['system:nodes']).subresource(account, 'token');
   for (const [name, volume, audience, why] of cases) {
     const volumes = [{ name: 'v', ...volume }];
     const spec = { volumes, automountServiceAccountToken: false };
@@ -171,12 +171,12 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
     pods.set(name, running);
     const { uid } = running.metadata;
     const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name, uid };
-    const wanted = {
+    const tokenRequest = {
       ...{ apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest' },
       spec: { audiences: [audience], boundObjectRef },
     };
-    const answer = asked.create(wanted);
-    if (why === undefined) expect(await answer).toHaveProperty('status.token');
-    else await expect(answer).rejects.toMatchObject(refused(why));
+    const response = tokenClient.create(tokenRequest);
+    if (why === undefined) expect(await response).toHaveProperty('status.token');
+    else await expect(response).rejects.toMatchObject(forbidden(why));
   }
 });

@@ -7,10 +7,10 @@ import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kub
 import { testCluster } from '../../../apiserver/testing/index.js';
 import { start } from '../../support/cluster-in-process.js';
 
-type Whole = KubeObject & JsonObject;
+type FullObject = KubeObject & JsonObject;
 
-const folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
-const configFile = join(folder, 'admission.yaml');
+const dir = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+const configFile = join(dir, 'admission.yaml');
 writeFileSync(
   configFile,
   `
@@ -58,10 +58,10 @@ const cluster = testCluster(
   { afterAll, beforeAll, beforeEach },
 );
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });
 
-const make = (object: object) => cluster.client().create(object as Whole);
+const make = (object: object) => cluster.client().create(object as FullObject);
 const pod = (name: string, namespace: string, spec: object = {}, container: object = {}) => ({
   ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace } },
   spec: { containers: [{ name: 'c', image: 'i:1', ...container }], ...spec },
@@ -240,7 +240,7 @@ it('changing ownerReferences requires permission to delete the object', async ()
 });
 
 it('startup fails if the file configures a plugin that takes no configuration', async () => {
-  const file = join(folder, 'wrong.yaml');
+  const file = join(dir, 'wrong.yaml');
   const kinds = 'apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n';
   writeFileSync(file, `${kinds}plugins: [{ name: LimitRanger, configuration: {} }]`);
   await expect(start({ admissionControlConfigFile: file })).rejects.toThrow(
@@ -249,7 +249,7 @@ it('startup fails if the file configures a plugin that takes no configuration', 
 });
 
 it('cluster-scoped ABAC permission on finalizers does not cover a namespaced owner', async () => {
-  const authorizationPolicyFile = join(folder, 'policies.jsonl');
+  const authorizationPolicyFile = join(dir, 'policies.jsonl');
   const policies = [
     { namespace: '', resource: 'secrets' },
     { namespace: 'default', resource: 'configmaps' },

@@ -2,7 +2,7 @@
 // uses (`matchPolicy: Equivalent`).
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
-import { host, hostDefinition, startConverter } from '../../support/converted-hosts.js';
+import { host, hostCrd, startConverter } from '../../support/converted-hosts.js';
 import type { Review, WebhookServer } from '../../support/webhook-server.js';
 
 const version = (name: string, own: string, storage: boolean, served = true) => ({
@@ -22,7 +22,7 @@ const version = (name: string, own: string, storage: boolean, served = true) => 
     },
   },
 });
-const definition = (plural: string, kind: string, more: object = {}) => ({
+const crd = (plural: string, kind: string, more: object = {}) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: `${plural}.example.com` },
@@ -49,9 +49,9 @@ let hook: WebhookServer;
 let cluster: Cluster;
 beforeAll(async () => {
   hook = await startConverter();
-  const hosts = hostDefinition(hook);
+  const hosts = hostCrd(hook);
   const { conversion } = hosts.spec;
-  const crds = [definition('boxes', 'Box'), definition('crates', 'Crate', { conversion }), hosts];
+  const crds = [crd('boxes', 'Box'), crd('crates', 'Crate', { conversion }), hosts];
   cluster = await startCluster({ crds });
 });
 afterAll(async () => {
@@ -75,7 +75,7 @@ const policy = async (
   await admin.apply({ ...about, kind: `${kind}Binding`, spec: { policyName: 'p', ...actions } });
 };
 /** Builds a ConversionReview response that changes only the apiVersion. */
-function renamed(apiVersion: string, request: Review['request']): string {
+function conversionResponse(apiVersion: string, request: Review['request']): string {
   const { uid, desiredAPIVersion, objects } = request;
   const convertedObjects = (objects as object[]).map((object) => ({
     ...object,
@@ -85,7 +85,7 @@ function renamed(apiVersion: string, request: Review['request']): string {
   return JSON.stringify({ apiVersion, kind: 'ConversionReview', response });
 }
 
-const filling = {
+const setColorSpec = {
   reinvocationPolicy: 'Never',
   mutations: [
     {
@@ -97,7 +97,7 @@ const filling = {
 
 it('a mutating policy can set a field that only the storage version has', async () => {
   const admin = cluster.client();
-  await policy('MutatingAdmissionPolicy', 'boxes', filling);
+  await policy('MutatingAdmissionPolicy', 'boxes', setColorSpec);
   const made = await admin.create(box('v1', 'a', { size: 'L' }));
   expect(made).toMatchObject({ apiVersion: 'example.com/v1', spec: { size: 'L' } });
   expect(made['spec']).not.toHaveProperty('colour');
@@ -110,12 +110,12 @@ it.each(['Box', 'Crate'])(
   'a mutating webhook can set a field that only the storage version of a %s has',
   async (kind) => {
     const admin = cluster.client();
-    const { answer } = hook;
+    const { respond } = hook;
     const filled = [{ op: 'add', path: '/spec/colour', value: 'red' }];
     const patch = Buffer.from(JSON.stringify(filled)).toString('base64');
-    hook.answer = ({ apiVersion, request }) =>
+    hook.respond = ({ apiVersion, request }) =>
       'desiredAPIVersion' in request
-        ? renamed(apiVersion, request)
+        ? conversionResponse(apiVersion, request)
         : { allowed: true, patchType: 'JSONPatch', patch };
     const rule = {
       apiGroups: ['example.com'],
@@ -142,7 +142,7 @@ it.each(['Box', 'Crate'])(
       const { spec } = await admin.get(box('v2', 'a', {}, kind));
       expect(spec).toEqual({ size: 'L', colour: 'red' });
     } finally {
-      hook.answer = answer;
+      hook.respond = respond;
     }
   },
 );
@@ -179,7 +179,7 @@ it('a policy sees fields unknown to its version, and ApplyConfiguration fails on
   const warnings: string[] = [];
   await admin.create(box('v1', 'a', { old: 'x' }), { onWarning: (text) => warnings.push(text) });
   expect(warnings).toEqual([expect.stringContaining('failed expression: !has(object.spec.old)')]);
-  await policy('MutatingAdmissionPolicy', 'boxes', filling);
+  await policy('MutatingAdmissionPolicy', 'boxes', setColorSpec);
   await expect(admin.create(box('v1', 'b', { old: 'x' }))).rejects.toThrow(
     'failed to convert original object to typed object: .spec.old: field not declared in schema',
   );
@@ -187,8 +187,8 @@ it('a policy sees fields unknown to its version, and ApplyConfiguration fails on
 
 it('a policy denies a request if conversion fails, unless failurePolicy is Ignore', async () => {
   const admin = cluster.client();
-  const { answer } = hook;
-  hook.answer = () => '{}';
+  const { respond } = hook;
+  hook.respond = () => '{}';
   const one = host('v1', 'one', { host: 'a', port: '1' });
   try {
     const rules = { validations: [{ expression: 'true' }] };
@@ -201,7 +201,7 @@ it('a policy denies a request if conversion fails, unless failurePolicy is Ignor
       ),
     });
     await policy('ValidatingAdmissionPolicy', 'hosts', { ...rules, failurePolicy: 'Ignore' });
-    await policy('MutatingAdmissionPolicy', 'hosts', filling);
+    await policy('MutatingAdmissionPolicy', 'hosts', setColorSpec);
     await expect(admin.create(one)).rejects.toMatchObject({
       code: 403,
       reason: 'Forbidden',
@@ -209,9 +209,9 @@ it('a policy denies a request if conversion fails, unless failurePolicy is Ignor
         /^policy "p" denied request: failed to configure policy: conversion webhook for/,
       ),
     });
-    await policy('MutatingAdmissionPolicy', 'hosts', { ...filling, failurePolicy: 'Ignore' });
+    await policy('MutatingAdmissionPolicy', 'hosts', { ...setColorSpec, failurePolicy: 'Ignore' });
     expect(await admin.create(one)).toMatchObject({ spec: { host: 'a', port: '1' } });
   } finally {
-    hook.answer = answer;
+    hook.respond = respond;
   }
 });

@@ -15,7 +15,7 @@ const maps = { apiGroups: [''], resources: ['configmaps'] };
 const write = ['get', 'create', 'update', 'patch'];
 
 /** RBAC rules by user name. */
-const rights = {
+const rulesByUser = {
   writer: [{ ...maps, verbs: write }],
   owner: [
     { ...maps, verbs: [...write, 'delete'] },
@@ -28,7 +28,7 @@ const rights = {
 
 beforeEach(async () => {
   const admin = cluster.client();
-  for (const [name, rules] of Object.entries(rights)) {
+  for (const [name, rules] of Object.entries(rulesByUser)) {
     const kinds = { apiVersion: `${rbac}/v1`, metadata: { name } };
     await admin.create({ ...kinds, kind: 'ClusterRole', rules });
     await admin.create({
@@ -45,31 +45,31 @@ const secret = (name: string, blockOwnerDeletion = true) => ({
 });
 const unserved = { ...secret('a'), apiVersion: 'x.example/v1', kind: 'Nix' };
 
-const create = (user: keyof typeof rights | undefined, ...ownerReferences: object[]) =>
+const create = (user: keyof typeof rulesByUser | undefined, ...ownerReferences: object[]) =>
   cluster
     .client(user)
     .create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', ownerReferences } });
-const change = (user: keyof typeof rights, ...ownerReferences: object[]) =>
+const change = (user: keyof typeof rulesByUser, ...ownerReferences: object[]) =>
   cluster
     .client(user)
     .patch({ apiVersion: 'v1', kind: 'ConfigMap', name: 'a' }, { metadata: { ownerReferences } });
 
-const refused = (why: string) => ({
+const forbidden = (why: string) => ({
   ...{ code: 403, reason: 'Forbidden' },
   message: `configmaps "a" is forbidden: ${why}`,
 });
-const noDeletion = refused("cannot set an ownerRef on a resource you can't delete: , <nil>");
-const noFinalizers = refused(
+const noDeletion = forbidden("cannot set an ownerRef on a resource you can't delete: , <nil>");
+const noFinalizers = forbidden(
   "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on: , <nil>",
 );
-const noKind = refused(
+const noKind = forbidden(
   'cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion x.example/v1 Kind Nix: no matches for kind "Nix" in version "x.example/v1"',
 );
 
 describe('a new object', () => {
   it('may have any owner if blockOwnerDeletion is not set', async () => {
-    const waitsNot = { ...unserved, blockOwnerDeletion: false };
-    expect(await create('writer', secret('other', false), waitsNot)).toBeDefined();
+    const nonBlocking = { ...unserved, blockOwnerDeletion: false };
+    expect(await create('writer', secret('other', false), nonBlocking)).toBeDefined();
   });
 
   it('may set blockOwnerDeletion only if its creator can update the finalizers of the owner', async () => {

@@ -3,13 +3,13 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import {
-  detailsOf,
-  standardText,
-  violations,
+  formatViolations,
+  formatStandard,
+  findViolations,
   type Level,
 } from '../../../apiserver/admission/plugins/pod-security/levels.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { atOnce } from '../../../apiserver/apimachinery/incremental.js';
+import { runToCompletion } from '../../../apiserver/apimachinery/incremental.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
 const file = new URL('../../../../test/apiserver/admission/pod-security.json', import.meta.url);
@@ -26,19 +26,19 @@ const standards = Object.keys(answers).map((text) => {
 });
 
 it.each(standards)('matches kube-apiserver for level $level, version $version', (standard) => {
-  const recorded = answers[standardText(standard)] ?? {};
+  const recorded = answers[formatStandard(standard)] ?? {};
   const ours = Object.keys(recorded).map((name) => {
     const spec = specs[name] ?? {};
-    return [name, detailsOf(atOnce(violations({ spec }, standard)))];
+    return [name, formatViolations(runToCompletion(findViolations({ spec }, standard)))];
   });
   expect(Object.fromEntries(ours)).toEqual(recorded);
 });
 
 it('allows a Pod in a user namespace to run as root from 1.35 on', () => {
   const titles = (level: Level, version: number | undefined, hostUsers: boolean): string[] =>
-    atOnce(violations({ spec: { ...specs['userns'], hostUsers } }, { level, version })).map(
-      ({ title }) => title,
-    );
+    runToCompletion(
+      findViolations({ spec: { ...specs['userns'], hostUsers } }, { level, version }),
+    ).map(({ title }) => title);
   const asRoot = ['runAsNonRoot != true', 'runAsUser=0'];
   expect(titles('baseline', undefined, false)).toEqual([]);
   expect(titles('baseline', 34, false)).toEqual(['procMount']);
@@ -54,17 +54,20 @@ it('checks seccomp annotations only before 1.19', () => {
     'container.seccomp.security.alpha.kubernetes.io/other': 'unconfined',
   };
   const pod = { metadata: { annotations }, spec: { containers: [{ name: 'c' }] } };
-  const told = (version: number): string =>
-    detailsOf(atOnce(violations(pod, { level: 'baseline', version })));
-  expect(told(18)).toBe(
+  const detailsAt = (version: number): string =>
+    formatViolations(runToCompletion(findViolations(pod, { level: 'baseline', version })));
+  expect(detailsAt(18)).toBe(
     'seccompProfile (forbidden annotation container.seccomp.security.alpha.kubernetes.io/c="unconfined")',
   );
-  expect(told(19)).toBe('');
+  expect(detailsAt(19)).toBe('');
 });
 
 it('yields between checks for a Pod with thousands of containers', () => {
   const containers = Array.from({ length: 5_000 }, (_, i) => ({ name: `c${i}`, image: 'i' }));
-  const steps = violations({ spec: { containers } }, { level: 'restricted', version: undefined });
+  const steps = findViolations(
+    { spec: { containers } },
+    { level: 'restricted', version: undefined },
+  );
   let count = 0;
   while (steps.next().done !== true) count++;
   expect(count).toBeGreaterThan(10);
@@ -82,9 +85,9 @@ describe('a namespace', () => {
   const spec = { containers: [{ name: 'c', image: 'i:1' }] };
   const pod = { apiVersion, kind: 'Pod', metadata, spec };
   const warnings = async (write: (onWarning: (text: string) => void) => Promise<unknown>) => {
-    const heard: string[] = [];
-    await write((text) => heard.push(text));
-    return heard;
+    const received: string[] = [];
+    await write((text) => received.push(text));
+    return received;
   };
 
   it('rejects Pods that violate its level and warns about workloads that would create them', async () => {
@@ -97,19 +100,21 @@ describe('a namespace', () => {
       ),
     });
     const old = { ...metadata, annotations: { 'security.alpha.kubernetes.io/sysctls': 'a=b' } };
-    const refused = warnings((onWarning) =>
+    const rejectionWarnings = warnings((onWarning) =>
       client.create({ ...pod, metadata: old }, { onWarning }).catch(() => undefined),
     );
-    expect(await refused).toEqual([expect.stringContaining('use the "sysctls" field instead')]);
+    expect(await rejectionWarnings).toEqual([
+      expect.stringContaining('use the "sysctls" field instead'),
+    ]);
     const labels = { app: 'a' };
     const template = { metadata: { labels }, spec };
     const deployment = {
       ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata },
       spec: { selector: { matchLabels: labels }, template },
     };
-    const heard = await warnings((onWarning) => client.create(deployment, { onWarning }));
+    const received = await warnings((onWarning) => client.create(deployment, { onWarning }));
     const warning = expect.stringMatching(/^would violate PodSecurity "restricted:latest"/);
-    expect(heard).toEqual([warning]);
+    expect(received).toEqual([warning]);
     expect(await warnings((onWarning) => client.patch(deployment, {}, { onWarning }))).toEqual([
       warning,
     ]);
@@ -121,8 +126,8 @@ describe('a namespace', () => {
     await client.create(pod);
     await client.create({ ...pod, metadata: { ...metadata, name: 'b' } });
     const stricter = { metadata: { labels: { [`${label}enforce`]: 'restricted' } } };
-    const heard = await warnings((onWarning) => client.patch(made, stricter, { onWarning }));
-    expect(heard).toEqual([
+    const received = await warnings((onWarning) => client.patch(made, stricter, { onWarning }));
+    expect(received).toEqual([
       'existing pods in namespace "team" violate the new PodSecurity enforce level "restricted:latest"',
       'a (and 1 other pod): allowPrivilegeEscalation != false, unrestricted capabilities, runAsNonRoot != true, seccompProfile',
     ]);

@@ -23,7 +23,7 @@ const held = (cpu: string) => ({
   containerStatuses: [{ name: 'main', resources: { requests: { cpu } } }],
 });
 const infeasible = { conditions: [{ type: 'PodResizePending', reason: 'Infeasible' }] };
-const leaving = { deletionTimestamp: '2025-12-31T23:59:00Z' };
+const terminating = { deletionTimestamp: '2025-12-31T23:59:00Z' };
 
 it.each<[string, string | undefined, string | undefined]>([
   ['the sum of its containers', cpuOf({ containers: [main, container('b', '500m')] }), '1500m'],
@@ -54,12 +54,12 @@ it.each<[string, string | undefined, string | undefined]>([
   ['absent in a terminal phase', cpuOf({ containers: [main] }, { phase: 'Failed' }), undefined],
   [
     'unchanged during the deletion grace period',
-    cpuOf({ containers: [main] }, {}, { ...leaving, deletionGracePeriodSeconds: 60 }),
+    cpuOf({ containers: [main] }, {}, { ...terminating, deletionGracePeriodSeconds: 60 }),
     '1',
   ],
   [
     'absent after the deletion grace period',
-    cpuOf({ containers: [main] }, {}, { ...leaving, deletionGracePeriodSeconds: 30 }),
+    cpuOf({ containers: [main] }, {}, { ...terminating, deletionGracePeriodSeconds: 30 }),
     undefined,
   ],
 ])('Pod CPU usage is %s', (_what, cpu, expected) => {

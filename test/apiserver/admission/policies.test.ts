@@ -1,7 +1,7 @@
 // Tests ValidatingAdmissionPolicy and MutatingAdmissionPolicy.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
-import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
+import { getInt } from '../../../apiserver/kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { until } from '../../../apiserver/testing/wait-for.js';
 
@@ -13,7 +13,7 @@ afterAll(() => cluster.stop());
 beforeEach(() => cluster.reset());
 
 const admission = { apiVersion: 'admissionregistration.k8s.io/v1' };
-const about = (resource: string, group = '') => ({
+const matchResource = (resource: string, group = '') => ({
   resourceRules: [
     {
       operations: ['CREATE', 'UPDATE'],
@@ -27,7 +27,7 @@ const policy = (spec: object, kind = 'ValidatingAdmissionPolicy') => ({
   ...admission,
   kind,
   metadata: { name: 'p' },
-  spec: { matchConstraints: about('configmaps'), ...spec },
+  spec: { matchConstraints: matchResource('configmaps'), ...spec },
 });
 const binding = (spec: object = {}, kind = 'ValidatingAdmissionPolicyBinding') => ({
   ...admission,
@@ -216,11 +216,11 @@ it('reports type-checking warnings in the policy status', async () => {
     { expression: 'params.data.max == 1' },
   ];
   const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
-  const matchConstraints = about('deployments', 'apps');
+  const matchConstraints = matchResource('deployments', 'apps');
   await admin.create(policy({ paramKind, matchConstraints, variables, validations }));
   const isChecked = ({ status }: KubeObject): boolean =>
     // Safe because a policy has a status from its creation.
-    integer(status as JsonObject, 'observedGeneration') === 1;
+    getInt(status as JsonObject, 'observedGeneration') === 1;
   await until(admin, policy({}), isChecked);
   expect((await admin.get(policy({})))['status']).toEqual({
     observedGeneration: 1,

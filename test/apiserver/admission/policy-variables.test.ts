@@ -1,7 +1,7 @@
 // Tests the compilation and type checking of admission policy variables and expressions.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
-import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
+import { getInt } from '../../../apiserver/kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { until } from '../../../apiserver/testing/wait-for.js';
 
@@ -88,7 +88,7 @@ it('type-checks reserved-word field names and object variables without warnings'
   await admin.create(policy({ variables, validations }));
   const isChecked = ({ status }: KubeObject): boolean =>
     // Safe because a policy has a status from its creation.
-    integer(status as JsonObject, 'observedGeneration') === 1;
+    getInt(status as JsonObject, 'observedGeneration') === 1;
   await until(admin, policy({}), isChecked);
   expect((await admin.get(policy({})))['status']).toEqual({
     observedGeneration: 1,

@@ -6,7 +6,7 @@ import { startWebhook, type WebhookServer } from '../../support/webhook-server.j
 let hook: WebhookServer;
 let cluster: Cluster;
 /** Webhook names in call order. */
-let asked: string[];
+let calls: string[];
 beforeAll(async () => {
   hook = await startWebhook(() => ({ allowed: true }));
   cluster = await startCluster();
@@ -18,7 +18,7 @@ afterAll(async () => {
 beforeEach(async () => {
   await cluster.reset();
   hook.reviews.length = 0;
-  asked = [];
+  calls = [];
 });
 
 const admission = { apiVersion: 'admissionregistration.k8s.io/v1' };
@@ -44,13 +44,13 @@ const webhooks = (kind: 'Mutating' | 'Validating', ...hooks: readonly object[]) 
 });
 
 /** Makes the webhook at each index respond with a patch that adds `value` at `path`. */
-function answerWith(
-  ...answers: readonly (readonly [path: string, value: string | object] | undefined)[]
+function respondWith(
+  ...patches: readonly (readonly [path: string, value: string | object] | undefined)[]
 ) {
-  hook.answer = (_review, path) => {
+  hook.respond = (_review, path) => {
     const index = Number(path.slice(1, 2));
-    asked.push(`hook${index}`);
-    const [at, value] = answers[index] ?? [];
+    calls.push(`hook${index}`);
+    const [at, value] = patches[index] ?? [];
     if (at === undefined) return { allowed: true };
     const patch = JSON.stringify([{ op: 'add', path: at, value }]);
     return { allowed: true, patchType: 'JSONPatch', patch: Buffer.from(patch).toString('base64') };
@@ -66,7 +66,7 @@ const configMap = (metadata: object = { name: 'a' }) => ({
 
 it('sends a mutating webhook a new object without generated name, UID or creationTimestamp', async () => {
   const admin = cluster.client();
-  answerWith(['/metadata/generateName', 'new-']);
+  respondWith(['/metadata/generateName', 'new-']);
   await admin.create(webhooks('Mutating', {}));
   const clientConfig = { url: `${hook.url}/1`, caBundle: hook.caBundle };
   await admin.create(webhooks('Validating', { clientConfig }));
@@ -84,26 +84,26 @@ it('sends a mutating webhook a new object without generated name, UID or creatio
 it('reinvokes an IfNeeded webhook if the object changed after its call', async () => {
   const admin = cluster.client();
   const again = { reinvocationPolicy: 'IfNeeded' };
-  answerWith(undefined, undefined, ['/data/x', 'y'], undefined);
+  respondWith(undefined, undefined, ['/data/x', 'y'], undefined);
   await admin.create(webhooks('Mutating', again, {}, again, again));
   await admin.create(configMap());
-  expect(asked).toEqual(['hook0', 'hook1', 'hook2', 'hook3', 'hook0']);
+  expect(calls).toEqual(['hook0', 'hook1', 'hook2', 'hook3', 'hook0']);
 });
 
 it('reinvokes no webhook if the object did not change', async () => {
   const admin = cluster.client();
-  answerWith(['/data/a', 'b'], undefined);
+  respondWith(['/data/a', 'b'], undefined);
   const again = { reinvocationPolicy: 'IfNeeded' };
   await admin.create(webhooks('Mutating', again, again));
   await admin.create(configMap());
-  expect(asked).toEqual(['hook0', 'hook1']);
+  expect(calls).toEqual(['hook0', 'hook1']);
 });
 
 it('does not call a webhook or policy in the second pass that did not match in the first', async () => {
   const admin = cluster.client();
   const again = { reinvocationPolicy: 'IfNeeded' };
   const objectSelector = { matchLabels: { is: 'late' } };
-  answerWith(['/data/hook', 'y'], ['/metadata/labels', { is: 'late' }]);
+  respondWith(['/data/hook', 'y'], ['/metadata/labels', { is: 'late' }]);
   await admin.create(webhooks('Mutating', { ...again, objectSelector }, {}));
   const late = policy('late', 'IfNeeded');
   const matchConditions = [{ name: 'late', expression: 'has(object.metadata.labels)' }];
@@ -113,14 +113,14 @@ it('does not call a webhook or policy in the second pass that did not match in t
     metadata: { labels: { is: 'late' } },
     data: { a: 'b' },
   });
-  expect(asked).toEqual(['hook1']);
+  expect(calls).toEqual(['hook1']);
 });
 
 it('reinvokes a webhook if a built-in plugin changes the object in the second pass', async () => {
   const admin = cluster.client();
   const ofPods = { ...rule, resources: ['pods'] };
   const again = { rules: [ofPods], reinvocationPolicy: 'IfNeeded' };
-  answerWith(['/spec/tolerations', []]);
+  respondWith(['/spec/tolerations', []]);
   await admin.create(webhooks('Mutating', again));
   const pod = (name: string) => ({
     apiVersion: 'v1',
@@ -129,10 +129,10 @@ it('reinvokes a webhook if a built-in plugin changes the object in the second pa
     spec: { containers: [{ name: 'a', image: 'a' }] },
   });
   await admin.create(pod('a'));
-  expect(asked).toEqual(['hook0', 'hook0']);
-  answerWith(['/metadata/labels', { a: 'b' }]);
+  expect(calls).toEqual(['hook0', 'hook0']);
+  respondWith(['/metadata/labels', { a: 'b' }]);
   await admin.create(pod('b'));
-  expect(asked).toEqual(['hook0', 'hook0', 'hook0']);
+  expect(calls).toEqual(['hook0', 'hook0', 'hook0']);
 });
 
 const policy = (name: string, reinvocationPolicy: string) => ({
@@ -161,7 +161,7 @@ const binding = (policyName: string) => ({
 
 it('reinvokes a policy after a webhook mutation, and then the webhook', async () => {
   const admin = cluster.client();
-  answerWith(['/data/x', 'y']);
+  respondWith(['/data/x', 'y']);
   await admin.create(webhooks('Mutating', { reinvocationPolicy: 'IfNeeded' }));
   for (const [name, again] of [
     ['often', 'IfNeeded'],
@@ -172,7 +172,7 @@ it('reinvokes a policy after a webhook mutation, and then the webhook', async ()
   }
   const made = await admin.create(configMap());
   expect(made).toMatchObject({ data: { a: 'b', x: 'y', often: '4' } });
-  expect(asked).toEqual(['hook0', 'hook0']);
+  expect(calls).toEqual(['hook0', 'hook0']);
 });
 
 it('evaluates the match conditions of a policy after earlier mutations', async () => {

@@ -25,31 +25,32 @@ const service = (name: string, type: string) => ({
   metadata: { name },
   spec: { type, ports: [{ port: 80 }] },
 });
-const claim = (name: string, storage: string, storageClassName = '') => ({
+const pvc = (name: string, storage: string, storageClassName = '') => ({
   apiVersion: 'v1',
   kind: 'PersistentVolumeClaim',
   metadata: { name },
   spec: { accessModes: ['ReadWriteOnce'], storageClassName, resources: { requests: { storage } } },
 });
 
-type Amounts = Record<string, string>;
-const usedOf = (object: KubeObject): Amounts | undefined =>
+type ResourceList = Record<string, string>;
+const usedOf = (object: KubeObject): ResourceList | undefined =>
   // Safe because the object is a ResourceQuota.
-  (object['status'] as { used?: Amounts } | undefined)?.used;
+  (object['status'] as { used?: ResourceList } | undefined)?.used;
 
 /** The timeout is long because continuous writers slow the controller down on a busy machine. */
-const patienceMs = 25_000;
+const timeoutMs = 25_000;
 
 /** Creates the quota and waits until its initial usage is calculated. */
-async function limit(hard: Amounts, spec: object = {}): Promise<void> {
+async function limit(hard: ResourceList, spec: object = {}): Promise<void> {
   await cluster.client().create({ ...quota, spec: { hard, ...spec } });
-  await cluster.until<KubeObject>(quota, (object) => usedOf(object) !== undefined, patienceMs);
+  await cluster.until<KubeObject>(quota, (object) => usedOf(object) !== undefined, timeoutMs);
 }
 
 /** Reads the current usage without waiting for the controller. */
-const used = async (): Promise<Amounts | undefined> => usedOf(await cluster.client().get(quota));
+const used = async (): Promise<ResourceList | undefined> =>
+  usedOf(await cluster.client().get(quota));
 
-const refusal = (message: string) => expect.objectContaining({ code: 403, message });
+const forbidden = (message: string) => expect.objectContaining({ code: 403, message });
 
 describe('a quota', () => {
   it('of 10 Pods admits exactly 10 of 64 concurrent creates', async () => {
@@ -98,7 +99,7 @@ describe('a quota', () => {
       await client.patch(quota, { spec: { hard: { secrets: '300' } } });
       const isLowered = ({ status }: KubeObject) =>
         JSON.stringify(status).includes('"hard":{"secrets":"300"}');
-      await cluster.until(quota, isLowered, patienceMs);
+      await cluster.until(quota, isLowered, timeoutMs);
       await expect(client.create(secret('late'))).rejects.toThrow('exceeded quota');
     } finally {
       end.abort();
@@ -116,7 +117,7 @@ describe('a quota', () => {
     await expect(
       client.create(pod('b', { containers: [container({ cpu: '1' })] })),
     ).rejects.toEqual(
-      refusal(
+      forbidden(
         'pods "b" is forbidden: exceeded quota: all, requested: pods=1, used: pods=1, limited: pods=1',
       ),
     );
@@ -155,7 +156,7 @@ describe('a quota', () => {
     await client.create(service('a', 'NodePort'));
     await client.create(service('b', 'ClusterIP'));
     await expect(client.patch(service('b', ''), { spec: { type: 'NodePort' } })).rejects.toEqual(
-      refusal(
+      forbidden(
         'services "b" is forbidden: exceeded quota: all, requested: services.nodeports=1, used: services.nodeports=1, limited: services.nodeports=1',
       ),
     );
@@ -198,7 +199,7 @@ describe('a quota', () => {
  * Hard limits, additional spec fields, and the objects to create in order, each with the expected
  * error suffix if it is rejected.
  */
-type Case = [Amounts, JsonObject, [object, string?][]];
+type Case = [ResourceList, JsonObject, [object, string?][]];
 const cases: readonly Case[] = [
   [
     { cpu: '1', 'limits.memory': '1Gi' },
@@ -227,12 +228,12 @@ const cases: readonly Case[] = [
     { 'gold.storageclass.storage.k8s.io/requests.storage': '2Gi', persistentvolumeclaims: '2' },
     {},
     [
-      [claim('a', '5Gi')],
+      [pvc('a', '5Gi')],
       [
-        claim('b', '3Gi', 'gold'),
+        pvc('b', '3Gi', 'gold'),
         'exceeded quota: all, requested: gold.storageclass.storage.k8s.io/requests.storage=3Gi, used: gold.storageclass.storage.k8s.io/requests.storage=0, limited: gold.storageclass.storage.k8s.io/requests.storage=2Gi',
       ],
-      [claim('c', '2Gi', 'gold')],
+      [pvc('c', '2Gi', 'gold')],
     ],
   ],
   [
@@ -260,14 +261,14 @@ const cases: readonly Case[] = [
 
 it.each(cases)('enforces the limits %j with spec %j', async (hard, spec, objects) => {
   await limit(hard, spec);
-  for (const [object, refused] of objects) {
+  for (const [object, expectedError] of objects) {
     const made = cluster.client().create(object);
-    if (refused === undefined) await made;
+    if (expectedError === undefined) await made;
     else
       await expect(made).rejects.toMatchObject({
         code: 403,
         message: expect.stringMatching(
-          new RegExp(`is forbidden: ${refused.replace(/[.]/g, '\\.')}$`),
+          new RegExp(`is forbidden: ${expectedError.replace(/[.]/g, '\\.')}$`),
         ),
       });
   }

@@ -3,9 +3,9 @@
 // whitelist and the others on Pods.
 import { expect, it } from '@jest/globals';
 import {
-  covers,
-  reachReader,
-  withoutCovered,
+  isSuperset,
+  createTolerationInterner,
+  dropRedundantTolerations,
 } from '../../../apiserver/admission/plugins/optional/toleration-superset.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 
@@ -86,9 +86,9 @@ const covered: Readonly<Record<string, readonly string[]>> = {
 };
 
 it.each(Object.entries(covered))('"%s" covers exactly %j', (wide, expected) => {
-  const read = reachReader();
+  const read = createTolerationInterner();
   const found = Object.keys(covered).filter((narrow) =>
-    covers(read(toleration(wide)), read(toleration(narrow))),
+    isSuperset(read(toleration(wide)), read(toleration(narrow))),
   );
   expect(found).toEqual(expected);
 });
@@ -107,6 +107,6 @@ it.each([
     ['a~b', 'b'],
   ],
 ])('reduces %j to %j', (all, needed) => {
-  const left = withoutCovered(all.map(toleration).map(reachReader()));
+  const left = dropRedundantTolerations(all.map(toleration).map(createTolerationInterner()));
   expect(left.map((each) => each.toleration)).toEqual(needed.map(toleration));
 });

@@ -1,6 +1,9 @@
 // Tests the validation of AdmissionReview responses.
 import { describe, expect, it } from '@jest/globals';
-import { readVerdict, reviewOf } from '../../../apiserver/admission/webhooks/admission-review.js';
+import {
+  verifyResponse,
+  decodeReview,
+} from '../../../apiserver/admission/webhooks/admission-review.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 
 const review = (response: JsonObject, more: JsonObject = {}): JsonObject => ({
@@ -24,9 +27,9 @@ describe('an AdmissionReview response is invalid', () => {
       `${expected} /, Kind=`,
     ],
     ['without kind', review({}, { kind: undefined }), `${expected} admission.k8s.io/v1, Kind=`],
-  ])('%s', (_what, answer, message) => {
-    expect(() => readVerdict(answer, validating)).toThrow(message);
-    expect(() => readVerdict(answer, mutating)).toThrow(message);
+  ])('%s', (_what, body, message) => {
+    expect(() => verifyResponse(body, validating)).toThrow(message);
+    expect(() => verifyResponse(body, mutating)).toThrow(message);
   });
 
   it.each<[JsonObject, string]>([
@@ -34,7 +37,7 @@ describe('an AdmissionReview response is invalid', () => {
     [{ patchType: 'JSONPatch' }, 'validating webhook may not return response.patchType'],
     [{ patchType: '' }, 'validating webhook may not return response.patchType'],
   ])('from a validating webhook with %j', (response, message) => {
-    expect(() => readVerdict(review(response), validating)).toThrow(message);
+    expect(() => verifyResponse(review(response), validating)).toThrow(message);
   });
 
   it.each<[JsonObject, string]>([
@@ -44,13 +47,13 @@ describe('an AdmissionReview response is invalid', () => {
     [{ patch, patchType: '' }, 'webhook returned invalid response.patchType of ""'],
     [{ patch, patchType: 'Merge' }, 'unsupported patch type "Merge"'],
   ])('from a mutating webhook with %j', (response, message) => {
-    expect(() => readVerdict(review(response), mutating)).toThrow(message);
+    expect(() => verifyResponse(review(response), mutating)).toThrow(message);
   });
 });
 
 it('honors a denial even if its patch is invalid', () => {
   const refusal = review({ allowed: false, patch, patchType: 'Merge' });
-  expect(readVerdict(refusal, mutating).isAllowed).toBe(false);
+  expect(verifyResponse(refusal, mutating).isAllowed).toBe(false);
 });
 
 it('requires the response to use the AdmissionReview version of the request', () => {
@@ -58,7 +61,7 @@ it('requires the response to use the AdmissionReview version of the request', ()
   const problemOf =
     (apiVersion: string, kind: string, version: string): (() => unknown) =>
     () =>
-      reviewOf(review({}, { apiVersion, kind }), version);
+      decodeReview(review({}, { apiVersion, kind }), version);
   expect(problemOf(older, 'AdmissionReview', 'v1')).toThrow(
     'converting (v1beta1.AdmissionReview) to (v1.AdmissionReview): unknown conversion',
   );
@@ -72,17 +75,17 @@ it('requires the response to use the AdmissionReview version of the request', ()
 
 it('requires only the response field in v1beta1', () => {
   const old = { ...mutating, version: 'v1beta1' };
-  expect(readVerdict({ response: { allowed: true, patch } }, old)).toEqual({
+  expect(verifyResponse({ response: { allowed: true, patch } }, old)).toEqual({
     isAllowed: true,
     refusal: undefined,
     patch,
     warnings: [],
     annotations: {},
   });
-  expect(() => readVerdict({}, old)).toThrow('webhook response was absent');
+  expect(() => verifyResponse({}, old)).toThrow('webhook response was absent');
 });
 
 it('ignores a patch from a v1beta1 validating webhook', () => {
   const old = { ...validating, version: 'v1beta1' };
-  expect(readVerdict(review({ patch }), old).patch).toBe('');
+  expect(verifyResponse(review({ patch }), old).patch).toBe('');
 });

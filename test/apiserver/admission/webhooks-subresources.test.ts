@@ -19,7 +19,7 @@ afterAll(async () => {
 });
 beforeEach(async () => {
   await cluster.reset();
-  hook.answer = () => ({ allowed: true });
+  hook.respond = () => ({ allowed: true });
   hook.reviews.length = 0;
 });
 
@@ -64,10 +64,10 @@ it('sends a Scale for /scale and applies the mutated replicas', async () => {
     spec: { selector: { matchLabels: labels }, template: { ...pod, metadata: { labels } } },
   });
   await admin.create(configuration('deployments/scale', 'apps'));
-  hook.answer = () => patch({ op: 'replace', path: '/spec/replicas', value: 3 });
+  hook.respond = () => patch({ op: 'replace', path: '/spec/replicas', value: 3 });
   const path = '/apis/apps/v1/namespaces/default/deployments/a/scale';
-  const answer = await api.patch(path, 'merge', { spec: { replicas: 9 } });
-  expect(answer.json).toMatchObject({ kind: 'Scale', spec: { replicas: 3 } });
+  const response = await api.patch(path, 'merge', { spec: { replicas: 9 } });
+  expect(response.json).toMatchObject({ kind: 'Scale', spec: { replicas: 3 } });
   expect(hook.reviews[0]?.request).toMatchObject({
     kind: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
     options: { kind: 'UpdateOptions' },
@@ -98,10 +98,10 @@ it('sends the Binding or Eviction, but not the resulting Pod write', async () =>
 it('matches a POST to /bindings as the resource bindings', async () => {
   await cluster.client().create(pod);
   await cluster.client().create(configuration('bindings'));
-  hook.answer = () => ({ allowed: false });
+  hook.respond = () => ({ allowed: false });
   const binding = { metadata: { name: 'a' }, target: { kind: 'Node', name: 'n' } };
-  const answer = await api.post('/api/v1/namespaces/default/bindings', binding);
-  expect(answer.json).toMatchObject({ code: 400 });
+  const response = await api.post('/api/v1/namespaces/default/bindings', binding);
+  expect(response.json).toMatchObject({ code: 400 });
   expect(hook.reviews.map(({ request }) => request)).toMatchObject([
     { resource: { resource: 'bindings' }, kind: { kind: 'Binding' }, operation: 'CREATE' },
   ]);
@@ -120,7 +120,7 @@ it('matches a namespace status update against the stored labels', async () => {
     ...others,
     webhooks: webhooks.map((each) => ({ ...each, namespaceSelector })),
   });
-  hook.answer = () => ({ allowed: false });
+  hook.respond = () => ({ allowed: false });
   const change = { metadata: { labels: { watched: null } } };
   await expect(admin.subresource(namespace, 'status').patch(change)).rejects.toThrow('denied');
 });
@@ -138,12 +138,12 @@ it('skips a webhook with an objectSelector for CONNECT', async () => {
 
 it('lets a webhook deny kubectl exec', async () => {
   await cluster.client().create(configuration('pods/exec', '', 'Validating'));
-  hook.answer = () => ({ allowed: false, status: { message: 'no shells' } });
-  const answer = await api.post(
+  hook.respond = () => ({ allowed: false, status: { message: 'no shells' } });
+  const response = await api.post(
     '/api/v1/namespaces/default/pods/a/exec?command=ls&stdout=true',
     {},
   );
-  expect(answer.json).toMatchObject({
+  expect(response.json).toMatchObject({
     message: 'admission webhook "hook.example.com" denied the request: no shells',
   });
   expect(hook.reviews[0]?.request).toMatchObject({
@@ -155,10 +155,10 @@ it('lets a webhook deny kubectl exec', async () => {
 it('lets a webhook change the name of a new object, but not its namespace', async () => {
   const admin = cluster.client();
   await admin.create(configuration('configmaps'));
-  hook.answer = () => patch({ op: 'replace', path: '/metadata/name', value: 'b' });
+  hook.respond = () => patch({ op: 'replace', path: '/metadata/name', value: 'b' });
   await admin.create(configMap);
   expect((await admin.get({ ...configMap, metadata: { name: 'b' } })).metadata.name).toBe('b');
-  hook.answer = () => patch({ op: 'replace', path: '/metadata/namespace', value: 'kube-system' });
+  hook.respond = () => patch({ op: 'replace', path: '/metadata/namespace', value: 'kube-system' });
   await expect(admin.create(configMap)).rejects.toMatchObject({
     code: 400,
     message:
@@ -170,10 +170,10 @@ it('discards mutations of system metadata and of fields outside the requested su
   const admin = cluster.client();
   await admin.create(configuration('*/*'));
   const deletionTimestamp = '2020-01-01T00:00:00Z';
-  hook.answer = () =>
+  hook.respond = () =>
     patch({ op: 'add', path: '/metadata/deletionTimestamp', value: deletionTimestamp });
   expect((await admin.create(pod)).metadata).not.toHaveProperty('deletionTimestamp');
-  hook.answer = () =>
+  hook.respond = () =>
     patch(
       { op: 'add', path: '/spec/activeDeadlineSeconds', value: 7 },
       { op: 'add', path: '/status/message', value: 'by the webhook' },
@@ -182,7 +182,7 @@ it('discards mutations of system metadata and of fields outside the requested su
   const first = await admin.subresource(pod, 'status').patch({ status: { phase: 'Running' } });
   expect(first).toMatchObject({ status: { phase: 'Running', message: 'by the webhook' } });
   expect(first['spec']).not.toHaveProperty('activeDeadlineSeconds');
-  hook.answer = () => patch({ op: 'add', path: '/status/message', value: 'again' });
+  hook.respond = () => patch({ op: 'add', path: '/status/message', value: 'again' });
   const second = await admin.patch(pod, { spec: { activeDeadlineSeconds: 8 } });
   expect(second).toMatchObject({
     spec: { activeDeadlineSeconds: 8 },
@@ -194,7 +194,7 @@ it('reports why a patch cannot be applied', async () => {
   const admin = cluster.client();
   await admin.create(configMap);
   await admin.create(configuration('configmaps'));
-  hook.answer = () => patch({ op: 'remove', path: '/nowhere' });
+  hook.respond = () => patch({ op: 'remove', path: '/nowhere' });
   await expect(admin.create({ ...configMap, metadata: { name: 'b' } })).rejects.toThrow(
     /^Internal error occurred: .*nowhere/,
   );

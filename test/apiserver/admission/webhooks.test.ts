@@ -16,7 +16,7 @@ afterAll(async () => {
 });
 beforeEach(async () => {
   await cluster.reset();
-  hook.answer = () => ({ allowed: true });
+  hook.respond = () => ({ allowed: true });
   hook.reviews.length = 0;
 });
 
@@ -69,7 +69,7 @@ it('sends the request to a validating webhook and returns its denial', async () 
     dryRun: false,
     options: { kind: 'CreateOptions', apiVersion: 'meta.k8s.io/v1' },
   });
-  hook.answer = () => ({
+  hook.respond = () => ({
     allowed: false,
     status: { message: 'not today', code: 418, reason: 'Teapot' },
   });
@@ -105,8 +105,8 @@ it('queues webhook calls fairly between users', async () => {
   });
   await admin.create(configuration('Validating', { timeoutSeconds: 30 }));
   const otto = cluster.client('otto');
-  const much = Array.from({ length: 300 }, (_, at) => otto.create(configMap(`a${at}`)));
-  await Promise.all([...much, cluster.client('anna').create(configMap('b'))]);
+  const burst = Array.from({ length: 300 }, (_, at) => otto.create(configMap(`a${at}`)));
+  await Promise.all([...burst, cluster.client('anna').create(configMap('b'))]);
   const names = hook.reviews.map(({ request }) => request.name);
   expect(names).toHaveLength(301);
   expect(names.indexOf('b')).toBeLessThan(100);
@@ -117,7 +117,7 @@ it('applies a mutating patch and defaults before calling validating webhooks', a
   const pods = { rules: [{ ...rule, resources: ['pods'] }] };
   await admin.create(configuration('Mutating', pods));
   await admin.create(configuration('Validating', pods));
-  hook.answer = ({ request }) =>
+  hook.respond = ({ request }) =>
     request.object !== null && hook.reviews.length === 1
       ? patch({ op: 'add', path: '/spec/containers/-', value: { name: 'sidecar', image: 'proxy' } })
       : { allowed: true, warnings: ['seen'] };
@@ -141,9 +141,9 @@ it('applies a patch that is an array of bytes, as kube-rs sends it', async () =>
   const admin = cluster.client();
   await admin.create(configuration('Mutating'));
   const bytes = [...Buffer.from('[{"op":"add","path":"/data/new","value":"größe"}]')];
-  hook.answer = () => ({ allowed: true, patchType: 'JSONPatch', patch: bytes });
+  hook.respond = () => ({ allowed: true, patchType: 'JSONPatch', patch: bytes });
   expect((await admin.create(configMap('a', { a: 'b' }))).data).toEqual({ a: 'b', new: 'größe' });
-  hook.answer = () => ({ allowed: true, patchType: 'JSONPatch', patch: [256] });
+  hook.respond = () => ({ allowed: true, patchType: 'JSONPatch', patch: [256] });
   await expect(admin.create(configMap('b'))).rejects.toThrow('cannot unmarshal number 256');
 });
 
@@ -151,12 +151,12 @@ it('does not bypass the webhook when the client disconnects, even with failurePo
   const admin = cluster.client();
   for (const kind of ['Mutating', 'Validating'] as const) {
     const configured = await admin.create(configuration(kind, { failurePolicy: 'Ignore' }));
-    const leaving = new AbortController();
-    hook.answer = () => {
-      leaving.abort();
+    const abortController = new AbortController();
+    hook.respond = () => {
+      abortController.abort();
       return undefined;
     };
-    const made = admin.create(configMap('left'), { signal: leaving.signal });
+    const made = admin.create(configMap('left'), { signal: abortController.signal });
     await expect(made).rejects.toThrow('aborted');
     await admin.delete(configured);
   }
@@ -167,13 +167,13 @@ it('calls a Service webhook at the configured URL override, even without a caBun
   const admin = cluster.client();
   const service = { namespace: 'default', name: 'hook', path: '/behind' };
   await admin.create(configuration('Validating', { clientConfig: { service } }));
-  let asked = '';
-  hook.answer = (_review, path) => {
-    asked = path;
+  let requestedPath = '';
+  hook.respond = (_review, path) => {
+    requestedPath = path;
     return { allowed: true };
   };
   await admin.create(configMap('a'));
-  expect(asked).toBe('/behind?timeout=10s');
+  expect(requestedPath).toBe('/behind?timeout=10s');
   await admin.create({
     ...configuration('Validating', { clientConfig: { service: { ...service, name: 'other' } } }),
     metadata: { name: 'other' },
@@ -248,7 +248,7 @@ describe('a webhook that does not respond', () => {
     ],
   ])('%s fails the write unless failurePolicy is Ignore', async (_what, answer, message) => {
     const admin = cluster.client();
-    hook.answer = answer;
+    hook.respond = answer;
     await admin.create(configuration('Validating', { timeoutSeconds: 1 }));
     await expect(admin.create(configMap('a'))).rejects.toMatchObject({
       code: 500,
@@ -265,12 +265,12 @@ it('passes on the details of a denial, tolerating missing fields but not wrong t
   const admin = cluster.client();
   await admin.create(configuration('Validating'));
   const details = { causes: [{ field: 'data.a' }, null], retryAfterSeconds: 5, more: [1] };
-  hook.answer = () => ({ allowed: false, status: { message: 'no', code: 4290, details } });
+  hook.respond = () => ({ allowed: false, status: { message: 'no', code: 4290, details } });
   await expect(admin.create(configMap('a'))).rejects.toMatchObject({
     code: 999,
     details: { causes: [{ field: 'data.a', message: '' }, { message: '' }], retryAfterSeconds: 5 },
   });
-  hook.answer = () => ({ allowed: false, status: { details: { causes: ['why'] } } });
+  hook.respond = () => ({ allowed: false, status: { details: { causes: ['why'] } } });
   await expect(admin.create(configMap('a'))).rejects.toThrow(
     'json: cannot unmarshal string into Go struct field StatusDetails.response.status.details.causes of type v1.StatusCause',
   );
@@ -279,7 +279,7 @@ it('passes on the details of a denial, tolerating missing fields but not wrong t
 it('restores the namespace and managedFields if a webhook removes or corrupts them', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Mutating'));
-  hook.answer = () =>
+  hook.respond = () =>
     patch(
       { op: 'remove', path: '/metadata/namespace' },
       { op: 'replace', path: '/metadata/managedFields', value: [{ manager: 'old' }] },
@@ -295,7 +295,7 @@ it('drops invalid fieldsV1 keys that a webhook adds to managedFields', async () 
   await admin.create(configuration('Mutating'));
   const entry = { manager: 'x', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1' };
   const value = [{ ...entry, fieldsV1: { 'f:data': {}, 'x:junk': '1' } }];
-  hook.answer = () => patch({ op: 'add', path: '/metadata/managedFields', value });
+  hook.respond = () => patch({ op: 'add', path: '/metadata/managedFields', value });
   const { metadata } = await admin.create(configMap('a'));
   expect(metadata.managedFields).toEqual([{ ...entry, fieldsV1: { 'f:data': {} } }]);
 });
@@ -303,8 +303,8 @@ it('drops invalid fieldsV1 keys that a webhook adds to managedFields', async () 
 it('fails the write if the patch is not a JSON Patch', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Mutating'));
-  const given = Buffer.from('{}').toString('base64');
-  hook.answer = () => ({ allowed: true, patchType: 'JSONPatch', patch: given });
+  const encodedPatch = Buffer.from('{}').toString('base64');
+  hook.respond = () => ({ allowed: true, patchType: 'JSONPatch', patch: encodedPatch });
   await expect(admin.create(configMap('a'))).rejects.toThrow(
     'received undecodable patch in webhook response: json: cannot unmarshal object into Go value of type jsonpatch.Patch',
   );
@@ -314,15 +314,15 @@ it('accepts thousands of warnings and fails closed on an oversized response', as
   const admin = cluster.client();
   await admin.create(configuration('Validating', { failurePolicy: 'Ignore' }));
   const warns = (count: number) => () => ({ allowed: true, warnings: Array(count).fill('a') });
-  hook.answer = warns(9_000);
+  hook.respond = warns(9_000);
   await admin.create(configMap('a'));
-  hook.answer = warns(100_000);
+  hook.respond = warns(100_000);
   await expect(admin.create(configMap('b'))).rejects.toThrow('values or more');
 });
 
 it('exempts webhook configurations from webhooks and sends dry runs to NoneOnDryRun webhooks', async () => {
   const admin = cluster.client();
-  hook.answer = () => ({ allowed: false });
+  hook.respond = () => ({ allowed: false });
   const everything = {
     apiGroups: ['*'],
     apiVersions: ['*'],
@@ -338,7 +338,7 @@ it('exempts webhook configurations from webhooks and sends dry runs to NoneOnDry
     'denied the request without explanation',
   );
   await admin.delete(made);
-  hook.answer = () => ({ allowed: true });
+  hook.respond = () => ({ allowed: true });
   await admin.create(configuration('Validating', { sideEffects: 'NoneOnDryRun' }));
   await admin.create(configMap('a'), { dryRun: true });
   expect(hook.reviews.at(-1)?.request['dryRun']).toBe(true);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { sortInSteps } from '../../../apiserver/apimachinery/incremental.js';
+import { sortIncrementally } from '../../../apiserver/apimachinery/incremental.js';
 
 describe('incremental sort', () => {
   it.each([0, 1, 2_000, 2_001, 7_000, 30_000])(
@@ -7,15 +7,15 @@ describe('incremental sort', () => {
     (length) => {
       const items = Array.from({ length }, (_, at) => ({ by: (at * 7_919) % 30_011 }));
       let compared = 0;
-      let comparedMost = 0;
-      const steps = sortInSteps(items, (a, b) => {
-        comparedMost = Math.max(comparedMost, ++compared);
+      let maxComparisons = 0;
+      const steps = sortIncrementally(items, (a, b) => {
+        maxComparisons = Math.max(maxComparisons, ++compared);
         return a.by - b.by;
       });
       let step = steps.next();
       for (; step.done !== true; step = steps.next()) compared = 0;
       expect(step.value).toEqual(items.toSorted((a, b) => a.by - b.by));
-      expect(comparedMost).toBeLessThan(30_000);
+      expect(maxComparisons).toBeLessThan(30_000);
     },
   );
 });

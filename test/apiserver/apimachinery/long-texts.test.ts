@@ -2,25 +2,25 @@
 // expression, each of these inputs would take minutes or far longer.
 import { describe, expect, it } from '@jest/globals';
 import { isIp } from '../../../apiserver/apimachinery/ip.js';
-import { goDuration } from '../../../apiserver/apimachinery/duration.js';
+import { parseGoDuration } from '../../../apiserver/apimachinery/duration.js';
 import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
 import { pemBlocks } from '../../../apiserver/apimachinery/pem.js';
 import { parseFieldSelector } from '../../../apiserver/apimachinery/selectors/field-selector.js';
 import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
-import { certificateProblem } from '../../../apiserver/kinds/validation/certificate-data.js';
-import { variableRefs } from '../../../apiserver/kinds/core/pod/downward-api.js';
+import { validateIssuedCertificate } from '../../../apiserver/kinds/validation/certificate-data.js';
+import { envVarDownwardRefs } from '../../../apiserver/kinds/core/pod/downward-api.js';
 import { sharedSources } from '../../../apiserver/kinds/core/pod/volume-sources.js';
-import { Place } from '../../../apiserver/kinds/validation/validation-context.js';
-import { JsonValues } from '../../../store/etcd-server/http/json-stream-splitter.js';
+import { ValidationContext } from '../../../apiserver/kinds/validation/validation-context.js';
+import { JsonStreamSplitter } from '../../../store/etcd-server/http/json-stream-splitter.js';
 
 const longest = 1_000_000;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 describe('parsing a 1 MB string', () => {
   it('rejects a string that starts like a duration', () => {
-    expect(goDuration(`${'1'.repeat(longest)}x`)).toBeUndefined();
-    expect(goDuration('0h'.repeat(longest / 2))).toBeUndefined();
-    expect(goDuration('1.5h30m.5s')).toBe(5_400_500 + 1_800_000);
+    expect(parseGoDuration(`${'1'.repeat(longest)}x`)).toBeUndefined();
+    expect(parseGoDuration('0h'.repeat(longest / 2))).toBeUndefined();
+    expect(parseGoDuration('1.5h30m.5s')).toBe(5_400_500 + 1_800_000);
   });
 
   it('rejects repeated IPv6 groups as an IP address', () => {
@@ -31,47 +31,47 @@ describe('parsing a 1 MB string', () => {
   it('finds no certificate in repeated PEM BEGIN lines', () => {
     const heads = '-----BEGIN CERTIFICATE-----\n'.repeat(longest / 28);
     expect([...pemBlocks(heads)]).toEqual([]);
-    expect(certificateProblem(base64(heads))).toContain('at least one CERTIFICATE');
+    expect(validateIssuedCertificate(base64(heads))).toContain('at least one CERTIFICATE');
     expect([...pemBlocks(`${heads}AAAA\n-----END CERTIFICATE-----`)]).toHaveLength(1);
   });
 
   it('rejects repeated brackets as a fieldPath', () => {
-    const at = new Place(undefined);
+    const at = new ValidationContext(undefined);
     const fieldPath = `metadata.labels${"['".repeat(longest / 2)}`;
-    variableRefs.fieldRef({ apiVersion: 'v1', fieldPath }, at);
+    envVarDownwardRefs.fieldRef({ apiVersion: 'v1', fieldPath }, at);
     expect(at.errors).toHaveLength(1);
   });
 
   it('rejects repeated IQN prefixes as an iSCSI name', () => {
-    const at = new Place(undefined, 'iscsi');
+    const at = new ValidationContext(undefined, 'iscsi');
     const iqn = 'iqn.2001-04.'.repeat(longest / 12);
     sharedSources.iscsi({ targetPortal: 'a', iqn, lun: 0 }, at);
     expect(at.errors.map(({ field }) => field)).toEqual(['iscsi.iqn']);
   });
 
   it('rejects an unterminated JSON string of escaped quotes', () => {
-    const values = new JsonValues(2 * longest);
+    const values = new JsonStreamSplitter(2 * longest);
     values.push(Buffer.from(`1234567890123456 "${'\\"'.repeat(longest / 2)}\\`));
     expect(() => values.end()).toThrow('invalid JSON');
   });
 
   it('skips whitespace in a JSON array and reports an error that follows it', () => {
-    const blanks = ' \n\r\t'.repeat(longest / 4);
-    const doubled: string[] = [];
-    const onDuplicate = (path: string): number => doubled.push(path);
-    expect(parseJson(`[${blanks}]`, { onDuplicate })).toEqual([]);
-    expect(() => parseJson(`[1${blanks}2]`, { onDuplicate })).toThrow(
+    const whitespace = ' \n\r\t'.repeat(longest / 4);
+    const duplicates: string[] = [];
+    const onDuplicate = (path: string): number => duplicates.push(path);
+    expect(parseJson(`[${whitespace}]`, { onDuplicate })).toEqual([]);
+    expect(() => parseJson(`[1${whitespace}2]`, { onDuplicate })).toThrow(
       "invalid character '2' after array element",
     );
   });
 
   it('parses many nested arrays and reports the paths of duplicate keys', () => {
     const many = '[1],'.repeat(longest / 4);
-    const told: string[] = [];
-    const onDuplicate = (path: string): number => told.push(path);
+    const duplicatePaths: string[] = [];
+    const onDuplicate = (path: string): number => duplicatePaths.push(path);
     const text = `[${many}[{"a":1,"a":2}],[1,{"b":1,"b":2}]]`;
     expect(parseJson(text, { onDuplicate })).toHaveLength(longest / 4 + 2);
-    expect(told).toEqual(['[250000][0].a', '[250001][1].b']);
+    expect(duplicatePaths).toEqual(['[250000][0].a', '[250001][1].b']);
   });
 
   it('rejects invalid field and label selectors', () => {

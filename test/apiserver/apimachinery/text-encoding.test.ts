@@ -5,13 +5,13 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { parseTokenFile } from '../../../apiserver/auth/authentication/bearer-token.js';
 import { readPluginConfigurations } from '../../../apiserver/server/admission/config-file.js';
 import { readFiles } from '../../../apiserver/server/file-watcher.js';
-import { readNamed } from '../../../apiserver/server/flag-files.js';
+import { readFlagFile } from '../../../apiserver/server/flag-files.js';
 import { readTracingConfig } from '../../../apiserver/tracing/tracing-config.js';
 import { decodeBody } from '../../../apiserver/schema/decode.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+const tempDir = mkdtempSync(join(tmpdir(), 'frontdesk-'));
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(tempDir, { recursive: true });
 });
 
 describe.each<[string, (text: string) => Buffer]>([
@@ -20,7 +20,7 @@ describe.each<[string, (text: string) => Buffer]>([
   ['UTF-16BE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
 ])('%s', (_, encode) => {
   const file = (text: string): string => {
-    const path = join(folder, 'file');
+    const path = join(tempDir, 'file');
     writeFileSync(path, encode(text));
     return path;
   };
@@ -33,7 +33,7 @@ describe.each<[string, (text: string) => Buffer]>([
   });
 
   it('is read in a token file', async () => {
-    const users = await readNamed('token-auth-file', file('secret,zoë,1\r\n'), parseTokenFile);
+    const users = await readFlagFile('token-auth-file', file('secret,zoë,1\r\n'), parseTokenFile);
     expect(users.get('secret')?.name).toBe('zoë');
   });
 

@@ -1,12 +1,12 @@
 // Tests the fairness key under which a user's requests are queued.
 import { expect, it } from '@jest/globals';
-import { askerOf } from '../../../apiserver/apimachinery/user-info.js';
+import { fairnessKey } from '../../../apiserver/apimachinery/user-info.js';
 
 it.each([
   ['anna', 'anna'],
   ['system:serviceaccount:shop:a', 'system:serviceaccounts:shop'],
   ['system:serviceaccount:shop:b', 'system:serviceaccounts:shop'],
   ['system:serviceaccount:kube-system:a', 'system:serviceaccount:kube-system:a'],
-])('%s has the fairness key %s', (name, asker) => {
-  expect(askerOf({ name, uid: '', groups: [], extra: {} })).toBe(asker);
+])('%s has the fairness key %s', (name, expectedKey) => {
+  expect(fairnessKey({ name, uid: '', groups: [], extra: {} })).toBe(expectedKey);
 });

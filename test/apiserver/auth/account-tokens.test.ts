@@ -24,12 +24,16 @@ interface TokenRequest {
   readonly status: { readonly token: string; readonly expirationTimestamp: string };
 }
 
-const ask = (cluster: Cluster, spec: object = {}, metadata?: object): Promise<TokenRequest> => {
-  const asked = { kind: 'TokenRequest', spec, ...(metadata && { metadata }) };
-  return cluster.client().subresource(robot, 'token').create(asked);
+const requestToken = (
+  cluster: Cluster,
+  spec: object = {},
+  metadata?: object,
+): Promise<TokenRequest> => {
+  const requestBody = { kind: 'TokenRequest', spec, ...(metadata && { metadata }) };
+  return cluster.client().subresource(robot, 'token').create(requestBody);
 };
 
-async function answer(
+async function httpGet(
   { url }: Cluster,
   path: string,
   token?: string,
@@ -58,9 +62,9 @@ async function answer(
 
 /** Returns 403 if the token authenticates, because its ServiceAccount has no permissions. */
 const codeWith = async (cluster: Cluster, token: string): Promise<number | undefined> =>
-  (await answer(cluster, '/api/v1/namespaces', token)).code;
+  (await httpGet(cluster, '/api/v1/namespaces', token)).code;
 
-const partsOf = (token: string) => {
+const decodeJwt = (token: string) => {
   const [head = '', payload = '', signature = ''] = token.split('.');
   const read = (part: string) =>
     JSON.parse(Buffer.from(part, 'base64url').toString()) as Record<string, unknown>;
@@ -72,10 +76,10 @@ describe('a service account token', () => {
   it('has the same claims as in kube-apiserver and authenticates its ServiceAccount', async () => {
     const cluster = await start();
     const { uid } = (await cluster.client().create(robot)).metadata;
-    const { spec, status } = await ask(cluster);
+    const { spec, status } = await requestToken(cluster);
     const issuer = 'https://kubernetes.default.svc.cluster.local';
     expect(spec).toMatchObject({ audiences: [issuer], expirationSeconds: 3600 });
-    const { payload } = partsOf(status.token);
+    const { payload } = decodeJwt(status.token);
     expect(payload).toMatchObject({
       aud: [issuer],
       iss: issuer,
@@ -83,7 +87,7 @@ describe('a service account token', () => {
       'kubernetes.io': { namespace: 'default', serviceaccount: { name: 'robot', uid } },
     });
     expect(Number(payload['exp']) * 1000).toBe(Date.parse(status.expirationTimestamp));
-    const { code, body } = await answer(cluster, '/api/v1/namespaces', status.token);
+    const { code, body } = await httpGet(cluster, '/api/v1/namespaces', status.token);
     expect([code, body['message']]).toEqual([
       403,
       'namespaces is forbidden: User "system:serviceaccount:default:robot" cannot list resource "namespaces" in API group "" at the cluster scope',
@@ -93,9 +97,9 @@ describe('a service account token', () => {
   it('can be verified with the published JWKS', async () => {
     const cluster = await start();
     await cluster.client().create(robot);
-    const { token } = (await ask(cluster)).status;
-    const { head, payload, signed, signature } = partsOf(token);
-    const found = await answer(cluster, '/.well-known/openid-configuration', token);
+    const { token } = (await requestToken(cluster)).status;
+    const { head, payload, signed, signature } = decodeJwt(token);
+    const found = await httpGet(cluster, '/.well-known/openid-configuration', token);
     expect(found.body).toEqual({
       issuer: payload['iss'],
       jwks_uri: `${cluster.url}/openid/v1/jwks`,
@@ -103,7 +107,7 @@ describe('a service account token', () => {
       subject_types_supported: ['public'],
       id_token_signing_alg_values_supported: ['ES256'],
     });
-    const { body } = await answer(cluster, '/openid/v1/jwks', token);
+    const { body } = await httpGet(cluster, '/openid/v1/jwks', token);
     const [key] = body['keys'] as { kid: string; kty: string }[];
     expect(head).toEqual({ alg: 'ES256', kid: key!.kid });
     const publicKey = {
@@ -115,15 +119,15 @@ describe('a service account token', () => {
       .verify(publicKey, signature, 'base64url');
     expect(isSigned).toBe(true);
     // As in kube-apiserver, anonymous clients cannot read the JWKS.
-    expect((await answer(cluster, '/openid/v1/jwks')).code).toBe(403);
+    expect((await httpGet(cluster, '/openid/v1/jwks')).code).toBe(403);
   });
 
   it('is rejected if forged or modified', async () => {
     const cluster = await start();
     await cluster.client().create(robot);
-    const { token } = (await ask(cluster)).status;
-    const { head, payload, signed, signature } = partsOf(token);
-    const keys = (await answer(cluster, '/openid/v1/jwks', token)).body['keys'];
+    const { token } = (await requestToken(cluster)).status;
+    const { head, payload, signed, signature } = decodeJwt(token);
+    const keys = (await httpGet(cluster, '/openid/v1/jwks', token)).body['keys'];
     const [key] = keys as { kid: string; kty: string }[];
     const pem = createPublicKey({ key: key!, format: 'jwk' }).export({
       type: 'spki',
@@ -155,14 +159,14 @@ describe('a service account token', () => {
     };
     const cluster = await start({ clock, apiAudiences: ['api', 'more'] });
     await cluster.client().create(robot);
-    const { token } = (await ask(cluster, { expirationSeconds: 600 })).status;
-    const other = (await ask(cluster, { audiences: ['vault'] })).status.token;
+    const { token } = (await requestToken(cluster, { expirationSeconds: 600 })).status;
+    const other = (await requestToken(cluster, { audiences: ['vault'] })).status.token;
     expect([await codeWith(cluster, token), await codeWith(cluster, other)]).toEqual([403, 401]);
     const review = async (of: string, audiences?: string[]): Promise<unknown> => {
       const kind = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview' };
-      const asked = { ...kind, spec: { token: of, ...(audiences && { audiences }) } };
-      const answered: object = await cluster.client().create(asked);
-      return (answered as KubeObject)['status']; // Safe because the response is an API object.
+      const requestBody = { ...kind, spec: { token: of, ...(audiences && { audiences }) } };
+      const result: object = await cluster.client().create(requestBody);
+      return (result as KubeObject)['status']; // Safe because the response is an API object.
     };
     expect(await review(other, ['vault', 'bank'])).toMatchObject({
       authenticated: true,
@@ -184,7 +188,7 @@ describe('a service account token', () => {
     const cluster = await start();
     const admin = cluster.client();
     await admin.create(robot);
-    const { token } = (await ask(cluster)).status;
+    const { token } = (await requestToken(cluster)).status;
     expect(await codeWith(cluster, token)).toBe(403);
     await admin.delete(robot);
     expect(await codeWith(cluster, token)).toBe(401);
@@ -202,9 +206,9 @@ describe('a service account token', () => {
     await admin.create(robot);
     await admin.create(object);
     const boundObjectRef = { apiVersion: 'v1', kind, name: 'bound' };
-    const { token } = (await ask(cluster, { boundObjectRef })).status;
+    const { token } = (await requestToken(cluster, { boundObjectRef })).status;
     expect(await codeWith(cluster, token)).toBe(403);
-    const wrong = ask(cluster, { boundObjectRef: { ...boundObjectRef, uid: 'another' } });
+    const wrong = requestToken(cluster, { boundObjectRef: { ...boundObjectRef, uid: 'another' } });
     await expect(wrong).rejects.toMatchObject({ code: 409 });
     await admin.delete(object, { gracePeriodSeconds: 0 });
     expect(await codeWith(cluster, token)).toBe(401);
@@ -240,17 +244,17 @@ describe('a service account token', () => {
     expect(await codeWith(cluster, second)).toBe(403);
     await admin.delete(robot);
     expect(await codeWith(cluster, second)).toBe(401);
-    const isThere = (): Promise<boolean> =>
+    const exists = (): Promise<boolean> =>
       admin.get(secret).then(
         () => true,
         () => false,
       );
-    while (await isThere()) await new Promise((resolve) => setImmediate(resolve));
+    while (await exists()) await new Promise((resolve) => setImmediate(resolve));
   });
 
   it('in a legacy Secret has its use tracked and can be invalidated by label', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'frontdesk-tokens-'));
-    const auditLogPath = join(folder, 'audit.log');
+    const dir = await mkdtemp(join(tmpdir(), 'frontdesk-tokens-'));
+    const auditLogPath = join(dir, 'audit.log');
     const cluster = await start({ auditLogPath });
     const admin = cluster.client();
     await admin.create({ ...robot, secrets: [{ name: 'old' }] });
@@ -261,16 +265,16 @@ describe('a service account token', () => {
       type: 'kubernetes.io/service-account-token',
     });
     const read = () => admin.get<KubeObject & { data?: Record<string, string> }>(secret);
-    const until = async (isSo: (found: Awaited<ReturnType<typeof read>>) => boolean) => {
+    const until = async (predicate: (found: Awaited<ReturnType<typeof read>>) => boolean) => {
       for (;;) {
         const found = await read();
-        if (isSo(found)) return found;
+        if (predicate(found)) return found;
         await new Promise((resolve) => setImmediate(resolve));
       }
     };
     const { data } = await until((found) => found.data?.['token'] !== undefined);
     const token = Buffer.from(data?.['token'] ?? '', 'base64').toString();
-    const { headers } = await answer(cluster, '/api', token);
+    const { headers } = await httpGet(cluster, '/api', token);
     expect(headers['warning']).toBe(
       '299 - "Use tokens from the TokenRequest API or manually created secret-based tokens instead of auto-generated secret-based tokens."',
     );
@@ -291,30 +295,32 @@ describe('a service account token', () => {
         'authentication.k8s.io/legacy-token-autogenerated-secret': 'old',
       },
     });
-    await rm(folder, { recursive: true });
+    await rm(dir, { recursive: true });
   });
 
   it('is not issued for a short expiration, an invalid binding or a missing ServiceAccount', async () => {
     const cluster = await start();
     const admin = cluster.client();
-    await expect(ask(cluster)).rejects.toMatchObject({ code: 404 });
+    await expect(requestToken(cluster)).rejects.toMatchObject({ code: 404 });
     await admin.create(robot);
-    await expect(ask(cluster, { expirationSeconds: 599 })).rejects.toMatchObject({
+    await expect(requestToken(cluster, { expirationSeconds: 599 })).rejects.toMatchObject({
       code: 422,
       message:
         'TokenRequest.authentication.k8s.io "" is invalid: spec.expirationSeconds: Invalid value: 599: may not specify a duration less than 10 minutes',
     });
     await admin.create(pod('other', { serviceAccountName: 'default' }));
     const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'other' };
-    await expect(ask(cluster, { boundObjectRef })).rejects.toMatchObject({
+    await expect(requestToken(cluster, { boundObjectRef })).rejects.toMatchObject({
       code: 400,
       message:
         'cannot bind token for serviceaccount "robot" to pod running with different serviceaccount name.',
     });
     const odd = { ...boundObjectRef, kind: 'constructor' };
-    await expect(ask(cluster, { boundObjectRef: odd })).rejects.toMatchObject({ code: 400 });
+    await expect(requestToken(cluster, { boundObjectRef: odd })).rejects.toMatchObject({
+      code: 400,
+    });
     const nameless = { ...boundObjectRef, name: '' };
-    await expect(ask(cluster, { boundObjectRef: nameless })).rejects.toMatchObject({
+    await expect(requestToken(cluster, { boundObjectRef: nameless })).rejects.toMatchObject({
       ...{ code: 400, message: 'Name parameter required.' },
     });
   });
@@ -324,10 +330,10 @@ describe('a service account token', () => {
     const admin = cluster.client();
     const { metadata } = await admin.create(robot);
     const { uid } = metadata;
-    expect((await ask(cluster, {}, { uid })).metadata.uid).toBe(uid);
+    expect((await requestToken(cluster, {}, { uid })).metadata.uid).toBe(uid);
     await admin.delete(robot);
     const later = await admin.create(robot);
-    await expect(ask(cluster, {}, { uid })).rejects.toMatchObject({
+    await expect(requestToken(cluster, {}, { uid })).rejects.toMatchObject({
       code: 409,
       message: `Operation cannot be fulfilled on TokenRequest.authentication.k8s.io "robot": the UID in the token request (${uid}) does not match the UID of the service account (${later.metadata.uid})`,
     });

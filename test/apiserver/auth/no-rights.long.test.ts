@@ -14,10 +14,10 @@ import { randomRequest, type RandomRequest } from './random-requests.js';
 
 const count = Number(process.env['REQUESTS'] ?? 5_000);
 const seed = Number(process.env['SEED'] ?? 1);
-const atOnce = 32;
+const concurrency = 32;
 const mark = 'nobody-may-read-this';
-type Asking = 'nobody' | 'anna' | 'deputy';
-const headersOf: Readonly<Record<Asking, Readonly<Record<string, string>>>> = {
+type Requester = 'nobody' | 'anna' | 'deputy';
+const headersOf: Readonly<Record<Requester, Readonly<Record<string, string>>>> = {
   nobody: {},
   anna: { Authorization: 'Bearer token-of-anna' },
   deputy: { Authorization: 'Bearer token-of-deputy', 'Impersonate-User': 'boss' },
@@ -63,35 +63,41 @@ afterAll(() => server.stop());
  */
 async function servedPaths(): Promise<readonly string[]> {
   // Safe because the root path returns the path index.
-  const { paths } = (await server.ask('/')).json as { paths: string[] };
+  const { paths } = (await server.request('/')).json as { paths: string[] };
   const found = new Set(paths);
-  for (const place of paths.filter((path) => /^\/api(?:s\/[^/]+)?\/[^/]+$/.test(path))) {
-    const { resources = [] } = (await server.ask(place)).json as {
+  for (const groupPath of paths.filter((path) => /^\/api(?:s\/[^/]+)?\/[^/]+$/.test(path))) {
+    const { resources = [] } = (await server.request(groupPath)).json as {
       resources?: { name: string; namespaced: boolean }[];
     }; // Safe because the response is an APIResourceList.
     for (const { name, namespaced } of resources) {
       const [plural = '', subresource] = name.split('/');
       const tail = subresource === undefined ? '' : `/${subresource}`;
-      const within = namespaced ? `${place}/namespaces/default/${plural}` : `${place}/${plural}`;
-      for (const path of [`${place}/${plural}`, within, `${within}/marked${tail}`]) found.add(path);
+      const within = namespaced
+        ? `${groupPath}/namespaces/default/${plural}`
+        : `${groupPath}/${plural}`;
+      for (const path of [`${groupPath}/${plural}`, within, `${within}/marked${tail}`])
+        found.add(path);
     }
   }
   return [...found];
 }
 
-interface Got {
+interface FuzzResponse {
   readonly code: number;
   /** The response headers and the start of the body. */
   readonly text: string;
 }
 
-const textMax = 64 * 1024;
+const maxTextLength = 64 * 1024;
 
-const ask = ({ method, path, headers, body }: RandomRequest, who: Asking): Promise<Got> =>
+const send = (
+  { method, path, headers, body }: RandomRequest,
+  requester: Requester,
+): Promise<FuzzResponse> =>
   new Promise((resolve) => {
     const options = {
       ...server.options('/', { method, asAdmin: false }),
-      ...{ path, headers: { ...headersOf[who], ...headers } },
+      ...{ path, headers: { ...headersOf[requester], ...headers } },
     };
     const sent = request(options, (response) => {
       let text = JSON.stringify(response.headers);
@@ -100,7 +106,7 @@ const ask = ({ method, path, headers, body }: RandomRequest, who: Asking): Promi
       };
       response.on('data', (chunk: Buffer) => {
         text += chunk.toString();
-        if (text.length > textMax) response.destroy();
+        if (text.length > maxTextLength) response.destroy();
       });
       response.once('close', end).once('error', end);
     });
@@ -121,7 +127,7 @@ const discovery =
   /^\/(?:api(?:\/[^/]*)?|apis(?:\/[^/]*){0,2}|openapi(?:\/.*)?|inspect\/v1\/moment)\/?$/;
 /** Watch and proxy paths without a resource. They count as discovery paths and return 404. */
 const nothingWatched = /^\/api(?:\/[^/]*|s\/[^/]*\/[^/]*)\/(?:watch|proxy)\/?$/;
-const questions =
+const selfReviews =
   /^\/apis\/auth(?:orization\.k8s\.io\/v1\/selfsubject(?:access|rules)|entication\.k8s\.io\/v1\/selfsubject)reviews(?:\/|$)/;
 
 /**
@@ -130,16 +136,16 @@ const questions =
 const listOfPods = /^\/api\/v1(?:\/namespaces\/[^/]+)?\/pods(?:\/*|\/{3}.*)$/;
 
 /** An independent model of what the roles allow. */
-function isAllowed({ method, path: target }: RandomRequest, who: Asking): boolean {
+function isAllowed({ method, path: target }: RandomRequest, requester: Requester): boolean {
   const [encoded = ''] = target.replace(/^https?:\/\/[^/]*/, '').split(/[?#]/);
   const plain = decodeURIComponent(encoded.replace(/^\/at\/\d+(?=\/|$)/, ''));
   // An empty namespace is equivalent to no namespace.
   const path = plain.replace('/namespaces//', '/');
-  if (who === 'deputy')
+  if (requester === 'deputy')
     return ['GET', 'HEAD'].includes(method) && listOfPods.test(path) && !target.includes('watch');
   if (method === 'GET' && health.test(path)) return true;
-  if (who === 'nobody') return false;
-  if (method !== 'GET') return method === 'POST' && questions.test(path);
+  if (requester === 'nobody') return false;
+  if (method !== 'GET') return method === 'POST' && selfReviews.test(path);
   return discovery.test(path) || nothingWatched.test(path);
 }
 
@@ -147,11 +153,11 @@ function isAllowed({ method, path: target }: RandomRequest, who: Asking): boolea
  * The server returns 408 for a malformed request line that follows another request on the same
  * connection.
  */
-const refusals = new Set([400, 401, 403, 408]);
+const rejectionCodes = new Set([400, 401, 403, 408]);
 
 /** Returns all stored keys with their revisions, except for the Leases that servers renew. */
 async function stored(): Promise<readonly string[]> {
-  const { json } = await server.ask('/inspect/v1/keys');
+  const { json } = await server.request('/inspect/v1/keys');
   // Safe because /inspect/v1/keys returns this format.
   const { keys } = json as { keys: { key: string; modRevision: number }[] };
   return keys
@@ -166,20 +172,21 @@ it(
     expect(paths.length).toBeGreaterThan(200);
     const before = await stored();
     const random = new Random(seed);
-    const beyond: string[] = [];
-    let answered = 0;
-    const askOn = async (): Promise<void> => {
-      while (answered < count && beyond.length < 20) {
-        answered += 1;
-        const who = random.pick<Asking>(['nobody', 'anna', 'deputy']) ?? 'nobody';
-        const asked = randomRequest(random, paths);
-        const { code, text } = await ask(asked, who);
-        if (!text.includes(mark) && (refusals.has(code) || isAllowed(asked, who))) continue;
-        beyond.push(`${who} ${JSON.stringify(asked)}: ${code} ${text}`);
+    const violations: string[] = [];
+    let sentCount = 0;
+    const runWorker = async (): Promise<void> => {
+      while (sentCount < count && violations.length < 20) {
+        sentCount += 1;
+        const requester = random.pick<Requester>(['nobody', 'anna', 'deputy']) ?? 'nobody';
+        const fuzzRequest = randomRequest(random, paths);
+        const { code, text } = await send(fuzzRequest, requester);
+        if (!text.includes(mark) && (rejectionCodes.has(code) || isAllowed(fuzzRequest, requester)))
+          continue;
+        violations.push(`${requester} ${JSON.stringify(fuzzRequest)}: ${code} ${text}`);
       }
     };
-    await Promise.all(Array.from({ length: atOnce }, askOn));
-    expect(beyond.map((line) => line.slice(0, 400))).toEqual([]);
+    await Promise.all(Array.from({ length: concurrency }, runWorker));
+    expect(violations.map((line) => line.slice(0, 400))).toEqual([]);
     expect(await stored()).toEqual(before);
   },
   60_000 + 60 * count,

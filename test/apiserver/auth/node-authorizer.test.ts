@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
-type Whole = KubeObject & JsonObject;
+type FullObject = KubeObject & JsonObject;
 
 const cluster = testCluster(
   { authorizationMode: ['Node', 'RBAC'] },
@@ -12,7 +12,7 @@ const cluster = testCluster(
 );
 const kubelet = (name: string) => cluster.client(`system:node:${name}`, ['system:nodes']);
 const make = (kind: string, name: string, rest: object = {}, apiVersion = 'v1') =>
-  cluster.client().create<Whole>({ apiVersion, kind, metadata: { name }, ...rest });
+  cluster.client().create<FullObject>({ apiVersion, kind, metadata: { name }, ...rest });
 const pods = { apiVersion: 'v1', kind: 'Pod' };
 const secret = (name: string) => ({ apiVersion: 'v1', kind: 'Secret', name });
 const unrelated = { code: 403, message: expect.stringContaining('no relationship found') };
@@ -79,42 +79,45 @@ describe('a node', () => {
 });
 
 it('SubjectAccessReview passes selectors to the authorizer', async () => {
-  const ask = async (more: object) => {
+  const review = async (more: object) => {
     const spec = {
       ...{ user: 'system:node:n1', groups: ['system:nodes'] },
       resourceAttributes: { verb: 'list', resource: 'pods', ...more },
     };
     const kind = { apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview' };
-    return (await cluster.client().create<Whole>({ ...kind, metadata: {}, spec }))['status'];
+    return (await cluster.client().create<FullObject>({ ...kind, metadata: {}, spec }))['status'];
   };
   const requirement = { key: 'spec.nodeName', operator: 'In', values: ['n1'] };
-  expect(await ask({})).toMatchObject({ allowed: false });
-  expect(await ask({ fieldSelector: { rawSelector: 'spec.nodeName=n1' } })).toMatchObject({
+  expect(await review({})).toMatchObject({ allowed: false });
+  expect(await review({ fieldSelector: { rawSelector: 'spec.nodeName=n1' } })).toMatchObject({
     allowed: true,
   });
-  expect(await ask({ fieldSelector: { requirements: [requirement] } })).toMatchObject({
+  expect(await review({ fieldSelector: { requirements: [requirement] } })).toMatchObject({
     allowed: true,
   });
   // `constructor` is an inherited property of every JavaScript object.
   for (const operator of ['Like', 'constructor']) {
     const unknown = { ...requirement, operator };
-    expect(await ask({ fieldSelector: { requirements: [requirement, unknown] } })).toMatchObject({
-      allowed: true,
-      evaluationError: 'spec.resourceAttributes.fieldSelector partially ignored due to parse error',
-    });
+    expect(await review({ fieldSelector: { requirements: [requirement, unknown] } })).toMatchObject(
+      {
+        allowed: true,
+        evaluationError:
+          'spec.resourceAttributes.fieldSelector partially ignored due to parse error',
+      },
+    );
   }
-  await expect(ask({ labelSelector: {} })).rejects.toMatchObject({ code: 422 });
+  await expect(review({ labelSelector: {} })).rejects.toMatchObject({ code: 422 });
 });
 
 it('SubjectAccessReview rejects more than 10,000 groups and extra values', async () => {
   const groups = Array.from({ length: 5000 }, (_, at) => `g${at}`);
-  const ask = (extra: object): Promise<unknown> =>
+  const review = (extra: object): Promise<unknown> =>
     cluster.client().create({
       ...{ apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview' },
       spec: { groups, extra, resourceAttributes: { verb: 'get', resource: 'pods' } },
     });
-  await ask({ a: groups.slice(1) });
-  await expect(ask({ a: groups })).rejects.toMatchObject({
+  await review({ a: groups.slice(1) });
+  await expect(review({ a: groups })).rejects.toMatchObject({
     code: 422,
     message: expect.stringContaining('Too many: 10001: must have at most 10000 items'),
   });

@@ -2,8 +2,11 @@
 // that the request is allowed.
 import { expect, it } from '@jest/globals';
 import { NodeGraph } from '../../../apiserver/auth/authorization/node/node-graph.js';
-import { rules, type Question } from '../../../apiserver/auth/authorization/node/rules.js';
-import { selectionOf } from '../../../apiserver/auth/authorization/request-selectors.js';
+import {
+  nodeRulesByResource,
+  type NodeRequest,
+} from '../../../apiserver/auth/authorization/node/rules.js';
+import { createLazySelectors } from '../../../apiserver/auth/authorization/request-selectors.js';
 
 const graph = new NodeGraph();
 const secret = (name: string) => ({ name, secret: { secretName: name } });
@@ -21,17 +24,25 @@ graph.setPod('default/mirror', {
 });
 
 /** Authorizes a request written as `VERB PLURAL[/SUBRESOURCE] [NAMESPACE/]NAME ?fieldSelector`. */
-function told(asked: string): string | undefined {
-  const [verb = '', kind = '', path = '', selector = ''] = asked.split(' ');
+function denialReason(requestLine: string): string | undefined {
+  const [verb = '', kind = '', path = '', selector = ''] = requestLine.split(' ');
   const [plural = '', subresource = ''] = kind.split('/');
   const [name = '', namespace = ''] = path.split('/').reverse();
-  const selection = selectionOf(verb, selector.slice(1), '');
+  const selection = createLazySelectors(verb, selector.slice(1), '');
   const place = { namespace, name: name === '-' ? '' : name };
-  const question: Question = { node: 'n', verb, subresource, graph, selection, ...place, plural };
-  return rules[plural]?.({ ...question, plural: plural.split('.')[0] ?? '' });
+  const question: NodeRequest = {
+    node: 'n',
+    verb,
+    subresource,
+    graph,
+    selection,
+    ...place,
+    plural,
+  };
+  return nodeRulesByResource[plural]?.({ ...question, plural: plural.split('.')[0] ?? '' });
 }
 
-graph.setNamed('resourceslices/devices', {
+graph.setNodeScopedObject('resourceslices/devices', {
   ...{ apiVersion: 'resource.k8s.io/v1', kind: 'ResourceSlice', metadata: { name: 'devices' } },
   spec: { nodeName: 'n' },
 });
@@ -88,6 +99,6 @@ it.each([
   ],
   ['patch persistentvolumeclaims/status default/other', unrelated],
   ['get persistentvolumeclaims/status default/a', 'can only get/update/patch this type'],
-])('%s: %s', (asked, reason) => {
-  expect(told(asked)).toBe(reason);
+])('%s: %s', (requestLine, reason) => {
+  expect(denialReason(requestLine)).toBe(reason);
 });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Attributes } from '../../../apiserver/auth/authorization/authorizer.js';
 import { missingRules } from '../../../apiserver/auth/authorization/rbac/escalation-check.js';
-import { allows, readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
+import { ruleAllows, readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 
 const user = { name: 'anna', uid: '', groups: [], extra: {} };
@@ -12,7 +12,7 @@ const rulesOf = (...rules: JsonObject[]) => readRules({ rules });
  * Parses shorthand such as `get pods/log x` (core group), `list deployments.apps` or `get
  * /healthz`.
  */
-function asked(text: string): Attributes {
+function parseAttributes(text: string): Attributes {
   const [verb = '', what = '', name = ''] = text.split(' ');
   if (what.startsWith('/')) return { user, verb, resource: undefined, path: what };
   const [kind = '', subresource = ''] = what.split('/');
@@ -51,9 +51,12 @@ describe('a rule', () => {
     ],
     [{ verbs: ['get'], nonResourceURLs: ['/logs', '/logs/*'] }, 'get /logs/a/b', 'get /logsx'],
     [{ verbs: ['get'], nonResourceURLs: ['*'] }, 'get /metrics', 'post /metrics'],
-  ])('%j allows `%s` and not `%s`', (rule, allowed, refused) => {
+  ])('%j allows `%s` and not `%s`', (rule, allowed, denied) => {
     const [read] = rulesOf(rule);
-    expect([allowed, refused].map((text) => allows(read!, asked(text)))).toEqual([true, false]);
+    expect([allowed, denied].map((text) => ruleAllows(read!, parseAttributes(text)))).toEqual([
+      true,
+      false,
+    ]);
   });
 });
 
@@ -72,8 +75,8 @@ describe('rules', () => {
 });
 
 describe('the escalation check', () => {
-  const missing = (held: JsonObject[], given: JsonObject[]): readonly string[] => {
-    const steps = missingRules(user, rulesOf(...held), rulesOf(...given));
+  const missing = (held: JsonObject[], granted: JsonObject[]): readonly string[] => {
+    const steps = missingRules(user, rulesOf(...held), rulesOf(...granted));
     for (;;) {
       const step = steps.next();
       if (step.done === true) return step.value;
@@ -99,10 +102,10 @@ describe('the escalation check', () => {
   it.each([
     ['pods', 'pods/'],
     ['pods/log', 'pods/log/x'],
-  ])('does not treat %s as covering %s', (held, given) => {
+  ])('does not treat %s as covering %s', (held, granted) => {
     const [own, other] = [
       { ...pods, resources: [held] },
-      { ...pods, resources: [given] },
+      { ...pods, resources: [granted] },
     ];
     expect(missing([own], [other])).toHaveLength(1);
     expect(missing([other], [other])).toEqual([]);
@@ -142,7 +145,7 @@ describe('the escalation check', () => {
   it('bounds the length of its report for very long names', () => {
     const long = 'a'.repeat(1_000_000);
     const many = Array.from({ length: 900 }, (_, i) => `r${i}`);
-    const textOf = (given: JsonObject): string => missing([pods], [given]).join('\n');
+    const textOf = (granted: JsonObject): string => missing([pods], [granted]).join('\n');
     expect(textOf({ ...pods, apiGroups: [long], resources: many }).length).toBeLessThan(200);
     expect(textOf({ ...pods, verbs: many, resourceNames: [long] }).length).toBeLessThan(200);
     const longest = { ...pods, resources: many, resourceNames: ['a'.repeat(4_000)] };
@@ -157,8 +160,12 @@ describe('the escalation check', () => {
 
   it('yields often when it compares against many held rules', () => {
     const held = Array.from({ length: 1_000 }, (_, i) => ({ ...pods, apiGroups: ['', `g${i}`] }));
-    const given = { ...pods, verbs: Array.from({ length: 90_000 }, () => 'get'), resources: ['x'] };
-    const steps = missingRules(user, rulesOf(...held), rulesOf(given));
+    const granted = {
+      ...pods,
+      verbs: Array.from({ length: 90_000 }, () => 'get'),
+      resources: ['x'],
+    };
+    const steps = missingRules(user, rulesOf(...held), rulesOf(granted));
     let count = 0;
     while (steps.next().done !== true) count++;
     expect(count).toBeGreaterThan(500);

@@ -14,11 +14,11 @@ const methods = [
   ...['HEAD', 'OPTIONS', 'TRACE', 'PROPFIND'],
 ];
 
-type Bend = (path: string, random: Random, paths: readonly string[]) => string;
+type PathMutation = (path: string, random: Random, paths: readonly string[]) => string;
 
 /** Replaces a randomly chosen slash with `text`. */
 const atSlash =
-  (text: string): Bend =>
+  (text: string): PathMutation =>
   (path, random) => {
     const slashes = [...path.matchAll(/\//g)].map(({ index }) => index);
     const at = random.pick(slashes) ?? 0;
@@ -26,16 +26,16 @@ const atSlash =
   };
 
 const before =
-  (text: string): Bend =>
+  (text: string): PathMutation =>
   (path) =>
     text + path;
 
 const after =
-  (text: string): Bend =>
+  (text: string): PathMutation =>
   (path) =>
     path + text;
 
-const bends: readonly Bend[] = [
+const pathMutations: readonly PathMutation[] = [
   ...['//', '/./', '/../', '%2F', '%2f%2f', '%252F', '\\', '/watch/', '/proxy/', '/*/'].map(
     atSlash,
   ),
@@ -116,17 +116,17 @@ const contentTypes = [
 
 export function randomRequest(random: Random, paths: readonly string[]): RandomRequest {
   let path = random.pick(paths) ?? '/';
-  while (random.chance(0.6)) path = random.pick(bends)?.(path, random, paths) ?? path;
+  while (random.chance(0.6)) path = random.pick(pathMutations)?.(path, random, paths) ?? path;
   while (random.chance(0.25)) path += `${path.includes('?') ? '&' : '?'}${random.pick(queries)}`;
   const method = random.pick(methods) ?? 'GET';
-  const isSent = !['GET', 'HEAD', 'TRACE'].includes(method) && random.chance(0.8);
+  const hasBody = !['GET', 'HEAD', 'TRACE'].includes(method) && random.chance(0.8);
   return {
     method,
     path,
     headers: {
       ...(random.chance(0.2) && random.pick(headers)),
-      ...(isSent && { 'Content-Type': random.pick(contentTypes) ?? '' }),
+      ...(hasBody && { 'Content-Type': random.pick(contentTypes) ?? '' }),
     },
-    body: isSent ? random.pick(bodies) : undefined,
+    body: hasBody ? random.pick(bodies) : undefined,
   };
 }

@@ -33,7 +33,7 @@ describe('a user', () => {
 
   it('has the permissions of a RoleBinding only in its namespace and until it is deleted', async () => {
     const admin = cluster.client();
-    const given = await admin.create(binding('anna', 'view', 'anna', 'default'));
+    const roleBinding = await admin.create(binding('anna', 'view', 'anna', 'default'));
     const anna = cluster.client('anna');
     expect((await anna.list({ ...maps, namespace: 'default' })).items).toBeDefined();
     for (const refused of [
@@ -42,7 +42,7 @@ describe('a user', () => {
       anna.create({ ...maps, metadata: { name: 'a' } }),
     ])
       await expect(refused).rejects.toMatchObject({ code: 403 });
-    await admin.delete(given);
+    await admin.delete(roleBinding);
     await expect(anna.list({ ...maps, namespace: 'default' })).rejects.toMatchObject({ code: 403 });
   });
 
@@ -74,11 +74,11 @@ describe('a user', () => {
       code: 403,
       message: `clusterroles.${rbac} "more" is forbidden: user "anna" (groups=["system:authenticated"]) is attempting to grant RBAC permissions not currently held:\n{APIGroups:[""], Resources:["secrets"], Verbs:["get"]}`,
     });
-    const gathering = { aggregationRule: { clusterRoleSelectors: [{}] } };
-    await expect(anna.create({ ...role('more', reading), ...gathering })).rejects.toThrow(
+    const aggregation = { aggregationRule: { clusterRoleSelectors: [{}] } };
+    await expect(anna.create({ ...role('more', reading), ...aggregation })).rejects.toThrow(
       'is attempting to grant',
     );
-    await expect(anna.create({ ...role('more'), ...gathering })).rejects.toThrow(
+    await expect(anna.create({ ...role('more'), ...aggregation })).rejects.toThrow(
       'is forbidden: must have cluster-admin privileges to use the aggregationRule',
     );
     const none = { aggregationRule: { clusterRoleSelectors: [] } };
@@ -114,8 +114,8 @@ it('does not reveal the rules of a Role that is referenced as a ClusterRole', as
   const writing = { apiGroups: [rbac], resources: ['clusterrolebindings'], verbs: ['create'] };
   await admin.create(role('binding-writer', writing));
   await admin.create(binding('anna', 'binding-writer', 'anna'));
-  const asked = cluster.client('anna').create(binding('more', 'default/hidden', 'anna'));
-  await expect(asked).rejects.toMatchObject({
+  const creation = cluster.client('anna').create(binding('more', 'default/hidden', 'anna'));
+  await expect(creation).rejects.toMatchObject({
     code: 422,
     message: expect.stringContaining('roleRef.name: Invalid value: "default/hidden"'),
   });
@@ -193,15 +193,15 @@ it('limits decisions per event-loop iteration for a user with thousands of rules
   await admin.create(role('long', ...rules));
   await admin.create(binding('anna', 'long', 'anna', 'default'));
   const anna = cluster.client('anna');
-  const ask = () => anna.get({ ...secrets, name: 'mine', namespace: 'default' });
-  await expect(ask()).rejects.toMatchObject({ code: 403 });
-  let judged = 0;
-  let judgedMost = 0;
-  const asks = Array.from({ length: 40 }, () => ask().catch(() => judged++));
-  for (let left = asks.length; left > 0; left -= judged) {
-    judged = 0;
+  const getSecret = () => anna.get({ ...secrets, name: 'mine', namespace: 'default' });
+  await expect(getSecret()).rejects.toMatchObject({ code: 403 });
+  let decided = 0;
+  let maxDecided = 0;
+  const requests = Array.from({ length: 40 }, () => getSecret().catch(() => decided++));
+  for (let left = requests.length; left > 0; left -= decided) {
+    decided = 0;
     await new Promise(setImmediate);
-    judgedMost = Math.max(judgedMost, judged);
+    maxDecided = Math.max(maxDecided, decided);
   }
-  expect(judgedMost).toBeLessThan(10);
+  expect(maxDecided).toBeLessThan(10);
 });

@@ -1,13 +1,16 @@
 // Tests RBAC changes that occur while a decision waits for a large role to be parsed.
 import { expect, it } from '@jest/globals';
-import { Rbac, type Followed } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import type { Told } from '../../../apiserver/storage/informer.js';
+import {
+  RbacAuthorizer,
+  type AuthorizerInformerDeps,
+} from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
+import type { InformerEvent } from '../../../apiserver/storage/informer.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
 const clock = new SteppedClock(0);
 const anna = { name: 'anna', uid: '', groups: [], extra: {} };
 const about = { group: '', version: 'v1', plural: 'secrets', subresource: '', name: 'a' };
-const asked = { user: anna, verb: 'get', resource: { ...about, namespace: 'team' }, path: '' };
+const attributes = { user: anna, verb: 'get', resource: { ...about, namespace: 'team' }, path: '' };
 
 const role = (verbs: readonly string[]) => ({
   rules: [{ verbs, apiGroups: [''], resources: ['secrets'] }],
@@ -17,31 +20,31 @@ const binding = (kind: string, name: string) => ({
   subjects: [{ kind: 'User', name: 'anna' }],
 });
 
-type Tell = (plural: string, path: string, before?: object, after?: object) => void;
+type EmitChange = (plural: string, path: string, before?: object, after?: object) => void;
 
 /** Starts an RBAC authorizer on fake watch caches. */
-async function start(): Promise<{ rbac: Rbac; tell: Tell }> {
-  const listeners = new Map<string, (change: Told) => void>();
+async function start(): Promise<{ rbac: RbacAuthorizer; tell: EmitChange }> {
+  const listeners = new Map<string, (change: InformerEvent) => void>();
   const cacheOf = (plural: string) => ({
-    follow: ({ changed }: { changed: (change: Told) => void }) => {
+    follow: ({ changed }: { changed: (change: InformerEvent) => void }) => {
       listeners.set(plural, changed);
       return Promise.resolve({ entries: [], stop: () => undefined });
     },
   });
-  const rbac = new Rbac(clock);
-  rbac.follow({
+  const rbac = new RbacAuthorizer(clock);
+  rbac.start({
     catalog: { find: (_group: string, _version: string, plural: string) => plural },
     caches: { clock, for: cacheOf },
     signal: new AbortController().signal,
-  } as unknown as Followed); // Safe because the authorizer uses only these members.
-  await rbac.powerless([]);
+  } as unknown as AuthorizerInformerDeps); // Safe because the authorizer uses only these members.
+  await rbac.filterUnprivileged([]);
   const entryOf = (object: object | undefined, sizeBytes: number) =>
     object && { sizeBytes, read: () => object };
-  const tell: Tell = (plural, path, before, after) => {
+  const tell: EmitChange = (plural, path, before, after) => {
     const sizeBytes = path.endsWith('large') ? 100_000 : 100;
     const change = { path, before: entryOf(before, sizeBytes), after: entryOf(after, sizeBytes) };
     // Safe because the authorizer reads only these fields.
-    listeners.get(plural)?.(change as unknown as Told);
+    listeners.get(plural)?.(change as unknown as InformerEvent);
   };
   return { rbac, tell };
 }
@@ -52,24 +55,24 @@ it('keeps allowing a request if a new binding is created before the old one is d
   for (const name of ['reader', 'other']) tell('clusterroles', name, undefined, role(['get']));
   tell('rolebindings', 'team/a', undefined, binding('Role', 'large'));
   tell('rolebindings', 'team/b', undefined, binding('ClusterRole', 'reader'));
-  const decision = rbac.authorize(asked);
+  const decision = rbac.authorize(attributes);
   expect(decision).toBeInstanceOf(Promise);
   tell('clusterrolebindings', 'all', undefined, binding('ClusterRole', 'other'));
   tell('rolebindings', 'team/b', binding('ClusterRole', 'reader'));
   expect(await decision).toMatchObject({ allowed: true });
   tell('clusterrolebindings', 'all', binding('ClusterRole', 'other'));
-  expect(await rbac.authorize(asked)).toMatchObject({ allowed: false });
+  expect(await rbac.authorize(attributes)).toMatchObject({ allowed: false });
 });
 
 it('does not evict a large ClusterRole when Roles fill their cache', async () => {
   const { rbac, tell } = await start();
   tell('clusterroles', 'large', undefined, role(['get']));
   tell('clusterrolebindings', 'all', undefined, binding('ClusterRole', 'large'));
-  expect(await rbac.authorize(asked)).toMatchObject({ allowed: true });
-  const words = Array.from({ length: 300_000 }, (_, at) => `${at}`);
+  expect(await rbac.authorize(attributes)).toMatchObject({ allowed: true });
+  const manyVerbs = Array.from({ length: 300_000 }, (_, at) => `${at}`);
   for (const name of ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']) {
-    tell('roles', `team/${name}`, undefined, role(words));
+    tell('roles', `team/${name}`, undefined, role(manyVerbs));
     await rbac.rulesOfRole({ kind: 'Role', name, namespace: 'team' });
   }
-  expect(rbac.authorize(asked)).toMatchObject({ allowed: true });
+  expect(rbac.authorize(attributes)).toMatchObject({ allowed: true });
 });

@@ -7,34 +7,34 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LogLine } from '../../../apiserver/index.js';
 import { start } from '../../support/cluster-in-process.js';
-import { PatientClock } from '../../support/deferred-timer-clock.js';
+import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
 import { ApiClient } from '../../support/api-client.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
 import { certificateRequest } from '../../support/certificate-request.js';
 import {
   startAccessWebhook,
   type AccessWebhook,
-  type AskedSpec,
+  type AccessReviewSpec,
 } from '../../support/access-webhook.js';
 
 const maps = { apiVersion: 'v1', kind: 'ConfigMap' };
-let folder = '';
+let dir = '';
 let webhook: AccessWebhook;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
-  webhook = await startAccessWebhook(folder);
+  dir = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+  webhook = await startAccessWebhook(dir);
 });
 afterAll(async () => {
   await webhook.close();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });
 
 const yes = { allowed: true, reason: 'so be it' };
 const unknown = { allowed: false };
 
 const configOf = (webhooks: readonly object[], ...others: readonly object[]): string => {
-  const path = join(folder, `config-${Math.floor(performance.now() * 1000)}.json`);
+  const path = join(dir, `config-${Math.floor(performance.now() * 1000)}.json`);
   writeFileSync(path, textOf(webhooks, ...others));
   return path;
 };
@@ -58,7 +58,7 @@ const textOf = (webhooks: readonly object[], ...others: readonly object[]): stri
 
 describe('a webhook', () => {
   it('receives selectors, has its decisions cached and is followed by RBAC', async () => {
-    webhook.answer = ({ user }) => (user === 'anna' ? yes : unknown);
+    webhook.respond = ({ user }) => (user === 'anna' ? yes : unknown);
     const cluster = await start({
       authorizationMode: ['Webhook', 'RBAC'],
       authorizationWebhookConfigFile: webhook.kubeconfig,
@@ -66,8 +66,8 @@ describe('a webhook', () => {
     });
     const options = { labelSelector: 'a in (b,c)', fieldSelector: 'metadata.namespace=x' };
     for (let times = 0; times < 3; times++) await cluster.client('anna').list(maps, options);
-    const asked = webhook.specs.filter(({ user }) => user === 'anna');
-    expect(asked).toEqual([
+    const received = webhook.specs.filter(({ user }) => user === 'anna');
+    expect(received).toEqual([
       {
         user: 'anna',
         groups: ['system:authenticated'],
@@ -84,22 +84,22 @@ describe('a webhook', () => {
   });
 
   it('that denies a request ends the authorizer chain', async () => {
-    webhook.answer = () => ({ allowed: false, denied: true, reason: 'never' });
+    webhook.respond = () => ({ allowed: false, denied: true, reason: 'never' });
     const always = { type: 'AlwaysAllow', name: 'all' };
     const cluster = await start({ authorizationConfig: configOf([{}], always) });
-    const refusal = { message: expect.stringContaining('at the cluster scope: never') };
-    await expect(cluster.client('anna').list(maps)).rejects.toMatchObject(refusal);
+    const denial = { message: expect.stringContaining('at the cluster scope: never') };
+    await expect(cluster.client('anna').list(maps)).rejects.toMatchObject(denial);
     // The denial also holds if the response has no kind and failurePolicy is NoOpinion.
-    webhook.namesKind = false;
+    webhook.includesKind = false;
     const other = await start({
       authorizationConfig: configOf([{ failurePolicy: 'NoOpinion' }], always),
     });
-    await expect(other.client('anna').list(maps)).rejects.toMatchObject(refusal);
-    webhook.namesKind = true;
+    await expect(other.client('anna').list(maps)).rejects.toMatchObject(denial);
+    webhook.includesKind = true;
   });
 
   it('that sends a malformed denial is not skipped', async () => {
-    webhook.answer = () => ({ denied: 'true' });
+    webhook.respond = () => ({ denied: 'true' });
     const always = { type: 'AlwaysAllow', name: 'all' };
     const cluster = await start({ authorizationConfig: configOf([{}], always) });
     await expect(cluster.client('anna').list(maps)).rejects.toMatchObject({
@@ -108,7 +108,7 @@ describe('a webhook', () => {
   });
 
   it('is called only if its match conditions are true', async () => {
-    webhook.answer = () => yes;
+    webhook.respond = () => yes;
     const matchConditions = [
       { expression: 'has(request.resourceAttributes)' },
       { expression: "request.user == 'anna' && !('x' in request.groups)" },
@@ -119,24 +119,24 @@ describe('a webhook', () => {
   });
 
   it('is shared fairly when one user sends many requests', async () => {
-    webhook.answer = () => yes;
+    webhook.respond = () => yes;
     const cluster = await start({ authorizationConfig: configOf([{ timeout: '30s' }]) });
-    const listMuch = (label: string, length: number): readonly Promise<unknown>[] =>
+    const listMany = (label: string, length: number): readonly Promise<unknown>[] =>
       Array.from({ length }, (_, at) =>
         cluster.client('otto').list(maps, { labelSelector: `${label}=${at}` }),
       );
-    await Promise.all(listMuch('connected', 64));
+    await Promise.all(listMany('connected', 64));
     const before = webhook.specs.length;
-    await Promise.all([...listMuch('a', 300), cluster.client('anna').list(maps)]);
-    const asked = webhook.specs.slice(before).map(({ user }) => user);
-    expect(asked.filter((user) => user === 'otto')).toHaveLength(300);
-    expect(asked.indexOf('anna')).toBeLessThan(100);
+    await Promise.all([...listMany('a', 300), cluster.client('anna').list(maps)]);
+    const received = webhook.specs.slice(before).map(({ user }) => user);
+    expect(received.filter((user) => user === 'otto')).toHaveLength(300);
+    expect(received.indexOf('anna')).toBeLessThan(100);
   });
 
   it('charges a SubjectAccessReview to the requester, not to the user under review', async () => {
-    webhook.answer = () => yes;
+    webhook.respond = () => yes;
     const cluster = await start({ authorizationConfig: configOf([{ timeout: '30s' }]) });
-    const ask = (at: number): Promise<unknown> =>
+    const review = (at: number): Promise<unknown> =>
       cluster.client('otto').create({
         ...{ apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview' },
         spec: {
@@ -144,12 +144,12 @@ describe('a webhook', () => {
           resourceAttributes: { verb: 'get', resource: 'pods', name: `${at}` },
         },
       });
-    await ask(0);
+    await review(0);
     const before = webhook.specs.length;
-    webhook.answer = () => undefined;
-    for (let at = 1; at <= 64; at++) ask(at).catch(() => undefined);
+    webhook.respond = () => undefined;
+    for (let at = 1; at <= 64; at++) review(at).catch(() => undefined);
     while (webhook.specs.length < before + 64) await new Promise(setImmediate);
-    webhook.answer = () => yes;
+    webhook.respond = () => yes;
     expect((await cluster.client('anna').list(maps)).items).toBeDefined();
   });
 
@@ -157,8 +157,8 @@ describe('a webhook', () => {
     const server = await TestServer.start([
       `--authorization-config=${configOf([{ timeout: '30s' }])}`,
     ]);
-    const asked = new Promise<void>((resolve) => {
-      webhook.answer = ({ user }) => {
+    const received = new Promise<void>((resolve) => {
+      webhook.respond = ({ user }) => {
         if (user !== 'system:anonymous') return yes;
         resolve();
         return undefined;
@@ -166,17 +166,19 @@ describe('a webhook', () => {
     });
     const sent = request(server.options(configmaps, { method: 'POST', asAdmin: false }));
     sent.on('error', () => undefined).end('{}');
-    await asked;
-    const isAtWork = async (): Promise<boolean> =>
-      !/inflight_requests\{request_kind="mutating"\} 0/.test((await server.ask('/metrics')).text);
-    expect(await isAtWork()).toBe(true);
+    await received;
+    const isInFlight = async (): Promise<boolean> =>
+      !/inflight_requests\{request_kind="mutating"\} 0/.test(
+        (await server.request('/metrics')).text,
+      );
+    expect(await isInFlight()).toBe(true);
     sent.destroy();
-    while (await isAtWork());
+    while (await isInFlight());
     await server.stop();
   });
 
   it('that times out is handled according to its failurePolicy', async () => {
-    webhook.answer = () => undefined;
+    webhook.respond = () => undefined;
     const always = { type: 'AlwaysAllow', name: 'all' };
     const quick = { timeout: '50ms' };
     const open = { ...quick, failurePolicy: 'NoOpinion' };
@@ -192,8 +194,8 @@ describe('a webhook', () => {
 
 it('CSR auto-approval sends the extra values of the requester to the webhook', async () => {
   const node = 'system:node:n1';
-  const asked = new Promise<AskedSpec>((resolve) => {
-    webhook.answer = (spec) => {
+  const received = new Promise<AccessReviewSpec>((resolve) => {
+    webhook.respond = (spec) => {
       if (JSON.stringify(spec).includes('selfnodeclient')) resolve(spec);
       return yes;
     };
@@ -212,24 +214,24 @@ it('CSR auto-approval sends the extra values of the requester to the webhook', a
   );
   api.close();
   expect(made.code).toBe(201);
-  expect(await asked).toMatchObject({ user: node, extra: { scopes: ['few'] } });
+  expect(await received).toMatchObject({ user: node, extra: { scopes: ['few'] } });
 });
 
 it('reloads a changed configuration file and ignores an invalid one', async () => {
-  const told = new EventEmitter();
+  const logEvents = new EventEmitter();
   const path = configOf([], { type: 'AlwaysDeny', name: 'none' });
-  const log = ({ message }: LogLine): void => void told.emit(message);
+  const log = ({ message }: LogLine): void => void logEvents.emit(message);
   const lookEveryMs = 5_000;
-  const clock = new PatientClock(lookEveryMs);
+  const clock = new DeferredTimerClock(lookEveryMs);
   const cluster = await start({ authorizationConfig: path, log, clock });
   const list = () => cluster.client('anna').list(maps);
   await expect(list()).rejects.toMatchObject({ code: 403 });
-  const wasRead = once(told, 'file reloaded');
+  const wasRead = once(logEvents, 'file reloaded');
   writeFileSync(path, textOf([], { type: 'AlwaysAllow', name: 'all' }));
   clock.pass(lookEveryMs);
   await wasRead;
   expect((await list()).items).toBeDefined();
-  const isWrong = once(told, 'failed to reload file');
+  const isWrong = once(logEvents, 'failed to reload file');
   writeFileSync(path, textOf([], { type: 'AlwaysDeny' }));
   clock.pass(lookEveryMs);
   await isWrong;
@@ -237,7 +239,7 @@ it('reloads a changed configuration file and ignores an invalid one', async () =
 });
 
 it('ABAC authorizes according to its policy file', async () => {
-  const path = join(folder, 'policies.jsonl');
+  const path = join(dir, 'policies.jsonl');
   const apiVersion = 'abac.authorization.kubernetes.io/v1beta1';
   const spec = { user: 'anna', namespace: '*', resource: 'configmaps', apiGroup: '*' };
   const policy = { apiVersion, kind: 'Policy', spec: { ...spec, readonly: true } };

@@ -4,25 +4,25 @@ import { tests as checking } from '@bufbuild/cel-spec/testdata/checking.js';
 import { tests as conformance } from '@bufbuild/cel-spec/testdata/conformance.js';
 import { tests as parsing } from '@bufbuild/cel-spec/testdata/parsing.js';
 import { describe, expect, it } from '@jest/globals';
-import type { Checked } from '../../../apiserver/cel/checker/checked-ast.js';
-import { check } from '../../../apiserver/cel/checker/checker.js';
+import type { CheckedAst } from '../../../apiserver/cel/checker/checked-ast.js';
+import { typeCheck } from '../../../apiserver/cel/checker/checker.js';
 import {
-  functionsOf,
+  mergeLibraries,
   type Environment,
   type Library,
 } from '../../../apiserver/cel/checker/declarations.js';
-import { shownType, type Type } from '../../../apiserver/cel/checker/types.js';
+import { formatCelType, type Type } from '../../../apiserver/cel/checker/types.js';
 import * as libraries from '../../../apiserver/cel/library/index.js';
-import { equal } from '../../../apiserver/cel/interpreter/equality.js';
-import { Failure } from '../../../apiserver/cel/interpreter/error-value.js';
+import { celEquals } from '../../../apiserver/cel/interpreter/equality.js';
+import { CelError } from '../../../apiserver/cel/interpreter/error-value.js';
 import { Paused } from '../../../apiserver/cel/interpreter/frame.js';
 import { Program } from '../../../apiserver/cel/interpreter/program.js';
-import { Resumable } from '../../../apiserver/cel/interpreter/resumable.js';
+import { ResumableEvaluation } from '../../../apiserver/cel/interpreter/resumable.js';
 import { parse } from '../../../apiserver/cel/parser/parser.js';
 import { Source } from '../../../apiserver/cel/parser/source.js';
-import { NotOurs, namedType, typeOfWritten, valueOf } from './spec-values.js';
+import { UnsupportedCaseError, namedType, parseSpecType, valueOf } from './spec-values.js';
 
-type Written = Readonly<Record<string, unknown>>;
+type SpecJson = Readonly<Record<string, unknown>>;
 
 interface Case {
   readonly name?: string;
@@ -31,12 +31,12 @@ interface Case {
   readonly disableCheck?: boolean;
   readonly typeEnv?: readonly {
     readonly name: string;
-    readonly ident?: { readonly type: Written };
-    readonly function?: { readonly overloads: readonly Written[] };
+    readonly ident?: { readonly type: SpecJson };
+    readonly function?: { readonly overloads: readonly SpecJson[] };
   }[];
-  readonly bindings?: Readonly<Record<string, { readonly value: Written }>>;
-  readonly value?: Written;
-  readonly typedResult?: { readonly result?: Written; readonly deducedType?: Written };
+  readonly bindings?: Readonly<Record<string, { readonly value: SpecJson }>>;
+  readonly value?: SpecJson;
+  readonly typedResult?: { readonly result?: SpecJson; readonly deducedType?: SpecJson };
   readonly evalError?: unknown;
 }
 
@@ -50,14 +50,14 @@ interface Suite {
   }[];
 }
 
-interface Told {
+interface LabeledCase {
   readonly label: string;
   readonly original: Case;
   readonly error: string | undefined;
   readonly type: string | undefined;
 }
 
-const casesOf = (suite: Suite, path: string): readonly Told[] => [
+const casesOf = (suite: Suite, path: string): readonly LabeledCase[] => [
   ...(suite.tests ?? []).map(({ original, error, type }) => {
     const written = original as Case; // Safe because the package uses this format.
     return { label: `${path}/${written.name ?? written.expr}`, original: written, error, type };
@@ -91,28 +91,28 @@ const exceptions: Readonly<Record<string, string>> = {
 const otherFormats =
   /^string_ext\/format\/(?:.*(?:scientific|infinity|NaN|(?:list|map)s? )|dyntype support for (?:list|map)s$)/;
 
-const aboutMessages = /TestAllTypes|cel\.expr|google\.protobuf\.(?!Timestamp|Duration)|proto[23]/;
+const usesProtobuf = /TestAllTypes|cel\.expr|google\.protobuf\.(?!Timestamp|Duration)|proto[23]/;
 
 function environmentOf({ typeEnv = [] }: Case): Environment {
   const variables = new Map<string, Type>();
   const own: Record<string, Library[string]> = {};
   for (const { name, ident, function: declared } of typeEnv) {
-    if (ident) variables.set(name, typeOfWritten(ident.type));
+    if (ident) variables.set(name, parseSpecType(ident.type));
     if (declared)
       own[name] = declared.overloads.map((overload) => ({
         id: String(overload['overloadId']),
         isMember: overload['isInstanceFunction'] === true,
-        parameters: ((overload['params'] ?? []) as Written[]).map(typeOfWritten),
-        result: typeOfWritten(overload['resultType'] as Written),
-        free: ['T', 'A', 'B', 'K', 'V'],
+        parameters: ((overload['params'] ?? []) as SpecJson[]).map(parseSpecType),
+        result: parseSpecType(overload['resultType'] as SpecJson),
+        typeParams: ['T', 'A', 'B', 'K', 'V'],
         run: () => null,
       }));
   }
-  const functions = functionsOf([...Object.values(libraries), own]);
-  return { variables, functions, typeNamed: namedType };
+  const functions = mergeLibraries([...Object.values(libraries), own]);
+  return { variables, functions, resolveTypeName: namedType };
 }
 
-const unchecked = (checked: Checked): Checked => ({
+const unchecked = (checked: CheckedAst): CheckedAst => ({
   ...checked,
   mistakes: [],
   overloads: new Map(),
@@ -120,7 +120,9 @@ const unchecked = (checked: Checked): Checked => ({
   names: new Map(),
 });
 
-const resultOf = (evaluation: Resumable): ReturnType<Resumable['run']>['result'] => {
+const resultOf = (
+  evaluation: ResumableEvaluation,
+): ReturnType<ResumableEvaluation['run']>['result'] => {
   for (;;)
     try {
       return evaluation.run().result;
@@ -130,43 +132,43 @@ const resultOf = (evaluation: Resumable): ReturnType<Resumable['run']>['result']
 };
 
 /** Compiles a case. Returns its type and a function that runs it, or the compile error. */
-function evaluate(told: Case) {
-  const environment = environmentOf(told);
-  const source = new Source(told.expr);
+function evaluate(testCase: Case) {
+  const environment = environmentOf(testCase);
+  const source = new Source(testCase.expr);
   const parsed = parse(source);
-  if ('mistakes' in parsed) return { problem: source.show(parsed.mistakes, '') };
-  const found = check(parsed.expression, environment);
-  const checked = told.disableCheck === true ? unchecked(found) : found;
-  if (checked.mistakes.length > 0) return { problem: source.show(checked.mistakes) };
+  if ('mistakes' in parsed) return { problem: source.formatIssues(parsed.mistakes, '') };
+  const found = typeCheck(parsed.expression, environment);
+  const checked = testCase.disableCheck === true ? unchecked(found) : found;
+  if (checked.mistakes.length > 0) return { problem: source.formatIssues(checked.mistakes) };
   const names = [
-    ...new Set([...environment.variables.keys(), ...Object.keys(told.bindings ?? {})]),
+    ...new Set([...environment.variables.keys(), ...Object.keys(testCase.bindings ?? {})]),
   ];
   const values = names.map((name) => {
-    const bound = told.bindings?.[name];
-    return bound === undefined ? new Failure(`no such attribute: ${name}`) : valueOf(bound.value);
+    const bound = testCase.bindings?.[name];
+    return bound === undefined ? new CelError(`no such attribute: ${name}`) : valueOf(bound.value);
   });
   const program = new Program(parsed.expression, checked, environment, names);
   return {
-    type: shownType(checked.type),
-    run: () => resultOf(new Resumable(program, values, 10_000_000)),
+    type: formatCelType(checked.type),
+    run: () => resultOf(new ResumableEvaluation(program, values, 10_000_000)),
   };
 }
 
-function problemOf(told: Case): string | undefined {
-  const made = evaluate(told);
-  const isWrong = told.evalError !== undefined;
-  if ('problem' in made) return isWrong ? undefined : made.problem;
-  const { typedResult } = told;
+function problemOf(testCase: Case): string | undefined {
+  const made = evaluate(testCase);
+  const expectsError = testCase.evalError !== undefined;
+  if ('problem' in made) return expectsError ? undefined : made.problem;
+  const { typedResult } = testCase;
   if (typedResult?.deducedType !== undefined && typedResult.result === undefined) {
-    const wanted = shownType(typeOfWritten(typedResult.deducedType));
-    return made.type === wanted ? undefined : `type ${made.type}, not ${wanted}`;
+    const expected = formatCelType(parseSpecType(typedResult.deducedType));
+    return made.type === expected ? undefined : `type ${made.type}, not ${expected}`;
   }
   const result = made.run();
-  if (isWrong) return result instanceof Failure ? undefined : 'it does not fail';
-  if (result instanceof Failure) return result.message;
-  const wanted = valueOf(told.value ?? typedResult?.result ?? { boolValue: true });
-  const areNaN = Number.isNaN(result) && Number.isNaN(wanted);
-  return areNaN || equal(result, wanted) ? undefined : 'another value';
+  if (expectsError) return result instanceof CelError ? undefined : 'it does not fail';
+  if (result instanceof CelError) return result.message;
+  const expected = valueOf(testCase.value ?? typedResult?.result ?? { boolValue: true });
+  const areNaN = Number.isNaN(result) && Number.isNaN(expected);
+  return areNaN || celEquals(result, expected) ? undefined : 'another value';
 }
 
 // Safe because the package uses this format.
@@ -179,7 +181,7 @@ describe('CEL conformance suite', () => {
     const problems: string[] = [];
     for (const { label, original } of casesOf(suite, name)) {
       if (
-        aboutMessages.test(JSON.stringify(original)) ||
+        usesProtobuf.test(JSON.stringify(original)) ||
         label in exceptions ||
         otherFormats.test(label)
       )
@@ -188,7 +190,7 @@ describe('CEL conformance suite', () => {
         const problem = problemOf(original);
         if (problem !== undefined) problems.push(`${label}: ${original.expr}: ${problem}`);
       } catch (error) {
-        if (!(error instanceof NotOurs)) throw error;
+        if (!(error instanceof UnsupportedCaseError)) throw error;
       }
     }
     expect(problems).toEqual([]);
@@ -196,14 +198,14 @@ describe('CEL conformance suite', () => {
 });
 
 /** Returns the first error. Later ones are only reported by a parser with error recovery. */
-const first = (text: string): string => text.trim().split('\nERROR')[0] ?? '';
+const firstError = (text: string): string => text.trim().split('\nERROR')[0] ?? '';
 
 // Safe because the package uses this format.
-const told = (suite: unknown): readonly Told[] => casesOf(suite as Suite, '');
+const told = (suite: unknown): readonly LabeledCase[] => casesOf(suite as Suite, '');
 
 describe('error messages match cel-go', () => {
-  const isOurs = ({ original, error = '' }: Told): boolean =>
-    !aboutMessages.test(JSON.stringify(original)) &&
+  const isSupported = ({ original, error = '' }: LabeledCase): boolean =>
+    !usesProtobuf.test(JSON.stringify(original)) &&
     // Kubernetes enables optional values, quoted identifiers and cross-type numeric comparisons.
     !/unsupported syntax|recursion|lookahead|recovery|_[<>]=?_' applied to '\((?:int|uint|double), /.test(
       error,
@@ -211,12 +213,15 @@ describe('error messages match cel-go', () => {
 
   it('for syntax errors', () => {
     const syntax = told(parsing).filter(
-      (each) => isOurs(each) && each.error?.startsWith('ERROR: :') === true,
+      (each) => isSupported(each) && each.error?.startsWith('ERROR: :') === true,
     );
     const same = syntax.filter(({ original, error = '' }) => {
       const source = new Source(original.expr);
       const parsed = parse(source);
-      return 'mistakes' in parsed && first(source.show(parsed.mistakes, '')) === first(error);
+      return (
+        'mistakes' in parsed &&
+        firstError(source.formatIssues(parsed.mistakes, '')) === firstError(error)
+      );
     });
     // ANTLR's expected-token lists vary with the parser state, which this parser does not
     // reproduce.
@@ -227,13 +232,13 @@ describe('error messages match cel-go', () => {
   it('for type errors', () => {
     const problems = told(checking).flatMap((each) => {
       const { original, error } = each;
-      if (error === undefined || !isOurs(each)) return [];
+      if (error === undefined || !isSupported(each)) return [];
       try {
         const made = evaluate(original);
-        const shown = 'problem' in made ? made.problem : 'none';
-        return shown.trim() === error.trim() ? [] : [`${original.expr}: ${shown}`];
+        const actual = 'problem' in made ? made.problem : 'none';
+        return actual.trim() === error.trim() ? [] : [`${original.expr}: ${actual}`];
       } catch (failure) {
-        if (failure instanceof NotOurs) return [];
+        if (failure instanceof UnsupportedCaseError) return [];
         throw failure;
       }
     });

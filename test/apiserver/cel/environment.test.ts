@@ -5,18 +5,21 @@ import {
   compile,
   CompileError,
   evaluate,
-  type Compiled,
+  type CompiledExpression,
 } from '../../../apiserver/cel/environment.js';
 import { types } from '../../../apiserver/cel/checker/types.js';
-import { Failure } from '../../../apiserver/cel/interpreter/error-value.js';
-import { isSchemaObject, schemaType } from '../../../apiserver/cel/schema/schema-type.js';
-import { Items } from '../../../apiserver/cel/interpreter/collections.js';
-import { valueOf } from '../../../apiserver/cel/schema/json-to-cel.js';
-import { jsonOf } from '../../../apiserver/cel/schema/cel-to-json.js';
+import { CelError } from '../../../apiserver/cel/interpreter/error-value.js';
+import { isSchemaObject, schemaToCelType } from '../../../apiserver/cel/schema/schema-type.js';
+import { ArrayList } from '../../../apiserver/cel/interpreter/collections.js';
+import { jsonToCel } from '../../../apiserver/cel/schema/json-to-cel.js';
+import { celToJson } from '../../../apiserver/cel/schema/cel-to-json.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 
-const finish = (program: Compiled, values: Parameters<Compiled['begin']>[0] = {}) => {
-  const steps = evaluate(program.begin(values));
+const finish = (
+  program: CompiledExpression,
+  values: Parameters<CompiledExpression['startEvaluation']>[0] = {},
+) => {
+  const steps = evaluate(program.startEvaluation(values));
   for (;;) {
     const { done, value } = steps.next();
     if (done === true) return value;
@@ -65,8 +68,8 @@ it.each([
   ['1.2.18446744073709551615', true],
   ['1.2.18446744073709551616', false],
   ['1.2.3-rc.18446744073709551616', false],
-])('semver components must fit in 64 bits: isSemver(%s) is %s', (text, isFine) => {
-  expect(run(`isSemver('${text}')`)).toBe(isFine);
+])('semver components must fit in 64 bits: isSemver(%s) is %s', (text, isValid) => {
+  expect(run(`isSemver('${text}')`)).toBe(isValid);
 });
 
 describe('semver with normalization', () => {
@@ -123,7 +126,7 @@ describe('compile errors', () => {
 it.each(['uint(1 - 2)', '1 / 0', 'size(dyn({1: 1, 1: 2}))', `ip('x')`])(
   '%s compiles but fails at run time',
   (text) => {
-    expect(run(text)).toBeInstanceOf(Failure);
+    expect(run(text)).toBeInstanceOf(CelError);
   },
 );
 
@@ -150,7 +153,7 @@ describe('the cost limit stops an expensive expression', () => {
       const program = compile(twice, { variables: { self: types.string } });
       const outcome = finish(program, { self: part.repeat(2 * count) });
       const result = outcome === 'over budget' ? outcome : outcome.result;
-      expect(result).toEqual(new Failure('regular expression is too expensive for this input'));
+      expect(result).toEqual(new CelError('regular expression is too expensive for this input'));
       const some = `'${part.repeat(100)}'.findAll('${pattern}').size() == 100`;
       expect(run(some)).toBe(true);
     },
@@ -167,8 +170,8 @@ describe('format()', () => {
     [`'%s'.format([[1.0, duration('90s'), b'x']])`, '[1.000000, duration("90s"), b"x"]'],
     [`'%s'.format([{'b': null, 'a': 'c'}])`, '{"a":"c", "b":null}'],
     [`'%s'.format([1000000.0])`, '1e+06'],
-  ])('%s', (text, shown) => {
-    expect(run(text)).toBe(shown);
+  ])('%s', (text, expected) => {
+    expect(run(text)).toBe(expected);
   });
 });
 
@@ -176,8 +179,8 @@ it.each([
   [`string(timestamp('2020-01-01T00:00:00+02:00') + duration('1h'))`, '2020-01-01T01:00:00+02:00'],
   [`string(timestamp('2020-01-01T00:00:00-07:30'))`, '2020-01-01T00:00:00-07:30'],
   [`string(timestamp('2020-01-01T00:00:00+02:00').getHours())`, '22'],
-])('%s', (text, shown) => {
-  expect(run(text)).toBe(shown);
+])('%s', (text, expected) => {
+  expect(run(text)).toBe(expected);
 });
 
 it('reports the same runtime cost as Kubernetes', () => {
@@ -202,7 +205,7 @@ it.each([
   ['lists.range(9000).transformMap(i, v, v + 1).size() == 9000', 54_014],
   [`lists.range(20000).filter(x, x % 2 == 0).map(x, string(x)).join('').size() == 44445`, 358_904],
 ])('%s yields during evaluation without changing its cost', (text, cost) => {
-  const steps = evaluate(compile(text, { variables: {} }).begin({}));
+  const steps = evaluate(compile(text, { variables: {} }).startEvaluation({}));
   let turns = 1;
   let step = steps.next();
   for (; step.done !== true; step = steps.next()) turns++;
@@ -215,10 +218,10 @@ it('searches for a long substring in linear time', () => {
   const value = { a: `${'x'.repeat(200_000)}${part}${'x'.repeat(200_000)}`, part };
   const text = `[self.a.indexOf(self.part), self.a.lastIndexOf(self.part), self.a.split(self.part).size()] == [200000, 200000, 2]`;
   const program = compile(text, { variables: { self: types.dyn } });
-  expect(finish(program, { self: valueOf(value) })).toMatchObject({ result: true });
+  expect(finish(program, { self: jsonToCel(value) })).toMatchObject({ result: true });
   const shorter = { a: `${'x'.repeat(20_000)}${part}`, part };
-  const asked = compile('self.a.contains(self.part)', { variables: { self: types.dyn } });
-  expect(finish(asked, { self: valueOf(shorter) })).toMatchObject({ result: true });
+  const containsProgram = compile('self.a.contains(self.part)', { variables: { self: types.dyn } });
+  expect(finish(containsProgram, { self: jsonToCel(shorter) })).toMatchObject({ result: true });
 });
 
 it('enumerates the keys of a large map only once', () => {
@@ -232,14 +235,14 @@ it('enumerates the keys of a large map only once', () => {
   });
   const text = `self.data.all(k, self.data.size() == 1000 && self.data.exists(l, l == 'k0')) && self.data == self.data`;
   const program = compile(text, { variables: { self: types.dyn } });
-  expect(finish(program, { self: valueOf({ data: counted }) })).toMatchObject({ result: true });
+  expect(finish(program, { self: jsonToCel({ data: counted }) })).toMatchObject({ result: true });
   expect(lists).toBe(1);
 });
 
 it('compares objects by the fields that are set, without iterating over the schema', () => {
   const integer: SchemaNode = { type: 'integer' };
   const names = Array.from({ length: 5000 }, (_, index) => `p${index}`);
-  const type = schemaType({
+  const type = schemaToCelType({
     type: 'array',
     items: { type: 'object', properties: Object.fromEntries(names.map((name) => [name, integer])) },
   })?.type;
@@ -255,7 +258,7 @@ it('compares objects by the fields that are set, without iterating over the sche
     },
   });
   const item = { ...type.item, fields: counted };
-  const items = valueOf([{ p1: 1, 'un-known': 1 }, { p1: 1 }, { p1: 1 }], { ...type, item });
+  const items = jsonToCel([{ p1: 1, 'un-known': 1 }, { p1: 1 }, { p1: 1 }], { ...type, item });
   const program = compile('self[0] != self[1] && self[1] == self[2]', {
     variables: { self: type },
   });
@@ -270,7 +273,7 @@ it('indexes a large map-type list only once across repeated concatenations', () 
     'x-kubernetes-list-map-keys': ['k'],
     items: { type: 'object', properties: { k: { type: 'string' } } },
   };
-  const type = schemaType({ type: 'object', properties: { a: keyed } })?.type ?? types.dyn;
+  const type = schemaToCelType({ type: 'object', properties: { a: keyed } })?.type ?? types.dyn;
   const reads = { count: 0 };
   const a = Array.from({ length: 100 }, (_, index) => ({
     get k() {
@@ -280,7 +283,7 @@ it('indexes a large map-type list only once across repeated concatenations', () 
   }));
   const text = 'lists.range(50).all(x, (self.a + self.a).size() == 100)';
   const program = compile(text, { variables: { self: type } });
-  expect(finish(program, { self: valueOf({ a }, type) })).toMatchObject({ result: true });
+  expect(finish(program, { self: jsonToCel({ a }, type) })).toMatchObject({ result: true });
   expect(reads.count).toBeLessThan(10 * a.length);
 });
 
@@ -290,7 +293,7 @@ it.each([
 ])('%s', (_what, each) => {
   const program = compile(`lists.range(1000).all(x, ${each})`, { variables: { self: types.dyn } });
   const long = `/${'a'.repeat(500_000)}`;
-  expect(finish(program, { self: valueOf({ long }) })).toBe('over budget');
+  expect(finish(program, { self: jsonToCel({ long }) })).toBe('over budget');
 });
 
 it('charges for comparing nested values', () => {
@@ -298,7 +301,7 @@ it('charges for comparing nested values', () => {
   const program = compile('lists.range(1000).all(x, self.a == self.b)', {
     variables: { self: types.dyn },
   });
-  const self = valueOf({ a: { in: long }, b: { in: [...long] } });
+  const self = jsonToCel({ a: { in: long }, b: { in: [...long] } });
   expect(finish(program, { self })).toBe('over budget');
 });
 
@@ -312,9 +315,9 @@ it('parses a URL query with a repeated key in linear time', () => {
 
 it('fails to convert a value to JSON when it exceeds the request size limit', () => {
   const value = (times: number): unknown =>
-    jsonOf(new Items(Array.from({ length: times }, () => 'x'.repeat(1_000_000))));
+    celToJson(new ArrayList(Array.from({ length: times }, () => 'x'.repeat(1_000_000))));
   expect(value(3)).toHaveLength(3);
-  expect(value(4)).toBeInstanceOf(Failure);
+  expect(value(4)).toBeInstanceOf(CelError);
 });
 
 const schema: SchemaNode = {
@@ -329,11 +332,11 @@ const schema: SchemaNode = {
     all: { type: 'array', items: { type: 'string' } },
   },
 };
-const self = schemaType(schema)?.type ?? types.dyn;
-const compileFor = (text: string): Compiled => compile(text, { variables: { self } });
+const self = schemaToCelType(schema)?.type ?? types.dyn;
+const compileFor = (text: string): CompiledExpression => compile(text, { variables: { self } });
 
 it('converts JSON to CEL values according to the schema', () => {
-  const value = valueOf(
+  const value = jsonToCel(
     {
       replicas: 9007199254740993n,
       ratio: 1,
@@ -352,7 +355,7 @@ it('converts JSON to CEL values according to the schema', () => {
   holds(`self.at.getFullYear() == 2026 && type(self.port) == int && self.port == 80`);
   holds(`self.a__dash__b == 'x' && 'a' in self.names && !has(self.all)`);
   const missing = finish(compileFor('self.all.size() == 0'), { self: value });
-  expect(missing).toMatchObject({ result: new Failure('no such key: all') });
+  expect(missing).toMatchObject({ result: new CelError('no such key: all') });
 });
 
 describe('a schema-typed object', () => {
@@ -363,7 +366,7 @@ describe('a schema-typed object', () => {
     'x-kubernetes-list-map-keys': ['k'],
     items: { type: 'object', properties: { k: text, v: text } },
   };
-  const type = schemaType({
+  const type = schemaToCelType({
     type: 'object',
     properties: {
       ...{ one: { type: 'array', 'x-kubernetes-list-type': 'set', items: text } },
@@ -375,7 +378,7 @@ describe('a schema-typed object', () => {
       },
     },
   })?.type;
-  const value = valueOf(
+  const value = jsonToCel(
     {
       ...{ one: ['a', 'b'], other: ['b', 'a'], if: 'yes', gone: null },
       maps: [
@@ -405,13 +408,13 @@ describe('a schema-typed object', () => {
 });
 
 it('estimates the maximum cost from the bounds in the schema', () => {
-  expect(compileFor('self.replicas > 1').costMax).toBe(3);
-  expect(compileFor('self.replicas == 1').costMax).toBe(2);
-  expect(compileFor(`self.names[0] == 'abc'`).costMax).toBe(4);
-  expect(compileFor(`quantity('1') == quantity('1k')`).costMax).toBe(3);
-  expect(compileFor('type(self.port) == int').costMax).toBeLessThan(10);
-  expect(compileFor(`self.names.all(n, n.startsWith('a'))`).costMax).toBeLessThan(100);
-  expect(compileFor('self.all.all(a, self.all.all(b, a != b))').costMax).toBeGreaterThan(
+  expect(compileFor('self.replicas > 1').maxCost).toBe(3);
+  expect(compileFor('self.replicas == 1').maxCost).toBe(2);
+  expect(compileFor(`self.names[0] == 'abc'`).maxCost).toBe(4);
+  expect(compileFor(`quantity('1') == quantity('1k')`).maxCost).toBe(3);
+  expect(compileFor('type(self.port) == int').maxCost).toBeLessThan(10);
+  expect(compileFor(`self.names.all(n, n.startsWith('a'))`).maxCost).toBeLessThan(100);
+  expect(compileFor('self.all.all(a, self.all.all(b, a != b))').maxCost).toBeGreaterThan(
     10_000_000,
   );
 });

@@ -2,7 +2,7 @@
 import { expect, it } from '@jest/globals';
 import { compile } from '../../../apiserver/cel/environment.js';
 import { types } from '../../../apiserver/cel/checker/types.js';
-import { schemaType } from '../../../apiserver/cel/schema/schema-type.js';
+import { schemaToCelType } from '../../../apiserver/cel/schema/schema-type.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 
 const text = (maxLength: number): SchemaNode => ({ type: 'string', maxLength });
@@ -11,19 +11,19 @@ const list = (maxItems: number, items: SchemaNode): SchemaNode => ({
   maxItems,
   items,
 });
-const whole: SchemaNode = { type: 'integer' };
+const integerSchema: SchemaNode = { type: 'integer' };
 
 const schema: SchemaNode = {
   type: 'object',
   properties: {
     s: text(10),
     t: { type: 'string' },
-    n: whole,
+    n: integerSchema,
     b: { type: 'boolean' },
     d: { type: 'string', format: 'date-time' },
     l: list(5, text(20)),
-    ll: list(3, list(4, whole)),
-    o: list(7, { type: 'object', properties: { k: text(3), v: whole } }),
+    ll: list(3, list(4, integerSchema)),
+    o: list(7, { type: 'object', properties: { k: text(3), v: integerSchema } }),
     m: { type: 'object', maxProperties: 6, additionalProperties: text(8) },
     x: { 'x-kubernetes-int-or-string': true },
   },
@@ -113,7 +113,7 @@ Infinity  optional.of(self.s).optMap(v, v + 'a').orValue('b') == 'c'
       51  optional.of(self).optMap(v, v).optMap(v, v).hasValue()
 `;
 
-const self = schemaType(schema)?.type ?? types.dyn;
+const self = schemaToCelType(schema)?.type ?? types.dyn;
 
 it.each(
   estimates
@@ -121,7 +121,7 @@ it.each(
     .split('\n')
     .map((line) => line.trim().split('  ')),
 )('estimates a maximum cost of %s for %s', (cost = '', expression = '') => {
-  const written = expression.replace(/\btext\b/, `'${'a'.repeat(200)}'`);
-  const { costMax } = compile(written, { variables: { self, oldSelf: self } });
-  expect(costMax).toBe(Number(cost));
+  const source = expression.replace(/\btext\b/, `'${'a'.repeat(200)}'`);
+  const { maxCost } = compile(source, { variables: { self, oldSelf: self } });
+  expect(maxCost).toBe(Number(cost));
 });

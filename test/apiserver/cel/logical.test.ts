@@ -4,7 +4,9 @@ import { types } from '../../../apiserver/cel/checker/types.js';
 import { compile, evaluate } from '../../../apiserver/cel/environment.js';
 
 function resultOf(text: string): unknown {
-  const steps = evaluate(compile(text, { variables: { b: types.bool } }).begin({ b: false }));
+  const steps = evaluate(
+    compile(text, { variables: { b: types.bool } }).startEvaluation({ b: false }),
+  );
   for (;;) {
     const { done, value } = steps.next();
     if (done === true) return value === 'over budget' ? value : value.result;

@@ -1,8 +1,8 @@
 // Tests the mapping from OpenAPI schemas to CEL types, including the sizes used to estimate costs.
 import { describe, expect, it } from '@jest/globals';
-import { shownType, types, type Type } from '../../../apiserver/cel/checker/types.js';
+import { formatCelType, types, type Type } from '../../../apiserver/cel/checker/types.js';
 import { compile } from '../../../apiserver/cel/environment.js';
-import { schemaType } from '../../../apiserver/cel/schema/schema-type.js';
+import { schemaToCelType } from '../../../apiserver/cel/schema/schema-type.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 
 const text: SchemaNode = { type: 'string' };
@@ -25,7 +25,7 @@ const mapOf = (additionalProperties: SchemaNode, more: SchemaNode = {}): SchemaN
   ...more,
 });
 const sizeOf = (type: Type | undefined): number | undefined =>
-  type !== undefined && 'sizeMax' in type ? type.sizeMax : undefined;
+  type !== undefined && 'maxSize' in type ? type.maxSize : undefined;
 
 /** The longest string that fits in a 3 MiB request. */
 const longest = 3 * 1024 * 1024 - 2;
@@ -51,10 +51,10 @@ describe('schema to CEL type', () => {
     [objectOf({ ab: text, c: text }, { required: ['ab'] }), 'object', undefined, 10],
     [objectOf({ ab: { ...text, default: '' } }, { required: ['ab'] }), 'object', undefined, 2],
     [listOf(objectOf({ ab: text })), 'list(object.@idx)', Math.floor(longest / 3), 2],
-  ])('maps %j to %s', (node, shown, sizeMax, bytesMin) => {
-    const found = schemaType(node);
-    expect(found && shownType(found.type)).toBe(shown);
-    expect([sizeOf(found?.type), found?.bytesMin]).toEqual([sizeMax, bytesMin]);
+  ])('maps %j to %s', (node, typeName, maxSize, minBytes) => {
+    const found = schemaToCelType(node);
+    expect(found && formatCelType(found.type)).toBe(typeName);
+    expect([sizeOf(found?.type), found?.minBytes]).toEqual([maxSize, minBytes]);
   });
 
   it.each<SchemaNode>([
@@ -63,12 +63,12 @@ describe('schema to CEL type', () => {
     listOf({}),
     mapOf({}),
   ])('gives %j no CEL type', (node) => {
-    expect(schemaType(node)).toBeUndefined();
+    expect(schemaToCelType(node)).toBeUndefined();
   });
 });
 
 const compiles = (text: string, node: SchemaNode, isResource = false): (() => unknown) => {
-  const self = schemaType(node, isResource)?.type ?? types.dyn;
+  const self = schemaToCelType(node, isResource)?.type ?? types.dyn;
   return () => compile(text, { variables: { self } });
 };
 

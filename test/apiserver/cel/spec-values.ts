@@ -1,34 +1,38 @@
 // Converts values and types from the CEL conformance suite's JSON format to the interpreter's.
 import {
-  abstract,
+  abstractType,
   listOf,
   mapOf,
   types,
   typeOf,
   type Type,
 } from '../../../apiserver/cel/checker/types.js';
-import { Entries, Items, keyText } from '../../../apiserver/cel/interpreter/collections.js';
-import { Failure } from '../../../apiserver/cel/interpreter/error-value.js';
+import {
+  EntryMap,
+  ArrayList,
+  canonicalMapKey,
+} from '../../../apiserver/cel/interpreter/collections.js';
+import { CelError } from '../../../apiserver/cel/interpreter/error-value.js';
 import { parseDuration, parseTimestamp } from '../../../apiserver/cel/interpreter/time-parsing.js';
-import { TypeValue, Uint, type Value } from '../../../apiserver/cel/interpreter/values.js';
+import { TypeValue, Uint, type CelValue } from '../../../apiserver/cel/interpreter/values.js';
 
 /** Thrown for a case that needs a feature that Kubernetes does not enable. */
-export class NotOurs extends Error {}
+export class UnsupportedCaseError extends Error {}
 
-type Written = Readonly<Record<string, unknown>>;
+type SpecJson = Readonly<Record<string, unknown>>;
 
-const only = (written: Written): readonly [kind: string, value: unknown] => {
-  const [entry] = Object.entries(written);
+const singleEntry = (json: SpecJson): readonly [kind: string, value: unknown] => {
+  const [entry] = Object.entries(json);
   if (entry === undefined) throw new Error('an empty value');
   return entry;
 };
 
-const readable = (value: Value | Failure): Value => {
-  if (value instanceof Failure) throw new Error(value.message);
+const unwrap = (value: CelValue | CelError): CelValue => {
+  if (value instanceof CelError) throw new Error(value.message);
   return value;
 };
 
-const makeValue: Readonly<Record<string, (value: never) => Value>> = {
+const makeValue: Readonly<Record<string, (value: never) => CelValue>> = {
   int64Value: (value: string) => BigInt(value),
   uint64Value: (value: string) => new Uint(BigInt(value)),
   doubleValue: Number,
@@ -36,28 +40,28 @@ const makeValue: Readonly<Record<string, (value: never) => Value>> = {
   boolValue: (value: boolean) => value,
   nullValue: () => null,
   bytesValue: (value: string) => new Uint8Array(Buffer.from(value, 'base64')),
-  listValue: ({ values = [] }: { values?: Written[] }) => new Items(values.map(valueOf)),
-  mapValue: ({ entries = [] }: { entries?: { key: Written; value: Written }[] }) =>
-    new Entries(
+  listValue: ({ values = [] }: { values?: SpecJson[] }) => new ArrayList(values.map(valueOf)),
+  mapValue: ({ entries = [] }: { entries?: { key: SpecJson; value: SpecJson }[] }) =>
+    new EntryMap(
       new Map(
         entries.map((entry) => {
           const key = valueOf(entry.key);
-          return [keyText(key) ?? '', [key, valueOf(entry.value)] as const];
+          return [canonicalMapKey(key) ?? '', [key, valueOf(entry.value)] as const];
         }),
       ),
     ),
-  typeValue: (name: string) => new TypeValue(namedType(name) ?? abstract(name)),
+  typeValue: (name: string) => new TypeValue(namedType(name) ?? abstractType(name)),
   objectValue: ({ '@type': type, value }: { '@type': string; value: string }) => {
-    if (type.endsWith('.Timestamp')) return readable(parseTimestamp(value));
-    if (type.endsWith('.Duration')) return readable(parseDuration(value));
-    throw new NotOurs(type);
+    if (type.endsWith('.Timestamp')) return unwrap(parseTimestamp(value));
+    if (type.endsWith('.Duration')) return unwrap(parseDuration(value));
+    throw new UnsupportedCaseError(type);
   },
 };
 
-export function valueOf(written: Written): Value {
-  const [kind, value] = only(written);
+export function valueOf(json: SpecJson): CelValue {
+  const [kind, value] = singleEntry(json);
   const make = makeValue[kind];
-  if (make === undefined) throw new NotOurs(kind);
+  if (make === undefined) throw new UnsupportedCaseError(kind);
   return make(value as never); // Safe because the converter was selected by kind.
 }
 
@@ -67,7 +71,7 @@ const names: Readonly<Record<string, Type>> = {
   list: listOf(types.dyn),
   map: mapOf(types.dyn, types.dyn),
   type: typeOf(undefined),
-  optional_type: abstract('optional_type', types.dyn),
+  optional_type: abstractType('optional_type', types.dyn),
   'google.protobuf.Timestamp': types.timestamp,
   'google.protobuf.Duration': types.duration,
 };
@@ -92,18 +96,18 @@ const makeType: Readonly<Record<string, (type: never) => Type | undefined>> = {
   wellKnown: (name: string) => primitives[name],
   dyn: () => types.dyn,
   null: () => types.null,
-  listType: ({ elemType }: { elemType: Written }) => listOf(typeOfWritten(elemType)),
-  mapType: ({ keyType, valueType }: { keyType: Written; valueType: Written }) =>
-    mapOf(typeOfWritten(keyType), typeOfWritten(valueType)),
-  abstractType: ({ name, parameterTypes = [] }: { name: string; parameterTypes?: Written[] }) =>
-    abstract(name, ...parameterTypes.map(typeOfWritten)),
+  listType: ({ elemType }: { elemType: SpecJson }) => listOf(parseSpecType(elemType)),
+  mapType: ({ keyType, valueType }: { keyType: SpecJson; valueType: SpecJson }) =>
+    mapOf(parseSpecType(keyType), parseSpecType(valueType)),
+  abstractType: ({ name, parameterTypes = [] }: { name: string; parameterTypes?: SpecJson[] }) =>
+    abstractType(name, ...parameterTypes.map(parseSpecType)),
   typeParam: (name: string) => ({ kind: 'parameter', name }),
-  type: (of: Written) => typeOf(Object.keys(of).length === 0 ? undefined : typeOfWritten(of)),
+  type: (of: SpecJson) => typeOf(Object.keys(of).length === 0 ? undefined : parseSpecType(of)),
 };
 
-export function typeOfWritten(written: Written): Type {
-  const [kind, value] = only(written);
+export function parseSpecType(json: SpecJson): Type {
+  const [kind, value] = singleEntry(json);
   const made = makeType[kind]?.(value as never); // Safe because the converter was selected by kind.
-  if (made === undefined) throw new NotOurs(kind);
+  if (made === undefined) throw new UnsupportedCaseError(kind);
   return made;
 }

@@ -12,7 +12,7 @@ const variables = {
 };
 
 /** Returns the compile errors as `column: message` strings. */
-function mistakesIn(text: string): readonly string[] {
+function compileErrors(text: string): readonly string[] {
   try {
     compile(text, { variables });
     return [];
@@ -26,7 +26,7 @@ function mistakesIn(text: string): readonly string[] {
 
 describe('type inference', () => {
   const typeOf = (text: string): string | undefined =>
-    /applied to '(.*)\.\(\)'$/.exec(mistakesIn(`(${text}).getFullYear()`)[0] ?? '')?.[1];
+    /applied to '(.*)\.\(\)'$/.exec(compileErrors(`(${text}).getFullYear()`)[0] ?? '')?.[1];
 
   it.each([
     ['[]', 'list(dyn)'],
@@ -100,31 +100,31 @@ describe('type errors', () => {
       "17: expected type 'int' but found 'string'",
       "17: expected type 'int' but found 'string'",
     ],
-  ])('%s', (text, ...mistakes) => {
-    expect(mistakesIn(text)).toEqual(mistakes);
+  ])('%s', (text, ...errors) => {
+    expect(compileErrors(text)).toEqual(errors);
   });
 });
 
 describe('the checker terminates quickly on pathological input', () => {
-  const again = (count: number, start: string, step: (index: number) => string): string =>
+  const repeatStep = (count: number, start: string, step: (index: number) => string): string =>
     Array.from({ length: count }, (_, index) => step(index)).reduce(
       (text, next) => text + next,
       start,
     );
-  const doubled = again(60, '[[]]', (index) => `.map(x${index}, {x${index}: x${index}})`);
+  const doubled = repeatStep(60, '[[]]', (index) => `.map(x${index}, {x${index}: x${index}})`);
 
   it.each([
     ['exponentially nested map types', `${doubled} == ${doubled}`, []],
     [
       'exponential macro expansion',
-      again(60, 'self', () => '.optMap(v, v)'),
+      repeatStep(60, 'self', () => '.optMap(v, v)'),
       ['0: expression is too large: macros expand to more than 100000 nodes'],
     ],
-  ])('%s', (_, text, mistakes) => {
-    expect(mistakesIn(text)).toEqual(mistakes);
+  ])('%s', (_, text, errors) => {
+    expect(compileErrors(text)).toEqual(errors);
   });
 
   it('reports at most 100 errors', () => {
-    expect(mistakesIn(`[${'x,'.repeat(40_000)}]`)).toHaveLength(100);
+    expect(compileErrors(`[${'x,'.repeat(40_000)}]`)).toHaveLength(100);
   });
 });

@@ -1,52 +1,57 @@
 // Tests console control commands against several members, each with its own fault injector.
 import { describe, expect, it } from '@jest/globals';
-import { LocalLink } from '../../../apiserver/console/member-link.js';
-import { Orders } from '../../../apiserver/console/control-commands.js';
-import type { Fact } from '../../../apiserver/console/events.js';
-import { Obstacles, Trace } from '../../../store/index.js';
+import { LocalMemberLink } from '../../../apiserver/console/member-link.js';
+import { ControlCommands } from '../../../apiserver/console/control-commands.js';
+import type { ConsoleEvent } from '../../../apiserver/console/events.js';
+import { FaultInjector, Trace } from '../../../store/index.js';
 import { ManualClock } from '../../store/state/manual-clock.js';
 
 const names = ['member-1', 'member-2', 'member-3'] as const;
 
-function cluster(): { orders: Orders; obstacles: Obstacles[]; told: Fact[]; hold: () => void } {
+function cluster(): {
+  orders: ControlCommands;
+  obstacles: FaultInjector[];
+  emitted: ConsoleEvent[];
+  hold: () => void;
+} {
   const clock = new ManualClock();
-  const obstacles = names.map(() => new Obstacles(clock));
+  const obstacles = names.map(() => new FaultInjector(clock));
   const links = names.map(
     (name, at) =>
-      new LocalLink({
+      new LocalMemberLink({
         ...{ name, clock, trace: new Trace(clock), node: undefined },
         ...{ obstacles: obstacles[at], nameOf: String },
       }),
   );
-  const told: Fact[] = [];
-  const orders = new Orders(
+  const emitted: ConsoleEvent[] = [];
+  const orders = new ControlCommands(
     links,
     undefined,
     (fact) => {
-      told.push(fact);
+      emitted.push(fact);
     },
     () => clock.now(),
   );
   const [first] = obstacles;
   first?.listen({
     held: (write) => {
-      orders.hear({ type: 'held', at: 0, member: 'member-1', ...write });
+      orders.handleEvent({ type: 'held', at: 0, member: 'member-1', ...write });
     },
     released: (write) => {
-      orders.hear({ type: 'released', at: 0, member: 'member-1', ...write });
+      orders.handleEvent({ type: 'released', at: 0, member: 'member-1', ...write });
     },
   });
   return {
-    ...{ orders, obstacles, told },
+    ...{ orders, obstacles, emitted },
     hold() {
-      orders.give({ type: 'hold', gate: 'transaction', client: 'kubectl' });
-      first?.meet('write', 'kubectl/v1');
+      orders.execute({ type: 'hold', gate: 'transaction', client: 'kubectl' });
+      first?.track('write', 'kubectl/v1');
       void first?.at('transaction', 'write')?.catch(() => undefined);
     },
   };
 }
 
-const state = (member: string, now: 'gone' | 'paused' | 'runs'): Fact => ({
+const state = (member: string, now: 'gone' | 'paused' | 'runs'): ConsoleEvent => ({
   ...{ type: 'state', at: 0, member, state: now },
 });
 
@@ -56,7 +61,7 @@ describe('a paused write', () => {
     hold();
     expect(obstacles.map(({ isPatient }) => isPatient)).toEqual([true, true, true]);
     expect(obstacles.map(({ armed }) => armed)).toEqual([[], [], []]);
-    orders.give({ type: 'release', id: 'write' });
+    orders.execute({ type: 'release', id: 'write' });
     expect(obstacles.map(({ isPatient }) => isPatient)).toEqual([false, false, false]);
   });
 
@@ -65,7 +70,7 @@ describe('a paused write', () => {
     (now) => {
       const { orders, obstacles, hold } = cluster();
       hold();
-      orders.hear(state('member-1', now));
+      orders.handleEvent(state('member-1', now));
       expect(obstacles[1]?.isPatient).toBe(false);
     },
   );
@@ -73,36 +78,36 @@ describe('a paused write', () => {
 
 it('restores breakpoints on a member that restarts', () => {
   const { orders, obstacles } = cluster();
-  orders.give({ type: 'hold', gate: 'disk', client: 'kubectl' });
-  orders.hear(state('member-2', 'gone'));
+  orders.execute({ type: 'hold', gate: 'disk', client: 'kubectl' });
+  orders.handleEvent(state('member-2', 'gone'));
   obstacles[1]?.disarm('disk');
-  orders.hear(state('member-2', 'runs'));
+  orders.handleEvent(state('member-2', 'runs'));
   expect(obstacles[1]?.armed).toEqual(['disk']);
 });
 
 it('broadcasts an event when a fault is injected or healed', () => {
-  const { orders, obstacles, told } = cluster();
-  orders.give({ type: 'fault', member: 'member-2', fault: 'cut off' });
-  orders.give({ type: 'fault', member: 'member-3', fault: 'slow disk' });
+  const { orders, obstacles, emitted } = cluster();
+  orders.execute({ type: 'fault', member: 'member-2', fault: 'cut off' });
+  orders.execute({ type: 'fault', member: 'member-3', fault: 'slow disk' });
   expect([obstacles[1]?.isCutOff, obstacles[2]?.syncDelayMs]).toEqual([true, 400]);
-  orders.give({ type: 'mend', member: 'member-2' });
+  orders.execute({ type: 'mend', member: 'member-2' });
   expect(obstacles[1]?.isCutOff).toBe(false);
-  expect(told.map((fact) => (fact.type === 'state' ? `${fact.member} ${fact.state}` : ''))).toEqual(
-    ['member-2 cut off', 'member-3 slow disk', 'member-2 runs'],
-  );
+  expect(
+    emitted.map((fact) => (fact.type === 'state' ? `${fact.member} ${fact.state}` : '')),
+  ).toEqual(['member-2 cut off', 'member-3 slow disk', 'member-2 runs']);
 });
 
 it('heals the former leader by the name "leader" after leadership has moved', () => {
   const { orders, obstacles } = cluster();
-  const figures = { term: 1, saved: 1, committed: 1, applied: 1, revision: 1 };
-  const leads = (member: string): void => {
-    const pulse = { type: 'pulse', role: 'leads', heardMs: 0, patienceMs: 0, ...figures } as const;
-    orders.hear({ at: 0, member, ...pulse });
+  const progress = { term: 1, saved: 1, committed: 1, applied: 1, revision: 1 };
+  const reportLeader = (member: string): void => {
+    const pulse = { type: 'pulse', role: 'leads', heardMs: 0, patienceMs: 0, ...progress } as const;
+    orders.handleEvent({ at: 0, member, ...pulse });
   };
-  leads('member-2');
-  orders.give({ type: 'fault', member: 'leader', fault: 'cut off' });
+  reportLeader('member-2');
+  orders.execute({ type: 'fault', member: 'leader', fault: 'cut off' });
   expect(obstacles[1]?.isCutOff).toBe(true);
-  leads('member-3');
-  orders.give({ type: 'mend', member: 'leader' });
+  reportLeader('member-3');
+  orders.execute({ type: 'mend', member: 'leader' });
   expect(obstacles.map(({ isCutOff }) => isCutOff)).toEqual([false, false, false]);
 });

@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { Chronicle } from '../../../apiserver/console/event-buffer.js';
+import { EventBuffer } from '../../../apiserver/console/event-buffer.js';
 import { EventStream } from '../../../apiserver/console/event-stream.js';
-import type { Fact } from '../../../apiserver/console/events.js';
+import type { ConsoleEvent } from '../../../apiserver/console/events.js';
 import { Viewer } from './viewer.js';
 
-const chronicle = new Chronicle();
+const chronicle = new EventBuffer();
 const responses: ServerResponse[] = [];
 let server: Server;
 let viewer: Viewer;
@@ -24,12 +24,12 @@ beforeAll(async () => {
   viewer = new Viewer(new URL(`http://127.0.0.1:${port}/`), '');
 });
 afterAll(async () => {
-  viewer.leave();
+  viewer.disconnect();
   await once(server.close(), 'close');
 });
 
 const text = 'x'.repeat(100_000);
-const fact = (id: string): Fact => ({
+const largeEvent = (id: string): ConsoleEvent => ({
   type: 'answered',
   id,
   code: 200,
@@ -40,16 +40,16 @@ const fact = (id: string): Fact => ({
 
 it('a slow client does not block others and is resynchronized when it resumes', async () => {
   const slow = await viewer.look();
-  slow.answer.pause();
+  slow.response.pause();
   const quick = await viewer.look();
   for (let at = 0; at < 400; at++) {
-    chronicle.tell([fact(`${at}`)]);
+    chronicle.publish([largeEvent(`${at}`)]);
     await quick.fact('answered', ({ id }) => id === `${at}`);
   }
   expect(quick.hellos).toBe(1);
   // Although 40 MB were emitted, the backlog of the slow client is not buffered.
   expect(responses[0]?.writableLength).toBeLessThan(1_000_000);
-  slow.answer.resume();
+  slow.response.resume();
   await slow.fact('answered', ({ id }) => id === '399');
   expect(slow.hellos).toBe(2);
   expect(slow.facts.length).toBeLessThan(300);

@@ -1,14 +1,14 @@
 // Tests the key browser on a real server with many, large, compacted and forbidden keys.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { AtOnce } from '../../../apiserver/console/concurrency-limit.js';
+import { ConcurrencyLimit } from '../../../apiserver/console/concurrency-limit.js';
 import { ConsoleServer } from '../../../apiserver/console/console-server.js';
 import { keyHistory } from '../../../apiserver/console/key-history.js';
-import { Registry } from '../../../apiserver/console/key-browser.js';
+import { KeyBrowser } from '../../../apiserver/console/key-browser.js';
 import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
 import type { OpenedConsole } from '../../../apiserver/server/serving/console.js';
-import { resourcesOfKeys } from '../../../apiserver/server/serving/key-to-resource.js';
+import { createKeyToResource } from '../../../apiserver/server/serving/key-to-resource.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { Catalog } from '../../../apiserver/kinds/resource-registry.js';
+import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
 import { KeyLayout } from '../../../apiserver/storage/keys.js';
 import { connectEtcd, systemClock } from '../../../store/index.js';
 import { startStore, type Store } from '../../../store/start-store.js';
@@ -39,7 +39,7 @@ beforeAll(async () => {
   etcdUrl = `http://127.0.0.1:${port}`;
   server = await TestServer.start([`--listen-client-urls=${etcdUrl}`]);
   page = await server.server.openConsole({ port: 0, mayControl: true });
-  viewer = await Viewer.enter(page.newLink());
+  viewer = await Viewer.login(page.newLink());
 });
 afterAll(() => server.stop());
 
@@ -50,7 +50,7 @@ describe('key details', () => {
   it('include the object as YAML and its change history', async () => {
     await server.post(configmaps, configmap('told', { greeting: 'hello' }));
     const patch = { method: 'PATCH', headers: { 'Content-Type': 'application/merge-patch+json' } };
-    await server.ask(`${configmaps}/told`, { ...patch, body: '{"data":{"greeting":"bye"}}' });
+    await server.request(`${configmaps}/told`, { ...patch, body: '{"data":{"greeting":"bye"}}' });
     const { value, history } = await viewer.json<Key>(at('configmaps/default/told'));
     expect(value).toMatch(/^ {2}greeting: bye$/m);
     expect(history).toHaveLength(2);
@@ -109,7 +109,7 @@ it('a table lists an undecodable object by name', async () => {
 
 describe('too many concurrent console requests', () => {
   it('are rejected with 429 and do not block the API', async () => {
-    const lists = new AtOnce(2);
+    const lists = new ConcurrencyLimit(2);
     const ends: (() => void)[] = [];
     const list = (): Promise<void> => lists.run(() => new Promise((resolve) => ends.push(resolve)));
     const running = [list(), list()];
@@ -117,7 +117,7 @@ describe('too many concurrent console requests', () => {
     for (const end of ends) end();
     await Promise.all(running);
     const codes = Array.from({ length: 100 }, async () => (await viewer.get('/keys')).code);
-    expect(await server.ask('/api/v1/namespaces')).toMatchObject({ code: 200 });
+    expect(await server.request('/api/v1/namespaces')).toMatchObject({ code: 200 });
     expect([200, 429]).toEqual(expect.arrayContaining([...new Set(await Promise.all(codes))]));
     expect(await viewer.get('/keys')).toMatchObject({ code: 200 });
   });
@@ -127,7 +127,7 @@ describe('a historical revision', () => {
   it('returns 410 with the oldest available revision once compacted', async () => {
     const { revision } = await viewer.json<Keys>('/keys');
     await server.post(configmaps, configmap('later'));
-    await viewer.give({ type: 'compact', revision: revision + 1 });
+    await viewer.sendCommand({ type: 'compact', revision: revision + 1 });
     const { code, text } = await viewer.get(`/keys?revision=${revision}`);
     expect(code).toBe(410);
     expect(JSON.parse(text)).toEqual({
@@ -188,7 +188,7 @@ describe('a prefix with 100,000 keys', () => {
   it('is listed completely in pages, as are the keys after it', async () => {
     const names = new Set<string>();
     let pages = 0;
-    for await (const { count, keys } of new Registry(store.kv, '/registry').keys(0, () => true)) {
+    for await (const { count, keys } of new KeyBrowser(store.kv, '/registry').keys(0, () => true)) {
       expect(count).toBe(100_001);
       expect(keys.length).toBeLessThanOrEqual(2_000);
       for (const { key } of keys) names.add(key);
@@ -214,32 +214,37 @@ describe('a viewer with limited permissions', () => {
   it('sees no keys, changes or requests of other resources', async () => {
     const { recorded, link } = server.server;
     const store = await connectEtcd({ endpoints: [etcdUrl] });
-    const resourceOf = resourcesOfKeys(new Catalog(builtInResources(kinds)), new KeyLayout());
+    const resourceOf = createKeyToResource(
+      new ResourceRegistry(builtInResources(kinds)),
+      new KeyLayout(),
+    );
     const ada = { name: 'ada', uid: '', groups: [], extra: {} };
     const restricted = await ConsoleServer.listen({
       ...{ port: 0, store, keyRoot: '/registry', links: [link], clock: systemClock },
       users: { authorizer, resourceOf, userOfToken: async () => Promise.resolve(ada) },
-      ...{ mayControl: true, remembers: false },
+      ...{ mayControl: true, alwaysRecord: false },
     });
-    const { url } = await Viewer.enter(restricted.newLink());
-    const theirs = await Viewer.enter(new URL('/?token=ada', url).href);
-    const sight = await theirs.look();
+    const { url } = await Viewer.login(restricted.newLink());
+    const theirs = await Viewer.login(new URL('/?token=ada', url).href);
+    const stream = await theirs.look();
     await server.post('/api/v1/namespaces/default/secrets', {
       ...configmap('hid'),
       kind: 'Secret',
     });
     await server.post(configmaps, configmap('open'));
-    await sight.fact('changed', ({ changes }) => changes.some(({ key }) => key.endsWith('/open')));
-    const told = JSON.stringify(sight.facts);
-    expect(told).not.toContain('secrets');
-    expect(told).not.toContain('system:masters');
+    await stream.fact('changed', ({ changes }) => changes.some(({ key }) => key.endsWith('/open')));
+    const serializedEvents = JSON.stringify(stream.facts);
+    expect(serializedEvents).not.toContain('secrets');
+    expect(serializedEvents).not.toContain('system:masters');
     const { keys } = await theirs.json<Keys>('/keys');
     expect(new Set(keys.flat().map(({ key }) => key.split('/')[2]))).toEqual(
       new Set(['configmaps']),
     );
     expect(await theirs.get(at('secrets/default/hid'))).toMatchObject({ code: 404 });
-    expect(await theirs.give({ type: 'mend', member: recorded.name })).toMatchObject({ code: 403 });
-    theirs.leave();
+    expect(await theirs.sendCommand({ type: 'mend', member: recorded.name })).toMatchObject({
+      code: 403,
+    });
+    theirs.disconnect();
     await restricted.close();
     await store.close();
   });

@@ -1,7 +1,7 @@
 // Tests which requests of a busy server are recorded for the console.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Recorder } from '../../../apiserver/console/recorder.js';
-import type { Fact } from '../../../apiserver/console/events.js';
+import type { ConsoleEvent } from '../../../apiserver/console/events.js';
 import { Trace } from '../../../store/index.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
 import { ManualClock } from '../../store/state/manual-clock.js';
@@ -12,10 +12,15 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-function recorded(): { clock: ManualClock; trace: Trace; facts: Fact[]; stop: () => void } {
+function startRecorder(): {
+  clock: ManualClock;
+  trace: Trace;
+  facts: ConsoleEvent[];
+  stop: () => void;
+} {
   const clock = new ManualClock();
   const trace = new Trace(clock);
-  const facts: Fact[] = [];
+  const facts: ConsoleEvent[] = [];
   const recorder = new Recorder(
     { ...{ name: 'one', clock, trace, node: undefined }, obstacles: undefined, nameOf: String },
     (some) => {
@@ -30,7 +35,7 @@ function recorded(): { clock: ManualClock; trace: Trace; facts: Fact[]; stop: ()
   };
 }
 
-const come = (
+const receiveRequest = (
   trace: Trace,
   id: string,
   userAgent = 'controller',
@@ -39,12 +44,12 @@ const come = (
   trace.mark?.('received', { id, method: 'GET', path: '/api/v1/pods', search, userAgent });
 
 it('records 50 requests per second in detail and only counts the rest', () => {
-  const { clock, trace, facts, stop } = recorded();
+  const { clock, trace, facts, stop } = startRecorder();
   clock.advance(1_000);
-  const followed = Array.from({ length: 200 }, (_, index) => come(trace, `r${index}`));
+  const followed = Array.from({ length: 200 }, (_, index) => receiveRequest(trace, `r${index}`));
   expect(followed.filter((isFollowed) => isFollowed === true)).toHaveLength(50);
   clock.advance(1_000);
-  come(trace, 'next');
+  receiveRequest(trace, 'next');
   clock.advance(100);
   expect(facts.filter(({ type }) => type === 'request')).toHaveLength(51);
   expect(facts.find(({ type }) => type === 'rate')).toMatchObject({ requests: 200, followed: 50 });
@@ -53,36 +58,36 @@ it('records 50 requests per second in detail and only counts the rest', () => {
 });
 
 it('limits the number of recorded watches', () => {
-  const { trace, stop } = recorded();
+  const { trace, stop } = startRecorder();
   const followed = Array.from({ length: 500 }, (_, index) =>
-    come(trace, `w${index}`, 'anybody', 'watch=1'),
+    receiveRequest(trace, `w${index}`, 'anybody', 'watch=1'),
   );
   expect(followed.filter((isFollowed) => isFollowed === true)).toHaveLength(100);
   stop();
 });
 
 it('records kubectl requests and watches even above the sampling limit', () => {
-  const { trace, stop } = recorded();
-  for (let index = 0; index < 200; index++) come(trace, `r${index}`);
-  expect(come(trace, 'mine', 'kubectl/v1.36.0')).toBe(true);
-  expect(come(trace, 'watch', 'controller', 'watch=1')).toBe(true);
-  expect(come(trace, 'theirs')).toBe(false);
+  const { trace, stop } = startRecorder();
+  for (let index = 0; index < 200; index++) receiveRequest(trace, `r${index}`);
+  expect(receiveRequest(trace, 'mine', 'kubectl/v1.36.0')).toBe(true);
+  expect(receiveRequest(trace, 'watch', 'controller', 'watch=1')).toBe(true);
+  expect(receiveRequest(trace, 'theirs')).toBe(false);
   stop();
 });
 
 it('records the fields set by defaulting and admission, but no Secret values', async () => {
-  const facts: Fact[] = [];
-  let hear: () => void = () => undefined;
+  const facts: ConsoleEvent[] = [];
+  let onEvents: () => void = () => undefined;
   const stop = server.server.link.follow((some) => {
     facts.push(...some);
-    hear();
+    onEvents();
   });
   const ended = (id: string): Promise<void> =>
     new Promise((resolve) => {
-      hear = () => {
+      onEvents = () => {
         if (facts.some((fact) => fact.type === 'ended' && fact.id === id)) resolve();
       };
-      hear();
+      onEvents();
     });
   await server.post(configmaps, configmap('told'), { 'Audit-Id': 'plain' });
   await ended('plain');
@@ -97,9 +102,9 @@ it('records the fields set by defaulting and admission, but no Secret values', a
   const path = '/api/v1/namespaces/default/secrets';
   await server.post(path, secret, { 'Audit-Id': 'secret' });
   await ended('secret');
-  const told = JSON.stringify(facts);
-  expect(told).toContain('/registry/secrets/default/hidden');
-  expect(told).not.toContain('sesame');
-  expect(told).not.toContain(Buffer.from('sesame').toString('base64'));
+  const serializedEvents = JSON.stringify(facts);
+  expect(serializedEvents).toContain('/registry/secrets/default/hidden');
+  expect(serializedEvents).not.toContain('sesame');
+  expect(serializedEvents).not.toContain(Buffer.from('sesame').toString('base64'));
   stop();
 });

@@ -1,6 +1,6 @@
 // Tests permissions that change while a viewer is connected.
 import { expect, it } from '@jest/globals';
-import { Sight } from '../../../apiserver/console/viewer-permissions.js';
+import { ViewerPermissions } from '../../../apiserver/console/viewer-permissions.js';
 import { ManualClock } from '../../store/state/manual-clock.js';
 
 const ada = { name: 'ada', uid: '', groups: [], extra: {} };
@@ -17,15 +17,15 @@ it.each(['at once', 'later'])(
         return when === 'later' ? Promise.resolve(verdict) : verdict;
       },
     };
-    const sight = new Sight({ authorizer, resourceOf }, () => clock.monotonic());
-    const look = async (): Promise<boolean | undefined> => {
-      sight.of(ada)?.('/registry/pods/default/web');
+    const sight = new ViewerPermissions({ authorizer, resourceOf }, () => clock.monotonic());
+    const canReadPod = async (): Promise<boolean | undefined> => {
+      sight.keyFilter(ada)?.('/registry/pods/default/web');
       await new Promise(setImmediate);
-      return sight.of(ada)?.('/registry/pods/default/web');
+      return sight.keyFilter(ada)?.('/registry/pods/default/web');
     };
-    expect(await look()).toBe(true);
+    expect(await canReadPod()).toBe(true);
     allowed = false;
     clock.advance(10_000);
-    expect(await look()).toBe(false);
+    expect(await canReadPod()).toBe(false);
   },
 );

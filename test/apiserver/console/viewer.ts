@@ -1,9 +1,9 @@
 // A console client for tests. It opens the login link, keeps the session cookie, reads the event
 // stream and sends control commands.
 import { request, type IncomingMessage } from 'node:http';
-import type { Fact, Order } from '../../../apiserver/console/events.js';
+import type { ConsoleEvent, ControlCommand } from '../../../apiserver/console/events.js';
 
-export interface PageAnswer {
+export interface ConsoleResponse {
   readonly code: number;
   readonly headers: IncomingMessage['headers'];
   readonly text: string;
@@ -21,102 +21,104 @@ export class Viewer {
     this.#cookie = cookie;
   }
 
-  static async enter(link: string): Promise<Viewer> {
-    const { code, headers, text } = await ask(new URL(link));
+  static async login(link: string): Promise<Viewer> {
+    const { code, headers, text } = await requestConsole(new URL(link));
     const [cookie = ''] = headers['set-cookie'] ?? [];
     if (code !== 303 || cookie === '') throw new Error(`login failed: ${code} ${text}`);
     return new Viewer(new URL('/', link), cookie.split(';')[0] ?? '');
   }
 
-  get(path: string, headers: Headers = {}): Promise<PageAnswer> {
-    return ask(new URL(path, this.url), { headers: { cookie: this.#cookie, ...headers } });
+  get(path: string, headers: Headers = {}): Promise<ConsoleResponse> {
+    return requestConsole(new URL(path, this.url), {
+      headers: { cookie: this.#cookie, ...headers },
+    });
   }
 
   async json<T>(path: string): Promise<T> {
     return JSON.parse((await this.get(path)).text) as T; // Safe because tests assert on the result.
   }
 
-  give(order: Order | object | null): Promise<PageAnswer> {
+  sendCommand(command: ControlCommand | object | null): Promise<ConsoleResponse> {
     const headers = { cookie: this.#cookie, 'content-type': 'application/json' };
-    return ask(new URL('/orders', this.url), {
+    return requestConsole(new URL('/orders', this.url), {
       method: 'POST',
       headers,
-      body: JSON.stringify(order),
+      body: JSON.stringify(command),
     });
   }
 
   /** Requests the event stream and returns the response, which may be an error. */
-  async askToLook(): Promise<IncomingMessage> {
-    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+  async requestStream(): Promise<IncomingMessage> {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(new URL('/events', this.url), { headers: { cookie: this.#cookie } }, resolve)
         .once('error', reject)
         .end();
     });
-    this.#ends.push(() => answer.destroy());
-    return answer;
+    this.#ends.push(() => response.destroy());
+    return response;
   }
 
   /** Opens the event stream and resolves after the hello message. */
-  async look(): Promise<Sight> {
-    const answer = await this.askToLook();
-    const sight = new Sight(answer);
-    await sight.until(() => sight.hello !== undefined);
-    return sight;
+  async look(): Promise<ViewerStream> {
+    const response = await this.requestStream();
+    const stream = new ViewerStream(response);
+    await stream.until(() => stream.hello !== undefined);
+    return stream;
   }
 
   /** Opens the event stream and stops reading it. */
-  async stare(): Promise<IncomingMessage> {
-    const { answer } = await this.look();
-    return answer.pause();
+  async openPausedStream(): Promise<IncomingMessage> {
+    const { response } = await this.look();
+    return response.pause();
   }
 
-  leave(): void {
+  disconnect(): void {
     for (const end of this.#ends.splice(0)) end();
   }
 }
 
 /** Collects the events received on one stream. */
-export class Sight {
-  readonly answer: IncomingMessage;
-  readonly facts: Fact[] = [];
+export class ViewerStream {
+  readonly response: IncomingMessage;
+  readonly facts: ConsoleEvent[] = [];
   hello: Record<string, unknown> | undefined;
   hellos = 0;
   #text = '';
   #waiting: (() => void)[] = [];
 
-  constructor(answer: IncomingMessage) {
-    this.answer = answer;
-    answer.on('error', () => undefined);
-    answer.setEncoding('utf8').on('data', (text: string) => {
+  constructor(response: IncomingMessage) {
+    this.response = response;
+    response.on('error', () => undefined);
+    response.setEncoding('utf8').on('data', (text: string) => {
       const events = (this.#text + text).split('\n\n');
       this.#text = events.pop() ?? '';
-      for (const event of events) this.#hear(event);
+      for (const event of events) this.#handleMessage(event);
       for (const look of [...this.#waiting]) look();
     });
   }
 
   /** Resolves once the condition holds. It is checked after each chunk. */
-  until(isSo: () => boolean): Promise<void> {
+  until(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
-      const look = (): void => {
-        if (!isSo()) return;
-        this.#waiting = this.#waiting.filter((each) => each !== look);
+      const check = (): void => {
+        if (!condition()) return;
+        this.#waiting = this.#waiting.filter((each) => each !== check);
         resolve();
       };
-      this.#waiting.push(look);
-      look();
+      this.#waiting.push(check);
+      check();
     });
   }
 
-  async fact<Type extends Fact['type']>(
+  async fact<Type extends ConsoleEvent['type']>(
     type: Type,
-    isIt: (fact: Extract<Fact, { type: Type }>) => boolean = () => true,
-  ): Promise<Extract<Fact, { type: Type }>> {
-    const find = (): Extract<Fact, { type: Type }> | undefined =>
+    predicate: (fact: Extract<ConsoleEvent, { type: Type }>) => boolean = () => true,
+  ): Promise<Extract<ConsoleEvent, { type: Type }>> {
+    const find = (): Extract<ConsoleEvent, { type: Type }> | undefined =>
       this.facts.find(
-        (fact): fact is Extract<Fact, { type: Type }> =>
+        (fact): fact is Extract<ConsoleEvent, { type: Type }> =>
           // Safe because the type field was just checked.
-          fact.type === type && isIt(fact as Extract<Fact, { type: Type }>),
+          fact.type === type && predicate(fact as Extract<ConsoleEvent, { type: Type }>),
       );
     await this.until(() => find() !== undefined);
     const found = find();
@@ -124,7 +126,7 @@ export class Sight {
     return found;
   }
 
-  #hear(event: string): void {
+  #handleMessage(event: string): void {
     const [, name = '', data = ''] = /^event: (\w+)\ndata: (.*)$/.exec(event) ?? [];
     if (name === 'hello') {
       // Safe because the hello message is a JSON object.
@@ -132,19 +134,19 @@ export class Sight {
       this.hellos++;
     } else if (name === 'facts') {
       // Safe because the server sends this type.
-      for (const fact of JSON.parse(data) as Fact[]) this.facts.push(fact);
+      for (const fact of JSON.parse(data) as ConsoleEvent[]) this.facts.push(fact);
     }
   }
 }
 
-export function ask(
+export function requestConsole(
   url: URL,
   {
     method = 'GET',
     headers = {},
     body,
   }: { method?: string; headers?: Headers; body?: string } = {},
-): Promise<PageAnswer> {
+): Promise<ConsoleResponse> {
   return new Promise((resolve, reject) => {
     const sent = request(url, { method, headers, agent: false }, (response) => {
       let text = '';

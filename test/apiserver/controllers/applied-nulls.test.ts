@@ -2,8 +2,8 @@
 // it.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Ask } from '../../support/rest-fixture.js';
-import { CustomDesk, definition, specOf } from './definitions.js';
+import type { TestRequest } from '../../support/rest-fixture.js';
+import { CrdFixture, crd, specOf } from './definitions.js';
 
 const types: Readonly<Record<string, readonly [JsonObject, JsonObject | string | string[]]>> = {
   text: [{ type: 'string' }, 'a'],
@@ -18,35 +18,35 @@ const properties = Object.fromEntries(
   ]),
 );
 
-let desk: CustomDesk;
+let fixture: CrdFixture;
 beforeEach(async () => {
-  desk = await new CustomDesk().open();
-  await desk.define(
-    definition([{ schema: specOf({ ...properties, filled: { type: 'string', default: 'x' } }) }]),
+  fixture = await new CrdFixture().open();
+  await fixture.createCrd(
+    crd([{ schema: specOf({ ...properties, filled: { type: 'string', default: 'x' } }) }]),
   );
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
-const applied = (spec: JsonObject): Ask => ({
-  ...desk.widget('a', spec),
+const applyRequest = (spec: JsonObject): TestRequest => ({
+  ...fixture.widget('a', spec),
   query: 'fieldManager=me',
   contentType: 'application/apply-patch+yaml',
 });
 const specAfter = async (spec: JsonObject): Promise<unknown> =>
-  (await desk.ask('patch', applied(spec))).object['spec'];
+  (await fixture.request('patch', applyRequest(spec))).object['spec'];
 
 describe('applying null', () => {
   for (const [name, [, value]] of Object.entries(types)) {
     it(`to a nullable ${name} stores null`, async () => {
       const field = `${name}OrNull`;
-      await desk.ask('patch', applied({ [field]: value }));
+      await fixture.request('patch', applyRequest({ [field]: value }));
       expect(await specAfter({ [field]: null })).toEqual({ [field]: null, filled: 'x' });
     });
 
     it(`to a non-nullable ${name} is rejected`, async () => {
-      await desk.ask('patch', applied({ [name]: value }));
-      const refused = await desk.refusal('patch', applied({ [name]: null }));
-      expect([refused.code, refused.message]).toEqual([
+      await fixture.request('patch', applyRequest({ [name]: value }));
+      const rejection = await fixture.refusal('patch', applyRequest({ [name]: null }));
+      expect([rejection.code, rejection.message]).toEqual([
         422,
         expect.stringMatching(`spec.${name} in body must be of type \\w+: "null"`),
       ]);
@@ -55,12 +55,12 @@ describe('applying null', () => {
   }
 
   it('to a field with a default stores the default', async () => {
-    await desk.ask('patch', applied({ filled: 'y' }));
+    await fixture.request('patch', applyRequest({ filled: 'y' }));
     expect(await specAfter({ filled: null })).toEqual({ filled: 'x' });
   });
 
   it('is not the same as applying an empty map', async () => {
-    await desk.ask('patch', applied({ map: { a: 'b' } }));
+    await fixture.request('patch', applyRequest({ map: { a: 'b' } }));
     expect(await specAfter({ map: {} })).toEqual({ map: {}, filled: 'x' });
   });
 });

@@ -4,9 +4,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { combined } from '../../../apiserver/controllers/cluster-authentication-trust.js';
+import { mergeAuthenticationInfo } from '../../../apiserver/controllers/cluster-authentication-trust.js';
 import type { Cluster } from '../../../apiserver/index.js';
-import { createAuthority } from '../../../apiserver/pki/certificates.js';
+import { createCa } from '../../../apiserver/pki/certificates.js';
 import { start } from '../../support/cluster-in-process.js';
 
 type Data = Readonly<Record<string, string>>;
@@ -18,21 +18,21 @@ const ref = {
 };
 const year = (from: number) => ({ notBeforeMs: Date.UTC(from), notAfterMs: Date.UTC(from + 20) });
 
-async function until(cluster: Cluster, isSo: (data: Data) => boolean): Promise<Data> {
+async function until(cluster: Cluster, predicate: (data: Data) => boolean): Promise<Data> {
   for (;;) {
     const found = await cluster
       .client()
       .get<{ data: Data }>(ref)
       .catch(() => undefined);
-    if (found !== undefined && isSo(found.data)) return found.data;
+    if (found !== undefined && predicate(found.data)) return found.data;
     await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
 it('publishes the CA bundles and request header settings, and restores them after a change', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'frontdesk-proxy-'));
-  const requestheaderClientCaFile = join(folder, 'proxy.pem');
-  const proxy = createAuthority('proxy-ca', year(2020)).certificate;
+  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-proxy-'));
+  const requestheaderClientCaFile = join(dir, 'proxy.pem');
+  const proxy = createCa('proxy-ca', year(2020)).certificate;
   await writeFile(requestheaderClientCaFile, proxy);
   const cluster = await start({ requestheaderClientCaFile, requestheaderAllowedNames: ['front'] });
   const first = await until(cluster, () => true);
@@ -47,9 +47,9 @@ it('publishes the CA bundles and request header settings, and restores them afte
   });
   expect(new X509Certificate(first['client-ca-file'] ?? '').ca).toBe(true);
   // The CA of another server is retained until it expires.
-  const other = createAuthority('other-ca', year(2020)).certificate;
-  const old = createAuthority('old-ca', year(2000)).certificate;
-  const withdrawn = createAuthority('frontdesk-ca', year(2020)).certificate;
+  const other = createCa('other-ca', year(2020)).certificate;
+  const old = createCa('old-ca', year(2000)).certificate;
+  const withdrawn = createCa('frontdesk-ca', year(2020)).certificate;
   await cluster
     .client()
     .patch(ref, { data: { 'client-ca-file': other + old + withdrawn, odd: 'x' } });
@@ -57,14 +57,14 @@ it('publishes the CA bundles and request header settings, and restores them afte
   expect(second['client-ca-file']).toBe(other + (first['client-ca-file'] ?? ''));
   await cluster.client().delete(ref);
   expect(await until(cluster, () => true)).toEqual(first);
-  await rm(folder, { recursive: true });
+  await rm(dir, { recursive: true });
 });
 
 it('yields while merging a bundle with many invalid certificates', () => {
   const block = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
-  const there = { 'client-ca-file': block.repeat(10_000) };
-  const own = createAuthority('own-ca', year(2020)).certificate;
-  const steps = combined(there, { 'client-ca-file': own }, Date.UTC(2026));
+  const existing = { 'client-ca-file': block.repeat(10_000) };
+  const own = createCa('own-ca', year(2020)).certificate;
+  const steps = mergeAuthenticationInfo(existing, { 'client-ca-file': own }, Date.UTC(2026));
   let count = 1;
   let step = steps.next();
   for (; step.done !== true; step = steps.next()) count++;

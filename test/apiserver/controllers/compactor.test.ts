@@ -1,19 +1,22 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { compactEveryMs, startCompactor } from '../../../apiserver/controllers/compactor.js';
+import {
+  defaultCompactionIntervalMs,
+  startCompactor,
+} from '../../../apiserver/controllers/compactor.js';
 import { openInMemoryStore } from '../../support/in-memory-store.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const nextTick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-let desk: Desk;
+let fixture: CompactorFixture;
 beforeEach(() => {
-  desk = new Desk();
+  fixture = new CompactorFixture();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 const encoder = new TextEncoder();
 
-class Desk {
+class CompactorFixture {
   readonly clock = new SteppedClock(1_700_000_000_000);
   readonly store = openInMemoryStore(this.clock);
   readonly lifetime = new AbortController();
@@ -26,12 +29,12 @@ class Desk {
   }
 
   async settle(): Promise<void> {
-    for (let i = 0; i < 20; i++) await turn();
+    for (let i = 0; i < 20; i++) await nextTick();
   }
 
   /** Advances the clock by one compaction interval and returns the compacted revision. */
   async round(): Promise<number> {
-    this.clock.advance(compactEveryMs);
+    this.clock.advance(defaultCompactionIntervalMs);
     await this.settle();
     return (await this.store.status()).compactRevision;
   }
@@ -43,52 +46,52 @@ class Desk {
 }
 
 it('retains five minutes of history, even after an idle period', async () => {
-  const { clock, store, lifetime } = desk;
-  await desk.write();
+  const { clock, store, lifetime } = fixture;
+  await fixture.write();
   startCompactor(store, clock, lifetime.signal);
-  await desk.settle();
+  await fixture.settle();
   const { revision: first } = await store.status();
-  await desk.write();
-  expect(await desk.round()).toBe(first);
+  await fixture.write();
+  expect(await fixture.round()).toBe(first);
   for (let idle = 0; idle < 3; idle++) {
     const { revision } = await store.status();
-    expect(await desk.round()).toBe(revision);
+    expect(await fixture.round()).toBe(revision);
   }
-  const last = await desk.write();
-  const before = await desk.round();
+  const last = await fixture.write();
+  const before = await fixture.round();
   expect(before).toBeLessThan(last);
-  expect(await desk.round()).toBeGreaterThanOrEqual(last);
+  expect(await fixture.round()).toBeGreaterThanOrEqual(last);
 });
 
 it('coordinates with other servers through compact_rev_key', async () => {
-  const { clock, store, lifetime } = desk;
+  const { clock, store, lifetime } = fixture;
   for (let server = 0; server < 3; server++) startCompactor(store, clock, lifetime.signal);
-  await desk.settle();
+  await fixture.settle();
   const { revision: first } = await store.status();
-  await desk.write();
-  expect(await desk.round()).toBe(first);
+  await fixture.write();
+  expect(await fixture.round()).toBe(first);
   const { kvs } = await store.range({ key: encoder.encode('compact_rev_key') });
   // Two rounds have run across all servers. The value is the last compacted revision.
   expect(kvs[0]).toMatchObject({ version: 2, value: encoder.encode(String(first)) });
 });
 
 it('resumes from compact_rev_key on a server that starts later', async () => {
-  const { clock, store, lifetime } = desk;
+  const { clock, store, lifetime } = fixture;
   startCompactor(store, clock, lifetime.signal);
-  await desk.settle();
-  await desk.write();
-  await desk.round();
+  await fixture.settle();
+  await fixture.write();
+  await fixture.round();
   const { compactRevision } = await store.status();
   startCompactor(store, clock, lifetime.signal);
-  await desk.settle();
+  await fixture.settle();
   expect((await store.status()).compactRevision).toBe(compactRevision);
 });
 
 it('never compacts when the interval is 0', async () => {
-  const { clock, store, lifetime } = desk;
+  const { clock, store, lifetime } = fixture;
   startCompactor(store, clock, lifetime.signal, 0);
-  const written = await desk.write();
-  await desk.round();
-  await desk.round();
+  const written = await fixture.write();
+  await fixture.round();
+  await fixture.round();
   expect((await store.status()).revision).toBe(written);
 });

@@ -1,22 +1,22 @@
 // Tests custom resources from creation to deletion at the REST layer, without HTTP.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { CustomDesk, definition, specOf } from './definitions.js';
+import { CrdFixture, crd, specOf } from './definitions.js';
 
-let desk: CustomDesk;
+let fixture: CrdFixture;
 beforeEach(async () => {
-  desk = await new CustomDesk().open();
+  fixture = await new CrdFixture().open();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 const size = specOf({ size: { type: 'integer', minimum: 1 } });
 const widgets = { group: 'example.com', resource: 'widgets' };
 const merge = 'application/merge-patch+json';
 
 const patch = async (name: string, body: JsonObject, subresource?: string): Promise<JsonObject> => {
-  const where = { ...desk.widget(name), body, contentType: merge };
-  const asked = subresource === undefined ? where : { ...where, subresource };
-  return (await desk.ask('patch', asked)).object;
+  const where = { ...fixture.widget(name), body, contentType: merge };
+  const patchRequest = subresource === undefined ? where : { ...where, subresource };
+  return (await fixture.request('patch', patchRequest)).object;
 };
 
 describe('a custom resource', () => {
@@ -25,19 +25,19 @@ describe('a custom resource', () => {
       '{"__proto__": {"type": "object", "default": {}, "properties": {"x": {"type": "integer", "default": 1}}},' +
         '"constructor": {"type": "string", "default": "c"}}',
     ) as JsonObject;
-    await desk.define(definition([{ schema: specOf(strange) }]));
-    const { spec } = await desk.create(desk.widget('a', {}));
+    await fixture.createCrd(crd([{ schema: specOf(strange) }]));
+    const { spec } = await fixture.create(fixture.widget('a', {}));
     expect(JSON.stringify(spec)).toBe('{"__proto__":{"x":1},"constructor":"c"}');
     expect(({} as JsonObject)['x']).toBeUndefined();
   });
 
   it('is pruned and defaulted, and increments its generation on spec changes', async () => {
     const schema = specOf({ size: { type: 'integer' }, color: { type: 'string', default: 'red' } });
-    await desk.define(definition([{ schema, subresources: { status: {} } }]));
-    const made = await desk.create(desk.widget('a', { size: 1, extra: true }));
+    await fixture.createCrd(crd([{ schema, subresources: { status: {} } }]));
+    const made = await fixture.create(fixture.widget('a', { size: 1, extra: true }));
     expect(made['spec']).toEqual({ size: 1, color: 'red' });
     expect(made.metadata.generation).toBe(1);
-    expect(desk.warnings).toContain('unknown field "spec.extra"');
+    expect(fixture.warnings).toContain('unknown field "spec.extra"');
     expect(await patch('a', { metadata: { labels: { a: 'b' } } })).toMatchObject({
       metadata: { generation: 1 },
     });
@@ -48,14 +48,14 @@ describe('a custom resource', () => {
     const schema = {
       properties: { status: { type: 'object', properties: { on: { type: 'boolean' } } } },
     };
-    await desk.define(definition([{ schema, subresources: { status: {} } }]));
-    await desk.create({
-      ...desk.widget('a'),
-      body: { ...(desk.widget('a').body as JsonObject), status: { on: true } },
+    await fixture.createCrd(crd([{ schema, subresources: { status: {} } }]));
+    await fixture.create({
+      ...fixture.widget('a'),
+      body: { ...(fixture.widget('a').body as JsonObject), status: { on: true } },
     });
-    expect((await desk.get(desk.widget('a')))['status']).toBeUndefined();
+    expect((await fixture.get(fixture.widget('a')))['status']).toBeUndefined();
     await patch('a', { status: { on: true } });
-    expect((await desk.get(desk.widget('a')))['status']).toBeUndefined();
+    expect((await fixture.get(fixture.widget('a')))['status']).toBeUndefined();
     const set = await patch(
       'a',
       { status: { on: true }, metadata: { labels: { a: 'b' } } },
@@ -63,8 +63,8 @@ describe('a custom resource', () => {
     );
     expect(set).toMatchObject({ status: { on: true }, metadata: { generation: 1 } });
     expect((set['metadata'] as JsonObject)['labels']).toBeUndefined();
-    await desk.redefine('widgets.example.com', {
-      versions: definition([{ schema }]).spec['versions'],
+    await fixture.patchCrd('widgets.example.com', {
+      versions: crd([{ schema }]).spec['versions'],
     });
     expect(await patch('a', { status: { on: false } })).toMatchObject({
       status: { on: false },
@@ -79,50 +79,50 @@ describe('a custom resource', () => {
     });
     const versions = (spec: number): JsonObject[] => {
       const schema = { properties: { spec: number(spec), status: number(10) } };
-      const made = definition([{ schema, subresources: { status: {} } }]);
+      const made = crd([{ schema, subresources: { status: {} } }]);
       // Safe because the helper builds an array of objects.
       return made.spec['versions'] as JsonObject[];
     };
-    await desk.define(definition([], {}, { versions: versions(10) }));
-    await desk.create(desk.widget('a', { num: 10 }));
-    await desk.redefine('widgets.example.com', { versions: versions(5) });
+    await fixture.createCrd(crd([], {}, { versions: versions(10) }));
+    await fixture.create(fixture.widget('a', { num: 10 }));
+    await fixture.patchCrd('widgets.example.com', { versions: versions(5) });
     expect(await patch('a', { status: { num: 10 } }, 'status')).toMatchObject({
       spec: { num: 10 },
       status: { num: 10 },
     });
-    const refused = async (status: unknown): Promise<string> => {
+    const rejection = async (status: unknown): Promise<string> => {
       const body = { status };
-      const where = { ...desk.widget('a'), subresource: 'status', contentType: merge, body };
-      return (await desk.refusal('patch', where)).message;
+      const where = { ...fixture.widget('a'), subresource: 'status', contentType: merge, body };
+      return (await fixture.refusal('patch', where)).message;
     };
     const invalid = 'Widget.example.com "a" is invalid: status';
-    expect(await refused({ num: 15 })).toBe(
+    expect(await rejection({ num: 15 })).toBe(
       `${invalid}.num: Invalid value: 15: num in body should be less than or equal to 10`,
     );
-    expect(await refused('up')).toBe(
+    expect(await rejection('up')).toBe(
       `${invalid}: Invalid value: "string":  in body must be of type object: "string"`,
     );
   });
 
   it('gets 422 for the wrong kind and 400 for the wrong API version', async () => {
-    await desk.define(definition([{ schema: size, subresources: { status: {} } }]));
+    await fixture.createCrd(crd([{ schema: size, subresources: { status: {} } }]));
     const other = { apiVersion: 'example.com/v1', kind: 'Other', metadata: { name: 'a' } };
     const message =
       'Other.example.com "a" is invalid: kind: Invalid value: "Other": must be Widget';
-    const refused = await desk.refusal('create', { ...desk.widget('a'), body: other });
-    expect([refused.code, refused.message]).toEqual([422, message]);
-    expect(refused.details).toMatchObject({ kind: 'Other', group: 'example.com' });
-    const { metadata } = await desk.create(desk.widget('a', { size: 1 }));
-    const put = { ...desk.widget('a'), body: { ...other, metadata } };
-    expect((await desk.refusal('update', put)).message).toBe(message);
-    const patched = { ...desk.widget('a'), contentType: merge, body: { kind: 'Other' } };
-    expect((await desk.refusal('patch', patched)).message).toBe(message);
+    const rejection = await fixture.refusal('create', { ...fixture.widget('a'), body: other });
+    expect([rejection.code, rejection.message]).toEqual([422, message]);
+    expect(rejection.details).toMatchObject({ kind: 'Other', group: 'example.com' });
+    const { metadata } = await fixture.create(fixture.widget('a', { size: 1 }));
+    const put = { ...fixture.widget('a'), body: { ...other, metadata } };
+    expect((await fixture.refusal('update', put)).message).toBe(message);
+    const patched = { ...fixture.widget('a'), contentType: merge, body: { kind: 'Other' } };
+    expect((await fixture.refusal('patch', patched)).message).toBe(message);
     // The status subresource ignores everything but the status.
-    expect(await desk.ask('update', { ...put, subresource: 'status' })).toMatchObject({
+    expect(await fixture.request('update', { ...put, subresource: 'status' })).toMatchObject({
       object: { kind: 'Widget', spec: { size: 1 } },
     });
-    const late = { ...desk.widget('b'), body: { ...other, apiVersion: 'example.com/v2' } };
-    expect(await desk.refusal('create', late)).toMatchObject({
+    const late = { ...fixture.widget('b'), body: { ...other, apiVersion: 'example.com/v2' } };
+    expect(await fixture.refusal('create', late)).toMatchObject({
       code: 400,
       message:
         'the API version in the data (example.com/v2) does not match the expected API version (example.com/v1)',
@@ -133,11 +133,11 @@ describe('a custom resource', () => {
     const item = { type: 'object', required: ['name'], properties: { name: { type: 'string' } } };
     const bars = { type: 'array', items: item };
     const schema = specOf({ size: { type: 'integer', minimum: 1 }, bars }, { required: ['port'] });
-    await desk.define(definition([{ schema }]));
-    const refused = await desk.refusal('create', desk.widget('a', { size: 0, bars: [{}] }));
-    expect(refused.code).toBe(422);
+    await fixture.createCrd(crd([{ schema }]));
+    const rejection = await fixture.refusal('create', fixture.widget('a', { size: 0, bars: [{}] }));
+    expect(rejection.code).toBe(422);
     expect(
-      refused.details?.causes?.map(({ field, message }) => `${field ?? ''}: ${message}`),
+      rejection.details?.causes?.map(({ field, message }) => `${field ?? ''}: ${message}`),
     ).toEqual([
       'spec.size: Invalid value: 0: spec.size in body should be greater than or equal to 1',
       'spec.bars[0].name: Required value',
@@ -146,14 +146,17 @@ describe('a custom resource', () => {
   });
 
   it('accepts merge, JSON and apply patches, but not strategic merge patches', async () => {
-    await desk.define(definition([{ schema: size }]));
-    await desk.create(desk.widget('a', { size: 1 }));
+    await fixture.createCrd(crd([{ schema: size }]));
+    await fixture.create(fixture.widget('a', { size: 1 }));
     const strategic = 'application/strategic-merge-patch+json';
-    const refused = await desk.refusal('patch', { ...desk.widget('a'), contentType: strategic });
-    expect(refused.code).toBe(415);
+    const rejection = await fixture.refusal('patch', {
+      ...fixture.widget('a'),
+      contentType: strategic,
+    });
+    expect(rejection.code).toBe(415);
     const json = [{ op: 'replace', path: '/spec/size', value: 3 }];
-    const replaced = await desk.ask('patch', {
-      ...desk.widget('a'),
+    const replaced = await fixture.request('patch', {
+      ...fixture.widget('a'),
       body: json,
       contentType: 'application/json-patch+json',
     });
@@ -171,29 +174,29 @@ describe('a custom resource', () => {
         properties: { name: { type: 'string' }, n: { type: 'integer' } },
       },
     };
-    await desk.define(definition([{ schema: specOf({ bars }) }]));
+    await fixture.createCrd(crd([{ schema: specOf({ bars }) }]));
     const apply = (manager: string, spec: JsonObject) => ({
-      ...desk.widget('a', spec),
+      ...fixture.widget('a', spec),
       contentType: 'application/apply-patch+yaml',
       query: `fieldManager=${manager}`,
     });
-    await desk.ask('patch', apply('one', { bars: [{ name: 'x', n: 1 }] }));
-    const both = await desk.ask('patch', apply('two', { bars: [{ name: 'y', n: 2 }] }));
+    await fixture.request('patch', apply('one', { bars: [{ name: 'x', n: 1 }] }));
+    const both = await fixture.request('patch', apply('two', { bars: [{ name: 'y', n: 2 }] }));
     expect(both.object['spec']).toEqual({
       bars: [
         { name: 'x', n: 1 },
         { name: 'y', n: 2 },
       ],
     });
-    const refused = await desk.refusal('patch', apply('one', { unknownField: 1 }));
-    expect(refused.message).toContain('.spec.unknownField: field not declared in schema');
+    const rejection = await fixture.refusal('patch', apply('one', { unknownField: 1 }));
+    expect(rejection.message).toContain('.spec.unknownField: field not declared in schema');
   });
 
   it('requires a resourceVersion on update', async () => {
-    await desk.define(definition([{ schema: size }]));
-    await desk.create(desk.widget('a', { size: 1 }));
-    const refused = await desk.refusal('update', desk.widget('a', { size: 2 }));
-    expect(refused.message).toContain(
+    await fixture.createCrd(crd([{ schema: size }]));
+    await fixture.create(fixture.widget('a', { size: 1 }));
+    const rejection = await fixture.refusal('update', fixture.widget('a', { size: 2 }));
+    expect(rejection.message).toContain(
       'metadata.resourceVersion: Invalid value: 0: must be specified for an update',
     );
   });
@@ -203,17 +206,17 @@ describe('a custom resource', () => {
       schema: specOf({ host: { type: 'string' } }),
       selectableFields: [{ jsonPath: '.spec.host' }],
     };
-    await desk.define(definition([v1, { name: 'v2', schema: v1.schema }]));
-    await desk.create(desk.widget('a', { host: 'x' }));
-    await desk.create(desk.widget('b', { host: 'y' }));
+    await fixture.createCrd(crd([v1, { name: 'v2', schema: v1.schema }]));
+    await fixture.create(fixture.widget('a', { host: 'x' }));
+    await fixture.create(fixture.widget('b', { host: 'y' }));
     const query = 'fieldSelector=spec.host%3Dx';
-    expect((await desk.list({ ...desk.widget('a'), query })).names).toEqual(['a']);
-    const watch = await desk.watch({ ...widgets, query });
+    expect((await fixture.list({ ...fixture.widget('a'), query })).names).toEqual(['a']);
+    const watch = await fixture.watch({ ...widgets, query });
     await patch('a', { spec: { host: 'z' } });
     await patch('b', { spec: { host: 'x' } });
-    await desk.settle();
+    await fixture.settle();
     expect(watch.lines).toEqual(['ADDED a', 'DELETED a', 'ADDED b']);
-    const refused = await desk.refusal('list', { ...desk.widget('a', {}, 'v2'), query });
-    expect(refused.message).toBe('field label not supported: spec.host');
+    const rejection = await fixture.refusal('list', { ...fixture.widget('a', {}, 'v2'), query });
+    expect(rejection.message).toBe('field label not supported: spec.host');
   });
 });

@@ -1,6 +1,6 @@
 // A status default in a CRD applies on create and replaces any status that the client sent.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { CustomDesk, definition } from './definitions.js';
+import { CrdFixture, crd } from './definitions.js';
 
 const status = {
   type: 'object',
@@ -8,19 +8,19 @@ const status = {
   properties: { phase: { type: 'string' } },
 };
 
-let desk: CustomDesk;
+let fixture: CrdFixture;
 beforeEach(async () => {
-  desk = await new CustomDesk().open();
-  await desk.define(
-    definition([{ schema: { properties: { status } }, subresources: { status: {} } }]),
+  fixture = await new CrdFixture().open();
+  await fixture.createCrd(
+    crd([{ schema: { properties: { status } }, subresources: { status: {} } }]),
   );
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 it.each(['', 'dryRun=All'])('the create response has the default status (%s)', async (query) => {
-  const widget = desk.widget('a');
+  const widget = fixture.widget('a');
   // Safe because the fixture builds an object.
   const body = { ...(widget.body as object), status: { phase: 'Old' } };
-  const object = await desk.create({ ...widget, query, body });
+  const object = await fixture.create({ ...widget, query, body });
   expect(object['status']).toEqual({ phase: 'New' });
 });

@@ -1,24 +1,24 @@
 // A REST fixture that serves custom resources, and builders for CRDs.
 import { setImmediate as turn } from 'node:timers/promises';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { ownControllers, startControllers } from '../../../apiserver/controllers/registry.js';
-import { serveDefinitions } from '../../../apiserver/controllers/crd/crd-serving.js';
-import { Desk, type Answer, type Ask } from '../../support/rest-fixture.js';
+import { coreControllers, startControllers } from '../../../apiserver/controllers/registry.js';
+import { serveCrds } from '../../../apiserver/controllers/crd/crd-serving.js';
+import { RestFixture, type TestResponse, type TestRequest } from '../../support/rest-fixture.js';
 
-export const definitions = {
+export const crdResource = {
   group: 'apiextensions.k8s.io',
   resource: 'customresourcedefinitions',
 } as const;
 
-export interface VersionSketch {
+export interface CrdVersionOptions {
   readonly name?: string;
   readonly schema?: JsonObject;
   readonly [field: string]: unknown;
 }
 
 /** Builds a CRD. By default it is the namespaced `widgets.example.com` with one version. */
-export function definition(
-  versions: readonly VersionSketch[] = [{}],
+export function crd(
+  versions: readonly CrdVersionOptions[] = [{}],
   names: JsonObject = {},
   spec: JsonObject = {},
 ): JsonObject & { metadata: JsonObject; spec: JsonObject } {
@@ -48,30 +48,30 @@ export const specOf = (properties: JsonObject, more: JsonObject = {}): JsonObjec
   properties: { spec: { type: 'object', properties, ...more } },
 });
 
-export class CustomDesk extends Desk {
+export class CrdFixture extends RestFixture {
   override async open(): Promise<this> {
     await super.open();
-    await serveDefinitions(this.deps, this.signal);
-    await startControllers({ rest: this.deps, signal: this.signal }, ownControllers);
+    await serveCrds(this.deps, this.signal);
+    await startControllers({ rest: this.deps, signal: this.signal }, coreControllers);
     return this;
   }
 
   /** Creates a CRD and waits until it is established and served. */
-  async define(body: JsonObject & { metadata: JsonObject }): Promise<void> {
-    await this.create({ ...definitions, body });
+  async createCrd(body: JsonObject & { metadata: JsonObject }): Promise<void> {
+    await this.create({ ...crdResource, body });
     const name = body.metadata['name'] as string; // Safe because every test CRD has a name.
-    await this.until(async () => isTrue(await this.definition(name), 'Established'));
+    await this.until(async () => isTrue(await this.crd(name), 'Established'));
   }
 
-  definition(name: string): Promise<Answer['object']> {
-    return this.get({ ...definitions, name });
+  crd(name: string): Promise<TestResponse['object']> {
+    return this.get({ ...crdResource, name });
   }
 
   /** Merge-patches the spec of a CRD and waits until the change is served. */
-  async redefine(name: string, spec: unknown): Promise<void> {
+  async patchCrd(name: string, spec: unknown): Promise<void> {
     const before = this.deps.catalog.generation;
-    await this.ask('patch', {
-      ...definitions,
+    await this.request('patch', {
+      ...crdResource,
       name,
       contentType: 'application/merge-patch+json',
       body: { spec },
@@ -79,7 +79,7 @@ export class CustomDesk extends Desk {
     await this.until(() => Promise.resolve(this.deps.catalog.generation !== before));
   }
 
-  widget(name: string, spec?: JsonObject, version = 'v1'): Ask {
+  widget(name: string, spec?: JsonObject, version = 'v1'): TestRequest {
     const body = {
       apiVersion: `example.com/${version}`,
       kind: 'Widget',
@@ -91,7 +91,7 @@ export class CustomDesk extends Desk {
 
   /** Polls until the condition holds. The clock is fake, so 2,000 iterations indicate a hang. */
   async until(isDone: () => Promise<boolean>): Promise<void> {
-    for (let turns = 0; turns < 2_000; turns++) {
+    for (let iterations = 0; iterations < 2_000; iterations++) {
       await this.settle();
       if (await isDone()) return;
       await turn();

@@ -5,25 +5,25 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
 import { startControllers } from '../../../apiserver/controllers/registry.js';
 import type { KeyValueStore, PutOp, Txn } from '../../../store/index.js';
-import { distant } from '../../support/distant-store.js';
-import type { Ask } from '../../support/rest-fixture.js';
-import { CustomDesk, definition, definitions } from './definitions.js';
+import { withStoreLatency } from '../../support/distant-store.js';
+import type { TestRequest } from '../../support/rest-fixture.js';
+import { CrdFixture, crd, crdResource } from './definitions.js';
 
-let desk: CustomDesk;
+let fixture: CrdFixture;
 let beforeTxn: (txn: Txn, store: KeyValueStore) => Promise<void>;
 beforeEach(async () => {
   beforeTxn = () => Promise.resolve();
-  desk = await new CustomDesk(undefined, (store) => ({
-    ...distant(store),
+  fixture = await new CrdFixture(undefined, (store) => ({
+    ...withStoreLatency(store),
     txn: async (txn) => {
       await beforeTxn(txn, store);
       return store.txn(txn);
     },
   })).open();
-  await bootstrap(desk.deps);
-  await startControllers({ rest: desk.deps, signal: desk.signal });
+  await bootstrap(fixture.deps);
+  await startControllers({ rest: fixture.deps, signal: fixture.signal });
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 /** Returns put operations that would restore those of the keys that exist. */
 const putsOf = async (store: KeyValueStore, keys: readonly string[]): Promise<PutOp[]> => {
@@ -32,51 +32,55 @@ const putsOf = async (store: KeyValueStore, keys: readonly string[]): Promise<Pu
 };
 
 /** Checks the deletion order. `keys` has the key of the owner, then the key of its content. */
-async function checkOrder(owner: Ask, keys: readonly [string, string], query = ''): Promise<void> {
+async function checkOrder(
+  owner: TestRequest,
+  keys: readonly [string, string],
+  query = '',
+): Promise<void> {
   const [ownerKey, contentKey] = keys;
-  const content = await putsOf(desk.store, [contentKey]);
+  const content = await putsOf(fixture.store, [contentKey]);
   expect(content).toHaveLength(1);
   const left: number[] = [];
   beforeTxn = async ({ success }, store) => {
     const deletes = (key: string): boolean =>
       success.some((op) => op.type === 'delete' && Buffer.from(op.key).toString() === key);
     // Delay the deletion of the content, so that a controller that does not wait would overtake it.
-    for (let turns = 0; turns < 20 && deletes(contentKey); turns++) await nextTurn();
+    for (let iterations = 0; iterations < 20 && deletes(contentKey); iterations++) await nextTurn();
     if (!deletes(ownerKey)) return;
     left.push((await putsOf(store, [contentKey])).length);
     if (left.length > 1) return;
     const marked = await putsOf(store, [ownerKey]);
     await store.txn({ compare: [], success: [...content, ...marked], failure: [] });
   };
-  await desk.ask('delete', { ...owner, query });
-  await desk.until(async () => (await putsOf(desk.store, [ownerKey])).length === 0);
+  await fixture.request('delete', { ...owner, query });
+  await fixture.until(async () => (await putsOf(fixture.store, [ownerKey])).length === 0);
   expect(left).toEqual([0, 0]);
 }
 
 it('a restored namespace waits for its content again', async () => {
   const body = { metadata: { name: 'team' }, spec: { finalizers: ['kubernetes'] } };
-  await desk.create({ resource: 'namespaces', body });
+  await fixture.create({ resource: 'namespaces', body });
   const map = { metadata: { name: 'map' } };
-  await desk.create({ resource: 'configmaps', namespace: 'team', body: map });
+  await fixture.create({ resource: 'configmaps', namespace: 'team', body: map });
   const keys = ['/registry/namespaces/team', '/registry/configmaps/team/map'] as const;
   await checkOrder({ resource: 'namespaces', name: 'team' }, keys);
 });
 
 it('a restored CRD waits for its custom resources again', async () => {
-  await desk.define(definition([{}]));
+  await fixture.createCrd(crd([{}]));
   const body = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'one' } };
-  await desk.create({ group: 'example.com', resource: 'widgets', body });
+  await fixture.create({ group: 'example.com', resource: 'widgets', body });
   const name = 'widgets.example.com';
   const key = `/registry/customresourcedefinitions/${name}`;
-  await checkOrder({ ...definitions, name }, [key, '/registry/example.com/widgets/default/one']);
+  await checkOrder({ ...crdResource, name }, [key, '/registry/example.com/widgets/default/one']);
 });
 
 it('a restored owner waits for its blocking dependents again', async () => {
   const maps = { resource: 'configmaps' };
-  const { metadata } = await desk.create({ ...maps, body: { metadata: { name: 'owner' } } });
+  const { metadata } = await fixture.create({ ...maps, body: { metadata: { name: 'owner' } } });
   const reference = { apiVersion: 'v1', kind: 'ConfigMap', name: 'owner', uid: metadata.uid };
   const ownerReferences = [{ ...reference, blockOwnerDeletion: true }];
-  await desk.create({ ...maps, body: { metadata: { name: 'owned', ownerReferences } } });
+  await fixture.create({ ...maps, body: { metadata: { name: 'owned', ownerReferences } } });
   const keys = ['owner', 'owned'].map((name) => `/registry/configmaps/default/${name}`);
   const [owner = '', owned = ''] = keys;
   await checkOrder({ ...maps, name: 'owner' }, [owner, owned], 'propagationPolicy=Foreground');

@@ -1,6 +1,6 @@
 // Tests the expiry of Events that are no longer updated.
 import { expect, it } from '@jest/globals';
-import { eventTtlMs, lookEveryMs } from '../../../apiserver/controllers/event-ttl.js';
+import { eventTtlMs, eventScanIntervalMs } from '../../../apiserver/controllers/event-ttl.js';
 import { untilGone } from '../../../apiserver/testing/wait-for.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { start } from '../../support/cluster-in-process.js';
@@ -11,46 +11,46 @@ const event = (name: string) => ({
 });
 
 it('keeps an Event that was just updated by a server whose clock is ahead', async () => {
-  let laterMs = 0;
-  const looks: (() => void)[] = [];
+  let offsetMs = 0;
+  const sweeps: (() => void)[] = [];
   const cluster = await start({
     clock: {
-      now: () => systemClock.now() + laterMs,
+      now: () => systemClock.now() + offsetMs,
       monotonic: () => systemClock.monotonic(),
       after: (ms, task) => {
-        if (ms !== lookEveryMs) return systemClock.after(ms, task);
-        looks.push(task);
+        if (ms !== eventScanIntervalMs) return systemClock.after(ms, task);
+        sweeps.push(task);
         return () => undefined;
       },
     },
   });
   const admin = cluster.client();
   for (const name of ['ahead', 'old']) await admin.create(event(name));
-  laterMs = eventTtlMs + 10_000;
+  offsetMs = eventTtlMs + 10_000;
   await admin.patch(event('ahead'), { count: 2 });
-  laterMs -= 5_000;
-  for (const look of looks.splice(0)) look();
+  offsetMs -= 5_000;
+  for (const sweep of sweeps.splice(0)) sweep();
   await untilGone(admin, event('old'));
   expect(await admin.get(event('ahead'))).toMatchObject({ count: 2 });
 });
 
 it('deletes an Event one hour after its last write, even if lastTimestamp is in the future', async () => {
-  let laterMs = 0;
-  const now = (): number => systemClock.now() + laterMs;
+  let offsetMs = 0;
+  const now = (): number => systemClock.now() + offsetMs;
   const cluster = await start({
     clock: {
       now,
       monotonic: () => systemClock.monotonic(),
-      after: (ms, task) => systemClock.after(ms === lookEveryMs ? 20 : ms, task),
+      after: (ms, task) => systemClock.after(ms === eventScanIntervalMs ? 20 : ms, task),
     },
   });
   const admin = cluster.client();
   await admin.create({ ...event('old'), lastTimestamp: '2999-01-01T00:00:00Z' });
   await admin.create(event('again'));
-  laterMs = eventTtlMs - 60_000;
+  offsetMs = eventTtlMs - 60_000;
   await admin.patch(event('again'), { count: 2 });
   await admin.create(event('new'));
-  laterMs += 120_000;
+  offsetMs += 120_000;
 
   await untilGone(admin, event('old'));
   const { items } = await admin.list({ apiVersion: 'v1', kind: 'Event' });

@@ -1,10 +1,10 @@
 // Tests the controllers that maintain the default APF objects and the Dangling condition.
 import { expect, it } from '@jest/globals';
 import type { KubeObject, LocalClient } from '../../../apiserver/index.js';
-import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
+import { getInt } from '../../../apiserver/kinds/validation/field-accessors.js';
 import { until, untilGone } from '../../../apiserver/testing/wait-for.js';
 import { start } from '../../support/cluster-in-process.js';
-import { PatientClock } from '../../support/deferred-timer-clock.js';
+import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
 const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';
@@ -29,15 +29,20 @@ const schemaTo = (levelName: string, name: string, annotations = {}) => ({
   },
 });
 const sharesOf = (object: KubeObject): number =>
-  integer(object, 'spec', 'limited', 'nominalConcurrencyShares');
-const setShares = (admin: LocalClient, name: string, shares: number, follows: string | null) =>
+  getInt(object, 'spec', 'limited', 'nominalConcurrencyShares');
+const setShares = (
+  admin: LocalClient,
+  name: string,
+  shares: number,
+  autoUpdateValue: string | null,
+) =>
   admin.patch(level(name), {
-    metadata: { annotations: { [autoUpdate]: follows } },
+    metadata: { annotations: { [autoUpdate]: autoUpdateValue } },
     spec: { limited: { nominalConcurrencyShares: shares } },
   });
 
 it('restores default APF objects unless a user has opted them out of auto-update', async () => {
-  const clock = new PatientClock();
+  const clock = new DeferredTimerClock();
   const cluster = await start({ clock });
   const admin = cluster.client();
   await setShares(admin, 'workload-high', 41, 'true');
@@ -68,17 +73,17 @@ it('restores default APF objects unless a user has opted them out of auto-update
 it('sets Dangling on a FlowSchema whose priority level does not exist', async () => {
   const cluster = await start();
   const admin = cluster.client();
-  const says = (status: string, reason: string) => (object: KubeObject) => {
+  const hasDanglingCondition = (status: string, reason: string) => (object: KubeObject) => {
     expect(object['status']).toMatchObject({ conditions: [{ type: 'Dangling', status, reason }] });
     return true;
   };
   await admin.create(schemaTo('mine', 'to-mine'));
-  await until(admin, schema('to-mine'), says('True', 'NotFound'));
+  await until(admin, schema('to-mine'), hasDanglingCondition('True', 'NotFound'));
   const { spec } = await admin.get<{ spec: object }>(level('system'));
   await admin.create({ ...level('mine'), spec });
-  await until(admin, schema('to-mine'), says('False', 'Found'));
+  await until(admin, schema('to-mine'), hasDanglingCondition('False', 'Found'));
   await admin.delete(level('mine'));
-  await until(admin, schema('to-mine'), says('True', 'NotFound'));
+  await until(admin, schema('to-mine'), hasDanglingCondition('True', 'NotFound'));
 });
 
 it('rejects changes to the spec of mandatory objects', async () => {

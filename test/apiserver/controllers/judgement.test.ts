@@ -1,14 +1,14 @@
 // Tests how the garbage collector classifies the owners of an object.
 import { expect, it } from '@jest/globals';
 import {
-  judgeOwners,
+  classifyOwners,
   type Owner,
 } from '../../../apiserver/controllers/garbage-collector/classify-owners.js';
 
-const there = new Map<string, Owner | 'unknown'>([
-  ['stays', { uid: 'stays', isGoing: false }],
-  ['goes', { uid: 'goes', isGoing: true }],
-  ['anew', { uid: 'another', isGoing: false }],
+const existingOwners = new Map<string, Owner | 'unknown'>([
+  ['stays', { uid: 'stays', isDeletingDependents: false }],
+  ['goes', { uid: 'goes', isDeletingDependents: true }],
+  ['anew', { uid: 'another', isDeletingDependents: false }],
   ['foreign', 'unknown'],
 ]);
 
@@ -26,12 +26,12 @@ it.each([
       ...{ apiVersion: 'v1', kind: 'Secret' },
       ...{ name, uid: name },
     }));
-    const judged = await judgeOwners(references, ({ name }) => {
+    const classified = await classifyOwners(references, ({ name }) => {
       read.push(name);
-      return Promise.resolve(there.get(name));
+      return Promise.resolve(existingOwners.get(name));
     });
-    expect(judged.useless.map(({ name }) => name)).toEqual([...useless, ...useless]);
-    expect(judged.isAwaited).toBe(isAwaited);
+    expect(classified.stale.map(({ name }) => name)).toEqual([...useless, ...useless]);
+    expect(classified.hasWaitingOwner).toBe(isAwaited);
     expect(read).toEqual(names);
   },
 );
@@ -41,6 +41,8 @@ it('keeps a reference whose UID matches a live owner, even if its name differs',
     ...{ apiVersion: 'v1', kind: 'Secret' },
     ...{ name, uid: 'stays' },
   }));
-  const judged = await judgeOwners(references, ({ name }) => Promise.resolve(there.get(name)));
-  expect(judged.useless).toEqual([]);
+  const classified = await classifyOwners(references, ({ name }) =>
+    Promise.resolve(existingOwners.get(name)),
+  );
+  expect(classified.stale).toEqual([]);
 });

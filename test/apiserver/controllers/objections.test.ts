@@ -8,7 +8,11 @@ let webhook: WebhookServer | undefined;
 afterEach(() => webhook?.close());
 
 /** Starts a cluster with a validating webhook for DELETE of one resource. */
-async function guarded(plural: string, isAllowed: () => boolean, code = 403): Promise<Cluster> {
+async function startWithDeleteWebhook(
+  plural: string,
+  isAllowed: () => boolean,
+  code = 403,
+): Promise<Cluster> {
   webhook = await startWebhook(() => ({
     allowed: isAllowed(),
     status: { code, message: `not yet, says ${webhook?.reviews.length}` },
@@ -40,7 +44,7 @@ async function guarded(plural: string, isAllowed: () => boolean, code = 403): Pr
   return cluster;
 }
 
-interface Leaving {
+interface TerminatingObject {
   readonly metadata: { readonly name: string };
   readonly status: { readonly conditions?: readonly { readonly type: string }[] };
 }
@@ -57,7 +61,7 @@ describe('an object whose deletion a webhook denies', () => {
     'blocks namespace deletion with a condition while other content is deleted: %s, %i',
     async (plural, code, object) => {
       let isAllowed = false;
-      const admin = (await guarded(plural, () => isAllowed, code)).client();
+      const admin = (await startWithDeleteWebhook(plural, () => isAllowed, code)).client();
       await admin.create({ ...object, metadata: { name: 'kept', namespace: 'team' } });
       const secrets = { apiVersion: 'v1', kind: 'Secret', namespace: 'team' };
       for (let index = 0; index < 100; index++) {
@@ -65,7 +69,7 @@ describe('an object whose deletion a webhook denies', () => {
       }
       await admin.delete({ ...namespaces, name: 'team' });
       const signal = AbortSignal.timeout(10_000);
-      for await (const { type, object } of admin.watch<Leaving>(namespaces, { signal })) {
+      for await (const { type, object } of admin.watch<TerminatingObject>(namespaces, { signal })) {
         if (object.metadata.name !== 'team') continue;
         if (type === 'DELETED') break;
         const { conditions } = object.status;
@@ -92,7 +96,7 @@ describe('an object whose deletion a webhook denies', () => {
     'is garbage collected on a retry after a denial with %i',
     async (code) => {
       let isAllowed = false;
-      const admin = (await guarded('configmaps', () => isAllowed, code)).client();
+      const admin = (await startWithDeleteWebhook('configmaps', () => isAllowed, code)).client();
       const secret = { apiVersion: 'v1', kind: 'Secret' };
       const owner = await admin.create({ ...secret, metadata: { name: 'o', namespace: 'team' } });
       const ownerReferences = [{ ...secret, name: 'o', uid: owner.metadata.uid }];
@@ -106,22 +110,21 @@ describe('an object whose deletion a webhook denies', () => {
       expect((await admin.get({ ...maps, name: 'owned' })).metadata.name).toBe('owned');
       isAllowed = true;
       const signal = AbortSignal.timeout(10_000);
-      for await (const { type, object } of admin.watch<Leaving>(maps, { signal }))
+      for await (const { type, object } of admin.watch<TerminatingObject>(maps, { signal }))
         if (type === 'DELETED' && object.metadata.name === 'owned') break;
       await expect(admin.get({ ...maps, name: 'owned' })).rejects.toMatchObject({ code: 404 });
     },
   );
 
   it('is deleted with its CRD without calling the webhook', async () => {
-    const admin = (await guarded('widgets', () => false)).client();
+    const admin = (await startWithDeleteWebhook('widgets', () => false)).client();
     const widget = { apiVersion: 'example.com/v1', kind: 'Widget' };
     await admin.create({ ...widget, metadata: { name: 'small', namespace: 'team' } });
-    const definitions = { apiVersion: widgets.apiVersion, kind: widgets.kind };
-    await admin.delete({ ...definitions, name: widgets.metadata.name });
+    const crdKind = { apiVersion: widgets.apiVersion, kind: widgets.kind };
+    await admin.delete({ ...crdKind, name: widgets.metadata.name });
     const signal = AbortSignal.timeout(10_000);
-    for await (const { type } of admin.watch(definitions, { signal }))
-      if (type === 'DELETED') break;
-    expect((await admin.list(definitions)).items).toEqual([]);
+    for await (const { type } of admin.watch(crdKind, { signal })) if (type === 'DELETED') break;
+    expect((await admin.list(crdKind)).items).toEqual([]);
     expect(webhook?.reviews).toEqual([]);
   });
 });

@@ -1,41 +1,41 @@
 // Tests CRDs that an older server stored and that would now fail validation.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { conditionOf, CustomDesk, definition, isTrue } from './definitions.js';
+import { conditionOf, CrdFixture, crd, isTrue } from './definitions.js';
 
-let desk: CustomDesk;
+let fixture: CrdFixture;
 beforeEach(async () => {
-  desk = await new CustomDesk().open();
+  fixture = await new CrdFixture().open();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 async function store(old: JsonObject): Promise<void> {
   const key = Buffer.from('/registry/customresourcedefinitions/widgets.example.com');
   const value = Buffer.from(JSON.stringify(old));
-  await desk.store.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
+  await fixture.store.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
 }
 
 describe('a legacy CRD', () => {
   it('has the NonStructuralSchema condition until its schema is fixed', async () => {
-    const old = definition([{ schema: { properties: { a: {} } } }]);
+    const old = crd([{ schema: { properties: { a: {} } } }]);
     old.metadata['uid'] = 'u';
     old.spec['preserveUnknownFields'] = true;
     await store(old);
-    const told = async (): Promise<JsonObject | undefined> =>
-      conditionOf(await desk.definition('widgets.example.com'), 'NonStructuralSchema');
-    await desk.until(async () => (await told()) !== undefined);
-    expect(await told()).toMatchObject({
+    const nonStructural = async (): Promise<JsonObject | undefined> =>
+      conditionOf(await fixture.crd('widgets.example.com'), 'NonStructuralSchema');
+    await fixture.until(async () => (await nonStructural()) !== undefined);
+    expect(await nonStructural()).toMatchObject({
       status: 'True',
       reason: 'Violations',
       message:
         '[spec.preserveUnknownFields: Invalid value: true: must be false, ' +
         'spec.versions[0].schema.openAPIV3Schema.properties[a].type: Required value: must not be empty for specified object fields]',
     });
-    await desk.redefine('widgets.example.com', {
+    await fixture.patchCrd('widgets.example.com', {
       preserveUnknownFields: false,
-      versions: definition().spec['versions'],
+      versions: crd().spec['versions'],
     });
-    await desk.until(async () => (await told()) === undefined);
+    await fixture.until(async () => (await nonStructural()) === undefined);
   });
 
   it('stored as v1beta1 is served as v1 and does not prune', async () => {
@@ -58,8 +58,8 @@ describe('a legacy CRD', () => {
       status: { conditions: null, acceptedNames: { plural: '', kind: '' }, storedVersions: ['v1'] },
     };
     await store(old);
-    const read = (): Promise<JsonObject> => desk.definition('widgets.example.com');
-    await desk.until(async () => isTrue(await read(), 'Established'));
+    const read = (): Promise<JsonObject> => fixture.crd('widgets.example.com');
+    await fixture.until(async () => isTrue(await read(), 'Established'));
     const found = await read();
     expect(found).toMatchObject({
       apiVersion: 'apiextensions.k8s.io/v1',
@@ -70,8 +70,12 @@ describe('a legacy CRD', () => {
       '[spec.preserveUnknownFields: Invalid value: true: must be false, ' +
         'spec.versions[0].schema.openAPIV3Schema.properties[a].type: Required value: must not be empty for specified object fields]',
     );
-    const body = { ...(desk.widget('a').body as JsonObject), a: { b: 'c', more: { d: 1 } }, e: 2 };
-    expect(await desk.create({ ...desk.widget('a'), body })).toMatchObject(body);
-    expect(await desk.get(desk.widget('a'))).toMatchObject(body);
+    const body = {
+      ...(fixture.widget('a').body as JsonObject),
+      a: { b: 'c', more: { d: 1 } },
+      e: 2,
+    };
+    expect(await fixture.create({ ...fixture.widget('a'), body })).toMatchObject(body);
+    expect(await fixture.get(fixture.widget('a'))).toMatchObject(body);
   });
 });

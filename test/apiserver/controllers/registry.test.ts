@@ -1,36 +1,37 @@
 // Tests the built-in controllers together: system objects, namespace deletion, garbage collection.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
-import { ownControllers, startControllers } from '../../../apiserver/controllers/registry.js';
+import { coreControllers, startControllers } from '../../../apiserver/controllers/registry.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
 
 const maps = { resource: 'configmaps' };
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeEach(async () => {
-  desk = new Desk();
-  await desk.deps.caches.start(desk.signal);
-  await bootstrap(desk.deps);
-  await startControllers({ rest: desk.deps, signal: desk.signal });
+  fixture = new RestFixture();
+  await fixture.deps.caches.start(fixture.signal);
+  await bootstrap(fixture.deps);
+  await startControllers({ rest: fixture.deps, signal: fixture.signal });
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 /** Waits until the object is deleted, without advancing the clock. */
-async function untilGone(ask: Ask): Promise<void> {
-  await until(async () => !(await desk.list(ask)).names.includes(ask.name ?? ''));
+async function untilGone(target: TestRequest): Promise<void> {
+  await until(async () => !(await fixture.list(target)).names.includes(target.name ?? ''));
 }
 
 async function until(condition: () => Promise<boolean>): Promise<void> {
-  for (let turn = 0; turn < 500; turn++) {
+  for (let iteration = 0; iteration < 500; iteration++) {
     if (await condition()) return;
     await new Promise((resolve) => setImmediate(resolve));
   }
   throw new Error('timed out waiting for the condition');
 }
 
-async function quiet(): Promise<void> {
-  for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
+async function settle(): Promise<void> {
+  for (let iteration = 0; iteration < 50; iteration++)
+    await new Promise((resolve) => setImmediate(resolve));
 }
 
 const ownedBy = (owner: KubeObject, more: object = {}): object => ({
@@ -41,11 +42,11 @@ const ownedBy = (owner: KubeObject, more: object = {}): object => ({
   ...more,
 });
 
-const make = (name: string, ...owners: object[]): Promise<KubeObject> =>
-  desk.create({ ...maps, body: { metadata: { name, ownerReferences: owners } } });
+const createConfigMap = (name: string, ...owners: object[]): Promise<KubeObject> =>
+  fixture.create({ ...maps, body: { metadata: { name, ownerReferences: owners } } });
 
 describe('system objects', () => {
-  const standing = [
+  const systemObjects = [
     { resource: 'services', name: 'kubernetes' },
     { resource: 'endpoints', name: 'kubernetes' },
     { resource: 'namespaces', name: 'kube-node-lease' },
@@ -53,25 +54,28 @@ describe('system objects', () => {
 
   it('are recreated after deletion', async () => {
     const address = { serviceIp: '10.0.0.1', ip: '192.0.2.1', port: 6443 };
-    await startControllers({ rest: desk.deps, signal: desk.signal, address }, ownControllers);
-    for (const ask of standing) {
-      await desk.ask('delete', ask);
-      await untilGone(ask);
-      desk.clock.advance(60_000);
-      await until(async () => (await desk.list(ask)).names.includes(ask.name));
+    await startControllers(
+      { rest: fixture.deps, signal: fixture.signal, address },
+      coreControllers,
+    );
+    for (const target of systemObjects) {
+      await fixture.request('delete', target);
+      await untilGone(target);
+      fixture.clock.advance(60_000);
+      await until(async () => (await fixture.list(target)).names.includes(target.name));
     }
-    const { revision } = await desk.store.status();
-    desk.clock.advance(60_000);
-    await quiet();
-    expect((await desk.store.status()).revision).toBe(revision);
+    const { revision } = await fixture.store.status();
+    fixture.clock.advance(60_000);
+    await settle();
+    expect((await fixture.store.status()).revision).toBe(revision);
   });
 });
 
 describe('namespace deletion', () => {
   const deleteNamespace = (name: string): Promise<unknown> =>
-    desk.ask('delete', { resource: 'namespaces', name });
+    fixture.request('delete', { resource: 'namespaces', name });
   const createNamespace = (name: string): Promise<KubeObject> =>
-    desk.create({
+    fixture.create({
       resource: 'namespaces',
       body: { metadata: { name }, spec: { finalizers: ['kubernetes'] } },
     });
@@ -79,18 +83,18 @@ describe('namespace deletion', () => {
   it('removes all content', async () => {
     await createNamespace('work');
     for (const name of ['a', 'b']) {
-      await desk.create({ ...maps, namespace: 'work', body: { metadata: { name } } });
+      await fixture.create({ ...maps, namespace: 'work', body: { metadata: { name } } });
     }
     await deleteNamespace('work');
     await untilGone({ resource: 'namespaces', name: 'work' });
-    expect((await desk.list({ ...maps, namespace: 'work' })).names).toEqual([]);
+    expect((await fixture.list({ ...maps, namespace: 'work' })).names).toEqual([]);
   });
 
   it('rejects new content, deletes Pods first and waits for finalizers', async () => {
     await createNamespace('work');
     const held = { finalizers: ['example.com/hold'] };
     const inWork = { namespace: 'work' };
-    await desk.create({
+    await fixture.create({
       resource: 'pods',
       ...inWork,
       body: {
@@ -98,29 +102,29 @@ describe('namespace deletion', () => {
         spec: { containers: [{ name: 'c', image: 'i' }] },
       },
     });
-    await desk.create({ ...maps, ...inWork, body: { metadata: { name: 'a' } } });
+    await fixture.create({ ...maps, ...inWork, body: { metadata: { name: 'a' } } });
     await deleteNamespace('work');
     const status = async (): Promise<string> =>
-      JSON.stringify((await desk.get({ resource: 'namespaces', name: 'work' }))['status']);
+      JSON.stringify((await fixture.get({ resource: 'namespaces', name: 'work' }))['status']);
     await until(async () => (await status()).includes('SomeFinalizersRemain'));
     expect(await status()).toContain('pods. has 1 resource instances');
-    const { metadata } = await desk.get({ resource: 'namespaces', name: 'work' });
+    const { metadata } = await fixture.get({ resource: 'namespaces', name: 'work' });
     const owner = { manager: 'namespace-controller', subresource: 'status' };
     expect(metadata.managedFields).toContainEqual(expect.objectContaining(owner));
-    expect((await desk.list({ ...maps, ...inWork })).items[0]!.metadata.deletionTimestamp).toBe(
+    expect((await fixture.list({ ...maps, ...inWork })).items[0]!.metadata.deletionTimestamp).toBe(
       undefined,
     );
-    const refused = await desk.refusal('create', {
+    const rejection = await fixture.refusal('create', {
       ...maps,
       ...inWork,
       body: { metadata: { name: 'b' } },
     });
-    expect([refused.code, refused.details?.causes?.[0]?.reason]).toEqual([
+    expect([rejection.code, rejection.details?.causes?.[0]?.reason]).toEqual([
       403,
       'NamespaceTerminating',
     ]);
-    expect(refused.message).toContain('because it is being terminated');
-    await desk.ask('patch', {
+    expect(rejection.message).toContain('because it is being terminated');
+    await fixture.request('patch', {
       resource: 'pods',
       ...inWork,
       name: 'p',
@@ -131,7 +135,7 @@ describe('namespace deletion', () => {
   });
 
   it('is forbidden for an immortal namespace', async () => {
-    const error = await desk.refusal('delete', { resource: 'namespaces', name: 'default' });
+    const error = await fixture.refusal('delete', { resource: 'namespaces', name: 'default' });
     expect([error.code, error.message]).toEqual([
       403,
       'namespaces "default" is forbidden: this namespace may not be deleted',
@@ -141,39 +145,39 @@ describe('namespace deletion', () => {
 
 describe('the garbage collector', () => {
   it('deletes dependents transitively when their only owner is deleted', async () => {
-    const owner = await make('owner');
-    const child = await make('child', ownedBy(owner));
-    await make('grandchild', ownedBy(child));
-    await desk.ask('delete', { ...maps, name: 'owner' });
+    const owner = await createConfigMap('owner');
+    const child = await createConfigMap('child', ownedBy(owner));
+    await createConfigMap('grandchild', ownedBy(child));
+    await fixture.request('delete', { ...maps, name: 'owner' });
     await untilGone({ ...maps, name: 'grandchild' });
-    expect((await desk.list(maps)).names).toEqual([]);
+    expect((await fixture.list(maps)).names).toEqual([]);
   });
 
   it('deletes a dependent whose owner UID never existed', async () => {
-    const owner = await make('owner');
-    await make('child', { ...ownedBy(owner), uid: 'no-such-uid' });
+    const owner = await createConfigMap('owner');
+    await createConfigMap('child', { ...ownedBy(owner), uid: 'no-such-uid' });
     await untilGone({ ...maps, name: 'child' });
   });
 
   it('only removes the ownerReference if another owner remains', async () => {
-    const [one, two] = [await make('one'), await make('two')];
-    await make('child', ownedBy(one), ownedBy(two));
-    await desk.ask('delete', { ...maps, name: 'one' });
+    const [one, two] = [await createConfigMap('one'), await createConfigMap('two')];
+    await createConfigMap('child', ownedBy(one), ownedBy(two));
+    await fixture.request('delete', { ...maps, name: 'one' });
     await until(
       async () =>
-        (await desk.get({ ...maps, name: 'child' })).metadata.ownerReferences?.length === 1,
+        (await fixture.get({ ...maps, name: 'child' })).metadata.ownerReferences?.length === 1,
     );
   });
 
   it('keeps dependents after an Orphan deletion', async () => {
-    const owner = await make('owner');
-    await make('child', ownedBy(owner));
-    await quiet();
+    const owner = await createConfigMap('owner');
+    await createConfigMap('child', ownedBy(owner));
+    await settle();
     const body = { propagationPolicy: 'Orphan' };
-    await desk.ask('delete', { ...maps, name: 'owner', body });
+    await fixture.request('delete', { ...maps, name: 'owner', body });
     await untilGone({ ...maps, name: 'owner' });
-    await quiet();
-    const child = await desk.get({ ...maps, name: 'child' });
+    await settle();
+    const child = await fixture.get({ ...maps, name: 'child' });
     expect(child.metadata.ownerReferences).toBe(undefined);
   });
 
@@ -184,24 +188,24 @@ describe('the garbage collector', () => {
       ['silent', undefined, true],
       ['tidy', { propagationPolicy: 'Background' }, false],
     ] as const) {
-      const owner = await desk.create({
+      const owner = await fixture.create({
         ...jobs,
         body: { metadata: { name }, spec: { template: { spec } } },
       });
       const reference = { ...ownedBy(owner), apiVersion: 'batch/v1', kind: 'Job' };
-      await make(`of-${name}`, reference);
-      await quiet();
-      await desk.ask('delete', { ...jobs, name, body });
+      await createConfigMap(`of-${name}`, reference);
+      await settle();
+      await fixture.request('delete', { ...jobs, name, body });
       await untilGone({ ...jobs, name });
-      await quiet();
-      expect((await desk.list(maps)).names.includes(`of-${name}`)).toBe(isLeft);
+      await settle();
+      expect((await fixture.list(maps)).names.includes(`of-${name}`)).toBe(isLeft);
     }
   });
 
   it('deletes dependents before their owner in a Foreground deletion', async () => {
-    const owner = await make('owner');
+    const owner = await createConfigMap('owner');
     const reference = ownedBy(owner, { blockOwnerDeletion: true });
-    await desk.create({
+    await fixture.create({
       ...maps,
       body: {
         metadata: {
@@ -211,14 +215,18 @@ describe('the garbage collector', () => {
         },
       },
     });
-    await desk.ask('delete', { ...maps, name: 'owner', body: { propagationPolicy: 'Foreground' } });
+    await fixture.request('delete', {
+      ...maps,
+      name: 'owner',
+      body: { propagationPolicy: 'Foreground' },
+    });
     await until(
       async () =>
-        (await desk.get({ ...maps, name: 'child' })).metadata.deletionTimestamp !== undefined,
+        (await fixture.get({ ...maps, name: 'child' })).metadata.deletionTimestamp !== undefined,
     );
-    await quiet();
-    expect((await desk.list(maps)).names).toContain('owner');
-    await desk.ask('patch', {
+    await settle();
+    expect((await fixture.list(maps)).names).toContain('owner');
+    await fixture.request('patch', {
       ...maps,
       name: 'child',
       body: { metadata: { finalizers: null } },
@@ -228,14 +236,18 @@ describe('the garbage collector', () => {
   });
 
   it('resolves an ownership cycle', async () => {
-    const [one, two, three] = [await make('one'), await make('two'), await make('three')];
+    const [one, two, three] = [
+      await createConfigMap('one'),
+      await createConfigMap('two'),
+      await createConfigMap('three'),
+    ];
     const owners: [string, KubeObject][] = [
       ['one', three],
       ['two', one],
       ['three', two],
     ];
     for (const [name, owner] of owners) {
-      await desk.ask('patch', {
+      await fixture.request('patch', {
         ...maps,
         name,
         body: { metadata: { ownerReferences: [ownedBy(owner, { blockOwnerDeletion: true })] } },
@@ -243,16 +255,16 @@ describe('the garbage collector', () => {
       });
     }
     const body = { propagationPolicy: 'Foreground' };
-    await desk.ask('delete', { ...maps, name: 'one', body });
-    await until(async () => (await desk.list(maps)).names.length === 0);
+    await fixture.request('delete', { ...maps, name: 'one', body });
+    await until(async () => (await fixture.list(maps)).names.length === 0);
   });
 });
 
 describe('a resource registered at run time', () => {
   it('is garbage collected, even after its descriptor is replaced', async () => {
-    const { catalog } = desk.deps;
+    const { catalog } = fixture.deps;
     const base = catalog.find('', 'v1', 'configmaps')!;
-    const row = {
+    const descriptor = {
       ...base,
       group: 'example.com',
       plural: 'widgets',
@@ -265,14 +277,14 @@ describe('a resource registered at run time', () => {
       },
     };
     const widgets = { resource: 'widgets', group: 'example.com' };
-    catalog.put([row]);
+    catalog.put([descriptor]);
     for (const replaced of [false, true]) {
-      if (replaced) catalog.put([{ ...row }]);
-      const owner = await make('owner');
+      if (replaced) catalog.put([{ ...descriptor }]);
+      const owner = await createConfigMap('owner');
       const ownerReferences = [ownedBy(owner)];
-      await desk.create({ ...widgets, body: { metadata: { name: 'w', ownerReferences } } });
-      await quiet();
-      await desk.ask('delete', { ...maps, name: 'owner' });
+      await fixture.create({ ...widgets, body: { metadata: { name: 'w', ownerReferences } } });
+      await settle();
+      await fixture.request('delete', { ...maps, name: 'owner' });
       await untilGone({ ...widgets, name: 'w' });
     }
   });

@@ -16,11 +16,11 @@ const service = (name: string, clusterIP?: string) => ({
   metadata: { name },
   spec: { ports: [{ port: 80 }], ...(clusterIP !== undefined && { clusterIP }) },
 });
-const says = (status: string, message: string) => (object: KubeObject) => {
+const hasReadyCondition = (status: string, message: string) => (object: KubeObject) => {
   expect(object['status']).toMatchObject({ conditions: [{ type: 'Ready', status, message }] });
   return true;
 };
-const ready = says('True', 'Kubernetes Service CIDR is ready');
+const ready = hasReadyCondition('True', 'Kubernetes Service CIDR is ready');
 const finalizers = ['networking.k8s.io/service-cidr-finalizer'];
 
 it('allocates from every ServiceCIDR and blocks its deletion while its IPs are in use', async () => {
@@ -45,7 +45,7 @@ it('allocates from every ServiceCIDR and blocks its deletion while its IPs are i
   await until(
     admin,
     second,
-    says(
+    hasReadyCondition(
       'False',
       'There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR',
     ),

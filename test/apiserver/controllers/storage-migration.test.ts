@@ -3,12 +3,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type KubeObject } from '../../../apiserver/index.js';
 import { until } from '../../../apiserver/testing/wait-for.js';
-import {
-  host,
-  hostDefinition,
-  hostVersions,
-  startConverter,
-} from '../../support/converted-hosts.js';
+import { host, hostCrd, hostVersions, startConverter } from '../../support/converted-hosts.js';
 import type { WebhookServer } from '../../support/webhook-server.js';
 
 let hook: WebhookServer;
@@ -16,7 +11,7 @@ let cluster: Cluster;
 beforeAll(async () => {
   hook = await startConverter();
   cluster = await startCluster({
-    crds: hostDefinition(hook),
+    crds: hostCrd(hook),
     runtimeConfig: ['storagemigration.k8s.io/v1beta1=true'],
     featureGates: ['StorageVersionMigrator=true'],
   });
@@ -26,7 +21,7 @@ afterAll(async () => {
   await hook.close();
 });
 
-const definition = {
+const crd = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   name: 'hosts.example.com',
@@ -60,7 +55,7 @@ const migrated = (name: string): Promise<KubeObject> =>
 it('migrates objects through a conversion webhook, so that the old version can be removed', async () => {
   const admin = cluster.client();
   const old = await admin.create(host('v1', 'old', { host: 'a', port: '1' }));
-  await admin.patch(definition, { spec: { versions: hostVersions('v2') } });
+  await admin.patch(crd, { spec: { versions: hostVersions('v2') } });
   const made = await admin.create(host('v2', 'new', { address: 'b:2' }));
   const stored = await admin.list({ apiVersion: 'example.com/v2', kind: 'Host' });
   expect(stored.items.map(({ apiVersion, spec }) => [apiVersion, spec])).toEqual([
@@ -70,7 +65,7 @@ it('migrates objects through a conversion webhook, so that the old version can b
   expect(await admin.get(host('v1', 'old'))).toMatchObject({ spec: { host: 'a', port: '1' } });
 
   const [, v2] = hostVersions('v2');
-  await expect(admin.patch(definition, { spec: { versions: [v2] } })).rejects.toThrow(
+  await expect(admin.patch(crd, { spec: { versions: [v2] } })).rejects.toThrow(
     'v1 was previously a storage version, and must remain in spec.versions until a storage migration ensures',
   );
   await admin.create(migrationOf('hosts', 'example.com', 'hosts'));
@@ -78,17 +73,17 @@ it('migrates objects through a conversion webhook, so that the old version can b
   const moved = await admin.get(host('v2', 'old'));
   expect(moved.metadata.resourceVersion).not.toBe(old.metadata.resourceVersion);
   expect(moved.metadata.generation).toBe(old.metadata.generation);
-  const kept = await admin.get(host('v2', 'new'));
-  expect(kept.metadata.resourceVersion).toBe(made.metadata.resourceVersion);
+  const untouched = await admin.get(host('v2', 'new'));
+  expect(untouched.metadata.resourceVersion).toBe(made.metadata.resourceVersion);
 
-  const { conditions = [], storedVersions } = statusOf(await admin.get(definition));
+  const { conditions = [], storedVersions } = statusOf(await admin.get(crd));
   expect(storedVersions).toEqual(['v2']);
   expect(conditions.at(-1)).toMatchObject({
     type: 'StorageMigrating',
     status: 'False',
     message: 'The migration has succeeded and the stored versions have been updated',
   });
-  await admin.patch(definition, { spec: { versions: [v2] } });
+  await admin.patch(crd, { spec: { versions: [v2] } });
   expect(await admin.get(host('v2', 'old'))).toMatchObject({ spec: { address: 'a:1' } });
 });
 
@@ -96,11 +91,11 @@ it('storedVersions can be edited manually but always includes the storage versio
   const admin = cluster.client();
   const storedVersions = async (versions: readonly string[]): Promise<unknown> => {
     const patch = { status: { storedVersions: versions } };
-    return statusOf(await admin.subresource(definition, 'status').patch(patch)).storedVersions;
+    return statusOf(await admin.subresource(crd, 'status').patch(patch)).storedVersions;
   };
   expect(await storedVersions([])).toEqual(['v2']);
   expect(await storedVersions(['v2', 'v0'])).toEqual(['v2', 'v0']);
-  await expect(admin.patch(definition, { metadata: { labels: { a: 'b' } } })).rejects.toThrow(
+  await expect(admin.patch(crd, { metadata: { labels: { a: 'b' } } })).rejects.toThrow(
     'status.storedVersions[1]: Invalid value: "v0": missing from spec.versions',
   );
   expect(await storedVersions(['v2'])).toEqual(['v2']);
@@ -130,7 +125,7 @@ it('migrating a built-in resource does not affect a CRD with the same group and 
   });
   const version = { name: 'v2', served: true, storage: true, schema: schema([]) };
   const classes = {
-    ...{ apiVersion: definition.apiVersion, kind: definition.kind },
+    ...{ apiVersion: crd.apiVersion, kind: crd.kind },
     metadata: {
       name: `priorityclasses.${group}`,
       annotations: { 'api-approved.kubernetes.io': 'https://example.com/approved' },

@@ -5,7 +5,7 @@ import { testCluster } from '../../../apiserver/testing/index.js';
 
 const cluster = testCluster({ storageLayout: 'kubernetes' }, { afterAll, beforeAll, beforeEach });
 
-const definition = (plural: string, group: string, kind: string) => ({
+const makeCrd = (plural: string, group: string, kind: string) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: {
@@ -31,9 +31,9 @@ it.each([
 ])('a CRD named %s.%s does not share storage with the built-in resource', async (...names) => {
   const admin = cluster.client();
   const [, group, kind] = names;
-  const bystander = await admin.create(definition('widgets', 'example.com', 'Widget'));
+  const bystander = await admin.create(makeCrd('widgets', 'example.com', 'Widget'));
   await cluster.until(bystander, isEstablished);
-  const made = await admin.create(definition(...names));
+  const made = await admin.create(makeCrd(...names));
   await cluster.until(made, isEstablished);
   const builtIn = { apiVersion: `${group}/v1`, kind };
   const before = (await admin.list(builtIn)).items.map(({ metadata }) => metadata.name);
@@ -42,6 +42,6 @@ it.each([
   await admin.delete(made);
   await cluster.untilGone(made);
   const left = (await admin.list(builtIn)).items.map(({ metadata }) => metadata.name);
-  const ofItsOwn = [made.metadata.name, `v2.${group}`];
-  expect(left).toEqual(expect.arrayContaining(before.filter((name) => !ofItsOwn.includes(name))));
+  const ownNames = [made.metadata.name, `v2.${group}`];
+  expect(left).toEqual(expect.arrayContaining(before.filter((name) => !ownNames.includes(name))));
 });

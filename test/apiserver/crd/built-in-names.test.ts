@@ -9,7 +9,7 @@ const roles = { apiVersion: `${rbac}/v1`, kind: 'ClusterRole' };
 const bindings = { apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding' };
 const eve = { kind: 'User', apiGroup: rbac, name: 'eve' };
 
-const definition = (plural: string, group: string, kind: string, properties: object = {}) => ({
+const makeCrd = (plural: string, group: string, kind: string, properties: object = {}) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: {
@@ -32,7 +32,7 @@ const isEstablished = ({ status }: { status?: { conditions?: { type: string }[] 
 it('deleting a CRD named after a built-in resource keeps the built-in objects', async () => {
   const admin = cluster.client();
   const before = (await admin.list(roles)).items.length;
-  const made = await admin.create(definition('clusterroles', rbac, 'ClusterRole'));
+  const made = await admin.create(makeCrd('clusterroles', rbac, 'ClusterRole'));
   await cluster.until(made, isEstablished);
   await admin.delete(made);
   await cluster.untilGone(made);
@@ -43,19 +43,19 @@ it('a CRD does not override the schema of a built-in type', async () => {
   const admin = cluster.client();
   const subject = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
   const subjects = { type: 'array', items: subject, default: [eve] };
-  const made = definition('others', 'rbac.api.k8s.io', 'ClusterRoleBinding', { subjects });
+  const made = makeCrd('others', 'rbac.api.k8s.io', 'ClusterRoleBinding', { subjects });
   await cluster.until(await admin.create(made), isEstablished);
   const roleRef = { apiGroup: rbac, kind: 'ClusterRole', name: 'cluster-admin' };
-  const given = await admin.create({ ...bindings, metadata: { name: 'later' }, roleRef });
-  expect(given).not.toHaveProperty('subjects');
+  const binding = await admin.create({ ...bindings, metadata: { name: 'later' }, roleRef });
+  expect(binding).not.toHaveProperty('subjects');
 });
 
 it('a CRD whose acceptedNames claim the plural of another CRD does not replace it', async () => {
   const admin = cluster.client();
   const group = 'example.com';
-  const first = await admin.create(definition('widgets', group, 'Widget'));
+  const first = await admin.create(makeCrd('widgets', group, 'Widget'));
   await cluster.until(first, isEstablished);
-  const second = await admin.create(definition('gadgets', group, 'Gadget'));
+  const second = await admin.create(makeCrd('gadgets', group, 'Gadget'));
   await cluster.until(second, isEstablished);
   const widget = { apiVersion: `${group}/v1`, kind: 'Widget', metadata: { name: 'one' } };
   await admin.create(widget);
@@ -70,11 +70,11 @@ it('a CRD whose acceptedNames claim the plural of another CRD does not replace i
 it('a CRD whose acceptedNames claim the kind of another CRD does not override its schema', async () => {
   const admin = cluster.client();
   const group = 'example.com';
-  const definitionOf = (plural: string, kind: string, type: string) =>
-    definition(plural, group, kind, { size: { type } });
-  const first = await admin.create(definitionOf('widgets', 'Widget', 'string'));
+  const crdWithSizeType = (plural: string, kind: string, type: string) =>
+    makeCrd(plural, group, kind, { size: { type } });
+  const first = await admin.create(crdWithSizeType('widgets', 'Widget', 'string'));
   await cluster.until(first, isEstablished);
-  const second = await admin.create(definitionOf('gadgets', 'Gadget', 'integer'));
+  const second = await admin.create(crdWithSizeType('gadgets', 'Gadget', 'integer'));
   await cluster.until(second, isEstablished);
   const status = { acceptedNames: { kind: 'Widget', listKind: 'WidgetList' } };
   await admin.subresource(second, 'status').patch({ status });

@@ -6,15 +6,15 @@ import {
   type KubeObject,
   type WatchEvent,
 } from '../../../apiserver/index.js';
-import { keepingRoom } from '../../../apiserver/storage/serialization-cache.js';
-import { converted, host, hostDefinition, startConverter } from '../../support/converted-hosts.js';
+import { serializationCache } from '../../../apiserver/storage/serialization-cache.js';
+import { converted, host, hostCrd, startConverter } from '../../support/converted-hosts.js';
 import type { WebhookServer } from '../../support/webhook-server.js';
 
 let hook: WebhookServer;
 let cluster: Cluster;
 beforeAll(async () => {
   hook = await startConverter();
-  cluster = await startCluster({ crds: hostDefinition(hook) });
+  cluster = await startCluster({ crds: hostCrd(hook) });
 });
 afterAll(async () => {
   await cluster.stop();
@@ -25,18 +25,18 @@ afterAll(async () => {
 it('charges the serialization cache for each version of an object enlarged by defaults', async () => {
   const admin = cluster.client();
   await admin.create(host('v1', 'small', { host: 'a', port: '1' }));
-  const definition = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' };
+  const crdKind = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' };
   const note = { type: 'string', default: 'x'.repeat(9_000) };
   const at = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/note';
-  const hosts = { ...definition, name: 'hosts.example.com' };
+  const hosts = { ...crdKind, name: 'hosts.example.com' };
   await admin.patch(hosts, [{ op: 'add', path: at, value: note }], { type: 'json' });
-  const { answer } = hook;
-  hook.answer = (review) => converted(review).replaceAll('"address":"', `$&${'y'.repeat(9_000)}`);
-  const before = keepingRoom.sizeBytes;
+  const { respond } = hook;
+  hook.respond = (review) => converted(review).replaceAll('"address":"', `$&${'y'.repeat(9_000)}`);
+  const before = serializationCache.sizeBytes;
   const made = await admin.get(host('v2', 'small'));
   expect(JSON.stringify(made)).toContain('yyy');
-  expect(keepingRoom.sizeBytes).toBeGreaterThan(before + 18_000);
-  hook.answer = answer;
+  expect(serializationCache.sizeBytes).toBeGreaterThan(before + 18_000);
+  hook.respond = respond;
   await admin.patch(hosts, [{ op: 'remove', path: at }], { type: 'json' });
   await admin.delete(made);
 });
@@ -56,8 +56,8 @@ it('queues conversions fairly, so that one user cannot starve others', async () 
   const otto = cluster.client('otto');
   const own = host('v2', 'own', { address: 'own:1' });
   await Promise.all([...many.map((each) => otto.create(each)), cluster.client('anna').create(own)]);
-  const asked = hook.reviews.slice(before).map((review) => JSON.stringify(review));
-  expect(asked.findIndex((text) => text.includes('own:1'))).toBeLessThan(100);
+  const reviewBodies = hook.reviews.slice(before).map((review) => JSON.stringify(review));
+  expect(reviewBodies.findIndex((text) => text.includes('own:1'))).toBeLessThan(100);
   await Promise.all([...many, own].map((each) => admin.delete(each)));
 });
 
@@ -83,15 +83,15 @@ it('serves get, list and watch in both versions', async () => {
 
 it('charges the serialization cache for an object that the webhook enlarges', async () => {
   const admin = cluster.client();
-  const { answer } = hook;
+  const { respond } = hook;
   const much = `"address":"${'x'.repeat(9_000)}`;
-  hook.answer = (review) => converted(review).replaceAll('"address":"', much);
+  hook.respond = (review) => converted(review).replaceAll('"address":"', much);
   await admin.create(host('v1', 'little', { host: 'a', port: '1' }));
-  const before = keepingRoom.sizeBytes;
+  const before = serializationCache.sizeBytes;
   const made = await admin.get(host('v2', 'little'));
   expect(JSON.stringify(made)).toContain(much);
-  expect(keepingRoom.sizeBytes).toBeGreaterThan(before + 9_000);
-  hook.answer = answer;
+  expect(serializationCache.sizeBytes).toBeGreaterThan(before + 9_000);
+  hook.respond = respond;
   await admin.delete(made);
 });
 
@@ -125,7 +125,7 @@ it('tracks field ownership across versions with different field names', async ()
 
 it('fails a write that cannot be converted for an admission webhook', async () => {
   const admin = cluster.client();
-  const { answer } = hook;
+  const { respond } = hook;
   const configuration = {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
@@ -149,13 +149,13 @@ it('fails a write that cannot be converted for an admission webhook', async () =
     ],
   };
   await admin.create(configuration);
-  hook.answer = () => '{}';
+  hook.respond = () => '{}';
   await expect(admin.create(host('v1', 'unseen', { host: 'a', port: '1' }))).rejects.toMatchObject({
     code: 500,
     reason: 'InternalError',
     message: expect.stringContaining('Internal error occurred: conversion webhook for'),
   });
-  hook.answer = answer;
+  hook.respond = respond;
   await admin.delete(configuration);
 });
 
@@ -179,37 +179,37 @@ it('stops converting a list when the client disconnects', async () => {
     const { metadata, ...large } = host('v1', name, { host: 'a'.repeat(6e5), port: '1' });
     await admin.create({ ...large, metadata: { ...metadata, namespace } });
   }
-  const { answer } = hook;
-  const leaving = new AbortController();
-  let timesAsked = 0;
-  hook.answer = (review) => {
-    timesAsked++;
-    leaving.abort();
+  const { respond } = hook;
+  const abortController = new AbortController();
+  let callCount = 0;
+  hook.respond = (review) => {
+    callCount++;
+    abortController.abort();
     return converted(review);
   };
   const kind = { apiVersion: 'example.com/v2', kind: 'Host', namespace };
-  await expect(admin.list(kind, { signal: leaving.signal })).rejects.toThrow('aborted');
-  expect(timesAsked).toBe(1);
-  hook.answer = answer;
+  await expect(admin.list(kind, { signal: abortController.signal })).rejects.toThrow('aborted');
+  expect(callCount).toBe(1);
+  hook.respond = respond;
 });
 
 it('serves only the storage version while the webhook fails', async () => {
   const admin = cluster.client();
   await admin.create(host('v1', 'four', { host: 'a', port: '1' }));
-  const { answer } = hook;
+  const { respond } = hook;
   const result = { status: 'Failure', message: 'no idea' };
-  hook.answer = ({ apiVersion, request: { uid } }) =>
+  hook.respond = ({ apiVersion, request: { uid } }) =>
     JSON.stringify({ apiVersion, kind: 'ConversionReview', response: { uid, result } });
   await expect(admin.get(host('v2', 'four'))).rejects.toMatchObject({
     code: 500,
     message: 'conversion webhook for example.com/v1, Kind=Host failed: no idea',
   });
   expect(await admin.get(host('v1', 'four'))).toMatchObject({ spec: { host: 'a' } });
-  hook.answer = (review) => converted(review).replace('"name":"four"', '"name":"five"');
+  hook.respond = (review) => converted(review).replace('"name":"four"', '"name":"five"');
   await expect(admin.get(host('v2', 'four'))).rejects.toThrow(
     'Kind=Host returned invalid object: must have the same name: four != five',
   );
-  hook.answer = answer;
+  hook.respond = respond;
   expect(await admin.get(host('v2', 'four'))).toMatchObject({ spec: { address: 'a:1' } });
 });
 
@@ -219,8 +219,8 @@ it('rejects a new watch with 429 while conversion fails', async () => {
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
   const { metadata, ...rest } = host('v1', 'one', { host: 'a', port: '1' });
   await admin.create({ ...rest, metadata: { ...metadata, namespace } });
-  const { answer } = hook;
-  hook.answer = () => '{}';
+  const { respond } = hook;
+  hook.respond = () => '{}';
   const watch = () =>
     admin.watch({ apiVersion: 'example.com/v2', kind: 'Host', namespace })[Symbol.asyncIterator]();
   await expect(watch().next()).rejects.toMatchObject({
@@ -230,14 +230,14 @@ it('rejects a new watch with 429 while conversion fails', async () => {
       'storage is (re)initializing: failed to list example.com/v2, Kind=Host: conversion webhook for example.com/v1, Kind=Host failed: ',
     ),
   });
-  hook.answer = answer;
+  hook.respond = respond;
   expect(await watch().next()).toMatchObject({ value: { type: 'ADDED' } });
 });
 
 it('converts write responses back from the storage version, and converts /status reads', async () => {
   const admin = cluster.client();
-  const { answer } = hook;
-  hook.answer = (review) => {
+  const { respond } = hook;
+  hook.respond = (review) => {
     // Safe because the server sends a ConversionReview.
     const { objects } = review.request as unknown as { objects: KubeObject[] };
     for (const { apiVersion, metadata } of objects)
@@ -246,15 +246,15 @@ it('converts write responses back from the storage version, and converts /status
   };
   const made = await admin.create(host('v2', 'six', { address: 'a:1' }));
   expect(made.metadata).toMatchObject({ annotations: { from: 'example.com/v1' } });
-  hook.answer = () => '{}';
+  hook.respond = () => '{}';
   const status = admin.subresource(host('v2', 'six'), 'status');
   await admin.patch(host('v1', 'six'), { spec: { port: '2' } });
   await expect(status.get()).rejects.toThrow('Kind=Host failed');
-  hook.answer = (review) => converted(review).replace('"from"', '"from where"');
+  hook.respond = (review) => converted(review).replace('"from"', '"from where"');
   await expect(status.get()).rejects.toThrow(
     'Kind=Host returned invalid metadata: metadata.annotation: Invalid value: "from where"',
   );
-  hook.answer = answer;
+  hook.respond = respond;
   expect(await status.get()).toMatchObject({ spec: { address: 'a:2' } });
 });
 
@@ -262,12 +262,12 @@ it('supports the selectable fields of the requested version', async () => {
   const admin = cluster.client();
   const namespace = 'fields';
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
-  const inPlace = (name: string, port: string) => {
+  const hostInNamespace = (name: string, port: string) => {
     const { metadata, ...rest } = host('v1', name, { host: 'a', port });
     return { ...rest, metadata: { ...metadata, namespace } };
   };
-  await admin.create(inPlace('one', '1'));
-  const two = await admin.create(inPlace('two', '2'));
+  await admin.create(hostInNamespace('one', '1'));
+  const two = await admin.create(hostInNamespace('two', '2'));
   const kind = { apiVersion: 'example.com/v2', kind: 'Host', namespace };
   const fieldSelector = 'spec.address=a:2';
   const { items, metadata } = await admin.list(kind, { fieldSelector });
@@ -284,7 +284,7 @@ it('supports the selectable fields of the requested version', async () => {
   };
   const first = next();
   await admin.patch(two, { spec: { port: '3' } });
-  await admin.patch(inPlace('one', ''), { spec: { port: '2' } });
+  await admin.patch(hostInNamespace('one', ''), { spec: { port: '2' } });
   expect(await first).toBe('DELETED two {"address":"a:2"}');
   expect(await next()).toBe('ADDED one {"address":"a:2"}');
   const deleted = await admin.deleteCollection(kind, { fieldSelector });
@@ -295,14 +295,14 @@ it('supports the selectable fields of the requested version', async () => {
 it('fails a delete in a version that the object cannot be converted to', async () => {
   const admin = cluster.client();
   await admin.create(host('v1', 'five', { host: 'a', port: '1' }));
-  const { answer } = hook;
-  hook.answer = () => '{}';
-  const refusal = 'conversion webhook for example.com/v1, Kind=Host failed';
-  await expect(admin.delete(host('v2', 'five'))).rejects.toThrow(refusal);
+  const { respond } = hook;
+  hook.respond = () => '{}';
+  const expectedError = 'conversion webhook for example.com/v1, Kind=Host failed';
+  await expect(admin.delete(host('v2', 'five'))).rejects.toThrow(expectedError);
   const kind = { apiVersion: 'example.com/v2', kind: 'Host', namespace: 'default' };
-  await expect(admin.deleteCollection(kind)).rejects.toThrow(refusal);
+  await expect(admin.deleteCollection(kind)).rejects.toThrow(expectedError);
   await admin.delete(host('v1', 'five'));
-  hook.answer = answer;
+  hook.respond = respond;
 });
 
 it('lists objects in another version when one has a long string of commas', async () => {

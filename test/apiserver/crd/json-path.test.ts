@@ -1,7 +1,7 @@
 // Tests the JSONPath dialect of CRD printer columns.
 import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { JsonPathError, parseJsonPath, PathSteps } from '../../../apiserver/crd/json-path.js';
+import { JsonPathError, parseJsonPath, JsonPathBudget } from '../../../apiserver/crd/json-path.js';
 
 const object = {
   metadata: { name: 'a', annotations: { 'x.y/z': 'dotted' } },
@@ -69,9 +69,9 @@ describe('JSONPath', () => {
   it.each(['..[*]'.repeat(800), '..a'.repeat(1_300), '[*][*]..[?(@..a==1)]', '..[?(@..a)]'])(
     '%.20s stops at the step limit',
     (path) => {
-      const steps = new PathSteps(50_000);
+      const steps = new JsonPathBudget(50_000);
       expect(parseJsonPath(path)([tree(7), Array(10_000).fill(chain(20))], steps)).toEqual([]);
-      expect(steps.left).toBeGreaterThan(-3_000);
+      expect(steps.remaining).toBeGreaterThan(-3_000);
     },
   );
 });

@@ -1,6 +1,9 @@
 // Tests additionalPrinterColumns and selectableFields.
 import { describe, expect, it } from '@jest/globals';
-import { customColumns, selectableField } from '../../../apiserver/crd/printer-columns.js';
+import {
+  buildPrinterColumns,
+  selectableFieldGetter,
+} from '../../../apiserver/crd/printer-columns.js';
 
 const now = Date.UTC(2026, 0, 1, 1);
 const object = {
@@ -17,7 +20,7 @@ const column = (type: string, jsonPath: string) => ({
   jsonPath,
 });
 const cell = (type: string, jsonPath: string): unknown =>
-  customColumns([column(type, jsonPath)])[1]?.cell(object, now);
+  buildPrinterColumns([column(type, jsonPath)])[1]?.cell(object, now);
 
 describe('a custom column', () => {
   it.each([
@@ -33,13 +36,16 @@ describe('a custom column', () => {
     ['date', '.metadata.creationTimestamp', '60m'],
     ['date', '.spec.at', '<invalid>'],
     ['string', '.spec[', null],
-  ])('of type %s shows %s as %p', (type, path, shown) => {
-    expect(cell(type, path)).toEqual(shown);
+  ])('of type %s shows %s as %p', (type, path, expected) => {
+    expect(cell(type, path)).toEqual(expected);
   });
 
   it('follows the Name column; the default column is Age', () => {
-    expect(customColumns([column('string', '.a')]).map(({ name }) => name)).toEqual(['Name', 'X']);
-    expect(customColumns([]).map(({ name, type }) => [name, type])).toEqual([
+    expect(buildPrinterColumns([column('string', '.a')]).map(({ name }) => name)).toEqual([
+      'Name',
+      'X',
+    ]);
+    expect(buildPrinterColumns([]).map(({ name, type }) => [name, type])).toEqual([
       ['Name', 'string'],
       ['Age', 'date'],
     ]);
@@ -52,7 +58,9 @@ describe('a row with hundreds of columns', () => {
       metadata: {},
       spec: Object.fromEntries(Array.from({ length: 900 }, (_, n) => [`k${n}`, n])),
     };
-    const columns = customColumns(Array.from({ length: 500 }, () => column('integer', '..k899')));
+    const columns = buildPrinterColumns(
+      Array.from({ length: 500 }, () => column('integer', '..k899')),
+    );
     const cells = columns.slice(1).map(({ cell }) => cell(wide, now));
     expect(cells.filter((cell) => cell === 899).length).toBeGreaterThan(3);
     expect(cells.filter((cell) => cell === null).length).toBeGreaterThan(480);
@@ -67,6 +75,6 @@ describe('a selectable field', () => {
     ['.spec.list', ''],
     ['.spec.missing', ''],
   ])('%s reads %p', (path, value) => {
-    expect(selectableField(path)(object)).toBe(value);
+    expect(selectableFieldGetter(path)(object)).toBe(value);
   });
 });

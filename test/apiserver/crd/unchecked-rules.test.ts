@@ -9,7 +9,7 @@ const schema = {
 };
 
 it('skips CEL rules when a value violates an enum', async () => {
-  const definition = {
+  const crd = {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
     metadata: { name: 'paints.example.com' },
@@ -20,7 +20,7 @@ it('skips CEL rules when a value violates an enum', async () => {
       versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: schema } }],
     },
   };
-  const cluster = await startCluster({ crds: [definition] });
+  const cluster = await startCluster({ crds: [crd] });
   const paint = (colour: string) =>
     cluster
       .client()

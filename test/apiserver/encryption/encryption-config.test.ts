@@ -79,10 +79,10 @@ it('uses the first entry that matches a resource', async () => {
 - {resources: ['*.example.com', '*.'], providers: [${good}]}
 `),
   );
-  const isSealed = (group: string, plural: string) =>
+  const isEncrypted = (group: string, plural: string) =>
     keysOf({ group, plural })?.[0]?.cipher !== undefined;
-  expect(isSealed('example.com', 'widgets')).toBe(false);
-  expect(isSealed('example.com', 'gadgets')).toBe(true);
-  expect(isSealed('', 'secrets')).toBe(true);
-  expect(isSealed('apps', 'deployments')).toBe(false);
+  expect(isEncrypted('example.com', 'widgets')).toBe(false);
+  expect(isEncrypted('example.com', 'gadgets')).toBe(true);
+  expect(isEncrypted('', 'secrets')).toBe(true);
+  expect(isEncrypted('apps', 'deployments')).toBe(false);
 });

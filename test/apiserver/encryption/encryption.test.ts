@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startServer } from '../../../apiserver/server/server.js';
 import { parseFlags } from '../../../apiserver/flags/config.js';
-import { PatientClock } from '../../support/deferred-timer-clock.js';
+import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
 
 const secretOf = (letter: string): string => Buffer.alloc(32, letter).toString('base64');
@@ -25,7 +25,7 @@ resources:
 let scratch: TestServer;
 let server: TestServer;
 let file: string;
-const clock = new PatientClock(5_000);
+const clock = new DeferredTimerClock(5_000);
 beforeAll(async () => {
   scratch = await TestServer.start();
   file = join(scratch.folder, 'encryption.yaml');
@@ -47,9 +47,9 @@ const secret = (name: string) => ({
 
 /** Returns the raw stored value of a key as a string. */
 async function stored(path: string): Promise<string> {
-  const answer = await server.ask(`/inspect/v1/keys?prefix=/registry/${path}`);
+  const response = await server.request(`/inspect/v1/keys?prefix=/registry/${path}`);
   // Safe because the inspect endpoint returns this shape.
-  const { keys } = answer.json as { keys: { bytes?: string; value?: unknown }[] };
+  const { keys } = response.json as { keys: { bytes?: string; value?: unknown }[] };
   const [found] = keys;
   return found?.bytes === undefined
     ? JSON.stringify(found?.value)
@@ -60,10 +60,10 @@ describe('an object of an encrypted resource', () => {
   it('is encrypted in the store and decrypted on read', async () => {
     expect(await server.post(secrets, secret('plain'))).toMatchObject({ code: 201 });
     await server.post(configmaps, configmap('boxed', { word: 'hush' }));
-    const [read, list] = [await server.ask(`${secrets}/plain`), await server.ask(secrets)];
+    const [read, list] = [await server.request(`${secrets}/plain`), await server.request(secrets)];
     expect(read.json['data']).toEqual({ word: 'aHVzaA==' });
     expect(list.text).toContain('"word":"aHVzaA=="');
-    expect((await server.ask(`${configmaps}/boxed`)).text).toContain('hush');
+    expect((await server.request(`${configmaps}/boxed`)).text).toContain('hush');
     expect(await stored('secrets/default/plain')).toMatch(/^k8s:enc:aesgcm:v1:a:/);
     expect(await stored('configmaps/default/boxed')).toMatch(/^k8s:enc:secretbox:v1:c:/);
     expect(await stored('namespaces/default')).toContain('"kind":"Namespace"');
@@ -72,12 +72,12 @@ describe('an object of an encrypted resource', () => {
   it('is decrypted for watches and still detects conflicts', async () => {
     await server.post(secrets, secret('seen'));
     const changed = { ...secret('seen'), metadata: { name: 'seen', resourceVersion: '1' } };
-    const answer = await server.ask(`${secrets}/seen`, {
+    const response = await server.request(`${secrets}/seen`, {
       method: 'PUT',
       body: JSON.stringify(changed),
     });
-    expect(answer.json['reason']).toBe('Conflict');
-    const watched = await server.ask(
+    expect(response.json['reason']).toBe('Conflict');
+    const watched = await server.request(
       `${secrets}?watch=1&resourceVersion=0&timeoutSeconds=1&fieldSelector=metadata.name=seen`,
     );
     expect(watched.text).toContain('aHVzaA==');
@@ -88,12 +88,12 @@ describe('key rotation', () => {
   it('encrypts with the new key and decrypts with the old one until an object is rewritten', async () => {
     await server.post(secrets, secret('old'));
     await writeFile(file, configuration('b', 'a'));
-    await untilKeyWrites('b');
-    const old = await server.ask(`${secrets}/old`);
+    await waitForWriteKey('b');
+    const old = await server.request(`${secrets}/old`);
     expect(old.json['data']).toEqual({ word: 'aHVzaA==' });
     expect(await stored('secrets/default/old')).toMatch(/^k8s:enc:aesgcm:v1:a:/);
     // As `kubectl get secrets -o json | kubectl replace -f -` does.
-    await server.ask(`${secrets}/old`, { method: 'PUT', body: old.body });
+    await server.request(`${secrets}/old`, { method: 'PUT', body: old.body });
     expect(await stored('secrets/default/old')).toMatch(/^k8s:enc:aesgcm:v1:b:/);
   });
 
@@ -106,8 +106,8 @@ describe('key rotation', () => {
 
   it("reports a failure in an object's history once its old key is removed", async () => {
     await writeFile(file, configuration('d', 'b'));
-    await untilKeyWrites('d');
-    const { text } = await server.ask(`/inspect/v1/changes?of=${secrets}/old`);
+    await waitForWriteKey('d');
+    const { text } = await server.request(`/inspect/v1/changes?of=${secrets}/old`);
     expect(text.trimEnd().split('\n').at(-1)).toMatch(
       /^\{"failure":".*unable to transform key .*secrets\/default\/old/,
     );
@@ -121,13 +121,13 @@ it('stops watching the configuration file after a failed start', async () => {
     `--encryption-provider-config=${file}`,
     '--encryption-provider-config-automatic-reload',
   ];
-  const ofFailed = new PatientClock(5_000);
-  const failed = startServer(parseFlags(flags), undefined, { clock: ofFailed });
+  const failedServerClock = new DeferredTimerClock(5_000);
+  const failed = startServer(parseFlags(flags), undefined, { clock: failedServerClock });
   await expect(failed).rejects.toThrow('data');
-  expect(ofFailed.holds(5_000)).toBe(false);
+  expect(failedServerClock.holds(5_000)).toBe(false);
 });
 
-async function untilKeyWrites(name: string): Promise<void> {
+async function waitForWriteKey(name: string): Promise<void> {
   for (let at = 0; at < 1_000; at++) {
     clock.pass(5_000);
     await server.post(secrets, secret(`try-${at}`));

@@ -2,10 +2,10 @@
 // cannot be decrypted.
 import { describe, expect, it } from '@jest/globals';
 import { readEncryptionConfig } from '../../../apiserver/encryption/encryption-config.js';
-import { openValue, sealValue } from '../../../apiserver/encryption/value-transformer.js';
+import { decryptValue, encryptValue } from '../../../apiserver/encryption/value-transformer.js';
 import { StoredEntry } from '../../../apiserver/storage/cache/entry.js';
 import { Codec } from '../../../apiserver/storage/codec.js';
-import { isDated, unreadable } from '../../../apiserver/storage/decryption-state.js';
+import { isStaleEncryption, unreadable } from '../../../apiserver/storage/decryption-state.js';
 
 const secret = 'a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -57,10 +57,10 @@ const provider = (name: string, key = 'key1', value = secret): string =>
 
 describe.each(Object.entries(written))('%s', (name, { plural, name: object, value }) => {
   const at = bytes(`/registry/${plural}/default/${object}`);
-  const sealed = Buffer.from(value, 'base64');
+  const encrypted = Buffer.from(value, 'base64');
 
   it('decrypts a value written by kube-apiserver', async () => {
-    const plain = openValue(await keysOf(provider(name), plural), sealed, at);
+    const plain = decryptValue(await keysOf(provider(name), plural), encrypted, at);
     expect(JSON.parse(Buffer.from(plain).toString())).toMatchObject({ metadata: { name: object } });
   });
 
@@ -68,23 +68,23 @@ describe.each(Object.entries(written))('%s', (name, { plural, name: object, valu
     const keys = await keysOf(provider(name));
     for (const length of [0, 1, 15, 16, 17, 100_000]) {
       const plain = Buffer.alloc(length, 'x');
-      const own = sealValue(keys, plain, at);
+      const own = encryptValue(keys, plain, at);
       expect(Buffer.from(own).includes('xxxxx')).toBe(false);
-      expect(Buffer.from(openValue(keys, own, at)).equals(plain)).toBe(true);
+      expect(Buffer.from(decryptValue(keys, own, at)).equals(plain)).toBe(true);
     }
   });
 
   it('reports an error for a wrong secret or a truncated value', async () => {
     const keys = await keysOf(provider(name, 'key1', secret.replace('a2', 'b2')));
-    expect(whyUnread(openValue(keys, sealed, at))).toMatch(
+    expect(getReadError(decryptValue(keys, encrypted, at))).toMatch(
       /^Internal error occurred: unable to transform key "[^"]+": (cipher: message authentication failed|invalid padding on input)$/,
     );
-    const cut = openValue(await keysOf(provider(name)), sealed.subarray(0, 30), at);
-    expect(whyUnread(cut)).toContain('unable to transform key');
+    const cut = decryptValue(await keysOf(provider(name)), encrypted.subarray(0, 30), at);
+    expect(getReadError(cut)).toContain('unable to transform key');
   });
 });
 
-const whyUnread = (value: Uint8Array): string => unreadable(value, new Error('no JSON')).message;
+const getReadError = (value: Uint8Array): string => unreadable(value, new Error('no JSON')).message;
 
 describe('provider order and binding', () => {
   const at = bytes('/registry/secrets/default/s');
@@ -93,28 +93,32 @@ describe('provider order and binding', () => {
     const now = await keysOf(
       `${provider('secretbox', 'new')}, ${provider('aesgcm', 'old')}, {identity: {}}`,
     );
-    const old = openValue(now, sealValue(before, bytes('{}'), at), at);
-    const plain = openValue(now, bytes('{}'), at);
-    const own = openValue(now, sealValue(now, bytes('{}'), at), at);
+    const old = decryptValue(now, encryptValue(before, bytes('{}'), at), at);
+    const plain = decryptValue(now, bytes('{}'), at);
+    const own = decryptValue(now, encryptValue(now, bytes('{}'), at), at);
     expect([old, plain, own].map((value) => Buffer.from(value).toString())).toEqual([
       '{}',
       '{}',
       '{}',
     ]);
-    expect([old, plain, own].map(isDated)).toEqual([true, true, false]);
+    expect([old, plain, own].map(isStaleEncryption)).toEqual([true, true, false]);
   });
 
   it('AES-GCM rejects a value that was moved to another storage key', async () => {
     const keys = await keysOf(provider('aesgcm'));
-    const moved = openValue(keys, sealValue(keys, bytes('{}'), at), bytes('/registry/secrets/x/s'));
-    expect(whyUnread(moved)).toContain('message authentication failed');
+    const moved = decryptValue(
+      keys,
+      encryptValue(keys, bytes('{}'), at),
+      bytes('/registry/secrets/x/s'),
+    );
+    expect(getReadError(moved)).toContain('message authentication failed');
   });
 
   it('plaintext requires the identity provider, which rejects encrypted values', async () => {
     const keys = await keysOf(provider('aesgcm'));
-    expect(whyUnread(openValue(keys, bytes('{}'), at))).toContain('no matching prefix found');
-    const sealed = sealValue(keys, bytes('{}'), at);
-    expect(whyUnread(sealed)).toContain('identity transformer tried to read encrypted data');
+    expect(getReadError(decryptValue(keys, bytes('{}'), at))).toContain('no matching prefix found');
+    const encrypted = encryptValue(keys, bytes('{}'), at);
+    expect(getReadError(encrypted)).toContain('identity transformer tried to read encrypted data');
   });
 });
 
@@ -129,9 +133,9 @@ describe('a missing encryption key', () => {
     [provider('secretbox'), 'no matching prefix found'],
     ['{identity: {}}', 'no matching prefix found'],
   ])('is reported even if the identity provider follows: %s', async (providers, why) => {
-    const sealed = sealValue(await keysOf(provider('aesgcm')), bytes('{}'), at);
+    const encrypted = encryptValue(await keysOf(provider('aesgcm')), bytes('{}'), at);
     const keys = await keysOf(`${providers}, {identity: {}}`);
-    expect(whyUnread(openValue(keys, sealed, at))).toMatch(new RegExp(`: ${why}$`));
+    expect(getReadError(decryptValue(keys, encrypted, at))).toMatch(new RegExp(`: ${why}$`));
   });
 
   it.each([10, 100_000])(
@@ -145,12 +149,12 @@ describe('a missing encryption key', () => {
         metadata: { name: 's' },
         x: 'x'.repeat(length),
       };
-      const sealed = sealValue(right, bytes(JSON.stringify(object)), at);
+      const encrypted = encryptValue(right, bytes(JSON.stringify(object)), at);
       const entry = new StoredEntry(
         reader,
         at.toString(),
         7,
-        openValue(now, sealed, at, () => now),
+        decryptValue(now, encrypted, at, () => now),
       );
       expect(() => entry.bytes).toThrow('no matching key was found');
       expect(() => entry.metadata).toThrow('no matching key was found');

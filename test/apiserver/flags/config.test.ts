@@ -4,7 +4,7 @@ import { stableVersions } from '../../../apiserver/flags/runtime-config.js';
 import { flags, parseFlags, UsageError } from '../../../apiserver/flags/config.js';
 import { describeGroups, groupsOf } from '../../../apiserver/flags/parser/help.js';
 
-const mistake = (argv: readonly string[], env = {}): string => {
+const getUsageError = (argv: readonly string[], env = {}): string => {
   try {
     parseFlags(argv, env);
   } catch (error) {
@@ -108,11 +108,11 @@ describe('server flags', () => {
     ],
     [['extra'], 'unexpected argument: "extra"'],
   ])('reject %j with a one-line error', (argv, message) => {
-    expect(mistake(argv)).toBe(message);
+    expect(getUsageError(argv)).toBe(message);
   });
 
   it('name the flag in the error for an invalid environment variable', () => {
-    expect(mistake([], { FRONTDESK_SECURE_PORT: 'x' })).toContain('--secure-port');
+    expect(getUsageError([], { FRONTDESK_SECURE_PORT: 'x' })).toContain('--secure-port');
   });
 
   it('accept every notation for port and IP ranges', () => {
@@ -122,7 +122,9 @@ describe('server flags', () => {
     expect(
       parseFlags(['--service-cluster-ip-range=10.1.0.0/16,fd00::/108']).serviceIpRanges,
     ).toEqual(['10.1.0.0/16', 'fd00::/108']);
-    expect(mistake(['--service-cluster-ip-range=10.1.0.0/16,10.2.0.0/16'])).toContain('IP family');
+    expect(getUsageError(['--service-cluster-ip-range=10.1.0.0/16,10.2.0.0/16'])).toContain(
+      'IP family',
+    );
   });
 
   it("configure both of etcd's auto-compaction modes", () => {
@@ -176,10 +178,10 @@ describe('server flags', () => {
     expect(parseFlags([`${gate}=true`]).storageMigration).toBe(false);
     expect(parseFlags([version, `${gate}=true`]).storageMigration).toBe(true);
     expect(parseFlags([`${version}=false`, `${gate}=true`]).storageMigration).toBe(false);
-    expect(mistake([`${version}=true`])).toContain(
+    expect(getUsageError([`${version}=true`])).toContain(
       'needs --feature-gates=StorageVersionMigrator=true',
     );
-    expect(mistake([`${gate}=perhaps`])).toContain('expected true or false');
+    expect(getUsageError([`${gate}=perhaps`])).toContain('expected true or false');
     const impersonation = 'ConstrainedImpersonation';
     expect(parseFlags([]).constrainedImpersonation).toBe(true);
     const lastWord = `--feature-gates=${impersonation}=true,kube:${impersonation}=false`;
@@ -199,7 +201,7 @@ describe('server flags', () => {
     ['--runtime-config=resource.k8s.io/v1beta1=true', 'resource.k8s.io/v1beta1 is not served'],
     ['--runtime-config=apps/v1/deployments=false', 'apps/v1/deployments cannot be disabled'],
   ])('accept only supported feature gate and runtime config values: %s', (flag, expected) => {
-    expect(mistake([flag])).toContain(expected);
+    expect(getUsageError([flag])).toContain(expected);
   });
 
   it('recognize every stable API version in --runtime-config', async () => {

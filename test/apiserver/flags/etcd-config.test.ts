@@ -26,10 +26,10 @@ it('accepts the etcd flags that envtest and kubeadm pass to kube-apiserver', () 
     compactEveryMs: 600_000,
     etcd: {
       endpoints: ['https://10.0.0.1:2379', 'https://10.0.0.2:2379'],
-      authorityFile: '/pki/ca.crt',
+      caFile: '/pki/ca.crt',
       clientFiles: { certificate: '/pki/client.crt', key: '/pki/client.key' },
-      healthMaxMs: 5_000,
-      readyMaxMs: 2_000,
+      healthTimeoutMs: 5_000,
+      readyTimeoutMs: 2_000,
     },
   });
 });

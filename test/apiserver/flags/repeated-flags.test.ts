@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseArguments } from '../../../apiserver/flags/parser/parse.js';
 import { flags } from '../../../apiserver/flags/server-flags.js';
-import { usedFlags as etcdFlags } from '../../../cli/etcd/flags.js';
+import { supportedFlags as etcdFlags } from '../../../cli/etcd/flags.js';
 import { kubeApiserverFlags } from '../../../cli/kube-apiserver/flags.js';
-import { flagsOfVerbs } from '../../../cli/commands/snapshot-flags.js';
+import { flagsBySubcommand } from '../../../cli/commands/snapshot-flags.js';
 
 const parse = (table, name: string, ...values: string[]) =>
   parseArguments(
@@ -54,7 +54,7 @@ it('kube-apiserver rejects an unimplemented list flag even if its last value is 
 });
 
 it('snapshot save keeps every --endpoints, as etcdctl does', () => {
-  expect(parse(flagsOfVerbs.save, 'endpoints', 'a:1', 'b:1')).toEqual(['a:1', 'b:1']);
+  expect(parse(flagsBySubcommand.save, 'endpoints', 'a:1', 'b:1')).toEqual(['a:1', 'b:1']);
 });
 
 it('etcd takes the last value of a repeated list flag, as etcd does', () => {

@@ -19,7 +19,7 @@ describe('a response', () => {
   });
 
   it('has the content type, cache control, audit ID and APF headers', async () => {
-    const { headers } = await server.ask(`${configmaps}/form`);
+    const { headers } = await server.request(`${configmaps}/form`);
     expect(headers).toMatchObject({
       'content-type': 'application/json',
       'cache-control': 'no-cache, private',
@@ -27,7 +27,7 @@ describe('a response', () => {
       'x-kubernetes-pf-flowschema-uid': expect.any(String),
       'x-kubernetes-pf-prioritylevel-uid': expect.any(String),
     });
-    const named = await server.ask('/healthz', { headers: { 'Audit-ID': 'mine-1' } });
+    const named = await server.request('/healthz', { headers: { 'Audit-ID': 'mine-1' } });
     expect(named.headers['audit-id']).toBe('mine-1');
   });
 
@@ -35,44 +35,50 @@ describe('a response', () => {
     const spec = { containers: [{ name: 'c', image: 'i' }] };
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'idle' }, spec };
     await server.post('/api/v1/namespaces/default/pods', pod);
-    const { code, headers, text } = await server.ask('/api/v1/namespaces/default/pods/idle/log');
+    const { code, headers, text } = await server.request(
+      '/api/v1/namespaces/default/pods/idle/log',
+    );
     expect([code, text]).toEqual([204, '']);
     expect(headers).not.toHaveProperty('content-type');
     expect(headers).not.toHaveProperty('content-length');
   });
 
   it('is compact by default and indented for curl, wget and browsers', async () => {
-    const compact = await server.ask(`${configmaps}/form`);
+    const compact = await server.request(`${configmaps}/form`);
     expect(compact.text).toMatch(/^\{"kind".*\}\n$/);
     for (const agent of ['curl/8.0', 'Wget/1.2', 'Mozilla/5.0 (X11)']) {
-      const { text } = await server.ask(`${configmaps}/form`, { headers: { 'User-Agent': agent } });
+      const { text } = await server.request(`${configmaps}/form`, {
+        headers: { 'User-Agent': agent },
+      });
       expect(text).toContain('\n  "metadata": {\n');
     }
-    expect((await server.ask(`${configmaps}/form?pretty=true`)).text).toContain('\n  "kind"');
-    const asked = { headers: { 'User-Agent': 'curl/8.0' } };
-    expect((await server.ask(`${configmaps}/form?pretty=false`, asked)).text).toBe(compact.text);
+    expect((await server.request(`${configmaps}/form?pretty=true`)).text).toContain('\n  "kind"');
+    const requestOptions = { headers: { 'User-Agent': 'curl/8.0' } };
+    expect((await server.request(`${configmaps}/form?pretty=false`, requestOptions)).text).toBe(
+      compact.text,
+    );
   });
 
   it('is YAML on request, including errors', async () => {
     const headers = { Accept: 'application/yaml' };
-    const object = await server.ask(`${configmaps}/form`, { headers });
+    const object = await server.request(`${configmaps}/form`, { headers });
     expect(object.headers['content-type']).toBe('application/yaml');
     expect(object.text).toContain('\nkind: ConfigMap\n');
-    const missing = await server.ask(`${configmaps}/nothing`, { headers });
+    const missing = await server.request(`${configmaps}/nothing`, { headers });
     expect(missing.code).toBe(404);
     expect(missing.text).toContain('\nreason: NotFound\n');
   });
 
   it('is a Table on request', async () => {
     const headers = { Accept: 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json' };
-    const one = await server.ask(`${configmaps}/form`, { headers });
+    const one = await server.request(`${configmaps}/form`, { headers });
     expect(one.json).toMatchObject({
       kind: 'Table',
       rows: [{ cells: ['form', 1, expect.any(String)] }],
     });
-    const { json } = await server.ask('/api/v1/nodes', { headers });
+    const { json } = await server.request('/api/v1/nodes', { headers });
     expect(json).toMatchObject({ kind: 'Table', apiVersion: 'meta.k8s.io/v1', rows: [] });
-    const bad = await server.ask(`${configmaps}?includeObject=Some`, { headers });
+    const bad = await server.request(`${configmaps}?includeObject=Some`, { headers });
     expect(bad.code).toBe(400);
   });
 
@@ -83,15 +89,19 @@ describe('a response', () => {
       await server.post(secrets, { apiVersion: 'v1', kind: 'Secret', metadata: { name } });
     const ageless = (text: string): string => text.replaceAll(/"\d+s"|(?<=- )\d+s$/gm, '"now"');
     for (const as of ['', ';as=Table;g=meta.k8s.io;v=v1']) {
-      const asked = (format: string) => ({ headers: { Accept: `application/${format}${as}` } });
-      const json: unknown = JSON.parse(ageless((await server.ask(secrets, asked('json'))).text));
-      const yaml = await server.ask(secrets, asked('yaml'));
+      const requestOptions = (format: string) => ({
+        headers: { Accept: `application/${format}${as}` },
+      });
+      const json: unknown = JSON.parse(
+        ageless((await server.request(secrets, requestOptions('json'))).text),
+      );
+      const yaml = await server.request(secrets, requestOptions('yaml'));
       expect(yaml.headers).toMatchObject({
         'content-type': 'application/yaml',
         'transfer-encoding': 'chunked',
       });
       expect(load(ageless(yaml.text))).toEqual(json);
-      const pretty = await server.ask(`${secrets}?pretty=1`, asked('json'));
+      const pretty = await server.request(`${secrets}?pretty=1`, requestOptions('json'));
       expect(pretty.headers['transfer-encoding']).toBe('chunked');
       expect(ageless(pretty.text)).toBe(JSON.stringify(json, undefined, 2));
     }
@@ -101,23 +111,23 @@ describe('a response', () => {
     const accept = (as: string) => ({
       headers: { Accept: `application/json;as=${as};g=meta.k8s.io;v=v1` },
     });
-    const object = await server.ask(`${configmaps}/form`, accept('PartialObjectMetadata'));
+    const object = await server.request(`${configmaps}/form`, accept('PartialObjectMetadata'));
     expect(object.json).toMatchObject({
       kind: 'PartialObjectMetadata',
       metadata: { name: 'form' },
     });
     expect(object.json['data']).toBeUndefined();
-    const { json } = await server.ask(configmaps, accept('PartialObjectMetadataList'));
+    const { json } = await server.request(configmaps, accept('PartialObjectMetadataList'));
     expect(json).toMatchObject({ kind: 'PartialObjectMetadataList', apiVersion: 'meta.k8s.io/v1' });
     expect(JSON.stringify(json['items'])).not.toContain('"data"');
   });
 
   it('is 406 when nothing acceptable can be served', async () => {
     const headers = { Accept: 'application/cbor' };
-    const answer = await server.ask(configmaps, { headers });
-    expect(answer.code).toBe(406);
-    expect(answer.json).toMatchObject({ reason: 'NotAcceptable', code: 406 });
-    const review = await server.ask('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
+    const response = await server.request(configmaps, { headers });
+    expect(response.code).toBe(406);
+    expect(response.json).toMatchObject({ reason: 'NotAcceptable', code: 406 });
+    const review = await server.request('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
       method: 'POST',
       headers: { Accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' },
       body: '{}',
@@ -128,33 +138,35 @@ describe('a response', () => {
   it('is gzipped when it is large and the client accepts gzip', async () => {
     const big = Object.fromEntries(['a', 'b', 'c'].map((key) => [key, 'x'.repeat(60_000)]));
     await server.post(configmaps, configmap('big', big));
-    const packed = await server.ask(`${configmaps}/big`, {
+    const compressed = await server.request(`${configmaps}/big`, {
       headers: { 'Accept-Encoding': 'gzip' },
     });
-    expect(packed.headers['content-encoding']).toBe('gzip');
-    expect(JSON.parse(gunzipSync(packed.body).toString())).toMatchObject({ data: big });
-    const list = await server.ask(configmaps, { headers: { 'Accept-Encoding': 'br, gzip;q=0.5' } });
+    expect(compressed.headers['content-encoding']).toBe('gzip');
+    expect(JSON.parse(gunzipSync(compressed.body).toString())).toMatchObject({ data: big });
+    const list = await server.request(configmaps, {
+      headers: { 'Accept-Encoding': 'br, gzip;q=0.5' },
+    });
     expect(gunzipSync(list.body).toString()).toContain('"kind":"ConfigMapList"');
-    const small = await server.ask(`${configmaps}/form`, {
+    const small = await server.request(`${configmaps}/form`, {
       headers: { 'Accept-Encoding': 'gzip' },
     });
     expect(small.headers['content-encoding']).toBeUndefined();
-    const plain = await server.ask(configmaps, { headers: { 'Accept-Encoding': 'gzip;q=0' } });
+    const plain = await server.request(configmaps, { headers: { 'Accept-Encoding': 'gzip;q=0' } });
     expect(plain.headers['content-length']).toBe(String(plain.body.length));
-    await server.ask(`${configmaps}/big`, { method: 'DELETE' });
+    await server.request(`${configmaps}/big`, { method: 'DELETE' });
   });
 
   it('has no body for HEAD', async () => {
-    const answer = await server.ask(`${configmaps}/form`, { method: 'HEAD' });
-    expect([answer.code, answer.text]).toEqual([200, '']);
+    const response = await server.request(`${configmaps}/form`, { method: 'HEAD' });
+    expect([response.code, response.text]).toEqual([200, '']);
   });
 
   it('for the OpenAPI index supports ETag and If-None-Match', async () => {
-    const first = await server.ask('/openapi/v3');
+    const first = await server.request('/openapi/v3');
     expect(first.code).toBe(200);
     const tag = first.headers.etag ?? '';
     expect(tag).not.toBe('');
-    const again = await server.ask('/openapi/v3', { headers: { 'If-None-Match': tag } });
+    const again = await server.request('/openapi/v3', { headers: { 'If-None-Match': tag } });
     expect([again.code, again.text]).toEqual([304, '']);
   });
 });
@@ -164,16 +176,16 @@ describe('a request body', () => {
 
   it('over 3 MiB is rejected before it is read', async () => {
     const body = Buffer.alloc(3 * 1024 * 1024 + 1, 0x20);
-    const answer = await server.ask(configmaps, { ...create, body });
-    expect(answer.code).toBe(413);
-    expect(answer.json).toMatchObject({
+    const response = await server.request(configmaps, { ...create, body });
+    expect(response.code).toBe(413);
+    expect(response.json).toMatchObject({
       reason: 'RequestEntityTooLarge',
       message: 'Request entity too large: limit is 3145728',
     });
   });
 
   it('without Content-Length is rejected once it exceeds the limit', async () => {
-    const answer = await new Promise<number | undefined>((resolve, reject) => {
+    const response = await new Promise<number | undefined>((resolve, reject) => {
       const sent = request(server.options(configmaps, create), (response) => {
         response.resume();
         resolve(response.statusCode);
@@ -182,7 +194,7 @@ describe('a request body', () => {
       const chunk = Buffer.alloc(1024 * 1024, 0x20);
       for (let i = 0; i < 4; i++) sent.write(chunk);
     });
-    expect(answer).toBe(413);
+    expect(response).toBe(413);
   });
 
   it('that is truncated creates nothing', async () => {
@@ -196,7 +208,7 @@ describe('a request body', () => {
     sent.write(JSON.stringify(configmap('half')).slice(0, 40));
     await once(sent, 'socket');
     sent.destroy();
-    expect((await server.ask(`${configmaps}/half`)).code).toBe(404);
+    expect((await server.request(`${configmaps}/half`)).code).toBe(404);
   });
 
   it('may be protobuf, as typed Go clients send it', async () => {
@@ -207,10 +219,10 @@ describe('a request body', () => {
       'hex',
     );
     const headers = { 'Content-Type': 'application/vnd.kubernetes.protobuf' };
-    const answer = await server.ask(configmaps, { method: 'POST', headers, body });
-    expect(answer.code).toBe(201);
-    expect(answer.json).toMatchObject({ metadata: { name: 'proto' }, data: { x: 'y' } });
-    const broken = await server.ask(configmaps, {
+    const response = await server.request(configmaps, { method: 'POST', headers, body });
+    expect(response.code).toBe(201);
+    expect(response.json).toMatchObject({ metadata: { name: 'proto' }, data: { x: 'y' } });
+    const broken = await server.request(configmaps, {
       method: 'POST',
       headers,
       body: body.subarray(0, 30),
@@ -220,7 +232,7 @@ describe('a request body', () => {
 
   it('of an unknown type is 415', async () => {
     const headers = { 'Content-Type': 'text/html' };
-    const answer = await server.ask(configmaps, { method: 'POST', headers, body: '<p>' });
-    expect(answer.code).toBe(415);
+    const response = await server.request(configmaps, { method: 'POST', headers, body: '<p>' });
+    expect(response.code).toBe(415);
   });
 });

@@ -17,15 +17,15 @@ const policy =
 
 const yaml = 'metadata: {name: a}\ndata: {word: plain}\n';
 const json = '{"metadata": {"name": "b"}, "data": {"word": "plain"}}';
-const blanks = ' '.repeat(1024 * 1024);
-const unknown = `{"none": "${blanks}", ${json.slice(1)}`;
+const spaces = ' '.repeat(1024 * 1024);
+const unknown = `{"none": "${spaces}", ${json.slice(1)}`;
 const owned = '{"metadata": {"managedFields": []}, "data": {"word": "other"}}';
-const padded = { none: blanks.repeat(2), data: { word: 'padded' } };
+const padded = { none: spaces.repeat(2), data: { word: 'padded' } };
 const jsonPatch = '[{"op": "remove", "path": "/data/word"}]';
 
 const sent = [
   ['POST', '', 'application/yaml', yaml],
-  ['POST', '', 'application/json', blanks + json],
+  ['POST', '', 'application/json', spaces + json],
   ['POST', '', 'application/json', unknown.replace('"b"', '"c"')],
   ['PATCH', '/a', 'application/apply-patch+yaml', `apiVersion: v1\nkind: ConfigMap\n${yaml}`],
   ['PATCH', '/b', 'application/merge-patch+json', owned],
@@ -43,7 +43,7 @@ beforeAll(async () => {
   const server = await TestServer.start([`--audit-log-path=${log}`, `--audit-policy-file=${file}`]);
   for (const [method, name, type, body] of sent) {
     const headers = { 'Content-Type': type, 'Content-Length': `${body.length}` };
-    await server.ask(`${configmaps}${name}?fieldManager=test`, { method, headers, body });
+    await server.request(`${configmaps}${name}?fieldManager=test`, { method, headers, body });
   }
   await server.stop();
   const lines = (await readFile(log, 'utf8')).trimEnd().split('\n');

@@ -20,8 +20,8 @@ const pods = '/api/v1/namespaces/default/pods';
 
 let events: readonly Event[];
 beforeAll(async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'frontdesk-audit-'));
-  const auditLogPath = join(folder, 'audit.log');
+  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-audit-'));
+  const auditLogPath = join(dir, 'audit.log');
   const cluster = await startCluster({ auditLogPath });
   const admin = cluster.client();
   const { apiVersion, kind, metadata } = await admin.create(pod('owner', { labels: { a: 'b' } }));
@@ -38,7 +38,7 @@ beforeAll(async () => {
   const lines = (await readFile(auditLogPath, 'utf8')).trimEnd().split('\n');
   // Safe because each line is one audit event.
   events = lines.map((line) => JSON.parse(line) as Event);
-  await rm(folder, { recursive: true });
+  await rm(dir, { recursive: true });
 });
 
 it('a deletecollection event lists the deleted objects', () => {

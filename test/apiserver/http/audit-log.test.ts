@@ -5,8 +5,8 @@ import { Writable } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { expect, it } from '@jest/globals';
 import { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
-import { auditPolicyOf, defaultPolicy } from '../../../apiserver/http/audit/policy.js';
-import { Call } from '../../../apiserver/http/request-context.js';
+import { compileAuditPolicy, defaultPolicy } from '../../../apiserver/http/audit/policy.js';
+import { RequestContext } from '../../../apiserver/http/request-context.js';
 import { audit } from '../../../apiserver/http/filters/audit.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
@@ -17,13 +17,13 @@ interface Event {
 
 it('truncates large objects under backpressure instead of dropping events', async () => {
   const lines: string[] = [];
-  let goOn = (): void => undefined;
+  let resume = (): void => undefined;
   const sink = new Writable({
     decodeStrings: false,
     write: (line: string, _encoding, done) => {
       lines.push(line);
       if (lines.length > 1) done();
-      else goOn = done;
+      else resume = done;
     },
   });
   const auditing = { level: 'RequestResponse', omitted: ['RequestReceived'] } as const;
@@ -31,14 +31,14 @@ it('truncates large objects under backpressure instead of dropping events', asyn
   const read = (data: string): void => {
     const request = new IncomingMessage(new TLSSocket(new Socket()));
     request.url = '/version';
-    const call = new Call(request, new ServerResponse(request), new SteppedClock(0));
+    const call = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
     void audit(log)(call);
-    call.record?.answered(Buffer.from(JSON.stringify({ data })));
+    call.record?.recordResponse(Buffer.from(JSON.stringify({ data })));
     call.response.emit('close');
   };
   for (let count = 0; count < 30; count++) read('x'.repeat(1_000_000));
   read('short');
-  goOn();
+  resume();
   await log.close();
   expect(log.dropped).toBe(0);
   // Safe because each line is one audit event.
@@ -50,7 +50,7 @@ it('truncates large objects under backpressure instead of dropping events', asyn
 });
 
 it('gives events within one millisecond increasing timestamps', () => {
-  const log = new AuditLog(new Writable(), auditPolicyOf(defaultPolicy));
+  const log = new AuditLog(new Writable(), compileAuditPolicy(defaultPolicy));
   expect([5, 5, 5, 6].map((ms) => log.stamp(ms).slice(-8))).toEqual([
     '.005000Z',
     '.005001Z',

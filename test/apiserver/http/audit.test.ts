@@ -18,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 /** Starts a server, runs `work` against it and returns the audit events. */
-async function written(
+async function collectAuditEvents(
   flags: readonly string[],
   work: (other: TestServer) => Promise<unknown>,
 ): Promise<readonly Event[]> {
@@ -32,12 +32,14 @@ async function written(
 }
 
 const post = (other: TestServer, path: string, body: string) =>
-  other.ask(path, { method: 'POST', body });
+  other.request(path, { method: 'POST', body });
 
 describe('without a policy', () => {
   it('logs a history request as a get, and logs requests that are rejected early', async () => {
     const [past, odd] = [`/inspect/v1/changes?of=${configmaps}/a`, `${configmaps}?timeout=x`];
-    const events = await written([], (other) => Promise.all([other.ask(past), other.ask(odd)]));
+    const events = await collectAuditEvents([], (other) =>
+      Promise.all([other.request(past), other.request(odd)]),
+    );
     const last = (uri: string) => events.findLast(({ requestURI }) => requestURI === uri);
     const objectRef = { resource: 'configmaps', namespace: 'default', name: 'a' };
     expect(last(past)).toMatchObject({ level: 'Metadata', verb: 'get', objectRef });
@@ -47,12 +49,12 @@ describe('without a policy', () => {
   it('logs bodies except those of Secrets and ConfigMaps', async () => {
     const pods = '/api/v1/namespaces/default/pods';
     const spec = '{\n "containers": [{"name": "c", "image": "i"}]\n}';
-    const events = await written([], async (other) => {
+    const events = await collectAuditEvents([], async (other) => {
       await post(other, pods, `{"metadata": {"name": "a"},\r\n "spec": ${spec}}`);
       await post(other, configmaps, '{"metadata": {"name": "a"}, "data": {"a": "hidden"}}');
       await post(other, pods, '{"metadata": \n oops');
       await post(other, pods, '{"apiVersion": "v1", "kind": "Secret", "data": {"a": "aGlkZGVu"}}');
-      await other.ask(`${pods}/none`);
+      await other.request(`${pods}/none`);
     });
     const [made, hidden, unread, misplaced, missing] = events.filter(
       ({ requestURI }) =>
@@ -76,8 +78,8 @@ describe('without a policy', () => {
       objectRef: { ...ofMap, uid: expect.any(String) },
     });
     expect(JSON.stringify(hidden)).not.toContain('hidden');
-    for (const refused of [unread, misplaced])
-      expect(refused).toMatchObject({ responseStatus: { code: 400, reason: 'BadRequest' } });
+    for (const rejected of [unread, misplaced])
+      expect(rejected).toMatchObject({ responseStatus: { code: 400, reason: 'BadRequest' } });
     expect(misplaced).not.toHaveProperty('requestObject');
     expect(missing).toMatchObject({
       responseObject: { kind: 'Status', code: 404 },
@@ -89,27 +91,27 @@ describe('without a policy', () => {
 it('logs the same credential ID when a token is issued and when it is used', async () => {
   const path = '/api/v1/namespaces/default/serviceaccounts/default/token';
   let token = '';
-  const events = await written([], async (other) => {
+  const events = await collectAuditEvents([], async (other) => {
     const { text } = await other.post(path, {});
     // Safe because the response is a TokenRequest.
     ({ token } = (JSON.parse(text) as { status: { token: string } }).status);
-    await other.ask('/api', { asAdmin: false, headers: { Authorization: `Bearer ${token}` } });
+    await other.request('/api', { asAdmin: false, headers: { Authorization: `Bearer ${token}` } });
   });
-  const [given, used] = [path, '/api'].map((uri) =>
+  const [issued, used] = [path, '/api'].map((uri) =>
     events.find(({ requestURI }) => requestURI === uri),
   );
   const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
   // Safe because every token has a jti claim.
   const id = `JTI=${(JSON.parse(claims) as { jti: string }).jti}`;
   const key = 'authentication.kubernetes.io/';
-  expect(given).toMatchObject({ annotations: { [`${key}issued-credential-id`]: id } });
+  expect(issued).toMatchObject({ annotations: { [`${key}issued-credential-id`]: id } });
   expect(used).toMatchObject({ user: { extra: { [`${key}credential-id`]: [id] } } });
 });
 
 it('annotates a rejected Pod with its Pod Security audit violations', async () => {
   const key = 'pod-security.kubernetes.io/';
   const pods = '/api/v1/namespaces/team/pods';
-  const events = await written([], async (other) => {
+  const events = await collectAuditEvents([], async (other) => {
     const labels = { [`${key}enforce`]: 'baseline', [`${key}audit`]: 'restricted' };
     await other.post('/api/v1/namespaces', { metadata: { name: 'team', labels } });
     const containers = [{ name: 'c', image: 'i', securityContext: { privileged: true } }];
@@ -131,9 +133,9 @@ it.each([
 ])('redacts Secret data from the error for an invalid %s: %s', async (type, body) => {
   const secrets = '/api/v1/namespaces/default/secrets';
   const headers = { 'Content-Type': `application/${type}+json` };
-  const events = await written([], async (other) => {
+  const events = await collectAuditEvents([], async (other) => {
     await other.post(secrets, { metadata: { name: 'a' }, data: { word: 'aGlkZGVu' } });
-    const { code, text } = await other.ask(`${secrets}/a`, { method: 'PATCH', headers, body });
+    const { code, text } = await other.request(`${secrets}/a`, { method: 'PATCH', headers, body });
     expect([code, text]).toEqual([422, expect.stringContaining('<secret contents redacted>')]);
   });
   expect(JSON.stringify(events)).toContain('<secret contents redacted>');
@@ -144,8 +146,8 @@ it('does not log a numeric Secret value from a failed apply', async () => {
   const path = '/api/v1/namespaces/default/secrets/a?fieldManager=me';
   const headers = { 'Content-Type': 'application/apply-patch+yaml' };
   const body = '{apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {pin: 271828}}';
-  const events = await written([], async (other) => {
-    const { code, text } = await other.ask(path, { method: 'PATCH', headers, body });
+  const events = await collectAuditEvents([], async (other) => {
+    const { code, text } = await other.request(path, { method: 'PATCH', headers, body });
     expect([code, text]).toEqual([
       400,
       expect.stringContaining('.stringData.pin: expected string'),
@@ -158,7 +160,9 @@ it('does not log a numeric Secret value from a failed apply', async () => {
 
 it('logs a request that fails authentication', async () => {
   const headers = { Authorization: 'Bearer guessed' };
-  const events = await written([], (other) => other.ask(configmaps, { asAdmin: false, headers }));
+  const events = await collectAuditEvents([], (other) =>
+    other.request(configmaps, { asAdmin: false, headers }),
+  );
   const ofRequest = events.filter(({ requestURI }) => requestURI === configmaps);
   expect(ofRequest).toMatchObject([
     {
@@ -172,19 +176,22 @@ it.each([
   [{ 'X-Forwarded-For': '192.0.2.7, nowhere, 2001:db8::1' }, ['192.0.2.7', '2001:db8::1']],
   [{ 'X-Forwarded-For': '192.0.2.7', 'X-Real-Ip': '192.0.2.8' }, ['192.0.2.7', '192.0.2.8']],
   [{ 'X-Real-Ip': '::ffff:192.0.2.8' }, ['192.0.2.8']],
-])('lists forwarded addresses before the peer address in sourceIPs: %j', async (headers, told) => {
-  const events = await written([], (other) => other.ask('/api', { headers }));
-  expect(events.find(({ requestURI }) => requestURI === '/api')).toMatchObject({
-    sourceIPs: [...told, '127.0.0.1'],
-  });
-});
+])(
+  'lists forwarded addresses before the peer address in sourceIPs: %j',
+  async (headers, collected) => {
+    const events = await collectAuditEvents([], (other) => other.request('/api', { headers }));
+    expect(events.find(({ requestURI }) => requestURI === '/api')).toMatchObject({
+      sourceIPs: [...collected, '127.0.0.1'],
+    });
+  },
+);
 
 it('truncates long headers', async () => {
   const headers = {
     'User-Agent': 'a'.repeat(1_025),
     'X-Forwarded-For': `${'192.0.2.7,'.repeat(5_000)}192.0.2.8`,
   };
-  const events = await written([], (other) => other.ask('/api', { headers }));
+  const events = await collectAuditEvents([], (other) => other.request('/api', { headers }));
   const event = events.find(({ requestURI }) => requestURI === '/api');
   expect(event?.['userAgent']).toBe(`${'a'.repeat(1_024)}...TRUNCATED`);
   const ips = event?.['sourceIPs'] as string[]; // Safe because every event has sourceIPs.
@@ -195,21 +202,23 @@ it('truncates long headers', async () => {
 
 it('truncates a long path unless the request is authorized', async () => {
   const path = `/api/v1/namespaces/${'%01'.repeat(5_000)}/pods`;
-  const events = await written([], async (other) => {
-    await other.ask(path);
-    await other.ask(path, { asAdmin: false });
-    await other.ask(path, { asAdmin: false, headers: { Authorization: 'Bearer guessed' } });
-    await other.ask(path, { headers: { 'Impersonate-User': 'eve' } });
+  const events = await collectAuditEvents([], async (other) => {
+    await other.request(path);
+    await other.request(path, { asAdmin: false });
+    await other.request(path, { asAdmin: false, headers: { Authorization: 'Bearer guessed' } });
+    await other.request(path, { headers: { 'Impersonate-User': 'eve' } });
   });
-  const [whole, ...refused] = events.filter(({ requestURI }) => String(requestURI).includes('%01'));
+  const [whole, ...rejected] = events.filter(({ requestURI }) =>
+    String(requestURI).includes('%01'),
+  );
   expect(whole).toMatchObject({ requestURI: path });
-  expect(refused).toHaveLength(3);
-  for (const event of refused) expect(JSON.stringify(event).length).toBeLessThan(30_000);
+  expect(rejected).toHaveLength(3);
+  for (const event of rejected) expect(JSON.stringify(event).length).toBeLessThan(30_000);
 });
 
 it('logs the impersonated user', async () => {
-  const events = await written([], async (other) => {
-    await other.ask('/api', { headers: { 'Impersonate-User': 'anna' } });
+  const events = await collectAuditEvents([], async (other) => {
+    await other.request('/api', { headers: { 'Impersonate-User': 'anna' } });
   });
   expect(events.find(({ requestURI }) => requestURI === '/api')).toMatchObject({
     user: { groups: ['system:masters', 'system:authenticated'] },
@@ -219,7 +228,7 @@ it('logs the impersonated user', async () => {
 
 it('logs the outcome of a write whose client disconnected', async () => {
   const hook = await startWebhook(() => undefined);
-  const events = await written([], async (other) => {
+  const events = await collectAuditEvents([], async (other) => {
     await other.post('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
       metadata: { name: 'a' },
       webhooks: [
@@ -234,16 +243,18 @@ it('logs the outcome of a write whose client disconnected', async () => {
     });
     const path = '/api/v1/namespaces/default/services';
     const sent = request(other.options(path, { method: 'POST' }));
-    const hasLeft = new Promise((resolve) => sent.once('error', resolve));
-    hook.answer = () => {
+    const disconnected = new Promise((resolve) => sent.once('error', resolve));
+    hook.respond = () => {
       sent.destroy();
       return undefined;
     };
     sent.end('{"metadata": {"name": "a"}, "spec": {"ports": [{"port": 80}]}}');
-    await hasLeft;
-    const isAtWork = async (): Promise<boolean> =>
-      !/inflight_requests\{request_kind="mutating"\} 0/.test((await other.ask('/metrics')).text);
-    while (await isAtWork());
+    await disconnected;
+    const isInFlight = async (): Promise<boolean> =>
+      !/inflight_requests\{request_kind="mutating"\} 0/.test(
+        (await other.request('/metrics')).text,
+      );
+    while (await isInFlight());
   });
   await hook.close();
   expect(events.find(({ requestURI }) => String(requestURI).endsWith('services'))).toMatchObject({
@@ -254,23 +265,23 @@ it('logs the outcome of a write whose client disconnected', async () => {
 });
 
 it('logs the resourceVersion of an update and the status of a forbidden watch', async () => {
-  const events = await written([], async (other) => {
+  const events = await collectAuditEvents([], async (other) => {
     await post(other, configmaps, '{"metadata": {"name": "a"}}');
     const body = '{"metadata": {"name": "a", "resourceVersion": "1"}}';
-    await other.ask(`${configmaps}/a`, { method: 'PUT', body });
+    await other.request(`${configmaps}/a`, { method: 'PUT', body });
     const headers = { 'Impersonate-User': 'anna' };
-    await other.ask('/api/v1/pods?watch=true', { headers });
+    await other.request('/api/v1/pods?watch=true', { headers });
     // When impersonation is denied, the name of the user must not end up in objectRef.
-    await other.ask('/api/v1/nodes', { method: 'POST', body: '{}', headers, asAdmin: false });
+    await other.request('/api/v1/nodes', { method: 'POST', body: '{}', headers, asAdmin: false });
   });
   const of = (verb: string) => events.filter((event) => event['verb'] === verb);
   expect(of('update')).toMatchObject([
     { responseStatus: { code: 409 }, objectRef: { name: 'a', resourceVersion: '1' } },
   ]);
-  const refused = { responseObject: { kind: 'Status', code: 403 } };
+  const rejected = { responseObject: { kind: 'Status', code: 403 } };
   expect(of('watch')).toMatchObject([
-    { stage: 'ResponseStarted', ...refused },
-    { stage: 'ResponseComplete', ...refused },
+    { stage: 'ResponseStarted', ...rejected },
+    { stage: 'ResponseComplete', ...rejected },
   ]);
   const made = events.find(({ requestURI }) => requestURI === '/api/v1/nodes');
   expect(made).toMatchObject({ responseStatus: { details: { kind: 'users', name: 'anna' } } });
@@ -284,8 +295,8 @@ describe('a policy', () => {
   it('uses the first matching rule', async () => {
     const file = join(server.folder, 'policy.yaml');
     await writeFile(file, policy('- {level: None, verbs: [get]}\n- {level: Metadata}\n'));
-    const events = await written([`--audit-policy-file=${file}`], async (other) => {
-      await other.ask(`${configmaps}/a`);
+    const events = await collectAuditEvents([`--audit-policy-file=${file}`], async (other) => {
+      await other.request(`${configmaps}/a`);
       await post(other, configmaps, '{"metadata": {"name": "a"}}');
     });
     const seen = events.filter(({ requestURI }) => String(requestURI).startsWith(configmaps));
@@ -296,9 +307,9 @@ describe('a policy', () => {
     const file = join(server.folder, 'named.yaml');
     const resources = '[{group: "", resources: [configmaps], resourceNames: [a]}]';
     await writeFile(file, policy(`- {level: Metadata, resources: ${resources}}\n`));
-    const events = await written([`--audit-policy-file=${file}`], async (other) => {
+    const events = await collectAuditEvents([`--audit-policy-file=${file}`], async (other) => {
       for (const name of ['a', 'b'])
-        await other.ask(`${configmaps}?fieldSelector=metadata.name%3D${name}`);
+        await other.request(`${configmaps}?fieldSelector=metadata.name%3D${name}`);
     });
     expect(events).toEqual([
       expect.objectContaining({ verb: 'list', objectRef: expect.objectContaining({ name: 'a' }) }),
@@ -331,22 +342,24 @@ describe('a policy', () => {
     ['namespaces: [a]', 'GET /api/v1/namespaces/a/pods', true],
     ['nonResourceURLs: ["/healthz*"]', 'GET /healthz/ping', true],
     ['nonResourceURLs: [/metrics]', 'GET /api/v1/nodes', false],
-  ])('with %s: %s', (rule, request, fits) => {
+  ])('with %s: %s', (rule, request, matches) => {
     const [method = '', path = ''] = request.split(' ');
     const { level } = parseAuditPolicy(policy(`- {level: Request, ${rule}}`))(
       anna,
       parseRequestInfo(method, path, ''),
     );
-    expect(level).toBe(fits ? 'Request' : 'None');
+    expect(level).toBe(matches ? 'Request' : 'None');
   });
 
   it('reports and ignores unknown fields', () => {
-    const told: string[] = [];
-    const judge = parseAuditPolicy(policy('- {level: Request, user: [bob]}'), (mistakes) => {
-      told.push(...mistakes);
+    const collected: string[] = [];
+    const evaluatePolicy = parseAuditPolicy(policy('- {level: Request, user: [bob]}'), (issues) => {
+      collected.push(...issues);
     });
-    expect(told).toEqual(['unknown field "rules[0].user"']);
-    expect(judge(anna, parseRequestInfo('GET', '/api/v1/nodes', '')).level).toBe('Request');
+    expect(collected).toEqual(['unknown field "rules[0].user"']);
+    expect(evaluatePolicy(anna, parseRequestInfo('GET', '/api/v1/nodes', '')).level).toBe(
+      'Request',
+    );
   });
 
   it.each([

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { load } from 'js-yaml';
-import { indentText } from '../../../apiserver/http/response/json-body.js';
-import { listBody, listFormOf } from '../../../apiserver/http/response/list-body.js';
+import { indentJson } from '../../../apiserver/http/response/json-body.js';
+import { listBody, getListLayout } from '../../../apiserver/http/response/list-body.js';
 import { partialMetadata } from '../../../apiserver/http/response/partial-metadata.js';
 import { warningHeader } from '../../../apiserver/http/response/warning.js';
-import { frameOf, sharedFrame } from '../../../apiserver/http/response/watch-stream.js';
+import { jsonWatchFrame, sharedFrame } from '../../../apiserver/http/response/watch-stream.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
@@ -20,13 +20,13 @@ describe('indented JSON', () => {
   it('matches JSON.stringify with two spaces for any document', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
-        expect(indentText(JSON.stringify(value))).toBe(JSON.stringify(value, undefined, 2));
+        expect(indentJson(JSON.stringify(value))).toBe(JSON.stringify(value, undefined, 2));
       }),
     );
   });
 
   it('preserves number literals', () => {
-    expect(indentText('{"a":9223372036854775807}')).toBe('{\n  "a": 9223372036854775807\n}');
+    expect(indentJson('{"a":9223372036854775807}')).toBe('{\n  "a": 9223372036854775807\n}');
   });
 });
 
@@ -81,9 +81,9 @@ describe('a list', () => {
     fc.assert(
       fc.property(sizes, (lengths) => {
         const entries = lengths.map((length) => ({ bytes: bytes({ x: 'y'.repeat(length) }) }));
-        const { chunks, lentChunks, length } = listBody(pods, { revision: 7, entries });
+        const { chunks, reusedChunks, length } = listBody(pods, { revision: 7, entries });
         let lent = '';
-        for (const chunk of lentChunks) lent += Buffer.from(chunk).toString('latin1');
+        for (const chunk of reusedChunks) lent += Buffer.from(chunk).toString('latin1');
         const text = textOf(chunks);
         expect(text).toHaveLength(length);
         expect(lent).toBe(text);
@@ -104,7 +104,7 @@ describe('a list', () => {
     const pod = builtInResources(kinds).find(({ plural }) => plural === 'pods');
     assert(pod);
     const itemsOf = (resource: Resource): unknown =>
-      JSON.parse(textOf(listBody(listFormOf(resource), page).chunks));
+      JSON.parse(textOf(listBody(getListLayout(resource), page).chunks));
     expect(itemsOf(pod)).toHaveProperty('items', [
       { metadata: { name: 'a' } },
       { metadata: { name: 'a' } },
@@ -122,7 +122,9 @@ describe('a list', () => {
 
 describe('a watch frame', () => {
   it('is one line of type and object', () => {
-    expect(textOf([frameOf('ADDED', bytes({ a: 1 }))])).toBe('{"type":"ADDED","object":{"a":1}}\n');
+    expect(textOf([jsonWatchFrame('ADDED', bytes({ a: 1 }))])).toBe(
+      '{"type":"ADDED","object":{"a":1}}\n',
+    );
   });
 
   it('is encoded once per format, and ERROR events bypass the encoder', () => {

@@ -4,7 +4,7 @@ import { connect } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
-import { asksWhenSilent } from '../../support/system-connections.js';
+import { hasTcpKeepAlive } from '../../support/system-connections.js';
 
 let server: TestServer;
 
@@ -23,25 +23,25 @@ async function exchange(text: string): Promise<string> {
   return chunks.join('');
 }
 
-const statuses = (answer: string): string[] =>
-  [...answer.matchAll(/HTTP\/1\.1 (\d+)/g)].map(([, code = '']) => code);
+const statuses = (response: string): string[] =>
+  [...response.matchAll(/HTTP\/1\.1 (\d+)/g)].map(([, code = '']) => code);
 
 describe('a connection', () => {
   it('serves pipelined requests with and without bodies in order', async () => {
-    const head = (line: string, ...headers: string[]): string =>
+    const requestHead = (line: string, ...headers: string[]): string =>
       [`${line} HTTP/1.1`, 'Host: a', ...headers, '', ''].join('\r\n');
-    const answer = await exchange(
+    const response = await exchange(
       [
-        head('GET /healthz'),
-        head('GET /version', 'Content-Length: 0'),
-        `${head('GET /livez', 'Content-Length: 5')}hello`,
-        head('GET /nothing'),
-        `${head('GET /readyz', 'Transfer-Encoding: chunked')}0\r\n\r\n`,
-        head('DELETE /healthz'),
-        head('GET /healthz', 'Connection: close'),
+        requestHead('GET /healthz'),
+        requestHead('GET /version', 'Content-Length: 0'),
+        `${requestHead('GET /livez', 'Content-Length: 5')}hello`,
+        requestHead('GET /nothing'),
+        `${requestHead('GET /readyz', 'Transfer-Encoding: chunked')}0\r\n\r\n`,
+        requestHead('DELETE /healthz'),
+        requestHead('GET /healthz', 'Connection: close'),
       ].join(''),
     );
-    expect(statuses(answer)).toEqual(['200', '200', '200', '403', '200', '403', '200']);
+    expect(statuses(response)).toEqual(['200', '200', '200', '403', '200', '403', '200']);
   });
 
   it('has TCP keepalive enabled', async () => {
@@ -49,7 +49,7 @@ describe('a connection', () => {
     await once(socket, 'secureConnect');
     socket.write('GET /version HTTP/1.1\r\nHost: a\r\n\r\n');
     await once(socket, 'data');
-    expect(await asksWhenSilent(server.port, socket.localPort)).toBe(true);
+    expect(await hasTcpKeepAlive(server.port, socket.localPort)).toBe(true);
     socket.destroy();
   });
 
@@ -59,7 +59,7 @@ describe('a connection', () => {
     socket.write('GET /openapi/v2 HTTP/1.1\r\nHost: a\r\n\r\n');
     socket.destroy();
     await once(socket, 'close');
-    expect((await server.ask('/healthz')).code).toBe(200);
+    expect((await server.request('/healthz')).code).toBe(200);
   });
 });
 
@@ -79,14 +79,14 @@ describe('a long table', () => {
 
   it('is streamed with all rows and no Content-Length', async () => {
     const path = `${configmaps}?includeObject=Object&fieldSelector=metadata.name!=kube-root-ca.crt`;
-    const { headers, text } = await server.ask(path, { headers: { accept } });
+    const { headers, text } = await server.request(path, { headers: { accept } });
     expect(namesOf(text)).toEqual(expected);
     expect(headers['content-length']).toBeUndefined();
   });
 
   it('is compressed on request', async () => {
     const path = `${configmaps}?fieldSelector=metadata.name!=kube-root-ca.crt`;
-    const { headers, body } = await server.ask(path, {
+    const { headers, body } = await server.request(path, {
       headers: { accept, 'accept-encoding': 'gzip' },
     });
     expect(headers['content-encoding']).toBe('gzip');
@@ -94,7 +94,9 @@ describe('a long table', () => {
   });
 
   it('has a Content-Length when limited to a short page', async () => {
-    const { headers, text } = await server.ask(`${configmaps}?limit=10`, { headers: { accept } });
+    const { headers, text } = await server.request(`${configmaps}?limit=10`, {
+      headers: { accept },
+    });
     expect(namesOf(text)).toHaveLength(10);
     expect(Number(headers['content-length'])).toBe(Buffer.byteLength(text));
   });

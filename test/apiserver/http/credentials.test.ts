@@ -6,7 +6,7 @@ import { Agent, request } from 'node:https';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createAuthority, createClientCertificate } from '../../../apiserver/pki/certificates.js';
+import { createCa, createClientCertificate } from '../../../apiserver/pki/certificates.js';
 import { systemTimeMs } from '../../../store/index.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
 
@@ -20,8 +20,8 @@ afterAll(() => server.stop());
 describe('credentials', () => {
   it('after an extra space are ignored with a warning', async () => {
     const headers = { Authorization: 'Bearer  secret' };
-    const answer = await server.ask('/version', { asAdmin: false, headers });
-    expect([answer.code, answer.headers['warning']]).toEqual([
+    const response = await server.request('/version', { asAdmin: false, headers });
+    expect([response.code, response.headers['warning']]).toEqual([
       200,
       '299 - "the provided Authorization header contains extra space before the bearer token, and is ignored"',
     ]);
@@ -29,23 +29,23 @@ describe('credentials', () => {
 
   it('are needed for everything but health and version', async () => {
     for (const path of ['/healthz', '/livez', '/readyz', '/version']) {
-      expect((await server.ask(path, { asAdmin: false })).code).toBe(200);
+      expect((await server.request(path, { asAdmin: false })).code).toBe(200);
     }
     for (const path of ['/', '/api', '/apis', '/api/v1', configmaps, '/metrics', '/openapi/v3']) {
-      const answer = await server.ask(path, { asAdmin: false });
-      expect(answer.code).toBe(403);
-      expect(answer.headers['x-content-type-options']).toBe('nosniff');
-      expect(answer.json).toMatchObject({
+      const response = await server.request(path, { asAdmin: false });
+      expect(response.code).toBe(403);
+      expect(response.headers['x-content-type-options']).toBe('nosniff');
+      expect(response.json).toMatchObject({
         kind: 'Status',
         message: expect.stringMatching(/forbidden: User "system:anonymous" cannot (?:get|list) /),
         reason: 'Forbidden',
       });
     }
     // A 403 that does not come from the authorizer has no nosniff header.
-    const never = await server.ask('/api/v1/namespaces/default', { method: 'DELETE' });
+    const never = await server.request('/api/v1/namespaces/default', { method: 'DELETE' });
     expect([never.code, never.headers['x-content-type-options']]).toEqual([403, undefined]);
     const closed = await TestServer.start(['--anonymous-auth=false']);
-    expect((await closed.ask('/healthz', { asAdmin: false })).json).toEqual({
+    expect((await closed.request('/healthz', { asAdmin: false })).json).toEqual({
       kind: 'Status',
       apiVersion: 'v1',
       metadata: {},
@@ -61,27 +61,27 @@ describe('credentials', () => {
     const codeFor = async (site: string, name: string): Promise<number> => {
       const body = JSON.stringify({ metadata: { name } });
       const headers = { 'Sec-Fetch-Site': site };
-      return (await server.ask(configmaps, { method: 'POST', headers, body })).code;
+      return (await server.request(configmaps, { method: 'POST', headers, body })).code;
     };
     expect(await codeFor('cross-site', 'a')).toBe(403);
     expect(await codeFor('same-site', 'b')).toBe(403);
     expect(await codeFor('same-origin', 'c')).toBe(201);
     const headers = { 'Sec-Fetch-Site': 'cross-site' };
-    expect((await server.ask(configmaps, { headers })).code).toBe(200);
+    expect((await server.request(configmaps, { headers })).code).toBe(200);
   });
 
   it('that are invalid get 401 even on public paths', async () => {
     const headers = { Authorization: 'Bearer nobody' };
-    expect((await server.ask('/healthz', { asAdmin: false, headers })).code).toBe(401);
+    expect((await server.request('/healthz', { asAdmin: false, headers })).code).toBe(401);
   });
 
   it.each(['Basic YTpi', 'Bearer', 'Bearer  nobody', 'Token x'])(
     'without a bearer token are ignored: %s',
     async (Authorization) => {
       const headers = { Authorization };
-      expect((await server.ask('/healthz', { asAdmin: false, headers })).code).toBe(200);
-      expect((await server.ask(configmaps, { asAdmin: false, headers })).code).toBe(403);
-      expect((await server.ask(configmaps, { headers })).code).toBe(200);
+      expect((await server.request('/healthz', { asAdmin: false, headers })).code).toBe(200);
+      expect((await server.request(configmaps, { asAdmin: false, headers })).code).toBe(403);
+      expect((await server.request(configmaps, { headers })).code).toBe(200);
     },
   );
 
@@ -100,7 +100,7 @@ describe('credentials', () => {
 
   it('expire with the client certificate, even on an open connection', async () => {
     const nowMs = systemTimeMs();
-    const authority = createAuthority('users', {
+    const authority = createCa('users', {
       notBeforeMs: nowMs - 60_000,
       notAfterMs: nowMs + 60_000,
     });
@@ -129,7 +129,7 @@ describe('credentials', () => {
 
   it('allow a permitted user to impersonate another', async () => {
     const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
-    const answer = await server.ask('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
+    const response = await server.request('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
       method: 'POST',
       headers: {
         'Content-Type': 'application/json',
@@ -140,7 +140,7 @@ describe('credentials', () => {
       },
       body: JSON.stringify(review),
     });
-    expect(answer.json).toMatchObject({
+    expect(response.json).toMatchObject({
       status: {
         userInfo: {
           username: 'änna',
@@ -152,24 +152,24 @@ describe('credentials', () => {
   });
 
   it('that impersonate a group without a user get 400', async () => {
-    const answer = await server.ask('/api', { headers: { 'Impersonate-Group': 'dev' } });
-    expect(answer.code).toBe(400);
-    expect(answer.text).toContain('without impersonating a user');
+    const response = await server.request('/api', { headers: { 'Impersonate-Group': 'dev' } });
+    expect(response.code).toBe(400);
+    expect(response.text).toContain('without impersonating a user');
   });
 });
 
 describe('files named by flags', () => {
   it('enable token authentication and audit logging', async () => {
-    const folder = server.folder;
-    const [tokens, log] = [join(folder, 'tokens.csv'), join(folder, 'audit.log')];
+    const dir = server.folder;
+    const [tokens, log] = [join(dir, 'tokens.csv'), join(dir, 'audit.log')];
     await writeFile(tokens, 'secret,anna,7,"dev,system:masters"\n');
     const other = await TestServer.start([
       `--token-auth-file=${tokens}`,
       `--audit-log-path=${log}`,
     ]);
     const headers = { Authorization: 'Bearer secret' };
-    const answer = await other.ask('/api/v1/nodes', { asAdmin: false, headers });
-    expect(answer.code).toBe(200);
+    const response = await other.request('/api/v1/nodes', { asAdmin: false, headers });
+    expect(response.code).toBe(200);
     await other.stop();
     const lines = (await readFile(log, 'utf8')).trim().split('\n');
     const events = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
@@ -178,7 +178,7 @@ describe('files named by flags', () => {
         kind: 'Event',
         level: 'RequestResponse',
         stage: 'ResponseComplete',
-        auditID: answer.headers['audit-id'],
+        auditID: response.headers['audit-id'],
         verb: 'list',
         requestURI: '/api/v1/nodes',
         user: {

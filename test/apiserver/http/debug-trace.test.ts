@@ -33,7 +33,9 @@ interface Event {
 }
 
 /** The required fields (with their types) and the optional fields of each event phase. */
-const forms: Readonly<Record<string, { must: Record<string, string>; may: readonly string[] }>> = {
+const phaseFields: Readonly<
+  Record<string, { must: Record<string, string>; may: readonly string[] }>
+> = {
   X: { must: { ts: 'number', dur: 'number' }, may: ['args'] },
   b: { must: { ts: 'number', id: 'string', cat: 'string' }, may: ['args'] },
   e: { must: { ts: 'number', id: 'string', cat: 'string' }, may: [] },
@@ -52,13 +54,13 @@ function strictlyParsed(text: string): readonly Event[] {
   const open = new Map<string, Event>();
   const rows = new Map<string, Event[]>();
   for (const event of file.traceEvents) {
-    const form = forms[event.ph];
-    if (form === undefined) throw new Error(`there is no phase ${event.ph}`);
-    const must = { ...common, ...form.must };
+    const fields = phaseFields[event.ph];
+    if (fields === undefined) throw new Error(`there is no phase ${event.ph}`);
+    const must = { ...common, ...fields.must };
     const types = Object.entries(event).map(([name, value]) => [name, typeof value]);
     expect(Object.fromEntries(types)).toMatchObject(must);
     for (const name of Object.keys(event))
-      expect([...Object.keys(must), ...form.may]).toContain(name);
+      expect([...Object.keys(must), ...fields.may]).toContain(name);
     if (event.ph !== 'M') expect(Number.isSafeInteger(event.ts) && event.ts >= 0).toBe(true);
     if (event.ph === 'b') open.set(`${event.cat} ${event.id}`, event);
     if (event.ph === 'e') expect(open.delete(`${event.cat} ${event.id}`)).toBe(true);
@@ -89,10 +91,10 @@ describe('/debug/trace', () => {
   it('records each request, its stages and the disk activity', async () => {
     // Warm up, because the first request is slow.
     await server.post(configmaps, configmap('before'));
-    const answer = await begin(2);
-    const ended = once(answer, 'end');
+    const response = await begin(2);
+    const ended = once(response, 'end');
     let text = '';
-    answer.setEncoding('utf8').on('data', (part: string) => (text += part));
+    response.setEncoding('utf8').on('data', (part: string) => (text += part));
     await Promise.all(
       ['a', 'b', 'c'].map((name) =>
         server.post(configmaps, configmap(name), { 'Audit-Id': `of-${name}` }),
@@ -130,20 +132,20 @@ describe('/debug/trace', () => {
 
   it('is restricted to administrators', async () => {
     const headers = { Authorization: 'Bearer token-of-ada' };
-    const { code, json } = await server.ask('/debug/trace', { asAdmin: false, headers });
+    const { code, json } = await server.request('/debug/trace', { asAdmin: false, headers });
     expect(code).toBe(403);
     expect(json['message']).toMatch(/^forbidden: User "ada" cannot get path "\/debug\/trace"/);
   });
 
   it.each(['0', '301', '-1', 'long', '1.5'])('rejects seconds=%s', async (seconds) => {
-    expect(await server.ask(`/debug/trace?seconds=${seconds}`)).toMatchObject({ code: 400 });
+    expect(await server.request(`/debug/trace?seconds=${seconds}`)).toMatchObject({ code: 400 });
   });
 
   it('stops tracing when the client disconnects', async () => {
-    const answer = await begin(60);
+    const response = await begin(60);
     expect(server.server.trace.mark).toBeDefined();
-    answer.destroy();
-    while (server.server.trace.mark !== undefined) await server.ask('/version');
+    response.destroy();
+    while (server.server.trace.mark !== undefined) await server.request('/version');
     expect(server.server.trace.mark).toBeUndefined();
   });
 });

@@ -5,10 +5,10 @@ import { request } from 'node:https';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { TestServer } from '../../support/running-server.js';
 
-const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const desks = '/apis/example.com/v1/namespaces/default/desks';
 
-const definition = {
+const crd = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: 'desks.example.com' },
@@ -45,8 +45,8 @@ it.each([
 ])(
   '%s %s (%s) returns 404 if the CRD is deleted before the body arrives',
   async (method, path, type) => {
-    await server.post(definitions, definition);
-    while ((await server.ask(desks)).code !== 200);
+    await server.post(crdsPath, crd);
+    while ((await server.request(desks)).code !== 200);
     await server.post(desks, {
       apiVersion: 'example.com/v1',
       kind: 'Desk',
@@ -60,8 +60,8 @@ it.each([
     const headers = { 'Content-Type': type, 'Content-Length': String(body.length) };
     const sent = request(server.options(path, { method, headers }));
     sent.write(body.slice(0, 10));
-    await server.ask(`${definitions}/desks.example.com`, { method: 'DELETE' });
-    while ((await server.ask(desks)).code !== 404);
+    await server.request(`${crdsPath}/desks.example.com`, { method: 'DELETE' });
+    while ((await server.request(desks)).code !== 404);
     sent.end(body.slice(10));
     const [response] = (await once(sent, 'response')) as [IncomingMessage];
     const text = Buffer.concat(await response.toArray()).toString();

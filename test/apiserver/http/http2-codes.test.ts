@@ -25,8 +25,8 @@ it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {
   });
   const client = await Http2Client.connect(server);
   const body = JSON.stringify(configmap('a', {}));
-  const answer = await client.ask(configmaps, { method: 'POST', body });
-  expect(answer).toMatchObject({ code: 599, json: { code: 700 } });
+  const response = await client.request(configmaps, { method: 'POST', body });
+  expect(response).toMatchObject({ code: 599, json: { code: 700 } });
   client.session.destroy();
   await server.stop();
   await hook.close();

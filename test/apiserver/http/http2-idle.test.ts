@@ -5,28 +5,28 @@ import { connect as connectTls } from 'node:tls';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Listener } from '../../../apiserver/http/transport/listener.js';
 import { textReply } from '../../../apiserver/http/response/text-reply.js';
-import { createAuthority } from '../../../apiserver/pki/certificates.js';
+import { createCa } from '../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../store/index.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
 const nowMs = systemClock.now();
 const day = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 };
-const serving = createAuthority('test', day);
+const serving = createCa('test', day);
 const config = {
   bindAddress: '127.0.0.1',
   port: 0,
   serving,
-  clientAuthorities: [],
-  connectionsMax: 10,
+  clientCas: [],
+  maxConnections: 10,
   requestTimeoutMs: 60_000,
-  http2StreamsMax: 10,
+  maxHttp2Streams: 10,
 };
 let clock: SteppedClock;
 let listener: Listener;
 let client: ClientHttp2Session;
 /** Sends the response to the latest request. */
-let answer: () => void;
-let onAsked: () => void = () => undefined;
+let respond: () => void;
+let onRequest: () => void = () => undefined;
 
 beforeEach(async () => {
   clock = new SteppedClock(0);
@@ -34,10 +34,10 @@ beforeEach(async () => {
     config,
     () =>
       new Promise((resolve) => {
-        answer = () => {
+        respond = () => {
           resolve(textReply(200, 'ok'));
         };
-        onAsked();
+        onRequest();
       }),
     clock,
     () => undefined,
@@ -53,10 +53,10 @@ afterEach(async () => {
 });
 
 it('sends GOAWAY after 90 seconds without a request', async () => {
-  const goodbye = once(client, 'goaway');
+  const goaway = once(client, 'goaway');
   clock.advance(89_000);
   clock.advance(1_000);
-  expect((await goodbye)[0]).toBe(0);
+  expect((await goaway)[0]).toBe(0);
 });
 
 it('stays open during a request and restarts the idle timer afterwards', async () => {
@@ -72,7 +72,7 @@ it('stays open during a request and restarts the idle timer afterwards', async (
     });
   });
   clock.advance(100_000);
-  answer();
+  respond();
   await done;
   clock.advance(50_000);
   expect(isOver).toBe(false);
@@ -87,10 +87,10 @@ it('closes a connection with an open stream if the client is unresponsive for fi
   const settings = [0, 0, 0, 4, 0, 0, 0, 0, 0];
   // GET https://a/, encoded with the static table of RFC 7541.
   const request = [0, 0, 6, 1, 5, 0, 0, 0, 1, 0x82, 0x84, 0x87, 0x01, 1, 0x61];
-  const isAsked = new Promise<void>((resolve) => (onAsked = resolve));
+  const requestReceived = new Promise<void>((resolve) => (onRequest = resolve));
   socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
   socket.write(Buffer.from([...settings, ...request]));
-  await isAsked;
+  await requestReceived;
   const isClosed = once(socket.resume(), 'close');
   clock.advance(150_000);
   clock.advance(150_000);
@@ -98,18 +98,18 @@ it('closes a connection with an open stream if the client is unresponsive for fi
 });
 
 it('closes a connection that floods PING frames', async () => {
-  const gone = once(client, 'close');
+  const closedByServer = once(client, 'close');
   client.on('error', () => undefined);
-  let answered = 0;
+  let ackCount = 0;
   const ping = (): void => {
     if (client.destroyed) return;
     client.ping((error) => {
       if (error) return;
-      answered++;
+      ackCount++;
       ping();
     });
   };
   ping();
-  await gone;
-  expect(answered).toBeGreaterThanOrEqual(900);
+  await closedByServer;
+  expect(ackCount).toBeGreaterThanOrEqual(900);
 });

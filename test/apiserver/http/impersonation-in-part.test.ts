@@ -2,7 +2,7 @@
 // (bind, escalate, approve, read) also require permission for the impersonating user.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { certificateRequest } from '../../support/certificate-request.js';
-import { TestServer, type Answer } from '../../support/running-server.js';
+import { TestServer, type HttpResponse } from '../../support/running-server.js';
 
 const rbac = 'rbac.authorization.k8s.io';
 const roles = `/apis/${rbac}/v1/clusterroles`;
@@ -20,9 +20,9 @@ const on = (group: string, resource: string, ...verbs: string[]): Rule => ({
   ...{ apiGroups: [group], resources: [resource] },
   verbs,
 });
-const toBe = (resource: string, mode = 'user-info') =>
+const impersonateRule = (resource: string, mode = 'user-info') =>
   on('authentication.k8s.io', resource, `impersonate:${mode}`);
-const making = 'impersonate-on:user-info:create';
+const createVerb = 'impersonate-on:user-info:create';
 
 let server: TestServer;
 beforeAll(async () => {
@@ -46,7 +46,7 @@ const boss = { 'Impersonate-User': 'boss' };
 const master = { 'Impersonate-User': 'eve', 'Impersonate-Group': 'system:masters' };
 
 /** Creates a ServiceAccount with these rules and returns a client for it. */
-async function sender(name: string, ...rules: Rule[]) {
+async function impersonator(name: string, ...rules: Rule[]) {
   const accounts = '/api/v1/namespaces/default/serviceaccounts';
   const subject = { kind: 'ServiceAccount', namespace: 'default', name };
   await server.post(accounts, { metadata: { name } });
@@ -55,8 +55,13 @@ async function sender(name: string, ...rules: Rule[]) {
   const { json } = await server.post(`${accounts}/${name}/token`, {});
   // Safe because the response is a TokenRequest.
   const { token } = json['status'] as { token: string };
-  const send = (path: string, headers: Headers, body?: object, method = 'POST'): Promise<Answer> =>
-    server.ask(path, {
+  const send = (
+    path: string,
+    headers: Headers,
+    body?: object,
+    method = 'POST',
+  ): Promise<HttpResponse> =>
+    server.request(path, {
       ...{ method: body === undefined ? 'GET' : method, asAdmin: false },
       headers: {
         'Content-Type': 'application/json',
@@ -69,10 +74,10 @@ async function sender(name: string, ...rules: Rule[]) {
 }
 
 it('roles and bindings can grant only permissions that the impersonator holds', async () => {
-  const { send, subject } = await sender(
+  const { send, subject } = await impersonator(
     'giver',
-    ...[toBe('users'), on('', 'pods', 'list')],
-    ...[on(rbac, 'clusterrolebindings', making), on(rbac, 'clusterroles', making)],
+    ...[impersonateRule('users'), on('', 'pods', 'list')],
+    ...[on(rbac, 'clusterrolebindings', createVerb), on(rbac, 'clusterroles', createVerb)],
   );
   const all = { verbs: ['*'], apiGroups: ['*'], resources: ['*'] };
   const role = (role: string, rule: Rule) => ({ metadata: { name: role }, rules: [rule] });
@@ -86,7 +91,12 @@ it('roles and bindings can grant only permissions that the impersonator holds', 
 
 it('system:masters cannot be impersonated, even with permission for all groups', async () => {
   const listing = on('', 'pods', 'impersonate-on:user-info:list');
-  const { send } = await sender('mighty', toBe('users'), toBe('groups'), listing);
+  const { send } = await impersonator(
+    'mighty',
+    impersonateRule('users'),
+    impersonateRule('groups'),
+    listing,
+  );
   const readers = { ...master, 'Impersonate-Group': 'readers' };
   const notAllowed = await send('/api/v1/pods', master);
   expect([notAllowed.code, notAllowed.json['message']]).toEqual([
@@ -106,7 +116,12 @@ it.each([
   async (key, value, why) => {
     const name = `talker-${value}`;
     const listing = on('', 'pods', 'impersonate-on:user-info:list');
-    const { send } = await sender(`${name}x`, toBe('users'), toBe('userextras/*'), listing);
+    const { send } = await impersonator(
+      `${name}x`,
+      impersonateRule('users'),
+      impersonateRule('userextras/*'),
+      listing,
+    );
     const { code, json } = await send('/api/v1/pods', {
       ...boss,
       [`Impersonate-Extra-${key}`]: value,
@@ -116,23 +131,23 @@ it.each([
 );
 
 it('binding a role is allowed with impersonate-on bind or unconstrained impersonation', async () => {
-  const asHim = [toBe('users'), on(rbac, 'clusterrolebindings', making)];
-  const binder = await sender(
+  const baseRules = [impersonateRule('users'), on(rbac, 'clusterrolebindings', createVerb)];
+  const binder = await impersonator(
     'binder',
-    ...asHim,
+    ...baseRules,
     on(rbac, 'clusterroles', 'impersonate-on:user-info:bind'),
   );
-  const free = await sender('free', ...asHim, on('', 'users', 'impersonate'));
+  const free = await impersonator('free', ...baseRules, on('', 'users', 'impersonate'));
   for (const { send, subject } of [binder, free]) {
-    const given = binding(`view-${subject.name}`, 'view', subject);
-    expect(await send(bindings, boss, given)).toMatchObject({ code: 201 });
+    const newBinding = binding(`view-${subject.name}`, 'view', subject);
+    expect(await send(bindings, boss, newBinding)).toMatchObject({ code: 201 });
   }
 });
 
 it('approving a CSR also requires permission for the signer', async () => {
-  const { send } = await sender(
+  const { send } = await impersonator(
     'approver',
-    toBe('users'),
+    impersonateRule('users'),
     on(
       'certificates.k8s.io',
       'certificatesigningrequests/approval',
@@ -146,8 +161,8 @@ it('approving a CSR also requires permission for the signer', async () => {
   const { json } = await server.post(requests, { metadata: { name: 'eve' }, spec });
   const conditions = [{ type: 'Approved', status: 'True', reason: 'Mine', message: '' }];
   const approved = { ...json, status: { conditions } };
-  const answer = await send(`${requests}/eve/approval`, boss, approved, 'PUT');
-  expect([answer.code, answer.json['message']]).toEqual([
+  const response = await send(`${requests}/eve/approval`, boss, approved, 'PUT');
+  expect([response.code, response.json['message']]).toEqual([
     403,
     expect.stringContaining('not permitted to approve'),
   ]);
@@ -159,9 +174,9 @@ it('rejects a kubelet client CSR created while impersonating the node', async ()
   const ofNodes = [on('certificates.k8s.io', 'certificatesigningrequests', 'create')];
   await server.post(roles, { metadata: { name: 'ask' }, rules: ofNodes });
   await bind('ask', 'ask', nodes);
-  const { send } = await sender(
+  const { send } = await impersonator(
     'agent',
-    toBe('nodes', 'arbitrary-node'),
+    impersonateRule('nodes', 'arbitrary-node'),
     on('certificates.k8s.io', 'certificatesigningrequests', 'impersonate-on:arbitrary-node:create'),
   );
   const spec = {
@@ -169,12 +184,12 @@ it('rejects a kubelet client CSR created while impersonating the node', async ()
     signerName: 'kubernetes.io/kube-apiserver-client-kubelet',
     usages: ['digital signature', 'client auth'],
   };
-  const answer = await send(
+  const response = await send(
     requests,
     { 'Impersonate-User': node },
     { metadata: { name: 'n1' }, spec },
   );
-  expect([answer.code, answer.json['message']]).toEqual([
+  expect([response.code, response.json['message']]).toEqual([
     403,
     expect.stringContaining(`may not have a certificate of "${node}"`),
   ]);
@@ -182,11 +197,11 @@ it('rejects a kubelet client CSR created while impersonating the node', async ()
 
 it('the selfnodeclient permission does not allow requesting the certificate of a node', async () => {
   const csr = 'certificatesigningrequests';
-  const { send } = await sender(
+  const { send } = await impersonator(
     'renewer',
-    toBe('users'),
-    on('certificates.k8s.io', csr, making),
-    on('certificates.k8s.io', `${csr}/selfnodeclient`, making),
+    impersonateRule('users'),
+    on('certificates.k8s.io', csr, createVerb),
+    on('certificates.k8s.io', `${csr}/selfnodeclient`, createVerb),
   );
   const spec = {
     request: certificateRequest('system:node:n2', 'system:nodes').request,
@@ -197,21 +212,21 @@ it('the selfnodeclient permission does not allow requesting the certificate of a
 });
 
 it('a verb that ends in * is not a wildcard', async () => {
-  const { send, subject } = await sender(
+  const { send, subject } = await impersonator(
     'starry',
-    ...[toBe('users'), on(rbac, 'clusterrolebindings', making)],
+    ...[impersonateRule('users'), on(rbac, 'clusterrolebindings', createVerb)],
     on('*', '*', 'impersonate-on:user-info:*'),
   );
   expect((await send('/api/v1/pods', boss)).code).toBe(403);
-  const given = binding('starry-all', 'cluster-admin', subject);
-  expect((await send(bindings, boss, given)).code).toBe(403);
+  const newBinding = binding('starry-all', 'cluster-admin', subject);
+  expect((await send(bindings, boss, newBinding)).code).toBe(403);
 });
 
 const uidHeader = 'x-kubernetes-pf-flowschema-uid';
 
 it('impersonating an APF-exempt user does not exempt the request', async () => {
   const listing = on('', 'pods', 'impersonate-on:user-info:list');
-  const { send } = await sender('hurried', toBe('users'), listing);
+  const { send } = await impersonator('hurried', impersonateRule('users'), listing);
   const schemas = '/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas';
   const resourceRules = [
     { verbs: ['*'], apiGroups: ['*'], resources: ['*'], clusterScope: true, namespaces: ['*'] },
@@ -224,22 +239,22 @@ it('impersonating an APF-exempt user does not exempt the request', async () => {
   const schemaOf = async (name: string) => {
     const path = `${schemas}/${name}`;
     // Safe because every object has a UID.
-    const { metadata } = (await server.ask(path)).json as { metadata: { uid: string } };
+    const { metadata } = (await server.request(path)).json as { metadata: { uid: string } };
     return { code: 200, headers: { [uidHeader]: metadata.uid } };
   };
   const pods = '/api/v1/pods';
   // Wait for the new FlowSchema to take effect. An administrator is exempt anyway.
   const free = await schemaOf('exempt');
-  const ofBoss = async () => (await server.ask(pods, { headers: boss })).headers[uidHeader];
+  const ofBoss = async () => (await server.request(pods, { headers: boss })).headers[uidHeader];
   while ((await ofBoss()) !== free.headers[uidHeader]);
   expect(await send(pods, boss)).toMatchObject(await schemaOf('service-accounts'));
 });
 
 it('a policy cannot use a paramKind that the impersonator cannot read', async () => {
-  const { send } = await sender(
+  const { send } = await impersonator(
     'writer',
-    toBe('users'),
-    on('admissionregistration.k8s.io', 'validatingadmissionpolicies', making),
+    impersonateRule('users'),
+    on('admissionregistration.k8s.io', 'validatingadmissionpolicies', createVerb),
   );
   const spec = {
     paramKind: { apiVersion: 'v1', kind: 'Secret' },
@@ -250,27 +265,27 @@ it('a policy cannot use a paramKind that the impersonator cannot read', async ()
     },
     validations: [{ expression: 'false', messageExpression: 'string(params.data)' }],
   };
-  const answer = await send(policies, boss, { metadata: { name: 'shows' }, spec });
-  expect([answer.code, answer.json['message']]).toEqual([
+  const response = await send(policies, boss, { metadata: { name: 'shows' }, spec });
+  expect([response.code, response.json['message']]).toEqual([
     422,
     expect.stringContaining('must have "get" permission'),
   ]);
 });
 
 it('non-resource permissions do not expose /inspect/v1/keys or /debug/trace', async () => {
-  const { send } = await sender('walker', toBe('users'), {
+  const { send } = await impersonator('walker', impersonateRule('users'), {
     nonResourceURLs: ['*'],
     verbs: ['impersonate-on:user-info:get'],
   });
   expect((await send('/apis', boss)).code).toBe(200);
   expect((await send('/inspect/v1/keys', boss)).code).toBe(403);
   expect((await send('/debug/trace?seconds=1', boss)).code).toBe(403);
-  expect((await server.ask('/inspect/v1/keys', { headers: master })).code).toBe(200);
+  expect((await server.request('/inspect/v1/keys', { headers: master })).code).toBe(200);
 });
 
 it('honors Impersonate-User after 1,500 other headers', async () => {
   const many = Object.fromEntries(Array.from({ length: 1_500 }, (_, at) => [`a${at}`, '']));
-  const { code, json } = await server.ask('/api/v1/pods', {
+  const { code, json } = await server.request('/api/v1/pods', {
     headers: { ...many, 'Impersonate-User': 'eve' },
   });
   expect([code, json['message']]).toEqual([403, expect.stringContaining('User "eve" cannot list')]);

@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { TestServer, type Answer } from '../../support/running-server.js';
+import { TestServer, type HttpResponse } from '../../support/running-server.js';
 
 const rbac = 'rbac.authorization.k8s.io';
 const pods = '/api/v1/namespaces/default/pods';
@@ -30,7 +30,12 @@ const as = (mode: string, resource: string, ...resourceNames: string[]): Rule =>
 });
 
 type Headers = Record<string, string | string[]>;
-type Send = (path: string, headers: Headers, method?: string, body?: object) => Promise<Answer>;
+type Send = (
+  path: string,
+  headers: Headers,
+  method?: string,
+  body?: object,
+) => Promise<HttpResponse>;
 
 const running: TestServer[] = [];
 async function start(...flags: string[]): Promise<TestServer> {
@@ -38,15 +43,15 @@ async function start(...flags: string[]): Promise<TestServer> {
   running.push(server);
   const reader = { kind: 'Group', apiGroup: rbac, name: 'readers' };
   const panda = { kind: 'User', apiGroup: rbac, name: 'panda' };
-  await made(server, 'clusterrolebindings', binding('editors', 'edit', panda));
-  await made(server, 'clusterrolebindings', binding('readers', 'view', reader));
+  await createRbacObject(server, 'clusterrolebindings', binding('editors', 'edit', panda));
+  await createRbacObject(server, 'clusterrolebindings', binding('readers', 'view', reader));
   return server;
 }
 afterAll(() => Promise.all(running.map((server) => server.stop())));
 
-async function made(server: TestServer, plural: string, object: object): Promise<void> {
-  const answer = await server.post(`/apis/${rbac}/v1/${plural}`, object);
-  expect([answer.code, answer.text]).toEqual([201, expect.anything()]);
+async function createRbacObject(server: TestServer, plural: string, object: object): Promise<void> {
+  const response = await server.post(`/apis/${rbac}/v1/${plural}`, object);
+  expect([response.code, response.text]).toEqual([201, expect.anything()]);
 }
 
 const binding = (name: string, role: string, subject: object) => ({
@@ -56,7 +61,7 @@ const binding = (name: string, role: string, subject: object) => ({
 });
 
 /** Creates a ServiceAccount with exactly these rules and returns a client for it. */
-async function sender(
+async function impersonator(
   server: TestServer,
   name: string,
   rules: readonly Rule[],
@@ -64,19 +69,19 @@ async function sender(
 ): Promise<Send> {
   const accounts = '/api/v1/namespaces/default/serviceaccounts';
   await server.post(accounts, { metadata: { name } });
-  await made(server, 'clusterroles', { metadata: { name }, rules });
+  await createRbacObject(server, 'clusterroles', { metadata: { name }, rules });
   const subject = { kind: 'ServiceAccount', namespace: 'default', name };
-  await made(server, 'clusterrolebindings', binding(name, name, subject));
-  return signedIn(server, name, spec);
+  await createRbacObject(server, 'clusterrolebindings', binding(name, name, subject));
+  return tokenClient(server, name, spec);
 }
 
-async function signedIn(server: TestServer, name: string, spec: object = {}): Promise<Send> {
+async function tokenClient(server: TestServer, name: string, spec: object = {}): Promise<Send> {
   const path = `/api/v1/namespaces/default/serviceaccounts/${name}/token`;
   const { json } = await server.post(path, { spec });
   // Safe because the response is a TokenRequest.
   const { token } = json['status'] as { token: string };
   return (to, headers, method = 'GET', body) =>
-    server.ask(to, {
+    server.request(to, {
       ...{ method, asAdmin: false },
       headers: {
         'Content-Type': method === 'PATCH' ? 'application/apply-patch+yaml' : 'application/json',
@@ -89,7 +94,7 @@ async function signedIn(server: TestServer, name: string, spec: object = {}): Pr
 
 const panda = { 'Impersonate-User': 'panda' };
 const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'new' } };
-const messageOf = ({ json }: Answer): unknown => json['message'];
+const messageOf = ({ json }: HttpResponse): unknown => json['message'];
 
 let server: TestServer;
 beforeAll(async () => {
@@ -100,7 +105,7 @@ describe('a client allowed to impersonate one user for listing Pods', () => {
   let send: Send;
   beforeAll(async () => {
     const rules = [as('user-info', 'users', 'panda'), on('pods', 'impersonate-on:user-info:list')];
-    send = await sender(server, 'lister', rules);
+    send = await impersonator(server, 'lister', rules);
   });
 
   it('can list Pods as that user', async () => {
@@ -139,7 +144,7 @@ describe('a client allowed to impersonate one user for listing Pods', () => {
   });
 
   it('cannot impersonate any other identity', async () => {
-    const strangers: readonly Headers[] = [
+    const otherIdentities: readonly Headers[] = [
       { 'Impersonate-User': 'otto' },
       { 'Impersonate-User': ['otto', 'panda'] },
       { 'Impersonate-User': 'Panda' },
@@ -154,7 +159,7 @@ describe('a client allowed to impersonate one user for listing Pods', () => {
       { ...panda, 'Impersonate-Extra-': 'all' },
       { ...panda, 'Impersonate-Extra-__proto__': 'all' },
     ];
-    for (const headers of strangers)
+    for (const headers of otherIdentities)
       expect([headers, (await send(pods, headers)).code]).toEqual([headers, 403]);
     // The first header value is used, as in kube-apiserver.
     expect((await send(pods, { 'Impersonate-User': ['panda', 'otto'] })).code).toBe(200);
@@ -195,7 +200,7 @@ describe('an impersonated identity', () => {
       as('user-info', 'uids', '7'),
       as('user-info', 'userextras/example.com/scope', 'a', 'b'),
     ];
-    const whole = await sender(server, 'describer', [mayReview, ...rules]);
+    const whole = await impersonator(server, 'describer', [mayReview, ...rules]);
     expect((await whole(selfReviews, described, 'POST', {})).json['status']).toEqual({
       userInfo: {
         ...{ username: 'panda', uid: '7', groups: ['readers', 'dev', 'system:authenticated'] },
@@ -204,14 +209,14 @@ describe('an impersonated identity', () => {
     });
     for (const [at] of rules.entries()) {
       const fewer = [mayReview, ...rules.filter((_, index) => index !== at)];
-      const send = await sender(server, `describer-${at}`, fewer);
+      const send = await impersonator(server, `describer-${at}`, fewer);
       expect((await send(selfReviews, described, 'POST', {})).code).toBe(403);
     }
   });
 
   it('of a ServiceAccount is specified by name only', async () => {
     const builder = { 'Impersonate-User': 'system:serviceaccount:default:builder' };
-    const send = await sender(server, 'for-accounts', [
+    const send = await impersonator(server, 'for-accounts', [
       ...[mayReview, as('serviceaccount', 'serviceaccounts', 'builder')],
       ...[as('user-info', 'users'), as('user-info', 'groups')],
     ]);
@@ -239,7 +244,7 @@ describe('a node', () => {
   const own = (name: string) => `/api/v1/pods?fieldSelector=spec.nodeName%3D${name}`;
 
   it('can be impersonated with arbitrary-node permission for its name', async () => {
-    const send = await sender(server, 'for-nodes', [
+    const send = await impersonator(server, 'for-nodes', [
       as('arbitrary-node', 'nodes', 'n1'),
       on('pods', 'impersonate-on:arbitrary-node:list', 'impersonate-on:user-info:list'),
     ]);
@@ -256,7 +261,7 @@ describe('a node', () => {
       as('associated-node', 'nodes'),
       on('pods', 'impersonate-on:associated-node:list'),
     ];
-    const unbound = await sender(server, 'agent', rules);
+    const unbound = await impersonator(server, 'agent', rules);
     expect((await unbound(own('n1'), node('n1'))).code).toBe(403);
     const spec = {
       ...{ nodeName: 'n1', serviceAccountName: 'agent' },
@@ -265,7 +270,7 @@ describe('a node', () => {
     await server.post('/api/v1/nodes', { metadata: { name: 'n1' } });
     expect((await server.post(pods, { metadata: { name: 'agent' }, spec })).code).toBe(201);
     const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'agent' };
-    const bound = await signedIn(server, 'agent', { boundObjectRef });
+    const bound = await tokenClient(server, 'agent', { boundObjectRef });
     expect((await bound(own('n1'), node('n1'))).code).toBe(200);
     expect((await bound(own('n2'), node('n2'))).code).toBe(403);
     expect((await bound(own('n1'), panda)).code).toBe(403);
@@ -276,25 +281,25 @@ describe('a node', () => {
 it('an apply that creates an object also needs impersonate-on create', async () => {
   const changing = ['impersonate-on:user-info:patch', 'impersonate-on:user-info:update'];
   const rules = [as('user-info', 'users', 'panda'), on('configmaps', ...changing)];
-  const send = await sender(server, 'changer', rules);
+  const send = await impersonator(server, 'changer', rules);
   const apply = `${maps}/new?fieldManager=m`;
   expect(messageOf(await send(apply, panda, 'PATCH', map))).toContain(
     'cannot impersonate-on:user-info:create resource "configmaps"',
   );
-  const maker = await sender(server, 'maker', [
+  const maker = await impersonator(server, 'maker', [
     ...rules,
     on('configmaps', 'impersonate-on:user-info:create'),
   ]);
   expect((await maker(apply, panda, 'PATCH', map)).code).toBe(201);
   expect((await send(apply, panda, 'PATCH', map)).code).toBe(200);
-  await server.ask(`${maps}/new`, { method: 'DELETE' });
+  await server.request(`${maps}/new`, { method: 'DELETE' });
   // Unconstrained impersonation covers all verbs.
-  const free = await sender(server, 'free', [...rules, on('users', 'impersonate')]);
+  const free = await impersonator(server, 'free', [...rules, on('users', 'impersonate')]);
   expect((await free(apply, panda, 'PATCH', map)).code).toBe(201);
 });
 
 it('non-resource permissions do not expose object history', async () => {
-  const send = await sender(server, 'browser', [
+  const send = await impersonator(server, 'browser', [
     as('user-info', 'users', 'panda'),
     { nonResourceURLs: ['/api', '/inspect/*'], verbs: ['impersonate-on:user-info:get'] },
   ]);
@@ -302,8 +307,8 @@ it('non-resource permissions do not expose object history', async () => {
   expect((await send('/apis', panda)).code).toBe(403);
   const seer = { kind: 'User', apiGroup: rbac, name: 'panda' };
   const paths = { nonResourceURLs: ['/inspect/v1/changes'], verbs: ['get'] };
-  await made(server, 'clusterroles', { metadata: { name: 'seer' }, rules: [paths] });
-  await made(server, 'clusterrolebindings', binding('seer', 'seer', seer));
+  await createRbacObject(server, 'clusterroles', { metadata: { name: 'seer' }, rules: [paths] });
+  await createRbacObject(server, 'clusterrolebindings', binding('seer', 'seer', seer));
   const changes = `/inspect/v1/changes?of=${maps}/kube-root-ca.crt`;
   expect(messageOf(await send(changes, panda))).toContain(
     'cannot impersonate-on:user-info:get resource "configmaps"',
@@ -313,7 +318,7 @@ it('non-resource permissions do not expose object history', async () => {
 it('RBAC escalation prevention applies to impersonation verbs', async () => {
   const held = as('user-info', 'users', 'panda');
   const writing = { apiGroups: [rbac], resources: ['clusterroles'], verbs: ['create'] };
-  const send = await sender(server, 'giver', [held, writing]);
+  const send = await impersonator(server, 'giver', [held, writing]);
   const give = async (name: string, rule: Rule): Promise<number> =>
     (await send(`/apis/${rbac}/v1/clusterroles`, {}, 'POST', { metadata: { name }, rules: [rule] }))
       .code;
@@ -327,7 +332,7 @@ it('RBAC escalation prevention applies to impersonation verbs', async () => {
 });
 
 it('unconstrained impersonation reports the attribute that is not allowed', async () => {
-  const send = await sender(server, 'known', [on('users', 'impersonate'), on('pods', '*')]);
+  const send = await impersonator(server, 'known', [on('users', 'impersonate'), on('pods', '*')]);
   expect((await send(pods, panda)).code).toBe(200);
   expect(messageOf(await send(pods, { ...panda, 'Impersonate-Group': 'dev' }))).toBe(
     'groups "dev" is forbidden: User "system:serviceaccount:default:known" cannot impersonate resource "groups" in API group "" at the cluster scope',
@@ -336,18 +341,18 @@ it('unconstrained impersonation reports the attribute that is not allowed', asyn
 
 it('a revoked permission takes effect on the next request', async () => {
   const rules = [as('user-info', 'users'), on('pods', 'impersonate-on:user-info:list')];
-  const send = await sender(server, 'dismissed', rules);
+  const send = await impersonator(server, 'dismissed', rules);
   expect((await send(pods, panda)).code).toBe(200);
-  await server.ask(`/apis/${rbac}/v1/clusterrolebindings/dismissed`, { method: 'DELETE' });
+  await server.request(`/apis/${rbac}/v1/clusterrolebindings/dismissed`, { method: 'DELETE' });
   expect((await send(pods, panda)).code).toBe(403);
 });
 
 it('with ConstrainedImpersonation=false, only the impersonate verb is honored', async () => {
   const other = await start('--feature-gates=ConstrainedImpersonation=false');
   const rules = [as('user-info', 'users'), on('pods', 'impersonate-on:user-info:list')];
-  const send = await sender(other, 'lister', rules);
+  const send = await impersonator(other, 'lister', rules);
   expect(messageOf(await send(pods, panda))).toContain('cannot impersonate resource "users"');
-  const plain = await sender(other, 'plain', [on('users', 'impersonate')]);
+  const plain = await impersonator(other, 'plain', [on('users', 'impersonate')]);
   expect((await plain(pods, panda)).code).toBe(200);
 });
 
@@ -356,10 +361,10 @@ it('the audit log records the impersonation constraint', async () => {
   const other = await start(`--audit-log-path=${log}`);
   const rules = [as('user-info', 'users'), on('pods', 'impersonate-on:user-info:list')];
   await (
-    await sender(other, 'lister', rules)
+    await impersonator(other, 'lister', rules)
   )(pods, panda);
   await (
-    await sender(other, 'plain', [on('users', 'impersonate')])
+    await impersonator(other, 'plain', [on('users', 'impersonate')])
   )(pods, panda);
   await other.stop();
   running.splice(running.indexOf(other), 1);

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { collectGarbage } from '../../support/garbage.js';
 import { TestServer } from '../../support/running-server.js';
 
-const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const desks = '/apis/example.com/v1/namespaces/default/desks';
 const count = 130;
 const objectBytes = 500_000;
@@ -16,7 +16,7 @@ const objectBytes = 500_000;
 const maxHeldBytes = 45_000_000;
 const drawers = Object.fromEntries(Array.from({ length: 30_000 }, (_, n) => [`drawer${n}`, n]));
 
-const definition = (properties: object) => ({
+const makeCrd = (properties: object) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: 'desks.example.com' },
@@ -39,24 +39,24 @@ let server: TestServer;
 
 beforeAll(async () => {
   server = await TestServer.start();
-  await server.post(definitions, definition({ n: { type: 'integer' } }));
-  while ((await server.ask(desks)).code !== 200);
+  await server.post(crdsPath, makeCrd({ n: { type: 'integer' } }));
+  while ((await server.request(desks)).code !== 200);
   for (let n = 0; n < count; n++) {
     const desk = { apiVersion: 'example.com/v1', kind: 'Desk', metadata: { name: `d${n}` } };
     await server.post(desks, { ...desk, spec: { n } });
   }
   const open = { type: 'object', additionalProperties: { type: 'integer' }, default: drawers };
-  await server.ask(`${definitions}/desks.example.com`, {
+  await server.request(`${crdsPath}/desks.example.com`, {
     method: 'PATCH',
     headers: { 'Content-Type': 'application/merge-patch+json' },
-    body: JSON.stringify(definition({ n: { type: 'integer' }, drawers: open })),
+    body: JSON.stringify(makeCrd({ n: { type: 'integer' }, drawers: open })),
   });
-  while ((await server.ask(`${desks}/d0`)).body.length < 100_000);
+  while ((await server.request(`${desks}/d0`)).body.length < 100_000);
 });
 afterAll(() => server.stop());
 
 /** Reads and discards that many response bytes, then returns the buffer memory still in use. */
-async function buffersAfter(path: string, bytesWanted: number): Promise<number> {
+async function buffersAfter(path: string, minBytes: number): Promise<number> {
   await collectGarbage();
   const before = process.memoryUsage().arrayBuffers;
   const sent = request(server.options(path)).end();
@@ -65,9 +65,9 @@ async function buffersAfter(path: string, bytesWanted: number): Promise<number> 
   let bytes = 0;
   for await (const chunk of response) {
     bytes += (chunk as Buffer).length; // Safe because no encoding is set.
-    if (bytes >= bytesWanted) break;
+    if (bytes >= minBytes) break;
   }
-  expect(bytes).toBeGreaterThanOrEqual(bytesWanted);
+  expect(bytes).toBeGreaterThanOrEqual(minBytes);
   const held = (): number => process.memoryUsage().arrayBuffers - before;
   // Buffer memory is released some time after garbage collection.
   for (let round = 0; round < 50 && held() > maxHeldBytes; round++) await collectGarbage();
@@ -75,7 +75,7 @@ async function buffersAfter(path: string, bytesWanted: number): Promise<number> 
 }
 
 it('a list includes the defaults', async () => {
-  const { json } = await server.ask(`${desks}?limit=3`);
+  const { json } = await server.request(`${desks}?limit=3`);
   // Safe because the response is a list.
   const items = json['items'] as { metadata: { name: string }; spec: object }[];
   expect(items.map(({ metadata }) => metadata.name)).toEqual(['d0', 'd1', 'd10']);

@@ -14,14 +14,14 @@ it.each([
   for (const name of ['big-0', 'big-1']) await server.post(configmaps, configmap(name, { big }));
   // Use a separate agent, because stopping the test server destroys its own client first.
   const agent = new Agent(server.admin.options);
-  const asked = request({ ...server.options(path), agent }).end();
+  const clientRequest = request({ ...server.options(path), agent }).end();
   // Safe because the response event emits an IncomingMessage.
-  const [answer] = (await once(asked, 'response')) as [IncomingMessage];
+  const [response] = (await once(clientRequest, 'response')) as [IncomingMessage];
   const stopped = server.stop();
   let length = 0;
   // Safe because no encoding is set.
-  for await (const chunk of answer) length += (chunk as Buffer).length;
-  expect(length).toBe(Number(answer.headers['content-length']));
+  for await (const chunk of response) length += (chunk as Buffer).length;
+  expect(length).toBe(Number(response.headers['content-length']));
   await stopped;
   agent.destroy();
 });
@@ -29,13 +29,13 @@ it.each([
 it('a watch ends cleanly', async () => {
   const server = await TestServer.start();
   const agent = new Agent(server.admin.options);
-  const asked = request({ ...server.options(`${configmaps}?watch=true`), agent }).end();
+  const clientRequest = request({ ...server.options(`${configmaps}?watch=true`), agent }).end();
   // Safe because the response event emits an IncomingMessage.
-  const [answer] = (await once(asked, 'response')) as [IncomingMessage];
+  const [response] = (await once(clientRequest, 'response')) as [IncomingMessage];
   const stopped = server.stop();
-  answer.resume();
-  await once(answer, 'end');
-  expect(answer.complete).toBe(true);
+  response.resume();
+  await once(response, 'end');
+  expect(response.complete).toBe(true);
   await stopped;
   agent.destroy();
 });

@@ -3,7 +3,7 @@ import type { DocumentReply } from '../../../apiserver/http/response/cached-docu
 import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.js';
 import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { Catalog } from '../../../apiserver/kinds/resource-registry.js';
+import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
 import { Descriptions } from '../../../apiserver/schema/field-descriptions.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
@@ -13,7 +13,7 @@ import { kinds } from '../../support/kinds.js';
 export type Tree = { [name: string]: Tree } & Tree[] & string;
 
 export const types = loadBuiltInTypes();
-export const catalog = (): Catalog => new Catalog(builtInResources(kinds));
+export const catalog = (): ResourceRegistry => new ResourceRegistry(builtInResources(kinds));
 export const v3 = (rows = catalog(), known = types): OpenApiV3 =>
   new OpenApiV3(rows, known, new Descriptions(), 'v1.36.0');
 export const v2 = (rows = catalog(), known = types): OpenApiV2 =>
@@ -23,7 +23,7 @@ export const read = async (reply: Promise<DocumentReply | undefined>): Promise<T
 
 export const schemaName = 'com.example.v1.Widget';
 
-export function withWidget(more: SchemaNode = {}): { rows: Catalog; known: TypeRegistry } {
+export function withWidget(more: SchemaNode = {}): { rows: ResourceRegistry; known: TypeRegistry } {
   const rows = catalog();
   const known = loadBuiltInTypes();
   known.put(schemaName, {

@@ -29,12 +29,14 @@ describe('OpenAPI v2', () => {
 
   it('documents which kinds return the deleted object', async () => {
     const { paths } = await read(v2().answer({}));
-    const answer = (path: string): Tree =>
+    const deleteResponseSchema = (path: string): Tree =>
       paths![path]!['delete']!['responses']!['200']!['schema']!;
-    expect(answer('/apis/storage.k8s.io/v1/storageclasses/{name}')['$ref']).toMatch(
+    expect(deleteResponseSchema('/apis/storage.k8s.io/v1/storageclasses/{name}')['$ref']).toMatch(
       /StorageClass$/,
     );
-    expect(answer('/apis/node.k8s.io/v1/runtimeclasses/{name}')['$ref']).toMatch(/\.Status$/);
+    expect(deleteResponseSchema('/apis/node.k8s.io/v1/runtimeclasses/{name}')['$ref']).toMatch(
+      /\.Status$/,
+    );
   });
 
   it('converts a custom resource schema to OpenAPI v2', async () => {

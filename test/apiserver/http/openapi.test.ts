@@ -35,8 +35,8 @@ describe('OpenAPI v3', () => {
     const tag = reply!.headers!['ETag']!;
     const hash = tag.slice(1, -1);
     expect(reply!.headers!['Cache-Control']).toBe('no-cache, private');
-    const kept = await documents.answer('/openapi/v3/apis/apps/v1', hash, {});
-    expect(kept!.headers!['Cache-Control']).toBe('public, immutable');
+    const hashed = await documents.answer('/openapi/v3/apis/apps/v1', hash, {});
+    expect(hashed!.headers!['Cache-Control']).toBe('public, immutable');
     expect(
       (await documents.answer('/openapi/v3/apis/apps/v1', null, { ifNoneMatch: tag }))!.code,
     ).toBe(304);
@@ -213,17 +213,19 @@ describe('a document with large CRDs', () => {
   const protobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
   /** Returns the number of event-loop iterations per MiB while a document is built. */
-  async function turnsDuring(made: Promise<{ body: Uint8Array } | undefined>): Promise<number> {
-    let turns = 0;
-    let isMade = false;
+  async function iterationsPerMebibyte(
+    made: Promise<{ body: Uint8Array } | undefined>,
+  ): Promise<number> {
+    let iterations = 0;
+    let isDone = false;
     const count = (): void => {
-      turns++;
-      if (!isMade) setImmediate(count);
+      iterations++;
+      if (!isDone) setImmediate(count);
     };
     setImmediate(count);
     const reply = await made;
-    isMade = true;
-    return turns / (reply!.body.length / 2 ** 20);
+    isDone = true;
+    return iterations / (reply!.body.length / 2 ** 20);
   }
 
   it('includes an embedded resource nested in many arrays', async () => {
@@ -244,10 +246,10 @@ describe('a document with large CRDs', () => {
     }
     const page = '/openapi/v3/apis/example.com/v1';
     const perMebibyte = [
-      await turnsDuring(v3(rows, known).answer(page, null, {})),
-      await turnsDuring(v2(rows, known).answer({})),
-      await turnsDuring(v2(rows, known).answer({ accept: protobuf })),
+      await iterationsPerMebibyte(v3(rows, known).answer(page, null, {})),
+      await iterationsPerMebibyte(v2(rows, known).answer({})),
+      await iterationsPerMebibyte(v2(rows, known).answer({ accept: protobuf })),
     ];
-    for (const turns of perMebibyte) expect(turns).toBeGreaterThan(1);
+    for (const iterations of perMebibyte) expect(iterations).toBeGreaterThan(1);
   });
 });

@@ -36,15 +36,15 @@ describe('a request pipelined behind an unread response', () => {
       const text = request(`POST ${configmaps}`, JSON.stringify(configmap(name, { long })));
       const headLength = how === 'whole' ? text.length : text.indexOf('{');
       socket.write(text.slice(0, headLength));
-      await server.ask('/healthz');
+      await server.request('/healthz');
       socket.write(text.slice(headLength));
     }
     socket.resume();
     const isStored = async (name: string): Promise<boolean> => {
-      const { code, text } = await server.ask(`${configmaps}/${name}`);
+      const { code, text } = await server.request(`${configmaps}/${name}`);
       return code === 200 && text.includes(long);
     };
-    while (!socket.destroyed && !(await isStored(names[2] ?? ''))) await server.ask('/healthz');
+    while (!socket.destroyed && !(await isStored(names[2] ?? ''))) await server.request('/healthz');
     expect(await Promise.all(names.map(isStored))).toEqual([true, true, true]);
     socket.destroy();
   });
@@ -57,8 +57,10 @@ it.each(['websocket', 'SPDY/3.1'])(
     const headers = `Host: a\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\nSec-WebSocket-Key: a\r\n\r\n`;
     const watch = `GET ${configmaps}?watch=1&timeoutSeconds=1 HTTP/1.1\r\n${headers}`;
     socket.write(`${request(`GET ${configmaps}/big`)}${request('GET /livez')}${watch}`);
-    const answers = await text(socket);
-    expect(answers).toMatch(/^HTTP.* 200 [^]*x{9}"[^]*HTTP.* 200 [^]*ok[^]*HTTP.* 200 [^]*"ADDED"/);
+    const responses = await text(socket);
+    expect(responses).toMatch(
+      /^HTTP.* 200 [^]*x{9}"[^]*HTTP.* 200 [^]*ok[^]*HTTP.* 200 [^]*"ADDED"/,
+    );
   },
 );
 
@@ -68,30 +70,30 @@ it('watches pipelined behind another watch do not buffer events', async () => {
   socket.on('data', (chunk: Buffer) => (text += chunk.toString('latin1')));
   const before = await eventsSent();
   socket.write(request(`GET ${configmaps}?watch=1&resourceVersion=1`).repeat(20));
-  while (!text.includes('"ADDED"')) await server.ask('/healthz');
+  while (!text.includes('"ADDED"')) await server.request('/healthz');
   await server.post(configmaps, configmap('seen-by-all'));
-  while (!text.includes('seen-by-all')) await server.ask('/healthz');
+  while (!text.includes('seen-by-all')) await server.request('/healthz');
   expect((await eventsSent()) - before).toBe(text.split('"type":"ADDED"').length - 1);
   socket.destroy();
 });
 
 async function eventsSent(): Promise<number> {
-  const { text } = await server.ask('/metrics');
+  const { text } = await server.request('/metrics');
   return Number(/^apiserver_watch_events_total.*"ConfigMap".* (\d+)$/m.exec(text)?.[1] ?? 0);
 }
 
 it('a client that pipelines thousands of requests gets all responses', async () => {
   const socket = await connectAsAdmin();
   const sent = 20_000;
-  let answers = 0;
+  let responses = 0;
   socket.on('data', (chunk: Buffer) => {
-    answers += chunk.toString('latin1').split('HTTP/1.1 200').length - 1;
-    if (answers >= sent) socket.destroy();
+    responses += chunk.toString('latin1').split('HTTP/1.1 200').length - 1;
+    if (responses >= sent) socket.destroy();
   });
   socket.write('GET /livez HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(sent));
   await once(socket, 'close');
-  expect(answers).toBe(sent);
-  expect((await server.ask('/livez')).code).toBe(200);
+  expect(responses).toBe(sent);
+  expect((await server.request('/livez')).code).toBe(200);
 });
 
 describe('a connection that closes', () => {
@@ -102,12 +104,13 @@ describe('a connection that closes', () => {
     expect(await inFlight()).toBeGreaterThan(1);
     socket.destroy();
     // The metrics request counts itself. The close is asynchronous, so poll.
-    for (let tries = 0; (await inFlight()) > 1 && tries < 50; tries++) await server.ask('/healthz');
+    for (let tries = 0; (await inFlight()) > 1 && tries < 50; tries++)
+      await server.request('/healthz');
     expect(await inFlight()).toBe(1);
   });
 
   const inFlight = async (): Promise<number> => {
-    const { text } = await server.ask('/metrics');
+    const { text } = await server.request('/metrics');
     return Number(/^apiserver_current_inflight_requests.*readOnly.* (\d+)$/m.exec(text)?.[1]);
   };
 });

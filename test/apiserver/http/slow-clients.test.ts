@@ -30,11 +30,13 @@ afterEach(async () => {
   await first.stop();
 });
 
-async function expectRoomForOthers(): Promise<void> {
+async function expectOthersServed(): Promise<void> {
   const isFull = /^apiserver_flowcontrol_current_inqueue_requests\{.*"global-default".*\} [1-9]/m;
-  while (!isFull.test((await server.ask('/metrics')).text)) await server.ask('/healthz');
-  const ask = { headers: { Authorization: 'Bearer b' }, asAdmin: false };
-  const lists = await Promise.all([1, 2, 3, 4].map(() => server.ask(configmaps, ask)));
+  while (!isFull.test((await server.request('/metrics')).text)) await server.request('/healthz');
+  const politeOptions = { headers: { Authorization: 'Bearer b' }, asAdmin: false };
+  const lists = await Promise.all(
+    [1, 2, 3, 4].map(() => server.request(configmaps, politeOptions)),
+  );
   expect(lists.map(({ code }) => code)).toEqual([200, 200, 200, 200]);
 }
 
@@ -44,12 +46,12 @@ it('a client with many stalled uploads does not block others', async () => {
       const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
       socket.on('error', () => undefined);
       await once(socket, 'secureConnect');
-      const head = 'Host: a\r\nAuthorization: Bearer a\r\nContent-Length: 3000000';
-      socket.write(`POST ${reviews} HTTP/1.1\r\n${head}\r\n\r\n{`);
+      const headers = 'Host: a\r\nAuthorization: Bearer a\r\nContent-Length: 3000000';
+      socket.write(`POST ${reviews} HTTP/1.1\r\n${headers}\r\n\r\n{`);
       return socket;
     }),
   );
-  await expectRoomForOthers();
+  await expectOthersServed();
   for (const socket of sockets) socket.destroy();
 });
 
@@ -60,10 +62,10 @@ it('a client that reads none of its responses does not block others', async () =
   });
   session.on('error', () => undefined);
   for (let count = 0; count < 100; count++) {
-    const head = { ':method': 'POST', ':path': reviews, authorization: 'Bearer a' };
-    const stream = session.request({ ...head, 'content-type': 'application/json' });
+    const headers = { ':method': 'POST', ':path': reviews, authorization: 'Bearer a' };
+    const stream = session.request({ ...headers, 'content-type': 'application/json' });
     stream.on('error', () => undefined).end('{"spec":{"nonResourceAttributes":{}}}');
   }
-  await expectRoomForOthers();
+  await expectOthersServed();
   session.destroy();
 });

@@ -8,11 +8,11 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
 
 let server: TestServer;
-let folder: string;
+let dir: string;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-tokens-'));
-  const tokens = join(folder, 'tokens.csv');
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-tokens-'));
+  const tokens = join(dir, 'tokens.csv');
   await writeFile(tokens, 'secret,anna,7\n');
   server = await TestServer.start([
     '--request-timeout=2s',
@@ -27,16 +27,18 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await server.stop();
-  await rm(folder, { recursive: true });
+  await rm(dir, { recursive: true });
 });
 
 const isWatched = async (): Promise<boolean> =>
-  /^apiserver_longrunning_requests.*"configmaps".* 1$/m.test((await server.ask('/metrics')).text);
+  /^apiserver_longrunning_requests.*"configmaps".* 1$/m.test(
+    (await server.request('/metrics')).text,
+  );
 
 const headers = { Authorization: 'Bearer secret' };
 
 /** Sends a request and stops reading after the first bytes of the response. */
-async function askAndStop(path: string): Promise<TLSSocket> {
+async function requestWithoutReading(path: string): Promise<TLSSocket> {
   const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
   socket.on('error', () => undefined);
   await once(socket, 'secureConnect');
@@ -48,25 +50,28 @@ async function askAndStop(path: string): Promise<TLSSocket> {
 }
 
 it('a client that does not read holds its in-flight slot only until the request timeout', async () => {
-  const silent = await Promise.all([askAndStop(configmaps), askAndStop(configmaps)]);
-  const ask = async (): Promise<number> =>
-    (await server.ask('/version', { headers, asAdmin: false })).code;
-  expect(await ask()).toBe(429);
-  while ((await ask()) === 429) await server.ask('/healthz');
-  expect(await ask()).toBe(200);
-  for (const socket of silent) socket.destroy();
+  const stalled = await Promise.all([
+    requestWithoutReading(configmaps),
+    requestWithoutReading(configmaps),
+  ]);
+  const versionStatus = async (): Promise<number> =>
+    (await server.request('/version', { headers, asAdmin: false })).code;
+  expect(await versionStatus()).toBe(429);
+  while ((await versionStatus()) === 429) await server.request('/healthz');
+  expect(await versionStatus()).toBe(200);
+  for (const socket of stalled) socket.destroy();
 });
 
 it('a timed-out watch ends even if the client does not read', async () => {
-  const socket = await askAndStop(`${configmaps}?watch=1&timeoutSeconds=1`);
+  const socket = await requestWithoutReading(`${configmaps}?watch=1&timeoutSeconds=1`);
   expect(await isWatched()).toBe(true);
-  while (await isWatched()) await server.ask('/healthz');
+  while (await isWatched()) await server.request('/healthz');
   socket.destroy();
 });
 
 it('a watch is terminated when its client stops reading', async () => {
-  const socket = await askAndStop(`${configmaps}?watch=1`);
+  const socket = await requestWithoutReading(`${configmaps}?watch=1`);
   expect(await isWatched()).toBe(true);
-  while (await isWatched()) await server.ask('/healthz');
+  while (await isWatched()) await server.request('/healthz');
   socket.destroy();
 });

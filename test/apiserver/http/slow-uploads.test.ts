@@ -9,18 +9,18 @@ import { configmaps, TestServer } from '../../support/running-server.js';
 
 it('rejects an unauthorized write without waiting for its body', async () => {
   const server = await TestServer.start();
-  const answers = Array.from({ length: 20 }, async () => {
+  const responses = Array.from({ length: 20 }, async () => {
     const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
     await once(socket, 'secureConnect');
     socket.write(`POST ${configmaps} HTTP/1.1\r\nHost: a\r\nContent-Length: 100000\r\n\r\n{`);
-    const [answer] = (await once(socket, 'data')) as [Buffer];
-    return { socket, line: answer.toString().split('\r\n', 1)[0] };
+    const [response] = (await once(socket, 'data')) as [Buffer];
+    return { socket, line: response.toString().split('\r\n', 1)[0] };
   });
-  const refused = await Promise.all(answers);
-  expect(new Set(refused.map(({ line }) => line))).toEqual(new Set(['HTTP/1.1 403 Forbidden']));
+  const rejected = await Promise.all(responses);
+  expect(new Set(rejected.map(({ line }) => line))).toEqual(new Set(['HTTP/1.1 403 Forbidden']));
   const inFlight = /^apiserver_current_inflight_requests\{request_kind="mutating"\} 0$/m;
-  while (!inFlight.test((await server.ask('/metrics')).text)) await server.ask('/healthz');
-  for (const { socket } of refused) socket.destroy();
+  while (!inFlight.test((await server.request('/metrics')).text)) await server.request('/healthz');
+  for (const { socket } of rejected) socket.destroy();
   await server.stop();
 });
 
@@ -30,9 +30,9 @@ it('does not buffer the body of a Pod attach request, which no limit would cover
   const path = '/api/v1/namespaces/default/pods/a/attach';
   const sent = request(server.options(path, { method: 'POST', headers }));
   sent.write('{');
-  const [answer] = (await once(sent, 'response')) as [IncomingMessage];
-  expect(answer.statusCode).toBe(404);
-  answer.resume();
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  expect(response.statusCode).toBe(404);
+  response.resume();
   sent.on('error', () => undefined).destroy();
   await server.stop();
 });

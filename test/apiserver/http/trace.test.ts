@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { get } from 'node:https';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { journeyOf, type Marked } from '../../../store/index.js';
+import { selectRequestMarks, type TraceMark } from '../../../store/index.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
 
 let server: TestServer;
@@ -14,7 +14,7 @@ afterAll(() => server.stop());
 it('traces a create from the socket through the Raft log to its watchers', async () => {
   const watching = get(server.options(`${configmaps}?watch=1`));
   await once(watching, 'response');
-  const marks: Marked[] = [];
+  const marks: TraceMark[] = [];
   const ended = new Promise<void>((resolve) => {
     server.server.trace.listen((marked) => {
       marks.push(marked);
@@ -24,8 +24,8 @@ it('traces a create from the socket through the Raft log to its watchers', async
   await server.post(configmaps, configmap('seen'), { 'Audit-Id': 'create-1' });
   await ended;
   watching.destroy();
-  const journey = journeyOf('create-1', marks);
-  expect(journey.map((each) => (each.mark === 'passed' ? each.name : each.mark))).toEqual([
+  const requestMarks = selectRequestMarks('create-1', marks);
+  expect(requestMarks.map((each) => (each.mark === 'passed' ? each.name : each.mark))).toEqual([
     'received',
     'metrics',
     'request info',
@@ -51,7 +51,7 @@ it('traces a create from the socket through the Raft log to its watchers', async
     'answered',
     'ended',
   ]);
-  expect(journey).toContainEqual(
+  expect(requestMarks).toContainEqual(
     expect.objectContaining({
       mark: 'watched',
       key: '/registry/configmaps/default/seen',

@@ -24,12 +24,12 @@ describe('a watch', () => {
     });
 
   async function* linesOf(response: AsyncIterable<Buffer>) {
-    let begun: Buffer[] = [];
+    let pending: Buffer[] = [];
     for await (const chunk of response) {
-      begun.push(chunk);
+      pending.push(chunk);
       if (!chunk.includes('\n')) continue;
-      const lines = Buffer.concat(begun).toString().split('\n');
-      begun = [Buffer.from(lines.pop() ?? '')];
+      const lines = Buffer.concat(pending).toString().split('\n');
+      pending = [Buffer.from(lines.pop() ?? '')];
       // Safe because each line is one watch event.
       for (const line of lines) yield JSON.parse(line) as Record<string, unknown>;
     }
@@ -39,7 +39,7 @@ describe('a watch', () => {
     (await events.next()).value as unknown;
 
   it('sends headers immediately and then streams events', async () => {
-    const { json } = await server.ask(configmaps);
+    const { json } = await server.request(configmaps);
     const version = (json['metadata'] as { resourceVersion: string }).resourceVersion;
     const events = await open(`${configmaps}?watch=1&resourceVersion=${version}`);
     await server.post(configmaps, configmap('watched'));
@@ -47,7 +47,7 @@ describe('a watch', () => {
       type: 'ADDED',
       object: { kind: 'ConfigMap', metadata: { name: 'watched' } },
     });
-    await server.ask(`${configmaps}/watched`, { method: 'DELETE' });
+    await server.request(`${configmaps}/watched`, { method: 'DELETE' });
     expect(await next(events)).toMatchObject({ type: 'DELETED' });
     await events.return?.();
   });
@@ -62,7 +62,7 @@ describe('a watch', () => {
       type: 'ADDED',
       object: { kind: 'Table', columnDefinitions: [{ name: 'Name' }, {}, {}], rows: [{}] },
     });
-    await server.ask(`${configmaps}/row`, { method: 'DELETE' });
+    await server.request(`${configmaps}/row`, { method: 'DELETE' });
     expect(await next(events)).toMatchObject({
       type: 'DELETED',
       object: { columnDefinitions: null },
@@ -90,10 +90,10 @@ describe('a watch', () => {
     const make = (names: readonly string[]): Promise<unknown> =>
       Promise.all(names.map((name) => server.post(configmaps, configmap(name, { big }))));
     await make(Array.from({ length: 18 }, (_, index) => `before-${index}`));
-    const { json } = await server.ask(configmaps);
-    const there = (json['items'] as unknown[]).length;
+    const { json } = await server.request(configmaps);
+    const existingCount = (json['items'] as unknown[]).length;
     const events = await open(`${configmaps}?watch=1`);
-    for (let count = 0; count < there; count++)
+    for (let count = 0; count < existingCount; count++)
       expect(await next(events)).toMatchObject({ type: 'ADDED' });
     await make(['after-1', 'after-2', 'after-3']);
     for (let count = 0; count < 3; count++)

@@ -7,9 +7,9 @@ import type { Kind } from '../../../apiserver/kinds/kind.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { kinds } from '../../support/kinds.js';
 
-const rows = builtInResources(kinds);
-const row = (name: string, version = 'v1'): Resource => {
-  const found = rows.find((item) => qualifiedName(item) === name && item.version === version);
+const resources = builtInResources(kinds);
+const findResource = (name: string, version = 'v1'): Resource => {
+  const found = resources.find((item) => qualifiedName(item) === name && item.version === version);
   if (found === undefined) throw new Error(`no row ${name}`);
   return found;
 };
@@ -23,17 +23,19 @@ describe('built-in resources', () => {
       group?: string;
       plural: string;
     }[];
-    const wanted = new Set(
+    const expected = new Set(
       served
         .filter(({ version }) => !/alpha|beta/.test(version))
         .map(({ group, version, plural }) => `${group ?? ''}/${version}/${plural}`),
     );
-    expect(new Set(rows.map((it) => `${it.group}/${it.version}/${it.plural}`))).toEqual(wanted);
+    expect(new Set(resources.map((it) => `${it.group}/${it.version}/${it.plural}`))).toEqual(
+      expected,
+    );
   });
 
   it('names a schema that exists for every kind and subresource', () => {
     const { definitions } = schemaFile('kubernetes-types.json') as { definitions: object };
-    const names = rows.flatMap((it) => [
+    const names = resources.flatMap((it) => [
       it.schema,
       ...Object.values(it.subresources).flatMap(({ schema }) => schema ?? []),
     ]);
@@ -41,12 +43,12 @@ describe('built-in resources', () => {
   });
 
   it('serves every kind of the table', () => {
-    const names = new Set(rows.map((it) => qualifiedName(it)));
+    const names = new Set(resources.map((it) => qualifiedName(it)));
     expect(Object.keys(kinds).filter((name) => !names.has(name))).toEqual([]);
   });
 
   it('carries names, scope and verbs', () => {
-    expect(row('pods')).toMatchObject({
+    expect(findResource('pods')).toMatchObject({
       singular: 'pod',
       listKind: 'PodList',
       shortNames: ['po'],
@@ -54,7 +56,7 @@ describe('built-in resources', () => {
       scope: 'Namespaced',
       hasGeneration: true,
     });
-    expect(row('namespaces').verbs).toEqual([
+    expect(findResource('namespaces').verbs).toEqual([
       'create',
       'delete',
       'get',
@@ -63,53 +65,61 @@ describe('built-in resources', () => {
       'update',
       'watch',
     ]);
-    expect(row('componentstatuses')).toMatchObject({ verbs: ['get', 'list'], virtual: true });
-    expect(row('tokenreviews.authentication.k8s.io')).toMatchObject({
+    expect(findResource('componentstatuses')).toMatchObject({
+      verbs: ['get', 'list'],
+      virtual: true,
+    });
+    expect(findResource('tokenreviews.authentication.k8s.io')).toMatchObject({
       verbs: ['create'],
       virtual: true,
     });
   });
 
   it('gives each kind its own storage path, shared by both Event groups', () => {
-    const paths = rows.filter((it) => !it.virtual).map((it) => it.storage);
+    const paths = resources.filter((it) => !it.virtual).map((it) => it.storage);
     const shared = new Map<string, Set<string>>();
     for (const { path, kind, apiVersion } of paths)
       shared.set(path, (shared.get(path) ?? new Set()).add(`${apiVersion} ${kind}`));
     expect([...shared].filter(([, kinds]) => kinds.size > 1)).toEqual([]);
-    expect(row('events.events.k8s.io').storage).toMatchObject({ path: 'events', apiVersion: 'v1' });
-    expect(row('horizontalpodautoscalers.autoscaling').storage.apiVersion).toBe('autoscaling/v2');
+    expect(findResource('events.events.k8s.io').storage).toMatchObject({
+      path: 'events',
+      apiVersion: 'v1',
+    });
+    expect(findResource('horizontalpodautoscalers.autoscaling').storage.apiVersion).toBe(
+      'autoscaling/v2',
+    );
   });
 
   it('has the storage paths of kube-apiserver', () => {
-    expect(row('services').storage).toMatchObject({
+    expect(findResource('services').storage).toMatchObject({
       path: 'services',
       kubernetesPath: 'services/specs',
     });
-    expect(row('nodes').storage.kubernetesPath).toBe('minions');
-    expect(row('customresourcedefinitions.apiextensions.k8s.io').storage.kubernetesPath).toBe(
-      'apiextensions.k8s.io/customresourcedefinitions',
-    );
-    expect(row('leases.coordination.k8s.io').storage.kubernetesPath).toBe('leases');
+    expect(findResource('nodes').storage.kubernetesPath).toBe('minions');
+    expect(
+      findResource('customresourcedefinitions.apiextensions.k8s.io').storage.kubernetesPath,
+    ).toBe('apiextensions.k8s.io/customresourcedefinitions');
+    expect(findResource('leases.coordination.k8s.io').storage.kubernetesPath).toBe('leases');
   });
 
   it('gives subresources their own kinds', () => {
-    expect(row('deployments.apps').subresources['scale']).toMatchObject({
+    expect(findResource('deployments.apps').subresources['scale']).toMatchObject({
       kind: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
       schema: 'io.k8s.api.autoscaling.v1.Scale',
       verbs: ['get', 'patch', 'update'],
     });
-    expect(row('pods').subresources['exec']).toMatchObject({
+    expect(findResource('pods').subresources['exec']).toMatchObject({
       verbs: ['connect'],
       schema: undefined,
     });
-    expect(row('pods').subresources['eviction']?.kind.group).toBe('policy');
+    expect(findResource('pods').subresources['eviction']?.kind.group).toBe('policy');
   });
 
   it('has warnings for deprecated resources', () => {
-    expect(row('endpoints').deprecationWarning).toBe(
+    expect(findResource('endpoints').deprecationWarning).toBe(
       'v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice',
     );
-    expect(row('services').deprecationWarning).toBeUndefined();
+    expect(findResource('services').deprecationWarning).toBeUndefined();
   });
 
   it('derives a resource from its Kind', () => {
@@ -133,7 +143,7 @@ describe('built-in resources', () => {
 
   it('reads absent selectable fields as zero values', () => {
     const read = (name: string, path: string, object = {}): string | undefined =>
-      row(name).selectableFields[path]?.(object);
+      findResource(name).selectableFields[path]?.(object);
     expect(read('pods', 'spec.nodeName')).toBe('');
     expect(read('pods', 'spec.hostNetwork')).toBe('false');
     expect(read('nodes', 'spec.unschedulable')).toBe('false');

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { type Case, objectOf } from './support.js';
+import { type StrategyCase, objectOf } from './support.js';
 
 const policy = 'spec.devices[0].capacity[m].requestPolicy';
 /** Builds a device capacity that multiple allocations share. */
@@ -8,7 +8,7 @@ const shared = (value: string, requestPolicy: JsonObject): JsonObject => ({
 });
 
 /** Scheduling, storage, discovery, admission, flow control and CRDs. */
-export const clusterCases: Case[] = [
+export const clusterCases: StrategyCase[] = [
   {
     strategy: 'priorityclasses.scheduling.k8s.io',
     valid: objectOf('PriorityClass', 'high', { value: 1000 }),

@@ -4,17 +4,17 @@ import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js
 import { qualifiedName } from '../../../apiserver/apimachinery/api-error.js';
 import { kinds } from '../../support/kinds.js';
 
-const rows = builtInResources(kinds);
+const resources = builtInResources(kinds);
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
 const created = '2026-01-01T00:00:00Z';
 
 /** Cells by column name, as `kubectl get -o wide` has them. */
 function cells(name: string, object: JsonObject, version?: string): Record<string, unknown> {
-  const row = rows.find(
+  const resource = resources.find(
     (it) => qualifiedName(it) === name && (version === undefined || it.version === version),
   );
   const full = { metadata: { name: 'x', creationTimestamp: created }, ...object };
-  return Object.fromEntries((row?.columns ?? []).map((it) => [it.name, it.cell(full, nowMs)]));
+  return Object.fromEntries((resource?.columns ?? []).map((it) => [it.name, it.cell(full, nowMs)]));
 }
 
 const cases: [name: string, object: JsonObject, wanted: Record<string, unknown>][] = [
@@ -372,10 +372,10 @@ const cases: [name: string, object: JsonObject, wanted: Record<string, unknown>]
 ];
 
 describe('columns', () => {
-  it.each(cases)('of %s match the output of kubectl: case %#', (name, object, wanted) => {
+  it.each(cases)('of %s match the output of kubectl: case %#', (name, object, expected) => {
     expect(
       cells(name, object, 'horizontalpodautoscalers.autoscaling' === name ? 'v2' : undefined),
-    ).toMatchObject(wanted);
+    ).toMatchObject(expected);
   });
 
   it('of an IPAddress do not include Age', () => {
@@ -395,14 +395,14 @@ describe('columns', () => {
   });
 
   it('of every kind handle an empty object', () => {
-    for (const row of rows)
-      for (const column of row.columns) expect(() => column.cell({}, nowMs)).not.toThrow();
+    for (const resource of resources)
+      for (const column of resource.columns) expect(() => column.cell({}, nowMs)).not.toThrow();
   });
 
   it('start with Name (except for Events) and all have descriptions', () => {
-    for (const row of rows) {
-      if (row.plural !== 'events') expect(row.columns[0]?.name).toBe('Name');
-      for (const column of row.columns) expect(column.description).not.toBe('');
+    for (const resource of resources) {
+      if (resource.plural !== 'events') expect(resource.columns[0]?.name).toBe('Name');
+      for (const column of resource.columns) expect(column.description).not.toBe('');
     }
   });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { eventFromStored, eventToStored } from '../../../apiserver/kinds/core/event/conversion.js';
-import { scalerToStored, scalerToV1 } from '../../../apiserver/kinds/autoscaling/v1-conversion.js';
+import { hpaToStored, hpaToV1 } from '../../../apiserver/kinds/autoscaling/v1-conversion.js';
 
-const scaler = (spec: JsonObject, status?: JsonObject): KubeObject => ({
+const makeHpa = (spec: JsonObject, status?: JsonObject): KubeObject => ({
   apiVersion: 'autoscaling/v2',
   kind: 'HorizontalPodAutoscaler',
   metadata: { name: 'web', annotations: { team: 'a' } },
@@ -21,7 +21,7 @@ const annotation = (object: KubeObject, name: string): unknown =>
 
 describe('HorizontalPodAutoscaler v1', () => {
   it('shows a CPU percentage in its own field, with no annotation', () => {
-    const v1 = scalerToV1(scaler({ metrics: [cpu(70)] }));
+    const v1 = hpaToV1(makeHpa({ metrics: [cpu(70)] }));
     expect(v1.apiVersion).toBe('autoscaling/v1');
     expect(v1['spec']).toEqual({
       scaleTargetRef: { kind: 'Deployment', name: 'web' },
@@ -45,7 +45,7 @@ describe('HorizontalPodAutoscaler v1', () => {
         },
       },
     ];
-    const v1 = scalerToV1(scaler({ metrics }));
+    const v1 = hpaToV1(makeHpa({ metrics }));
     expect(annotation(v1, 'metrics')).toEqual([
       { type: 'Resource', resource: { name: 'memory', targetAverageValue: '1Gi' } },
       {
@@ -60,7 +60,7 @@ describe('HorizontalPodAutoscaler v1', () => {
   });
 
   it('round-trips without loss', () => {
-    const stored = scaler(
+    const stored = makeHpa(
       {
         minReplicas: 2,
         metrics: [
@@ -108,24 +108,24 @@ describe('HorizontalPodAutoscaler v1', () => {
         conditions: [{ type: 'AbleToScale', status: 'True', lastTransitionTime: null }],
       },
     );
-    const v1 = scalerToV1(stored);
+    const v1 = hpaToV1(stored);
     expect(v1['status']).toEqual({
       currentReplicas: 2,
       desiredReplicas: 3,
       currentCPUUtilizationPercentage: 55,
     });
-    expect(scalerToStored(v1)).toEqual(stored);
+    expect(hpaToStored(v1)).toEqual(stored);
   });
 
   it('defaults to 80% CPU utilization', () => {
-    const v1 = { ...scaler({}), apiVersion: 'autoscaling/v1' };
-    expect(scalerToStored(v1)['spec']).toMatchObject({ metrics: [cpu(80)] });
+    const v1 = { ...makeHpa({}), apiVersion: 'autoscaling/v1' };
+    expect(hpaToStored(v1)['spec']).toMatchObject({ metrics: [cpu(80)] });
   });
 
   it('drops an annotation that is not JSON', () => {
-    const broken = scaler({ targetCPUUtilizationPercentage: 10 });
+    const broken = makeHpa({ targetCPUUtilizationPercentage: 10 });
     broken.metadata.annotations = { 'autoscaling.alpha.kubernetes.io/metrics': '{' };
-    const stored = scalerToStored(broken);
+    const stored = hpaToStored(broken);
     expect(stored['spec']).toMatchObject({ metrics: [cpu(10)] });
     expect(stored.metadata.annotations).toBeUndefined();
   });

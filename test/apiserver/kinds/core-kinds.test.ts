@@ -83,8 +83,8 @@ describe('a Node', () => {
 });
 
 describe('volumes', () => {
-  const claims = strategyOf('persistentvolumeclaims');
-  const claim = objectOf('PersistentVolumeClaim', 'data', {
+  const pvcStrategy = strategyOf('persistentvolumeclaims');
+  const pvc = objectOf('PersistentVolumeClaim', 'data', {
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1024Mi' } } },
   });
   const volumes = strategyOf('persistentvolumes');
@@ -97,7 +97,7 @@ describe('volumes', () => {
   });
 
   it('a PVC gets defaults and can be expanded once bound', () => {
-    const old = created(claims, claim);
+    const old = created(pvcStrategy, pvc);
     expect(old).toMatchObject({
       spec: { volumeMode: 'Filesystem', resources: { requests: { storage: '1Gi' } } },
       status: { phase: 'Pending' },
@@ -105,13 +105,13 @@ describe('volumes', () => {
     const grow = (next: typeof old): void => {
       set(next, 'spec.resources.requests.storage', '2Gi');
     };
-    expect(updateErrors(claims, old, grow)[0]).toMatch(
+    expect(updateErrors(pvcStrategy, old, grow)[0]).toMatch(
       /^spec: Forbidden: spec is immutable after creation except resources\.requests and volumeAttributesClassName for bound claims\n/,
     );
     set(old, 'status', { phase: 'Bound', capacity: { storage: '1Gi' } });
-    expect(updateErrors(claims, old, grow)).toEqual([]);
+    expect(updateErrors(pvcStrategy, old, grow)).toEqual([]);
     expect(
-      updateErrors(claims, old, (next) => {
+      updateErrors(pvcStrategy, old, (next) => {
         set(next, 'spec.resources.requests.storage', '512Mi');
       }),
     ).toEqual([
@@ -120,15 +120,15 @@ describe('volumes', () => {
   });
 
   it('volumeAttributesClassName of a bound PVC can be unset only until it is applied', () => {
-    const old = created(claims, claim);
+    const old = created(pvcStrategy, pvc);
     set(old, 'spec.volumeAttributesClassName', 'fast');
     set(old, 'status', { phase: 'Bound', capacity: { storage: '1Gi' } });
     const drop = (next: typeof old): void => {
       set(next, 'spec.volumeAttributesClassName', undefined);
     };
-    expect(updateErrors(claims, old, drop)).toEqual([]);
+    expect(updateErrors(pvcStrategy, old, drop)).toEqual([]);
     set(old, 'status.currentVolumeAttributesClassName', 'fast');
-    expect(updateErrors(claims, old, drop)).toEqual([
+    expect(updateErrors(pvcStrategy, old, drop)).toEqual([
       'spec.volumeAttributesClassName: Forbidden: update to nil is forbidden when status.currentVolumeAttributesClassName is not nil',
     ]);
   });
@@ -151,7 +151,7 @@ describe('volumes', () => {
       ['spec.accessModes: Forbidden: may not use ReadWriteOncePod with other access modes'],
     ],
   ])('a PVC needs %s', (_what, changes, errors) => {
-    expectErrors(claims, claim, changes, errors);
+    expectErrors(pvcStrategy, pvc, changes, errors);
   });
 
   it('a PV has exactly one source, which is immutable', () => {

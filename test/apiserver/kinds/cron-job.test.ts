@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { scheduleProblem } from '../../../apiserver/kinds/batch/cron-job/schedule.js';
+import { validateSchedule } from '../../../apiserver/kinds/batch/cron-job/schedule.js';
 import { created, createErrors, expectErrors, objectOf, strategyOf } from './support.js';
 
 const once: JsonObject = {
@@ -76,7 +76,7 @@ describe('a CronJob', () => {
     'TZ=Europe/Berlin 0 3 * * *',
     'CRON_TZ= @hourly',
   ])('accepts the schedule %s', (schedule) => {
-    expect(scheduleProblem(schedule)).toBeUndefined();
+    expect(validateSchedule(schedule)).toBeUndefined();
   });
 
   it.each([
@@ -106,10 +106,10 @@ describe('a CronJob', () => {
     ['@every 1h30', 'failed to parse duration @every 1h30: time: missing unit in duration "1h30"'],
     ['@every x', 'failed to parse duration @every x: time: invalid duration "x"'],
   ])('reports the error in the schedule %s', (schedule, problem) => {
-    expect(scheduleProblem(schedule)).toBe(problem);
+    expect(validateSchedule(schedule)).toBe(problem);
   });
 
   it('accepts a schedule with 250,000 repeated ranges', () => {
-    expect(scheduleProblem(`${'5-9,'.repeat(250_000)} * * * *`)).toBeUndefined();
+    expect(validateSchedule(`${'5-9,'.repeat(250_000)} * * * *`)).toBeUndefined();
   });
 });

@@ -10,13 +10,13 @@ const claim = created(
   objectOf('ResourceClaim', 'c', { spec: { devices: { requests } } }),
 );
 const device: JsonObject = { driver: 'd.example', pool: 'p', device: 'd' };
-const given = { request: 'r', ...device };
+const allocatedDevice = { request: 'r', ...device };
 const allocation = (result: JsonObject, rest: JsonObject = {}): JsonObject => ({
-  allocation: { devices: { results: [{ ...given, ...result }], ...rest } },
+  allocation: { devices: { results: [{ ...allocatedDevice, ...result }], ...rest } },
 });
-const said = (told: JsonObject, ...more: JsonObject[]): JsonObject => ({
+const withDeviceStatus = (fields: JsonObject, ...more: JsonObject[]): JsonObject => ({
   ...allocation({}),
-  devices: [{ ...device, ...told }, ...more],
+  devices: [{ ...device, ...fields }, ...more],
 });
 const errorsOf = (status: JsonObject): string[] =>
   lines(strategy.validateStatusUpdate?.({ ...claim, status }, claim) ?? []);
@@ -27,8 +27,8 @@ const share = '0a5b1bd2-0d9c-4b0f-a3f5-0c7a0a1c9bbb';
 it.each<[string, JsonObject]>([
   ['a share', allocation({ shareID: share, consumedCapacity: { memory: '1Gi' } })],
   ['conditions', allocation({ bindingConditions: ['a'], bindingFailureConditions: ['b'] })],
-  ['an address', said({ networkData: { ips: ['10.0.0.7/8', '2001:db8::1/64'] } })],
-  ['data', said({ data: { any: 1 } })],
+  ['an address', withDeviceStatus({ networkData: { ips: ['10.0.0.7/8', '2001:db8::1/64'] } })],
+  ['data', withDeviceStatus({ data: { any: 1 } })],
 ])('accepts %s', (_what, status) => {
   expect(errorsOf(status)).toEqual([]);
 });
@@ -51,25 +51,29 @@ describe('rejects', () => {
       allocation({}, { config: [{ source: 'X', opaque: { driver: 'd', parameters: {} } }] }),
       'status.allocation.devices.config[0].source: Unsupported value: "X": supported values: "FromClaim", "FromClass"',
     ],
-    ['a duplicate device', said({}, device), 'status.devices[1]: Duplicate value: "d.example/p/d"'],
+    [
+      'a duplicate device',
+      withDeviceStatus({}, device),
+      'status.devices[1]: Duplicate value: "d.example/p/d"',
+    ],
     [
       'an unallocated device',
-      said({ device: 'e' }),
+      withDeviceStatus({ device: 'e' }),
       'status.devices[0]: Invalid value: "d.example/p/e": must be an allocated device in the claim',
     ],
     [
       'a non-canonical address',
-      said({ networkData: { ips: ['2001:DB8::1/64'] } }),
+      withDeviceStatus({ networkData: { ips: ['2001:DB8::1/64'] } }),
       'status.devices[0].networkData.ips[0]: Invalid value: "2001:DB8::1/64": must be in canonical form ("2001:db8::1/64")',
     ],
     [
       'data that is not an object',
-      said({ data: 'x' }),
+      withDeviceStatus({ data: 'x' }),
       'status.devices[0].data: Invalid value: "<value omitted>": must be a valid JSON object',
     ],
     [
       'oversized data',
-      said({ data: { a: 'x'.repeat(11_000) } }),
+      withDeviceStatus({ data: { a: 'x'.repeat(11_000) } }),
       'status.devices[0].data: Too long: may not be more than 10240 bytes',
     ],
   ])('%s', (_what, status, expected) => {

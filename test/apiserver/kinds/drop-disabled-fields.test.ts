@@ -91,10 +91,12 @@ it.each<[string, string, JsonObject, JsonObject]>([
     }),
     slice({ attributes: { a: { int: 1 } } }),
   ],
-])('%s: drops disabled fields from a %s', async (apiVersion, kind, given, left) => {
-  const made = await cluster.client().create(objectOf(kind, 'a.b', { apiVersion, spec: given }));
+])('%s: drops disabled fields from a %s', async (apiVersion, kind, inputSpec, left) => {
+  const made = await cluster
+    .client()
+    .create(objectOf(kind, 'a.b', { apiVersion, spec: inputSpec }));
   expect(made['spec']).toMatchObject(left);
-  for (const field of Object.keys(given))
+  for (const field of Object.keys(inputSpec))
     if (!Object.hasOwn(left, field)) expect(made['spec']).not.toHaveProperty(field);
   expect(JSON.stringify(made)).not.toMatch(/Mappings|"ints"/);
 });
@@ -110,8 +112,8 @@ it('drops disabled fields from Pod status and ephemeral containers', async () =>
   expect(debugged).not.toHaveProperty('spec.ephemeralContainers.0.lifecycle');
   const volumeMounts = [{ name: 'v', mountPath: '/v', volumeStatus: { image: { imageRef: 'x' } } }];
   const status = { containerStatuses: [{ name: 'a', volumeMounts }] };
-  const told = await client.subresource(made, 'status').patch({ status });
-  expect(told).toHaveProperty('status.containerStatuses.0.volumeMounts.0', {
+  const patched = await client.subresource(made, 'status').patch({ status });
+  expect(patched).toHaveProperty('status.containerStatuses.0.volumeMounts.0', {
     name: 'v',
     mountPath: '/v',
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import {
   humanDuration,
   shortHumanDuration,
-  since,
+  formatAge,
 } from '../../../apiserver/kinds/columns/duration.js';
 
 const second = 1000;
@@ -46,7 +46,7 @@ describe('durations', () => {
   });
 
   it('prints <unknown> for an empty timestamp', () => {
-    expect(since('', 0)).toBe('<unknown>');
-    expect(since('1970-01-01T00:00:00Z', 5000)).toBe('5s');
+    expect(formatAge('', 0)).toBe('<unknown>');
+    expect(formatAge('1970-01-01T00:00:00Z', 5000)).toBe('5s');
   });
 });

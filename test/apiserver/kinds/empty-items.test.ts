@@ -1,8 +1,8 @@
 // A request body can hold half a million `{}` items, so their number is limited before defaulting.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { placementWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.js';
-import { warningsMax } from '../../../apiserver/kinds/core/pod/port-warnings.js';
+import { schedulingWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.js';
+import { maxWarnings } from '../../../apiserver/kinds/core/pod/port-warnings.js';
 import { objectOf, strategyOf } from './support.js';
 
 const items = (count: number): JsonObject[] => Array.from({ length: count }, () => ({}));
@@ -32,7 +32,7 @@ describe('rejects objects that would exceed the storage limit after defaulting',
 });
 
 it('limits the number of warnings for unnamed imagePullSecrets', () => {
-  const warnings = placementWarnings({ imagePullSecrets: items(10_000) }, 'spec');
-  expect(warnings.length).toBeLessThanOrEqual(2 * warningsMax);
+  const warnings = schedulingWarnings({ imagePullSecrets: items(10_000) }, 'spec');
+  expect(warnings.length).toBeLessThanOrEqual(2 * maxWarnings);
   expect(warnings).toContain('spec.imagePullSecrets[0].name: invalid empty name ""');
 });

@@ -13,10 +13,10 @@ import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { typeOf } from '../../../apiserver/schema/compile-type.js';
 import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
 import { everyKind, type KindCase } from '../../support/every-kind.js';
-import { Desk, parse, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, parse, type TestRequest } from '../../support/rest-fixture.js';
 
 /** Pairs each inherited name with a control string that name validation treats the same way. */
-const twins = [
+const namePairs = [
   ['constructor', 'construktor'],
   ['toString', 'toStrimg'],
   ['__proto__', '__prota__'],
@@ -29,18 +29,18 @@ const key = Symbol('key');
 type Path = readonly Step[];
 
 /** Yields the path of every string. A struct shared by several kinds is visited only once. */
-function* textPaths(type: Type, walked: Set<string>, path: Path = []): Generator<Path> {
+function* stringPaths(type: Type, walked: Set<string>, path: Path = []): Generator<Path> {
   if (type.leaf === 'string') yield path;
   if (type.leaf !== undefined) return;
-  if (type.list !== undefined) yield* textPaths(type.list.item, walked, [...path, item]);
+  if (type.list !== undefined) yield* stringPaths(type.list.item, walked, [...path, item]);
   else if (type.map?.isStruct === true) {
     if (walked.has(type.goType)) return;
     walked.add(type.goType);
     for (const [name, field] of type.map.fields)
-      yield* textPaths(field.type, walked, [...path, name]);
+      yield* stringPaths(field.type, walked, [...path, name]);
   } else if (type.map?.others !== undefined) {
     yield [...path, key];
-    yield* textPaths(type.map.others, walked, [...path, 'k']);
+    yield* stringPaths(type.map.others, walked, [...path, 'k']);
   }
 }
 
@@ -57,27 +57,27 @@ function withWord(value: Json | undefined, [step, ...below]: Path, word: string)
   return object;
 }
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeAll(async () => {
-  desk = await new Desk().open();
-  await desk.create({ resource: 'namespaces', body: { metadata: { name: 'verbs' } } });
+  fixture = await new RestFixture().open();
+  await fixture.create({ resource: 'namespaces', body: { metadata: { name: 'verbs' } } });
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
-const placeOf = ({ path, isNamespaced }: KindCase): Ask => {
+const requestTarget = ({ path, isNamespaced }: KindCase): TestRequest => {
   const [resource = '', version = '', group = ''] = path.split('/').reverse();
   return { group, version, resource, ...(isNamespaced && { namespace: 'verbs' }) };
 };
 
 /** Returns the response, its warnings and its table cells as one string. */
-async function outcomeOf(verb: Verb, ask: Ask): Promise<string> {
+async function outcomeOf(verb: Verb, target: TestRequest): Promise<string> {
   const warnings: string[] = [];
   try {
-    const call = { ...desk.call(verb, ask), warn: (text: string) => warnings.push(text) };
-    const reply = await desk.rest.handle(call);
+    const call = { ...fixture.call(verb, target), warn: (text: string) => warnings.push(text) };
+    const reply = await fixture.rest.handle(call);
     if (reply.type !== 'object') throw new Error(`answered with a ${reply.type}`);
     const object = parse(reply.entry.bytes);
-    const cells = desk.resource(ask).columns.map(({ cell }) => cell(object, 0));
+    const cells = fixture.resource(target).columns.map(({ cell }) => cell(object, 0));
     return JSON.stringify([object, cells, warnings]);
   } catch (error) {
     return JSON.stringify([error instanceof ApiError ? error.toStatus() : String(error), warnings]);
@@ -85,29 +85,34 @@ async function outcomeOf(verb: Verb, ask: Ask): Promise<string> {
 }
 
 /** Matches values that are generated for each request: UIDs and cluster IPs. */
-const drawn = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|10\.0\.0\.\d+/g;
+const generatedValues = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|10\.0\.0\.\d+/g;
 
 /** Masks the word (verbatim, lowercase and base64) and the generated values. */
-const withoutWord = (answer: string, word: string): string =>
+const withoutWord = (response: string, word: string): string =>
   [word, word.toLowerCase(), btoa(word)]
-    .reduce((text, form) => text.replaceAll(form, 'WORD'), answer)
-    .replace(drawn, 'DRAWN');
+    .reduce((text, form) => text.replaceAll(form, 'WORD'), response)
+    .replace(generatedValues, 'DRAWN');
 
 /** Tries both names of each pair at each path and returns the cases whose responses differ. */
-async function differences(verb: Verb, ask: Ask, object: object, paths: Path[]): Promise<string[]> {
+async function differences(
+  verb: Verb,
+  target: TestRequest,
+  object: object,
+  paths: Path[],
+): Promise<string[]> {
   const found: string[] = [];
   for (const path of paths) {
     const asStatus = path[0] === 'status' && verb === 'update' ? { subresource: 'status' } : {};
-    for (const pair of twins) {
-      const answers = pair.map(async (word) => {
+    for (const pair of namePairs) {
+      const responses = pair.map(async (word) => {
         // Safe because the test cases are JSON.
         const body = withWord(object as JsonObject, path, word);
-        const asked = { ...ask, ...asStatus, body, query: 'dryRun=All' };
-        return withoutWord(await outcomeOf(verb, asked), word);
+        const request = { ...target, ...asStatus, body, query: 'dryRun=All' };
+        return withoutWord(await outcomeOf(verb, request), word);
       });
-      const [odd, plain] = await Promise.all(answers);
+      const [odd, plain] = await Promise.all(responses);
       if (odd !== plain)
-        found.push(`${verb} ${ask.resource} ${path.map(String).join('.')}: ${odd} NOT ${plain}`);
+        found.push(`${verb} ${target.resource} ${path.map(String).join('.')}: ${odd} NOT ${plain}`);
     }
   }
   return found;
@@ -116,13 +121,15 @@ async function differences(verb: Verb, ask: Ask, object: object, paths: Path[]):
 it('Object.prototype property names get the same responses as other names', async () => {
   const walked = new Set<string>();
   for (const kind of everyKind) {
-    const ask = placeOf(kind);
+    const target = requestTarget(kind);
     const name = kind.kind === 'APIService' ? 'v1.verbs.example.com' : (kind.name?.(1) ?? 'odd');
-    const paths = [...textPaths(typeOf(desk.resource(ask).schema, kubernetesTypes), walked)];
+    const paths = [
+      ...stringPaths(typeOf(fixture.resource(target).schema, kubernetesTypes), walked),
+    ];
     const object = { metadata: { name }, ...kind.body };
-    expect(await differences('create', ask, object, paths)).toEqual([]);
-    const made = await desk.create({ ...ask, body: object });
-    expect(await differences('update', { ...ask, name }, made, paths)).toEqual([]);
-    await desk.ask('delete', { ...ask, name });
+    expect(await differences('create', target, object, paths)).toEqual([]);
+    const made = await fixture.create({ ...target, body: object });
+    expect(await differences('update', { ...target, name }, made, paths)).toEqual([]);
+    await fixture.request('delete', { ...target, name });
   }
 }, 120_000);

@@ -56,7 +56,7 @@ describe('a Job', () => {
     expect(known).toEqual(expected);
   });
 
-  const rows: [string, Change[], string[]][] = [
+  const cases: [string, Change[], string[]][] = [
     [
       'a restartPolicy of OnFailure or Never',
       [['spec.template.spec.restartPolicy', undefined]],
@@ -111,7 +111,7 @@ describe('a Job', () => {
       ],
     ],
   ];
-  it.each(rows)('needs %s', (_what, changes, errors) => {
+  it.each(cases)('needs %s', (_what, changes, errors) => {
     expectErrors(jobs, job, changes, errors);
   });
 
@@ -128,23 +128,25 @@ describe('a Job', () => {
         set(next, 'spec.completions', 2);
       }),
     ).toEqual(['spec.completions: Invalid value: 2: field is immutable']);
-    const steer = (next: KubeObject): void => {
+    const setNodeSelector = (next: KubeObject): void => {
       set(next, 'spec.template.spec.nodeSelector', { disk: 'ssd' });
     };
-    expect(updateErrors(jobs, old, steer)).toHaveLength(1);
-    const waiting = cloneJson(old);
-    set(waiting, 'spec.suspend', true);
-    const ask = (next: KubeObject): void => {
+    expect(updateErrors(jobs, old, setNodeSelector)).toHaveLength(1);
+    const suspended = cloneJson(old);
+    set(suspended, 'spec.suspend', true);
+    const setResources = (next: KubeObject): void => {
       set(next, 'spec.template.spec.containers.0.resources', { requests: { cpu: '2' } });
     };
-    expect(updateErrors(jobs, old, ask)).toHaveLength(1);
-    for (const change of [steer, ask]) expect(updateErrors(jobs, waiting, change)).toEqual([]);
-    expect(updateErrors(jobs, waiting, image)).toHaveLength(1);
-    set(waiting, 'status.startTime', '2026-01-01T00:00:00Z');
-    expect(updateErrors(jobs, waiting, ask)).toHaveLength(1);
-    set(waiting, 'status.conditions', [{ type: 'Suspended', status: 'True' }]);
-    for (const change of [steer, ask]) expect(updateErrors(jobs, waiting, change)).toEqual([]);
-    set(waiting, 'status.active', 1);
-    expect(updateErrors(jobs, waiting, ask)).toHaveLength(1);
+    expect(updateErrors(jobs, old, setResources)).toHaveLength(1);
+    for (const change of [setNodeSelector, setResources])
+      expect(updateErrors(jobs, suspended, change)).toEqual([]);
+    expect(updateErrors(jobs, suspended, image)).toHaveLength(1);
+    set(suspended, 'status.startTime', '2026-01-01T00:00:00Z');
+    expect(updateErrors(jobs, suspended, setResources)).toHaveLength(1);
+    set(suspended, 'status.conditions', [{ type: 'Suspended', status: 'True' }]);
+    for (const change of [setNodeSelector, setResources])
+      expect(updateErrors(jobs, suspended, change)).toEqual([]);
+    set(suspended, 'status.active', 1);
+    expect(updateErrors(jobs, suspended, setResources)).toHaveLength(1);
   });
 });

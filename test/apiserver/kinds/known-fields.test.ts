@@ -25,11 +25,11 @@ const file = new URL('../../../../schemas/kubernetes-types.json', import.meta.ur
 const { definitions } = JSON.parse(readFileSync(file, 'utf8')) as {
   definitions: Record<string, SchemaNode>;
 };
-const depthMax = 14;
-const words = ['a', 'Local', 'ClientIP', 'Indexed', 'LoadBalancer'];
+const maxDepth = 14;
+const sampleStrings = ['a', 'Local', 'ClientIP', 'Indexed', 'LoadBalancer'];
 
 /** Generates pseudo-random objects of a type, with about half of the fields set. */
-class Maker {
+class ObjectGenerator {
   readonly unknown = new Set<string>();
   #state = 7;
 
@@ -52,18 +52,18 @@ class Maker {
       case 'number':
         return 1 + this.#below(3);
       case 'array':
-        return depth > depthMax ? [] : [this.make(node.items ?? {}, type, depth + 1)];
+        return depth > maxDepth ? [] : [this.make(node.items ?? {}, type, depth + 1)];
       case 'object':
         return this.#object(node.properties ?? {}, type, depth);
       default:
-        return words[this.#below(words.length)] ?? '';
+        return sampleStrings[this.#below(sampleStrings.length)] ?? '';
     }
   }
 
   #object(properties: Record<string, SchemaNode>, type: string, depth: number): JsonObject {
     const object: JsonObject = {};
     for (const [field, node] of Object.entries(properties))
-      if (depth < 2 || (depth < depthMax && this.#below(2) === 0))
+      if (depth < 2 || (depth < maxDepth && this.#below(2) === 0))
         object[field] = this.make(node, type, depth + 1);
     if (Object.keys(properties).length === 0) return object;
     const known = new Set<string | symbol>([...Object.keys(properties), 'toJSON']);
@@ -78,11 +78,11 @@ class Maker {
 }
 
 it('no validator reads a field that is not in the schema', () => {
-  const maker = new Maker();
+  const generator = new ObjectGenerator();
   for (const { schema, strategy } of builtInResources(kinds))
     for (let run = 0; run < 10; run++) {
       // Safe because the objects are generated from the schema of a kind.
-      const [object, old] = [1, 2].map(() => maker.make({ $ref: schema }, '')) as [
+      const [object, old] = [1, 2].map(() => generator.make({ $ref: schema }, '')) as [
         KubeObject,
         KubeObject,
       ];
@@ -91,5 +91,5 @@ it('no validator reads a field that is not in the schema', () => {
       strategy.validateUpdate?.(object, old);
       strategy.validateStatusUpdate?.(object, old);
     }
-  expect([...maker.unknown].sort()).toEqual(shared);
+  expect([...generator.unknown].sort()).toEqual(shared);
 });

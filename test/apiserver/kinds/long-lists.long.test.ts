@@ -1,20 +1,21 @@
 // The longest lists that fit in a request must be processed in linear time. A quadratic algorithm
 // would take minutes for each case.
 import { describe, expect, it } from '@jest/globals';
-import { violationsMax } from '../../../apiserver/apimachinery/validation/field-error.js';
+import { maxFieldErrors } from '../../../apiserver/apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { validateObjectMetaUpdate } from '../../../apiserver/apimachinery/validation/object-meta.js';
 import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import { keywordErrors } from '../../../apiserver/schema/structural/structural-keywords.js';
-import { qosClassOf } from '../../../apiserver/kinds/core/pod/pod-resources.js';
-import { stampConditions } from '../../../apiserver/kinds/certificates/certificate-signing-request.js';
-import { claimsOf } from '../../../apiserver/kinds/core/service/allocation.js';
+import { computeQosClass } from '../../../apiserver/kinds/core/pod/pod-resources.js';
+import { populateConditionTimestamps } from '../../../apiserver/kinds/certificates/certificate-signing-request.js';
+import { serviceAllocations } from '../../../apiserver/kinds/core/service/allocation.js';
 import { kinds } from '../../support/kinds.js';
 import { contextOf } from './support.js';
 
 const many = 200_000;
-const texts = (count = many): string[] => Array.from({ length: count }, (_, index) => `t${index}`);
+const makeStrings = (count = many): string[] =>
+  Array.from({ length: count }, (_, index) => `t${index}`);
 const object = (kind: string, more: JsonObject): KubeObject => ({
   apiVersion: 'v1',
   kind,
@@ -24,7 +25,7 @@ const object = (kind: string, more: JsonObject): KubeObject => ({
 
 describe('a list of 200,000 items is processed in linear time', () => {
   it('finding a duplicate among StorageClass topology values', () => {
-    const matchLabelExpressions = [{ key: 'zone', values: [...texts(), 't7'] }];
+    const matchLabelExpressions = [{ key: 'zone', values: [...makeStrings(), 't7'] }];
     const allowedTopologies = [{ matchLabelExpressions }];
     const found = kinds['storageclasses.storage.k8s.io']?.validate?.(
       object('StorageClass', { provisioner: 'a.b', allowedTopologies }),
@@ -35,13 +36,17 @@ describe('a list of 200,000 items is processed in linear time', () => {
   });
 
   it('comparing the finalizers of a terminating object', () => {
-    const meta = { name: 'a', finalizers: texts(), deletionTimestamp: '2026-01-01T00:00:00Z' };
-    expect(validateObjectMetaUpdate({ ...meta, finalizers: texts() }, meta)).toEqual([]);
+    const meta = {
+      name: 'a',
+      finalizers: makeStrings(),
+      deletionTimestamp: '2026-01-01T00:00:00Z',
+    };
+    expect(validateObjectMetaUpdate({ ...meta, finalizers: makeStrings() }, meta)).toEqual([]);
   });
 
   it('comparing matchLabelKeys with selector expressions', () => {
-    const matchLabelKeys = [...texts(), 'x0'];
-    const matchExpressions = texts().map((_, n) => ({ key: `x${n}`, operator: 'Exists' }));
+    const matchLabelKeys = [...makeStrings(), 'x0'];
+    const matchExpressions = makeStrings().map((_, n) => ({ key: `x${n}`, operator: 'Exists' }));
     const spread = {
       maxSkew: 1,
       topologyKey: 'zone',
@@ -63,11 +68,11 @@ describe('a list of 200,000 items is processed in linear time', () => {
       object('Pod', { spec: { volumes: [{ name: 'v', quobyte }] } }),
     );
     expect(found?.map(({ field }) => field)).toContain('spec.volumes[0].quobyte.registry');
-    expect(found?.length).toBe(violationsMax + 1);
+    expect(found?.length).toBe(maxFieldErrors + 1);
   });
 
   it('checking list map keys against schema properties', () => {
-    const keys = texts(50_000);
+    const keys = makeStrings(50_000);
     const properties = Object.fromEntries(keys.map((key) => [key, { type: 'string' } as const]));
     const list: SchemaNode = {
       type: 'array',
@@ -81,7 +86,7 @@ describe('a list of 200,000 items is processed in linear time', () => {
 
 /** These cases use fewer items because each item takes more work. */
 describe('a list of 50,000 items is processed in linear time', () => {
-  const fifty = texts(50_000);
+  const fifty = makeStrings(50_000);
   const context = contextOf();
 
   it('matching AppArmor annotations with containers', () => {
@@ -100,15 +105,15 @@ describe('a list of 50,000 items is processed in linear time', () => {
   });
 
   it('carrying over the fields of Pod and CSR conditions', () => {
-    const said = { status: 'True', observedGeneration: 3, lastTransitionTime: 'then' };
+    const oldFields = { status: 'True', observedGeneration: 3, lastTransitionTime: 'then' };
     const old = object('Pod', {
-      status: { conditions: fifty.map((type) => ({ type, ...said })) },
+      status: { conditions: fifty.map((type) => ({ type, ...oldFields })) },
     });
     const conditions = fifty.map((type): JsonObject => ({ type, status: 'True' }));
     const next = object('Pod', { status: { conditions } });
     kinds['pods']?.prepareForStatusUpdate?.(next, old, context);
-    stampConditions(next, old, context.now);
-    expect(conditions.at(-1)).toMatchObject(said);
+    populateConditionTimestamps(next, old, context.now);
+    expect(conditions.at(-1)).toMatchObject(oldFields);
   });
 
   it('preserving the node ports of a Service', () => {
@@ -135,7 +140,7 @@ describe('a list of 50,000 items is processed in linear time', () => {
 
 describe('a Pod with 40,000 resource names', () => {
   const pod = (prefix: string): KubeObject => {
-    const limits = Object.fromEntries(texts(40_000).map((name) => [prefix + name, '1']));
+    const limits = Object.fromEntries(makeStrings(40_000).map((name) => [prefix + name, '1']));
     return object('Pod', { spec: { containers: [{ name: 'a', resources: { limits } }] } });
   };
   const errorsIn = (prefix: string) =>
@@ -147,7 +152,7 @@ describe('a Pod with 40,000 resource names', () => {
     expect(errorsIn('example.com/')).toEqual([]);
     const count = errorsIn('').length;
     expect(count).toBeGreaterThan(0);
-    expect(count).toBeLessThanOrEqual(violationsMax + 1);
+    expect(count).toBeLessThanOrEqual(maxFieldErrors + 1);
   });
 
   it('gets its QoS class without enumerating them', () => {
@@ -158,31 +163,31 @@ describe('a Pod with 40,000 resource names', () => {
     };
     const limits = new Proxy<JsonObject>({ cpu: '1', memory: '1Gi' }, { ownKeys });
     const resources = { limits, requests: limits };
-    expect(qosClassOf({ containers: [{ name: 'a', resources }] })).toBe('Guaranteed');
+    expect(computeQosClass({ containers: [{ name: 'a', resources }] })).toBe('Guaranteed');
     expect(walks).toBe(0);
   });
 });
 
 describe('a Service with 2,000 node ports', () => {
   it('reads each port only a few times to compute its allocations', () => {
-    let looks = 0;
+    let reads = 0;
     const ports = Array.from({ length: 2_000 }, (_, index) => ({
       get nodePort() {
-        looks++;
+        reads++;
         return 30_000 + index;
       },
     }));
-    const claims = claimsOf(object('Service', { spec: { type: 'NodePort', ports } }));
+    const claims = serviceAllocations(object('Service', { spec: { type: 'NodePort', ports } }));
     expect(claims).toHaveLength(2_000);
     expect(claims[1_999]?.taken.field).toBe('spec.ports[1999].nodePort');
-    expect(looks).toBeLessThan(10 * ports.length);
+    expect(reads).toBeLessThan(10 * ports.length);
   });
 });
 
 describe('a selector with thousands of values', () => {
   it('matches labels by set lookup', () => {
-    const selector = parseLabelSelector(`a in (${texts(9_000).join(',')})`);
-    const matching = texts().filter((a) => selector.matches({ a }));
+    const selector = parseLabelSelector(`a in (${makeStrings(9_000).join(',')})`);
+    const matching = makeStrings().filter((a) => selector.matches({ a }));
     expect(matching).toHaveLength(9_000);
   });
 });

@@ -1,8 +1,8 @@
-import { type Case, objectOf } from './support.js';
+import { type StrategyCase, objectOf } from './support.js';
 
 const rbac = 'rbac.authorization.k8s.io';
 /** Networking, autoscaling, policy and RBAC. */
-export const namespacedCases: Case[] = [
+export const namespacedCases: StrategyCase[] = [
   {
     strategy: 'ingresses.networking.k8s.io',
     valid: objectOf('Ingress', 'i', {

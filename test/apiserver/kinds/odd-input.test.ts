@@ -10,7 +10,7 @@ import { contextOf, nginxPod, strategyOf } from './support.js';
 
 const names = Object.keys(kinds);
 const samples = [nginxPod, ...[...namespacedCases, ...clusterCases].map((entry) => entry.valid)];
-const scraps: Json[] = [
+const junkValues: Json[] = [
   null,
   0,
   -1,
@@ -28,14 +28,14 @@ const scraps: Json[] = [
 ];
 
 /** Replaces a value somewhere in the object. */
-function mutate(value: Json | undefined, path: number[], scrap: Json): Json | undefined {
+function mutate(value: Json | undefined, path: number[], junk: Json): Json | undefined {
   const [step, ...rest] = path;
-  if (step === undefined || typeof value !== 'object' || value === null) return scrap;
+  if (step === undefined || typeof value !== 'object' || value === null) return junk;
   const keys = Object.keys(value);
   const key = keys[step % Math.max(keys.length, 1)];
-  if (key === undefined) return scrap;
+  if (key === undefined) return junk;
   const copy = cloneJson(value) as JsonObject;
-  copy[key] = mutate(copy[key], rest, scrap);
+  copy[key] = mutate(copy[key], rest, junk);
   return copy;
 }
 
@@ -45,11 +45,11 @@ it('strategies do not throw on malformed input', async () => {
       fc.constantFrom(...names),
       fc.constantFrom(...samples),
       fc.array(fc.nat(12), { minLength: 1, maxLength: 7 }),
-      fc.constantFrom(...scraps),
-      async (name, sample, path, scrap) => {
+      fc.constantFrom(...junkValues),
+      async (name, sample, path, junk) => {
         const strategy = strategyOf(name);
         const broken = {
-          ...(mutate(sample, path, scrap) as JsonObject),
+          ...(mutate(sample, path, junk) as JsonObject),
           metadata: { ...sample.metadata },
         };
         const object = broken as unknown as KubeObject;

@@ -8,7 +8,7 @@ const pods = strategyOf('pods');
 /**
  * Returns the errors for a spec update. The generic "may not change" error is reduced to its diff.
  */
-function told(spec: JsonObject, changes: readonly Change[]): string[] {
+function specUpdateErrors(spec: JsonObject, changes: readonly Change[]): string[] {
   const containers = [{ name: 'a', image: 'a:1' }];
   const old = created(pods, objectOf('Pod', 'p', { spec: { containers, ...spec } }));
   const errors = updateErrors(pods, old, (pod) => {
@@ -17,7 +17,7 @@ function told(spec: JsonObject, changes: readonly Change[]): string[] {
   return errors.map((error) => error.replace(/^spec: Forbidden: pod updates may not .*\n/, ''));
 }
 
-type Row = readonly [what: string, spec: JsonObject, changes: Change[], errors: string[]];
+type UpdateCase = readonly [what: string, spec: JsonObject, changes: Change[], errors: string[]];
 
 const tolerates = (key: string, seconds: number): JsonObject => ({
   ...{ key, operator: 'Exists', effect: 'NoExecute' },
@@ -27,7 +27,7 @@ const deadline = 'activeDeadlineSeconds';
 const hostname: Change = ['hostname', 'other'];
 
 describe('an update of a Pod', () => {
-  it.each<Row>([
+  it.each<UpdateCase>([
     [
       'reports only one error when containers are added or removed',
       { initContainers: [{ name: 'i', image: 'i:1' }] },
@@ -92,7 +92,7 @@ describe('an update of a Pod', () => {
       ['+ nodeSelector: {"disk":"ssd"}'],
     ],
   ])('%s', (_what, spec, changes, errors) => {
-    expect(told(spec, changes)).toEqual(errors);
+    expect(specUpdateErrors(spec, changes)).toEqual(errors);
   });
 });
 
@@ -107,12 +107,12 @@ const affineTo = (...nodeSelectorTerms: Json[]): JsonObject => ({
 });
 const zone = needs('zone', 'a');
 const disk = needs('disk', 'ssd');
-const shownZone = '{"Key":"zone","Operator":"In","Values":["a"]}';
-const shownDisk = '{"Key":"disk","Operator":"In","Values":["ssd"]}';
-const onlyMore = 'only additions are allowed (no mutations or deletions)';
+const zoneJson = '{"Key":"zone","Operator":"In","Values":["a"]}';
+const diskJson = '{"Key":"disk","Operator":"In","Values":["ssd"]}';
+const onlyAdditions = 'only additions are allowed (no mutations or deletions)';
 
 describe('a Pod with scheduling gates', () => {
-  it.each<Row>([
+  it.each<UpdateCase>([
     [
       'can add to its nodeSelector',
       { ...gated, nodeSelector: { disk: 'ssd' } },
@@ -140,7 +140,7 @@ describe('a Pod with scheduling gates', () => {
       affineTo(term(zone)),
       [[`${terms}.0`, term(disk, zone)]],
       [
-        `spec.${terms}[0]: Invalid value: {"MatchExpressions":[${shownDisk},${shownZone}],"MatchFields":null}: ${onlyMore}`,
+        `spec.${terms}[0]: Invalid value: {"MatchExpressions":[${diskJson},${zoneJson}],"MatchFields":null}: ${onlyAdditions}`,
       ],
     ],
     [
@@ -148,7 +148,7 @@ describe('a Pod with scheduling gates', () => {
       affineTo({}),
       [[`${terms}.0`, term(zone)]],
       [
-        `spec.${terms}[0]: Invalid value: {"MatchExpressions":[${shownZone}],"MatchFields":null}: ${onlyMore}`,
+        `spec.${terms}[0]: Invalid value: {"MatchExpressions":[${zoneJson}],"MatchFields":null}: ${onlyAdditions}`,
       ],
     ],
     [
@@ -169,7 +169,7 @@ describe('a Pod with scheduling gates', () => {
       [`+ affinity.podAffinity: {"${required}":[{"topologyKey":"zone","labelSelector":{}}]}`],
     ],
   ])('%s', (_what, spec, changes, errors) => {
-    expect(told(spec, changes)).toEqual(errors);
+    expect(specUpdateErrors(spec, changes)).toEqual(errors);
   });
 });
 

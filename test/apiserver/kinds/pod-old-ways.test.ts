@@ -92,8 +92,8 @@ it.each<[string, JsonObject, string[]]>([
 });
 
 it('limits the overlap check for long paths', () => {
-  const warningsWith = (folder: string): readonly string[] => {
-    const items = Array.from({ length: 100 }, (_, index) => ({ path: `${folder}/${index % 99}` }));
+  const warningsWith = (dir: string): readonly string[] => {
+    const items = Array.from({ length: 100 }, (_, index) => ({ path: `${dir}/${index % 99}` }));
     return warningsOf({ volumes: [{ name: 'v', configMap: { name: 'x', items } }] });
   };
   expect(warningsWith('a')).toHaveLength(1);
@@ -103,12 +103,12 @@ it('limits the overlap check for long paths', () => {
 it('copies an AppArmor annotation to the appArmorProfile of its container', () => {
   const key = 'container.apparmor.security.beta.kubernetes.io/a';
   const profileOf = (annotation: string, spec: JsonObject = {}) => {
-    const heard: string[] = [];
+    const emitted: string[] = [];
     const pod = podOf(spec, { [key]: annotation });
-    pods.prepareForCreate?.(pod, { ...contextOf(), warn: (text) => heard.push(text) });
+    pods.prepareForCreate?.(pod, { ...contextOf(), warn: (text) => emitted.push(text) });
     // Safe because the Pod was built with containers.
     const { containers } = pod['spec'] as { containers: JsonObject[] };
-    return [containers[0]?.['securityContext'], heard];
+    return [containers[0]?.['securityContext'], emitted];
   };
   const why = `metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`;
   expect(profileOf('unconfined')).toEqual([{ appArmorProfile: { type: 'Unconfined' } }, [why]]);

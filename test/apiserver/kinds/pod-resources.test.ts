@@ -7,7 +7,7 @@ import { createErrors, created, objectOf, strategyOf } from './support.js';
 const pods = strategyOf('pods');
 const huge = 'hugepages-2Mi';
 
-const asking = (requests: JsonObject, limits: JsonObject = {}): JsonObject => ({
+const requirements = (requests: JsonObject, limits: JsonObject = {}): JsonObject => ({
   requests,
   limits,
 });
@@ -23,7 +23,11 @@ const sidecar = (name: string, resources: JsonObject): JsonObject =>
   container(name, resources, { restartPolicy: 'Always' });
 
 /** Creates a Pod with these containers and Pod-level resources, and summarizes the result. */
-function made(containers: JsonObject[], resources?: JsonObject, initContainers: JsonObject[] = []) {
+function createPod(
+  containers: JsonObject[],
+  resources?: JsonObject,
+  initContainers: JsonObject[] = [],
+) {
   const spec = { containers, initContainers, ...(resources && { resources }) };
   const pod = objectOf('Pod', 'p', { spec });
   const { spec: filled, status } = created(pods, pod);
@@ -37,7 +41,7 @@ function made(containers: JsonObject[], resources?: JsonObject, initContainers: 
 const all = { cpu: '1', memory: '1Gi' };
 
 it('rounds quantities up to milli-units', () => {
-  expect(made([container('a')], asking({ cpu: '1.0001' })).resources).toMatchObject({
+  expect(createPod([container('a')], requirements({ cpu: '1.0001' })).resources).toMatchObject({
     requests: { cpu: '1001m' },
   });
 });
@@ -45,19 +49,23 @@ it('rounds quantities up to milli-units', () => {
 describe('the QoS class of a Pod', () => {
   it.each<[string, string, JsonObject[]]>([
     ['has no requests', 'BestEffort', [container('a')]],
-    ['requests 0', 'BestEffort', [container('a', asking({ cpu: '0' }, { memory: '0' }))]],
+    ['requests 0', 'BestEffort', [container('a', requirements({ cpu: '0' }, { memory: '0' }))]],
     [
       'requests only storage',
       'BestEffort',
-      [container('a', asking({ 'ephemeral-storage': '1Gi' }))],
+      [container('a', requirements({ 'ephemeral-storage': '1Gi' }))],
     ],
     ['has limits', 'Guaranteed', [container('a', { limits: all })]],
     [
       'has requests equivalent to its limits',
       'Guaranteed',
-      [container('a', asking({ cpu: '1000m' }, all))],
+      [container('a', requirements({ cpu: '1000m' }, all))],
     ],
-    ['has requests below its limits', 'Burstable', [container('a', asking({ cpu: '500m' }, all))]],
+    [
+      'has requests below its limits',
+      'Burstable',
+      [container('a', requirements({ cpu: '500m' }, all))],
+    ],
     [
       'has limits while another has none',
       'Burstable',
@@ -65,20 +73,22 @@ describe('the QoS class of a Pod', () => {
     ],
     ['has only a CPU limit', 'Burstable', [container('a', { limits: { cpu: '1' } })]],
   ])('whose container %s is %s', (_what, expected, containers) => {
-    expect(made(containers).class).toBe(expected);
+    expect(createPod(containers).class).toBe(expected);
   });
 
   it('counts init containers, too', () => {
     const limited = container('a', { limits: all });
-    expect(made([limited], undefined, [container('i')]).class).toBe('Burstable');
-    expect(made([container('a')], undefined, [{ ...limited, name: 'i' }]).class).toBe('Burstable');
+    expect(createPod([limited], undefined, [container('i')]).class).toBe('Burstable');
+    expect(createPod([container('a')], undefined, [{ ...limited, name: 'i' }]).class).toBe(
+      'Burstable',
+    );
   });
 
   it('comes from Pod-level resources when they are set, even if empty', () => {
-    const containers = [container('a', asking({ cpu: '100m' }))];
-    expect(made(containers, {})).toEqual({ class: 'BestEffort', resources: {}, errors: [] });
-    expect(made(containers, { limits: { ...all } }).class).toBe('Burstable');
-    expect(made([container('a')], { limits: { ...all } }).class).toBe('Guaranteed');
+    const containers = [container('a', requirements({ cpu: '100m' }))];
+    expect(createPod(containers, {})).toEqual({ class: 'BestEffort', resources: {}, errors: [] });
+    expect(createPod(containers, { limits: { ...all } }).class).toBe('Burstable');
+    expect(createPod([container('a')], { limits: { ...all } }).class).toBe('Guaranteed');
   });
 });
 
@@ -86,43 +96,49 @@ describe('Pod-level resources', () => {
   it.each<[string, JsonObject[], JsonObject, JsonObject]>([
     [
       'default requests to the sum of the containers',
-      [container('a', asking({ cpu: '100m' })), container('b', asking({ cpu: '100m' }))],
+      [
+        container('a', requirements({ cpu: '100m' })),
+        container('b', requirements({ cpu: '100m' })),
+      ],
       { limits: { ...all } },
-      asking({ cpu: '200m', memory: '1Gi' }, all),
+      requirements({ cpu: '200m', memory: '1Gi' }, all),
     ],
     [
       'are not defaulted without limits',
-      [container('a', asking({ cpu: '100m', memory: '64Mi' }))],
+      [container('a', requirements({ cpu: '100m', memory: '64Mi' }))],
       { requests: { cpu: '1' } },
       { requests: { cpu: '1' } },
     ],
     [
       'default huge page limits from the containers',
-      [container('a', asking({ cpu: '1' }, { [huge]: '4Mi' }))],
+      [container('a', requirements({ cpu: '1' }, { [huge]: '4Mi' }))],
       { requests: { cpu: '2' } },
-      asking({ cpu: '2', [huge]: '4Mi' }, { [huge]: '4Mi' }),
+      requirements({ cpu: '2', [huge]: '4Mi' }, { [huge]: '4Mi' }),
     ],
     [
       'default huge page requests to the limits',
-      [container('a', asking({ cpu: '1' }, { [huge]: '4Mi' }))],
+      [container('a', requirements({ cpu: '1' }, { [huge]: '4Mi' }))],
       { limits: { [huge]: '8Mi' } },
-      asking({ cpu: '1', [huge]: '8Mi' }, { [huge]: '8Mi' }),
+      requirements({ cpu: '1', [huge]: '8Mi' }, { [huge]: '8Mi' }),
     ],
   ])('%s', (_what, containers, resources, expected) => {
-    expect(made(containers, resources)).toMatchObject({ resources: expected, errors: [] });
+    expect(createPod(containers, resources)).toMatchObject({ resources: expected, errors: [] });
   });
 
   it('default to the peak concurrent requests of the containers', () => {
-    const one = asking({ cpu: '1' });
+    const one = requirements({ cpu: '1' });
     const init = [
       sidecar('s', one),
-      container('i', asking({ cpu: '5' })),
+      container('i', requirements({ cpu: '5' })),
       sidecar('t', one),
-      container('j', asking({ cpu: '2' })),
+      container('j', requirements({ cpu: '2' })),
     ];
     const requested = (...initContainers: JsonObject[]) =>
-      made([container('a', one), container('b', one)], { limits: { cpu: '9' } }, initContainers)
-        .resources;
+      createPod(
+        [container('a', one), container('b', one)],
+        { limits: { cpu: '9' } },
+        initContainers,
+      ).resources;
     expect(requested(...init)).toMatchObject({ requests: { cpu: '6' } });
     expect(requested(...init.slice(2))).toMatchObject({ requests: { cpu: '3' } });
   });

@@ -1,7 +1,7 @@
 // Pod validation cases: a title, the changes to a valid Pod, and the expected errors.
 import { type Change, labelRule } from './support.js';
 
-export const rows: [string, Change[], string[]][] = [
+export const podValidationCases: [string, Change[], string[]][] = [
   ['a name', [['spec.containers.0.name', undefined]], ['spec.containers[0].name: Required value']],
   [
     'a well-formed name',

@@ -1,7 +1,7 @@
 // Tests references from Pod status to the spec, with kube-apiserver's error messages, and which
 // ResourceClaims the node can read.
 import { expect, it } from '@jest/globals';
-import { referencesOf } from '../../../apiserver/kinds/core/pod/references.js';
+import { visitPodReferences } from '../../../apiserver/kinds/core/pod/references.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { created, lines, objectOf, strategyOf } from './support.js';
 
@@ -79,7 +79,7 @@ it('references a ResourceClaim from the status only if it was generated for the 
     resourceClaimName: `for-${name}`,
   }));
   const named: string[] = [];
-  referencesOf({ ...pod, status: { resourceClaimStatuses } }, (plural, name) => {
+  visitPodReferences({ ...pod, status: { resourceClaimStatuses } }, (plural, name) => {
     if (plural === 'resourceclaims') named.push(name);
   });
   expect(named).toEqual(['o', 'for-made']);

@@ -13,11 +13,11 @@ import {
 } from './support.js';
 
 const pods = strategyOf('pods');
-const mark = 'kubernetes.io/config.mirror';
+const mirrorAnnotation = 'kubernetes.io/config.mirror';
 
 describe('an update of a Pod', () => {
   const old = created(pods, nginxPod);
-  const refused =
+  const forbiddenPrefix =
     'spec: Forbidden: pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)\n';
 
   it.each<[string, Json]>([
@@ -38,12 +38,12 @@ describe('an update of a Pod', () => {
       updateErrors(pods, old, (pod) => {
         set(pod, 'spec.hostname', 'other');
       }),
-    ).toEqual([`${refused}+ hostname: "other"`]);
+    ).toEqual([`${forbiddenPrefix}+ hostname: "other"`]);
     expect(
       updateErrors(pods, old, (pod) => {
         set(pod, 'spec.containers.0.command', ['x']);
       }),
-    ).toEqual([`${refused}+ containers[0].command: ["x"]`]);
+    ).toEqual([`${forbiddenPrefix}+ containers[0].command: ["x"]`]);
   });
 
   it('may not add containers, raise the deadline or drop tolerations', () => {
@@ -98,13 +98,16 @@ describe('an update of a Pod', () => {
   });
 
   it('status may not change the mirror pod annotation', () => {
-    const mirror = { ...old, metadata: { ...old.metadata, annotations: { [mark]: 'x' } } };
-    const kept = `metadata.annotations[${mark}]: Forbidden: may not`;
+    const mirror = {
+      ...old,
+      metadata: { ...old.metadata, annotations: { [mirrorAnnotation]: 'x' } },
+    };
+    const prefix = `metadata.annotations[${mirrorAnnotation}]: Forbidden: may not`;
     expect(lines(pods.validateStatusUpdate?.(old, mirror) ?? [])).toEqual([
-      `${kept} remove or update mirror pod annotation`,
+      `${prefix} remove or update mirror pod annotation`,
     ]);
     expect(lines(pods.validateStatusUpdate?.(mirror, old) ?? [])).toEqual([
-      `${kept} add mirror pod annotation`,
+      `${prefix} add mirror pod annotation`,
     ]);
   });
 
@@ -125,10 +128,10 @@ describe('an update of a Pod', () => {
 });
 
 describe('deleting a Pod', () => {
-  const grace = (changes: Change[], asked?: number): number | undefined => {
+  const grace = (changes: Change[], requestedSeconds?: number): number | undefined => {
     const pod = created(pods, nginxPod);
     for (const [path, value] of changes) set(pod, path, value);
-    return pods.graceSeconds?.(pod, asked);
+    return pods.graceSeconds?.(pod, requestedSeconds);
   };
 
   it('has a grace period only if it is bound to a node and has not finished', () => {

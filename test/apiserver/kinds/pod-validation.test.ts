@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { createErrors, expectErrors, labelRule, nginxPod, strategyOf } from './support.js';
-import { rows } from './pod-rules.js';
+import { podValidationCases } from './pod-rules.js';
 
 const pods = strategyOf('pods');
 
@@ -9,7 +9,7 @@ describe('a new Pod needs', () => {
     expect(createErrors(pods, nginxPod)).toEqual([]);
   });
 
-  it.each(rows)('%s', (_what, changes, errors) => {
+  it.each(podValidationCases)('%s', (_what, changes, errors) => {
     expectErrors(pods, nginxPod, changes, errors);
   });
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { Catalog, compareVersions } from '../../../apiserver/kinds/resource-registry.js';
+import { ResourceRegistry, compareVersions } from '../../../apiserver/kinds/resource-registry.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { kinds } from '../../support/kinds.js';
 
-const builtIn = (): Catalog => new Catalog(builtInResources(kinds));
+const builtIn = (): ResourceRegistry => new ResourceRegistry(builtInResources(kinds));
 
 function custom(group: string, version: string, plural = 'widgets'): Resource {
   const [like] = builtInResources(kinds);

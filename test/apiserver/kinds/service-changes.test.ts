@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { contextOf, lines, objectOf, set, strategyOf, updated } from './support.js';
 
 const services = strategyOf('services');
-const balanced = objectOf('Service', 'web', {
+const loadBalancerService = objectOf('Service', 'web', {
   spec: {
     ...{ type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30_002 },
     ...{ clusterIP: '10.96.1.1', clusterIPs: ['10.96.1.1'] },
@@ -16,12 +16,12 @@ const balanced = objectOf('Service', 'web', {
 const own = { '/ranges/servicenodeports/': ['30001', '30002'] };
 
 const allocated = async (change: (service: KubeObject) => void): Promise<string[]> => {
-  const next = updated(services, balanced, change);
-  return lines((await services.allocate?.(next, balanced, contextOf(own))) ?? []);
+  const next = updated(services, loadBalancerService, change);
+  return lines((await services.allocate?.(next, loadBalancerService, contextOf(own))) ?? []);
 };
 
 it('clears the load balancer status when the type changes to ClusterIP', () => {
-  const next = updated(services, balanced, (service) => {
+  const next = updated(services, loadBalancerService, (service) => {
     set(service, 'spec.type', 'ClusterIP');
   });
   expect(next['status']).toEqual({ loadBalancer: {} });
@@ -40,9 +40,9 @@ it('rejects a nodePort that equals healthCheckNodePort', async () => {
 });
 
 it('rejects an unknown ipMode in the load balancer status', () => {
-  const next = updated(services, balanced, () => undefined);
+  const next = updated(services, loadBalancerService, () => undefined);
   set(next, 'status.loadBalancer.ingress.0.ipMode', 'other');
-  expect(lines(services.validateStatusUpdate?.(next, balanced) ?? [])).toEqual([
+  expect(lines(services.validateStatusUpdate?.(next, loadBalancerService) ?? [])).toEqual([
     'status.loadBalancer.ingress[0].ipMode: Unsupported value: "other": supported values: "Proxy", "VIP"',
   ]);
 });

@@ -3,21 +3,28 @@
 import { expect, it } from '@jest/globals';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Strategy } from '../../../apiserver/kinds/resource.js';
-import { createService } from '../../../apiserver/kinds/core/service/service.js';
+import { createServiceKind } from '../../../apiserver/kinds/core/service/service.js';
 import { contextOf, created, lines, objectOf, updated } from './support.js';
 
 const nodePortRange = [30000, 32767] as const;
-const one = createService({ serviceIpRanges: ['10.96.0.0/16'], nodePortRange });
-const two = createService({ serviceIpRanges: ['10.96.0.0/16', 'fd00::/112'], nodePortRange });
+const singleStack = createServiceKind({ serviceIpRanges: ['10.96.0.0/16'], nodePortRange });
+const dualStack = createServiceKind({
+  serviceIpRanges: ['10.96.0.0/16', 'fd00::/112'],
+  nodePortRange,
+});
 
 const web = { selector: { app: 'web' }, ports: [{ port: 80 }] };
 const headless = { ...web, clusterIP: 'None' };
 /** A headless Service without a selector. */
-const free = { ports: web.ports, clusterIP: 'None' };
+const selectorless = { ports: web.ports, clusterIP: 'None' };
 const single = { ipFamilyPolicy: 'SingleStack' };
 const prefers = { ipFamilyPolicy: 'PreferDualStack' };
 
-async function take(strategy: Strategy, spec: JsonObject, change?: JsonObject): Promise<unknown> {
+async function allocateOutcome(
+  strategy: Strategy,
+  spec: JsonObject,
+  change?: JsonObject,
+): Promise<unknown> {
   let service = created(strategy, objectOf('Service', 'web', { spec }));
   let errors = [...(strategy.validate?.(service) ?? [])];
   if (errors.length === 0)
@@ -53,55 +60,55 @@ const toRelease = (what: string): string =>
 it.each<[string, Strategy, JsonObject, unknown]>([
   [
     'with PreferDualStack gets one family on a single-stack cluster',
-    one,
+    singleStack,
     { ...web, ...prefers },
     [[v4], ['IPv4'], 'PreferDualStack'],
   ],
   [
     'that is headless and selectorless gets both families',
-    one,
-    free,
+    singleStack,
+    selectorless,
     [['None'], families, 'RequireDualStack'],
   ],
   [
     'that is headless and selectorless gets the other family appended',
-    one,
-    { ...free, ipFamilies: ['IPv6'] },
+    singleStack,
+    { ...selectorless, ipFamilies: ['IPv6'] },
     [['None'], swapped, 'RequireDualStack'],
   ],
   [
     'that is headless, selectorless and SingleStack gets one family',
-    one,
-    { ...free, ...single },
+    singleStack,
+    { ...selectorless, ...single },
     [['None'], ['IPv4'], 'SingleStack'],
   ],
   [
     'gets the family of its clusterIP',
-    two,
+    dualStack,
     { ...web, clusterIP: 'fd00::5' },
     [['fd00::5'], ['IPv6'], 'SingleStack'],
   ],
   [
     'gets the families of its clusterIPs',
-    two,
+    dualStack,
     { ...web, ...prefers, clusterIP: v4, clusterIPs: both },
     [both, families, 'PreferDualStack'],
   ],
   [
     'that is headless with a selector gets one family',
-    two,
+    dualStack,
     headless,
     [['None'], ['IPv4'], 'SingleStack'],
   ],
   [
     'needs a dual-stack policy for two families',
-    two,
+    dualStack,
     { ...web, ipFamilies: families },
     [forSeveral('IP families')],
   ],
   [
     'needs a dual-stack policy for two addresses',
-    one,
+    singleStack,
     { ...web, clusterIP: v4, clusterIPs: both },
     [
       forSeveral('cluster IPs'),
@@ -110,7 +117,7 @@ it.each<[string, Strategy, JsonObject, unknown]>([
   ],
   [
     'cannot use a family that the cluster lacks',
-    one,
+    singleStack,
     { ...web, ipFamilyPolicy: 'RequireDualStack', ipFamilies: ['IPv6'] },
     [
       'ipFamilyPolicy: Invalid value: "RequireDualStack": this cluster is not configured for dual-stack services',
@@ -119,13 +126,13 @@ it.each<[string, Strategy, JsonObject, unknown]>([
   ],
   [
     'has at most two addresses',
-    two,
+    dualStack,
     { ...web, clusterIP: v4, clusterIPs: [...both, '10.96.0.9'] },
     [`clusterIPs: Invalid value: ["${v4}","${v6}","10.96.0.9"]: may only hold up to 2 values`],
   ],
   [
     'has at most one address per family',
-    two,
+    dualStack,
     { ...web, clusterIP: v4, clusterIPs: [v4, '10.96.0.9'], ipFamilies: families },
     [
       `clusterIPs: Invalid value: ["${v4}","10.96.0.9"]: may specify no more than one IP for each IP family`,
@@ -133,18 +140,18 @@ it.each<[string, Strategy, JsonObject, unknown]>([
     ],
   ],
 ])('a new Service %s', async (_what, cluster, spec, expected) => {
-  expect(await take(cluster, spec)).toEqual(expected);
+  expect(await allocateOutcome(cluster, spec)).toEqual(expected);
 });
 
 const dual = { ...web, ...prefers };
 const absent = { clusterIP: '', clusterIPs: [], ipFamilies: [] };
-const kept = [both, families, 'PreferDualStack'];
+const dualStackResult = [both, families, 'PreferDualStack'];
 const fixed = 'may not change once set';
 
 it.each<[string, JsonObject, JsonObject, unknown]>([
-  ['gets a second address', web, prefers, kept],
-  ['keeps both addresses when they are omitted', dual, absent, kept],
-  ['keeps both addresses when only clusterIP is sent', dual, { clusterIPs: [] }, kept],
+  ['gets a second address', web, prefers, dualStackResult],
+  ['keeps both addresses when they are omitted', dual, absent, dualStackResult],
+  ['keeps both addresses when only clusterIP is sent', dual, { clusterIPs: [] }, dualStackResult],
   ['releases the second address with SingleStack', dual, single, [[v4], ['IPv4'], 'SingleStack']],
   [
     'releases the second address when all are omitted',
@@ -204,13 +211,13 @@ it.each<[string, JsonObject, JsonObject, unknown]>([
     ],
   ],
 ])('an updated Service %s', async (_what, spec, change, expected) => {
-  expect(await take(two, spec, change)).toEqual(expected);
+  expect(await allocateOutcome(dualStack, spec, change)).toEqual(expected);
 });
 
 it('an update keeps both cluster IPs after the cluster becomes single-stack', async () => {
-  const service = created(two, objectOf('Service', 'web', { spec: dual }));
-  await two.allocate?.(service, undefined, contextOf());
-  const next = updated(one, service, () => undefined);
-  expect(await one.allocate?.(next, service, contextOf())).toEqual([]);
+  const service = created(dualStack, objectOf('Service', 'web', { spec: dual }));
+  await dualStack.allocate?.(service, undefined, contextOf());
+  const next = updated(singleStack, service, () => undefined);
+  expect(await singleStack.allocate?.(next, service, contextOf())).toEqual([]);
   expect(next).toEqual(service);
 });

@@ -7,11 +7,11 @@ import {
   PortRange,
 } from '../../../apiserver/kinds/core/service/allocator-ranges.js';
 
-class LookedAt extends Set<string> {
-  looks = 0;
+class CountingSet extends Set<string> {
+  lookups = 0;
 
   override has(value: string): boolean {
-    this.looks++;
+    this.lookups++;
     return super.has(value);
   }
 }
@@ -52,7 +52,7 @@ describe('ranges', () => {
   });
 
   it('allocate every port once with a linear number of lookups', () => {
-    const taken = new LookedAt();
+    const taken = new CountingSet();
     const free = new FreePorts(taken);
     const range = new PortRange(20_000, 40_000);
     for (let step = 0; ; step++) {
@@ -62,6 +62,6 @@ describe('ranges', () => {
       taken.add(String(picked));
     }
     expect(taken.size).toBe(20_001);
-    expect(taken.looks).toBeLessThan(5 * taken.size);
+    expect(taken.lookups).toBeLessThan(5 * taken.size);
   });
 });

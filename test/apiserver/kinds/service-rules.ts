@@ -1,7 +1,7 @@
 // Service validation cases: a title, the changes to a valid Service, and the expected errors.
 import type { Change } from './support.js';
 
-export const rows: [string, Change[], string[]][] = [
+export const serviceValidationCases: [string, Change[], string[]][] = [
   ['ports', [['spec.ports', []]], ['spec.ports: Required value']],
   [
     'a port in range',

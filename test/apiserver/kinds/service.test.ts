@@ -2,8 +2,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Json, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { createService } from '../../../apiserver/kinds/core/service/service.js';
-import { rows } from './service-rules.js';
+import { createServiceKind } from '../../../apiserver/kinds/core/service/service.js';
+import { serviceValidationCases } from './service-rules.js';
 import {
   type Change,
   contextOf,
@@ -171,7 +171,7 @@ describe('a new Service', () => {
   });
 
   it('fails with an internal error when a range is full', async () => {
-    const tiny = createService({
+    const tiny = createServiceKind({
       serviceIpRanges: ['10.0.0.0/30'],
       nodePortRange: [30000, 30000],
     });
@@ -187,7 +187,7 @@ describe('a new Service', () => {
     const headless = (await allocated(withSpec([['spec.clusterIP', 'None']]))).service;
     expect(headless).toHaveProperty('spec.clusterIPs', ['None']);
     expect(services.claims?.(headless)).toEqual([]);
-    const free = (
+    const selectorless = (
       await allocated(
         withSpec([
           ['spec.clusterIP', 'None'],
@@ -195,8 +195,8 @@ describe('a new Service', () => {
         ]),
       )
     ).service;
-    expect(free).toHaveProperty('spec.ipFamilies', ['IPv4', 'IPv6']);
-    expect(free).toHaveProperty('spec.ipFamilyPolicy', 'RequireDualStack');
+    expect(selectorless).toHaveProperty('spec.ipFamilies', ['IPv4', 'IPv6']);
+    expect(selectorless).toHaveProperty('spec.ipFamilyPolicy', 'RequireDualStack');
     const external = objectOf('Service', 'ext', {
       spec: { type: 'ExternalName', externalName: 'example.com.' },
     });
@@ -209,7 +209,7 @@ describe('a new Service', () => {
   });
 
   it('has two addresses where the cluster has two families', async () => {
-    const dual = createService({
+    const dual = createServiceKind({
       serviceIpRanges: ['10.96.0.0/16', 'fd00:10:96::/112'],
       nodePortRange: [30000, 32767],
     });
@@ -238,7 +238,7 @@ describe('a new Service', () => {
 });
 
 describe('a Service needs', () => {
-  it.each(rows)('%s', (_what, changes, errors) => {
+  it.each(serviceValidationCases)('%s', (_what, changes, errors) => {
     expectErrors(services, web, changes, errors);
   });
 
@@ -289,10 +289,10 @@ describe('an update of a Service', () => {
     const { service } = await allocated(web);
     const { service: node } = await changed(service, [['spec.type', 'NodePort']]);
     expect(node).toHaveProperty('spec.ports.0.nodePort', 30086);
-    const kept = await changed(node, [['spec.ports.0.nodePort', undefined]], {
+    const omitted = await changed(node, [['spec.ports.0.nodePort', undefined]], {
       [ports]: ['30086'],
     });
-    expect(kept.service).toHaveProperty('spec.ports.0.nodePort', 30086);
+    expect(omitted.service).toHaveProperty('spec.ports.0.nodePort', 30086);
     const { service: back, errors } = await changed(node, [['spec.type', 'ClusterIP']]);
     expect(errors).toEqual([]);
     expect(back).not.toHaveProperty('spec.ports.0.nodePort');

@@ -27,7 +27,7 @@ export function contextOf(
     now: '2026-01-02T03:04:05Z',
     random: () => numbers.shift() ?? 0,
     user: 'admin',
-    claimed: (prefix) => Promise.resolve(new Set(taken[prefix] ?? [])),
+    listAllocated: (prefix) => Promise.resolve(new Set(taken[prefix] ?? [])),
     stored: () => Promise.resolve([]),
     guards: [],
   };
@@ -123,7 +123,7 @@ export const labelRule =
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')";
 
 /** A valid object of a kind, with changes that its strategy must reject. */
-export interface Case {
+export interface StrategyCase {
   readonly strategy: string;
   readonly valid: KubeObject;
   /** The fields that defaulting and prepareForCreate add. */

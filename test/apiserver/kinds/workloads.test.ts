@@ -59,7 +59,7 @@ describe('a Deployment', () => {
     expect(createErrors(deployments, deployment)).toEqual([]);
   });
 
-  const rows: [string, Change[], string[]][] = [
+  const cases: [string, Change[], string[]][] = [
     [
       'a selector',
       [['spec.selector', undefined]],
@@ -123,7 +123,7 @@ describe('a Deployment', () => {
       ['spec.template.spec.containers[0].image: Required value'],
     ],
   ];
-  it.each(rows)('needs %s', (_what, changes, errors) => {
+  it.each(cases)('needs %s', (_what, changes, errors) => {
     expectErrors(deployments, deployment, changes, errors);
   });
 

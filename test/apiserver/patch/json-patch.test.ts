@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import * as jsonPatch from '../../../apiserver/patch/json-patch.js';
-import { findPlace } from '../../../apiserver/patch/json-pointer.js';
+import { findLocation } from '../../../apiserver/patch/json-pointer.js';
 import { statusOf } from './kubernetes-types.js';
-import { atOnce } from './script.js';
+import { runToCompletion } from './script.js';
 
-const { operationsMax } = jsonPatch;
+const { maxJsonPatchOperations: maxOperations } = jsonPatch;
 const applyJsonPatch = (document: Json, patch: Json): Json =>
-  atOnce(jsonPatch.applyJsonPatch(document, patch));
+  runToCompletion(jsonPatch.applyJsonPatch(document, patch));
 
-interface Row {
+interface PatchCase {
   readonly name: string;
   readonly document: Json;
   readonly patch: Json;
@@ -18,7 +18,7 @@ interface Row {
 }
 
 // The cases of RFC 6902 appendix A that kube-apiserver follows, and those where it differs.
-const rows: readonly Row[] = [
+const cases: readonly PatchCase[] = [
   {
     name: 'A.1 adds an object member',
     document: { foo: 'bar' },
@@ -151,7 +151,7 @@ const rows: readonly Row[] = [
 ];
 
 describe('a JSON patch', () => {
-  for (const { name, document, patch, result } of rows) {
+  for (const { name, document, patch, result } of cases) {
     it(name, () => {
       const before = structuredClone(document);
       if (result === undefined)
@@ -223,7 +223,7 @@ describe('a JSON patch', () => {
   });
 
   it('has at most 10,000 operations', () => {
-    const patch = Array.from({ length: operationsMax + 1 }, () => ({ op: 'test', path: '/a' }));
+    const patch = Array.from({ length: maxOperations + 1 }, () => ({ op: 'test', path: '/a' }));
     expect(statusOf(() => applyJsonPatch({}, patch))).toMatchObject({
       code: 413,
       message:
@@ -242,7 +242,7 @@ describe('a JSON patch', () => {
     const large = Object.fromEntries(Array.from({ length: 60_000 }, (_, index) => [index, {}]));
     const there = { op: 'move', from: '/here', path: '/there' };
     const back = { op: 'move', from: '/there', path: '/here' };
-    const moves = Array.from({ length: operationsMax }, (_, index) => (index % 2 ? back : there));
+    const moves = Array.from({ length: maxOperations }, (_, index) => (index % 2 ? back : there));
     expect(applyJsonPatch({ here: large }, moves)).toEqual({ here: large });
   });
 
@@ -262,16 +262,16 @@ describe('a JSON patch', () => {
     // Splitting the whole pointer on every call would take minutes.
     const pointer = '/a'.repeat(1_000_000);
     for (let times = 0; times < 1_000; times++)
-      expect(findPlace({ b: 1 }, pointer)).toBeUndefined();
+      expect(findLocation({ b: 1 }, pointer)).toBeUndefined();
   });
 
   it('cannot nest an object without bound, whatever the operation', () => {
     const many = Array.from({ length: 1100 }, (_, index) => index);
-    const matryoshka = Object.fromEntries(many.map((index) => [index, {}]));
+    const siblings = Object.fromEntries(many.map((index) => [index, {}]));
     const moves = many
       .slice(1)
       .map((index) => ({ op: 'move', from: `/${index - 1}`, path: `/${index}/inner` }));
-    expect(statusOf(() => applyJsonPatch(matryoshka, moves)).code).toBe(422);
+    expect(statusOf(() => applyJsonPatch(siblings, moves)).code).toBe(422);
     let deep: Json = {};
     for (let level = 1; level < 600; level++) deep = { a: deep };
     const bottom = '/a'.repeat(600);

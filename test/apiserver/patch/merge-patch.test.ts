@@ -1,16 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { atOnce } from '../../../apiserver/apimachinery/incremental.js';
+import { runToCompletion } from '../../../apiserver/apimachinery/incremental.js';
 import * as steps from '../../../apiserver/patch/merge-patch.js';
 import { statusOf } from './kubernetes-types.js';
 
 const applyMergePatch = (target: Json, patch: Json): Json =>
-  atOnce(steps.applyMergePatch(target, patch));
-const mergeValue = (target: Json, patch: Json): Json => atOnce(steps.mergeValue(target, patch));
+  runToCompletion(steps.applyMergePatch(target, patch));
+const mergeValue = (target: Json, patch: Json): Json =>
+  runToCompletion(steps.mergeValue(target, patch));
 
 // RFC 7386 appendix A.
-const rows: readonly (readonly [Json, Json, Json])[] = [
+const cases: readonly (readonly [Json, Json, Json])[] = [
   [{ a: 'b' }, { a: 'c' }, { a: 'c' }],
   [{ a: 'b' }, { b: 'c' }, { a: 'b', b: 'c' }],
   [{ a: 'b' }, { a: null }, {}],
@@ -36,7 +37,7 @@ const rows: readonly (readonly [Json, Json, Json])[] = [
 const json = fc.jsonValue().map((value) => JSON.parse(JSON.stringify(value)) as Json);
 
 describe('a merge patch', () => {
-  for (const [target, patch, result] of rows) {
+  for (const [target, patch, result] of cases) {
     it(`produces ${JSON.stringify(result)} from ${JSON.stringify(target)} with ${JSON.stringify(patch)}`, () => {
       expect(mergeValue(target, patch)).toEqual(result);
     });

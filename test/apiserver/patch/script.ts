@@ -2,11 +2,11 @@
 // structured-merge-diff tests.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Steps } from '../../../apiserver/apimachinery/incremental.js';
+import type { Incremental } from '../../../apiserver/apimachinery/incremental.js';
 import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import { applyConfiguration, recordUpdate } from '../../../apiserver/patch/managed-fields/apply.js';
 import { describeSet } from '../../../apiserver/patch/managed-fields/field-set.js';
-import { readFieldSet } from '../../../apiserver/patch/managed-fields/fields-v1.js';
+import { parseFieldsV1 } from '../../../apiserver/patch/managed-fields/fields-v1.js';
 import {
   configMapType,
   deploymentType,
@@ -46,7 +46,7 @@ export class Script {
   ): this {
     this.#seconds++;
     this.live = stored(
-      atOnce(
+      runToCompletion(
         applyConfiguration({
           live: this.live,
           applied,
@@ -69,7 +69,7 @@ export class Script {
     this.#seconds++;
     const updated = structuredClone(this.live) ?? { apiVersion: '', kind: '', metadata: {} };
     change(updated);
-    atOnce(
+    runToCompletion(
       recordUpdate({
         live: this.live,
         updated,
@@ -93,7 +93,7 @@ export class Script {
     return Object.fromEntries(
       entries.map(({ manager = '', operation = '', subresource, fieldsV1 }) => [
         `${manager} ${operation}${subresource === undefined ? '' : `/${subresource}`}`,
-        describeSet(readFieldSet(fieldsV1)).split('\n'),
+        describeSet(parseFieldsV1(fieldsV1)).split('\n'),
       ]),
     );
   }
@@ -104,7 +104,7 @@ export class Script {
 }
 
 /** Runs an incremental computation to completion without yielding. */
-export function atOnce<T>(steps: Steps<T>): T {
+export function runToCompletion<T>(steps: Incremental<T>): T {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
@@ -133,7 +133,7 @@ export const containers = (...list: Json[]): JsonObject => ({
   template: { spec: { containers: list } },
 });
 
-export function failureOf(run: () => unknown): ApiError {
+export function catchApiError(run: () => unknown): ApiError {
   try {
     run();
   } catch (error) {

@@ -3,10 +3,10 @@ import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-obje
 import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import { applyStrategicMergePatch } from '../../../apiserver/patch/strategic-merge.js';
 import { deploymentType, podType, serviceType, statusOf, typeNamed } from './kubernetes-types.js';
-import { atOnce } from './script.js';
+import { runToCompletion } from './script.js';
 
 const patched = (type: Type, target: JsonObject, patch: JsonObject): JsonObject =>
-  atOnce(applyStrategicMergePatch(target, patch, type));
+  runToCompletion(applyStrategicMergePatch(target, patch, type));
 
 const pod = (spec: JsonObject): JsonObject => ({ spec });
 
@@ -327,9 +327,9 @@ describe('a strategic merge patch', () => {
     ['abc', 'ee', '', undefined, 'eabc'],
   ])('orders %s with %s without %s by %s as %s', (before, items, deleted, order, after) => {
     const named = (names: string): JsonObject[] => Array.from(names, (name) => ({ name }));
-    const gone = named(deleted).map((item): JsonObject => ({ ...item, $patch: 'delete' }));
+    const deletions = named(deleted).map((item): JsonObject => ({ ...item, $patch: 'delete' }));
     const patch = pod({
-      containers: [...named(items), ...gone],
+      containers: [...named(items), ...deletions],
       ...(order === undefined ? {} : { '$setElementOrder/containers': named(order) }),
     });
     expect(patched(podType, pod({ containers: named(before) }), patch)).toEqual(

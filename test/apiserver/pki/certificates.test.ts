@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import 'node:tls';
 import { describe, expect, it } from '@jest/globals';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../../apiserver/pki/certificates.js';
@@ -12,11 +12,11 @@ import {
 const dayMs = 24 * 3600 * 1000;
 const nowMs = Date.parse('2026-03-01T00:00:00Z');
 const validity = { notBeforeMs: nowMs, notAfterMs: nowMs + 365 * dayMs };
-const authority = createAuthority('test-ca', validity);
+const ca = createCa('test-ca', validity);
 
 describe('certificates', () => {
   it('a CA certificate is self-signed and has the CA flag', () => {
-    const certificate = new X509Certificate(authority.certificate);
+    const certificate = new X509Certificate(ca.certificate);
     expect(certificate.ca).toBe(true);
     expect(certificate.verify(certificate.publicKey)).toBe(true);
     expect(certificate.subject).toBe('CN=test-ca');
@@ -24,9 +24,9 @@ describe('certificates', () => {
 
   it('a server certificate has a SAN for every host and IP and is signed by the CA', () => {
     const hosts = ['kubernetes.default.svc', 'localhost', '127.0.0.1', '::1', 'fd00::10.0.0.1'];
-    const pair = createServerCertificate(authority, 'test-ca', 'server', hosts, validity);
+    const pair = createServerCertificate(ca, 'test-ca', 'server', hosts, validity);
     const certificate = new X509Certificate(pair.certificate);
-    const issuer = new X509Certificate(authority.certificate);
+    const issuer = new X509Certificate(ca.certificate);
     expect(certificate.checkIssued(issuer)).toBe(true);
     expect(certificate.verify(issuer.publicKey)).toBe(true);
     expect(certificate.ca).toBe(false);
@@ -42,7 +42,7 @@ describe('certificates', () => {
 
   it("a client certificate carries the user's name and every group", () => {
     const subject = { commonName: 'anna', organizations: ['system:masters', 'développeurs'] };
-    const pair = createClientCertificate(authority, 'test-ca', subject, validity);
+    const pair = createClientCertificate(ca, 'test-ca', subject, validity);
     const certificate = new X509Certificate(pair.certificate);
     expect(certificate.toLegacyObject().subject).toMatchObject({
       CN: 'anna',
@@ -53,14 +53,14 @@ describe('certificates', () => {
 
   it('times after 2049 are encoded as GeneralizedTime', () => {
     const late = { notBeforeMs: nowMs, notAfterMs: Date.parse('2061-05-06T07:08:09Z') };
-    const { validFrom, validTo } = new X509Certificate(createAuthority('x', late).certificate);
+    const { validFrom, validTo } = new X509Certificate(createCa('x', late).certificate);
     expect(Date.parse(validFrom)).toBe(nowMs);
     expect(Date.parse(validTo)).toBe(late.notAfterMs);
   });
 
   it('serial numbers differ', () => {
     const serials = [1, 2, 3].map(
-      () => new X509Certificate(createAuthority('x', validity).certificate).serialNumber,
+      () => new X509Certificate(createCa('x', validity).certificate).serialNumber,
     );
     expect(new Set(serials).size).toBe(3);
   });

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { firstAddress, servingHosts } from '../../../apiserver/pki/serving-sans.js';
+import { firstAddress, servingSans } from '../../../apiserver/pki/serving-sans.js';
 import { openPki } from '../../../apiserver/pki/pki.js';
 
 const dayMs = 24 * 3600 * 1000;
@@ -48,14 +48,14 @@ describe('the certificates of a data dir', () => {
   it('are not written by an in-memory server, but existing ones are used', async () => {
     await openPki({ directory, keep: false, hosts, nowMs });
     await expect(readdir(directory)).rejects.toThrow('ENOENT');
-    const kept = await openPki({ directory, keep: true, hosts, nowMs });
-    expect(await openPki({ directory, keep: false, hosts, nowMs })).toEqual(kept);
+    const persisted = await openPki({ directory, keep: true, hosts, nowMs });
+    expect(await openPki({ directory, keep: false, hosts, nowMs })).toEqual(persisted);
   });
 });
 
 describe('the SANs of a serving certificate', () => {
   it('are the Service names, the machine, loopback, the bind address and the first service addresses', () => {
-    expect(servingHosts('192.0.2.7', ['10.96.0.0/16', 'fd00:1::/112'], 'Desk')).toEqual([
+    expect(servingSans('192.0.2.7', ['10.96.0.0/16', 'fd00:1::/112'], 'Desk')).toEqual([
       'kubernetes',
       'kubernetes.default',
       'kubernetes.default.svc',
@@ -71,7 +71,7 @@ describe('the SANs of a serving certificate', () => {
   });
 
   it('include all local addresses when the server binds to 0.0.0.0', () => {
-    const hosts = servingHosts('0.0.0.0', [], 'x', () => ['192.0.2.7', '2001:db8::7']);
+    const hosts = servingSans('0.0.0.0', [], 'x', () => ['192.0.2.7', '2001:db8::7']);
     expect(hosts.slice(-2)).toEqual(['192.0.2.7', '2001:db8::7']);
     expect(hosts).not.toContain('0.0.0.0');
   });

@@ -2,14 +2,14 @@
 // template, and updates to the storage class of a PVC.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeAll(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 const dataSource = { apiGroup: null, kind: 'PersistentVolumeClaim', name: 'x' };
 const claim = {
@@ -31,26 +31,34 @@ const set = (spec: JsonObject): JsonObject => ({
 
 it('copies dataSource to dataSourceRef in a PVC', async () => {
   const body = { metadata: { name: 'c' }, spec: claim };
-  const { object } = await desk.ask('create', { resource: 'persistentvolumeclaims', body });
+  const { object } = await fixture.request('create', { resource: 'persistentvolumeclaims', body });
   expect(object['spec']).toEqual({ ...claim, dataSourceRef: dataSource });
 });
 
 it('leaves a volumeClaimTemplate as submitted', async () => {
-  const { object } = await desk.ask('create', { ...sets, body: set(claim), query: 'dryRun=All' });
+  const { object } = await fixture.request('create', {
+    ...sets,
+    body: set(claim),
+    query: 'dryRun=All',
+  });
   expect(object).toHaveProperty('spec.volumeClaimTemplates.0.spec', claim);
 });
 
 it('accepts the original manifest for a StatefulSet that was stored with both fields', async () => {
-  const { object } = await desk.ask('create', { ...sets, body: set(claim), query: 'dryRun=All' });
+  const { object } = await fixture.request('create', {
+    ...sets,
+    body: set(claim),
+    query: 'dryRun=All',
+  });
   const spec = object['spec'] as JsonObject; // Safe because the StatefulSet was created above.
   // Safe because the StatefulSet has one template.
   const [template] = spec['volumeClaimTemplates'] as JsonObject[];
   const volumeClaimTemplates = [{ ...template, spec: { ...claim, dataSourceRef: dataSource } }];
-  await storeAsIs(desk, sets, { spec: { ...spec, volumeClaimTemplates } }, 'db');
-  const changed = await desk.ask('update', { ...sets, name: 'db', body: set(claim) });
+  await storeAsIs(fixture, sets, { spec: { ...spec, volumeClaimTemplates } }, 'db');
+  const changed = await fixture.request('update', { ...sets, name: 'db', body: set(claim) });
   expect(changed.object).toHaveProperty('spec.volumeClaimTemplates.0.spec', claim);
   const other = set({ ...claim, dataSource: { ...dataSource, name: 'y' } });
-  expect((await desk.refusal('update', { ...sets, name: 'db', body: other })).code).toBe(422);
+  expect((await fixture.refusal('update', { ...sets, name: 'db', body: other })).code).toBe(422);
 });
 
 it('allows setting storageClassName on a PVC if it is unset, but not if it is empty', async () => {
@@ -59,12 +67,12 @@ it('allows setting storageClassName on a PVC if it is unset, but not if it is em
     ['unsaid', claim],
     ['none', { ...claim, storageClassName: '' }],
   ] as const)
-    await desk.ask('create', { ...claims, body: { metadata: { name }, spec } });
+    await fixture.request('create', { ...claims, body: { metadata: { name }, spec } });
   const contentType = 'application/merge-patch+json';
   const body = { spec: { storageClassName: 'x' } };
-  await desk.ask('patch', { ...claims, name: 'unsaid', contentType, body });
-  const refused = await desk.refusal('patch', { ...claims, name: 'none', contentType, body });
-  expect(refused.code).toBe(422);
+  await fixture.request('patch', { ...claims, name: 'unsaid', contentType, body });
+  const error = await fixture.refusal('patch', { ...claims, name: 'none', contentType, body });
+  expect(error.code).toBe(422);
 });
 
 it.each<[string | undefined, string | null, string | undefined, number]>([
@@ -83,12 +91,14 @@ it.each<[string | undefined, string | null, string | undefined, number]>([
     });
     const claims = { resource: 'persistentvolumeclaims' };
     const body = { metadata: { generateName: 'c', ...annotated(was) }, spec: claim };
-    const { name = '' } = (await desk.create({ ...claims, body })).metadata;
+    const { name = '' } = (await fixture.create({ ...claims, body })).metadata;
     const patch = {
       ...{ ...claims, name, contentType: 'application/merge-patch+json' },
       body: { metadata: annotated(is), spec: { storageClassName: named } },
     };
-    const answer = await (code === 200 ? desk.ask('patch', patch) : desk.refusal('patch', patch));
-    expect(answer.code).toBe(code);
+    const response = await (code === 200
+      ? fixture.request('patch', patch)
+      : fixture.refusal('patch', patch));
+    expect(response.code).toBe(code);
   },
 );

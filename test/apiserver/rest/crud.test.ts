@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
 const configMaps = { resource: 'configmaps' };
 const map = (name: string, data: Record<string, string> = {}): object => ({
@@ -10,35 +10,37 @@ const map = (name: string, data: Record<string, string> = {}): object => ({
 });
 
 describe('an object', () => {
-  let desk: Desk;
+  let fixture: RestFixture;
   beforeEach(async () => {
-    desk = await new Desk().open();
+    fixture = await new RestFixture().open();
   });
-  afterEach(() => desk.close());
+  afterEach(() => fixture.close());
 
   it('is created with UID, creationTimestamp, namespace and resourceVersion under its storage key', async () => {
-    const made = await desk.create({ ...configMaps, body: map('a', { x: '1' }) });
+    const made = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
     expect(made.metadata).toMatchObject({
       name: 'a',
       namespace: 'default',
       creationTimestamp: '2026-01-01T00:00:00Z',
     });
     expect(made.metadata.uid).toMatch(/^[0-9a-f-]{36}$/);
-    const { kvs } = await desk.store.range({ key: Buffer.from('/registry/configmaps/default/a') });
+    const { kvs } = await fixture.store.range({
+      key: Buffer.from('/registry/configmaps/default/a'),
+    });
     expect(String(kvs[0]!.modRevision)).toBe(made.metadata.resourceVersion);
     expect(Buffer.from(kvs[0]!.value).toString()).not.toContain('resourceVersion');
-    expect(await desk.get({ ...configMaps, name: 'a' })).toEqual(made);
+    expect(await fixture.get({ ...configMaps, name: 'a' })).toEqual(made);
   });
 
   it('gets a name from generateName', async () => {
     const body = { metadata: { generateName: 'job-' } };
-    const made = await desk.create({ ...configMaps, body });
+    const made = await fixture.create({ ...configMaps, body });
     expect(made.metadata.name).toMatch(/^job-[bcdfghjklmnpqrstvwxz2456789]{5}$/);
   });
 
   it('cannot be created twice', async () => {
-    await desk.create({ ...configMaps, body: map('a') });
-    const error = await desk.refusal('create', { ...configMaps, body: map('a') });
+    await fixture.create({ ...configMaps, body: map('a') });
+    const error = await fixture.refusal('create', { ...configMaps, body: map('a') });
     expect([error.code, error.reason, error.message]).toEqual([
       409,
       'AlreadyExists',
@@ -47,12 +49,12 @@ describe('an object', () => {
   });
 
   it('that does not exist returns 404 with its name', async () => {
-    const error = await desk.refusal('get', { ...configMaps, name: 'none' });
+    const error = await fixture.refusal('get', { ...configMaps, name: 'none' });
     expect([error.code, error.message]).toEqual([404, 'configmaps "none" not found']);
   });
 
   it('is not created in a namespace that does not exist', async () => {
-    const error = await desk.refusal('create', {
+    const error = await fixture.refusal('create', {
       ...configMaps,
       namespace: 'nowhere',
       body: map('a'),
@@ -61,7 +63,7 @@ describe('an object', () => {
   });
 
   it('that is invalid returns all errors in one 422', async () => {
-    const error = await desk.refusal('create', {
+    const error = await fixture.refusal('create', {
       ...configMaps,
       body: { metadata: { name: 'Bad_Name', labels: { 'a b': 'c' } } },
     });
@@ -76,23 +78,27 @@ describe('an object', () => {
   });
 
   it('is replaced, and a stale resourceVersion conflicts', async () => {
-    const made = await desk.create({ ...configMaps, body: map('a', { x: '1' }) });
+    const made = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
     const body = { ...made, data: { x: '2' } };
-    const { object } = await desk.ask('update', { ...configMaps, name: 'a', body });
+    const { object } = await fixture.request('update', { ...configMaps, name: 'a', body });
     expect(object['data']).toEqual({ x: '2' });
     expect(object.metadata.uid).toBe(made.metadata.uid);
-    const error = await desk.refusal('update', { ...configMaps, name: 'a', body });
+    const error = await fixture.refusal('update', { ...configMaps, name: 'a', body });
     expect(error.message).toBe(
       'Operation cannot be fulfilled on configmaps "a": the object has been modified; please apply your changes to the latest version and try again',
     );
   });
 
   it('keeps its resourceVersion when nothing changes', async () => {
-    const made = await desk.create({ ...configMaps, body: map('a', { x: '1' }) });
-    desk.clock.advance(60_000);
-    const put = await desk.ask('update', { ...configMaps, name: 'a', body: map('a', { x: '1' }) });
+    const made = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
+    fixture.clock.advance(60_000);
+    const put = await fixture.request('update', {
+      ...configMaps,
+      name: 'a',
+      body: map('a', { x: '1' }),
+    });
     expect(put.object.metadata.resourceVersion).toBe(made.metadata.resourceVersion);
-    const patch = await desk.ask('patch', {
+    const patch = await fixture.request('patch', {
       ...configMaps,
       name: 'a',
       body: { data: { x: '1' } },
@@ -102,10 +108,10 @@ describe('an object', () => {
   });
 
   it('is rejected if its name or namespace differs from the URL', async () => {
-    await desk.create({ ...configMaps, body: map('a') });
-    const name = await desk.refusal('update', { ...configMaps, name: 'a', body: map('b') });
+    await fixture.create({ ...configMaps, body: map('a') });
+    const name = await fixture.refusal('update', { ...configMaps, name: 'a', body: map('b') });
     expect(name.message).toBe('the name of the object (b) does not match the name on the URL (a)');
-    const namespace = await desk.refusal('create', {
+    const namespace = await fixture.refusal('create', {
       ...configMaps,
       body: { metadata: { name: 'b', namespace: 'other' } },
     });
@@ -115,29 +121,34 @@ describe('an object', () => {
   });
 
   it('is not changed by a dry run', async () => {
-    const made = await desk.create({ ...configMaps, body: map('a', { x: '1' }) });
-    await desk.create({ ...configMaps, query: 'dryRun=All', body: map('b') });
+    const made = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
+    await fixture.create({ ...configMaps, query: 'dryRun=All', body: map('b') });
     const patch = { body: { data: { x: '2' } }, contentType: 'application/merge-patch+json' };
     const query = 'dryRun=All';
-    const { object } = await desk.ask('patch', { ...configMaps, name: 'a', query, ...patch });
+    const { object } = await fixture.request('patch', {
+      ...configMaps,
+      name: 'a',
+      query,
+      ...patch,
+    });
     expect(object['data']).toEqual({ x: '2' });
-    await desk.ask('delete', { ...configMaps, name: 'a', query });
-    expect((await desk.list(configMaps)).items).toEqual([made]);
-    const exists = await desk.refusal('create', { ...configMaps, query, body: map('a') });
+    await fixture.request('delete', { ...configMaps, name: 'a', query });
+    expect((await fixture.list(configMaps)).items).toEqual([made]);
+    const exists = await fixture.refusal('create', { ...configMaps, query, body: map('a') });
     expect(exists.reason).toBe('AlreadyExists');
   });
 
   it('may have a resourceVersion on create only in a dry run', async () => {
     const versioned = { ...map('a'), metadata: { name: 'a', resourceVersion: '5' } };
-    const made = await desk.create({ ...configMaps, query: 'dryRun=All', body: versioned });
+    const made = await fixture.create({ ...configMaps, query: 'dryRun=All', body: versioned });
     expect(made.metadata.name).toBe('a');
-    const refused = await desk.refusal('create', { ...configMaps, body: versioned });
-    expect(refused.message).toBe('resourceVersion should not be set on objects to be created');
+    const rejection = await fixture.refusal('create', { ...configMaps, body: versioned });
+    expect(rejection.message).toBe('resourceVersion should not be set on objects to be created');
   });
 
   it('without finalizers is deleted immediately, with a Status that identifies it', async () => {
-    const made = await desk.create({ ...configMaps, body: map('a') });
-    const { code, object } = await desk.ask('delete', { ...configMaps, name: 'a' });
+    const made = await fixture.create({ ...configMaps, body: map('a') });
+    const { code, object } = await fixture.request('delete', { ...configMaps, name: 'a' });
     expect([code, object]).toEqual([
       200,
       {
@@ -148,27 +159,27 @@ describe('an object', () => {
         details: { name: 'a', kind: 'configmaps', uid: made.metadata.uid },
       },
     ]);
-    expect((await desk.list(configMaps)).names).toEqual([]);
+    expect((await fixture.list(configMaps)).names).toEqual([]);
   });
 
   it('with finalizers is deleted when the last one is removed', async () => {
     const body = { metadata: { name: 'a', finalizers: ['example.com/hold'] } };
-    await desk.create({ ...configMaps, body });
-    const { object } = await desk.ask('delete', { ...configMaps, name: 'a' });
+    await fixture.create({ ...configMaps, body });
+    const { object } = await fixture.request('delete', { ...configMaps, name: 'a' });
     expect(object.metadata.deletionTimestamp).toBe('2026-01-01T00:00:00Z');
-    expect((await desk.list(configMaps)).names).toEqual(['a']);
-    await desk.ask('patch', {
+    expect((await fixture.list(configMaps)).names).toEqual(['a']);
+    await fixture.request('patch', {
       ...configMaps,
       name: 'a',
       body: { metadata: { finalizers: null } },
       contentType: 'application/merge-patch+json',
     });
-    expect((await desk.list(configMaps)).names).toEqual([]);
+    expect((await fixture.list(configMaps)).names).toEqual([]);
   });
 
   it('is not deleted if a precondition fails', async () => {
-    const made = await desk.create({ ...configMaps, body: map('a') });
-    const error = await desk.refusal('delete', {
+    const made = await fixture.create({ ...configMaps, body: map('a') });
+    const error = await fixture.refusal('delete', {
       ...configMaps,
       name: 'a',
       body: { preconditions: { uid: 'other' } },
@@ -180,11 +191,11 @@ describe('an object', () => {
   });
 
   it('gets the garbage collector finalizer for its propagation policy', async () => {
-    await desk.create({ ...configMaps, body: map('a') });
+    await fixture.create({ ...configMaps, body: map('a') });
     const body = { propagationPolicy: 'Foreground' };
-    const { object } = await desk.ask('delete', { ...configMaps, name: 'a', body });
+    const { object } = await fixture.request('delete', { ...configMaps, name: 'a', body });
     expect(object.metadata.finalizers).toEqual(['foregroundDeletion']);
-    const bad = await desk.refusal('delete', {
+    const bad = await fixture.refusal('delete', {
       ...configMaps,
       name: 'a',
       body: { propagationPolicy: 'Sideways' },
@@ -194,29 +205,31 @@ describe('an object', () => {
 
   it('is deleted with its collection, by label', async () => {
     for (const [name, app] of Object.entries({ a: 'x', b: 'y', c: 'x' })) {
-      await desk.create({ ...configMaps, body: { metadata: { name, labels: { app } } } });
+      await fixture.create({ ...configMaps, body: { metadata: { name, labels: { app } } } });
     }
-    const reply = await desk.handle('deletecollection', {
+    const reply = await fixture.handle('deletecollection', {
       ...configMaps,
       query: 'labelSelector=app%3Dx',
     });
     expect(reply.type === 'list' && reply.page.entries.length).toBe(2);
-    expect((await desk.list(configMaps)).names).toEqual(['b']);
+    expect((await fixture.list(configMaps)).names).toEqual(['b']);
   });
 
   it('is returned by deletecollection in its state before deletion', async () => {
-    const made = await desk.create({
+    const made = await fixture.create({
       ...configMaps,
       body: { metadata: { name: 'a', finalizers: ['example.com/hold'] } },
     });
-    const reply = await desk.handle('deletecollection', configMaps);
+    const reply = await fixture.handle('deletecollection', configMaps);
     const [entry] = reply.type === 'list' ? reply.page.entries : [];
     expect(JSON.parse(Buffer.from(entry!.bytes).toString())).toEqual(made);
-    expect((await desk.get({ ...configMaps, name: 'a' })).metadata.deletionTimestamp).toBeDefined();
+    expect(
+      (await fixture.get({ ...configMaps, name: 'a' })).metadata.deletionTimestamp,
+    ).toBeDefined();
   });
 
   it('is rejected with 413 if it exceeds the store request limit', async () => {
-    const error = await desk.refusal('create', {
+    const error = await fixture.refusal('create', {
       resource: 'endpoints',
       body: {
         metadata: { name: 'big', annotations: {} },
@@ -240,51 +253,69 @@ describe('an object', () => {
 
   it('is rejected with 413 if it has too many nested arrays, even with few commas', async () => {
     const lists = `${'['.repeat(20)}${']'.repeat(20)},`.repeat(45_000);
-    const error = await desk.refusal('create', {
+    const error = await fixture.refusal('create', {
       ...configMaps,
       body: `{"metadata":{"name":"a"},"unknown":[${lists}1]}`,
     });
     expect(error.code).toBe(413);
-    await desk.create({ ...configMaps, body: { metadata: { name: 'a' } } });
+    await fixture.create({ ...configMaps, body: { metadata: { name: 'a' } } });
     const patch = { ...configMaps, name: 'a', contentType: 'application/merge-patch+json' };
-    const refusal = await desk.refusal('patch', { ...patch, body: `{"unknown":[${lists}1]}` });
-    expect(refusal.code).toBe(413);
+    const patchError = await fixture.refusal('patch', {
+      ...patch,
+      body: `{"unknown":[${lists}1]}`,
+    });
+    expect(patchError.code).toBe(413);
     const nulls = Array.from({ length: 60_000 }, (_, at) => `"${at}${'x'.repeat(20)}":null`);
-    expect(await desk.ask('patch', { ...patch, body: `{"data":{${nulls.join()}}}` })).toMatchObject(
-      {
-        code: 200,
-      },
-    );
+    expect(
+      await fixture.request('patch', { ...patch, body: `{"data":{${nulls.join()}}}` }),
+    ).toMatchObject({
+      code: 200,
+    });
   });
 
   it('is rejected if the body has a different kind', async () => {
-    const error = await desk.refusal('create', {
+    const error = await fixture.refusal('create', {
       resource: 'namespaces',
       body: { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'x' } },
     });
     expect(error.code).toBe(400);
     expect(error.message).toContain('Pod in version "v1" cannot be handled as a Namespace');
-    const junk = await desk.refusal('create', { resource: 'namespaces', body: 'apiVersion: v1' });
+    const junk = await fixture.refusal('create', {
+      resource: 'namespaces',
+      body: 'apiVersion: v1',
+    });
     expect(junk.message).toContain(
       'the object provided is unrecognized (must be of type Namespace)',
     );
   });
 
   it('is created by apply, unchanged by the same apply, and conflicts with another manager', async () => {
-    const ask = {
+    const applyRequest = {
       ...configMaps,
       name: 'a',
       contentType: 'application/apply-patch+yaml',
     };
     const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { x: '1' } };
-    const made = await desk.ask('patch', { ...ask, query: 'fieldManager=one', body });
+    const made = await fixture.request('patch', {
+      ...applyRequest,
+      query: 'fieldManager=one',
+      body,
+    });
     expect(made.code).toBe(201);
-    const again = await desk.ask('patch', { ...ask, query: 'fieldManager=one', body });
+    const again = await fixture.request('patch', {
+      ...applyRequest,
+      query: 'fieldManager=one',
+      body,
+    });
     expect([again.code, again.object]).toEqual([200, made.object]);
     const other = { ...body, data: { x: '2' } };
-    const error = await desk.refusal('patch', { ...ask, query: 'fieldManager=two', body: other });
+    const error = await fixture.refusal('patch', {
+      ...applyRequest,
+      query: 'fieldManager=two',
+      body: other,
+    });
     expect([error.code, error.details?.causes?.[0]?.field]).toEqual([409, '.data.x']);
-    const unnamed = await desk.refusal('patch', { ...ask, body });
+    const unnamed = await fixture.refusal('patch', { ...applyRequest, body });
     expect(unnamed.message).toContain('fieldManager: Required value: is required for apply patch');
   });
 });

@@ -3,23 +3,23 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { checkCustom } from '../../../apiserver/schema/structural/validate-custom-resource.js';
+import { validateCustomResource } from '../../../apiserver/schema/structural/validate-custom-resource.js';
 import { invalidObject } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
-const answerBytesMax = 512 * 1024;
+const maxResponseBytes = 512 * 1024;
 const many = 20_000;
 const numbered = (prefix: string): JsonObject =>
   Object.fromEntries(Array.from({ length: many }, (_, index) => [`${prefix}${index}`, '-']));
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeAll(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
-const refusal = async (resource: string, body: JsonObject): Promise<string> =>
-  JSON.stringify((await desk.refusal('create', { resource, body })).toStatus());
+const createErrorJson = async (resource: string, body: JsonObject): Promise<string> =>
+  JSON.stringify((await fixture.refusal('create', { resource, body })).toStatus());
 
 describe('the error response for an object', () => {
   const configMap = { apiVersion: 'v1', kind: 'ConfigMap' };
@@ -35,32 +35,39 @@ describe('the error response for an object', () => {
     ['wrong keys', { metadata: { name: 'a' }, data: numbered('?') }],
     ['a name of a megabyte', { metadata: { name: '?'.repeat(1_000_000) } }],
   ])('with %s is small', async (_what, body) => {
-    const answer = await refusal('configmaps', { ...configMap, ...body });
-    expect(answer.includes('is invalid')).toBe(true);
-    expect(answer.length).toBeLessThan(answerBytesMax);
+    const response = await createErrorJson('configmaps', { ...configMap, ...body });
+    expect(response.includes('is invalid')).toBe(true);
+    expect(response.length).toBeLessThan(maxResponseBytes);
   });
 
   it('with 10,000 empty containers is small and is not a server error', async () => {
     const containers = Array.from({ length: 10_000 }, () => ({}));
-    const answer = await refusal('pods', { metadata: { name: 'a' }, spec: { containers } });
-    expect(answer).toContain('spec.containers[0].name: Required value');
-    expect(answer.length).toBeLessThan(answerBytesMax);
+    const response = await createErrorJson('pods', {
+      metadata: { name: 'a' },
+      spec: { containers },
+    });
+    expect(response).toContain('spec.containers[0].name: Required value');
+    expect(response.length).toBeLessThan(maxResponseBytes);
   });
 
-  const texts = Array.from({ length: 20_000 }, (_, index) => `value-${index}`);
-  const told = (value: JsonObject, schema: SchemaNode): string =>
+  const values = Array.from({ length: 20_000 }, (_, index) => `value-${index}`);
+  const validationErrorJson = (value: JsonObject, schema: SchemaNode): string =>
     JSON.stringify(
-      invalidObject({ group: '', kind: 'A' }, 'a', checkCustom(value, schema)).toStatus(),
+      invalidObject(
+        { group: '', kind: 'A' },
+        'a',
+        validateCustomResource(value, schema),
+      ).toStatus(),
     );
 
   it('with 20,000 items outside a 20,000-value enum is small', () => {
-    const items: SchemaNode = { type: 'string', enum: texts };
+    const items: SchemaNode = { type: 'string', enum: values };
     const schema: SchemaNode = { type: 'object', properties: { a: { type: 'array', items } } };
-    expect(checkCustom({ a: [...texts] }, schema)).toEqual([]);
-    const answer = told({ a: texts.map((text) => `${text}?`) }, schema);
-    expect(answer).toContain('supported values: \\"value-0\\", \\"value-1\\"');
-    expect(answer).toContain('the others are not listed');
-    expect(answer.length).toBeLessThan(answerBytesMax);
+    expect(validateCustomResource({ a: [...values] }, schema)).toEqual([]);
+    const response = validationErrorJson({ a: values.map((text) => `${text}?`) }, schema);
+    expect(response).toContain('supported values: \\"value-0\\", \\"value-1\\"');
+    expect(response).toContain('the others are not listed');
+    expect(response.length).toBeLessThan(maxResponseBytes);
   });
 
   it('with 20,000 duplicates in a set is small', () => {
@@ -69,9 +76,12 @@ describe('the error response for an object', () => {
       items: { type: 'string' },
       'x-kubernetes-list-type': 'set',
     };
-    const answer = told({ a: Array<string>(20_000).fill('x') }, { properties: { a: list } });
-    expect(answer).toContain('Duplicate value');
-    expect(answer.length).toBeLessThan(answerBytesMax);
+    const response = validationErrorJson(
+      { a: Array<string>(20_000).fill('x') },
+      { properties: { a: list } },
+    );
+    expect(response).toContain('Duplicate value');
+    expect(response.length).toBeLessThan(maxResponseBytes);
   });
 });
 
@@ -83,7 +93,7 @@ describe('a schema with thousands of branches', () => {
       type: 'object',
       properties: { a: { type: 'array', items: { type: 'object', anyOf } } },
     };
-    const errors = checkCustom({ a: Array.from({ length: 2_000 }, () => ({})) }, schema);
+    const errors = validateCustomResource({ a: Array.from({ length: 2_000 }, () => ({})) }, schema);
     expect(errors.at(-1)?.message).toContain('running out of cost budget');
   });
 });

@@ -1,19 +1,19 @@
 // Tests the eviction subresource, which checks PodDisruptionBudgets before it deletes a Pod.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
 const pods = { resource: 'pods' };
 const merge = 'application/merge-patch+json';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeEach(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 const pod = (name: string, spec: object = {}): Promise<KubeObject> =>
-  desk.create({
+  fixture.create({
     ...pods,
     body: {
       metadata: { name, labels: { app: 'web' } },
@@ -25,7 +25,7 @@ describe('eviction', () => {
   const budgets = { resource: 'poddisruptionbudgets', group: 'policy' };
   const eviction = { ...pods, name: 'p', subresource: 'eviction' };
   const running = (name: string): Promise<unknown> =>
-    desk.ask('patch', {
+    fixture.request('patch', {
       ...pods,
       name,
       subresource: 'status',
@@ -36,16 +36,16 @@ describe('eviction', () => {
   it('deletes a pod that no budget covers', async () => {
     await pod('p');
     expect(
-      (await desk.ask('create', { ...eviction, body: { metadata: { name: 'p' } } })).code,
+      (await fixture.request('create', { ...eviction, body: { metadata: { name: 'p' } } })).code,
     ).toBe(201);
-    expect((await desk.list(pods)).names).toEqual([]);
+    expect((await fixture.list(pods)).names).toEqual([]);
   });
 
   it('accepts policy/v1beta1', async () => {
     await pod('p');
     const body = { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: 'p' } };
-    expect((await desk.ask('create', { ...eviction, body })).code).toBe(201);
-    const other = await desk.refusal('create', {
+    expect((await fixture.request('create', { ...eviction, body })).code).toBe(201);
+    const other = await fixture.refusal('create', {
       ...eviction,
       body: { ...body, apiVersion: 'policy/v2' },
     });
@@ -56,9 +56,9 @@ describe('eviction', () => {
     await pod('p');
     const target = { target: { kind: 'Node', name: 'n' } };
     const binding = { metadata: { name: 'p' }, ...target };
-    await desk.ask('create', { ...pods, name: 'p', subresource: 'binding', body: binding });
-    await desk.ask('create', { ...eviction, body: { metadata: { name: 'p' } } });
-    const { metadata, status } = await desk.get({ ...pods, name: 'p' });
+    await fixture.request('create', { ...pods, name: 'p', subresource: 'binding', body: binding });
+    await fixture.request('create', { ...eviction, body: { metadata: { name: 'p' } } });
+    const { metadata, status } = await fixture.get({ ...pods, name: 'p' });
     expect(metadata.deletionGracePeriodSeconds).toBe(30);
     // Safe because this is a Pod status.
     const { conditions } = status as { conditions: JsonObject[] };
@@ -73,8 +73,11 @@ describe('eviction', () => {
     await pod('p');
     await running('p');
     const spec = { minAvailable: 1, selector: { matchLabels: { app: 'web' } } };
-    await desk.create({ ...budgets, body: { metadata: { name: 'b' }, spec } });
-    const error = await desk.refusal('create', { ...eviction, body: { metadata: { name: 'p' } } });
+    await fixture.create({ ...budgets, body: { metadata: { name: 'b' }, spec } });
+    const error = await fixture.refusal('create', {
+      ...eviction,
+      body: { metadata: { name: 'p' } },
+    });
     expect([error.code, error.message, error.details?.causes?.[0]?.reason]).toEqual([
       429,
       "Cannot evict pod as it would violate the pod's disruption budget.",
@@ -87,15 +90,15 @@ describe('eviction', () => {
       expectedPods: 2,
       observedGeneration: 1,
     };
-    await desk.ask('patch', {
+    await fixture.request('patch', {
       ...budgets,
       name: 'b',
       subresource: 'status',
       body: { status },
       contentType: merge,
     });
-    await desk.ask('create', { ...eviction, body: { metadata: { name: 'p' } } });
-    const budget = await desk.get({ ...budgets, name: 'b' });
+    await fixture.request('create', { ...eviction, body: { metadata: { name: 'p' } } });
+    const budget = await fixture.get({ ...budgets, name: 'b' });
     expect(budget['status']).toMatchObject({
       disruptionsAllowed: 0,
       disruptedPods: { p: '2026-01-01T00:00:00Z' },
@@ -111,10 +114,16 @@ describe('concurrent evictions', () => {
       await pod(name);
       const conditions = [{ type: 'Ready', status: 'True' }];
       const body = { status: { phase: 'Running', conditions } };
-      await desk.ask('patch', { ...pods, name, subresource: 'status', body, contentType: merge });
+      await fixture.request('patch', {
+        ...pods,
+        name,
+        subresource: 'status',
+        body,
+        contentType: merge,
+      });
     }
     const spec = { minAvailable: 8, selector: { matchLabels: { app: 'web' } } };
-    await desk.create({ ...budgets, body: { metadata: { name: 'b' }, spec } });
+    await fixture.create({ ...budgets, body: { metadata: { name: 'b' }, spec } });
     const status = {
       disruptionsAllowed: 4,
       currentHealthy: 12,
@@ -123,11 +132,11 @@ describe('concurrent evictions', () => {
     };
     const body = { status: { ...status, observedGeneration: 1 } };
     const budget = { ...budgets, name: 'b' };
-    await desk.ask('patch', { ...budget, subresource: 'status', body, contentType: merge });
-    const answers = await Promise.allSettled(
+    await fixture.request('patch', { ...budget, subresource: 'status', body, contentType: merge });
+    const results = await Promise.allSettled(
       names.flatMap((name) =>
         [1, 2].map(() =>
-          desk.ask('create', {
+          fixture.request('create', {
             ...pods,
             name,
             subresource: 'eviction',
@@ -136,11 +145,11 @@ describe('concurrent evictions', () => {
         ),
       ),
     );
-    const { names: left } = await desk.list(pods);
+    const { names: left } = await fixture.list(pods);
     expect(left).toHaveLength(8);
-    expect(answers.filter((answer) => answer.status === 'fulfilled')).toHaveLength(4);
+    expect(results.filter((result) => result.status === 'fulfilled')).toHaveLength(4);
     // Safe because the status was set above.
-    const spent = (await desk.get(budget))['status'] as { disruptedPods: object };
+    const spent = (await fixture.get(budget))['status'] as { disruptedPods: object };
     expect(spent).toMatchObject({ disruptionsAllowed: 0 });
     expect(Object.keys(spent.disruptedPods).sort()).toEqual(
       names.filter((name) => !left.includes(name)).sort(),

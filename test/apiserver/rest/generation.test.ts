@@ -1,21 +1,21 @@
 // Tests which updates increment metadata.generation, and which fields of an Event are mutable.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
 describe('an update', () => {
-  let desk: Desk;
+  let fixture: RestFixture;
   beforeEach(async () => {
-    desk = await new Desk().open();
+    fixture = await new RestFixture().open();
   });
-  afterEach(() => desk.close());
+  afterEach(() => fixture.close());
 
   const generations = async (group: string, resource: string, body: object) => {
-    await desk.create({ group, resource, body: { ...body, metadata: { name: 'a' } } });
+    await fixture.create({ group, resource, body: { ...body, metadata: { name: 'a' } } });
     const found = [];
     for (const metadata of [{ labels: { a: 'b' } }, { annotations: { a: 'b' } }]) {
       const patch = { body: { metadata }, contentType: 'application/merge-patch+json' };
-      const { object } = await desk.ask('patch', { group, resource, name: 'a', ...patch });
+      const { object } = await fixture.request('patch', { group, resource, name: 'a', ...patch });
       found.push(object.metadata.generation);
     }
     return found;
@@ -36,8 +36,8 @@ describe('an update', () => {
     const labels = { app: 'a' };
     const template = { metadata: { labels }, spec: { containers: [{ name: 'a', image: 'a' }] } };
     const spec = { selector: { matchLabels: labels }, template };
-    await desk.create({ ...deployments, body: { metadata: { name: 'a' }, spec } });
-    const { object } = await desk.ask('patch', {
+    await fixture.create({ ...deployments, body: { metadata: { name: 'a' }, spec } });
+    const { object } = await fixture.request('patch', {
       ...{ ...deployments, name: 'a', subresource: 'status' },
       body: { metadata: { annotations: { a: 'b' } } },
       contentType: 'application/merge-patch+json',
@@ -48,12 +48,12 @@ describe('an update', () => {
   it('of a CSIDriver spec increments the generation, which create does not initialize', async () => {
     const drivers = { group: 'storage.k8s.io', resource: 'csidrivers' };
     const made = async (metadata: object) =>
-      (await desk.create({ ...drivers, body: { metadata, spec: {} } })).metadata.generation;
+      (await fixture.create({ ...drivers, body: { metadata, spec: {} } })).metadata.generation;
     expect(await made({ name: 'b', generation: 7 })).toBe(7);
     expect(await made({ name: 'a' })).toBeUndefined();
     const generationAfter = async (body: JsonObject) => {
       const patch = { body, contentType: 'application/merge-patch+json' };
-      return (await desk.ask('patch', { ...drivers, name: 'a', ...patch })).object.metadata
+      return (await fixture.request('patch', { ...drivers, name: 'a', ...patch })).object.metadata
         .generation;
     };
     expect(await generationAfter({ metadata: { labels: { a: 'b' } } })).toBeUndefined();
@@ -71,18 +71,18 @@ describe('an update', () => {
       },
     });
     const name = 'deprecated.daemonset.template.generation';
-    const made = await desk.create({ ...sets, body: bodyOf('a:1') });
+    const made = await fixture.create({ ...sets, body: bodyOf('a:1') });
     expect(made.metadata.annotations).toEqual({ [name]: '1' });
     for (const [image, count] of [
       ['a:1', '1'],
       ['a:2', '2'],
     ] as const) {
-      const { object } = await desk.ask('update', { ...sets, body: bodyOf(image) });
+      const { object } = await fixture.request('update', { ...sets, body: bodyOf(image) });
       expect(object.metadata.annotations).toEqual({ [name]: count });
     }
     // A status update can carry different annotations.
-    const asked = { ...sets, subresource: 'status', body: { metadata: { name: 'a' } } };
-    const { object } = await desk.ask('update', asked);
+    const statusUpdate = { ...sets, subresource: 'status', body: { metadata: { name: 'a' } } };
+    const { object } = await fixture.request('update', statusUpdate);
     expect(object.metadata.annotations).toEqual({ [name]: '2' });
   });
 
@@ -98,12 +98,16 @@ describe('an update', () => {
       regarding: { kind: 'Pod', namespace: 'default', name: 'x' },
     };
     const events = { group: 'events.k8s.io', resource: 'events' };
-    const made = await desk.create({ ...events, body: event });
+    const made = await fixture.create({ ...events, body: event });
     const series = { count: 2, lastObservedTime: '2026-01-01T00:00:01.000000Z' };
-    const next = await desk.ask('update', { ...events, name: 'a', body: { ...event, series } });
+    const next = await fixture.request('update', {
+      ...events,
+      name: 'a',
+      body: { ...event, series },
+    });
     expect(next.object['series']).toEqual(series);
     const changed = { ...made, metadata: { name: 'a' }, reason: 'Failed' };
-    const refused = await desk.refusal('update', { ...events, name: 'a', body: changed });
-    expect(refused.message).toContain('reason: Invalid value: "Failed": field is immutable');
+    const error = await fixture.refusal('update', { ...events, name: 'a', body: changed });
+    expect(error.message).toContain('reason: Invalid value: "Failed": field is immutable');
   });
 });

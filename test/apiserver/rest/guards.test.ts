@@ -4,32 +4,32 @@ import { expect, it } from '@jest/globals';
 import { localClient } from '../../../apiserver/rest/local-client.js';
 import { connectEtcd, prefixEnd, type KeyValueStore } from '../../../store/index.js';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { distant } from '../../support/distant-store.js';
+import { withStoreLatency } from '../../support/distant-store.js';
 import { EtcdProcess } from '../../support/etcd-process.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
 const alice = { name: 'alice', uid: '', groups: ['system:authenticated'], extra: {} };
 /** Creates a quota with its status, because no quota controller runs in this fixture. */
-async function limit(desk: Desk, services: string): Promise<void> {
+async function limit(fixture: RestFixture, services: string): Promise<void> {
   const body = {
     metadata: { name: 'all' },
     spec: { hard: { services } },
     status: { hard: { services }, used: { services: '0' } },
   };
   const quota = { resource: 'resourcequotas', name: 'all', body };
-  await desk.create(quota);
-  await desk.ask('update', { ...quota, subresource: 'status' });
-  await desk.settle();
+  await fixture.create(quota);
+  await fixture.request('update', { ...quota, subresource: 'status' });
+  await fixture.settle();
 }
 
 async function createTooMany(
-  around: (store: KeyValueStore) => KeyValueStore,
+  decorateStore: (store: KeyValueStore) => KeyValueStore,
   max = 5,
 ): Promise<void> {
-  const desk = await new Desk(undefined, around).open();
-  const { store } = desk.deps;
-  await limit(desk, String(max));
-  const client = localClient(desk.deps, alice);
+  const fixture = await new RestFixture(undefined, decorateStore).open();
+  const { store } = fixture.deps;
+  await limit(fixture, String(max));
+  const client = localClient(fixture.deps, alice);
   const service = { apiVersion: 'v1', kind: 'Service', spec: { ports: [{ port: 80 }] } };
   const names = Array.from({ length: 2 * max }, (_, index) => `s${index}`);
   const creating = names.map((name) => client.create({ ...service, metadata: { name } }));
@@ -39,10 +39,11 @@ async function createTooMany(
     if (result.status === 'rejected') expect(result.reason).toMatchObject({ code: 403 });
   const key = Buffer.from('/registry/ipaddresses/');
   expect((await store.range({ key, end: prefixEnd(key), countOnly: true })).count).toBe(max);
-  await desk.close();
+  await fixture.close();
 }
 
-it('a quota admits exactly its limit under concurrent creates', () => createTooMany(distant));
+it('a quota admits exactly its limit under concurrent creates', () =>
+  createTooMany(withStoreLatency));
 
 it('a quota admits 120 of 240 concurrent creates', () => createTooMany((store) => store, 120));
 

@@ -22,7 +22,7 @@ it('namespaces/finalize rejects an unqualified finalizer name', async () => {
 it('a CRD keeps storedVersions when its status is cleared', async () => {
   const admin = cluster.client();
   const schema = { openAPIV3Schema: { type: 'object' } };
-  const definition = {
+  const crd = {
     ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
     metadata: { name: 'tests.example.com' },
     spec: {
@@ -30,8 +30,8 @@ it('a CRD keeps storedVersions when its status is cleared', async () => {
       versions: [{ name: 'v1', served: true, storage: true, schema }],
     },
   };
-  await admin.create(definition);
-  const written = await admin.subresource(definition, 'status').patch({ status: null });
+  await admin.create(crd);
+  const written = await admin.subresource(crd, 'status').patch({ status: null });
   expect(written).toMatchObject({ status: { storedVersions: ['v1'] } });
 });
 

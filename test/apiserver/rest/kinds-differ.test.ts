@@ -1,41 +1,45 @@
 // Tests kind-specific behavior of the generic verbs. The expectations match kube-apiserver.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeEach(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 describe('a PUT of a missing object', () => {
-  it.each<[Ask, JsonObject]>([
+  it.each<[TestRequest, JsonObject]>([
     [{ resource: 'services' }, { spec: { ports: [{ port: 80 }] } }],
     [{ resource: 'limitranges' }, { spec: { limits: [] } }],
     [{ resource: 'runtimeclasses', group: 'node.k8s.io' }, { handler: 'runc' }],
     [{ resource: 'leases', group: 'coordination.k8s.io' }, {}],
-  ])('creates it: %j', async (ask, rest) => {
+  ])('creates it: %j', async (target, rest) => {
     const body = { metadata: { name: 'new' }, ...rest };
-    expect((await desk.ask('update', { ...ask, name: 'new', body })).code).toBe(201);
-    expect((await desk.get({ ...ask, name: 'new' })).metadata.name).toBe('new');
+    expect((await fixture.request('update', { ...target, name: 'new', body })).code).toBe(201);
+    expect((await fixture.get({ ...target, name: 'new' })).metadata.name).toBe('new');
   });
 
   it('conflicts if the body has the UID of a deleted object', async () => {
     const leases = { resource: 'leases', group: 'coordination.k8s.io' };
-    const held = await desk.create({ ...leases, body: { metadata: { name: 'a' } } });
-    await desk.ask('delete', { ...leases, name: 'a' });
-    const refused = await desk.refusal('update', { ...leases, name: 'a', body: held });
-    expect(refused).toMatchObject({ code: 409, reason: 'Conflict' });
+    const held = await fixture.create({ ...leases, body: { metadata: { name: 'a' } } });
+    await fixture.request('delete', { ...leases, name: 'a' });
+    const error = await fixture.refusal('update', { ...leases, name: 'a', body: held });
+    expect(error).toMatchObject({ code: 409, reason: 'Conflict' });
     const { uid, ...metadata } = held.metadata;
-    const made = await desk.ask('update', { ...leases, name: 'a', body: { ...held, metadata } });
+    const made = await fixture.request('update', {
+      ...leases,
+      name: 'a',
+      body: { ...held, metadata },
+    });
     expect([made.code, uid]).toEqual([201, expect.any(String)]);
   });
 
   it('returns 404 for most kinds', async () => {
     const body = { metadata: { name: 'new' } };
-    const refused = await desk.refusal('update', { resource: 'configmaps', name: 'new', body });
-    expect(refused.code).toBe(404);
+    const error = await fixture.refusal('update', { resource: 'configmaps', name: 'new', body });
+    expect(error.code).toBe(404);
   });
 });
 
@@ -44,22 +48,22 @@ describe('priority classes', () => {
   const critical = { ...classes, name: 'system-node-critical' };
 
   it('of the system cannot be deleted', async () => {
-    await desk.create({
+    await fixture.create({
       ...classes,
       body: { metadata: { name: critical.name }, value: 2_000_001_000 },
     });
-    const refused = await desk.refusal('delete', critical);
-    expect(refused.code).toBe(403);
-    expect(refused.message).toBe(
+    const error = await fixture.refusal('delete', critical);
+    expect(error.code).toBe(403);
+    expect(error.message).toBe(
       'priorityclasses.scheduling.k8s.io "system-node-critical" is forbidden: this is a system priority class and cannot be deleted',
     );
   });
 
   it('default to value 0 and do not increment their generation', async () => {
-    const made = await desk.create({ ...classes, body: { metadata: { name: 'low' } } });
+    const made = await fixture.create({ ...classes, body: { metadata: { name: 'low' } } });
     expect(made).toMatchObject({ value: 0, metadata: { generation: 1 } });
     const body = { ...made, description: 'for the night' };
-    const { object } = await desk.ask('update', { ...classes, name: 'low', body });
+    const { object } = await fixture.request('update', { ...classes, name: 'low', body });
     expect(object).toMatchObject({ description: 'for the night', metadata: { generation: 1 } });
   });
 });
@@ -67,9 +71,13 @@ describe('priority classes', () => {
 it('returns a force-deleted Pod with its deletion timestamp', async () => {
   const pods = { resource: 'pods' };
   const spec = { containers: [{ name: 'a', image: 'a' }] };
-  await desk.create({ ...pods, body: { metadata: { name: 'p' }, spec } });
-  const gone = await desk.ask('delete', { ...pods, name: 'p', query: 'gracePeriodSeconds=0' });
-  expect(gone.object.metadata).toMatchObject({
+  await fixture.create({ ...pods, body: { metadata: { name: 'p' }, spec } });
+  const deleted = await fixture.request('delete', {
+    ...pods,
+    name: 'p',
+    query: 'gracePeriodSeconds=0',
+  });
+  expect(deleted.object.metadata).toMatchObject({
     generation: 2,
     deletionGracePeriodSeconds: 0,
     deletionTimestamp: '2026-01-01T00:00:00Z',
@@ -83,23 +91,29 @@ it('maintains lastPhaseTransitionTime on a PersistentVolume', async () => {
     accessModes: ['ReadWriteOnce'],
     hostPath: { path: '/a' },
   };
-  const made = await desk.create({ ...volumes, body: { metadata: { name: 'v' }, spec } });
+  const made = await fixture.create({ ...volumes, body: { metadata: { name: 'v' }, spec } });
   const first = '2026-01-01T00:00:00Z';
   expect(made['status']).toEqual({ phase: 'Pending', lastPhaseTransitionTime: first });
-  const become = async (status: JsonObject): Promise<unknown> => {
-    const ask = { ...volumes, name: 'v', subresource: 'status' };
-    return (await desk.ask('update', { ...ask, body: { metadata: { name: 'v' }, spec, status } }))
-      .object['status'];
+  const updateStatus = async (status: JsonObject): Promise<unknown> => {
+    const target = { ...volumes, name: 'v', subresource: 'status' };
+    return (
+      await fixture.request('update', {
+        ...target,
+        body: { metadata: { name: 'v' }, spec, status },
+      })
+    ).object['status'];
   };
-  desk.clock.advance(5000);
-  expect(await become({ phase: 'Pending', message: 'm' })).toMatchObject({
+  fixture.clock.advance(5000);
+  expect(await updateStatus({ phase: 'Pending', message: 'm' })).toMatchObject({
     lastPhaseTransitionTime: first,
   });
-  expect(await become({ phase: 'Bound', lastPhaseTransitionTime: first })).toMatchObject({
+  expect(await updateStatus({ phase: 'Bound', lastPhaseTransitionTime: first })).toMatchObject({
     lastPhaseTransitionTime: '2026-01-01T00:00:05Z',
   });
-  const given = '2020-01-01T00:00:00Z';
-  expect(await become({ phase: 'Failed', lastPhaseTransitionTime: given })).toMatchObject({
-    lastPhaseTransitionTime: given,
+  const explicitTime = '2020-01-01T00:00:00Z';
+  expect(
+    await updateStatus({ phase: 'Failed', lastPhaseTransitionTime: explicitTime }),
+  ).toMatchObject({
+    lastPhaseTransitionTime: explicitTime,
   });
 });

@@ -2,14 +2,14 @@
 // defaults.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeAll(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 const name = 'old';
 const pod = {
@@ -29,7 +29,7 @@ const volume = {
   csi: { driver: 'a.b', volumeHandle: 'h', fsType: '' },
 };
 
-it.each<[string, Ask, JsonObject, JsonObject]>([
+it.each<[string, TestRequest, JsonObject, JsonObject]>([
   ['a Pod', { resource: 'pods' }, pod, { hostname: 'other' }],
   [
     'a ResourceClaim',
@@ -40,87 +40,87 @@ it.each<[string, Ask, JsonObject, JsonObject]>([
   ['a PersistentVolume', { resource: 'persistentvolumes' }, volume, { csi: { fsType: 'ext4' } }],
 ])(
   '%s can have its finalizer removed while its spec stays immutable',
-  async (_what, ask, spec, other) => {
-    await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
-    const patch = { ...ask, name, contentType: 'application/merge-patch+json' };
-    expect((await desk.refusal('patch', { ...patch, body: { spec: other } })).code).toBe(422);
+  async (_what, target, spec, other) => {
+    await storeAsIs(fixture, target, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
+    const patch = { ...target, name, contentType: 'application/merge-patch+json' };
+    expect((await fixture.refusal('patch', { ...patch, body: { spec: other } })).code).toBe(422);
     const body = { metadata: { finalizers: null } };
-    const { object } = await desk.ask('patch', { ...patch, body });
+    const { object } = await fixture.request('patch', { ...patch, body });
     expect(object.metadata.finalizers).toBeUndefined();
   },
 );
 
 it('an invalid terminating object can have its finalizer removed', async () => {
-  const ask = { group: 'policy', resource: 'poddisruptionbudgets' };
+  const target = { group: 'policy', resource: 'poddisruptionbudgets' };
   const spec = { minAvailable: 1, unhealthyPodEvictionPolicy: 'Odd' };
-  await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
-  const patch = { ...ask, name, contentType: 'application/merge-patch+json' };
+  await storeAsIs(fixture, target, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
+  const patch = { ...target, name, contentType: 'application/merge-patch+json' };
   const body = { metadata: { finalizers: null } };
-  expect((await desk.refusal('patch', { ...patch, body })).code).toBe(422);
-  await desk.ask('delete', { ...ask, name });
+  expect((await fixture.refusal('patch', { ...patch, body })).code).toBe(422);
+  await fixture.request('delete', { ...target, name });
   const worse = { ...body, spec: { unhealthyPodEvictionPolicy: 'Other' } };
-  expect((await desk.refusal('patch', { ...patch, body: worse })).code).toBe(422);
-  await desk.ask('patch', { ...patch, body });
-  expect((await desk.refusal('get', { ...ask, name })).code).toBe(404);
+  expect((await fixture.refusal('patch', { ...patch, body: worse })).code).toBe(422);
+  await fixture.request('patch', { ...patch, body });
+  expect((await fixture.refusal('get', { ...target, name })).code).toBe(404);
 });
 
 it('a terminating object cannot gain another error of the same type', async () => {
-  const ask = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings' };
-  const user = { apiGroup: ask.group, kind: 'User', name: '' };
-  const roleRef = { apiGroup: ask.group, kind: 'Role', name: 'r' };
+  const target = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings' };
+  const user = { apiGroup: target.group, kind: 'User', name: '' };
+  const roleRef = { apiGroup: target.group, kind: 'Role', name: 'r' };
   const metadata = { finalizers: ['example.com/a'] };
-  await storeAsIs(desk, ask, { metadata, roleRef, subjects: [user] }, name);
-  await desk.ask('delete', { ...ask, name });
-  const patch = { ...ask, name, contentType: 'application/merge-patch+json' };
+  await storeAsIs(fixture, target, { metadata, roleRef, subjects: [user] }, name);
+  await fixture.request('delete', { ...target, name });
+  const patch = { ...target, name, contentType: 'application/merge-patch+json' };
   const more = { subjects: [user, { kind: 'ServiceAccount', name: '', namespace: 'default' }] };
-  expect((await desk.refusal('patch', { ...patch, body: more })).code).toBe(422);
-  await desk.ask('patch', { ...patch, body: { metadata: { finalizers: null } } });
+  expect((await fixture.refusal('patch', { ...patch, body: more })).code).toBe(422);
+  await fixture.request('patch', { ...patch, body: { metadata: { finalizers: null } } });
 });
 
 it('a terminating object that is invalid and lacks a default can have its finalizer removed', async () => {
-  const ask = { resource: 'pods', name: 'both' };
+  const target = { resource: 'pods', name: 'both' };
   const metadata = { finalizers: ['example.com/a'] };
-  await storeAsIs(desk, ask, { metadata, spec: { ...pod, dnsPolicy: 'Odd' } }, ask.name);
-  await desk.ask('delete', ask);
-  const patch = { ...ask, contentType: 'application/merge-patch+json' };
-  await desk.ask('patch', { ...patch, body: { metadata: { finalizers: null } } });
-  expect((await desk.refusal('get', ask)).code).toBe(404);
+  await storeAsIs(fixture, target, { metadata, spec: { ...pod, dnsPolicy: 'Odd' } }, target.name);
+  await fixture.request('delete', target);
+  const patch = { ...target, contentType: 'application/merge-patch+json' };
+  await fixture.request('patch', { ...patch, body: { metadata: { finalizers: null } } });
+  expect((await fixture.refusal('get', target)).code).toBe(404);
 });
 
 it.each([
   ['resize', { containers: [{ name: 'other', image: 'other' }] }],
   ['ephemeralcontainers', { ephemeralContainers: [{ name: 'debug', image: 'i' }] }],
 ])('/%s validation also applies to a terminating Pod', async (name, spec) => {
-  const ask = { resource: 'pods', name };
+  const target = { resource: 'pods', name };
   const metadata = { name, annotations: { 'kubernetes.io/config.mirror': 'x' } };
   const bound = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
-  await desk.ask('create', { resource: 'pods', body: { metadata, spec: bound } });
-  await desk.ask('delete', ask);
-  const patch = { ...ask, subresource: name, contentType: 'application/merge-patch+json' };
-  const { message } = await desk.refusal('patch', { ...patch, body: { spec } });
+  await fixture.request('create', { resource: 'pods', body: { metadata, spec: bound } });
+  await fixture.request('delete', target);
+  const patch = { ...target, subresource: name, contentType: 'application/merge-patch+json' };
+  const { message } = await fixture.refusal('patch', { ...patch, body: { spec } });
   expect(message).toContain('Forbidden: static pods');
 });
 
 it('a terminating object can have a finalizer removed that precedes an invalid one', async () => {
-  const ask = { resource: 'secrets', name };
-  await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a', 'bare'] } }, name);
-  await desk.ask('delete', ask);
-  const patch = { ...ask, contentType: 'application/merge-patch+json' };
-  await desk.ask('patch', { ...patch, body: { metadata: { finalizers: ['bare'] } } });
+  const target = { resource: 'secrets', name };
+  await storeAsIs(fixture, target, { metadata: { finalizers: ['example.com/a', 'bare'] } }, name);
+  await fixture.request('delete', target);
+  const patch = { ...target, contentType: 'application/merge-patch+json' };
+  await fixture.request('patch', { ...patch, body: { metadata: { finalizers: ['bare'] } } });
 });
 
 it('a new error is detected even if existing errors exceed the reporting limit', async () => {
-  const ask = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings', name: 'many' };
+  const target = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings', name: 'many' };
   const subjects = Array.from({ length: 1_001 }, () => ({
-    apiGroup: ask.group,
+    apiGroup: target.group,
     kind: 'User',
     name: '',
   }));
-  const roleRef = { apiGroup: ask.group, kind: 'Role', name: 'r' };
+  const roleRef = { apiGroup: target.group, kind: 'Role', name: 'r' };
   const metadata = { finalizers: ['example.com/a'] };
-  await storeAsIs(desk, ask, { metadata, roleRef, subjects }, ask.name);
-  await desk.ask('delete', ask);
+  await storeAsIs(fixture, target, { metadata, roleRef, subjects }, target.name);
+  await fixture.request('delete', target);
   const body = { subjects: [...subjects, { kind: 'Other', name: 'x' }] };
-  const patch = { ...ask, contentType: 'application/merge-patch+json', body };
-  expect((await desk.refusal('patch', patch)).code).toBe(422);
+  const patch = { ...target, contentType: 'application/merge-patch+json', body };
+  expect((await fixture.refusal('patch', patch)).code).toBe(422);
 });

@@ -1,38 +1,38 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Desk, parse } from '../../support/rest-fixture.js';
+import { RestFixture, parse } from '../../support/rest-fixture.js';
 
 const maps = { resource: 'configmaps' };
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeEach(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 const make = (name: string, labels: Record<string, string> = {}): Promise<unknown> =>
-  desk.create({ ...maps, body: { metadata: { name, labels } } });
+  fixture.create({ ...maps, body: { metadata: { name, labels } } });
 
 const label = (name: string, labels: Record<string, string | null>): Promise<unknown> =>
-  desk.ask('patch', {
+  fixture.request('patch', {
     ...maps,
     name,
     body: { metadata: { labels } },
     contentType: 'application/merge-patch+json',
   });
 
-const remove = (name: string): Promise<unknown> => desk.ask('delete', { ...maps, name });
+const remove = (name: string): Promise<unknown> => fixture.request('delete', { ...maps, name });
 
 describe('a list', () => {
   it('is ordered by name, and filtered by label and field', async () => {
     for (const [name, app] of Object.entries({ c: 'x', a: 'y', b: 'x' })) await make(name, { app });
-    expect((await desk.list(maps)).names).toEqual(['a', 'b', 'c']);
-    const byLabel = await desk.list({ ...maps, query: 'labelSelector=app+in+(x)' });
+    expect((await fixture.list(maps)).names).toEqual(['a', 'b', 'c']);
+    const byLabel = await fixture.list({ ...maps, query: 'labelSelector=app+in+(x)' });
     expect(byLabel.names).toEqual(['b', 'c']);
-    const byName = await desk.list({ ...maps, query: 'fieldSelector=metadata.name%3Da' });
+    const byName = await fixture.list({ ...maps, query: 'fieldSelector=metadata.name%3Da' });
     expect(byName.names).toEqual(['a']);
-    const excluded = await desk.list({ ...maps, query: 'fieldSelector=metadata.name!%3Da' });
+    const excluded = await fixture.list({ ...maps, query: 'fieldSelector=metadata.name!%3Da' });
     expect(excluded.names).toEqual(['b', 'c']);
-    const bad = await desk.refusal('list', { ...maps, query: 'fieldSelector=data.x%3D1' });
+    const bad = await fixture.refusal('list', { ...maps, query: 'fieldSelector=data.x%3D1' });
     expect([bad.code, bad.message]).toEqual([
       400,
       '"data.x" is not a known field selector: only "metadata.name", "metadata.namespace"',
@@ -41,14 +41,14 @@ describe('a list', () => {
 
   it('of one name reveals nothing about other objects at any revision', async () => {
     for (const name of ['a', 'b', 'c']) await make(name);
-    const { revision } = await desk.store.status();
+    const { revision } = await fixture.store.status();
     const query = 'limit=1&fieldSelector=metadata.name%3Db';
-    const first = await desk.list({ ...maps, query: 'limit=1' });
-    const next = await desk.list({ ...maps, query: 'limit=2' });
+    const first = await fixture.list({ ...maps, query: 'limit=1' });
+    const next = await fixture.list({ ...maps, query: 'limit=2' });
     const exact = `resourceVersion=${revision}&resourceVersionMatch=Exact`;
     const tokens = [first, next].map(({ page }) => `continue=${page.continueToken ?? ''}`);
     const found = await Promise.all(
-      [exact, ...tokens].map((more) => desk.list({ ...maps, query: `${query}&${more}` })),
+      [exact, ...tokens].map((more) => fixture.list({ ...maps, query: `${query}&${more}` })),
     );
     expect(found.map(({ names }) => names)).toEqual([['b'], ['b'], []]);
     for (const { page } of found)
@@ -57,15 +57,15 @@ describe('a list', () => {
 
   it('is paginated over a single snapshot', async () => {
     for (const name of ['a', 'b', 'c', 'd', 'e']) await make(name);
-    const first = await desk.list({ ...maps, query: 'limit=2' });
+    const first = await fixture.list({ ...maps, query: 'limit=2' });
     expect([first.names, first.page.remainingItemCount]).toEqual([['a', 'b'], 3]);
     await remove('c');
     await make('bb');
     const next = `continue=${first.page.continueToken ?? ''}`;
-    const second = await desk.list({ ...maps, query: `limit=2&${next}` });
+    const second = await fixture.list({ ...maps, query: `limit=2&${next}` });
     expect([second.names, second.page.remainingItemCount]).toEqual([['c', 'd'], 1]);
     expect(second.page.revision).toBe(first.page.revision);
-    const last = await desk.list({
+    const last = await fixture.list({
       ...maps,
       query: `limit=2&continue=${second.page.continueToken ?? ''}`,
     });
@@ -78,18 +78,18 @@ describe('a list', () => {
 
   it('accepts the maximum int64 as its limit', async () => {
     await make('a');
-    const { names } = await desk.list({ ...maps, query: `limit=${2n ** 63n - 1n}` });
+    const { names } = await fixture.list({ ...maps, query: `limit=${2n ** 63n - 1n}` });
     expect(names).toEqual(['a']);
   });
 
   it('with a selector is paginated without remainingItemCount', async () => {
     for (let i = 0; i < 10; i++) await make(`m${i}`, { odd: String(i % 2) });
     const query = 'limit=2&labelSelector=odd%3D1';
-    const first = await desk.list({ ...maps, query });
+    const first = await fixture.list({ ...maps, query });
     expect([first.names, first.page.remainingItemCount]).toEqual([['m1', 'm3'], undefined]);
     const names: string[] = [];
     for (let token = first.page.continueToken; token !== undefined;) {
-      const page = await desk.list({ ...maps, query: `${query}&continue=${token}` });
+      const page = await fixture.list({ ...maps, query: `${query}&continue=${token}` });
       names.push(...page.names);
       token = page.page.continueToken;
     }
@@ -98,37 +98,37 @@ describe('a list', () => {
 
   it('of a compacted snapshot returns 410 with a new continue token', async () => {
     for (const name of ['a', 'b', 'c']) await make(name);
-    const first = await desk.list({ ...maps, query: 'limit=1' });
+    const first = await fixture.list({ ...maps, query: 'limit=1' });
     await make('d');
-    await desk.store.compact((await desk.store.status()).revision);
+    await fixture.store.compact((await fixture.store.status()).revision);
     const query = `limit=2&continue=${first.page.continueToken ?? ''}`;
-    const error = await desk.refusal('list', { ...maps, query });
+    const error = await fixture.refusal('list', { ...maps, query });
     expect([error.code, error.reason]).toEqual([410, 'Expired']);
     expect(error.message).toContain('The provided continue parameter is too old');
     const fresh = error.metadata['continue'] as string;
-    const rest = await desk.list({ ...maps, query: `limit=2&continue=${fresh}` });
+    const rest = await fixture.list({ ...maps, query: `limit=2&continue=${fresh}` });
     expect([rest.names, rest.page.remainingItemCount]).toEqual([['b', 'c'], 1]);
     expect(rest.page.revision).toBeGreaterThan(first.page.revision);
     const exact = 'resourceVersion=2&resourceVersionMatch=Exact';
-    const old = await desk.refusal('list', { ...maps, query: exact });
+    const old = await fixture.refusal('list', { ...maps, query: exact });
     expect(old.message).toBe('The resourceVersion for the provided list is too old.');
   });
 
   it('at an exact resourceVersion returns the historical state', async () => {
     await make('a');
-    const { page } = await desk.list(maps);
+    const { page } = await fixture.list(maps);
     await make('b');
     await remove('a');
     const query = `resourceVersion=${page.revision}&resourceVersionMatch=Exact`;
-    const past = await desk.list({ ...maps, query });
+    const past = await fixture.list({ ...maps, query });
     expect([past.names, past.page.revision]).toEqual([['a'], page.revision]);
   });
 
   it('at a future resourceVersion times out with ResourceVersionTooLarge', async () => {
-    const asking = desk.refusal('list', { ...maps, query: 'resourceVersion=1000' });
-    await desk.settle();
-    desk.clock.advance(3_000);
-    const error = await asking;
+    const pending = fixture.refusal('list', { ...maps, query: 'resourceVersion=1000' });
+    await fixture.settle();
+    fixture.clock.advance(3_000);
+    const error = await pending;
     expect([error.code, error.details?.causes?.[0]?.reason]).toEqual([
       504,
       'ResourceVersionTooLarge',
@@ -148,7 +148,7 @@ describe('a list', () => {
     ['resourceVersion=0&resourceVersionMatch=Exact', 422, 'is forbidden for resourceVersion "0"'],
     ['sendInitialEvents=true', 422, 'sendInitialEvents is forbidden for list'],
   ])('rejects %s', async (query, code, message) => {
-    const error = await desk.refusal('list', { ...maps, query });
+    const error = await fixture.refusal('list', { ...maps, query });
     expect(error.code).toBe(code);
     expect(error.message).toContain(message);
   });
@@ -157,40 +157,40 @@ describe('a list', () => {
 describe('a watch', () => {
   it('without a resourceVersion starts with the existing objects', async () => {
     await make('a');
-    const log = await desk.watch(maps);
+    const log = await fixture.watch(maps);
     expect(log.lines).toEqual(['ADDED a']);
     await make('b');
     await label('a', { x: '1' });
     await remove('a');
-    await desk.settle();
+    await fixture.settle();
     expect(log.lines).toEqual(['ADDED a', 'ADDED b', 'MODIFIED a', 'DELETED a']);
-    const [gone] = log.events.slice(-1);
-    expect(gone!.object.metadata.labels).toEqual({ x: '1' });
-    expect(Number(gone!.object.metadata.resourceVersion)).toBe(
-      (await desk.store.status()).revision,
+    const [deleted] = log.events.slice(-1);
+    expect(deleted!.object.metadata.labels).toEqual({ x: '1' });
+    expect(Number(deleted!.object.metadata.resourceVersion)).toBe(
+      (await fixture.store.status()).revision,
     );
   });
 
   it('from a resourceVersion receives every later event once', async () => {
     await make('a');
-    const { page } = await desk.list(maps);
+    const { page } = await fixture.list(maps);
     await label('a', { x: '1' });
     await remove('a');
-    const log = await desk.watch({ ...maps, query: `resourceVersion=${page.revision}` });
+    const log = await fixture.watch({ ...maps, query: `resourceVersion=${page.revision}` });
     await make('b');
-    await desk.settle();
+    await fixture.settle();
     expect(log.lines).toEqual(['MODIFIED a', 'DELETED a', 'ADDED b']);
   });
 
   it('from before the cache was loaded is replayed from the store', async () => {
     await make('a');
     await label('a', { x: '1' });
-    const { revision } = await desk.store.status();
+    const { revision } = await fixture.store.status();
     await remove('a');
     // ConfigMaps have not been read yet, so the watch cache is empty.
-    const log = await desk.watch({ ...maps, query: `resourceVersion=${revision - 2}` });
+    const log = await fixture.watch({ ...maps, query: `resourceVersion=${revision - 2}` });
     await make('b');
-    await desk.settle();
+    await fixture.settle();
     for (let turn = 0; turn < 20; turn++) await new Promise((done) => setImmediate(done));
     expect(log.lines).toEqual(['ADDED a', 'MODIFIED a', 'DELETED a', 'ADDED b']);
   });
@@ -198,8 +198,8 @@ describe('a watch', () => {
   it('from before a compaction ends with 410 in the stream', async () => {
     await make('a');
     await make('b');
-    await desk.store.compact((await desk.store.status()).revision);
-    const log = await desk.watch({ ...maps, query: 'resourceVersion=1' });
+    await fixture.store.compact((await fixture.store.status()).revision);
+    const log = await fixture.watch({ ...maps, query: 'resourceVersion=1' });
     for (let turn = 0; turn < 20; turn++) await new Promise((done) => setImmediate(done));
     expect(log.lines).toEqual([
       expect.stringMatching(/^ERROR too old resource version: 1 \(\d+\)$/),
@@ -209,23 +209,23 @@ describe('a watch', () => {
   });
 
   it('with a selector sees objects enter and leave the selection', async () => {
-    const log = await desk.watch({ ...maps, query: 'labelSelector=on%3Dyes' });
+    const log = await fixture.watch({ ...maps, query: 'labelSelector=on%3Dyes' });
     await make('a', { on: 'yes' });
     await label('a', { on: 'no' });
     await label('a', { other: '1' });
     await label('a', { on: 'yes' });
     await label('a', { other: '2' });
     await remove('a');
-    await desk.settle();
+    await fixture.settle();
     expect(log.lines).toEqual(['ADDED a', 'DELETED a', 'ADDED a', 'MODIFIED a', 'DELETED a']);
     expect(log.events[1]!.object.metadata.labels).toEqual({ on: 'yes' });
   });
 
   it('of one name sees only that object', async () => {
-    const log = await desk.watch({ ...maps, query: 'fieldSelector=metadata.name%3Da' });
+    const log = await fixture.watch({ ...maps, query: 'fieldSelector=metadata.name%3Da' });
     await make('a');
     await make('b');
-    await desk.settle();
+    await fixture.settle();
     expect(log.lines).toEqual(['ADDED a']);
   });
 
@@ -233,7 +233,7 @@ describe('a watch', () => {
     await make('a');
     const query =
       'sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true';
-    const log = await desk.watch({ ...maps, query });
+    const log = await fixture.watch({ ...maps, query });
     expect(log.events.map(({ type }) => type)).toEqual(['ADDED', 'BOOKMARK']);
     expect(log.frames[1]!.endsInitialEvents).toBe(true);
     expect(log.events[1]!.object).toMatchObject({
@@ -243,38 +243,38 @@ describe('a watch', () => {
   });
 
   it('receives a bookmark every minute and one before its timeout', async () => {
-    const log = await desk.watch({
+    const log = await fixture.watch({
       ...maps,
       query: 'resourceVersion=1&allowWatchBookmarks=true&timeoutSeconds=90',
     });
     for (let turn = 0; turn < 20; turn++) await new Promise((done) => setImmediate(done));
-    desk.clock.advance(60_000);
+    fixture.clock.advance(60_000);
     expect(log.lines).toEqual(['BOOKMARK']);
-    desk.clock.advance(28_000);
+    fixture.clock.advance(28_000);
     expect(log.lines).toEqual(['BOOKMARK', 'BOOKMARK']);
   });
 
   it('shares one frame among all watchers of an event', async () => {
-    const logs = [await desk.watch(maps), await desk.watch(maps)];
+    const logs = [await fixture.watch(maps), await fixture.watch(maps)];
     await make('a');
-    await desk.settle();
+    await fixture.settle();
     expect(logs[0]!.frames[0]).toBe(logs[1]!.frames[0]);
   });
 
   it('is closed if the client does not read', async () => {
-    const reply = await desk.handle('watch', maps);
+    const reply = await fixture.handle('watch', maps);
     let ended = 0;
     if (reply.type !== 'watch') throw new Error('no watch');
     reply.start({ send: () => false, end: () => (ended += 1) });
     await make('a');
     await make('b');
-    await desk.settle();
+    await fixture.settle();
     expect(ended).toBe(1);
   });
 
   it('sends a large initial state in chunks, with backpressure', async () => {
     for (let i = 0; i < 1200; i++) await make(`m${i}`);
-    const reply = await desk.handle('watch', maps);
+    const reply = await fixture.handle('watch', maps);
     if (reply.type !== 'watch') throw new Error('no watch');
     const names: string[] = [];
     const waits: (() => void)[] = [];
@@ -288,7 +288,7 @@ describe('a watch', () => {
     });
     expect(names.length).toBeLessThan(1000);
     await make('live');
-    await desk.settle();
+    await fixture.settle();
     while (names.length < 1201) {
       waits.shift()?.();
       await new Promise((done) => setImmediate(done));
@@ -300,7 +300,7 @@ describe('a watch', () => {
     ['sendInitialEvents=true', 'sendInitialEvents requires setting resourceVersionMatch'],
     ['resourceVersionMatch=NotOlderThan', 'forbidden for watch unless sendInitialEvents'],
   ])('rejects %s', async (query, message) => {
-    const error = await desk.refusal('watch', { ...maps, query });
+    const error = await fixture.refusal('watch', { ...maps, query });
     expect(error.code).toBe(422);
     expect(error.message).toContain(message);
   });

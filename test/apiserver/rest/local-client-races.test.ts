@@ -2,18 +2,18 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };
 
-let desk: Desk;
+let fixture: RestFixture;
 let client: LocalClient;
 beforeEach(async () => {
-  desk = await new Desk().open();
-  client = localClient(desk.deps, alice);
+  fixture = await new RestFixture().open();
+  client = localClient(fixture.deps, alice);
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 describe('writes of one object', () => {
   it('all succeed under high concurrency', async () => {
@@ -60,15 +60,15 @@ describe('writes of one object', () => {
     });
     while (!done.signal.aborted) {
       await new Promise(setImmediate);
-      desk.clock.advance(1);
+      fixture.clock.advance(1);
     }
     expect((await changes).map(({ metadata }) => metadata.name)).toEqual(['a', 'a']);
   });
 
   it('are aborted by their signal, even while queued', async () => {
     const object = await client.create(map('a', { count: '0' }));
-    const over = new AbortController();
-    const { signal } = over;
+    const abortController = new AbortController();
+    const { signal } = abortController;
     const others = Array.from({ length: 9 }, (_, index) =>
       client.patch(object, { data: { count: String(index) } }),
     );
@@ -76,9 +76,9 @@ describe('writes of one object', () => {
       client.patch(object, { data: { late: 'yes' } }, { signal }),
       client.change<typeof object>(object, ({ data }) => void (data['late'] = 'yes'), { signal }),
     ];
-    over.abort(new Error('enough'));
+    abortController.abort(new Error('enough'));
     // Safe because the reason was set above.
-    const rejected = { status: 'rejected', reason: over.signal.reason as Error };
+    const rejected = { status: 'rejected', reason: abortController.signal.reason as Error };
     expect(await Promise.allSettled(late)).toEqual([rejected, rejected]);
     await Promise.all(others);
     await expect(client.get(object, { signal })).rejects.toThrow('enough');

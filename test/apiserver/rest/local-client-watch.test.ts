@@ -1,20 +1,20 @@
 // Checks that a local client watch runs until its signal aborts and misses no events.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { follow } from '../../../apiserver/rest/local-watch.js';
+import { iterateWatch } from '../../../apiserver/rest/local-watch.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };
 
-let desk: Desk;
+let fixture: RestFixture;
 let client: LocalClient;
 beforeEach(async () => {
-  desk = await new Desk().open();
-  client = localClient(desk.deps, alice);
+  fixture = await new RestFixture().open();
+  client = localClient(fixture.deps, alice);
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 describe('a watch', () => {
   it('stays open for a consumer that always lags by a few events', async () => {
@@ -23,10 +23,10 @@ describe('a watch', () => {
       object: { bytes: Buffer.from('{}') },
       frames: new Map(),
     } as const;
-    let isTaken = true;
+    let isAccepted = true;
     let send = (): void => undefined;
-    const events = follow((sink) => {
-      send = () => (isTaken &&= sink.send([event]));
+    const events = iterateWatch((sink) => {
+      send = () => (isAccepted &&= sink.send([event]));
       return () => undefined;
     }, undefined);
     const first = events.next();
@@ -37,18 +37,20 @@ describe('a watch', () => {
       await events.next();
       send();
     }
-    expect(isTaken).toBe(true);
+    expect(isAccepted).toBe(true);
   });
 
   it('yields existing objects and later changes until it is aborted', async () => {
-    const over = new AbortController();
+    const abortController = new AbortController();
     await client.create(map('a'));
     const seen: string[] = [];
-    for await (const { type, object } of client.watch(configMaps, { signal: over.signal })) {
+    for await (const { type, object } of client.watch(configMaps, {
+      signal: abortController.signal,
+    })) {
       seen.push(`${type} ${object.metadata.name}`);
       if (seen.length === 1) await client.create(map('b'));
       if (seen.length === 2) await client.delete(map('a'));
-      if (seen.length === 3) over.abort();
+      if (seen.length === 3) abortController.abort();
     }
     expect(seen).toEqual(['ADDED a', 'ADDED b', 'DELETED a']);
   });
@@ -65,7 +67,7 @@ describe('a watch', () => {
 
   it('fails with 410 if its resourceVersion has been compacted', async () => {
     await client.create(map('a'));
-    await desk.store.compact((await desk.store.status()).revision);
+    await fixture.store.compact((await fixture.store.status()).revision);
     const events = client.watch(configMaps, { resourceVersion: '1' });
     await expect(events[Symbol.asyncIterator]().next()).rejects.toMatchObject({
       code: 410,

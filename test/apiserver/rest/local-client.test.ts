@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };
@@ -14,13 +14,13 @@ const pod = {
   spec: { containers: [{ name: 'web', image: 'web:1' }] },
 };
 
-let desk: Desk;
+let fixture: RestFixture;
 let client: LocalClient;
 beforeEach(async () => {
-  desk = await new Desk().open();
-  client = localClient(desk.deps, alice);
+  fixture = await new RestFixture().open();
+  client = localClient(fixture.deps, alice);
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 describe('objects', () => {
   it('are created in `default`, with defaults and ownership, and read back', async () => {
@@ -33,26 +33,26 @@ describe('objects', () => {
   });
 
   it('require a name for get, delete and patch', async () => {
-    for (const answer of [
+    for (const response of [
       client.get(configMaps),
       client.delete(configMaps),
       client.patch(configMaps, {}),
     ])
-      await expect(answer).rejects.toMatchObject({
+      await expect(response).rejects.toMatchObject({
         code: 400,
         message: 'resource name may not be empty',
       });
   });
 
   it('are copied, so that the caller and the server never share them', async () => {
-    const given = map('a', { x: '1' });
-    const before = structuredClone(given);
-    const creating = client.create(given);
-    given.data['x'] = 'changed while it is sent';
+    const input = map('a', { x: '1' });
+    const before = structuredClone(input);
+    const creating = client.create(input);
+    input.data['x'] = 'changed while it is sent';
     const created = await creating;
     expect(created.data).toEqual(before.data);
     created.data['x'] = 'changed by its owner';
-    expect((await client.get<typeof given>(created)).data).toEqual(before.data);
+    expect((await client.get<typeof input>(created)).data).toEqual(before.data);
   });
 
   it('may contain Date values and undefined properties', async () => {
@@ -127,12 +127,12 @@ describe('objects', () => {
     // Safe because JavaScript callers can pass any value.
     const wrong = (value: unknown) => value as typeof configMaps;
     const expected = 'expected an object with apiVersion and kind';
-    for (const answer of [
+    for (const response of [
       client.list(wrong({ kind: 'Pod' })),
       client.get(wrong('Pod')),
       client.create(wrong(undefined)),
     ])
-      await expect(answer).rejects.toMatchObject({
+      await expect(response).rejects.toMatchObject({
         code: 400,
         message: expect.stringContaining(expected),
       });
@@ -189,8 +189,8 @@ describe('lists', () => {
   });
 
   it('are deleted with deleteCollection', async () => {
-    const gone = await client.deleteCollection(configMaps, { labelSelector: 'odd=true' });
-    expect(gone.items).toHaveLength(2);
+    const deleted = await client.deleteCollection(configMaps, { labelSelector: 'odd=true' });
+    expect(deleted.items).toHaveLength(2);
     expect((await client.list(configMaps)).items).toHaveLength(1);
   });
 });
@@ -202,8 +202,8 @@ describe('subresources', () => {
     const { status } = await client.subresource(pod, 'status').update(running);
     expect(status).toMatchObject({ phase: 'Running' });
     const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'web' } };
-    const answer = await client.subresource(pod, 'eviction').create(eviction);
-    expect(answer).toMatchObject({ kind: 'Status', status: 'Success' });
+    const response = await client.subresource(pod, 'eviction').create(eviction);
+    expect(response).toMatchObject({ kind: 'Status', status: 'Success' });
   });
 });
 
@@ -227,7 +227,7 @@ describe('errors', () => {
     const authorizer: Authorizer = {
       authorize: ({ verb }) => ({ allowed: verb === 'get', reason: '' }),
     };
-    const reader = localClient({ ...desk.deps, authorizer }, alice);
+    const reader = localClient({ ...fixture.deps, authorizer }, alice);
     await expect(reader.create(map('a'))).rejects.toMatchObject({
       code: 403,
       message:
@@ -236,9 +236,9 @@ describe('errors', () => {
   });
 
   it('for a circular object have status 400', async () => {
-    const circle: Record<string, unknown> = { ...map('a') };
-    circle['data'] = circle;
-    await expect(client.create(circle)).rejects.toMatchObject({ code: 400 });
+    const circular: Record<string, unknown> = { ...map('a') };
+    circular['data'] = circular;
+    await expect(client.create(circular)).rejects.toMatchObject({ code: 400 });
   });
 
   it('for an unknown field occur only with Strict validation; the default is a warning', async () => {

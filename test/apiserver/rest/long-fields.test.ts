@@ -2,13 +2,13 @@
 // it must use bounded memory.
 import { expect, it } from '@jest/globals';
 import { invalid } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { refuseInvalid } from '../../../apiserver/rest/validate.js';
+import { throwIfInvalid } from '../../../apiserver/rest/validate.js';
 
 it('deduplicates 4,000 errors under a 1 MB field name without formatting all of them', () => {
   const long = 'x'.repeat(1_000_000);
   const errors = Array.from({ length: 4_000 }, (_, i) => invalid(`${long}[${i}]`, i, 'wrong'));
   const object = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'a' } };
   expect(() => {
-    refuseInvalid({ group: 'example.com', kind: 'Widget' }, object, errors);
+    throwIfInvalid({ group: 'example.com', kind: 'Widget' }, object, errors);
   }).toThrow('is invalid');
 });

@@ -2,7 +2,7 @@
 // sizes.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { compile } from '../../../apiserver/cel/environment.js';
-import { GoPattern, MatchSteps } from '../../../apiserver/schema/regex/re2.js';
+import { GoPattern, MatchBudget } from '../../../apiserver/schema/regex/re2.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
@@ -12,7 +12,7 @@ const marked = `https://a${'\u0301\u0316'.repeat(250_000)}/`;
 /** Creates a custom resource with one string field that is validated by `schema`. */
 async function create(schema: object, text: string): Promise<unknown> {
   const openAPIV3Schema = { type: 'object', properties: { text: { type: 'string', ...schema } } };
-  const definition = {
+  const crd = {
     ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
     metadata: { name: 'tests.example.com' },
     spec: {
@@ -20,22 +20,22 @@ async function create(schema: object, text: string): Promise<unknown> {
       versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
     },
   };
-  await cluster.client().create(definition);
-  await cluster.until(definition, (found) =>
+  await cluster.client().create(crd);
+  await cluster.until(crd, (found) =>
     JSON.stringify(found).includes('"reason":"InitialNamesAccepted"'),
   );
   const object = { apiVersion: 'example.com/v1', kind: 'Test', metadata: { name: 'a' } };
   return cluster.client().create({ ...object, text });
 }
 
-const ruled = (rule: string) => ({ 'x-kubernetes-validations': [{ rule }] });
+const withRule = (rule: string) => ({ 'x-kubernetes-validations': [{ rule }] });
 
 it('CEL trim() handles a long run of inner whitespace', async () => {
-  await create(ruled('self.trim().size() == 1000002'), ` \u0085x${' '.repeat(1e6)}\ufeff\n`);
+  await create(withRule('self.trim().size() == 1000002'), ` \u0085x${' '.repeat(1e6)}\ufeff\n`);
 });
 
 it('CEL double() rejects a long digit string with an invalid suffix', async () => {
-  const made = create(ruled('double(self) > 0.0'), `${'1'.repeat(500_000)}!`);
+  const made = create(withRule('double(self) > 0.0'), `${'1'.repeat(500_000)}!`);
   await expect(made).rejects.toMatchObject({ code: 422 });
 });
 
@@ -70,5 +70,5 @@ it('the CEL parser rejects many unterminated string literals', () => {
 
 it('a pattern with thousands of distinct characters exhausts the match budget', () => {
   const text = String.fromCodePoint(...Array.from({ length: 9_000 }, (_, at) => 0x4e00 + at));
-  expect(new GoPattern(text).matches(text, new MatchSteps())).toBeUndefined();
+  expect(new GoPattern(text).matches(text, new MatchBudget())).toBeUndefined();
 });

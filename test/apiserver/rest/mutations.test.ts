@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
-import { Desk, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
 
 type Value = null | boolean | number | string | Value[] | { [key: string]: Value };
 
@@ -33,7 +33,7 @@ const metadata: Value = {
 };
 const template: Value = { metadata: { labels: { app: 'web' } }, spec: podSpec };
 
-const manifests: readonly (Ask & { body: Value })[] = [
+const manifests: readonly (TestRequest & { body: Value })[] = [
   { resource: 'pods', body: { apiVersion: 'v1', kind: 'Pod', metadata, spec: podSpec } },
   {
     resource: 'services',
@@ -101,19 +101,19 @@ const manifests: readonly (Ask & { body: Value })[] = [
 ];
 
 /** Replaces the value that `path` selects with `junk`, or adds `junk` to it. */
-function damage(value: Value, path: readonly number[], junk: Value): Value {
+function mutate(value: Value, path: readonly number[], junk: Value): Value {
   const [step = 0, ...rest] = path;
   if (Array.isArray(value)) {
     if (value.length === 0 || path.length === 0) return junk;
     const at = step % value.length;
-    return value.map((item, index) => (index === at ? damage(item, rest, junk) : item));
+    return value.map((item, index) => (index === at ? mutate(item, rest, junk) : item));
   }
   if (typeof value !== 'object' || value === null) return junk;
   const keys = Object.keys(value);
   if (path.length === 0) return step % 2 === 0 ? junk : { ...value, extra: junk };
   const key = keys[step % Math.max(keys.length, 1)];
   if (key === undefined) return { extra: junk };
-  return { ...value, [key]: damage(value[key] ?? null, rest, junk) };
+  return { ...value, [key]: mutate(value[key] ?? null, rest, junk) };
 }
 
 const junk = fc.oneof(
@@ -136,15 +136,15 @@ const junk = fc.oneof(
 );
 
 describe('a mutated manifest', () => {
-  let desk: Desk;
+  let fixture: RestFixture;
   beforeAll(async () => {
-    desk = await new Desk().open();
+    fixture = await new RestFixture().open();
   });
-  afterAll(() => desk.close());
+  afterAll(() => fixture.close());
 
-  const attempt = async (verb: Verb, ask: Ask): Promise<string | undefined> => {
+  const attempt = async (verb: Verb, target: TestRequest): Promise<string | undefined> => {
     try {
-      const { object } = await desk.ask(verb, ask);
+      const { object } = await fixture.request(verb, target);
       return object.metadata.name;
     } catch (error) {
       // Any error other than an ApiError fails the test.
@@ -160,36 +160,38 @@ describe('a mutated manifest', () => {
       fc.asyncProperty(
         fc.nat(),
         fc.array(fc.tuple(steps, junk), { minLength: 1, maxLength: 3 }),
-        async (pick, harm) => {
+        async (pick, mutations) => {
           const manifest = manifests[pick % manifests.length]!;
-          const ask = {
+          const target = {
             resource: manifest.resource,
             ...(manifest.group === undefined ? {} : { group: manifest.group }),
           };
-          const body = harm.reduce<Value>(
-            (value, [path, what]) => damage(value, path, what),
+          const body = mutations.reduce<Value>(
+            (value, [path, what]) => mutate(value, path, what),
             manifest.body,
           );
-          const name = await attempt('create', { ...ask, body });
+          const name = await attempt('create', { ...target, body });
           if (name !== undefined) {
-            expect((await desk.get({ ...ask, name })).metadata.name).toBe(name);
+            expect((await fixture.get({ ...target, name })).metadata.name).toBe(name);
           }
-          await desk.ask('create', { ...ask, body: manifest.body }).catch(() => undefined);
+          await fixture
+            .request('create', { ...target, body: manifest.body })
+            .catch(() => undefined);
           for (const contentType of [
             'application/merge-patch+json',
             'application/strategic-merge-patch+json',
           ]) {
-            await attempt('patch', { ...ask, name: 'x', body, contentType });
+            await attempt('patch', { ...target, name: 'x', body, contentType });
           }
-          await attempt('update', { ...ask, name: 'x', body });
+          await attempt('update', { ...target, name: 'x', body });
           for (const stored of new Set([name ?? 'x', 'x'])) {
             await attempt('patch', {
-              ...ask,
+              ...target,
               name: stored,
               body: [{ op: 'remove', path: '/metadata/finalizers' }],
               contentType: 'application/json-patch+json',
             });
-            await attempt('delete', { ...ask, name: stored, query: 'gracePeriodSeconds=0' });
+            await attempt('delete', { ...target, name: stored, query: 'gracePeriodSeconds=0' });
           }
         },
       ),

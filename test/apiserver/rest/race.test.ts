@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { Desk, type Answer, type WatchLog } from '../../support/rest-fixture.js';
+import { RestFixture, type TestResponse, type WatchLog } from '../../support/rest-fixture.js';
 
 const maps = { resource: 'configmaps' };
 const names = ['a', 'b', 'c', 'd', 'e', 'f'];
@@ -13,20 +13,20 @@ function generator(seed: number): (below: number) => number {
   };
 }
 
-async function write(desk: Desk, pick: (below: number) => number): Promise<void> {
+async function write(fixture: RestFixture, pick: (below: number) => number): Promise<void> {
   const name = names[pick(names.length)]!;
   const labels = { on: pick(2) === 0 ? 'yes' : 'no', n: String(pick(1000)) };
   const body = { metadata: { name, labels } };
   try {
     switch (pick(4)) {
       case 0:
-        await desk.ask('delete', { ...maps, name });
+        await fixture.request('delete', { ...maps, name });
         return;
       case 1:
-        await desk.create({ ...maps, body });
+        await fixture.create({ ...maps, body });
         return;
       default:
-        await desk.ask('patch', {
+        await fixture.request('patch', {
           ...maps,
           name,
           body,
@@ -39,11 +39,11 @@ async function write(desk: Desk, pick: (below: number) => number): Promise<void>
 }
 
 /** Replays watch events over a list result, as a client does. Fails on an out-of-order event. */
-function follow(
-  listed: readonly Answer['object'][],
+function replayEvents(
+  listed: readonly TestResponse['object'][],
   log: WatchLog,
   from: number,
-): Map<string | undefined, Answer['object']> {
+): Map<string | undefined, TestResponse['object']> {
   const known = new Map(listed.map((item) => [item.metadata.name, item]));
   let last = from;
   for (const { type, object } of log.events) {
@@ -62,30 +62,34 @@ function follow(
 
 describe('list and watch under concurrent writes', () => {
   it.each([1, 2, 3, 4, 5])('see every event exactly once (seed %i)', async (seed) => {
-    const desk = await new Desk().open();
+    const fixture = await new RestFixture().open();
     const pick = generator(seed);
-    const clients: { listed: Answer['object'][]; from: number; log: WatchLog; query: string }[] =
-      [];
+    const clients: {
+      listed: TestResponse['object'][];
+      from: number;
+      log: WatchLog;
+      query: string;
+    }[] = [];
     let left = 400;
     const writer = async (): Promise<void> => {
-      while (left-- > 0) await write(desk, pick);
+      while (left-- > 0) await write(fixture, pick);
     };
     const reader = async (query: string): Promise<void> => {
       for (let round = 0; round < 15; round++) {
-        const { items, page } = await desk.list({ ...maps, query });
+        const { items, page } = await fixture.list({ ...maps, query });
         for (let turn = pick(4); turn > 0; turn--) await new Promise((done) => setImmediate(done));
         const since = `${query}&resourceVersion=${page.revision}`;
-        const log = await desk.watch({ ...maps, query: since });
+        const log = await fixture.watch({ ...maps, query: since });
         clients.push({ listed: items, from: page.revision, log, query });
       }
     };
     await Promise.all([writer(), writer(), writer(), reader(''), reader('labelSelector=on%3Dyes')]);
-    await desk.settle();
+    await fixture.settle();
     for (const { listed, from, log, query } of clients) {
-      const { items } = await desk.list({ ...maps, query });
-      const truth = new Map(items.map((item) => [item.metadata.name, item]));
-      expect(follow(listed, log, from)).toEqual(truth);
+      const { items } = await fixture.list({ ...maps, query });
+      const expected = new Map(items.map((item) => [item.metadata.name, item]));
+      expect(replayEvents(listed, log, from)).toEqual(expected);
     }
-    await desk.close();
+    await fixture.close();
   });
 });

@@ -2,17 +2,17 @@
 // allows it.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeAll(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
-const store = (ask: Ask, body: JsonObject, name: string): Promise<void> =>
-  storeAsIs(desk, ask, body, name);
+const store = (target: TestRequest, body: JsonObject, name: string): Promise<void> =>
+  storeAsIs(fixture, target, body, name);
 
 const merge = { contentType: 'application/merge-patch+json' };
 const label = { metadata: { labels: { changed: 'yes' } } };
@@ -67,7 +67,7 @@ const hooks = {
 const budgets = { group: 'policy', resource: 'poddisruptionbudgets' };
 
 describe('an update may keep an existing invalid value in', () => {
-  it.each<[string, Ask, JsonObject, JsonObject]>([
+  it.each<[string, TestRequest, JsonObject, JsonObject]>([
     [
       'a label in a pod affinity',
       { resource: 'pods' },
@@ -171,25 +171,27 @@ describe('an update may keep an existing invalid value in', () => {
       { webhooks: [hook, hook] },
       { webhooks: [{ ...hook, matchConditions: [{ name: 'a', expression: 'other' }] }] },
     ],
-  ])('%s', async (_what, ask, body, worse) => {
+  ])('%s', async (_what, target, body, worse) => {
     // Safe because the test table defines these bodies.
     const name = (body['metadata'] as KubeObject['metadata'] | undefined)?.name ?? 'old';
     const whole = { metadata: { name: `${name}x` }, ...body };
-    expect((await desk.refusal('create', { ...ask, body: whole })).code).toBe(422);
-    await store(ask, body, name);
-    const changed = await desk.ask('patch', { ...ask, ...merge, name, body: label });
+    expect((await fixture.refusal('create', { ...target, body: whole })).code).toBe(422);
+    await store(target, body, name);
+    const changed = await fixture.request('patch', { ...target, ...merge, name, body: label });
     expect(changed.object.metadata.labels).toEqual({ changed: 'yes' });
-    expect((await desk.refusal('patch', { ...ask, ...merge, name, body: worse })).code).toBe(422);
+    expect((await fixture.refusal('patch', { ...target, ...merge, name, body: worse })).code).toBe(
+      422,
+    );
   });
 });
 
 it('validates only the status at /status, and everything except the status otherwise', async () => {
-  const ask = { group: 'apps', resource: 'deployments', name: 'both' };
+  const target = { group: 'apps', resource: 'deployments', name: 'both' };
   const spec = { ...byLabel, minReadySeconds: -1 };
-  await store(ask, { spec, status: { replicas: -1 } }, 'both');
-  const refused = await desk.refusal('patch', { ...ask, ...merge, body: label });
-  expect(refused.message).toContain('spec.minReadySeconds');
-  expect(refused.message).not.toContain('status');
+  await store(target, { spec, status: { replicas: -1 } }, 'both');
+  const error = await fixture.refusal('patch', { ...target, ...merge, body: label });
+  expect(error.message).toContain('spec.minReadySeconds');
+  expect(error.message).not.toContain('status');
   const status = { status: { replicas: 1 } };
-  await desk.ask('patch', { ...ask, ...merge, subresource: 'status', body: status });
+  await fixture.request('patch', { ...target, ...merge, subresource: 'status', body: status });
 });

@@ -1,12 +1,12 @@
 // The expected results are those of kube-apiserver 1.34.3.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeAll(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 describe('a whole number written as a float', () => {
   const pod = (spec: string, container = '') => ({
@@ -30,16 +30,18 @@ describe('a whole number written as a float', () => {
       '80.0 into Go struct field TCPSocketAction.spec.containers.livenessProbe.tcpSocket.port of type int32',
     ],
   ])('is rejected in an integer field (%#)', async (request, message) => {
-    expect(await desk.refusal('create', request)).toMatchObject({
+    expect(await fixture.refusal('create', request)).toMatchObject({
       code: 400,
       message: `Pod in version "v1" cannot be handled as a Pod: json: cannot unmarshal number ${message}`,
     });
   });
 
   it('is accepted in YAML, in a quantity and in an unknown field', async () => {
-    const fromYaml = await desk.create({ ...pod(grace), contentType: 'application/yaml' });
+    const fromYaml = await fixture.create({ ...pod(grace), contentType: 'application/yaml' });
     expect(fromYaml).toHaveProperty('spec.terminationGracePeriodSeconds', 45);
-    const limited = await desk.create(pod('"other":1.0,', '"resources":{"limits":{"cpu":1.0}},'));
+    const limited = await fixture.create(
+      pod('"other":1.0,', '"resources":{"limits":{"cpu":1.0}},'),
+    );
     expect(limited).toHaveProperty('spec.containers.0.resources.limits.cpu', '1');
   });
 });
@@ -56,7 +58,7 @@ describe('a byte field given as an array', () => {
     [[], ''],
     [[null, 1], 'AAE='],
   ])('%j is stored as %j', async (bytes, base64) => {
-    expect((await desk.create(secret(bytes)))['data']).toEqual({ a: base64 });
+    expect((await fixture.create(secret(bytes)))['data']).toEqual({ a: base64 });
   });
 
   it.each([
@@ -66,7 +68,7 @@ describe('a byte field given as an array', () => {
     [['a'], 'string'],
     [[[1]], 'array'],
   ])('%j is rejected', async (bytes, found) => {
-    expect((await desk.refusal('create', secret(bytes))).message).toContain(
+    expect((await fixture.refusal('create', secret(bytes))).message).toContain(
       `cannot unmarshal ${found} into Go struct field Secret.data of type uint8`,
     );
   });

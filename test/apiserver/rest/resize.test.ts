@@ -1,9 +1,9 @@
 // Tests pods/resize, which changes CPU and memory in place and rejects other changes with the
 // messages of kube-apiserver.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { checkPodResize } from '../../../apiserver/kinds/core/pod/resize.js';
+import { validatePodResize } from '../../../apiserver/kinds/core/pod/resize.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk, type Answer, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, type TestResponse, type TestRequest } from '../../support/rest-fixture.js';
 
 const half = { cpu: '500m', memory: '64Mi' };
 const double = { cpu: '1', memory: '128Mi' };
@@ -11,17 +11,17 @@ const web = { name: 'web', image: 'nginx:1', resources: { requests: half, limits
 const fixed = { requests: double, limits: double };
 const sidecar = { name: 'logs', image: 'logs:1', restartPolicy: 'Always', resources: fixed };
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeEach(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
   await make('p', { containers: [web], initContainers: [sidecar] });
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 const make = (name: string, spec: JsonObject, metadata: object = {}): Promise<unknown> =>
-  desk.create({ resource: 'pods', body: { metadata: { name, ...metadata }, spec } });
+  fixture.create({ resource: 'pods', body: { metadata: { name, ...metadata }, spec } });
 
-const resize = (spec: JsonObject, name = 'p', more: object = {}): Ask => ({
+const resize = (spec: JsonObject, name = 'p', more: object = {}): TestRequest => ({
   resource: 'pods',
   name,
   subresource: 'resize',
@@ -29,14 +29,17 @@ const resize = (spec: JsonObject, name = 'p', more: object = {}): Ask => ({
   contentType: 'application/merge-patch+json',
 });
 
-const containersOf = ({ object }: Answer): JsonObject[] =>
+const containersOf = ({ object }: TestResponse): JsonObject[] =>
   (object['spec'] as JsonObject)['containers'] as JsonObject[]; // Safe because the object is a Pod.
 
 describe('a resize', () => {
   it('changes requests and limits, but not the image or labels', async () => {
     const resources = { requests: { ...half, cpu: '750m' }, limits: double };
     const spec = { containers: [{ ...web, image: 'other:1', resources }] };
-    const done = await desk.ask('patch', resize(spec, 'p', { metadata: { labels: { a: 'b' } } }));
+    const done = await fixture.request(
+      'patch',
+      resize(spec, 'p', { metadata: { labels: { a: 'b' } } }),
+    );
     expect(containersOf(done)).toMatchObject([{ image: 'nginx:1', resources }]);
     expect(done.object.metadata.labels).toBeUndefined();
     expect(done.object.metadata.generation).toBe(2);
@@ -86,20 +89,20 @@ describe('a resize', () => {
       'spec: Forbidden: only cpu and memory resources are mutable',
     ],
   ])('is rejected with %s', async (_what, spec, message) => {
-    const refused = await desk.refusal('patch', resize(spec));
-    expect([refused.code, refused.message]).toEqual([422, expect.stringContaining(message)]);
+    const error = await fixture.refusal('patch', resize(spec));
+    expect([error.code, error.message]).toEqual([422, expect.stringContaining(message)]);
   });
 
   it('is rejected for static Pods and on nodes without resize support', async () => {
     const annotations = { 'kubernetes.io/config.mirror': 'x' };
     await make('static', { containers: [web], nodeName: 'n' }, { annotations });
     const containers = [{ ...web, resources: { requests: half, limits: { ...double, cpu: '2' } } }];
-    const refused = await desk.refusal('patch', resize({ containers }, 'static'));
-    expect(refused.message).toContain('[]: Forbidden: static pods cannot be resized');
+    const error = await fixture.refusal('patch', resize({ containers }, 'static'));
+    expect(error.message).toContain('[]: Forbidden: static pods cannot be resized');
     const running = { name: 'web', image: 'nginx:1', imageID: '', ready: true, restartCount: 0 };
     const status = { containerStatuses: [{ ...running, state: { running: {} } }] };
-    await desk.ask('patch', { ...resize({}), subresource: 'status', body: { status } });
-    const old = await desk.refusal('patch', resize({ containers }));
+    await fixture.request('patch', { ...resize({}), subresource: 'status', body: { status } });
+    const old = await fixture.refusal('patch', resize({ containers }));
     expect(old.message).toContain(
       'spec: Forbidden: Pod running on node without support for resize',
     );
@@ -108,7 +111,7 @@ describe('a resize', () => {
 
 describe('resize validation', () => {
   const init = (name: string, more: object = {}): JsonObject => ({ ...web, name, ...more });
-  const whole = { resources: { requests: half, limits: { cpu: '4', memory: '1Gi' } } };
+  const podLevel = { resources: { requests: half, limits: { cpu: '4', memory: '1Gi' } } };
   const huge = { 'hugepages-2Mi': '2Mi' };
   const stored = { ...double, 'ephemeral-storage': '1Gi' };
 
@@ -145,7 +148,7 @@ describe('resize validation', () => {
     ],
     [
       'reports errors in pod-level resources',
-      { containers: [{ name: 'web', image: 'nginx:1' }], ...whole },
+      { containers: [{ name: 'web', image: 'nginx:1' }], ...podLevel },
       { resources: { requests: { cpu: null, ...huge }, limits: { cpu: null, ...huge } } },
       [
         'spec.resources.requests: Forbidden: pod-level resource requests cannot be removed',
@@ -155,14 +158,14 @@ describe('resize validation', () => {
     ],
     [
       'rejects removing pod-level resources',
-      { containers: [web], ...whole },
+      { containers: [web], ...podLevel },
       { resources: null },
       ['spec.resources: Forbidden: pod-level resources cannot be removed'],
     ],
   ])('%s', async (_what, before, changes, errors) => {
     await make('q', before);
-    const refused = await desk.refusal('patch', resize(changes, 'q'));
-    expect(refused.details?.causes?.map(({ field, message }) => `${field}: ${message}`)).toEqual(
+    const error = await fixture.refusal('patch', resize(changes, 'q'));
+    expect(error.details?.causes?.map(({ field, message }) => `${field}: ${message}`)).toEqual(
       errors,
     );
   });
@@ -174,7 +177,10 @@ it('rejects resizing a stored init container whose resize policy is RestartConta
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p' } },
     spec: { containers: [web], initContainers: [{ ...web, name: 'i', resizePolicy, resources }] },
   });
-  const errors = checkPodResize(podWith({ requests: half, limits: fixed.limits }), podWith(fixed));
+  const errors = validatePodResize(
+    podWith({ requests: half, limits: fixed.limits }),
+    podWith(fixed),
+  );
   expect(errors.map(({ message }) => message)).toContain(
     'Forbidden: non-sidecar init containers with a resize policy of RestartContainer cannot be resized',
   );

@@ -2,14 +2,14 @@
 // thousandth and rounded `0.6Gi` to whole bytes.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeAll(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterAll(() => desk.close());
+afterAll(() => fixture.close());
 
 /** The stored form of `0.6Gi`. */
 const stored = '644245095';
@@ -48,7 +48,7 @@ const set = (storage: string): JsonObject => ({
   ],
 });
 
-it.each<[string, Ask, (amount: string) => JsonObject, JsonObject]>([
+it.each<[string, TestRequest, (quantity: string) => JsonObject, JsonObject]>([
   [
     'a Pod',
     { resource: 'pods' },
@@ -69,23 +69,29 @@ it.each<[string, Ask, (amount: string) => JsonObject, JsonObject]>([
   ['a StatefulSet', { group: 'apps', resource: 'statefulsets' }, set, {}],
 ])(
   '%s with a legacy quantity can be updated and patched with the original value',
-  async (_what, ask, specWith, status) => {
+  async (_what, target, specWith, status) => {
     const name = 'rounded';
-    await storeAsIs(desk, ask, { spec: specWith(stored), status }, name);
-    const patch = { ...ask, ...merge, name };
-    const changed = await desk.ask('patch', { ...patch, body: label });
+    await storeAsIs(fixture, target, { spec: specWith(stored), status }, name);
+    const patch = { ...target, ...merge, name };
+    const changed = await fixture.request('patch', { ...patch, body: label });
     expect(changed.object.metadata.labels).toEqual({ changed: 'yes' });
     const less = { spec: specWith('0.5Gi') };
-    expect((await desk.refusal('patch', { ...patch, body: less })).code).toBe(422);
-    const { object } = await desk.ask('patch', { ...patch, body: { spec: specWith('0.6Gi') } });
+    expect((await fixture.refusal('patch', { ...patch, body: less })).code).toBe(422);
+    const { object } = await fixture.request('patch', {
+      ...patch,
+      body: { spec: specWith('0.6Gi') },
+    });
     expect(JSON.stringify(object['spec'])).toContain('"644245094400m"');
   },
 );
 
 it('does not compare a string field as a quantity', async () => {
-  const ask = { resource: 'configmaps', name: 'fixed' };
-  const metadata = { name: ask.name };
-  await desk.ask('create', { ...ask, body: { metadata, immutable: true, data: { a: '1000u' } } });
-  const patch = { ...ask, ...merge, body: { data: { a: '1m' } } };
-  expect((await desk.refusal('patch', patch)).code).toBe(422);
+  const target = { resource: 'configmaps', name: 'fixed' };
+  const metadata = { name: target.name };
+  await fixture.request('create', {
+    ...target,
+    body: { metadata, immutable: true, data: { a: '1000u' } },
+  });
+  const patch = { ...target, ...merge, body: { data: { a: '1m' } } };
+  expect((await fixture.refusal('patch', patch)).code).toBe(422);
 });

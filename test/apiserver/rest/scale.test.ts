@@ -1,20 +1,20 @@
 // Tests the scale subresource of workloads.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Desk, type Ask } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
 
 const merge = 'application/merge-patch+json';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeEach(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 describe('/scale', () => {
   const deployments = { resource: 'deployments', group: 'apps' };
   const scale = { ...deployments, name: 'web', subresource: 'scale' };
   beforeEach(async () => {
-    await desk.create({
+    await fixture.create({
       ...deployments,
       body: {
         metadata: { name: 'web' },
@@ -31,7 +31,7 @@ describe('/scale', () => {
   });
 
   it('returns a Scale with the selector as a string', async () => {
-    const object = await desk.get(scale);
+    const object = await fixture.get(scale);
     expect(object).toMatchObject({
       kind: 'Scale',
       apiVersion: 'autoscaling/v1',
@@ -43,23 +43,28 @@ describe('/scale', () => {
 
   it('rejects a patch that produces an invalid Scale with 422', async () => {
     const body = { spec: { replicas: 'many' } };
-    await expect(desk.ask('patch', { ...scale, body, contentType: merge })).rejects.toMatchObject({
+    await expect(
+      fixture.request('patch', { ...scale, body, contentType: merge }),
+    ).rejects.toMatchObject({
       code: 422,
       message: expect.stringContaining('patch: Invalid value'),
     });
   });
 
   it('updates the replicas of the parent through PUT and PATCH', async () => {
-    const current = await desk.get(scale);
-    const put = await desk.ask('update', { ...scale, body: { ...current, spec: { replicas: 5 } } });
+    const current = await fixture.get(scale);
+    const put = await fixture.request('update', {
+      ...scale,
+      body: { ...current, spec: { replicas: 5 } },
+    });
     expect(put.object['spec']).toEqual({ replicas: 5 });
     const body = { spec: { replicas: 7 } };
-    await desk.ask('patch', { ...scale, body, contentType: merge });
-    const parent = await desk.get({ ...deployments, name: 'web' });
+    await fixture.request('patch', { ...scale, body, contentType: merge });
+    const parent = await fixture.get({ ...deployments, name: 'web' });
     expect([parent['spec'], parent.metadata.generation]).toMatchObject([{ replicas: 7 }, 3]);
-    const stale = await desk.refusal('update', { ...scale, body: current });
+    const stale = await fixture.refusal('update', { ...scale, body: current });
     expect(stale.code).toBe(409);
-    const negative = await desk.refusal('patch', {
+    const negative = await fixture.refusal('patch', {
       ...scale,
       body: { spec: { replicas: -1 } },
       contentType: merge,
@@ -70,19 +75,19 @@ describe('/scale', () => {
   });
 
   it('supports server-side apply, with ownership of and conflicts on spec.replicas', async () => {
-    const apply = (manager: string, replicas: number, query = ''): Ask => ({
+    const apply = (manager: string, replicas: number, query = ''): TestRequest => ({
       ...scale,
       body: { apiVersion: 'autoscaling/v1', kind: 'Scale', spec: { replicas } },
       contentType: 'application/apply-patch+yaml',
       query: `fieldManager=${manager}${query}`,
     });
-    const refused = await desk.refusal('patch', apply('hpa', 5));
-    expect(refused.message).toBe(
+    const conflict = await fixture.refusal('patch', apply('hpa', 5));
+    expect(conflict.message).toBe(
       'Apply failed with 1 conflict: conflict with "test" using autoscaling/v1: .spec.replicas',
     );
-    const { object } = await desk.ask('patch', apply('hpa', 5, '&force=true'));
+    const { object } = await fixture.request('patch', apply('hpa', 5, '&force=true'));
     expect([object['spec'], object.metadata.managedFields]).toEqual([{ replicas: 5 }, undefined]);
-    const parent = await desk.get({ ...deployments, name: 'web' });
+    const parent = await fixture.get({ ...deployments, name: 'web' });
     expect([parent['spec'], parent.metadata.generation]).toMatchObject([{ replicas: 5 }, 2]);
     expect(parent.metadata.managedFields).toMatchObject([
       {
@@ -94,10 +99,10 @@ describe('/scale', () => {
       },
       { manager: 'test', operation: 'Update' },
     ]);
-    await desk.ask('patch', apply('hpa', 5));
-    expect(await desk.get({ ...deployments, name: 'web' })).toEqual(parent);
+    await fixture.request('patch', apply('hpa', 5));
+    expect(await fixture.get({ ...deployments, name: 'web' })).toEqual(parent);
     const other = { ...apply('hpa', 5), body: { apiVersion: 'apps/v1', kind: 'Deployment' } };
-    expect((await desk.refusal('patch', other)).message).toBe(
+    expect((await fixture.refusal('patch', other)).message).toBe(
       'invalid object type: apps/v1, Kind=Deployment',
     );
   });

@@ -1,18 +1,18 @@
 // Tests the early rejection, before parsing, of bodies that are too large to store.
 import { expect, it } from '@jest/globals';
-import { refuseUnstorableText } from '../../../apiserver/rest/size-limits.js';
+import { rejectOversizedBody } from '../../../apiserver/rest/size-limits.js';
 
 const patch = 'application/merge-patch+json';
 
 const read = (body: string, mediaType: string) => () => {
-  refuseUnstorableText(Buffer.from(body), mediaType);
+  rejectOversizedBody(Buffer.from(body), mediaType);
 };
 
 it('rejects a patch with a million numbers, but accepts one that deletes 100,000 keys', () => {
   expect(read(`{"unknown":[${'1,'.repeat(1_000_000)}1]}`, patch)).toThrow('too large');
   const nulls = (length: number): string => {
-    const members = Array.from({ length }, (_, at) => `"member-${at}" : null`);
-    return `{"data":{${members.join(' , ')}}}`;
+    const entries = Array.from({ length }, (_, at) => `"member-${at}" : null`);
+    return `{"data":{${entries.join(' , ')}}}`;
   };
   expect(read(nulls(100_000), patch)).not.toThrow();
   expect(read(nulls(100_000), 'application/json')).toThrow('too large');

@@ -1,6 +1,6 @@
 // Tests the validation of status updates.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
 const empty = {
   poddisruptionbudgets: ['policy', { spec: { minAvailable: 1 } }],
@@ -18,58 +18,63 @@ function claim(): object {
 }
 
 describe('a status', () => {
-  let desk: Desk;
+  let fixture: RestFixture;
   beforeEach(async () => {
-    desk = await new Desk().open();
+    fixture = await new RestFixture().open();
   });
-  afterEach(() => desk.close());
+  afterEach(() => fixture.close());
 
-  const refusal = async (resource: keyof typeof empty, status: object): Promise<string> => {
+  const statusUpdateError = async (
+    resource: keyof typeof empty,
+    status: object,
+  ): Promise<string> => {
     const [group, object] = empty[resource];
-    const made = await desk.create({
+    const made = await fixture.create({
       group,
       resource,
       body: { ...object, metadata: { name: 'a' } },
     });
     const call = { group, resource, name: 'a', subresource: 'status' };
-    const error = await desk.refusal('update', { ...call, body: { ...made, status } });
+    const error = await fixture.refusal('update', { ...call, body: { ...made, status } });
     return `${error.code} ${error.message}`;
   };
 
   it('is rejected if a condition lacks required fields', async () => {
     const conditions = [{ type: 'A', status: 'True' }];
-    expect(await refusal('poddisruptionbudgets', { conditions })).toBe(
+    expect(await statusUpdateError('poddisruptionbudgets', { conditions })).toBe(
       '422 PodDisruptionBudget.policy "a" is invalid: [status.conditions[0].lastTransitionTime: Required value, status.conditions[0].reason: Required value]',
     );
   });
 
   it('is rejected if a condition has no type', async () => {
-    expect(await refusal('flowschemas', { conditions: [{ status: 'True' }] })).toBe(
+    expect(await statusUpdateError('flowschemas', { conditions: [{ status: 'True' }] })).toBe(
       '422 FlowSchema.flowcontrol.apiserver.k8s.io "a" is invalid: status.conditions[0].type: Required value',
     );
   });
 
   it('of a PVC is rejected with an unknown resize state', async () => {
     const allocatedResourceStatuses = { storage: 'Growing' };
-    expect(await refusal('persistentvolumeclaims', { allocatedResourceStatuses })).toContain(
+    expect(
+      await statusUpdateError('persistentvolumeclaims', { allocatedResourceStatuses }),
+    ).toContain(
       'status.allocatedResourceStatuses: Unsupported value: "storage": supported values: "ControllerResizeInProgress"',
     );
   });
 
   it('of a PVC is rejected with an unknown allocated resource', async () => {
-    expect(await refusal('persistentvolumeclaims', { allocatedResources: { cpu: '1' } })).toContain(
-      'status.allocatedResources: Unsupported value: "cpu": supported values: "storage"',
-    );
+    expect(
+      await statusUpdateError('persistentvolumeclaims', { allocatedResources: { cpu: '1' } }),
+    ).toContain('status.allocatedResources: Unsupported value: "cpu": supported values: "storage"');
   });
 
   it('applied with a full object takes ownership of status fields only', async () => {
     const container = { name: 'c', image: 'i:1' };
-    await desk.create({
+    await fixture.create({
       resource: 'pods',
       body: { metadata: { name: 'a' }, spec: { containers: [container] } },
     });
     const spec = { containers: [{ ...container, image: 'i:2' }] };
-    const { object } = await desk.ask('patch', {
+    const { object } = await fixture.request('patch', {
       ...{ resource: 'pods', name: 'a', subresource: 'status', query: 'fieldManager=kubelet' },
       body: { apiVersion: 'v1', kind: 'Pod', spec, status: { message: 'm' } },
       contentType: 'application/apply-patch+yaml',

@@ -1,18 +1,18 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
 const pods = { resource: 'pods' };
 const merge = 'application/merge-patch+json';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeEach(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 const pod = (name: string, spec: object = {}): Promise<KubeObject> =>
-  desk.create({
+  fixture.create({
     ...pods,
     body: {
       metadata: { name, labels: { app: 'web' } },
@@ -23,23 +23,27 @@ const pod = (name: string, spec: object = {}): Promise<KubeObject> =>
 describe('/status', () => {
   it('changes status and annotations, never spec; the main endpoint never changes status', async () => {
     const made = await pod('p');
-    const asked = {
+    const input = {
       metadata: { annotations: { seen: 'yes' } },
       spec: { nodeName: 'n' },
       status: { phase: 'Running' },
     };
-    const { object } = await desk.ask('patch', {
+    const { object } = await fixture.request('patch', {
       ...pods,
       name: 'p',
       subresource: 'status',
-      body: asked,
+      body: input,
       contentType: merge,
     });
     expect(object['status']).toMatchObject({ phase: 'Running' });
     expect(object['spec']).toEqual(made['spec']);
     expect(object.metadata.annotations).toEqual({ seen: 'yes' });
     expect(object.metadata.generation).toBe(1);
-    const put = await desk.ask('update', { ...pods, name: 'p', body: { ...object, status: {} } });
+    const put = await fixture.request('update', {
+      ...pods,
+      name: 'p',
+      body: { ...object, status: {} },
+    });
     expect(put.object).toEqual(object);
     const owners = object.metadata.managedFields ?? [];
     expect(owners.map((entry) => entry.subresource)).toContain('status');
@@ -61,16 +65,16 @@ describe('/status', () => {
     ],
   ])('accepts metadata %s: %s', async (_how, kind, spec, taken) => {
     const [resource = '', ...group] = kind.split('.');
-    const ask = { resource, group: group.join('.') };
-    await desk.create({ ...ask, body: { metadata: { name: 'a' }, spec } });
+    const target = { resource, group: group.join('.') };
+    await fixture.create({ ...target, body: { metadata: { name: 'a' }, spec } });
     const owner = { apiVersion: 'v1', kind: 'ConfigMap', name: 'o', uid: 'u' };
     const texts = { x: 'y' };
     const metadata = {
       ...{ labels: texts, annotations: texts },
       ...{ finalizers: ['example.com/x'], ownerReferences: [owner] },
     };
-    const { object } = await desk.ask('patch', {
-      ...{ ...ask, name: 'a', subresource: 'status' },
+    const { object } = await fixture.request('patch', {
+      ...{ ...target, name: 'a', subresource: 'status' },
       ...{ body: { metadata }, contentType: merge },
     });
     const found = Object.keys(metadata).filter((field) => object.metadata[field] !== undefined);
@@ -78,7 +82,7 @@ describe('/status', () => {
   });
 
   it('returns 404 for a kind without a status subresource', async () => {
-    const error = await desk.refusal('get', {
+    const error = await fixture.refusal('get', {
       resource: 'configmaps',
       name: 'a',
       subresource: 'status',
@@ -95,25 +99,25 @@ describe('a pod', () => {
     await pod('p');
     const body = { metadata: { name: 'p' }, target: { kind: 'Node', name: 'n1' } };
     const binding = { ...pods, name: 'p', subresource: 'binding', body };
-    expect((await desk.ask('create', binding)).code).toBe(201);
-    const bound = await desk.get({ ...pods, name: 'p' });
+    expect((await fixture.request('create', binding)).code).toBe(201);
+    const bound = await fixture.get({ ...pods, name: 'p' });
     expect(bound['spec']).toMatchObject({ nodeName: 'n1' });
     expect(bound.metadata.generation).toBe(1);
     expect(JSON.stringify(bound['status'])).toContain('"PodScheduled"');
-    const again = await desk.refusal('create', binding);
+    const again = await fixture.refusal('create', binding);
     expect(again.message).toContain('pod p is already assigned to node "n1"');
   });
 
   it('cannot be bound while it has scheduling gates', async () => {
     await pod('held', { schedulingGates: [{ name: 'example.com/quota' }] });
     const body = { metadata: { name: 'held' }, target: { name: 'n1' } };
-    const refused = await desk.refusal('create', {
+    const rejection = await fixture.refusal('create', {
       ...pods,
       name: 'held',
       subresource: 'binding',
       body,
     });
-    expect([refused.code, refused.message]).toEqual([
+    expect([rejection.code, rejection.message]).toEqual([
       409,
       'Operation cannot be fulfilled on pods/binding "held": pod held has non-empty .spec.schedulingGates',
     ]);
@@ -123,13 +127,13 @@ describe('a pod', () => {
     await pod('p');
     for (const metadata of [{}, { name: 'q' }]) {
       const body = { metadata, target: { name: 'n1' } };
-      const refused = await desk.refusal('create', {
+      const rejection = await fixture.refusal('create', {
         ...pods,
         name: 'p',
         subresource: 'binding',
         body,
       });
-      expect([refused.code, refused.message]).toEqual([
+      expect([rejection.code, rejection.message]).toEqual([
         400,
         'name in URL does not match name in Binding object',
       ]);
@@ -141,36 +145,36 @@ describe('a pod', () => {
     const binding = { ...pods, name: 'p', subresource: 'binding' };
     for (const seen of [{ uid: 'x' }, { resourceVersion: '1' }]) {
       const body = { metadata: { name: 'p', ...seen }, target: { name: 'n1' } };
-      const refused = await desk.refusal('create', { ...binding, body });
-      expect([refused.code, refused.message]).toEqual([
+      const rejection = await fixture.refusal('create', { ...binding, body });
+      expect([rejection.code, rejection.message]).toEqual([
         409,
         expect.stringContaining('in precondition: '),
       ]);
     }
-    expect((await desk.get({ ...pods, name: 'p' }))['spec']).not.toHaveProperty('nodeName');
+    expect((await fixture.get({ ...pods, name: 'p' }))['spec']).not.toHaveProperty('nodeName');
   });
 
   it('is deleted immediately if unscheduled, and gracefully otherwise', async () => {
     await pod('free');
-    await desk.ask('delete', { ...pods, name: 'free' });
+    await fixture.request('delete', { ...pods, name: 'free' });
     await pod('bound', { nodeName: 'n1' });
-    const { object } = await desk.ask('delete', { ...pods, name: 'bound' });
+    const { object } = await fixture.request('delete', { ...pods, name: 'bound' });
     expect(object.metadata).toMatchObject({
       deletionGracePeriodSeconds: 30,
       deletionTimestamp: '2026-01-01T00:00:30Z',
       generation: 2,
     });
     const query = 'gracePeriodSeconds=5';
-    const shorter = await desk.ask('delete', { ...pods, name: 'bound', query });
+    const shorter = await fixture.request('delete', { ...pods, name: 'bound', query });
     expect(shorter.object.metadata.deletionTimestamp).toBe('2026-01-01T00:00:05Z');
-    const longer = await desk.ask('delete', {
+    const longer = await fixture.request('delete', {
       ...pods,
       name: 'bound',
       query: 'gracePeriodSeconds=60',
     });
     expect(longer.object).toEqual(shorter.object);
-    await desk.ask('delete', { ...pods, name: 'bound', query: 'gracePeriodSeconds=0' });
-    expect((await desk.list(pods)).names).toEqual([]);
+    await fixture.request('delete', { ...pods, name: 'bound', query: 'gracePeriodSeconds=0' });
+    expect((await fixture.list(pods)).names).toEqual([]);
   });
 
   it.each<[string, object, string]>([
@@ -180,10 +184,10 @@ describe('a pod', () => {
     'gets a representable deletionTimestamp for a huge grace period in %s',
     async (_where, spec, query) => {
       await pod('bound', { nodeName: 'n1', ...spec });
-      const { object } = await desk.ask('delete', { ...pods, name: 'bound', query });
+      const { object } = await fixture.request('delete', { ...pods, name: 'bound', query });
       expect(object.metadata.deletionTimestamp).toBe('2318-04-12T23:47:16Z');
       const again = { ...pods, name: 'bound', query: 'gracePeriodSeconds=5' };
-      const { metadata } = (await desk.ask('delete', again)).object;
+      const { metadata } = (await fixture.request('delete', again)).object;
       expect(metadata.deletionTimestamp).toBe('2026-01-01T00:00:05Z');
     },
   );
@@ -191,7 +195,7 @@ describe('a pod', () => {
   it('can be deleted with the maximum int64 grace period', async () => {
     await pod('bound', { nodeName: 'n1' });
     const body = '{"gracePeriodSeconds": 9223372036854775807}';
-    const { object } = await desk.ask('delete', { ...pods, name: 'bound', body });
+    const { object } = await fixture.request('delete', { ...pods, name: 'bound', body });
     expect(object.metadata.deletionGracePeriodSeconds).toBe(9_223_372_036);
   });
 
@@ -201,13 +205,13 @@ describe('a pod', () => {
     const one = { name: 'debug', image: 'busybox' };
     const labels = { app: 'other' };
     const body = { metadata: { labels }, spec: { ephemeralContainers: [one] } };
-    const { object } = await desk.ask('patch', { ...at, body });
+    const { object } = await fixture.request('patch', { ...at, body });
     expect(object.metadata.labels).toEqual({ app: 'web' });
-    const told = async (ephemeralContainers: object[]): Promise<string> =>
-      (await desk.refusal('patch', { ...at, body: { spec: { ephemeralContainers } } })).message;
+    const patchError = async (ephemeralContainers: object[]): Promise<string> =>
+      (await fixture.refusal('patch', { ...at, body: { spec: { ephemeralContainers } } })).message;
     const existing = 'existing ephemeral containers "debug" may not be';
-    expect(await told([])).toContain(`${existing} removed`);
-    expect(await told([{ ...one, image: 'alpine' }])).toContain(
+    expect(await patchError([])).toContain(`${existing} removed`);
+    expect(await patchError([{ ...one, image: 'alpine' }])).toContain(
       `${existing} changed\n- image: "busybox"\n+ image: "alpine"`,
     );
   });
@@ -215,8 +219,11 @@ describe('a pod', () => {
   it('that is a mirror Pod rejects ephemeral containers', async () => {
     const metadata = { name: 'static', annotations: { 'kubernetes.io/config.mirror': 'x' } };
     const spec = { nodeName: 'n1', containers: [{ name: 'c', image: 'i' }] };
-    await desk.ask('create', { ...pods, body: { apiVersion: 'v1', kind: 'Pod', metadata, spec } });
-    const error = await desk.refusal('patch', {
+    await fixture.request('create', {
+      ...pods,
+      body: { apiVersion: 'v1', kind: 'Pod', metadata, spec },
+    });
+    const error = await fixture.refusal('patch', {
       ...{ ...pods, name: 'static', subresource: 'ephemeralcontainers', contentType: merge },
       body: { spec: { ephemeralContainers: [{ name: 'debug', image: 'busybox' }] } },
     });
@@ -228,11 +235,11 @@ describe('a pod', () => {
 
   it('without a node has no logs and rejects exec', async () => {
     await pod('p');
-    const error = await desk.refusal('create', { ...pods, name: 'p', subresource: 'exec' });
+    const error = await fixture.refusal('create', { ...pods, name: 'p', subresource: 'exec' });
     expect([error.code, error.message]).toEqual([400, 'pod p does not have a host assigned']);
     const log = { ...pods, name: 'p', subresource: 'log' };
-    expect(await desk.handle('get', log)).toEqual({ type: 'nothing' });
-    const missing = await desk.refusal('get', { ...log, name: 'q' });
+    expect(await fixture.handle('get', log)).toEqual({ type: 'nothing' });
+    const missing = await fixture.refusal('get', { ...log, name: 'q' });
     expect(missing.message).toBe('pods "q" not found');
   });
 
@@ -247,7 +254,7 @@ describe('a pod', () => {
     ['tailLines=x', 400, 'strconv.ParseInt: parsing "x": invalid syntax'],
     ['sinceTime=x', 400, 'cannot parse "x" as "2006"'],
   ])('is looked up only after its log options are validated: %s', async (query, code, message) => {
-    const error = await desk.refusal('get', { ...pods, name: 'q', subresource: 'log', query });
+    const error = await fixture.refusal('get', { ...pods, name: 'q', subresource: 'log', query });
     expect(error.code).toBe(code);
     expect(error.message).toContain(message);
   });
@@ -256,15 +263,18 @@ describe('a pod', () => {
     const container = (name: string) => ({ name, image: 'i' });
     const spec = { containers: ['a', 'b'].map(container), initContainers: [container('first')] };
     const metadata = { name: 'two' };
-    await desk.ask('create', { ...pods, body: { apiVersion: 'v1', kind: 'Pod', metadata, spec } });
+    await fixture.request('create', {
+      ...pods,
+      body: { apiVersion: 'v1', kind: 'Pod', metadata, spec },
+    });
     const log = { ...pods, name: 'two', subresource: 'log' };
     const messageFor = async (query: string): Promise<string> =>
-      (await desk.refusal('get', { ...log, query })).message;
+      (await fixture.refusal('get', { ...log, query })).message;
     expect(await messageFor('')).toBe(
       'a container name must be specified for pod two, choose one of: [first a b]',
     );
     expect(await messageFor('container=c')).toBe('container c is not valid for pod two');
-    const first = await desk.handle('get', { ...log, query: 'container=first' });
+    const first = await fixture.handle('get', { ...log, query: 'container=first' });
     expect(first.type).toBe('nothing');
   });
 
@@ -275,14 +285,14 @@ describe('a pod', () => {
     ['a:b:c:d', 'invalid pod request "a:b:c:d"'],
   ])('is resolved from the proxy name %s', async (name, message) => {
     await pod('p');
-    const error = await desk.refusal('get', { ...pods, name, subresource: 'proxy' });
+    const error = await fixture.refusal('get', { ...pods, name, subresource: 'proxy' });
     expect(error.message).toBe(message);
   });
 });
 
 describe('reviews', () => {
   it('return the user identity and access decisions', async () => {
-    const self = await desk.create({
+    const self = await fixture.create({
       resource: 'selfsubjectreviews',
       group: 'authentication.k8s.io',
       body: {},
@@ -291,18 +301,18 @@ describe('reviews', () => {
       userInfo: { username: 'admin', groups: ['system:masters'] },
     });
     expect(self.metadata.creationTimestamp).toBe('2026-01-01T00:00:00Z');
-    const access = await desk.create({
+    const access = await fixture.create({
       resource: 'selfsubjectaccessreviews',
       group: 'authorization.k8s.io',
       body: { spec: { resourceAttributes: { verb: 'list', resource: 'pods' } } },
     });
     expect(access['status']).toMatchObject({ allowed: true });
     const tokens = { resource: 'tokenreviews', group: 'authentication.k8s.io' };
-    const good = await desk.create({ ...tokens, body: { spec: { token: 'good' } } });
+    const good = await fixture.create({ ...tokens, body: { spec: { token: 'good' } } });
     expect(good['status']).toMatchObject({ authenticated: true, user: { username: 'admin' } });
-    const bad = await desk.create({ ...tokens, body: { spec: { token: 'bad' } } });
+    const bad = await fixture.create({ ...tokens, body: { spec: { token: 'bad' } } });
     expect(bad['status']).not.toHaveProperty('authenticated');
-    const empty = await desk.refusal('create', {
+    const empty = await fixture.refusal('create', {
       resource: 'selfsubjectaccessreviews',
       group: 'authorization.k8s.io',
       body: { spec: {} },
@@ -312,27 +322,27 @@ describe('reviews', () => {
 
   it('of access must have empty metadata', async () => {
     const spec = { user: 'jane', resourceAttributes: { verb: 'list', resource: 'pods' } };
-    const asked = { resource: 'subjectaccessreviews', group: 'authorization.k8s.io' };
+    const input = { resource: 'subjectaccessreviews', group: 'authorization.k8s.io' };
     const named = { metadata: { name: 'x' }, spec };
-    expect(await desk.refusal('create', { ...asked, body: named })).toMatchObject({
+    expect(await fixture.refusal('create', { ...input, body: named })).toMatchObject({
       code: 422,
       message:
         '.authorization.k8s.io "" is invalid: metadata: Invalid value: {"name":"x"}: must be empty',
     });
     const path = { metadata: {}, spec: { user: 'jane', nonResourceAttributes: { path: '/a' } } };
-    const local = { ...asked, resource: 'localsubjectaccessreviews', namespace: 'default' };
-    expect((await desk.refusal('create', { ...local, body: path })).message).toContain(
+    const local = { ...input, resource: 'localsubjectaccessreviews', namespace: 'default' };
+    expect((await fixture.refusal('create', { ...local, body: path })).message).toContain(
       'Invalid value: {"Path":"/a","Verb":""}: disallowed on this kind of request',
     );
     // System-managed metadata is ignored.
     const sent = { metadata: { namespace: 'default', uid: 'x' }, spec };
-    expect(await desk.create({ ...asked, body: sent })).toMatchObject({ metadata: {} });
+    expect(await fixture.create({ ...input, body: sent })).toMatchObject({ metadata: {} });
     const labels = { metadata: { creationTimestamp: null, labels: {} }, spec };
-    expect(await desk.create({ ...asked, body: labels })).toHaveProperty('status.allowed');
+    expect(await fixture.create({ ...input, body: labels })).toHaveProperty('status.allowed');
   });
 
   it('cannot be listed', async () => {
-    const error = await desk.refusal('list', {
+    const error = await fixture.refusal('list', {
       resource: 'tokenreviews',
       group: 'authentication.k8s.io',
     });
@@ -343,17 +353,17 @@ describe('reviews', () => {
 describe('namespaces/finalize', () => {
   it('updates spec.finalizers and deletes a terminating namespace when the last is removed', async () => {
     const namespaces = { resource: 'namespaces', name: 'work' };
-    const made = await desk.create({
+    const made = await fixture.create({
       ...namespaces,
       body: { metadata: { name: 'work' }, spec: { finalizers: ['kubernetes'] } },
     });
     const finalize = { ...namespaces, subresource: 'finalize' };
     const extra = { ...made, spec: { finalizers: ['kubernetes', 'example.com/x'] } };
-    const put = await desk.ask('update', { ...finalize, body: extra });
+    const put = await fixture.request('update', { ...finalize, body: extra });
     expect(put.object['spec']).toEqual(extra.spec);
-    const { object } = await desk.ask('delete', namespaces);
+    const { object } = await fixture.request('delete', namespaces);
     expect(object['status']).toMatchObject({ phase: 'Terminating' });
-    await desk.ask('update', { ...finalize, body: { ...object, spec: {} } });
-    expect((await desk.list({ resource: 'namespaces' })).names).toEqual(['default']);
+    await fixture.request('update', { ...finalize, body: { ...object, spec: {} } });
+    expect((await fixture.list({ resource: 'namespaces' })).names).toEqual(['default']);
   });
 });

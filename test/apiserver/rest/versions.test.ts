@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { certificateRequest } from '../../support/certificate-request.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
-let desk: Desk;
+let fixture: RestFixture;
 beforeEach(async () => {
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 describe('a kind served at two versions', () => {
-  const scalers = { resource: 'horizontalpodautoscalers', group: 'autoscaling' };
+  const hpas = { resource: 'horizontalpodautoscalers', group: 'autoscaling' };
   const body = {
     metadata: { name: 'x' },
     spec: {
@@ -20,24 +20,24 @@ describe('a kind served at two versions', () => {
   };
 
   it('is a single object that can be read and watched at either version', async () => {
-    const v2 = await desk.watch({ ...scalers, version: 'v2' });
-    await desk.create({ ...scalers, body });
-    const read = await desk.get({ ...scalers, version: 'v2', name: 'x' });
+    const v2 = await fixture.watch({ ...hpas, version: 'v2' });
+    await fixture.create({ ...hpas, body });
+    const read = await fixture.get({ ...hpas, version: 'v2', name: 'x' });
     expect(read).toMatchObject({
       apiVersion: 'autoscaling/v2',
       spec: { metrics: [{ resource: { name: 'cpu', target: { averageUtilization: 70 } } }] },
     });
-    expect(await desk.get({ ...scalers, name: 'x' })).toMatchObject({
+    expect(await fixture.get({ ...hpas, name: 'x' })).toMatchObject({
       apiVersion: 'autoscaling/v1',
       spec: { targetCPUUtilizationPercentage: 70 },
     });
-    await desk.settle();
+    await fixture.settle();
     expect(v2.events.map(({ object }) => object)).toEqual([read]);
-    await desk.ask('delete', { ...scalers, name: 'x' });
-    await desk.settle();
+    await fixture.request('delete', { ...hpas, name: 'x' });
+    await fixture.settle();
     expect(v2.lines).toEqual(['ADDED x', 'DELETED x']);
-    const [, gone] = v2.events;
-    expect(Number(gone!.object.metadata.resourceVersion)).toBeGreaterThan(
+    const [, deleted] = v2.events;
+    expect(Number(deleted!.object.metadata.resourceVersion)).toBeGreaterThan(
       Number(read.metadata.resourceVersion),
     );
   });
@@ -50,12 +50,12 @@ describe('a kind served at two versions', () => {
       type: 'Normal',
       involvedObject: { kind: 'Pod', name: 'p', namespace: 'default' },
     });
-    await desk.create({ resource: 'events', body: event('a', 'Started') });
-    await desk.create({ resource: 'events', body: event('b', 'Killed') });
+    await fixture.create({ resource: 'events', body: event('a', 'Started') });
+    await fixture.create({ resource: 'events', body: event('b', 'Killed') });
     const query = 'fieldSelector=reason%3DKilled';
-    expect((await desk.list({ resource: 'events', query })).names).toEqual(['b']);
+    expect((await fixture.list({ resource: 'events', query })).names).toEqual(['b']);
     const newer = { resource: 'events', group: 'events.k8s.io' };
-    const { items } = await desk.list({ ...newer, query });
+    const { items } = await fixture.list({ ...newer, query });
     expect(items).toMatchObject([{ apiVersion: 'events.k8s.io/v1', note: 'm' }]);
   });
 });
@@ -64,19 +64,19 @@ describe('field selectors', () => {
   it('move a Pod from the unscheduled watch to the watch of its node when it is bound', async () => {
     const pods = { resource: 'pods' };
     const spec = { containers: [{ name: 'c', image: 'i' }] };
-    const onNode = await desk.watch({ ...pods, query: 'fieldSelector=spec.nodeName%3Dn1' });
-    const idle = await desk.watch({ ...pods, query: 'fieldSelector=spec.nodeName%3D' });
-    await desk.create({ ...pods, body: { metadata: { name: 'p' }, spec } });
-    await desk.ask('create', {
+    const onNode = await fixture.watch({ ...pods, query: 'fieldSelector=spec.nodeName%3Dn1' });
+    const idle = await fixture.watch({ ...pods, query: 'fieldSelector=spec.nodeName%3D' });
+    await fixture.create({ ...pods, body: { metadata: { name: 'p' }, spec } });
+    await fixture.request('create', {
       ...pods,
       name: 'p',
       subresource: 'binding',
       body: { metadata: { name: 'p' }, target: { name: 'n1' } },
     });
-    await desk.settle();
+    await fixture.settle();
     expect(onNode.lines).toEqual(['ADDED p']);
     expect(idle.lines).toEqual(['ADDED p', 'DELETED p']);
-    const bad = await desk.refusal('list', { ...pods, query: 'fieldSelector=spec.image%3Dx' });
+    const bad = await fixture.refusal('list', { ...pods, query: 'fieldSelector=spec.image%3Dx' });
     expect(bad.message).toBe('field label not supported: spec.image');
   });
 });
@@ -92,7 +92,7 @@ describe('a CSR', () => {
       groups: ['system:masters', 'others'],
     };
     const body = { metadata: { name: 'r' }, spec };
-    const outcome = await desk.ask('create', { ...requests, body, query: 'dryRun=All' });
+    const outcome = await fixture.request('create', { ...requests, body, query: 'dryRun=All' });
     expect(outcome.object['spec']).toMatchObject({ username: 'admin', groups: ['system:masters'] });
   });
 });

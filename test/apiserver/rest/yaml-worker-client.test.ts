@@ -2,19 +2,19 @@
 // on the main thread.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { clearImmediate, setImmediate } from 'node:timers';
-import { readLongYaml } from '../../../apiserver/rest/yaml-worker-client.js';
+import { parseLargeYaml } from '../../../apiserver/rest/yaml-worker-client.js';
 import { decodeValue, type Decoded } from '../../../apiserver/schema/decode.js';
 
-const head = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n';
-const long = `${head}data:\n${'  a: "1"\n'.repeat(10_000)}`;
+const header = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n';
+const long = `${header}data:\n${'  a: "1"\n'.repeat(10_000)}`;
 const { signal } = new AbortController();
 
-const read = (text: string, until = signal, whom = 'ann'): Promise<Decoded> | undefined =>
-  readLongYaml(
+const read = (text: string, until = signal, userName = 'ann'): Promise<Decoded> | undefined =>
+  parseLargeYaml(
     {
       body: Buffer.from(text),
       signal: until,
-      user: { name: whom, uid: '', groups: [], extra: {} },
+      user: { name: userName, uid: '', groups: [], extra: {} },
     },
     'ConfigMap',
   );
@@ -22,14 +22,14 @@ const readHere = (text: string): Decoded =>
   decodeValue(Buffer.from(text), 'application/yaml', 'ConfigMap');
 
 describe('readLongYaml', () => {
-  let turns = 0;
+  let iterations = 0;
   let next: NodeJS.Immediate;
   const count = (): void => {
-    turns++;
+    iterations++;
     next = setImmediate(count);
   };
   beforeEach(() => {
-    turns = 0;
+    iterations = 0;
     next = setImmediate(count);
   });
   afterEach(() => {
@@ -39,44 +39,49 @@ describe('readLongYaml', () => {
   it('returns the same result without blocking the event loop', async () => {
     const text = `${long}  n: 12345678901234567890\n  t: "\\x41\\u0000\\n"\n  l: |\n${'    x\n\n'.repeat(100)}`;
     expect(await read(text)).toEqual(readHere(text));
-    expect(turns).toBeGreaterThan(2);
+    expect(iterations).toBeGreaterThan(2);
   });
 
   it('rejects with the same error', async () => {
     const text = `${long}  x: *nobody\n`;
-    const refusal = await read(text)?.catch((error: unknown) => error);
+    const rejection = await read(text)?.catch((error: unknown) => error);
     // Safe because the test fails if the value is not an Error.
-    expect(() => readHere(text)).toThrow((refusal as Error).message);
-    expect(refusal).toMatchObject({ code: 400, reason: 'BadRequest' });
+    expect(() => readHere(text)).toThrow((rejection as Error).message);
+    expect(rejection).toMatchObject({ code: 400, reason: 'BadRequest' });
   });
 
   it('rejects YAML that is too large when converted to JSON', async () => {
     const keys = Array.from({ length: 200_000 }, (_, i) => i.toString(36));
-    const refusal = await read(`${head}data: {${keys.join()}}`)?.catch((error: unknown) => error);
-    expect(refusal).toMatchObject({ code: 413, reason: 'RequestEntityTooLarge' });
+    const rejection = await read(`${header}data: {${keys.join()}}`)?.catch(
+      (error: unknown) => error,
+    );
+    expect(rejection).toMatchObject({ code: 413, reason: 'RequestEntityTooLarge' });
   });
 
   it('leaves short bodies to the caller and parses JSON without a worker', async () => {
-    expect(read(head)).toBeUndefined();
+    expect(read(header)).toBeUndefined();
     const object = { data: { a: 'x'.repeat(100_000) } };
     expect(await read(JSON.stringify(object))).toEqual({ value: object, duplicates: [] });
-    expect(turns).toBe(0);
+    expect(iterations).toBe(0);
   });
 
   it('parses one body at a time and drops an aborted request immediately', async () => {
-    const leaving = new AbortController();
+    const abortController = new AbortController();
     const ends: string[] = [];
-    const told = async (name: string, reading: Promise<unknown> | undefined): Promise<unknown> => {
+    const recordCompletion = async (
+      name: string,
+      reading: Promise<unknown> | undefined,
+    ): Promise<unknown> => {
       const end = await reading?.catch((error: unknown) => error);
       ends.push(name);
       return end;
     };
     const all = [
-      told('first', read(long)),
-      told('left', read(long, leaving.signal)),
-      told('third', read(long)),
+      recordCompletion('first', read(long)),
+      recordCompletion('left', read(long, abortController.signal)),
+      recordCompletion('third', read(long)),
     ];
-    leaving.abort(new Error('gone'));
+    abortController.abort(new Error('gone'));
     const [first, left, third] = await Promise.all(all);
     expect(ends).toEqual(['left', 'first', 'third']);
     expect(left).toEqual(new Error('gone'));
@@ -85,9 +90,9 @@ describe('readLongYaml', () => {
 
   it('serves users round-robin', async () => {
     const ends: string[] = [];
-    const reading = async (whom: string): Promise<void> => {
-      await read(long, signal, whom);
-      ends.push(whom);
+    const reading = async (userName: string): Promise<void> => {
+      await read(long, signal, userName);
+      ends.push(userName);
     };
     await Promise.all(['ann', 'ann', 'ann', 'ann', 'bob'].map(reading));
     expect(ends).toEqual(['ann', 'ann', 'bob', 'ann', 'ann']);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { read, refusal, types, validator } from './reading.js';
+import { read, getBadRequestMessage, types, validator } from './reading.js';
 
 const widget = {
   gvk: { group: 'example.com', version: 'v1', kind: 'Widget' },
@@ -90,9 +90,12 @@ describe('a custom resource', () => {
     ],
     [{ kind: 5 }, 'spec.template.kind: Invalid value: 5: must be a string'],
   ])('is rejected if it embeds a resource like %j', (template, why) => {
-    expect(refusal(make({ template: { apiVersion: 'v1', kind: 'X', ...template } }), widget)).toBe(
-      `Widget in version "v1" cannot be handled as a Widget: ${why}`,
-    );
+    expect(
+      getBadRequestMessage(
+        make({ template: { apiVersion: 'v1', kind: 'X', ...template } }),
+        widget,
+      ),
+    ).toBe(`Widget in version "v1" cannot be handled as a Widget: ${why}`);
   });
 
   it('keeps null only in nullable fields, and defaults or drops it elsewhere', () => {
@@ -125,10 +128,10 @@ describe('a custom resource', () => {
   });
 
   it('must name its version and kind and have proper metadata', () => {
-    expect(refusal({ kind: 'Widget' }, widget)).toBe(
+    expect(getBadRequestMessage({ kind: 'Widget' }, widget)).toBe(
       `Object 'apiVersion' is missing in '{"kind":"Widget"}'`,
     );
-    expect(refusal({ ...make({}), metadata: { labels: { a: 1 } } }, widget)).toBe(
+    expect(getBadRequestMessage({ ...make({}), metadata: { labels: { a: 1 } } }, widget)).toBe(
       'Widget in version "v1" cannot be handled as a Widget: json: cannot unmarshal number into Go struct field ObjectMeta.metadata.labels of type string',
     );
   });

@@ -4,14 +4,14 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import { Codec } from '../../../apiserver/storage/codec.js';
-import { repairStored } from '../../../apiserver/schema/structural/coerce-stored.js';
-import { defaultBytesMax } from '../../../apiserver/schema/defaults.js';
+import { coerceStored } from '../../../apiserver/schema/structural/coerce-stored.js';
+import { maxDefaultBytes } from '../../../apiserver/schema/defaults.js';
 import { read, types } from './reading.js';
 
 const gvk = { group: 'example.com', version: 'v1', kind: 'Row' };
 
 /** Registers a type whose `rows` items have `count` properties with schemas from `member`. */
-function kindOf(name: string, count: number, member: (n: number) => SchemaNode): string {
+function registerRowType(name: string, count: number, member: (n: number) => SchemaNode): string {
   const properties = Object.fromEntries(
     Array.from({ length: count }, (_, n) => [`m${n}`, member(n)]),
   );
@@ -29,17 +29,17 @@ const withRows = (count: number): JsonObject => ({
 
 describe('defaults', () => {
   it('are rejected if applying them to a long list exceeds the object size limit', () => {
-    const schemaName = kindOf('many', 300, () => ({ type: 'string', default: 'a' }));
-    const refused = (): unknown => read(withRows(200_000), { gvk, schemaName });
-    expect(refused).toThrow(ApiError);
-    expect(refused).toThrow('Request entity too large: defaults of more than 1572864 bytes');
+    const schemaName = registerRowType('many', 300, () => ({ type: 'string', default: 'a' }));
+    const readOversized = (): unknown => read(withRows(200_000), { gvk, schemaName });
+    expect(readOversized).toThrow(ApiError);
+    expect(readOversized).toThrow('Request entity too large: defaults of more than 1572864 bytes');
   });
 
   it('are applied only up to the size limit when a stored object is read', () => {
-    const schemaName = kindOf('stored', 300, () => ({ type: 'string', default: 'a' }));
+    const schemaName = registerRowType('stored', 300, () => ({ type: 'string', default: 'a' }));
     const object = withRows(10_000);
-    expect(repairStored(object, schemaName, types)).toBe(true);
-    expect(JSON.stringify(object).length).toBeLessThan(2 * defaultBytesMax);
+    expect(coerceStored(object, schemaName, types)).toBe(true);
+    expect(JSON.stringify(object).length).toBeLessThan(2 * maxDefaultBytes);
     expect(object['rows']).toContainEqual(expect.objectContaining({ m299: 'a' }));
   });
 
@@ -53,11 +53,11 @@ describe('defaults', () => {
     };
     const open = { ...below, properties: {}, default: { z: 'z'.repeat(5_000) } };
     const members: readonly SchemaNode[] = [large, below, { type: 'string' }, open];
-    const schema = kindOf('printed', 4, (n) => members[n] ?? large);
+    const schema = registerRowType('printed', 4, (n) => members[n] ?? large);
     const codec = new Codec({
       ...{ kind: 'Row', apiVersion: 'example.com/v1' },
       ...{ storedKind: 'Row', storedApiVersion: 'example.com/v1' },
-      repair: (object, gaps) => repairStored(object, schema, types, gaps),
+      repair: (object, gaps) => coerceStored(object, schema, types, gaps),
     });
     const object = { ...withRows(2), after: { big: 2n ** 60n }, rows: [{ m2: 'a' }, { m0: 'b' }] };
     // Safe because withRows returns a KubeObject.
@@ -76,7 +76,7 @@ describe('defaults', () => {
       type: 'object',
       properties: { x: { type: 'integer', default: 1 } },
     };
-    const schemaName = kindOf('sparse', 20_000, () => inner);
+    const schemaName = registerRowType('sparse', 20_000, () => inner);
     const body = withRows(200_000);
     const rows = [{ m7: {} }, ...(body['rows'] as Json[])]; // Safe because withRows sets rows.
     const { object } = read({ ...body, rows }, { gvk, schemaName });

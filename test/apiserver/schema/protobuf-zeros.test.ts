@@ -7,7 +7,7 @@ const decoder = new ProtobufDecoder();
 const decoded = (...lines: readonly string[]): unknown =>
   decoder.decode(Buffer.from(lines.join(''), 'base64'));
 
-type Rows = Readonly<Record<string, readonly [number, string, string?]>>;
+type MessageFields = Readonly<Record<string, readonly [number, string, string?]>>;
 
 describe('explicit zero values in protobuf', () => {
   it('keep maxUnavailable: 0 instead of the default', () => {
@@ -31,7 +31,7 @@ describe('explicit zero values in protobuf', () => {
   });
 
   it('keep schema defaults of false, 0 and "", and additionalProperties: false', () => {
-    const definition = decoded(
+    const crd = decoded(
       'azhzAAozChdhcGlleHRlbnNpb25zLms4cy5pby92MRIYQ3VzdG9tUmVzb3VyY2VEZWZpbml0aW9uEqICChAKABIAGgAi',
       'ACoAMgA4AEIAEv8BCgAaCAoAEgAiACoAIgA67AEKAnYxEAAYACLfAQrcAQoAEgAiACoAMgA6AFAAYAB6AJABAOoBLAoB',
       'YRInCgASACIAKgAyADoAQgcKBWZhbHNlUABgAHoAkAEAqAIAuAIAwAIA6gEoCgFiEiMKABIAIgAqADIAOgBCAwoBMFAA',
@@ -39,7 +39,7 @@ describe('explicit zero values in protobuf', () => {
       'ABIAIgAqADIAOgBQAGAAegCQAQCiAQQKAiIiogEDCgEwqAIAuAIAwAIA8gECCACoAgC4AgDAAgA4AFAAGgwSCAoAEgAi',
       'ACoAIAAaACIA',
     );
-    expect(definition).toHaveProperty('spec.versions.0.schema.openAPIV3Schema', {
+    expect(crd).toHaveProperty('spec.versions.0.schema.openAPIV3Schema', {
       additionalProperties: false,
       properties: {
         a: { default: false },
@@ -54,7 +54,7 @@ describe('explicit zero values in protobuf', () => {
 describe('the table of protobuf messages', () => {
   const table = JSON.parse(
     readFileSync(new URL('../../../../schemas/protobuf.json', import.meta.url), 'utf8'),
-  ) as Readonly<Record<string, Rows>>; // Safe because the file is part of this repository.
+  ) as Readonly<Record<string, MessageFields>>; // Safe because the file is part of this repository.
 
   it('describes every message that it names', () => {
     const named = Object.values(table).flatMap((rows) =>

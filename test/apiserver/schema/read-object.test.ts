@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { deployment, pod, read, refusal, types } from './reading.js';
+import { deployment, pod, read, getBadRequestMessage, types } from './reading.js';
 
 const asPod = 'Pod in version "v1" cannot be handled as a Pod: ';
 const inSpec = (spec: Json): Json => ({ spec });
@@ -79,17 +79,19 @@ describe('a body with a type mismatch', () => {
       'json: cannot unmarshal bool into Go value of type int32',
     ],
   ])('is rejected with the message of the Go decoder (%#)', (body, problem) => {
-    expect(refusal(body)).toBe(asPod + problem);
+    expect(getBadRequestMessage(body)).toBe(asPod + problem);
   });
 
   it('reports an invalid quantity before an earlier type mismatch, because Go stops there', () => {
     expect(
-      refusal(inSpec({ hostNetwork: 1, containers: [{ resources: { limits: { cpu: 'x' } } }] })),
+      getBadRequestMessage(
+        inSpec({ hostNetwork: 1, containers: [{ resources: { limits: { cpu: 'x' } } }] }),
+      ),
     ).toContain('quantities must match');
   });
 
   it('names the full path of a nested field', () => {
-    expect(refusal({ spec: { replicas: 'x' } }, deployment)).toBe(
+    expect(getBadRequestMessage({ spec: { replicas: 'x' } }, deployment)).toBe(
       'Deployment in version "v1" cannot be handled as a Deployment: json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32',
     );
   });
@@ -103,7 +105,7 @@ describe('a body with a type mismatch', () => {
     ['AAAŁ', 3],
   ])('finds illegal base64 in %s at byte %i', (text, at) => {
     const secret = { gvk: { ...pod.gvk, kind: 'Secret' }, schemaName: 'io.k8s.api.core.v1.Secret' };
-    expect(refusal({ data: { a: text } }, secret)).toBe(
+    expect(getBadRequestMessage({ data: { a: text } }, secret)).toBe(
       `Secret in version "v1" cannot be handled as a Secret: illegal base64 data at input byte ${at}`,
     );
     expect(read({ data: { a: 'YW\nJj' } }, secret).object['data']).toEqual({ a: 'YWJj' });
@@ -130,11 +132,11 @@ describe('a body that cannot be read', () => {
       `${head}couldn't get version/kind; json parse error: json: cannot unmarshal number into Go struct field .kind of type string`,
     ],
   ])('is rejected: %p', (body, message) => {
-    expect(refusal(body)).toBe(message);
+    expect(getBadRequestMessage(body)).toBe(message);
   });
 
   it('shows only the first 30 bytes', () => {
-    expect(refusal(`{"a":"${'x'.repeat(100)}`)).toMatch(/\(\{"a":"x{24} \.\.\.\)$/);
+    expect(getBadRequestMessage(`{"a":"${'x'.repeat(100)}`)).toMatch(/\(\{"a":"x{24} \.\.\.\)$/);
   });
 
   it('is 415 for another media type', () => {
@@ -161,10 +163,12 @@ describe('apiVersion and kind', () => {
   });
 
   it('must be those of the path', () => {
-    expect(refusal({ apiVersion: 'v1', kind: 'Service' })).toBe(
+    expect(getBadRequestMessage({ apiVersion: 'v1', kind: 'Service' })).toBe(
       'Service in version "v1" cannot be handled as a Pod: converting (v1.Service) to (core.Pod): unknown conversion',
     );
-    expect(refusal({ apiVersion: 'apps/v1beta1', kind: 'Deployment' }, deployment)).toBe(
+    expect(
+      getBadRequestMessage({ apiVersion: 'apps/v1beta1', kind: 'Deployment' }, deployment),
+    ).toBe(
       'the API version in the data (apps/v1beta1) does not match the expected API version (apps/v1)',
     );
   });
@@ -181,7 +185,7 @@ describe('unknown and duplicate fields', () => {
   ];
 
   it('are all named in one strict error', () => {
-    expect(refusal(body, deployment)).toBe(
+    expect(getBadRequestMessage(body, deployment)).toBe(
       `Deployment in version "v1" cannot be handled as a Deployment: strict decoding error: ${problems.join(', ')}`,
     );
   });
@@ -211,7 +215,7 @@ describe('unknown and duplicate fields', () => {
 
   it('in YAML carry the line', () => {
     const yaml = 'spec:\n  hostname: a\n  hostname: b\n  foo: 1\n';
-    expect(refusal(yaml, pod, 'Strict', 'application/yaml')).toBe(
+    expect(getBadRequestMessage(yaml, pod, 'Strict', 'application/yaml')).toBe(
       `${asPod}strict decoding error: yaml: unmarshal errors:\n  line 3: key "hostname" already set in map, unknown field "spec.foo"`,
     );
     expect(read(yaml, pod, 'Warn', 'application/yaml').warnings).toEqual([

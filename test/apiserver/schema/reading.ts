@@ -22,19 +22,19 @@ export const deployment = {
   gvk: { group: 'apps', version: 'v1', kind: 'Deployment' },
   schemaName: 'io.k8s.api.apps.v1.Deployment',
 };
-export type KindOf = Pick<ReadOptions, 'gvk' | 'schemaName'>;
+export type KindInfo = Pick<ReadOptions, 'gvk' | 'schemaName'>;
 
-export interface Reading {
+export interface ReadResult {
   readonly object: KubeObject;
   readonly warnings: string[];
 }
 
 export function read(
   body: string | Uint8Array | Json,
-  kind: KindOf = pod,
+  kind: KindInfo = pod,
   fieldValidation: FieldValidation = 'Strict',
   mediaType = 'application/json',
-): Reading {
+): ReadResult {
   const bytes =
     body instanceof Uint8Array
       ? body
@@ -52,7 +52,7 @@ export function read(
 }
 
 /** Returns the message of the 400 error, or 'no error'. */
-export function refusal(...input: Parameters<typeof read>): string {
+export function getBadRequestMessage(...input: Parameters<typeof read>): string {
   try {
     read(...input);
   } catch (error) {

@@ -5,7 +5,7 @@ import { typeOf } from '../../../apiserver/schema/compile-type.js';
 import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
 import { fillZeros } from '../../../apiserver/schema/zero-values.js';
 import { everyKind } from '../../support/every-kind.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 import { storeAsIs } from '../rest/store-as-is.js';
 
 const pod = { spec: { containers: [{ name: 'p', image: 'i' }] } };
@@ -108,20 +108,20 @@ describe('zero values', () => {
 });
 
 describe('an object that was stored without zero values', () => {
-  let desk: Desk;
+  let fixture: RestFixture;
   beforeAll(async () => {
-    desk = await new Desk().open();
+    fixture = await new RestFixture().open();
   });
-  afterAll(() => desk.close());
+  afterAll(() => fixture.close());
 
   it('is served with them', async () => {
-    await storeAsIs(desk, { resource: 'pods' }, { ...pod, status }, 'old');
-    const { items } = await desk.list({ resource: 'pods' });
+    await storeAsIs(fixture, { resource: 'pods' }, { ...pod, status }, 'old');
+    const { items } = await fixture.list({ resource: 'pods' });
     expect(items[0]).toHaveProperty('status.containerStatuses', [containerStatus]);
   });
 
   it('keeps its generation and resourceVersion when the same manifest is sent again', async () => {
-    const ask = { group: 'batch', resource: 'jobs' };
+    const jobsRequest = { group: 'batch', resource: 'jobs' };
     const env = [{ name: 'A', valueFrom: { resourceFieldRef: { resource: 'limits.cpu' } } }];
     const spec = { restartPolicy: 'Never', containers: [{ name: 'c', image: 'i', env }] };
     const labels = { a: 'b' };
@@ -130,17 +130,19 @@ describe('an object that was stored without zero values', () => {
       metadata: { name: 'old' },
       spec: { manualSelector: true, selector: { matchLabels: labels }, template },
     };
-    const old = await desk.create({ ...ask, query: 'dryRun=All', body });
+    const old = await fixture.create({ ...jobsRequest, query: 'dryRun=All', body });
     delete old.spec.template.spec.containers[0].env[0].valueFrom.resourceFieldRef.divisor;
     const { kind, apiVersion, ...stored } = old;
-    const key = Buffer.from(desk.deps.layout.key(desk.resource(ask), 'default', 'old'));
+    const key = Buffer.from(
+      fixture.deps.layout.key(fixture.resource(jobsRequest), 'default', 'old'),
+    );
     const value = Buffer.from(JSON.stringify({ kind, apiVersion, ...stored }));
-    const put = await desk.store.txn({
+    const put = await fixture.store.txn({
       compare: [],
       success: [{ type: 'put', key, value }],
       failure: [],
     });
-    const { object } = await desk.ask('update', { ...ask, name: 'old', body: old });
+    const { object } = await fixture.request('update', { ...jobsRequest, name: 'old', body: old });
     expect(object.metadata).toMatchObject({ generation: 1, resourceVersion: String(put.revision) });
     expect(object).toHaveProperty(
       'spec.template.spec.containers.0.env.0.valueFrom.resourceFieldRef.divisor',

@@ -4,54 +4,54 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { AccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import { openAccountTokens } from '../../../apiserver/server/auth/service-account-keys.js';
-import { configOfOptions } from '../../../apiserver/flags/library-options.js';
+import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.js';
+import { openServiceAccountTokens } from '../../../apiserver/server/auth/service-account-keys.js';
+import { configFromOptions } from '../../../apiserver/flags/library-options.js';
 import type { Cluster } from '../../../apiserver/index.js';
-import { newKey } from '../../../apiserver/pki/certificates.js';
+import { generatePrivateKey } from '../../../apiserver/pki/certificates.js';
 import { start } from '../../support/cluster-in-process.js';
-import { Interruption } from '../../support/interrupted-store.js';
-import { PatientClock } from '../../support/deferred-timer-clock.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { StoreOutage } from '../../support/interrupted-store.js';
+import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
-let folder = '';
+let tempDir = '';
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-keys-'));
+  tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-keys-'));
 });
-afterAll(() => rm(folder, { recursive: true }));
+afterAll(() => rm(tempDir, { recursive: true }));
 
-const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } };
+const serviceAccount = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } };
 
 async function tokenOf(cluster: Cluster): Promise<string> {
-  const asked = { kind: 'TokenRequest' };
-  const answer = await cluster.client().subresource(account, 'token').create(asked);
+  const tokenRequest = { kind: 'TokenRequest' };
+  const response = await cluster.client().subresource(serviceAccount, 'token').create(tokenRequest);
   // Safe because the response is a TokenRequest.
-  return (answer as unknown as { status: { token: string } }).status.token;
+  return (response as unknown as { status: { token: string } }).status.token;
 }
 
 /** Returns the TokenReview status for the token. */
-async function reviewed(cluster: Cluster, token: string): Promise<unknown> {
+async function reviewToken(cluster: Cluster, token: string): Promise<unknown> {
   const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
-  const answer: object = await cluster.client().create(review);
-  return (answer as { status: unknown }).status; // Safe because the response is a TokenReview.
+  const response: object = await cluster.client().create(review);
+  return (response as { status: unknown }).status; // Safe because the response is a TokenReview.
 }
 
 describe('the ServiceAccount signing key', () => {
   it('survives a restart', async () => {
-    const options = { dataDir: join(folder, 'data') };
+    const options = { dataDir: join(tempDir, 'data') };
     const first = await start(options);
     const token = await tokenOf(first);
     await first.stop();
-    expect(await reviewed(await start(options), token)).toMatchObject({ authenticated: true });
+    expect(await reviewToken(await start(options), token)).toMatchObject({ authenticated: true });
   });
 
   it('stays valid after rotation, until the server starts with a different key', async () => {
-    const clock = new PatientClock(5_000);
-    const options = { dataDir: join(folder, 'robbed'), clock };
+    const clock = new DeferredTimerClock(5_000);
+    const options = { dataDir: join(tempDir, 'robbed'), clock };
     const path = join(options.dataDir, 'pki', 'service-account.key');
     const first = await start(options);
     const tokens = [await tokenOf(first)];
-    await writeFile(path, newKey());
+    await writeFile(path, generatePrivateKey());
     while (tokens.length < 2) {
       clock.pass(5_000);
       await new Promise((resolve) => setImmediate(resolve));
@@ -61,7 +61,7 @@ describe('the ServiceAccount signing key', () => {
     await first.stop();
     const reviewedAfterStart = async (): Promise<readonly unknown[]> => {
       const cluster = await start(options);
-      const verdicts = await Promise.all(tokens.map((token) => reviewed(cluster, token)));
+      const verdicts = await Promise.all(tokens.map((token) => reviewToken(cluster, token)));
       await cluster.stop();
       return verdicts;
     };
@@ -72,13 +72,19 @@ describe('the ServiceAccount signing key', () => {
   });
 
   it('is trusted by other servers that share the store', async () => {
-    const desk = await new Desk().open();
-    const { metadata } = await desk.create({ resource: 'serviceaccounts', body: account });
-    const enter = async (): Promise<AccountTokens> => {
-      const accountTokens = new AccountTokens(desk.deps.accountTokens.rules, desk.clock);
-      const config = configOfOptions({ etcdServers: ['http://127.0.0.1:1'] });
-      const ground = {
-        ...{ store: desk.store, clock: desk.clock, lifetime: { signal: desk.signal } },
+    const fixture = await new RestFixture().open();
+    const { metadata } = await fixture.create({
+      resource: 'serviceaccounts',
+      body: serviceAccount,
+    });
+    const enter = async (): Promise<ServiceAccountTokens> => {
+      const accountTokens = new ServiceAccountTokens(
+        fixture.deps.accountTokens.rules,
+        fixture.clock,
+      );
+      const config = configFromOptions({ etcdServers: ['http://127.0.0.1:1'] });
+      const context = {
+        ...{ store: fixture.store, clock: fixture.clock, lifetime: { signal: fixture.signal } },
         ...{
           log: () => undefined,
           credentials: {
@@ -89,11 +95,11 @@ describe('the ServiceAccount signing key', () => {
           },
         },
       };
-      await openAccountTokens(config, ground, { ...desk.deps, accountTokens });
+      await openServiceAccountTokens(config, context, { ...fixture.deps, accountTokens });
       return accountTokens;
     };
     const [one, other] = [await enter(), await enter()];
-    const now = desk.clock.now() / 1000;
+    const now = fixture.clock.now() / 1000;
     const token = await other.issue({
       ...{ id: 'a', audiences: ['api'], issuedAt: now, notBefore: now, expiresAt: now + 600 },
       ...{ namespace: 'default', account: { name: 'default', uid: metadata.uid ?? '' } },
@@ -101,41 +107,41 @@ describe('the ServiceAccount signing key', () => {
     // Wait until the first server has loaded the key of the second.
     while (one.keys.all.length < 2) await new Promise((resolve) => setImmediate(resolve));
     expect(await one.authenticate(token)).toMatchObject({ type: 'user' });
-    await desk.close();
+    await fixture.close();
   });
 
   it('is rotated only once the new key can be published to the store', async () => {
-    const path = join(folder, 'changing');
-    await writeFile(path, newKey());
-    const interruption = new Interruption();
-    const desk = await new Desk(undefined, interruption.around).open();
-    const accountTokens = new AccountTokens(desk.deps.accountTokens.rules, desk.clock);
+    const path = join(tempDir, 'changing');
+    await writeFile(path, generatePrivateKey());
+    const interruption = new StoreOutage();
+    const fixture = await new RestFixture(undefined, interruption.decorate).open();
+    const accountTokens = new ServiceAccountTokens(fixture.deps.accountTokens.rules, fixture.clock);
     const log: string[] = [];
-    const config = configOfOptions({
+    const config = configFromOptions({
       etcdServers: ['http://127.0.0.1:1'],
       serviceAccountSigningKeyFile: path,
     });
-    const ground = {
-      ...{ store: desk.store, clock: desk.clock, lifetime: { signal: desk.signal } },
+    const context = {
+      ...{ store: fixture.store, clock: fixture.clock, lifetime: { signal: fixture.signal } },
       log: (message: string) => log.push(message),
       credentials: { tokens: [], clientAuthorities: [], proxyAuthorities: [], serving: undefined },
     };
-    await openAccountTokens(config, ground, { ...desk.deps, accountTokens });
+    await openServiceAccountTokens(config, context, { ...fixture.deps, accountTokens });
     const first = accountTokens.keys.signing.id;
-    const untilTold = async (message: string): Promise<void> => {
+    const waitForLog = async (message: string): Promise<void> => {
       while (!log.includes(message)) {
-        desk.clock.advance(5_000);
+        fixture.clock.advance(5_000);
         await new Promise((resolve) => setImmediate(resolve));
       }
     };
     interruption.begin();
-    await writeFile(path, newKey());
-    await untilTold('failed to reload file');
+    await writeFile(path, generatePrivateKey());
+    await waitForLog('failed to reload file');
     expect(accountTokens.keys.signing.id).toBe(first);
     interruption.end();
-    await untilTold('file reloaded');
+    await waitForLog('file reloaded');
     expect(accountTokens.keys.signing.id).not.toBe(first);
-    await desk.close();
+    await fixture.close();
   });
 
   it('can come from a file, and additional verification keys can be configured', async () => {
@@ -144,13 +150,13 @@ describe('the ServiceAccount signing key', () => {
       elliptic: generateKeyPairSync('ec', { namedCurve: 'P-384' }),
     };
     for (const [name, { privateKey, publicKey }] of Object.entries(pairs)) {
-      await writeFile(join(folder, name), privateKey.export({ type: 'pkcs8', format: 'pem' }));
+      await writeFile(join(tempDir, name), privateKey.export({ type: 'pkcs8', format: 'pem' }));
       await writeFile(
-        join(folder, `${name}.pub`),
+        join(tempDir, `${name}.pub`),
         publicKey.export({ type: 'spki', format: 'pem' }),
       );
     }
-    const signing = (name: string) => start({ serviceAccountSigningKeyFile: join(folder, name) });
+    const signing = (name: string) => start({ serviceAccountSigningKeyFile: join(tempDir, name) });
     const tokens = [await tokenOf(await signing('rsa')), await tokenOf(await signing('elliptic'))];
     const headers = tokens.map((token) =>
       Buffer.from(token.split('.')[0] ?? '', 'base64url').toString(),
@@ -159,16 +165,16 @@ describe('the ServiceAccount signing key', () => {
       expect.stringContaining('"alg":"RS256"'),
       expect.stringContaining('"alg":"ES384"'),
     ]);
-    const serviceAccountKeyFile = ['rsa.pub', 'elliptic.pub'].map((name) => join(folder, name));
-    const [knowing, strange] = [await start({ serviceAccountKeyFile }), await start()];
+    const serviceAccountKeyFile = ['rsa.pub', 'elliptic.pub'].map((name) => join(tempDir, name));
+    const [trusting, unrelated] = [await start({ serviceAccountKeyFile }), await start()];
     for (const token of tokens) {
       // The signature is valid, but the ServiceAccount belongs to another cluster.
       const error = expect.stringContaining('does not match claim');
-      expect(await reviewed(knowing, token)).toMatchObject({ error });
+      expect(await reviewToken(trusting, token)).toMatchObject({ error });
       const unknown = '[invalid bearer token, invalid signature, no keys found]';
-      expect(await reviewed(strange, token)).toMatchObject({ error: unknown });
+      expect(await reviewToken(unrelated, token)).toMatchObject({ error: unknown });
     }
-    const none = { serviceAccountKeyFile: [join(folder, 'none')] };
+    const none = { serviceAccountKeyFile: [join(tempDir, 'none')] };
     await expect(start(none)).rejects.toThrow('serviceAccountKeyFile');
   });
 });

@@ -28,24 +28,24 @@ async function filesOf(
 
 describeWithEtcd('--listen-client-urls of serve', () => {
   it('with --auto-tls accepts only cluster administrators', async () => {
-    const [port = 0, pagesPort = 0] = await freePorts(2);
+    const [port = 0, metricsPort = 0] = await freePorts(2);
     const server = await TestServer.start([
       `--listen-client-urls=https://127.0.0.1:${port}`,
-      `--listen-metrics-urls=http://127.0.0.1:${pagesPort}`,
+      `--listen-metrics-urls=http://127.0.0.1:${metricsPort}`,
       '--auto-tls',
     ]);
     const url = `https://127.0.0.1:${port}`;
-    const files = await filesOf(server, server.server.kubeconfigs.ofAdmin());
+    const files = await filesOf(server, server.server.kubeconfigs.forAdmin());
     const keys = ['get', '/registry/namespaces/', '--prefix', '--keys-only'];
     const { stdout } = await etcdctl(keys, [url], files);
     expect(stdout).toContain('/registry/namespaces/kube-system\n');
-    const impatient = ['--command-timeout=1s', '--dial-timeout=1s'];
-    const stranger = ['--cacert', files.ca, ...impatient];
-    expect((await etcdctl([...stranger, ...keys], [url])).code).toBe(1);
+    const shortTimeouts = ['--command-timeout=1s', '--dial-timeout=1s'];
+    const anonymous = ['--cacert', files.ca, ...shortTimeouts];
+    expect((await etcdctl([...anonymous, ...keys], [url])).code).toBe(1);
     // A user with limited RBAC permissions must not gain full access through the etcd API.
-    const user = await filesOf(server, await server.server.kubeconfigs.of('anna', ['dev']));
-    expect((await etcdctl([...impatient, ...keys], [url], user)).code).toBe(1);
-    const health = await fetch(`http://127.0.0.1:${pagesPort}/health`);
+    const user = await filesOf(server, await server.server.kubeconfigs.forUser('anna', ['dev']));
+    expect((await etcdctl([...shortTimeouts, ...keys], [url], user)).code).toBe(1);
+    const health = await fetch(`http://127.0.0.1:${metricsPort}/health`);
     expect(await health.json()).toMatchObject({ health: 'true' });
     await server.stop();
   });
@@ -54,20 +54,20 @@ describeWithEtcd('--listen-client-urls of serve', () => {
     const [port = 0] = await freePorts(1);
     const url = `https://127.0.0.1:${port}`;
     const other = await TestServer.start();
-    const theirs = await filesOf(other, other.server.kubeconfigs.ofAdmin());
+    const theirs = await filesOf(other, other.server.kubeconfigs.forAdmin());
     const dataDir = join(other.folder, 'second');
     const options = { dataDir, autoTls: true, listenClientUrls: [url] };
     const cluster = await startCluster(options);
     const pki = (name: string): string => join(dataDir, 'pki', name);
     const own = { ca: pki('ca.crt'), cert: pki('admin.crt'), key: pki('admin.key') };
     const key = '/registry/.authorities/other';
-    const isLetIn = async (files: typeof own): Promise<boolean> =>
+    const isAccepted = async (files: typeof own): Promise<boolean> =>
       (await etcdctl(['--command-timeout=2s', 'get', key], [url], files)).code === 0;
     await etcdctl(['put', '--', key, await readFile(theirs.ca, 'utf8')], [url], own);
-    while (!(await isLetIn({ ...theirs, ca: own.ca })));
+    while (!(await isAccepted({ ...theirs, ca: own.ca })));
     await etcdctl(['del', key], [url], own);
-    while (await isLetIn({ ...theirs, ca: own.ca }));
-    expect(await isLetIn(own)).toBe(true);
+    while (await isAccepted({ ...theirs, ca: own.ca }));
+    expect(await isAccepted(own)).toBe(true);
     await cluster.stop();
     await other.stop();
   });

@@ -5,19 +5,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
 import { configmap, TestServer } from '../../support/running-server.js';
 
-let folder = '';
+let tempDir = '';
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-flags-'));
+  tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-flags-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(tempDir, { recursive: true, force: true }));
 
 const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 3_600_000 }; // eslint-disable-line no-restricted-syntax -- TLS looks at the real clock
 
 /** Returns the common name of the serving certificate, verified against `ca` only. */
-async function shownBy(server: TestServer, ca: string | Buffer): Promise<string> {
+async function getServingCommonName(server: TestServer, ca: string | Buffer): Promise<string> {
   const socket = connect({ host: '127.0.0.1', port: server.port, ca });
   await once(socket, 'secureConnect');
   const { CN } = socket.getPeerCertificate().subject;
@@ -27,18 +27,18 @@ async function shownBy(server: TestServer, ca: string | Buffer): Promise<string>
 
 describe('--cert-dir', () => {
   it('provides the serving certificate if it contains apiserver.crt and apiserver.key', async () => {
-    const authority = createAuthority('their-ca', validity);
+    const authority = createCa('their-ca', validity);
     const pair = createServerCertificate(authority, 'their-ca', 'theirs', ['127.0.0.1'], validity);
-    await writeFile(join(folder, 'apiserver.crt'), pair.certificate);
-    await writeFile(join(folder, 'apiserver.key'), pair.key);
-    const server = await TestServer.start([`--cert-dir=${folder}`]);
-    expect(await shownBy(server, authority.certificate)).toBe('theirs');
+    await writeFile(join(tempDir, 'apiserver.crt'), pair.certificate);
+    await writeFile(join(tempDir, 'apiserver.key'), pair.key);
+    const server = await TestServer.start([`--cert-dir=${tempDir}`]);
+    expect(await getServingCommonName(server, authority.certificate)).toBe('theirs');
     await server.stop();
   });
 
   it('is ignored if it lacks those files', async () => {
-    const server = await TestServer.start([`--cert-dir=${join(folder, 'missing')}`]);
-    expect(await shownBy(server, server.authority)).toBe('kube-apiserver');
+    const server = await TestServer.start([`--cert-dir=${join(tempDir, 'missing')}`]);
+    expect(await getServingCommonName(server, server.authority)).toBe('kube-apiserver');
     await server.stop();
   });
 });
@@ -66,9 +66,9 @@ describe('--max-txn-ops', () => {
     });
     const path = '/api/v1/namespaces/default/services';
     const server = await TestServer.start(['--max-txn-ops=128']);
-    const refused = await server.post(path, service('many'));
-    expect(refused.text).toContain('too many operations in txn request');
-    expect(refused.code).toBe(413);
+    const rejected = await server.post(path, service('many'));
+    expect(rejected.text).toContain('too many operations in txn request');
+    expect(rejected.code).toBe(413);
     await server.stop();
     const wider = await TestServer.start(['--max-txn-ops=256', '--auto-compaction-retention=1h']);
     expect((await wider.post(path, service('many'))).code).toBe(201);

@@ -6,8 +6,8 @@ import { SteppedClock } from '../../support/stepped-clock.js';
 it('/healthz waits up to 500 ms for a starting server to become ready', async () => {
   const clock = new SteppedClock(0);
   const state = new ServerState();
-  const ground = { store: openInMemoryStore(clock), clock };
-  const [started] = healthChecks(ground, { etcd: undefined, keyRoot: '/registry' }, state).healthz;
+  const context = { store: openInMemoryStore(clock), clock };
+  const [started] = healthChecks(context, { etcd: undefined, keyRoot: '/registry' }, state).healthz;
 
   const early = started?.check();
   clock.advance(500);

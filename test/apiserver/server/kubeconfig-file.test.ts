@@ -11,15 +11,15 @@ import { parseFlags } from '../../../apiserver/flags/config.js';
 import { startServer, type RunningServer } from '../../../apiserver/server/server.js';
 import { freePorts } from '../../support/free-ports.js';
 
-let folder: string;
+let tempDir: string;
 const running: RunningServer[] = [];
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-kubeconfig-'));
+  tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-kubeconfig-'));
 });
 afterAll(async () => {
   for (const server of running) await server.stop();
-  await rm(folder, { recursive: true });
+  await rm(tempDir, { recursive: true });
 });
 
 async function start(...flags: string[]): Promise<RunningServer> {
@@ -42,7 +42,7 @@ const statusOf = (port: number, path: string): Promise<number> =>
   });
 
 it.each(['/healthz', '/readyz'])('exists once %s returns 200', async (path) => {
-  const dataDir = join(folder, path);
+  const dataDir = join(tempDir, path);
   const [port = 0] = await freePorts(1);
   const starting = start(`--data-dir=${dataDir}`, '--in-memory', `--secure-port=${port}`);
   while ((await statusOf(port, path)) !== 200);
@@ -51,7 +51,7 @@ it.each(['/healthz', '/readyz'])('exists once %s returns 200', async (path) => {
 });
 
 it('is not overwritten by an in-memory server in the same data directory', async () => {
-  const flag = `--data-dir=${join(folder, 'shared')}`;
+  const flag = `--data-dir=${join(tempDir, 'shared')}`;
   const durable = await start(flag);
   const before = await readFile(durable.kubeconfigPath ?? '', 'utf8');
   const other = await start(flag, '--in-memory');
@@ -61,15 +61,15 @@ it('is not overwritten by an in-memory server in the same data directory', async
 
 it('keeps its path when an in-memory server restarts on the same port', async () => {
   const [port = 0] = await freePorts(1);
-  const flags = [`--data-dir=${join(folder, 'again')}`, '--in-memory', `--secure-port=${port}`];
+  const flags = [`--data-dir=${join(tempDir, 'again')}`, '--in-memory', `--secure-port=${port}`];
   const before = await start(...flags);
   await before.stop();
   expect((await start(...flags)).kubeconfigPath).toBe(before.kubeconfigPath);
 });
 
 it('can be written concurrently', async () => {
-  const path = join(folder, 'contested');
+  const path = join(tempDir, 'contested');
   await Promise.all(Array.from({ length: 20 }, (_, i) => writePrivate(path, `text ${i}`)));
   expect(await readFile(path, 'utf8')).toMatch(/^text \d+$/);
-  expect((await readdir(folder)).filter((name) => name.endsWith('.new'))).toEqual([]);
+  expect((await readdir(tempDir)).filter((name) => name.endsWith('.new'))).toEqual([]);
 });

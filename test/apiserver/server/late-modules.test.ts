@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { loadLateModules } from '../../../apiserver/server/serving/preload-modules.js';
+import { preloadModules } from '../../../apiserver/server/serving/preload-modules.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
 it('preloads lazy modules after startup unless the server stops first', async () => {
@@ -12,7 +12,7 @@ it('preloads lazy modules after startup unless the server stops first', async ()
       loaded.push(name);
       return name === 'a' ? Promise.reject(new Error('EMFILE')) : Promise.resolve();
     };
-    const done = loadLateModules(clock, stop.signal, [part('a'), part('b')]);
+    const done = preloadModules(clock, stop.signal, [part('a'), part('b')]);
     await turn();
     expect(loaded).toEqual([]);
     if (isStopped) stop.abort();

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { LeaderPatience } from '../../../apiserver/server/storage-backend/no-leader-timeout.js';
+import { NoLeaderTimeout } from '../../../apiserver/server/storage-backend/no-leader-timeout.js';
 import { toApiError } from '../../../apiserver/storage/store-errors.js';
 import type { MemberInfo } from '../../../store/index.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
 /** A fake cluster whose leadership the test controls. */
-class Elections {
+class FakeElections {
   hasLeader = true;
   unreachable: readonly MemberInfo[] = [];
   #listener: (leader: bigint) => void = () => undefined;
@@ -31,45 +31,46 @@ const b: MemberInfo = {
 };
 
 /** Converts a failure to the API error that a client would receive. */
-const seen = (answer: Promise<unknown>): Promise<unknown> =>
+const toClientResult = (answer: Promise<unknown>): Promise<unknown> =>
   answer.catch((error: unknown) => {
-    const made = toApiError(error);
-    if (!(made instanceof ApiError)) throw error;
-    return { code: made.code, message: made.message, details: made.details };
+    const apiError = toApiError(error);
+    if (!(apiError instanceof ApiError)) throw error;
+    return { code: apiError.code, message: apiError.message, details: apiError.details };
   });
 
 describe('a cluster without a leader', () => {
-  const gone = {
+  const noLeaderError = {
     code: 503,
     message: 'the store has no leader: cannot reach b (http://b:1)',
     details: undefined,
   };
 
   it('lets requests wait through a short election', async () => {
-    const [elections, clock] = [new Elections(), new SteppedClock(0)];
-    const patience = new LeaderPatience(elections, clock);
+    const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
+    const leaderTimeout = new NoLeaderTimeout(elections, clock);
     elections.change(false);
     let answer: (text: string) => void = () => undefined;
-    const asked = patience.ask(() => new Promise<string>((resolve) => (answer = resolve)));
+    const pending = leaderTimeout.run(() => new Promise<string>((resolve) => (answer = resolve)));
     clock.advance(2_900);
     elections.change(true);
     clock.advance(10_000);
     answer('done');
-    expect(await asked).toBe('done');
+    expect(await pending).toBe('done');
   });
 
   it('fails pending and new requests after three seconds, without a retry hint', async () => {
-    const [elections, clock] = [new Elections(), new SteppedClock(0)];
-    const patience = new LeaderPatience(elections, clock);
+    const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
+    const leaderTimeout = new NoLeaderTimeout(elections, clock);
     elections.unreachable = [b];
-    const waiting = seen(patience.ask(() => new Promise(() => undefined)));
+    const waiting = toClientResult(leaderTimeout.run(() => new Promise(() => undefined)));
     elections.change(false);
     clock.advance(1_000);
     elections.change(false); // Another election fails.
     clock.advance(2_000);
-    expect(await waiting).toEqual(gone);
-    const later = (): Promise<unknown> => seen(patience.ask(() => Promise.resolve('answered')));
-    expect(await later()).toEqual(gone);
+    expect(await waiting).toEqual(noLeaderError);
+    const later = (): Promise<unknown> =>
+      toClientResult(leaderTimeout.run(() => Promise.resolve('answered')));
+    expect(await later()).toEqual(noLeaderError);
     elections.change(true);
     expect(await later()).toBe('answered');
   });

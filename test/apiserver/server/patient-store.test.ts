@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import {
-  PatientStore,
-  untilStoreAnswers,
+  ReadRetryStore,
+  retryUntilStoreAvailable,
 } from '../../../apiserver/server/storage-backend/read-retry-store.js';
 import {
   StoreError,
@@ -19,10 +19,10 @@ const put: Txn = { compare: [], success: [{ type: 'put', key, value: key }], fai
 const read: Txn = { compare: [], success: [{ type: 'range', key }], failure: [] };
 
 /** Returns an in-memory store whose first calls fail with a leader change. */
-function shaken(failures: number): { store: KeyValueStore; asked: () => number } {
+function createFlakyStore(failures: number): { store: KeyValueStore; asked: () => number } {
   const store = openInMemoryStore(new SteppedClock(0));
   let asked = 0;
-  const shake =
+  const injectFailures =
     <Input, Output>(call: (input: Input) => Promise<Output>) =>
     (input: Input) => {
       asked += 1;
@@ -30,32 +30,35 @@ function shaken(failures: number): { store: KeyValueStore; asked: () => number }
         ? Promise.reject<Output>(new StoreError('leader-changed'))
         : call(input);
     };
-  const range = shake((query: RangeQuery) => store.range(query));
-  const txn = shake((given: Txn) => store.txn(given));
+  const range = injectFailures((query: RangeQuery) => store.range(query));
+  const txn = injectFailures((request: Txn) => store.txn(request));
   return {
-    store: new PatientStore(Object.assign(Object.create(store) as KeyValueStore, { range, txn }), {
-      ask: (call) => call(),
-    }),
+    store: new ReadRetryStore(
+      Object.assign(Object.create(store) as KeyValueStore, { range, txn }),
+      {
+        run: (call) => call(),
+      },
+    ),
     asked: () => asked,
   };
 }
 
 describe('a leader change', () => {
   it('causes reads to be retried', async () => {
-    const once = shaken(1);
+    const once = createFlakyStore(1);
     expect(await once.store.range({ key })).toMatchObject({ count: 0 });
-    expect(await shaken(2).store.txn(read)).toMatchObject({ succeeded: true });
+    expect(await createFlakyStore(2).store.txn(read)).toMatchObject({ succeeded: true });
     expect(once.asked()).toBe(2);
   });
 
   it('fails a write without a retry, because it may have been applied', async () => {
-    const once = shaken(1);
+    const once = createFlakyStore(1);
     await expect(once.store.txn(put)).rejects.toMatchObject({ code: 'leader-changed' });
     expect(once.asked()).toBe(1);
   });
 
   it('fails a read once the retries are exhausted', async () => {
-    await expect(shaken(100).store.range({ key })).rejects.toMatchObject({
+    await expect(createFlakyStore(100).store.range({ key })).rejects.toMatchObject({
       code: 'leader-changed',
     });
   });
@@ -77,7 +80,7 @@ describe('a startup step', () => {
   it('waits for the quorum', async () => {
     const clock = new SteppedClock(0);
     const failures = [new StoreError('timeout'), asApi('leader-changed')];
-    const done = untilStoreAnswers(step(failures), clock, new AbortController().signal);
+    const done = retryUntilStoreAvailable(step(failures), clock, new AbortController().signal);
     for (let i = 0; i < failures.length; i++) {
       await turn();
       clock.advance(1000);
@@ -88,9 +91,13 @@ describe('a startup step', () => {
   it('does not retry after a permanent error or an abort', async () => {
     const clock = new SteppedClock(0);
     const { signal } = new AbortController();
-    const hopeless = untilStoreAnswers(step([new StoreError('no-space')]), clock, signal);
-    await expect(hopeless).rejects.toMatchObject({ code: 'no-space' });
-    const stopped = untilStoreAnswers(
+    const permanentFailure = retryUntilStoreAvailable(
+      step([new StoreError('no-space')]),
+      clock,
+      signal,
+    );
+    await expect(permanentFailure).rejects.toMatchObject({ code: 'no-space' });
+    const stopped = retryUntilStoreAvailable(
       step([new StoreError('timeout')]),
       clock,
       AbortSignal.abort(),

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
   type KeyPair,
@@ -17,7 +17,7 @@ const handlers: Parameters<Transport['start']>[1] = {
   messages: () => undefined,
   forwarded: () => 'accepted',
   snapshot: () => Promise.resolve(),
-  ask: () => Promise.resolve({ type: 'lease-ids', ids: [] }),
+  handleRequest: () => Promise.resolve({ type: 'lease-ids', ids: [] }),
   unreachable: () => undefined,
   removed: () => undefined,
   isEmpty: () => false,
@@ -25,22 +25,22 @@ const handlers: Parameters<Transport['start']>[1] = {
 };
 
 it('a member with a server-only certificate dials peers with a separate client certificate', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'frontdesk-transport-'));
+  const tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-transport-'));
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
-  const authority = createAuthority('ca', valid);
+  const ca = createCa('ca', valid);
   const write = async (name: string, text: string): Promise<string> => {
-    await writeFile(join(folder, name), text);
-    return join(folder, name);
+    await writeFile(join(tempDir, name), text);
+    return join(tempDir, name);
   };
   const filesOf = async (name: string, pair: KeyPair) => ({
     certificate: await write(`${name}.crt`, pair.certificate),
     key: await write(`${name}.key`, pair.key),
   });
-  const serving = createServerCertificate(authority, 'ca', 'member', ['127.0.0.1'], valid);
-  const client = createClientCertificate(authority, 'ca', { commonName: 'member' }, valid);
+  const serving = createServerCertificate(ca, 'ca', 'member', ['127.0.0.1'], valid);
+  const client = createClientCertificate(ca, 'ca', { commonName: 'member' }, valid);
   const files: TlsFiles = {
     ...(await filesOf('serving', serving)),
-    trusted: await write('ca.crt', authority.certificate),
+    trusted: await write('ca.crt', ca.certificate),
     clientCertAuth: true,
     auto: false,
   };
@@ -56,12 +56,12 @@ it('a member with a server-only certificate dials peers with a separate client c
   };
   const opened = [await open(0, files), await open(1, { ...files, dialing }), await open(2, files)];
   const [, second, third] = opened;
-  const ask = (from: Transport): Promise<unknown> => {
+  const requestLeaseIds = (from: Transport): Promise<unknown> => {
     from.setPeers([{ id: 1n, urls: [urls[0]!] }], []);
-    return from.ask(1n, { type: 'lease-ids' }, 1_500);
+    return from.request(1n, { type: 'lease-ids' }, 1_500);
   };
-  expect(await ask(second!)).toEqual({ type: 'lease-ids', ids: [] });
-  await expect(ask(third!)).rejects.toMatchObject({ code: 'timeout' });
+  expect(await requestLeaseIds(second!)).toEqual({ type: 'lease-ids', ids: [] });
+  await expect(requestLeaseIds(third!)).rejects.toMatchObject({ code: 'timeout' });
   await Promise.all(opened.map((transport) => transport.stop()));
-  await rm(folder, { recursive: true, force: true });
+  await rm(tempDir, { recursive: true, force: true });
 });

@@ -6,17 +6,17 @@ import { expect, it } from '@jest/globals';
 import { TestServer } from '../../support/running-server.js';
 
 it('suggests a binding to the edit role, not to cluster-admin', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'frontdesk-'));
-  const tokens = join(folder, 'tokens.csv');
+  const tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-'));
+  const tokens = join(tempDir, 'tokens.csv');
   await writeFile(tokens, 'secret,alice,alice\nother,bob,bob\n');
-  const told: unknown[] = [];
-  const log = (message: string, facts?: object): void => {
-    if (message === 'users of --token-auth-file have no role') told.push(facts);
+  const logged: unknown[] = [];
+  const log = (message: string, fields?: object): void => {
+    if (message === 'users of --token-auth-file have no role') logged.push(fields);
   };
   const server = await TestServer.start([`--token-auth-file=${tokens}`], { log });
   await server.stop();
-  await rm(folder, { recursive: true });
+  await rm(tempDir, { recursive: true });
   const command =
     'kubectl create clusterrolebinding token-users --clusterrole=edit --user=alice --user=bob';
-  expect(told).toEqual([{ users: 'alice, bob', command }]);
+  expect(logged).toEqual([{ users: 'alice, bob', command }]);
 });

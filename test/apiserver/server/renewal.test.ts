@@ -9,25 +9,25 @@ import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { checkCertificate } from '../../../apiserver/server/certs/credential-files.js';
-import { OwnPki } from '../../../apiserver/server/certs/rotation.js';
+import { RenewablePki } from '../../../apiserver/server/certs/rotation.js';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
-  newKey,
+  generatePrivateKey,
   type KeyPair,
 } from '../../../apiserver/pki/certificates.js';
 import { validity } from '../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../store/index.js';
-import { PatientClock } from '../../support/deferred-timer-clock.js';
+import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
 import { TestServer } from '../../support/running-server.js';
 
 const dayMs = 24 * 3600 * 1000;
 const valid = validity(systemTimeMs(), 100);
-const lookMs = 5_000;
+const reloadIntervalMs = 5_000;
 
 it('renews generated certificates a month before they expire', async () => {
-  const pki = await OwnPki.open({ directory: undefined, keep: false, hosts: ['localhost'] });
+  const pki = await RenewablePki.open({ directory: undefined, keep: false, hosts: ['localhost'] });
   const { authority, serving, admin } = pki;
   expect(await pki.renew(systemTimeMs() + 300 * dayMs)).toBe(false);
   expect(await pki.renew(systemTimeMs() + 340 * dayMs)).toBe(true);
@@ -38,7 +38,7 @@ it('renews generated certificates a month before they expire', async () => {
 
 it('never replaces the CA of a running server, in memory or on disk', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-renewal-'));
-  const pki = await OwnPki.open({ directory, keep: true, hosts: ['localhost'] });
+  const pki = await RenewablePki.open({ directory, keep: true, hosts: ['localhost'] });
   const { authority } = pki;
   expect(await pki.renew(systemTimeMs() + 3640 * dayMs)).toBe(true);
   expect(pki.authority).toBe(authority);
@@ -48,7 +48,7 @@ it('never replaces the CA of a running server, in memory or on disk', async () =
 });
 
 it('rejects a bundle that contains an unparsable certificate', () => {
-  const { certificate } = createAuthority('good', valid);
+  const { certificate } = createCa('good', valid);
   const broken = certificate.replace(/M/g, 'N');
   expect(checkCertificate(certificate + certificate)).toBe(certificate + certificate);
   expect(() => checkCertificate(certificate + broken)).toThrow('cannot be read');
@@ -56,11 +56,8 @@ it('rejects a bundle that contains an unparsable certificate', () => {
 });
 
 describe('reloading of files named by flags', () => {
-  const clock = new PatientClock(lookMs);
-  const [old, young] = ['old', 'young'].map((name) => createAuthority(name, valid)) as [
-    KeyPair,
-    KeyPair,
-  ]; // Safe because the array has two elements.
+  const clock = new DeferredTimerClock(reloadIntervalMs);
+  const [old, young] = ['old', 'young'].map((name) => createCa(name, valid)) as [KeyPair, KeyPair]; // Safe because the array has two elements.
   const servingOf = (name: string): KeyPair =>
     createServerCertificate(old, 'old', name, ['127.0.0.1'], valid);
   const clientOf = (authority: KeyPair, issuer: string): Agent => {
@@ -78,7 +75,7 @@ describe('reloading of files named by flags', () => {
     await put('tls.crt', first.certificate);
     await put('tls.key', first.key);
     await put('ca.crt', old.certificate);
-    await put('sa.key', newKey());
+    await put('sa.key', generatePrivateKey());
     const flags = [
       `--tls-cert-file=${at('tls.crt')}`,
       `--tls-private-key-file=${at('tls.key')}`,
@@ -89,7 +86,7 @@ describe('reloading of files named by flags', () => {
   });
   afterAll(() => Promise.all([server.stop(), scratch.stop()]));
 
-  const shownName = (): Promise<string> =>
+  const getServingCommonName = (): Promise<string> =>
     new Promise((resolve, reject) => {
       const socket = connect({ port: server.port, rejectUnauthorized: false }, () => {
         const { CN } = socket.getPeerCertificate().subject;
@@ -100,10 +97,10 @@ describe('reloading of files named by flags', () => {
     });
 
   /** Advances the clock until the condition holds, since the files are reloaded asynchronously. */
-  async function until(isSo: () => Promise<boolean>): Promise<void> {
+  async function until(condition: () => Promise<boolean>): Promise<void> {
     for (let at = 0; at < 2_000; at++) {
-      clock.pass(lookMs);
-      if (await isSo()) return;
+      clock.pass(reloadIntervalMs);
+      if (await condition()) return;
     }
     throw new Error('the condition was never met');
   }
@@ -112,36 +109,36 @@ describe('reloading of files named by flags', () => {
     const ann = clientOf(old, 'old');
     const path = '/api/v1/namespaces/default/serviceaccounts/default/token';
     const tokenOf = async (): Promise<string> => {
-      const { json } = await server.ask(path, { method: 'POST', body: '{}', agent: ann });
+      const { json } = await server.request(path, { method: 'POST', body: '{}', agent: ann });
       // Safe because a TokenRequest status has a token.
       return (json['status'] as { token: string }).token;
     };
-    const headOf = (token: string): string | undefined => token.split('.')[0];
+    const getJwtHeader = (token: string): string | undefined => token.split('.')[0];
     const before = await tokenOf();
-    await put('sa.key', newKey());
-    await until(async () => headOf(await tokenOf()) !== headOf(before));
+    await put('sa.key', generatePrivateKey());
+    await until(async () => getJwtHeader(await tokenOf()) !== getJwtHeader(before));
     const stranger = new Agent({ ca: old.certificate });
     for (const token of [before, await tokenOf()]) {
       const headers = { authorization: `Bearer ${token}` };
-      expect((await server.ask('/api', { agent: stranger, headers })).code).toBe(200);
+      expect((await server.request('/api', { agent: stranger, headers })).code).toBe(200);
     }
     for (const agent of [ann, stranger]) agent.destroy();
   });
 
   it('serves a new certificate only once its key matches', async () => {
     const second = servingOf('second');
-    expect(await shownName()).toBe('first');
+    expect(await getServingCommonName()).toBe('first');
     await put('tls.crt', second.certificate);
-    clock.pass(lookMs);
-    expect(await shownName()).toBe('first');
+    clock.pass(reloadIntervalMs);
+    expect(await getServingCommonName()).toBe('first');
     await put('tls.key', second.key);
-    await until(async () => (await shownName()) === 'second');
+    await until(async () => (await getServingCommonName()) === 'second');
   });
 
   it('rejects clients of a removed CA, including on existing connections', async () => {
     const [ann, newAnn] = [clientOf(old, 'old'), clientOf(young, 'young')];
     const codeOf = async (agent: Agent): Promise<number> => (await ask(agent)).code;
-    const ask = (agent: Agent) => server.ask('/api/v1/nodes', { agent });
+    const ask = (agent: Agent) => server.request('/api/v1/nodes', { agent });
     expect([await codeOf(ann), await codeOf(newAnn)]).toEqual([200, 401]);
     const { cert, key } = ann.options;
     const silent = connect({ port: server.port, rejectUnauthorized: false, cert, key });
@@ -161,22 +158,22 @@ describe('reloading of files named by flags', () => {
   it('ignores a client CA file that is corrupt or overlaps with the request header CA', async () => {
     await put('users.crt', old.certificate);
     await put('proxies.crt', young.certificate);
-    const told: string[] = [];
+    const logged: string[] = [];
     const files = [
       `--client-ca-file=${at('users.crt')}`,
       `--requestheader-client-ca-file=${at('proxies.crt')}`,
     ];
-    const log = (message: string): void => void told.push(message);
+    const log = (message: string): void => void logged.push(message);
     const other = await TestServer.start(files, { clock, log });
     const { cert, key } = clientOf(old, 'old').options;
     const ann = new Agent({ ca: other.authority, cert, key });
     const broken = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
-    const codeOf = async () => (await other.ask('/api/v1/nodes', { agent: ann })).code;
+    const codeOf = async () => (await other.request('/api/v1/nodes', { agent: ann })).code;
     for (const more of [broken, young.certificate]) {
-      told.length = 0;
+      logged.length = 0;
       await put('users.crt', old.certificate + more);
-      await until(async () => (await codeOf()) !== 200 || told.length > 0);
-      expect([await codeOf(), ...told]).toEqual([200, 'failed to reload file']);
+      await until(async () => (await codeOf()) !== 200 || logged.length > 0);
+      expect([await codeOf(), ...logged]).toEqual([200, 'failed to reload file']);
     }
     await other.stop();
   });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { Lifetime } from '../../../apiserver/server/shutdown-stack.js';
+import { ShutdownStack } from '../../../apiserver/server/shutdown-stack.js';
 
 describe('the shutdown stack', () => {
   it('closes resources in reverse order, and immediately if they are added after shutdown', async () => {
     const closed: string[] = [];
-    const lifetime = new Lifetime();
+    const lifetime = new ShutdownStack();
     const open = (name: string): void => {
-      lifetime.closesLater(() => {
+      lifetime.defer(() => {
         closed.push(name);
         return Promise.resolve();
       });

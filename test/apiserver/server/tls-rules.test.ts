@@ -13,26 +13,22 @@ import {
   Time,
 } from '@peculiar/asn1-x509';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
 import { cipherSuites } from '../../../apiserver/flags/cipher-suites.js';
 import type { TlsLimits } from '../../../apiserver/flags/member-config.js';
 import { readTlsRules } from '../../../apiserver/server/certs/peer-verification.js';
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
-const authority = createAuthority('ca', valid);
+const ca = createCa('ca', valid);
 const hosts = ['a.example', '*.b.example', '10.0.0.1'];
-const one = new X509Certificate(
-  createServerCertificate(authority, 'ca', 'one', hosts, valid).certificate,
-);
-const two = new X509Certificate(
-  createServerCertificate(authority, 'ca', 'two', hosts, valid).certificate,
-);
+const one = new X509Certificate(createServerCertificate(ca, 'ca', 'one', hosts, valid).certificate);
+const two = new X509Certificate(createServerCertificate(ca, 'ca', 'two', hosts, valid).certificate);
 
-let folder = '';
+let tempDir = '';
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-rules-'));
+  tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-rules-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(tempDir, { recursive: true, force: true }));
 
 const limits = (some: Partial<TlsLimits>): TlsLimits => ({
   crlFile: undefined,
@@ -79,12 +75,12 @@ describe('certificate verification rules', () => {
     expect([one, two].map((each) => byName.refusal?.(each))).toEqual([undefined, no]);
     const isFor = (host: string): boolean =>
       readTlsRules(limits({ allowedHosts: ['x', host] }), '').refusal?.(one) === undefined;
-    const asked = ['a.example', 'x.b.example', '10.0.0.1', 'one', 'c.example', '10.0.0.2'];
-    expect(asked.map(isFor)).toEqual([true, true, true, false, false, false]);
+    const candidateHosts = ['a.example', 'x.b.example', '10.0.0.1', 'one', 'c.example', '10.0.0.2'];
+    expect(candidateHosts.map(isFor)).toEqual([true, true, true, false, false, false]);
   });
 
   it('reject a revoked certificate as soon as the CRL file changes', async () => {
-    const crlFile = join(folder, 'revoked.crl');
+    const crlFile = join(tempDir, 'revoked.crl');
     await writeFile(crlFile, revocationList());
     const { refusal } = readTlsRules(limits({ crlFile }), 'client-crl-file');
     expect(refusal?.(one)).toBeUndefined();

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { shareJson } from '../../../apiserver/apimachinery/json/interned.js';
+import { internJson } from '../../../apiserver/apimachinery/json/interned.js';
 import { Codec } from '../../../apiserver/storage/codec.js';
 
 const codec = new Codec({
@@ -11,7 +11,7 @@ const codec = new Codec({
   storedKind: 'ConfigMap',
   storedApiVersion: 'v1',
 });
-const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
+const toUtf8 = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 const object = (): KubeObject => ({
   data: { x: '1' },
   metadata: { labels: { a: 'b' }, uid: 'u', name: 'n', resourceVersion: '3' },
@@ -21,7 +21,7 @@ const object = (): KubeObject => ({
 
 describe('the codec', () => {
   it('stores kind, apiVersion and metadata first, without resourceVersion', () => {
-    expect(text(codec.encode(object()))).toBe(
+    expect(toUtf8(codec.encode(object()))).toBe(
       '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"n","uid":"u","labels":{"a":"b"}},"data":{"x":"1"}}',
     );
   });
@@ -31,13 +31,13 @@ describe('the codec', () => {
     const owned = object();
     owned.metadata.annotations = { fieldsV1: '{}', other: '"fieldsV1":{}' };
     owned.metadata.managedFields = [{ manager: 'a', fieldsV1, subresource: 'b' }];
-    const alone = text(codec.encode(owned));
-    shareJson(fieldsV1);
-    expect(text(codec.encode(owned))).toBe(alone);
+    const alone = toUtf8(codec.encode(owned));
+    internJson(fieldsV1);
+    expect(toUtf8(codec.encode(owned))).toBe(alone);
   });
 
   it('serves the stored bytes with the resourceVersion inserted', () => {
-    const served = text(codec.finish(codec.encode(object()), 7));
+    const served = toUtf8(codec.finish(codec.encode(object()), 7));
     expect(served).toContain('"metadata":{"resourceVersion":"7","name":"n"');
     expect(JSON.parse(served)).toEqual({
       ...object(),
@@ -47,14 +47,14 @@ describe('the codec', () => {
 
   it('shows a deleted object’s last state at the revision of its deletion', () => {
     const served = codec.finish(codec.encode(object()), 7);
-    expect(text(codec.restamp(served, 12345))).toBe(text(served).replace('"7"', '"12345"'));
+    expect(toUtf8(codec.restamp(served, 12345))).toBe(toUtf8(served).replace('"7"', '"12345"'));
   });
 
   it('serves externally written JSON with any field order', () => {
     const foreign = Buffer.from(
       '{ "metadata": {"name":"n"}, "kind":"ConfigMap", "apiVersion":"v1", "data":{"x":"1"} }',
     );
-    expect(text(codec.finish(foreign, 9))).toBe(
+    expect(toUtf8(codec.finish(foreign, 9))).toBe(
       '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"resourceVersion":"9","name":"n"},"data":{"x":"1"}}',
     );
   });
@@ -67,7 +67,7 @@ describe('the codec', () => {
         const expected = parseJson(JSON.stringify(whole)) as KubeObject;
         expected.metadata.resourceVersion = String(revision);
         expect(codec.decode(stored, revision)).toEqual(expected);
-        expect(parseJson(text(codec.finish(stored, revision)))).toEqual(expected);
+        expect(parseJson(toUtf8(codec.finish(stored, revision)))).toEqual(expected);
       }),
     );
   });
@@ -83,8 +83,10 @@ describe('the codec', () => {
     });
     const thing = { kind: 'Thing', apiVersion: 'v2', metadata: { name: 't' }, new: 1 };
     const stored = renamed.encode(thing);
-    expect(text(stored)).toBe('{"kind":"Thing","apiVersion":"v1","metadata":{"name":"t"},"old":1}');
-    expect(JSON.parse(text(renamed.finish(stored, 5)))).toEqual({
+    expect(toUtf8(stored)).toBe(
+      '{"kind":"Thing","apiVersion":"v1","metadata":{"name":"t"},"old":1}',
+    );
+    expect(JSON.parse(toUtf8(renamed.finish(stored, 5)))).toEqual({
       ...thing,
       metadata: { name: 't', resourceVersion: '5' },
     });

@@ -40,9 +40,9 @@ describe('testCluster', () => {
     await client.create(object);
     await client.patch(object, { data: { done: 'yes' } });
     expect((await done).metadata.name).toBe('awaited');
-    const gone = cluster.untilGone(object);
+    const deleted = cluster.untilGone(object);
     await client.delete(object);
-    await gone;
+    await deleted;
   });
 
   it('keeps working under fake timers', async () => {
@@ -94,8 +94,8 @@ describe('testCluster warnings', () => {
   const framework: Framework = Object.fromEntries(
     names.map((name) => [name, (run: () => Promise<void> | void) => hooks.push([name, run])]),
   );
-  const call = async (asked: string): Promise<void> => {
-    for (const [name, run] of hooks) if (name === asked) await run();
+  const call = async (hookName: string): Promise<void> => {
+    for (const [name, run] of hooks) if (name === hookName) await run();
   };
   const cluster = testCluster({}, framework);
   beforeAll(() => call('beforeAll'));

@@ -109,10 +109,10 @@ export class Collector {
       {
         Export: (
           call: ServerUnaryCall<readonly Span[], undefined>,
-          answer: sendUnaryData<undefined>,
+          callback: sendUnaryData<undefined>,
         ) => {
           for (const span of call.request) collector.spans.push(span);
-          answer(null, undefined);
+          callback(null, undefined);
         },
       },
     );

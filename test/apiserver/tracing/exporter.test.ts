@@ -8,15 +8,15 @@ import { configmap, configmaps } from '../../support/running-server.js';
 import { runCommand, ServerProcess } from '../../support/server-process.js';
 import { Collector, type Span } from './collector.js';
 
-let folder: string;
+let tempDir: string;
 let collector: Collector;
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-tracing-'));
+  tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-tracing-'));
   collector = await Collector.start();
 });
 afterAll(async () => {
   collector.stop();
-  await rm(folder, { recursive: true, force: true });
+  await rm(tempDir, { recursive: true, force: true });
 });
 
 const traceId = '0af7651916cd43dd8448eb211c80319c';
@@ -29,7 +29,7 @@ async function spansOf(
   work: (api: ApiClient) => Promise<unknown>,
   flags: readonly string[] = [],
 ): Promise<readonly Span[]> {
-  const file = join(folder, 'tracing.yaml');
+  const file = join(tempDir, 'tracing.yaml');
   const head = 'apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\n';
   await writeFile(file, `${head}endpoint: 127.0.0.1:${collector.port}\n${config}`);
   collector.spans.length = 0;
@@ -86,7 +86,7 @@ describe('a request with a sampled traceparent', () => {
 });
 
 it('samples by rate, and links to the trace of a non-administrator instead of continuing it', async () => {
-  const tokens = join(folder, 'tokens.csv');
+  const tokens = join(tempDir, 'tokens.csv');
   await writeFile(tokens, 'token-of-ada,ada,1\n');
   const spans = await spansOf(
     'samplingRatePerMillion: 1000000\n',
@@ -114,7 +114,7 @@ it.each([
     'unknown field "rate"',
   ],
 ])('rejects the configuration %j: %s', async (text, why) => {
-  const file = join(folder, 'wrong.yaml');
+  const file = join(tempDir, 'wrong.yaml');
   await writeFile(file, text);
   const { code, stderr } = await runCommand(['serve', `--tracing-config-file=${file}`]);
   expect(code).not.toBe(0);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { tracingConfig } from '../../../apiserver/tracing/tracing-config.js';
-import { traceParentOf } from '../../../apiserver/http/trace-parent.js';
+import { parseTracingConfig } from '../../../apiserver/tracing/tracing-config.js';
+import { parseTraceParent } from '../../../apiserver/http/trace-parent.js';
 
 const head = 'apiVersion: apiserver.config.k8s.io/v1beta1\nkind: TracingConfiguration\n';
 
@@ -11,7 +11,7 @@ describe('a TracingConfiguration', () => {
     ['endpoint: dns:///otel:4317', { endpoint: 'otel:4317', samplingRate: 0 }],
     ['endpoint: unix:///run/otel', { endpoint: 'unix:///run/otel', samplingRate: 0 }],
   ])('%j', (text, config) => {
-    expect(tracingConfig(head + text)).toEqual(config);
+    expect(parseTracingConfig(head + text)).toEqual(config);
   });
 
   it.each([
@@ -20,7 +20,7 @@ describe('a TracingConfiguration', () => {
     ['endpoint: https://otel:4317', 'scheme https'],
     ['endpoint: 1', 'must be an address'],
   ])('rejects %j: %s', (text, why) => {
-    expect(() => tracingConfig(head + text)).toThrow(why);
+    expect(() => parseTracingConfig(head + text)).toThrow(why);
   });
 });
 
@@ -31,7 +31,7 @@ describe('traceparent', () => {
   it.each([`00-${ids}-01`, `00-${ids}-03`, `cc-${ids}-01-what-a-later-version-says`])(
     '%s is parsed as the parent span',
     (traceparent) => {
-      expect(traceParentOf({ traceparent, tracestate: 'a=1' })).toEqual({
+      expect(parseTraceParent({ traceparent, tracestate: 'a=1' })).toEqual({
         traceId: '0af7651916cd43dd8448eb211c80319c',
         spanId: 'b7ad6b7169203331',
         isSampled: true,
@@ -50,6 +50,6 @@ describe('traceparent', () => {
     `00-0af7651916cd43dd8448eb211c80319c-${zeros(16)}-01`,
     `00-${ids}-01, 00-${ids}-01`,
   ])('%j is ignored', (traceparent) => {
-    expect(traceParentOf({ traceparent })).toBeUndefined();
+    expect(parseTraceParent({ traceparent })).toBeUndefined();
   });
 });

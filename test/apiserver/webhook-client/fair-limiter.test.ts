@@ -1,40 +1,40 @@
 import { expect, it } from '@jest/globals';
-import { FairLane, type Sender } from '../../../apiserver/webhook-client/fair-limiter.js';
+import { FairLimiter, type ClientId } from '../../../apiserver/webhook-client/fair-limiter.js';
 
-const from = (address: string, connection = 'a'): Sender => ({
+const from = (address: string, connection = 'a'): ClientId => ({
   address,
   connection: address + connection,
 });
 
 /** Enqueues the clients and records the order in which they are admitted or rejected. */
-function lined(lane: FairLane, senders: readonly Sender[]): string[] {
+function enqueueAll(limiter: FairLimiter, senders: readonly ClientId[]): string[] {
   const seen: string[] = [];
   for (const sender of senders)
-    lane.enter(sender).then(
+    limiter.acquire(sender).then(
       () => seen.push(sender.connection),
       () => seen.push(`not ${sender.connection}`),
     );
   return seen;
 }
-const turn = (): Promise<void> => new Promise(setImmediate);
+const nextTick = (): Promise<void> => new Promise(setImmediate);
 
 it('serves addresses, and the connections of each address, round-robin', async () => {
-  const lane = new FairLane(1, 100);
+  const limiter = new FairLimiter(1, 100);
   const many = [from('x'), from('x'), from('x'), from('x', 'b'), from('x', 'b'), from('x', 'c')];
-  const seen = lined(lane, [from('x'), ...many, from('y')]);
+  const seen = enqueueAll(limiter, [from('x'), ...many, from('y')]);
   for (let left = 0; left < 8; left++) {
-    await turn();
-    lane.leave();
+    await nextTick();
+    limiter.release();
   }
   expect(seen).toEqual(['xa', 'xc', 'ya', 'xb', 'xa', 'xb', 'xa', 'xa']);
-  const next = lined(lane, [from('y'), from('y')]);
-  await turn();
+  const next = enqueueAll(limiter, [from('y'), from('y')]);
+  await nextTick();
   expect(next).toEqual(['ya']);
 });
 
 it('rejects the newest request of the busiest client when the queue is full', async () => {
-  const lane = new FairLane(0, 3);
-  const seen = lined(lane, [from('x'), from('x'), from('x', 'b'), from('y'), from('x')]);
-  await turn();
+  const limiter = new FairLimiter(0, 3);
+  const seen = enqueueAll(limiter, [from('x'), from('x'), from('x', 'b'), from('y'), from('x')]);
+  await nextTick();
   expect(seen).toEqual(['not xa', 'not xa']);
 });

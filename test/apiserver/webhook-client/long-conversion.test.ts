@@ -2,47 +2,48 @@
 // large, so that processing it yields to the event loop.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { placeOf } from '../../../apiserver/rest/rest-deps.js';
-import { largeBytes, laterTurn } from '../../../runtime/scheduler/yield.js';
-import { convertBy } from '../../../apiserver/webhook-client/conversion-review.js';
+import { storageTarget } from '../../../apiserver/rest/rest-deps.js';
+import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import { createWebhookConverter } from '../../../apiserver/webhook-client/conversion-review.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
 import { converted, startConverter } from '../../support/converted-hosts.js';
 import type { WebhookServer } from '../../support/webhook-server.js';
-import { Desk } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/rest-fixture.js';
 
-const client = new WebhookClient(laterTurn);
+const client = new WebhookClient(yieldToEventLoop);
 const services = {
-  given: {},
+  overrides: {},
   service: () => Promise.resolve(undefined),
   endpointSlices: () => Promise.resolve([]),
 };
 let hook: WebhookServer;
-let desk: Desk;
+let fixture: RestFixture;
 beforeAll(async () => {
   hook = await startConverter();
-  desk = await new Desk().open();
+  fixture = await new RestFixture().open();
 });
 afterAll(async () => {
   client.close();
-  await desk.close();
+  await fixture.close();
   await hook.close();
 });
 
 it('treats an object as large if the conversion response is large', async () => {
   const maps = { resource: 'configmaps' };
-  await desk.create({ ...maps, body: { metadata: { name: 'a' } } });
-  const place = placeOf(desk.deps, desk.resource(maps), 'default', 'a');
-  const convert = convertBy(client, services, desk.signal, () => 'uid');
+  await fixture.create({ ...maps, body: { metadata: { name: 'a' } } });
+  const target = storageTarget(fixture.deps, fixture.resource(maps), 'default', 'a');
+  const convert = createWebhookConverter(client, services, fixture.signal, () => 'uid');
   const { url, caBundle } = hook;
   const webhook = { client: { url, caBundle }, reviewVersions: ['v1'] };
   const fromStored = async (object: KubeObject): Promise<KubeObject> => {
     const [made = object] = await convert(webhook, [{ ...object, spec: {} }], 'example.com/v2');
     return made;
   };
-  const conversion = { codec: place.codec, toStored: fromStored, fromStored };
+  const conversion = { codec: target.codec, toStored: fromStored, fromStored };
   const sizeOf = async (): Promise<number> =>
-    (await desk.deps.objects.read({ ...place, conversion }))?.sizeBytes ?? 0;
-  expect(await sizeOf()).toBeLessThan(largeBytes);
-  hook.answer = (review) => converted(review).replace('"address":"', `$&${'x'.repeat(largeBytes)}`);
-  expect(await sizeOf()).toBeGreaterThan(largeBytes);
+    (await fixture.deps.objects.read({ ...target, conversion }))?.sizeBytes ?? 0;
+  expect(await sizeOf()).toBeLessThan(largeObjectBytes);
+  hook.respond = (review) =>
+    converted(review).replace('"address":"', `$&${'x'.repeat(largeObjectBytes)}`);
+  expect(await sizeOf()).toBeGreaterThan(largeObjectBytes);
 });

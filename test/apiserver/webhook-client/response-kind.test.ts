@@ -1,6 +1,6 @@
 // Tests how the apiVersion and kind of a webhook response are checked.
 import { expect, it } from '@jest/globals';
-import { answerOfKind } from '../../../apiserver/webhook-client/response-kind.js';
+import { checkResponseKind } from '../../../apiserver/webhook-client/response-kind.js';
 
 const kind = 'SubjectAccessReview';
 const expected = { group: 'authorization.k8s.io', version: 'v1', kind };
@@ -11,12 +11,12 @@ it.each([
   [{ kind, status }],
   [{ apiVersion: 'authorization.k8s.io/v1', status }],
   [{ apiVersion: 'authorization.k8s.io/v1', kind, status }],
-])('accepts a response whose kind and version match or are omitted: %j', (answer) => {
-  expect(answerOfKind(answer, expected)).toBe(answer);
+])('accepts a response whose kind and version match or are omitted: %j', (response) => {
+  expect(checkResponseKind(response, expected)).toBe(response);
 });
 
 it('treats null as an empty response', () => {
-  expect(answerOfKind(null, expected)).toEqual({});
+  expect(checkResponseKind(null, expected)).toEqual({});
 });
 
 it.each([
@@ -27,6 +27,6 @@ it.each([
     `converting (v1beta1.${kind}) to (v1.${kind}): unknown conversion`,
   ],
   [[], "couldn't get version/kind"],
-])('rejects a response of another kind or version: %j', (answer, why) => {
-  expect(() => answerOfKind(answer, expected)).toThrow(why);
+])('rejects a response of another kind or version: %j', (response, why) => {
+  expect(() => checkResponseKind(response, expected)).toThrow(why);
 });

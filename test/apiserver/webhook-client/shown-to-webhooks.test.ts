@@ -4,20 +4,20 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { usersOfKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
+import { loadAdmissionKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
 import { start } from '../../support/cluster-in-process.js';
 import { startWebhook } from '../../support/webhook-server.js';
 
-let folder = '';
+let tempDir = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+  tempDir = mkdtempSync(join(tmpdir(), 'frontdesk-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(tempDir, { recursive: true });
 });
 
 const kubeconfigOf = (...names: readonly string[]): string => {
-  const path = join(folder, 'kubeconfig');
+  const path = join(tempDir, 'kubeconfig');
   const users = names.map((name) => ({ name, user: { token: `for ${name}` } }));
   writeFileSync(path, JSON.stringify({ users }));
   return path;
@@ -31,8 +31,10 @@ it.each([
   ['example.com:443', '*'],
 ])('%s gets the credentials of the user %s', async (target, name) => {
   const names = ['a.default.svc:8443', 'a.default.svc', '*.default.svc', '*.example.com', '*'];
-  const shownTo = await usersOfKubeconfig(kubeconfigOf(...names));
-  expect(shownTo(target)).toMatchObject({ headers: { Authorization: `Bearer for ${name}` } });
+  const getCredentials = await loadAdmissionKubeconfig(kubeconfigOf(...names));
+  expect(getCredentials(target)).toMatchObject({
+    headers: { Authorization: `Bearer for ${name}` },
+  });
 });
 
 it('sends the bearer token to an admission webhook', async () => {
@@ -42,7 +44,7 @@ it('sends the bearer token to an admission webhook', async () => {
     kubeConfigFile: kubeconfigOf('*'),
   };
   const plugins = [{ name: 'ValidatingAdmissionWebhook', configuration }];
-  const path = join(folder, 'admission.json');
+  const path = join(tempDir, 'admission.json');
   const kind = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AdmissionConfiguration' };
   writeFileSync(path, JSON.stringify({ ...kind, plugins }));
   const cluster = await start({ admissionControlConfigFile: path });

@@ -1,7 +1,7 @@
 // Tests that certificate name verification and its errors match Go's.
 import { expect, it } from '@jest/globals';
 import type { Certificate } from 'node:tls';
-import { misnamed } from '../../../apiserver/webhook-client/verify-san.js';
+import { verifySan } from '../../../apiserver/webhook-client/verify-san.js';
 
 const subject = { CN: 'hook.ns.svc' } as Certificate; // Safe because no other fields are read.
 
@@ -19,5 +19,5 @@ it.each([
     `cannot validate certificate for 127.0.0.1 because it doesn't contain any IP SANs`,
   ],
 ])('%s, where the alternative names are %s: %s', (name, subjectaltname, why) => {
-  expect(misnamed(name, { subject, subjectaltname })?.message).toBe(why);
+  expect(verifySan(name, { subject, subjectaltname })?.message).toBe(why);
 });

@@ -1,13 +1,13 @@
 // Tests webhook calls: certificate trust, lost connections, limits and fairness.
 import { getEventListeners } from 'node:events';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { laterTurn } from '../../../runtime/scheduler/yield.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
 
 let hook: WebhookServer;
 let other: WebhookServer;
-const ours = new WebhookClient(laterTurn);
+const ours = new WebhookClient(yieldToEventLoop);
 beforeAll(async () => {
   hook = await startWebhook(() => '{"a":1}');
   other = await startWebhook(() => '');
@@ -33,8 +33,8 @@ const call = ({
       url: hook.url,
       address: { host, port: Number(new URL(hook.url).port) },
       names: [host, name],
-      authorities,
-      isTrusted: false,
+      caBundle: authorities,
+      skipsVerification: false,
     },
     asked,
     timeoutMs,
@@ -51,9 +51,9 @@ it('trusts a webhook whose own certificate is the whole CA bundle', async () => 
 
 it('retries once if a keep-alive connection was closed', async () => {
   await call();
-  hook.closesKept = true;
+  hook.closesReusedConnections = true;
   expect(await call()).toEqual({ a: 1 });
-  hook.closesKept = false;
+  hook.closesReusedConnections = false;
 });
 
 it('fails immediately if the webhook switches protocols', async () => {
@@ -64,78 +64,78 @@ it('fails immediately if the webhook switches protocols', async () => {
 });
 
 it('accepts a large or deep response that echoes the request, but limits other responses', async () => {
-  const { answer } = hook;
+  const { respond } = hook;
   const asked = JSON.stringify({ list: Array(300_000).fill(1), text: '<'.repeat(1_500_000) });
-  hook.answer = (review) => JSON.stringify(review).replaceAll('<', '\\u003c');
+  hook.respond = (review) => JSON.stringify(review).replaceAll('<', '\\u003c');
   expect(JSON.stringify(await call({ asked }))).toBe(asked);
   const deepest = `${'['.repeat(1_000)}${']'.repeat(1_000)}`;
-  hook.answer = () => `{"response":{"convertedObjects":[${deepest}]}}`;
+  hook.respond = () => `{"response":{"convertedObjects":[${deepest}]}}`;
   expect(JSON.stringify(await call())).toContain(deepest);
-  hook.answer = () => JSON.stringify(Array(300_000).fill(1));
+  hook.respond = () => JSON.stringify(Array(300_000).fill(1));
   await expect(call()).rejects.toThrow('250001 values or more');
-  hook.answer = answer;
+  hook.respond = respond;
 });
 
 it('keeps the connection of a pending call while other webhooks are called', async () => {
-  const { answer } = hook;
-  const leaving = new AbortController();
-  const small = new WebhookClient(laterTurn, 1);
+  const { respond } = hook;
+  const controller = new AbortController();
+  const small = new WebhookClient(yieldToEventLoop, 1);
   let waiting: Promise<unknown> = Promise.resolve();
   await new Promise<void>((arrived) => {
-    hook.answer = () => {
+    hook.respond = () => {
       arrived();
       return undefined;
     };
-    waiting = call({ client: small, signal: leaving.signal });
+    waiting = call({ client: small, signal: controller.signal });
   });
-  hook.answer = answer;
-  const refused = expect(waiting).rejects.toThrow('aborted');
+  hook.respond = respond;
+  const rejection = expect(waiting).rejects.toThrow('aborted');
   for (const name of ['a', 'b']) expect(await call({ client: small, name })).toEqual({ a: 1 });
-  leaving.abort();
-  await refused;
+  controller.abort();
+  await rejection;
   small.close();
 });
 
 it('removes its abort listener, since the signal may outlive many calls', async () => {
-  const { answer } = hook;
+  const { respond } = hook;
   const { signal } = new AbortController();
   const listeners = (): number => getEventListeners(signal, 'abort').length;
-  let whileAsked = 0;
-  hook.answer = (...asked) => {
-    whileAsked = listeners();
-    return answer(...asked);
+  let listenersDuringCall = 0;
+  hook.respond = (...asked) => {
+    listenersDuringCall = listeners();
+    return respond(...asked);
   };
   await call({ signal });
-  hook.answer = answer;
-  expect([whileAsked, listeners()]).toEqual([1, 0]);
+  hook.respond = respond;
+  expect([listenersDuringCall, listeners()]).toEqual([1, 0]);
 });
 
 /** Runs the task while anna's calls fill the concurrency limit and more are queued. */
 async function whileBusy(task: () => Promise<void>): Promise<void> {
-  const { answer } = hook;
-  const leaving = new AbortController();
+  const { respond } = hook;
+  const controller = new AbortController();
   let arrived = 0;
   let ended: Promise<unknown> = Promise.resolve();
   await new Promise<void>((isFull) => {
-    hook.answer = () => {
+    hook.respond = () => {
       if (++arrived === 64) isFull();
       return undefined;
     };
-    const asked = { whom: 'anna', signal: leaving.signal, timeoutMs: 60_000 };
+    const asked = { whom: 'anna', signal: controller.signal, timeoutMs: 60_000 };
     ended = Promise.allSettled(Array.from({ length: 70 }, () => call(asked)));
   });
   try {
     await task();
   } finally {
-    hook.answer = answer;
-    leaving.abort();
+    hook.respond = respond;
+    controller.abort();
     await ended;
   }
 }
 
 it('serves a new client while another client saturates the webhook', async () => {
   await whileBusy(async () => {
-    hook.answer = () => '{"a":1}';
+    hook.respond = () => '{"a":1}';
     expect(await call({ whom: 'otto' })).toEqual({ a: 1 });
   });
 });
@@ -150,17 +150,17 @@ it('does not count queueing time against the timeout', async () => {
 });
 
 it('connects for a light client before the backlog of a heavy client', async () => {
-  const cold = new WebhookClient(laterTurn);
+  const cold = new WebhookClient(yieldToEventLoop);
   const before = hook.reviews.length;
   const many = Array.from({ length: 60 }, () => call({ client: cold, whom: 'anna' }));
   await Promise.all([...many, call({ client: cold, whom: 'otto', asked: '{"otto":1}' })]);
-  const place = hook.reviews.slice(before).findIndex((review) => 'otto' in review);
-  expect(place).toBeLessThan(30);
+  const position = hook.reviews.slice(before).findIndex((review) => 'otto' in review);
+  expect(position).toBeLessThan(30);
   cold.close();
 });
 
 it('does not count event loop delay before connecting against the timeout', async () => {
-  const cold = new WebhookClient(laterTurn);
+  const cold = new WebhookClient(yieldToEventLoop);
   const still = new Int32Array(new SharedArrayBuffer(4));
   let turnsLeft = 4;
   const beBusy = (): void => {

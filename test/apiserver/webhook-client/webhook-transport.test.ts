@@ -6,13 +6,13 @@ import { createServer as createTcpServer } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { laterTurn } from '../../../runtime/scheduler/yield.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
-import { placeOf } from '../../../apiserver/webhook-client/service-resolver.js';
+import { resolveWebhookEndpoint } from '../../../apiserver/webhook-client/service-resolver.js';
 import { serverOf, sibling, team } from '../../support/ca-hierarchy.js';
 
 const { cert, key } = serverOf(team, ['hook.default.svc']);
-const client = new WebhookClient(laterTurn);
+const client = new WebhookClient(yieldToEventLoop);
 const servers = [];
 afterEach(() => {
   client.close();
@@ -28,7 +28,7 @@ async function serve(server, ca = team) {
     caBundle: Buffer.from(ca.certificate).toString('base64'),
   };
   const service = async () => ({ spec: { type: 'ExternalName', externalName: '127.0.0.1' } });
-  const place = await placeOf(clientConfig, 10_000, { given: {}, service });
+  const place = await resolveWebhookEndpoint(clientConfig, 10_000, { overrides: {}, service });
   return (timeoutMs = 10_000) =>
     client.call(place, '{"a":1}', timeoutMs, new AbortController().signal);
 }

@@ -17,7 +17,7 @@ const bursts = 3;
 const median = (values: readonly number[]): number =>
   [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 
-async function measured(
+async function measure(
   endpoints: readonly string[],
   clients: number,
   count: number,
@@ -25,15 +25,15 @@ async function measured(
 ): Promise<number> {
   const loader = new EtcdLoader(endpoints, clients);
   try {
-    const found: number[] = [];
+    const rates: number[] = [];
     // The first burst warms up the client and the server.
     for (let burst = 0; burst <= bursts; burst++) {
       const { perSecond } = await loader.run(count, (i, client) =>
         request(loader, burst * count + i, client),
       );
-      if (burst > 0) found.push(perSecond);
+      if (burst > 0) rates.push(perSecond);
     }
-    return median(found);
+    return median(rates);
   } finally {
     loader.close();
   }
@@ -42,14 +42,14 @@ async function measured(
 const put =
   (clients: number, count: number) =>
   (endpoints: readonly string[]): Promise<number> =>
-    measured(endpoints, clients, count, (loader, i, client) =>
-      loader.ask('etcdserverpb.KV/Put', { key: bytes(`put/${clients}/${i}`), value }, client),
+    measure(endpoints, clients, count, (loader, i, client) =>
+      loader.call('etcdserverpb.KV/Put', { key: bytes(`put/${clients}/${i}`), value }, client),
     );
 
 async function fill(endpoints: readonly string[], count: number): Promise<void> {
   const loader = new EtcdLoader(endpoints, 64);
   await loader.run(count, (i, client) =>
-    loader.ask(
+    loader.call(
       'etcdserverpb.KV/Put',
       { key: bytes(`range/${String(i).padStart(6, '0')}`), value: value.subarray(0, 100) },
       client,
@@ -64,8 +64,8 @@ async function ranges(endpoints: readonly string[], limit: number): Promise<numb
     limit === 1
       ? { key: bytes('range/000500') }
       : { key: bytes('range/'), range_end: bytes('range0'), limit };
-  return measured(endpoints, 64, limit === 1 ? 10_000 : 500, (loader, _i, client) =>
-    loader.ask('etcdserverpb.KV/Range', request, client),
+  return measure(endpoints, 64, limit === 1 ? 10_000 : 500, (loader, _i, client) =>
+    loader.call('etcdserverpb.KV/Range', request, client),
   );
 }
 
@@ -73,9 +73,9 @@ async function ranges(endpoints: readonly string[], limit: number): Promise<numb
  * Runs the txn that kube-apiserver uses for updates: compare the revision, then put or else read.
  */
 function txns(endpoints: readonly string[]): Promise<number> {
-  return measured(endpoints, 64, 5000, (loader, i, client) => {
+  return measure(endpoints, 64, 5000, (loader, i, client) => {
     const key = bytes(`txn/${i}`);
-    return loader.ask(
+    return loader.call(
       'etcdserverpb.KV/Txn',
       {
         compare: [{ result: 0, target: 2, key, mod_revision: 0 }],
@@ -106,7 +106,7 @@ async function fanOut(endpoints: readonly string[]): Promise<number> {
     const done = new Promise<void>((resolve) => (finish = resolve));
     const from = performance.now();
     for (let i = 0; i < writes; i++)
-      await loader.ask('etcdserverpb.KV/Put', { key: bytes('fan'), value });
+      await loader.call('etcdserverpb.KV/Put', { key: bytes('fan'), value });
     await done;
     return (watchers * writes * 1000) / (performance.now() - from);
   } finally {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { openMember, type Member } from '../../../store/index.js';
 
 const value = Buffer.alloc(1024, 'v');
-const line = (name: string, figure: string): string => `${name.padEnd(60)} ${figure}`;
+const line = (name: string, result: string): string => `${name.padEnd(60)} ${result}`;
 
 const open = (dataDir: string): Promise<Member> =>
   openMember({
@@ -16,12 +16,12 @@ const open = (dataDir: string): Promise<Member> =>
     },
   });
 
-async function withFolder<T>(run: (folder: string) => Promise<T>): Promise<T> {
-  const folder = await mkdtemp(join(tmpdir(), 'frontdesk-bench-'));
+async function withTempDir<T>(run: (dir: string) => Promise<T>): Promise<T> {
+  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-bench-'));
   try {
-    return await run(folder);
+    return await run(dir);
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(dir, { recursive: true, force: true });
   }
 }
 
@@ -29,7 +29,7 @@ async function fill(
   member: Member,
   from: number,
   count: number,
-  width: number,
+  concurrency: number,
   bytes: Uint8Array,
 ): Promise<void> {
   let next = from;
@@ -40,32 +40,32 @@ async function fill(
       await member.store.txn({ compare: [], success, failure: [] });
     }
   };
-  await Promise.all(Array.from({ length: width }, put));
+  await Promise.all(Array.from({ length: concurrency }, put));
 }
 
 export function durablePuts(): Promise<string[]> {
-  return withFolder(async (dataDir) => {
+  return withTempDir(async (dataDir) => {
     const member = await open(dataDir);
-    const found: string[] = [];
+    const lines: string[] = [];
     let from = 0;
-    for (const [width, count] of [
+    for (const [concurrency, count] of [
       [1, 3000],
       [64, 40_000],
       [256, 100_000],
     ] as const) {
       const started = performance.now();
-      await fill(member, from, count, width, value);
+      await fill(member, from, count, concurrency, value);
       from += count;
       const perSecond = (count * 1000) / (performance.now() - started);
-      found.push(
+      lines.push(
         line(
-          `durable puts of 1 KB in the process, ${width} at a time`,
+          `durable puts of 1 KB in the process, ${concurrency} at a time`,
           `${Math.round(perSecond)}/s`,
         ),
       );
     }
     await member.close();
-    return found;
+    return lines;
   });
 }
 
@@ -73,8 +73,8 @@ export function durablePuts(): Promise<string[]> {
  * Measures memory use and reopen time. The first 100,000 values are 1 KB; the rest are 100 bytes.
  */
 export function growth(): Promise<string[]> {
-  return withFolder(async (dataDir) => {
-    const found: string[] = [];
+  return withTempDir(async (dataDir) => {
+    const lines: string[] = [];
     const rss = (): number => {
       (globalThis as { gc?: () => void }).gc?.(); // Safe because node --expose-gc defines gc.
       return process.memoryUsage().rss;
@@ -84,7 +84,7 @@ export function growth(): Promise<string[]> {
     await fill(member, 0, 100_000, 256, value);
     await member.close();
     member = await open(dataDir);
-    found.push(
+    lines.push(
       line(
         'memory (RSS) that 100,000 keys of 1 KB add, opened again',
         `${Math.round((rss() - before) / 1e6)} MB`,
@@ -94,7 +94,7 @@ export function growth(): Promise<string[]> {
     await member.close();
     const started = performance.now();
     member = await open(dataDir);
-    found.push(
+    lines.push(
       line(
         'opening a store of 1,000,000 keys',
         `${((performance.now() - started) / 1000).toFixed(1)} s`,
@@ -102,6 +102,6 @@ export function growth(): Promise<string[]> {
       line('memory (RSS) with it', `${Math.round(rss() / 1e6)} MB`),
     );
     await member.close();
-    return found;
+    return lines;
   });
 }

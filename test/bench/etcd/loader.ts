@@ -1,11 +1,11 @@
 // A minimal gRPC client on node:http2. Every server is measured with it, and its own overhead is
 // small compared with what it measures.
 import http2, { type ClientHttp2Session } from 'node:http2';
-import { methodType, type Partially } from '../../../store/etcd-server/codec.js';
+import { methodType, type PartialMessage } from '../../../store/etcd-server/codec.js';
 import type { Methods } from '../../../store/etcd-server/messages.js';
 
 const clientsPerConnection = 10;
-const frameHeadBytes = 5;
+const frameHeaderBytes = 5;
 
 export interface Load {
   readonly perSecond: number;
@@ -29,9 +29,9 @@ export class EtcdLoader {
   }
 
   /** Makes a unary call. Rejects with the gRPC message if the status is not OK. */
-  ask<Path extends keyof Methods>(
+  call<Path extends keyof Methods>(
     path: Path,
-    request: Partially<Methods[Path][0]>,
+    request: PartialMessage<Methods[Path][0]>,
     client = 0,
   ): Promise<Methods[Path][1]> {
     const method = methodType(path);
@@ -44,11 +44,11 @@ export class EtcdLoader {
       });
       stream.on('end', () => {
         const bytes = chunks.length === 1 ? chunks[0] : Buffer.concat(chunks);
-        if (!bytes || bytes.length < frameHeadBytes) reject(new Error(`${path}: no answer`));
-        else resolve(method.response.decode(bytes.subarray(frameHeadBytes)));
+        if (!bytes || bytes.length < frameHeaderBytes) reject(new Error(`${path}: no answer`));
+        else resolve(method.response.decode(bytes.subarray(frameHeaderBytes)));
       });
       stream.on('error', reject);
-      stream.end(framed(method.request.encode(request)));
+      stream.end(encodeFrame(method.request.encode(request)));
     });
   }
 
@@ -62,18 +62,18 @@ export class EtcdLoader {
       let rest: Buffer = Buffer.alloc(0);
       stream.on('data', (chunk: Buffer) => {
         rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
-        while (rest.length >= frameHeadBytes) {
-          const end = frameHeadBytes + rest.readUInt32BE(1);
+        while (rest.length >= frameHeaderBytes) {
+          const end = frameHeaderBytes + rest.readUInt32BE(1);
           if (rest.length < end) return;
-          const answer = response.decode(rest.subarray(frameHeadBytes, end));
+          const message = response.decode(rest.subarray(frameHeaderBytes, end));
           rest = rest.subarray(end);
-          if (answer.created) resolve();
-          if (answer.events.length > 0) onEvents(answer.events.length);
+          if (message.created) resolve();
+          if (message.events.length > 0) onEvents(message.events.length);
         }
       });
       stream.on('error', reject);
       const create = { key: Buffer.from(key) };
-      stream.write(framed(request.encode({ create_request: create })));
+      stream.write(encodeFrame(request.encode({ create_request: create })));
     });
   }
 
@@ -117,10 +117,10 @@ export class EtcdLoader {
   }
 }
 
-function framed(message: Buffer): Buffer {
-  const frame = Buffer.allocUnsafe(frameHeadBytes + message.length);
+function encodeFrame(message: Buffer): Buffer {
+  const frame = Buffer.allocUnsafe(frameHeaderBytes + message.length);
   frame[0] = 0;
   frame.writeUInt32BE(message.length, 1);
-  message.copy(frame, frameHeadBytes);
+  message.copy(frame, frameHeaderBytes);
   return frame;
 }

@@ -8,11 +8,11 @@ import { frontdeskEtcd, EtcdProcess, startEtcdCluster } from '../../support/etcd
 import { cases, clusterCases, type Case } from './cases.js';
 import { durablePuts, growth } from './embedded.js';
 
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const rate = (perSecond: number): string => `${Math.round(perSecond).toLocaleString('en')}/s`;
 
 const row = (name: string, ours: string, theirs: string, ratio: string): void => {
-  say(`${name.padEnd(44)} ${ours.padEnd(14)} ${theirs.padEnd(14)} ${ratio}`);
+  print(`${name.padEnd(44)} ${ours.padEnd(14)} ${theirs.padEnd(14)} ${ratio}`);
 };
 
 const programs = [frontdeskEtcd, ['etcd']] as const;
@@ -23,23 +23,23 @@ async function compare(
   start: (program: readonly string[]) => Promise<readonly EtcdProcess[]>,
 ): Promise<void> {
   for (const { name, run } of list) {
-    const found: number[] = [];
+    const results: number[] = [];
     for (const program of programs) {
       const members = await start(program);
       try {
-        found.push(await run(members.map(({ endpoint }) => endpoint)));
+        results.push(await run(members.map(({ endpoint }) => endpoint)));
       } finally {
         await Promise.all(members.map((member) => member.stop()));
       }
     }
-    const [ours = 0, theirs = 1] = found;
+    const [ours = 0, theirs = 1] = results;
     row(name, rate(ours), rate(theirs), (ours / theirs).toFixed(2));
   }
 }
 
 /** Runs `etcdctl check perf`, which takes one minute per load. */
 async function checkPerf(load: string): Promise<void> {
-  const found: string[] = [];
+  const results: string[] = [];
   for (const program of programs) {
     const server = await EtcdProcess.start({ program, isQuick: false });
     const child = spawn('etcdctl', [
@@ -51,10 +51,10 @@ async function checkPerf(load: string): Promise<void> {
     let printed = '';
     child.stdout.on('data', (chunk: Buffer) => (printed += chunk.toString()));
     await once(child, 'close');
-    found.push(/Throughput (?:is|too low:) (\d+)/.exec(printed)?.[1] ?? 'no figure');
+    results.push(/Throughput (?:is|too low:) (\d+)/.exec(printed)?.[1] ?? 'no figure');
     await server.stop();
   }
-  const [ours = '', theirs = ''] = found;
+  const [ours = '', theirs = ''] = results;
   row(
     `etcdctl check perf --load=${load}`,
     `${ours}/s`,
@@ -63,11 +63,11 @@ async function checkPerf(load: string): Promise<void> {
   );
 }
 
-say(`node ${process.version}, ${os.cpus().length} x ${os.cpus()[0]?.model ?? 'CPU'}\n`);
+print(`node ${process.version}, ${os.cpus().length} x ${os.cpus()[0]?.model ?? 'CPU'}\n`);
 row('WHAT', 'FRONTDESK', 'ETCD', 'RATIO');
 await compare(cases, async (program) => [await EtcdProcess.start({ program, isQuick: false })]);
 await compare(clusterCases, (program) => startEtcdCluster(3, { program, isQuick: false }));
 for (const load of process.argv.includes('--perf') ? ['s', 'm', 'l', 'xl'] : ['xl'])
   await checkPerf(load);
-say('');
-for (const figure of [...(await durablePuts()), ...(await growth())]) say(figure);
+print('');
+for (const line of [...(await durablePuts()), ...(await growth())]) print(line);

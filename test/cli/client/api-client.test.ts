@@ -8,7 +8,7 @@ import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ApiClient } from '../../../cli/client/api-client.js';
 import { readClientConfig } from '../../../cli/client/kubeconfig-loader.js';
-import { kubeconfigText } from '../../../cli/client/kubeconfig-writer.js';
+import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.js';
 import { atRevision } from '../../../cli/history/at.js';
 import { clientOf, root, serverOf, sibling, team } from '../../support/ca-hierarchy.js';
 
@@ -197,7 +197,7 @@ describe('an exec plugin', () => {
     const user = { exec: exec({ token: 'x' }, { provideClusterInfo: true }) };
     const path = await write(user, { extensions });
     const past = atRevision(await readClientConfig(path), 7, { back: '' });
-    await writeFile(path, kubeconfigText(past, 'past'));
+    await writeFile(path, formatKubeconfig(past, 'past'));
     (await ApiClient.open(path)).close();
     expect((await pluginInputs())[0].spec.cluster).toEqual({
       server: past.cluster.server,

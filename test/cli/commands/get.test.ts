@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { ServerError } from '../../../cli/client/api-client.js';
-import { ResourceNames } from '../../../cli/client/rest-mapper.js';
+import { RestMapper } from '../../../cli/client/rest-mapper.js';
 import { configMap, useCli } from '../in-process.js';
 
 const crd = (kind: string, ...versions: string[]) => ({
@@ -75,11 +75,11 @@ it('an unavailable API group does not hide the groups after it', async () => {
     '/api/v1': { resources: [] },
     '/apis/bakery.test/v1': { resources: [{ name: 'cakes', singularName: 'cake', kind: 'Cake' }] },
   };
-  const resources = new ResourceNames({
+  const resources = new RestMapper({
     json: async ({ path }) => documents[path] ?? Promise.reject(new ServerError(503, 'down')),
   });
-  expect((await resources.ofWord('cake')).groupVersion).toBe('bakery.test/v1');
-  await expect(resources.ofWord('podmetrics')).rejects.toThrow(
+  expect((await resources.resolveName('cake')).groupVersion).toBe('bakery.test/v1');
+  await expect(resources.resolveName('podmetrics')).rejects.toThrow(
     'discovery failed for metrics.k8s.io/v1beta1 (down)',
   );
 });

@@ -18,13 +18,13 @@ describe('help', () => {
   it('shows the description and flags of each command', async () => {
     for (const [name, command] of Object.entries(commands)) {
       const text = await describeCommand(name, command);
-      expect(text).toContain(command.does);
+      expect(text).toContain(command.summary);
       for (const flag of Object.keys(await command.flags())) expect(text).toContain(`--${flag}`);
       for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
     }
     const { serve } = commands;
-    const said = serve && (await describeCommand('serve', serve));
-    expect((await runCommand(['serve', '--help'])).stdout).toBe(said);
+    const expected = serve && (await describeCommand('serve', serve));
+    expect((await runCommand(['serve', '--help'])).stdout).toBe(expected);
   });
 
   it('shows short flags next to long ones, and lists rejected flags separately', async () => {
@@ -62,24 +62,24 @@ it('--version prints the same output as the version command', async () => {
 
 describe('completion', () => {
   /** Returns bash's completions for the last of the given words. */
-  async function offered(...words: string[]): Promise<string[]> {
+  async function complete(...words: string[]): Promise<string[]> {
     const { stdout: script } = await runCommand(['completion', 'bash']);
     const line = ['frontdesk', ...words].map((word) => `'${word}'`).join(' ');
-    const ask = `COMP_WORDS=(${line}); COMP_CWORD=${words.length}; _frontdesk; printf '%s\\n' "\${COMPREPLY[@]}"`;
+    const query = `COMP_WORDS=(${line}); COMP_CWORD=${words.length}; _frontdesk; printf '%s\\n' "\${COMPREPLY[@]}"`;
     return new Promise((resolve) => {
-      execFile('bash', ['-c', `${script}\n${ask}`], (_error, stdout) => {
+      execFile('bash', ['-c', `${script}\n${query}`], (_error, stdout) => {
         resolve(stdout.trim().split('\n'));
       });
     });
   }
 
   it('completes commands, subcommands and flags in bash', async () => {
-    expect(await offered('ins')).toEqual(['inspect']);
-    expect(await offered('snapshot', 're')).toEqual(['restore']);
-    expect(await offered('serve', '--in-m')).toEqual(['--in-memory']);
-    expect(await offered('--in-m')).toEqual(['--in-memory']);
-    expect(await offered('get', '--out')).toEqual(['--output=']);
-    expect(await offered('help', 'et')).toEqual(['etcd']);
+    expect(await complete('ins')).toEqual(['inspect']);
+    expect(await complete('snapshot', 're')).toEqual(['restore']);
+    expect(await complete('serve', '--in-m')).toEqual(['--in-memory']);
+    expect(await complete('--in-m')).toEqual(['--in-memory']);
+    expect(await complete('get', '--out')).toEqual(['--output=']);
+    expect(await complete('help', 'et')).toEqual(['etcd']);
   });
 
   it('supports zsh and fish, and rejects an unknown shell', async () => {

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { readClientConfig } from '../../../cli/client/kubeconfig-loader.js';
-import { kubeconfigText } from '../../../cli/client/kubeconfig-writer.js';
+import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.js';
 import { TestServer } from '../../support/running-server.js';
 import { runCommand } from '../../support/server-process.js';
 
@@ -16,7 +16,7 @@ afterAll(() => server.stop());
 const kubeconfig = (...args: string[]): ReturnType<typeof runCommand> =>
   runCommand(['kubeconfig', `--data-dir=${server.folder}`, ...args]);
 
-async function made(...args: string[]): ReturnType<typeof readClientConfig> {
+async function generate(...args: string[]): ReturnType<typeof readClientConfig> {
   const path = join(server.folder, 'made');
   await writeFile(path, (await kubeconfig(...args)).stdout);
   return readClientConfig(path);
@@ -26,16 +26,16 @@ const pem = (label: string): string => `-----BEGIN ${label}-----\nTUlJ\n-----END
 
 describe('frontdesk kubeconfig', () => {
   it('prints the admin kubeconfig', async () => {
-    expect((await kubeconfig()).stdout).toBe(server.server.kubeconfigs.ofAdmin());
+    expect((await kubeconfig()).stdout).toBe(server.server.kubeconfigs.forAdmin());
   });
 
   it('reads the file of --kubeconfig in preference to the data directory', async () => {
     const path = join(server.folder, 'elsewhere');
     const cluster = { server: 'https://127.0.0.1:1' };
-    const text = kubeconfigText({ cluster, user: { token: 'mine' }, namespace: 'a' }, 'a');
+    const text = formatKubeconfig({ cluster, user: { token: 'mine' }, namespace: 'a' }, 'a');
     await writeFile(path, text);
     expect(await kubeconfig(`--kubeconfig=${path}`)).toMatchObject({ code: 0, stdout: text });
-    expect((await made(`--kubeconfig=${path}`, '--token=hers')).cluster).toEqual(cluster);
+    expect((await generate(`--kubeconfig=${path}`, '--token=hers')).cluster).toEqual(cluster);
   });
 
   it('generates a kubeconfig for another user without the admin credentials', async () => {
@@ -43,7 +43,7 @@ describe('frontdesk kubeconfig', () => {
       server: server.server.url,
       'certificate-authority-data': server.authority.toString('base64'),
     };
-    expect(await made('--token=no', '-n', 'ada')).toEqual({
+    expect(await generate('--token=no', '-n', 'ada')).toEqual({
       cluster,
       user: { token: 'no' },
       namespace: 'ada',
@@ -51,7 +51,7 @@ describe('frontdesk kubeconfig', () => {
     const certificate = join(server.folder, 'bob.crt');
     await writeFile(certificate, `${pem('PRIVATE KEY')}${pem('CERTIFICATE')}`);
     const url = 'https://desk.example.com';
-    expect(await made(`--client-certificate=${certificate}`, `--server=${url}`)).toEqual({
+    expect(await generate(`--client-certificate=${certificate}`, `--server=${url}`)).toEqual({
       cluster: { ...cluster, server: url },
       user: { 'client-certificate-data': Buffer.from(pem('CERTIFICATE')).toString('base64') },
       namespace: 'default',
@@ -64,7 +64,7 @@ describe('frontdesk kubeconfig', () => {
     const path = join(server.folder, 'of-the-laptop');
     const cluster = { server: server.server.url, 'certificate-authority': 'ca.crt' };
     const mine = { cluster, user: { token: 'mine' }, namespace: 'default' };
-    await writeFile(path, kubeconfigText(mine, 'laptop'));
+    await writeFile(path, formatKubeconfig(mine, 'laptop'));
     const env = { ...process.env, KUBECONFIG: path };
     const { stdout } = await runCommand(['kubeconfig', '--token=hers'], env);
     expect(stdout).not.toContain('mine');

@@ -15,14 +15,14 @@ import { realCluster, writeSnapshot } from '../../support/etcd-snapshot.js';
 import { openBackupProcess } from '../../support/opened-backup.js';
 import { runCommand } from '../../support/server-process.js';
 
-const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-open-'));
+const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-open-'));
 afterAll(() => {
-  fs.rmSync(folder, { recursive: true });
+  fs.rmSync(dir, { recursive: true });
 });
 const snapshot = realCluster.snapshot();
 const write = (name: string, bytes: Uint8Array | string): string => {
-  fs.writeFileSync(join(folder, name), bytes);
-  return join(folder, name);
+  fs.writeFileSync(join(dir, name), bytes);
+  return join(dir, name);
 };
 const shop = '/api/v1/namespaces/shop';
 let opened: Awaited<ReturnType<typeof openBackupProcess>>;
@@ -100,7 +100,7 @@ describe("frontdesk open of a real cluster's snapshot", () => {
 
 describe('frontdesk open', () => {
   it('asks for the encryption configuration, changes nothing and leaves nothing behind', async () => {
-    const temporary = fs.mkdtempSync(join(folder, 'tmp-'));
+    const temporary = fs.mkdtempSync(join(dir, 'tmp-'));
     const path = write('encrypted.db', snapshot);
     opened = await openBackupProcess([path], { ...process.env, TMPDIR: temporary });
     const { json } = await opened.send(`${shop}/secrets`);
@@ -138,14 +138,14 @@ describe('openBackup', () => {
   });
 
   it('rejects a directory that is not a data directory', async () => {
-    await expect(open(folder)).rejects.toThrow('it has no member/snap/db');
+    await expect(open(dir)).rejects.toThrow('it has no member/snap/db');
   });
 
   it('opens a data directory and warns that its WAL is missing', async () => {
-    fs.mkdirSync(join(folder, 'etcd', 'member', 'snap'), { recursive: true });
+    fs.mkdirSync(join(dir, 'etcd', 'member', 'snap'), { recursive: true });
     write('etcd/member/snap/db', snapshot.subarray(0, -32));
     const warnings: string[] = [];
-    const store = await open(join(folder, 'etcd'), (message) => warnings.push(message));
+    const store = await open(join(dir, 'etcd'), (message) => warnings.push(message));
     const { count } = await store.range({ key: Buffer.from('/registry/namespaces/shop') });
     await store.close();
     expect([count, warnings]).toEqual([1, [expect.stringContaining('the WAL cannot be read')]]);
@@ -153,7 +153,7 @@ describe('openBackup', () => {
 
   describe('of a frontdesk data directory', () => {
     const key = Buffer.from('a');
-    const original = join(folder, 'own');
+    const original = join(dir, 'own');
     beforeAll(async () => {
       const store = await startStore({ dataDir: original });
       await store.kv.txn({ compare: [], success: [{ type: 'put', key, value: key }], failure: [] });
@@ -173,7 +173,7 @@ describe('openBackup', () => {
         (snap) => fs.renameSync(join(snap, 'db'), join(snap, 'db.generation-1')),
       ],
     ])('works on a copy of one with %s', async (_title, change) => {
-      const dataDir = fs.mkdtempSync(join(folder, 'own-'));
+      const dataDir = fs.mkdtempSync(join(dir, 'own-'));
       const snap = join(dataDir, 'member', 'snap');
       fs.cpSync(original, dataDir, { recursive: true });
       change(snap);
@@ -288,7 +288,7 @@ describe('frontdesk open of unusual data', () => {
         ]),
       ),
     };
-    const path = join(folder, 'unusual.db');
+    const path = join(dir, 'unusual.db');
     await writeSnapshot(path, () =>
       Object.entries(objects).map(([key, it]) => [`/kubernetes.io/${key}`, it]),
     );

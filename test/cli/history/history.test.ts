@@ -1,9 +1,9 @@
 // Tests how changes are attributed to field managers in the output of blame and log.
 import { describe, expect, it } from '@jest/globals';
-import { blamed } from '../../../cli/history/blame.js';
-import { textOf } from '../../../cli/history/log.js';
+import { formatBlame } from '../../../cli/history/blame.js';
+import { formatLogEntry } from '../../../cli/history/log.js';
 import { writersOf, type Fields, type KubernetesObject } from '../../../cli/history/managers.js';
-import { marksAfter, marksOfFirst, type Marked } from '../../../cli/history/blame-index.js';
+import { updateBlame, initialBlame, type BlameNode } from '../../../cli/history/blame-index.js';
 
 const managed = (manager: string, time: string, fieldsV1: Fields) => ({
   manager,
@@ -33,8 +33,8 @@ const after = pod('nginx:1.30', [
 ]);
 
 /** Returns the blame lines without timestamps, which depend on the local time zone. */
-const blamedLines = (object: KubernetesObject, marked: Marked): string[] =>
-  blamed(object, marked)
+const blamedLines = (object: KubernetesObject, marked: BlameNode): string[] =>
+  formatBlame(object, marked)
     .split('\n')
     .map((line) => line.replace(/ {2}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d| {19}) {2}/, ' '));
 
@@ -49,9 +49,9 @@ describe('the field managers of a change', () => {
   });
 
   it('are unknown if no entry matches', () => {
-    const nobody = { managers: [], time: undefined };
-    expect(writersOf(after, after, undefined)).toEqual(nobody);
-    expect(writersOf(after, after, '2026-01-02T03:06:00Z')).toEqual(nobody);
+    const noManagers = { managers: [], time: undefined };
+    expect(writersOf(after, after, undefined)).toEqual(noManagers);
+    expect(writersOf(after, after, '2026-01-02T03:06:00Z')).toEqual(noManagers);
   });
 });
 
@@ -59,12 +59,12 @@ describe('blame', () => {
   const change = { revision: 7, time: later, managers: ['setter'] };
 
   it('keeps the attribution of unchanged lines', () => {
-    const first = marksAfter(undefined, undefined, before, {
+    const first = updateBlame(undefined, undefined, before, {
       revision: 5,
       time: created,
       managers: ['maker'],
     });
-    expect(blamedLines(after, marksAfter(first, before, after, change))).toEqual([
+    expect(blamedLines(after, updateBlame(first, before, after, change))).toEqual([
       '5 maker   kind: Pod',
       '5 maker   metadata: {}',
       '5 maker   spec:',
@@ -77,7 +77,7 @@ describe('blame', () => {
   });
 
   it('shows the field owner and a revision bound for lines older than the history', () => {
-    const lines = blamedLines(after, marksOfFirst(after, 6));
+    const lines = blamedLines(after, initialBlame(after, 6));
     expect(lines).toContain('≤6 setter    - image: nginx:1.30');
     expect(lines).toContain('≤6 maker   spec:');
     expect(lines).toContain('≤6 maker     hostname: a');
@@ -89,14 +89,14 @@ describe('log', () => {
   const change = { revision: 7, time: undefined, managers: ['setter'], user: 'alice' };
 
   it('prints each changed field', () => {
-    expect(textOf({ ...change, verb: 'updated', before, after })).toMatch(
+    expect(formatLogEntry({ ...change, verb: 'updated', before, after })).toMatch(
       /^revision 7 +updated by alice with setter\n {4}spec\.containers\[web\]\.image: "nginx:1\.29" → "nginx:1\.30"\n$/,
     );
   });
 
   it('redacts Secret data', () => {
     const secret = (value: string) => ({ kind: 'Secret', metadata: {}, data: { key: value } });
-    const text = textOf({
+    const text = formatLogEntry({
       ...change,
       verb: 'updated',
       before: secret('b2xk'),

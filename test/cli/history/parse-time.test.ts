@@ -1,17 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import { UsageError } from '../../../apiserver/flags/config.js';
-import { readMoment } from '../../../cli/history/parse-time.js';
+import { parsePointInTime } from '../../../cli/history/parse-time.js';
 
 const now = new Date(2026, 0, 2, 12, 30, 0);
 const timeOf = (text: string): Date | undefined => {
-  const moment = readMoment(text, now);
-  return moment.type === 'time' ? moment.time : undefined;
+  const parsed = parsePointInTime(text, now);
+  return parsed.type === 'time' ? parsed.time : undefined;
 };
 
 describe('the time argument of frontdesk at', () => {
   it('accepts a revision or "now"', () => {
-    expect(readMoment('1234', now)).toEqual({ type: 'revision', revision: 1234 });
-    expect(readMoment('now', now)).toEqual({ type: 'now' });
+    expect(parsePointInTime('1234', now)).toEqual({ type: 'revision', revision: 1234 });
+    expect(parsePointInTime('now', now)).toEqual({ type: 'now' });
   });
 
   it('accepts a duration before now', () => {
@@ -32,7 +32,7 @@ describe('the time argument of frontdesk at', () => {
   it.each(['', '0', '-5', '-10m', '0s', '25:00', '12:60', '3 o clock', '2026-13-45'])(
     'rejects %j',
     (text) => {
-      expect(() => readMoment(text, now)).toThrow(UsageError);
+      expect(() => parsePointInTime(text, now)).toThrow(UsageError);
     },
   );
 });

@@ -1,6 +1,6 @@
 // Tests that tables and object logs escape terminal control characters in untrusted strings.
 import { expect, it } from '@jest/globals';
-import { textOf } from '../../../cli/history/log.js';
+import { formatLogEntry } from '../../../cli/history/log.js';
 import { printable } from '../../../cli/output/sanitize.js';
 import { TablePrinter } from '../../../cli/output/table.js';
 
@@ -23,7 +23,7 @@ it('escapes control characters in table cells', () => {
 it('escapes newlines in the user names of an object log', () => {
   const change = { revision: 5, verb: 'deleted', time: undefined, managers: [title] } as const;
   const user = `eve\nrevision 6  deleted by ada${clearing}`;
-  const text = textOf({ ...change, user, before: undefined, after: undefined });
+  const text = formatLogEntry({ ...change, user, before: undefined, after: undefined });
   expect(text).toMatch(/ by eve\^Jrevision 6 {2}deleted by ada\^\[\[2J with \^\[\]0;mine\^G\n$/);
   expect(text.match(/\n/g)).toHaveLength(1);
 });

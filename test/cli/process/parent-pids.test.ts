@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it } from '@jest/globals';
-import { areAllThere, starters } from '../../../cli/process/parent-pids.js';
+import { areAllRunning, findAncestorPids } from '../../../cli/process/parent-pids.js';
 
 it('includes an intermediate shell and the process that started it', async () => {
   // The shell is a child of this process. It forks its command instead of calling exec.
@@ -9,12 +9,12 @@ it('includes an intermediate shell and the process that started it', async () =>
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   const [line] = (await once(shell.stdout, 'data')) as [Buffer];
-  expect(starters(shell.pid)).toEqual([shell.pid, process.pid]);
+  expect(findAncestorPids(shell.pid)).toEqual([shell.pid, process.pid]);
   process.kill(Number(String(line)));
   await once(shell, 'close');
 });
 
 it('reports whether the ancestors of this process are unchanged', () => {
-  expect(areAllThere(starters())).toBe(true);
-  expect(areAllThere([1, 2])).toBe(false);
+  expect(areAllRunning(findAncestorPids())).toBe(true);
+  expect(areAllRunning([1, 2])).toBe(false);
 });

@@ -7,20 +7,20 @@ import { runScript } from '../../../cli/process/v8-code-cache.js';
 
 let folder: string;
 let script: string;
-let kept: string;
+let cachePath: string;
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'frontdesk-'));
   script = join(folder, 'all.js');
-  kept = join(folder, 'compiled', 'all');
+  cachePath = join(folder, 'compiled', 'all');
   await writeFile(script, 'module.exports = { sum: (a, b) => a + b, folder: __dirname };');
 });
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
 /** Runs the script and returns its result and whether it was recompiled. */
-const runs = (): readonly [number, boolean] => {
-  const { exports, keep } = runScript(script, kept);
+const runSum = (): readonly [number, boolean] => {
+  const { exports, keep } = runScript(script, cachePath);
   // Safe because the script exports `sum`.
   return [(exports as { sum: (a: number, b: number) => number }).sum(2, 3), keep !== undefined];
 };
@@ -31,18 +31,18 @@ it('runs a script as a CommonJS module', () => {
 
 it('reads the script as UTF-8, because esbuild leaves non-ASCII in regular expressions', async () => {
   await writeFile(script, "module.exports = /^[0-9]+µs$/.test('5\\u00b5s');");
-  expect(runScript(script, kept).exports).toBe(true);
+  expect(runScript(script, cachePath).exports).toBe(true);
 });
 
 it('uses the cache on the second run', () => {
-  runScript(script, kept).keep?.();
-  expect(runs()).toEqual([5, false]);
+  runScript(script, cachePath).keep?.();
+  expect(runSum()).toEqual([5, false]);
 });
 
 it('recompiles a changed script of the same length', async () => {
-  runScript(script, kept).keep?.();
+  runScript(script, cachePath).keep?.();
   await writeFile(script, (await readFile(script, 'utf8')).replace('a + b', 'a * b'));
-  expect(runs()).toEqual([6, true]);
+  expect(runSum()).toEqual([6, true]);
 });
 
 it.each([
@@ -50,37 +50,37 @@ it.each([
   ['empty', () => Buffer.alloc(0)],
   ['damaged', (bytes: Buffer) => Buffer.from(bytes).fill(0, bytes.length - 40)],
 ])('ignores a cache file that is %s', async (_, damage) => {
-  runScript(script, kept).keep?.();
-  await writeFile(kept, damage(await readFile(kept)));
-  expect(runs()).toEqual([5, true]);
+  runScript(script, cachePath).keep?.();
+  await writeFile(cachePath, damage(await readFile(cachePath)));
+  expect(runSum()).toEqual([5, true]);
 });
 
 it('ignores a cache file that other users can write', async () => {
-  runScript(script, kept).keep?.();
-  await chmod(kept, 0o666);
-  expect(runs()).toEqual([5, true]);
+  runScript(script, cachePath).keep?.();
+  await chmod(cachePath, 0o666);
+  expect(runSum()).toEqual([5, true]);
 });
 
 it('does not block if the cache file is a FIFO', async () => {
   await mkdir(join(folder, 'compiled'));
-  execFileSync('mkfifo', [kept]);
+  execFileSync('mkfifo', [cachePath]);
   const module = new URL('../../../cli/process/v8-code-cache.js', import.meta.url).href;
   const run = `const { runScript } = await import(process.argv[1]); runScript(...process.argv.slice(2));`;
   // Use a child process, because a blocking read would hang the test process.
-  execFileSync(process.execPath, ['--input-type=module', '-e', run, module, script, kept], {
+  execFileSync(process.execPath, ['--input-type=module', '-e', run, module, script, cachePath], {
     timeout: 10_000,
   });
 });
 
 it('runs if the cache cannot be read', async () => {
-  await mkdir(kept, { recursive: true });
-  expect(runs()).toEqual([5, true]);
+  await mkdir(cachePath, { recursive: true });
+  expect(runSum()).toEqual([5, true]);
 });
 
 it('runs if the cache cannot be written', async () => {
   await writeFile(join(folder, 'compiled'), '');
   await chmod(folder, 0o500);
-  const { keep } = runScript(script, kept);
+  const { keep } = runScript(script, cachePath);
   expect(keep).toThrow();
-  expect(runs()).toEqual([5, true]);
+  expect(runSum()).toEqual([5, true]);
 });

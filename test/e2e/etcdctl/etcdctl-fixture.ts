@@ -4,16 +4,16 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import type { Script } from './scripts.js';
 
-export interface Printed {
+export interface EtcdctlResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-export class EtcdctlDesk {
+export class EtcdctlFixture {
   readonly endpoint: string;
   readonly #flags: readonly string[];
-  readonly #running = new Set<Background>();
+  readonly #running = new Set<BackgroundCommand>();
 
   /** `flags` are passed to every command, for example certificates or a user. */
   constructor(endpoint: string, flags: readonly string[] = []) {
@@ -21,7 +21,7 @@ export class EtcdctlDesk {
     this.#flags = flags;
   }
 
-  async run(args: readonly string[], input = ''): Promise<Printed> {
+  async run(args: readonly string[], input = ''): Promise<EtcdctlResult> {
     const child = this.#spawn(args);
     const stdout: Buffer[] = [];
     const stderr: Buffer[] = [];
@@ -47,8 +47,10 @@ export class EtcdctlDesk {
     return printed.stdout;
   }
 
-  background(...args: readonly string[]): Background {
-    const background = new Background(this.#spawn(args), () => this.#running.delete(background));
+  background(...args: readonly string[]): BackgroundCommand {
+    const background = new BackgroundCommand(this.#spawn(args), () =>
+      this.#running.delete(background),
+    );
     this.#running.add(background);
     return background;
   }
@@ -58,9 +60,9 @@ export class EtcdctlDesk {
   }
 
   /** Runs a script and returns the normalized output of each step. */
-  async play(script: Script): Promise<readonly string[]> {
+  async runScript(script: Script): Promise<readonly string[]> {
     const known = new Map<string, string>();
-    const pages: string[] = [];
+    const outputs: string[] = [];
     for (const { args, input, capture } of script.steps) {
       const filled = args.map((word) =>
         word.replace(/\$(\w+)/g, (whole, name: string) => known.get(name) ?? whole),
@@ -73,10 +75,12 @@ export class EtcdctlDesk {
         }
         known.set(capture.name, found);
       }
-      const page = this.#even(printed);
-      pages.push(`etcdctl ${args.join(' ')}\n${args[0] === 'member' ? inOrder(page) : page}`);
+      const output = this.#normalize(printed);
+      outputs.push(
+        `etcdctl ${args.join(' ')}\n${args[0] === 'member' ? sortMembers(output) : output}`,
+      );
     }
-    return pages;
+    return outputs;
   }
 
   #spawn(args: readonly string[]): ChildProcessWithoutNullStreams {
@@ -89,7 +93,7 @@ export class EtcdctlDesk {
    * Masks the values that differ between servers: IDs, which derive from URLs and clocks, and
    * durations.
    */
-  #even({ code, stdout, stderr }: Printed): string {
+  #normalize({ code, stdout, stderr }: EtcdctlResult): string {
     const errors = stderr.split('\n').filter((line) => /^Error/.test(line));
     return (
       [`exit ${code}`, ...errors, stdout]
@@ -115,8 +119,8 @@ export class EtcdctlDesk {
 }
 
 /** Sorts a member list, which is ordered by IDs that differ between servers. */
-const inOrder = (page: string): string =>
-  page
+const sortMembers = (output: string): string =>
+  output
     .split('\n')
     .map((line) =>
       line.replace(
@@ -128,7 +132,7 @@ const inOrder = (page: string): string =>
     .join('\n');
 
 /** A command that runs until it is stopped. */
-export class Background {
+export class BackgroundCommand {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<unknown>;
   #output = '';

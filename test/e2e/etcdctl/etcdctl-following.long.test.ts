@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.js';
-import { EtcdctlDesk } from './etcdctl-fixture.js';
+import { EtcdctlFixture } from './etcdctl-fixture.js';
 
 const programs = [
   ['frontdesk etcd', frontdeskEtcd],
@@ -13,34 +13,34 @@ const programs = [
 for (const [name, program] of programs) {
   describeWithEtcd(`long-running etcdctl commands against ${name}`, () => {
     let server: EtcdProcess;
-    let desk: EtcdctlDesk;
+    let ctl: EtcdctlFixture;
 
     beforeAll(async () => {
       server = await EtcdProcess.start({ program });
-      desk = new EtcdctlDesk(server.endpoint);
+      ctl = new EtcdctlFixture(server.endpoint);
     });
 
     afterAll(async () => {
-      await desk.close();
+      await ctl.close();
       await server.stop();
     });
 
     const revision = async (): Promise<number> => {
-      const answer = JSON.parse(await desk.expect('get', 'none', '-w', 'json')) as {
+      const response = JSON.parse(await ctl.expect('get', 'none', '-w', 'json')) as {
         header: { revision: number };
       };
-      return answer.header.revision;
+      return response.header.revision;
     };
 
     test('watch from a revision prints past and then new events', async () => {
       const from = (await revision()) + 1;
-      await desk.expect('put', 'w/1', 'one');
-      await desk.expect('put', 'x/1', 'elsewhere');
-      await desk.expect('put', 'w/1', 'two');
-      const watch = desk.background('watch', '--prefix', 'w/', `--rev=${from}`);
+      await ctl.expect('put', 'w/1', 'one');
+      await ctl.expect('put', 'x/1', 'elsewhere');
+      await ctl.expect('put', 'w/1', 'two');
+      const watch = ctl.background('watch', '--prefix', 'w/', `--rev=${from}`);
       await watch.printed(/two\n$/);
-      await desk.expect('del', 'w/1');
-      await desk.expect('put', 'w/2', 'last');
+      await ctl.expect('del', 'w/1');
+      await ctl.expect('put', 'w/2', 'last');
       await watch.printed(/last\n$/);
       expect(await watch.stop()).toBe(
         'PUT\nw/1\none\nPUT\nw/1\ntwo\nDELETE\nw/1\n\nPUT\nw/2\nlast\n',
@@ -49,10 +49,10 @@ for (const [name, program] of programs) {
 
     test('watch with previous values', async () => {
       const from = (await revision()) + 1;
-      await desk.expect('put', 'p/1', 'one');
-      await desk.expect('put', 'p/1', 'two');
-      await desk.expect('del', 'p/1');
-      const watch = desk.background('watch', 'p/1', '--prev-kv', `--rev=${from}`);
+      await ctl.expect('put', 'p/1', 'one');
+      await ctl.expect('put', 'p/1', 'two');
+      await ctl.expect('del', 'p/1');
+      const watch = ctl.background('watch', 'p/1', '--prev-kv', `--rev=${from}`);
       await watch.printed(/DELETE\np\/1\ntwo\np\/1\n\n$/);
       expect(await watch.stop()).toBe(
         'PUT\np/1\none\nPUT\np/1\none\np/1\ntwo\nDELETE\np/1\ntwo\np/1\n\n',
@@ -60,11 +60,11 @@ for (const [name, program] of programs) {
     });
 
     test('watch from a compacted revision fails with the reason', async () => {
-      await desk.expect('put', 'gone', '1');
-      await desk.expect('put', 'gone', '2');
+      await ctl.expect('put', 'gone', '1');
+      await ctl.expect('put', 'gone', '2');
       const compacted = await revision();
-      await desk.expect('compaction', String(compacted));
-      const { code, stderr } = await desk.run(['watch', 'gone', '--rev=1']);
+      await ctl.expect('compaction', String(compacted));
+      const { code, stderr } = await ctl.run(['watch', 'gone', '--rev=1']);
       expect(stderr).toContain(
         `watch was canceled (etcdserver: mvcc: required revision has been compacted)`,
       );
@@ -73,11 +73,11 @@ for (const [name, program] of programs) {
 
     test('watch -i runs several watches and reports progress', async () => {
       const from = (await revision()) + 1;
-      await desk.expect('put', 'i/1', 'one');
-      await desk.expect('put', 'j/1', 'two');
+      await ctl.expect('put', 'i/1', 'one');
+      await ctl.expect('put', 'j/1', 'two');
       // Start the watches in sequence, because etcdctl interleaves the output of concurrent
       // watches.
-      const watch = desk.background('watch', '-i');
+      const watch = ctl.background('watch', '-i');
       watch.write(`watch --rev=${from} i/1\n`);
       await watch.printed(/PUT\ni\/1\none\n/);
       watch.write(`watch --rev=${from} j/1\n`);
@@ -88,27 +88,25 @@ for (const [name, program] of programs) {
     });
 
     test('a second lock request waits until the first is released', async () => {
-      const first = desk.background('lock', 'door');
+      const first = ctl.background('lock', 'door');
       await first.printed(/^door\/[0-9a-f]+\n/);
-      const second = desk.background('lock', 'door');
+      const second = ctl.background('lock', 'door');
       // Wait until the second client has written its key and is queued.
-      while ((await desk.expect('get', '--prefix', 'door/', '--keys-only')).split('\n').length < 4);
+      while ((await ctl.expect('get', '--prefix', 'door/', '--keys-only')).split('\n').length < 4);
       await first.stop();
       await second.printed(/^door\/[0-9a-f]+\n/);
       await second.stop();
-      expect(await desk.expect('get', '--prefix', 'door/')).toBe('');
-      expect(await desk.expect('lock', 'door', 'echo', 'inside')).toContain('inside\n');
+      expect(await ctl.expect('get', '--prefix', 'door/')).toBe('');
+      expect(await ctl.expect('lock', 'door', 'echo', 'inside')).toContain('inside\n');
     });
 
     test('an election has one winner, and observers see it', async () => {
-      const winner = desk.background('elect', 'mayor', 'ada');
+      const winner = ctl.background('elect', 'mayor', 'ada');
       await winner.printed(/^mayor\/[0-9a-f]+\nada\n/);
-      const observer = desk.background('elect', '--listen', 'mayor');
+      const observer = ctl.background('elect', '--listen', 'mayor');
       await observer.printed(/ada\n$/);
-      const next = desk.background('elect', 'mayor', 'bob');
-      while (
-        (await desk.expect('get', '--prefix', 'mayor/', '--keys-only')).split('\n').length < 4
-      );
+      const next = ctl.background('elect', 'mayor', 'bob');
+      while ((await ctl.expect('get', '--prefix', 'mayor/', '--keys-only')).split('\n').length < 4);
       await winner.stop();
       await next.printed(/^mayor\/[0-9a-f]+\nbob\n/);
       await observer.printed(/bob\n$/);
@@ -117,13 +115,13 @@ for (const [name, program] of programs) {
     });
 
     test('keep-alive renews a lease, and its keys are deleted when it expires', async () => {
-      const granted = await desk.expect('lease', 'grant', '2');
+      const granted = await ctl.expect('lease', 'grant', '2');
       const id = /lease (\w+) granted/.exec(granted)?.[1] ?? '';
-      await desk.expect('put', 'kept', 'x', `--lease=${id}`);
-      const renewing = desk.background('lease', 'keep-alive', id);
+      await ctl.expect('put', 'kept', 'x', `--lease=${id}`);
+      const renewing = ctl.background('lease', 'keep-alive', id);
       await renewing.printed(/(keepalived with TTL\(2\)\n[^]*){2}/);
-      expect(await desk.expect('get', 'kept')).toBe('kept\nx\n');
-      const watch = desk.background('watch', 'kept', `--rev=${await revision()}`);
+      expect(await ctl.expect('get', 'kept')).toBe('kept\nx\n');
+      const watch = ctl.background('watch', 'kept', `--rev=${await revision()}`);
       await watch.printed(/PUT\nkept\nx\n/);
       await renewing.stop();
       // Without keep-alives, the lease expires.
@@ -140,8 +138,8 @@ describeWithEtcd('etcdctl between two clusters', () => {
       EtcdProcess.start(),
     ]);
     try {
-      const here = new EtcdctlDesk(ours.endpoint);
-      const there = new EtcdctlDesk(theirs.endpoint);
+      const here = new EtcdctlFixture(ours.endpoint);
+      const there = new EtcdctlFixture(theirs.endpoint);
       await here.expect('put', 'ours/1', 'one');
       await there.expect('put', 'theirs/1', 'uno');
       const mirrors = [
@@ -150,10 +148,10 @@ describeWithEtcd('etcdctl between two clusters', () => {
       ];
       const untilSame = async (prefix: string, count: number): Promise<void> => {
         for (;;) {
-          const pages = await Promise.all(
-            [here, there].map((desk) => desk.expect('get', '--prefix', prefix)),
+          const outputs = await Promise.all(
+            [here, there].map((ctl) => ctl.expect('get', '--prefix', prefix)),
           );
-          if (pages[0] === pages[1] && pages[0]?.split('\n').length === 2 * count + 1) return;
+          if (outputs[0] === outputs[1] && outputs[0]?.split('\n').length === 2 * count + 1) return;
         }
       };
       await untilSame('ours/', 1);

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.js';
-import { EtcdctlDesk } from './etcdctl-fixture.js';
+import { EtcdctlFixture } from './etcdctl-fixture.js';
 import { scripts } from './scripts.js';
 
 /** Lowers the bcrypt cost, because every authenticated command requests a token. */
@@ -10,8 +10,8 @@ const cheapHashes = ['--bcrypt-cost=4'];
 
 describeWithEtcd('etcdctl output matches that for etcd', () => {
   let servers: readonly EtcdProcess[] = [];
-  let ours: EtcdctlDesk;
-  let theirs: EtcdctlDesk;
+  let ours: EtcdctlFixture;
+  let theirs: EtcdctlFixture;
 
   beforeAll(async () => {
     const [here, there] = await Promise.all([
@@ -19,8 +19,8 @@ describeWithEtcd('etcdctl output matches that for etcd', () => {
       EtcdProcess.start({ args: cheapHashes }),
     ]);
     servers = [here, there];
-    ours = new EtcdctlDesk(here.endpoint);
-    theirs = new EtcdctlDesk(there.endpoint);
+    ours = new EtcdctlFixture(here.endpoint);
+    theirs = new EtcdctlFixture(there.endpoint);
   });
 
   afterAll(async () => {
@@ -29,7 +29,7 @@ describeWithEtcd('etcdctl output matches that for etcd', () => {
   });
 
   test.each(scripts)('$name', async (script) => {
-    const [here, there] = await Promise.all([ours.play(script), theirs.play(script)]);
+    const [here, there] = await Promise.all([ours.runScript(script), theirs.runScript(script)]);
     expect(here).toEqual(there);
   });
 });

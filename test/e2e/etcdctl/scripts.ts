@@ -14,15 +14,16 @@ export interface Script {
 }
 
 /** Splits a command line at whitespace. `'a b'` is one argument. */
-const words = (line: string): string[] =>
+const splitArgs = (line: string): string[] =>
   [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
 
-const type = (...lines: readonly string[]): Step[] => lines.map((line) => ({ args: words(line) }));
+const commands = (...lines: readonly string[]): Step[] =>
+  lines.map((line) => ({ args: splitArgs(line) }));
 
-const feed = (line: string, input: string): Step => ({ args: words(line), input });
+const withInput = (line: string, input: string): Step => ({ args: splitArgs(line), input });
 
-const remember = (line: string, name: string, pattern: RegExp): Step => ({
-  args: words(line),
+const withCapture = (line: string, name: string, pattern: RegExp): Step => ({
+  args: splitArgs(line),
   capture: { name, pattern },
 });
 
@@ -32,7 +33,7 @@ const keys: readonly Script[] = [
   {
     name: 'put',
     steps: [
-      ...type(
+      ...commands(
         'put greeting hello',
         'put greeting hi --prev-kv',
         'put greeting hi --prev-kv -w json',
@@ -47,15 +48,15 @@ const keys: readonly Script[] = [
         'put -w json numbers 1',
         'put -w fields numbers 2',
       ),
-      feed('put from-stdin', 'value on stdin'),
-      feed('put --ignore-lease greeting', 'again'),
-      ...type('get --prefix g', 'get from-stdin'),
+      withInput('put from-stdin', 'value on stdin'),
+      withInput('put --ignore-lease greeting', 'again'),
+      ...commands('get --prefix g', 'get from-stdin'),
     ],
   },
   {
     name: 'get',
     steps: [
-      ...type(
+      ...commands(
         'put a/1 one',
         'put a/2 two',
         'put a/3 three',
@@ -96,7 +97,7 @@ const keys: readonly Script[] = [
   },
   {
     name: 'del',
-    steps: type(
+    steps: commands(
       'put d/1 1',
       'put d/2 2',
       'put d/3 3',
@@ -116,25 +117,28 @@ const keys: readonly Script[] = [
   {
     name: 'txn',
     steps: [
-      feed('txn -i', 'mod("t/1") = "0"\n\nput t/1 created\n\nget t/1\n\n'),
-      feed('txn -i', 'mod("t/1") = "0"\n\nput t/1 created\n\nget t/1\n\n'),
-      feed(
+      withInput('txn -i', 'mod("t/1") = "0"\n\nput t/1 created\n\nget t/1\n\n'),
+      withInput('txn -i', 'mod("t/1") = "0"\n\nput t/1 created\n\nget t/1\n\n'),
+      withInput(
         'txn',
         'value("t/1") = "created"\n\nput t/1 changed\nput t/2 new\nget --prefix t/\ndel t/2\n\n\n',
       ),
-      feed('txn', 'version("t/1") > "1"\ncreate("t/1") < "9999"\n\nget t/1\n\nput t/1 never\n\n'),
-      feed('txn', 'value("t/9") != "x"\n\nget t/1\n\ndel t/1\n\n'),
-      feed('txn', '\nput t/1 a\nput t/1 b\n\n\n'),
-      feed('txn', '\nput t/1 a\ndel --prefix t/\n\n\n'),
-      feed('txn', '\n\n\n'),
-      feed('txn -w json', 'mod("t/1") > "0"\n\nput t/3 3 \nget t/3\n\n\n'),
-      feed('txn', 'colour("t/1") = "red"\n\n\n\n'),
-      ...type('get --prefix t/'),
+      withInput(
+        'txn',
+        'version("t/1") > "1"\ncreate("t/1") < "9999"\n\nget t/1\n\nput t/1 never\n\n',
+      ),
+      withInput('txn', 'value("t/9") != "x"\n\nget t/1\n\ndel t/1\n\n'),
+      withInput('txn', '\nput t/1 a\nput t/1 b\n\n\n'),
+      withInput('txn', '\nput t/1 a\ndel --prefix t/\n\n\n'),
+      withInput('txn', '\n\n\n'),
+      withInput('txn -w json', 'mod("t/1") > "0"\n\nput t/3 3 \nget t/3\n\n\n'),
+      withInput('txn', 'colour("t/1") = "red"\n\n\n\n'),
+      ...commands('get --prefix t/'),
     ],
   },
   {
     name: 'compact',
-    steps: type(
+    steps: commands(
       'put c 1 -w fields',
       'put c 2',
       'compaction 99999',
@@ -154,9 +158,9 @@ const leases: readonly Script[] = [
   {
     name: 'lease',
     steps: [
-      remember('lease grant 1000', 'first', leaseId),
-      remember('lease grant 500', 'second', leaseId),
-      ...type(
+      withCapture('lease grant 1000', 'first', leaseId),
+      withCapture('lease grant 500', 'second', leaseId),
+      ...commands(
         'put l/1 x --lease=$first',
         'put l/2 x --lease=$first',
         'put l/3 x --lease=$second',
@@ -191,8 +195,8 @@ const operations: readonly Script[] = [
   {
     name: 'members of a single-member cluster',
     steps: [
-      remember('member list', 'self', /^(\w+), started/m),
-      ...type(
+      withCapture('member list', 'self', /^(\w+), started/m),
+      ...commands(
         'member list -w table',
         'member remove $self',
         'member remove 1234',
@@ -202,12 +206,12 @@ const operations: readonly Script[] = [
         'member add bad --peer-urls=nonsense',
         'member add none',
       ),
-      remember(
+      withCapture(
         'member add helper --learner --peer-urls=http://127.0.0.1:9',
         'learner',
         /Member\s+(\w+) added/,
       ),
-      ...type(
+      ...commands(
         'member add helper --learner --peer-urls=http://127.0.0.1:9',
         'member add second --learner --peer-urls=http://127.0.0.1:19',
         'member promote $learner',
@@ -225,7 +229,7 @@ const operations: readonly Script[] = [
   },
   {
     name: 'endpoint and alarm',
-    steps: type(
+    steps: commands(
       'endpoint health',
       'alarm list',
       'alarm disarm',
@@ -243,7 +247,7 @@ const auth: readonly Script[] = [
   {
     name: 'auth',
     steps: [
-      ...type(
+      ...commands(
         'auth enable',
         'auth disable',
         'user add root:top-secret',
@@ -300,13 +304,13 @@ const auth: readonly Script[] = [
         `user revoke-role root root ${asRoot}`,
         `get --prefix '' --keys-only ${asRoot}`,
       ),
-      feed(`txn ${asAlice}`, 'mod("shared/1") > "0"\n\nget shared/1\n\nput shared/1 z\n\n'),
-      feed(
+      withInput(`txn ${asAlice}`, 'mod("shared/1") > "0"\n\nget shared/1\n\nput shared/1 z\n\n'),
+      withInput(
         `txn ${asAlice}`,
         'mod("shared/1") > "0"\n\nput private/alice 2\nget private/alice\n\n\n',
       ),
-      feed(`user passwd alice --interactive=false ${asRoot}`, 'through-the-glass\n'),
-      ...type(
+      withInput(`user passwd alice --interactive=false ${asRoot}`, 'through-the-glass\n'),
+      ...commands(
         `get shared/1 ${asAlice}`,
         'get shared/1 --user=alice:through-the-glass',
         `role revoke-permission reader shared/ --prefix ${asRoot}`,

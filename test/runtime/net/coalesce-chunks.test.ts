@@ -2,13 +2,13 @@
 import { expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
-import { joinChunks } from '../../../runtime/net/coalesce-chunks.js';
+import { coalesceChunks } from '../../../runtime/net/coalesce-chunks.js';
 
 it.each([1, 8, 9, 499, 500, 501, 11_000])(
   'coalesces all but the first 8 of %d chunks that arrive together',
   async (count) => {
     const body = new Readable({ read: () => undefined });
-    joinChunks(body);
+    coalesceChunks(body);
     const pieces: Buffer[] = [];
     body.on('data', (piece: Buffer) => pieces.push(piece));
     const sent = Buffer.from(Array.from({ length: count }, (_, at) => at % 251));

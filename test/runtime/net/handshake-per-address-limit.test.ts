@@ -4,18 +4,18 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../../apiserver/pki/certificates.js';
 import {
-  Greeters,
-  greetersMax,
-  greetingBytesMax,
+  HandshakeLimiter,
+  maxHandshakesPerAddress,
+  maxHandshakeBytes,
   networkOf,
-  patienceMs,
-  restMs,
-  usualCertificates,
+  handshakeSlotMs,
+  penaltyPerCertificateMs,
+  freeCertificates,
 } from '../../../runtime/net/handshake-per-address-limit.js';
 import { createIntermediate } from '../../support/intermediate-authority.js';
 import { ManualClock } from '../../store/state/manual-clock.js';
@@ -24,20 +24,20 @@ const here = '127.0.0.1';
 
 let server: Server;
 let clock: ManualClock;
-let greeters: Greeters;
-let rooms: number;
+let limiter: HandshakeLimiter;
+let capacityEvents: number;
 let accepted: Socket[];
 let late: Socket[];
 beforeEach(async () => {
-  rooms = 0;
+  capacityEvents = 0;
   accepted = [];
   clock = new ManualClock();
   server = createServer();
   late = [];
-  greeters = new Greeters(
+  limiter = new HandshakeLimiter(
     server,
     clock,
-    () => rooms++,
+    () => capacityEvents++,
     (socket) => late.push(socket),
   );
   server.listen(0, here);
@@ -49,7 +49,7 @@ afterEach(() => {
 });
 
 /** Connects, sends `text` and returns the server side of the connection. */
-async function greeter(text = 'hello'): Promise<Socket> {
+async function startHandshake(text = 'hello'): Promise<Socket> {
   const connection = once(server, 'connection');
   // Safe because the server listens on TCP.
   const client = connect((server.address() as AddressInfo).port, here);
@@ -58,97 +58,97 @@ async function greeter(text = 'hello'): Promise<Socket> {
   // Safe because the socket is the event's only argument.
   const [socket] = (await connection) as [Socket];
   accepted.push(socket);
-  greeters.add(socket);
+  limiter.add(socket);
   return socket;
 }
 
-async function hear(socket: Socket, bytesMin: number): Promise<void> {
+async function readBytes(socket: Socket, minBytes: number): Promise<void> {
   let bytes = 0;
   for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
     // Safe because no encoding is set.
     bytes += (chunk as Buffer).length;
-    if (bytes >= bytesMin) return;
+    if (bytes >= minBytes) return;
   }
 }
 
 it('limits concurrent handshakes per address until one completes or times out', async () => {
-  const first = await greeter();
-  for (let i = 1; i < greetersMax; i++) {
-    expect(greeters.hasRoom(here)).toBe(true);
-    await greeter();
+  const first = await startHandshake();
+  for (let i = 1; i < maxHandshakesPerAddress; i++) {
+    expect(limiter.hasCapacity(here)).toBe(true);
+    await startHandshake();
   }
-  expect(greeters.hasRoom(here)).toBe(false);
-  expect(greeters.hasRoom('192.0.2.1')).toBe(true);
+  expect(limiter.hasCapacity(here)).toBe(false);
+  expect(limiter.hasCapacity('192.0.2.1')).toBe(true);
   const closed = once(first, 'close');
   first.destroy();
   await closed;
-  expect(rooms).toBe(1);
-  const last = await greeter();
-  expect(greeters.hasRoom(here)).toBe(false);
-  clock.advance(patienceMs);
-  expect(greeters.hasRoom(here)).toBe(true);
+  expect(capacityEvents).toBe(1);
+  const last = await startHandshake();
+  expect(limiter.hasCapacity(here)).toBe(false);
+  clock.advance(handshakeSlotMs);
+  expect(limiter.hasCapacity(here)).toBe(true);
   expect(last.destroyed).toBe(false);
-  expect(late).toHaveLength(greetersMax);
+  expect(late).toHaveLength(maxHandshakesPerAddress);
 });
 
 it('closes an oversized handshake and blocks its address for a while', async () => {
-  const long = await greeter('a'.repeat(greetingBytesMax + 1));
-  await hear(long, greetingBytesMax + 1);
-  expect(greeters.hasRoom(here)).toBe(false);
+  const long = await startHandshake('a'.repeat(maxHandshakeBytes + 1));
+  await readBytes(long, maxHandshakeBytes + 1);
+  expect(limiter.hasCapacity(here)).toBe(false);
   expect(long.destroyed).toBe(true);
   clock.advance(1_000);
-  expect(greeters.hasRoom(here)).toBe(false);
+  expect(limiter.hasCapacity(here)).toBe(false);
   clock.advance(1_000);
-  expect(greeters.hasRoom(here)).toBe(true);
+  expect(limiter.hasCapacity(here)).toBe(true);
 });
 
 it('charges the bytes of a handshake once, however often it is paused', async () => {
-  const slow = await greeter('a'.repeat(greetingBytesMax / 2));
-  await hear(slow, greetingBytesMax / 2);
-  clock.advance(patienceMs);
-  expect(greeters.hasRoom(here)).toBe(false);
+  const slow = await startHandshake('a'.repeat(maxHandshakeBytes / 2));
+  await readBytes(slow, maxHandshakeBytes / 2);
+  clock.advance(handshakeSlotMs);
+  expect(limiter.hasCapacity(here)).toBe(false);
   clock.advance(1_000);
-  expect(greeters.hasRoom(here)).toBe(true);
-  greeters.add(slow);
-  clock.advance(patienceMs);
-  expect(greeters.hasRoom(here)).toBe(true);
+  expect(limiter.hasCapacity(here)).toBe(true);
+  limiter.add(slow);
+  clock.advance(handshakeSlotMs);
+  expect(limiter.hasCapacity(here)).toBe(true);
   expect(late).toEqual([slow, slow]);
 });
 
 it('delays the next handshake longer for a longer certificate chain', async () => {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
-  let above = { ...createAuthority('0', valid), commonName: '0' };
-  const served = createServerCertificate(above, '0', 'server', [here], valid);
-  let shown = '';
-  for (let count = 1; count < 3 * usualCertificates; count++) {
-    above = { ...createIntermediate(`${count}`, above, valid), commonName: `${count}` };
-    shown = above.certificate + shown;
+  let issuer = { ...createCa('0', valid), commonName: '0' };
+  const served = createServerCertificate(issuer, '0', 'server', [here], valid);
+  let chain = '';
+  for (let count = 1; count < 3 * freeCertificates; count++) {
+    issuer = { ...createIntermediate(`${count}`, issuer, valid), commonName: `${count}` };
+    chain = issuer.certificate + chain;
   }
-  const user = createClientCertificate(above, above.commonName, { commonName: 'eve' }, valid);
+  const user = createClientCertificate(issuer, issuer.commonName, { commonName: 'eve' }, valid);
   const secure = createTlsServer({
     ...{ cert: served.certificate, key: served.key },
     ...{ requestCert: true, rejectUnauthorized: false },
   });
-  greeters = new Greeters(
+  limiter = new HandshakeLimiter(
     secure,
     clock,
     () => undefined,
     () => undefined,
   );
   secure.on('connection', (socket: Socket) => {
-    greeters.add(socket);
+    limiter.add(socket);
   });
   secure.listen(0, here);
   await once(secure, 'listening');
   const { port } = secure.address() as AddressInfo; // Safe because the server listens on TCP.
-  const greeted = once(secure, 'secureConnection');
+  const secured = once(secure, 'secureConnection');
   const options = { port, host: here, rejectUnauthorized: false, key: user.key };
-  const client = connectTls({ ...options, cert: user.certificate + shown });
-  await greeted;
-  clock.advance(2 * usualCertificates * restMs - 1);
-  expect(greeters.hasRoom(here)).toBe(false);
+  const client = connectTls({ ...options, cert: user.certificate + chain });
+  await secured;
+  clock.advance(2 * freeCertificates * penaltyPerCertificateMs - 1);
+  expect(limiter.hasCapacity(here)).toBe(false);
   clock.advance(1);
-  expect(greeters.hasRoom(here)).toBe(true);
+  expect(limiter.hasCapacity(here)).toBe(true);
   client.destroy();
   secure.close();
 });

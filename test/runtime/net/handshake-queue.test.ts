@@ -9,34 +9,37 @@ import {
   type Server as TlsServer,
 } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { greetersMax, patienceMs } from '../../../runtime/net/handshake-per-address-limit.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
 import {
-  firstWordsMax,
-  Handshakes,
-  lineMaxMs,
-  perTurnMax,
+  maxHandshakesPerAddress,
+  handshakeSlotMs,
+} from '../../../runtime/net/handshake-per-address-limit.js';
+import {
+  maxClientHelloBytes,
+  HandshakeQueue,
+  queueTimeoutMs,
+  maxHandshakesPerIteration,
 } from '../../../runtime/net/handshake-queue.js';
 import { ManualClock } from '../../store/state/manual-clock.js';
 
 let server: Server;
 let clock: ManualClock;
-let handshakes: Handshakes;
+let handshakes: HandshakeQueue;
 /** The number of handshakes started in each event-loop iteration. */
 let begun: number[];
-let begins: () => void;
+let onBegin: () => void;
 let serve: (socket: Socket) => void;
 beforeEach(async () => {
   begun = [0];
-  begins = () => undefined;
+  onBegin = () => undefined;
   serve = (socket) => socket.destroy();
   clock = new ManualClock();
   server = createServer((socket) => {
     begun[begun.length - 1] = (begun.at(-1) ?? 0) + 1;
-    begins();
+    onBegin();
     serve(socket);
   });
-  handshakes = new Handshakes(server, clock, 10_000);
+  handshakes = new HandshakeQueue(server, clock, 10_000);
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
 });
@@ -44,8 +47,8 @@ afterEach(() => {
   server.close();
 });
 
-async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise(setImmediate);
+async function until(predicate: () => boolean): Promise<void> {
+  while (!predicate()) await new Promise(setImmediate);
 }
 async function client(): Promise<Socket> {
   // Safe because the server listens on TCP.
@@ -54,7 +57,7 @@ async function client(): Promise<Socket> {
   await once(socket, 'connect');
   return socket;
 }
-async function greet(): Promise<Socket> {
+async function sendHello(): Promise<Socket> {
   const socket = await client();
   socket.write('hello');
   return socket;
@@ -62,7 +65,7 @@ async function greet(): Promise<Socket> {
 const closed = (socket: Socket): Promise<unknown> => once(socket, 'close');
 
 it('spreads a burst of handshakes over several event-loop iterations', async () => {
-  const clients = await Promise.all(Array.from({ length: 4 * perTurnMax }, client));
+  const clients = await Promise.all(Array.from({ length: 4 * maxHandshakesPerIteration }, client));
   let isOver = false;
   const count = (): void => {
     begun.push(0);
@@ -74,21 +77,23 @@ it('spreads a burst of handshakes over several event-loop iterations', async () 
   await all;
   isOver = true;
   expect(begun.reduce((sum, some) => sum + some)).toBe(clients.length);
-  expect(Math.max(...begun)).toBeLessThanOrEqual(2 * perTurnMax);
+  expect(Math.max(...begun)).toBeLessThanOrEqual(2 * maxHandshakesPerIteration);
 });
 
 it('accepts pending connections before it starts more handshakes', async () => {
   let taken = 0;
   const takenBefore: number[] = [];
   server.on('connection', () => taken++);
-  begins = () => {
+  onBegin = () => {
     takenBefore.push(taken);
     clock.advance(10);
   };
-  const clients = await Promise.all(Array.from({ length: 6 * perTurnMax }, greet));
+  const clients = await Promise.all(
+    Array.from({ length: 6 * maxHandshakesPerIteration }, sendHello),
+  );
   await Promise.all(clients.map(closed));
   expect(takenBefore).toHaveLength(clients.length);
-  expect(Math.min(...takenBefore.slice(perTurnMax))).toBe(clients.length);
+  expect(Math.min(...takenBefore.slice(maxHandshakesPerIteration))).toBe(clients.length);
 });
 
 it('closes silent connections after the timeout and when the server closes', async () => {
@@ -114,10 +119,10 @@ it('starts queued handshakes when others from the same address finish', async ()
     socket.once('close', () => open--);
     setImmediate(() => socket.destroy());
   };
-  const clients = await Promise.all(Array.from({ length: 5 * greetersMax }, greet));
+  const clients = await Promise.all(Array.from({ length: 5 * maxHandshakesPerAddress }, sendHello));
   await Promise.all(clients.map(closed));
   expect(openThen).toHaveLength(clients.length);
-  expect(Math.max(...openThen)).toBeLessThanOrEqual(greetersMax);
+  expect(Math.max(...openThen)).toBeLessThanOrEqual(maxHandshakesPerAddress);
 });
 
 it('drops a queued connection when the client disconnects or the queue timeout passes', async () => {
@@ -125,35 +130,37 @@ it('drops a queued connection when the client disconnects or the queue timeout p
   serve = () => open++;
   const accepted: Socket[] = [];
   server.on('connection', (socket: Socket) => accepted.push(socket));
-  const clients = await Promise.all(Array.from({ length: greetersMax + 2 }, greet));
-  await until(() => open === greetersMax && accepted.every(({ bytesRead }) => bytesRead > 0));
+  const clients = await Promise.all(Array.from({ length: maxHandshakesPerAddress + 2 }, sendHello));
+  await until(
+    () => open === maxHandshakesPerAddress && accepted.every(({ bytesRead }) => bytesRead > 0),
+  );
   expect(handshakes.waiting).toBe(2);
   const left = clients.find(({ localPort }) => localPort === accepted.at(-1)?.remotePort);
   left?.resetAndDestroy();
   await until(() => handshakes.waiting === 1);
-  clock.advance(lineMaxMs);
+  clock.advance(queueTimeoutMs);
   await until(() => handshakes.waiting === 0);
-  expect(open).toBe(greetersMax);
+  expect(open).toBe(maxHandshakesPerAddress);
   for (const socket of clients) socket.destroy();
 });
 
 it('closes a queued connection that sends too much data', async () => {
   let open = 0;
   serve = () => open++;
-  const clients = await Promise.all(Array.from({ length: greetersMax }, greet));
-  await until(() => open === greetersMax);
+  const clients = await Promise.all(Array.from({ length: maxHandshakesPerAddress }, sendHello));
+  await until(() => open === maxHandshakesPerAddress);
   const talkative = await client();
-  talkative.write(Buffer.alloc(firstWordsMax + 1));
+  talkative.write(Buffer.alloc(maxClientHelloBytes + 1));
   await closed(talkative);
-  const other = await greet();
+  const other = await sendHello();
   await until(() => handshakes.waiting === 1);
-  other.write(Buffer.alloc(firstWordsMax));
+  other.write(Buffer.alloc(maxClientHelloBytes));
   await closed(other);
-  const leaving = await greet();
+  const leaving = await sendHello();
   await until(() => handshakes.waiting === 1);
   leaving.end();
   await until(() => handshakes.waiting === 0);
-  expect(open).toBe(greetersMax);
+  expect(open).toBe(maxHandshakesPerAddress);
   for (const socket of clients) socket.destroy();
 });
 
@@ -165,14 +172,14 @@ describe('over TLS', () => {
   let held: (() => void)[];
   beforeEach(async () => {
     const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
-    const authority = createAuthority('ca', valid);
+    const authority = createCa('ca', valid);
     const served = createServerCertificate(authority, 'ca', 'server', ['127.0.0.1'], valid);
     open = 0;
     done = 0;
     held = [];
     secure = createTlsServer({ cert: served.certificate, key: served.key }, () => done++);
     secure.on('connection', () => open++);
-    handshakes = new Handshakes(secure, clock, 10_000);
+    handshakes = new HandshakeQueue(secure, clock, 10_000);
     secure.listen(0, '127.0.0.1');
     await once(secure, 'listening');
     ({ port } = secure.address() as AddressInfo); // Safe because the server listens on TCP.
@@ -184,11 +191,11 @@ describe('over TLS', () => {
   /** A client whose writes after the ClientHello are held back. */
   function slow(): Socket {
     const socket = connect(port, '127.0.0.1');
-    let hasGreeted = false;
+    let hasSentHello = false;
     const write = (bytes: Buffer, _: string, written: () => void): void => {
-      if (hasGreeted) held.push(() => socket.write(bytes));
+      if (hasSentHello) held.push(() => socket.write(bytes));
       else socket.write(bytes);
-      hasGreeted = true;
+      hasSentHello = true;
       written();
     };
     const between = new Duplex({ read: () => undefined, write });
@@ -198,32 +205,32 @@ describe('over TLS', () => {
   }
 
   it('gives the slot of a slow handshake to a queued one, and resumes it afterwards', async () => {
-    const clients = Array.from({ length: greetersMax }, slow);
-    await until(() => held.length >= greetersMax);
+    const clients = Array.from({ length: maxHandshakesPerAddress }, slow);
+    await until(() => held.length >= maxHandshakesPerAddress);
     clients.push(connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false }));
     await until(() => handshakes.waiting === 1);
-    clock.advance(patienceMs);
+    clock.advance(handshakeSlotMs);
     await until(() => done === 1);
     for (const write of held) write();
-    await until(() => done === 1 + greetersMax);
+    await until(() => done === 1 + maxHandshakesPerAddress);
     for (const socket of clients) socket.destroy();
   });
 
   it('resumes a slow handshake before all later connections have started', async () => {
-    const clients = Array.from({ length: greetersMax }, slow);
-    await until(() => held.length >= greetersMax);
-    const others = 20 * greetersMax;
+    const clients = Array.from({ length: maxHandshakesPerAddress }, slow);
+    await until(() => held.length >= maxHandshakesPerAddress);
+    const others = 20 * maxHandshakesPerAddress;
     for (let count = 0; count < others; count++) {
       const silent = connect(port, '127.0.0.1');
       silent.write(Buffer.of(0x16, 3, 1));
       clients.push(silent);
     }
     await until(() => handshakes.waiting === others);
-    clock.advance(patienceMs);
-    await until(() => open > greetersMax);
+    clock.advance(handshakeSlotMs);
+    await until(() => open > maxHandshakesPerAddress);
     for (const write of held) write();
-    while (done < greetersMax) {
-      clock.advance(patienceMs);
+    while (done < maxHandshakesPerAddress) {
+      clock.advance(handshakeSlotMs);
       for (let turns = 0; turns < 4; turns++) await new Promise(setImmediate);
     }
     expect(open).toBeLessThan(others / 2);

@@ -7,9 +7,9 @@ import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { AllKept } from '../../../runtime/net/pipelining-buffer.js';
-import { givenServer, withPipelining } from '../../../runtime/net/http1-pipelining.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { BufferBudget } from '../../../runtime/net/pipelining-buffer.js';
+import { createUnboundHttpServer, withPipelining } from '../../../runtime/net/http1-pipelining.js';
 
 let server = withPipelining(createServer());
 beforeEach(async () => {
@@ -43,8 +43,8 @@ it('coalesces one-byte chunks that arrive together', async () => {
     });
     request.once('end', () => response.end(request.url));
   });
-  const answers = await send(100_000);
-  expect(answers).toMatch(/\/first[^]*\/second/);
+  const responses = await send(100_000);
+  expect(responses).toMatch(/\/first[^]*\/second/);
   expect(body).toBe('0123456789'.repeat(10_000));
   expect(pieces).toBeLessThan(1_000);
 });
@@ -57,10 +57,10 @@ it('discards an unread body and keeps the connection usable', async () => {
 async function overTls(
   listener: RequestListener,
   options: ServerOptions = {},
-  kept?: AllKept,
+  kept?: BufferBudget,
 ): Promise<[TlsServer, TLSSocket]> {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
-  const authority = createAuthority('test', valid);
+  const authority = createCa('test', valid);
   const { certificate: cert, key } = createServerCertificate(
     authority,
     'test',
@@ -98,13 +98,13 @@ it.each([
   // Node's parser accepts this as a request too.
   ['RTSP/1.1', '\r\n\r\n'],
 ])('starts only a few of 1,000 pipelined TLS requests at a time (%s)', async (version, inBody) => {
-  let owed = 0;
-  let most = 0;
+  let pending = 0;
+  let maxPending = 0;
   const [encrypted, socket] = await overTls((request, response) => {
-    most = Math.max(most, ++owed);
+    maxPending = Math.max(maxPending, ++pending);
     const body = text(request);
     setImmediate(() => {
-      owed--;
+      pending--;
       void body.then(({ length }) => response.end(`${request.url}:${length},`));
     });
   });
@@ -113,9 +113,9 @@ it.each([
   const heads = urls.map((url) => `GET ${url} ${version}\r\nHost: a\r\n`);
   socket.write(`POST /first HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
   socket.write(`${heads.join('\r\n')}Connection: close\r\n\r\n`);
-  const answers = (await text(socket)).match(/\/\w+:\d+(?=,)/g);
-  expect(answers).toEqual([`/first:${body.length}`, ...urls.map((url) => `${url}:0`)]);
-  expect(most).toBeLessThan(20);
+  const responses = (await text(socket)).match(/\/\w+:\d+(?=,)/g);
+  expect(responses).toEqual([`/first:${body.length}`, ...urls.map((url) => `${url}:0`)]);
+  expect(maxPending).toBeLessThan(20);
   encrypted.close();
 });
 
@@ -126,16 +126,16 @@ it.each([
   const urls = Array.from({ length }, (_, at) => `/${at}`);
   const body = 'x'.repeat(size);
   let begun = 0;
-  let answerFirst = (): void => undefined;
+  let respondToFirst = (): void => undefined;
   const [encrypted, socket] = await overTls(
     (request, response) => {
       begun++;
-      if (request.url === '/0') answerFirst = () => response.end('/0,');
+      if (request.url === '/0') respondToFirst = () => response.end('/0,');
       else request.resume().once('end', () => response.end(`${request.url},`));
     },
     { headersTimeout: 500, requestTimeout: 500, connectionsCheckingInterval: 50 },
   );
-  const answers = text(socket);
+  const responses = text(socket);
   const heads = urls.map((url) => `POST ${url} HTTP/1.1\r\nHost: a\r\nContent-Length: ${size}\r\n`);
   socket.write(`${heads.join(`\r\n${body}`)}Connection: close\r\n\r\n${body}`);
   while (begun < 9) await new Promise(setImmediate);
@@ -144,8 +144,8 @@ it.each([
   const slow = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
   slow.write('GET / HTTP/1.1\r\n');
   expect(await text(slow)).toContain('408');
-  answerFirst();
-  expect((await answers).match(/\/\d+(?=,)/g)).toEqual(urls);
+  respondToFirst();
+  expect((await responses).match(/\/\d+(?=,)/g)).toEqual(urls);
   encrypted.close();
 });
 
@@ -166,7 +166,7 @@ it('preserves body order when a connection is handed back to the server', async 
 });
 
 it('times out slow request headers on a server that is handed its connections', async () => {
-  const given = givenServer((_, response) => response.end(), 50);
+  const given = createUnboundHttpServer((_, response) => response.end(), 50);
   const listener = createListener((socket) => given.emit('connection', socket));
   listener.listen(0, '127.0.0.1');
   await once(listener, 'listening');
@@ -191,30 +191,30 @@ it('sends "100 Continue" only after the earlier responses', async () => {
   const second =
     'POST /second HTTP/1.1\r\nHost: a\r\nConnection: close\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\nx';
   socket.write(`GET /first HTTP/1.1\r\nHost: a\r\n\r\n${second}`);
-  const answers = await text(socket);
-  expect(answers).toMatch(/200 OK[^]*first.*100 Continue\r\n\r\n.*200 OK[^]*second/);
-  expect(answers.match(/second/g)).toHaveLength(1);
+  const responses = await text(socket);
+  expect(responses).toMatch(/200 OK[^]*first.*100 Continue\r\n\r\n.*200 OK[^]*second/);
+  expect(responses.match(/second/g)).toHaveLength(1);
 });
 
 it('closes the longest-buffering connection when the shared buffer limit is exceeded', async () => {
   const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
-  const answers: (() => void)[] = [];
-  let onAsked = (): void => undefined;
+  const responses: (() => void)[] = [];
+  let onRequest = (): void => undefined;
   const hold: RequestListener = (_, response) => {
-    answers.push(() => response.end());
-    onAsked();
+    responses.push(() => response.end());
+    onRequest();
   };
-  const [encrypted, first] = await overTls(hold, {}, new AllKept(150 * request.length));
+  const [encrypted, first] = await overTls(hold, {}, new BufferBudget(150 * request.length));
   const { port } = encrypted.address() as AddressInfo; // Safe because the server listens on TCP.
-  const asked = new Promise<void>((resolve) => (onAsked = resolve));
+  const requested = new Promise<void>((resolve) => (onRequest = resolve));
   first.write(request.repeat(100));
-  await asked;
+  await requested;
   const second = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
   const firstIsGone = once(first.resume(), 'close');
   second.write(request.repeat(100));
   await firstIsGone;
-  onAsked = () => answers.at(-1)?.();
-  for (const answer of answers) answer();
+  onRequest = () => responses.at(-1)?.();
+  for (const respond of responses) respond();
   let seen = '';
   for await (const chunk of second) {
     seen += String(chunk);

@@ -6,12 +6,12 @@ import { runApi, type RunningApi } from '../../store/etcd-server/running-api.js'
 const frameTypes = { headers: 1, reset: 3, settings: 4, ping: 6 } as const;
 
 function frame(type: keyof typeof frameTypes, flags: number, stream: number, body = ''): Buffer {
-  const head = Buffer.alloc(9);
-  head.writeUIntBE(body.length, 0, 3);
-  head.writeUInt8(frameTypes[type], 3);
-  head.writeUInt8(flags, 4);
-  head.writeUInt32BE(stream, 5);
-  return Buffer.concat([head, Buffer.from(body, 'latin1')]);
+  const header = Buffer.alloc(9);
+  header.writeUIntBE(body.length, 0, 3);
+  header.writeUInt8(frameTypes[type], 3);
+  header.writeUInt8(flags, 4);
+  header.writeUInt32BE(stream, 5);
+  return Buffer.concat([header, Buffer.from(body, 'latin1')]);
 }
 
 const text = (value: string): string => String.fromCharCode(value.length) + value;
@@ -46,11 +46,11 @@ it.each([
       frame('ping', 0, 0, 'as usual'),
     ]),
   );
-  let said = '';
+  let received = '';
   for await (const bytes of socket) {
-    said += String(bytes);
-    if (said.includes('as usual')) break;
+    received += String(bytes);
+    if (received.includes('as usual')) break;
   }
-  expect(said).toContain('as usual');
+  expect(received).toContain('as usual');
   expect((await fetch(`${url()}/health`)).status).toBe(200);
 });

@@ -11,23 +11,23 @@ import { setImmediate } from 'node:timers';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../../apiserver/pki/certificates.js';
-import { perTurnMax } from '../../../runtime/net/handshake-queue.js';
+import { maxHandshakesPerIteration } from '../../../runtime/net/handshake-queue.js';
 import {
   listenTo,
-  type Listening,
+  type Listeners,
   type ListenerTls,
-  type ListenParts,
+  type ListenOptions,
 } from '../../../runtime/net/listen.js';
 import { freePorts } from '../../support/free-ports.js';
 import { createIntermediate } from '../../support/intermediate-authority.js';
-import { asksWhenSilent } from '../../support/system-connections.js';
+import { hasTcpKeepAlive } from '../../support/system-connections.js';
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
-const authority = createAuthority('ca', valid);
+const authority = createCa('ca', valid);
 const ca = authority.certificate;
 const served = createServerCertificate(
   authority,
@@ -42,13 +42,13 @@ const tls: ListenerTls = {
   clientCertAuth: false,
 };
 
-let folder = '';
+let dir = '';
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-listen-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-listen-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(dir, { recursive: true, force: true }));
 
-let listening: Listening | undefined;
+let listening: Listeners | undefined;
 afterEach(async () => {
   const stopped = listening?.stop();
   listening?.destroy();
@@ -59,22 +59,22 @@ const http = createServer((_, response) => response.end('served'));
 
 async function listen(
   urls: string[],
-  parts: Partial<ListenParts> = {},
+  overrides: Partial<ListenOptions> = {},
 ): Promise<readonly string[]> {
-  const serve: ListenParts['serve'] = (socket) => http.emit('connection', socket);
-  listening = await listenTo(urls, { tls, protocols: ['http/1.1'], serve, ...parts });
+  const serve: ListenOptions['serve'] = (socket) => http.emit('connection', socket);
+  listening = await listenTo(urls, { tls, protocols: ['http/1.1'], serve, ...overrides });
   return listening.urls;
 }
 
 /** Resolves to the response body or the error code. */
 function get(url: string, options: ConnectionOptions = {}): Promise<string> {
   const [, socketPath] = /^unixs?:\/\/(.*)$/.exec(url) ?? [];
-  const ask = /^(https|unixs):/.test(url) ? httpsRequest : httpRequest;
+  const send = /^(https|unixs):/.test(url) ? httpsRequest : httpRequest;
   const where = socketPath === undefined ? {} : { socketPath };
   const target =
-    socketPath === undefined ? url : `${ask === httpsRequest ? 'https' : 'http'}://localhost`;
+    socketPath === undefined ? url : `${send === httpsRequest ? 'https' : 'http'}://localhost`;
   return new Promise((resolve) => {
-    const request = ask(target, { ca, agent: false, ...where, ...options }, (response) => {
+    const request = send(target, { ca, agent: false, ...where, ...options }, (response) => {
       response.once('data', (chunk: Buffer) => {
         resolve(chunk.toString());
       });
@@ -94,7 +94,7 @@ describe('listener', () => {
   });
 
   it('serves Unix sockets and replaces a stale socket file', async () => {
-    const [plain, secure] = [join(folder, 'a:1'), join(folder, 'b:1')];
+    const [plain, secure] = [join(dir, 'a:1'), join(dir, 'b:1')];
     const killed = createNetServer();
     await new Promise<void>((resolve) => killed.listen(plain, resolve));
     const urls = await listen([`unix://${plain}`, `unixs://${secure}`]);
@@ -158,8 +158,8 @@ describe('listener', () => {
     });
     // The agent caches TLS sessions.
     const agent = new Agent();
-    const shown = { cert: user.certificate + team.certificate, key: user.key, agent };
-    for (let times = 0; times < 3; times++) expect(await get(url, shown)).toBe('served');
+    const clientOptions = { cert: user.certificate + team.certificate, key: user.key, agent };
+    for (let times = 0; times < 3; times++) expect(await get(url, clientOptions)).toBe('served');
   });
 });
 
@@ -186,11 +186,11 @@ it('accepts a large first request that arrives with the end of the handshake', a
   const { port } = late.address() as AddressInfo; // Safe because the server listens on TCP.
   // The chain is longer than Node's first read.
   const cert = user.certificate + (team.certificate + ca).repeat(2);
-  const answer = await new Promise((resolve) => {
+  const reply = await new Promise((resolve) => {
     const options = { ca, cert, key: user.key, agent: false, method: 'POST' };
     httpsRequest(`https://127.0.0.1:${port}`, options, resolve).on('error', resolve).end(body);
   });
-  expect(answer).toMatchObject({ statusCode: 200 });
+  expect(reply).toMatchObject({ statusCode: 200 });
   late.close();
 });
 
@@ -199,7 +199,7 @@ it('enables TCP keepalive on client connections', async () => {
   const port = Number(new URL(url).port);
   const client = connectTcp(port, '127.0.0.1');
   await once(client, 'data');
-  expect(await asksWhenSilent(port, client.localPort)).toBe(true);
+  expect(await hasTcpKeepAlive(port, client.localPort)).toBe(true);
   client.destroy();
 });
 
@@ -227,18 +227,18 @@ it('limits the handshakes started per event-loop iteration', async () => {
   );
   // Node accepts one connection per iteration.
   while (taken < clients.length) await new Promise(setImmediate);
-  const answered = [0];
+  const repliesPerIteration = [0];
   const count = (): void => {
-    answered.push(0);
-    if (answered.reduce((sum, some) => sum + some) < clients.length) setImmediate(count);
+    repliesPerIteration.push(0);
+    if (repliesPerIteration.reduce((sum, some) => sum + some) < clients.length) setImmediate(count);
   };
   count();
   const all = clients.map(async (client) => {
     client.write(hello);
     await once(client, 'data');
-    answered[answered.length - 1] = (answered.at(-1) ?? 0) + 1;
+    repliesPerIteration[repliesPerIteration.length - 1] = (repliesPerIteration.at(-1) ?? 0) + 1;
     client.destroy();
   });
   await Promise.all(all);
-  expect(Math.max(...answered)).toBeLessThanOrEqual(2 * perTurnMax);
+  expect(Math.max(...repliesPerIteration)).toBeLessThanOrEqual(2 * maxHandshakesPerIteration);
 });

@@ -3,15 +3,15 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { expect, it } from '@jest/globals';
-import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { limitKeyChanges } from '../../../runtime/net/tls-key-update-limit.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { limitKeyUpdates } from '../../../runtime/net/tls-key-update-limit.js';
 
 it('closes only the connection that exceeds the TLS key update limit', async () => {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
-  const authority = createAuthority('test', valid);
+  const authority = createCa('test', valid);
   const made = createServerCertificate(authority, 'test', 'server', ['127.0.0.1'], valid);
   const server = createServer({ cert: made.certificate, key: made.key });
-  limitKeyChanges(server);
+  limitKeyUpdates(server);
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo; // Safe because the server listens on TCP.

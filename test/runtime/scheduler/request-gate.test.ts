@@ -1,43 +1,43 @@
 import { expect, it } from '@jest/globals';
-import { perTurnMax, Turnstile } from '../../../runtime/scheduler/request-gate.js';
+import { maxRequestsPerIteration, RequestGate } from '../../../runtime/scheduler/request-gate.js';
 
 it('spreads 1,000 simultaneous requests over many event-loop iterations, in order', async () => {
-  const turnstile = new Turnstile();
+  const gate = new RequestGate();
   const connection = {};
   const begun: number[] = [];
-  for (let i = 0; i < 1000; i++) turnstile.enter(connection, 0, () => begun.push(i));
-  const perTurn = [begun.length];
+  for (let i = 0; i < 1000; i++) gate.enter(connection, 0, () => begun.push(i));
+  const perIteration = [begun.length];
   while (begun.length < 1000) {
     const before = begun.length;
     await new Promise(setImmediate);
-    perTurn.push(begun.length - before);
+    perIteration.push(begun.length - before);
   }
-  expect(Math.max(...perTurn)).toBe(perTurnMax);
+  expect(Math.max(...perIteration)).toBe(maxRequestsPerIteration);
   expect(begun).toEqual(Array.from({ length: 1000 }, (_, i) => i));
 });
 
 it('does not queue a single request behind 1,000 requests from another connection', async () => {
-  const turnstile = new Turnstile();
+  const gate = new RequestGate();
   const greedy = {};
   let begun = 0;
-  for (let i = 0; i < 1000; i++) turnstile.enter(greedy, 0, () => begun++);
+  for (let i = 0; i < 1000; i++) gate.enter(greedy, 0, () => begun++);
   const before = await new Promise<number>((resolve) => {
-    turnstile.enter({}, 0, () => {
+    gate.enter({}, 0, () => {
       resolve(begun);
     });
   });
-  expect(before).toBeLessThanOrEqual(perTurnMax + 1);
+  expect(before).toBeLessThanOrEqual(maxRequestsPerIteration + 1);
 });
 
 it('does not queue a small request behind large requests from other connections', async () => {
-  const turnstile = new Turnstile();
+  const gate = new RequestGate();
   let begun = 0;
-  for (let i = 0; i < 1000; i++) turnstile.enter({}, 50_000, () => begun++);
+  for (let i = 0; i < 1000; i++) gate.enter({}, 50_000, () => begun++);
   const connection = {};
   const order: string[] = [];
   const enter = (name: string, bytes: number) =>
     new Promise<void>((resolve) => {
-      turnstile.enter(connection, bytes, () => {
+      gate.enter(connection, bytes, () => {
         order.push(name);
         resolve();
       });
@@ -51,8 +51,8 @@ it('does not queue a small request behind large requests from other connections'
 });
 
 it('starts fewer requests per iteration when their headers are large', () => {
-  const turnstile = new Turnstile();
+  const gate = new RequestGate();
   let begun = 0;
-  for (let i = 0; i < 1000; i++) turnstile.enter({}, 50_000, () => begun++);
+  for (let i = 0; i < 1000; i++) gate.enter({}, 50_000, () => begun++);
   expect(begun).toBe(3);
 });

@@ -1,14 +1,14 @@
 // Tests the queue that pauses after each expensive task.
 import { expect, it } from '@jest/globals';
-import { RestingLine } from '../../../runtime/scheduler/throttled-queue.js';
+import { ThrottledQueue } from '../../../runtime/scheduler/throttled-queue.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
 it('does not run all tasks of one owner before the single task of another', async () => {
   const clock = new SteppedClock(0);
-  const line = new RestingLine(clock);
+  const queue = new ThrottledQueue(clock);
   const done: string[] = [];
   const work = (owner: string, name: string) =>
-    line.run(owner, () => {
+    queue.run(owner, () => {
       done.push(name);
       clock.advance(10);
     });

@@ -1,9 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { Slices } from '../../../runtime/scheduler/work-budget.js';
+import { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 
 it('finishes short tasks before a long task that started earlier', async () => {
-  const slices = new Slices();
+  const slices = new WorkBudget();
   const done: string[] = [];
   const work = async (name: string, steps: number): Promise<void> => {
     for (let step = 0; step < steps; step++) while (!slices.take()) await slices.next();
@@ -16,7 +16,7 @@ it('finishes short tasks before a long task that started earlier', async () => {
 });
 
 it('bounds the work per event-loop iteration regardless of the number of tasks', async () => {
-  const slices = new Slices();
+  const slices = new WorkBudget();
   let inTurn = 0;
   let most = 0;
   let left = 20;

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
-import { laterTurn, shareTurn } from '../../../runtime/scheduler/yield.js';
+import { yieldToEventLoop, yieldIfOverBudget } from '../../../runtime/scheduler/yield.js';
 
 describe('yielding to a later event-loop iteration', () => {
   it('resumes one waiter per iteration', async () => {
@@ -13,7 +13,7 @@ describe('yielding to a later event-loop iteration', () => {
       }
     })();
     const large = ['a', 'b', 'c'].map(async (name) => {
-      await laterTurn();
+      await yieldToEventLoop();
       order.push(name);
     });
     await Promise.all([...large, others]);
@@ -29,7 +29,7 @@ describe('yielding to a later event-loop iteration', () => {
           for (; turns < 9; turns++) await turn();
         };
         void count();
-        void laterTurn().then(() => {
+        void yieldToEventLoop().then(() => {
           resolve(turns);
         });
       });
@@ -43,7 +43,7 @@ describe('the per-iteration budget for small objects', () => {
     await turn();
     const begun: number[] = [];
     const all = Array.from({ length: 10 }, async (_, index) => {
-      await shareTurn(20 * 1024);
+      await yieldIfOverBudget(20 * 1024);
       begun.push(index);
     });
     const perTurn: number[] = [];

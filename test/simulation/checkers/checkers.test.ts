@@ -4,7 +4,7 @@ import type { WatchBatch, WatchEvent } from '../../../store/kv.js';
 import type { Command } from '../../../store/state/command.js';
 import type { Entry, Message, Ready } from '../../../store/consensus/raft/message.js';
 import { encodeBatch, encodeCommand } from '../../../store/consensus/command.js';
-import { checkKvHistory, type KvAnswer, type KvOperation, type KvRequest } from './kv-history.js';
+import { checkKvHistory, type KvResponse, type KvOperation, type KvRequest } from './kv-history.js';
 import { rangeOf, toKeyValue } from './kv-model.js';
 import { LeaseSafety } from './leases.js';
 import { RaftSafety, type WatchedRaft } from './raft-safety.js';
@@ -259,17 +259,17 @@ describe('checkKvHistory', () => {
   const reference = referenceOf(put('a', '1'), put('a', '2'));
   const operation = (
     request: KvRequest,
-    answer: KvAnswer | undefined,
+    answer: KvResponse | undefined,
     calledAt: number,
   ): KvOperation => ({ client: 'c', request, answer, calledAt, returnedAt: calledAt + 1 });
   // Safe because put() returns a txn.
   const write = (value: string): KvRequest => put('a', value) as KvRequest;
-  const wrote = (revision: number): KvAnswer => ({
+  const wrote = (revision: number): KvResponse => ({
     type: 'txn',
     result: { revision, succeeded: true, responses: [{ type: 'put' }] },
   });
   const read: KvRequest = { type: 'range', query: everything };
-  const saw = (revision: number): KvAnswer => ({
+  const saw = (revision: number): KvResponse => ({
     type: 'range',
     result: rangeOf(reference.stateAt(revision), everything),
   });

@@ -8,13 +8,13 @@ import {
   type Verdict,
 } from './linearizability.js';
 import {
-  answerText,
+  formatResponse,
   emptyState,
   keyValueText,
   rangeOf,
   stateText,
   stepModel,
-  type ModelAnswer,
+  type ModelResponse,
   type ModelRequest,
   type ModelState,
 } from './kv-model.js';
@@ -35,8 +35,8 @@ export type KvRequest =
       readonly rank: number;
     };
 
-export type KvAnswer = ModelAnswer | { readonly type: 'range'; readonly result: RangeResult };
-export type KvOperation = Operation<KvRequest, KvAnswer> & { readonly client: string };
+export type KvResponse = ModelResponse | { readonly type: 'range'; readonly result: RangeResult };
+export type KvOperation = Operation<KvRequest, KvResponse> & { readonly client: string };
 
 export function checkKvHistory(operations: readonly KvOperation[]): Verdict {
   return checkLinearizability(kvModel, operations);
@@ -50,7 +50,7 @@ interface SearchState {
 
 const initial: SearchState = { store: emptyState, logged: 0 };
 
-const kvModel: SequentialModel<SearchState, KvRequest, KvAnswer> = {
+const kvModel: SequentialModel<SearchState, KvRequest, KvResponse> = {
   initial,
   step(at, request, answer) {
     const { store, logged } = at;
@@ -67,7 +67,7 @@ const kvModel: SequentialModel<SearchState, KvRequest, KvAnswer> = {
     const step = stepModel(store, isLogged ? request.request : request);
     if (answer !== undefined) {
       const isRange = answer.type === 'range';
-      if (isRange || answerText(answer) !== answerText(step.answer)) return undefined;
+      if (isRange || formatResponse(answer) !== formatResponse(step.answer)) return undefined;
     }
     if (step.state === store && !isLogged) return at;
     return { store: step.state, logged: isLogged ? logged + 1 : logged };
@@ -103,13 +103,13 @@ export function operationText({
   calledAt,
   returnedAt,
 }: KvOperation): string {
-  const said =
+  const outcome =
     answer === undefined
       ? 'unknown'
       : answer.type === 'range'
         ? rangeText(answer.result)
-        : answerText(answer);
-  return `${client} [${calledAt}, ${answer ? returnedAt : '...'}] ${requestText(request)} -> ${said}`;
+        : formatResponse(answer);
+  return `${client} [${calledAt}, ${answer ? returnedAt : '...'}] ${requestText(request)} -> ${outcome}`;
 }
 
 export function requestText(request: KvRequest): string {

@@ -40,12 +40,12 @@ export interface ModelEvent {
 
 export interface ModelStep {
   readonly state: ModelState;
-  readonly answer: ModelAnswer;
+  readonly answer: ModelResponse;
   /** The resulting watch events, in order. */
   readonly events: readonly ModelEvent[];
 }
 
-export type ModelAnswer =
+export type ModelResponse =
   | { readonly type: 'txn'; readonly result: TxnResult }
   /** `revision` is the store's revision after the request. */
   | { readonly type: 'done'; readonly revision: number }
@@ -73,11 +73,11 @@ export function stepModel(state: ModelState, request: ModelRequest): ModelStep {
     case 'txn':
       return stepTxn(state, request.txn);
     case 'compact':
-      if (request.revision <= state.compactRevision) return refused(state, 'compacted');
-      if (request.revision > state.revision) return refused(state, 'future-revision');
+      if (request.revision <= state.compactRevision) return rejected(state, 'compacted');
+      if (request.revision > state.revision) return rejected(state, 'future-revision');
       return done({ ...state, compactRevision: request.revision });
     case 'lease-grant':
-      if (state.leases.has(request.id)) return refused(state, 'lease-exists');
+      if (state.leases.has(request.id)) return rejected(state, 'lease-exists');
       return done({ ...state, leases: new Set([...state.leases, request.id]) });
     case 'lease-revoke':
       return stepRevoke(state, request.id);
@@ -89,17 +89,17 @@ export function rangeOf(state: ModelState, query: RangeQuery, revision = state.r
   const found = matching(state, query);
   const limit = query.limit !== undefined && query.limit > 0 ? query.limit : Infinity;
   const kvs = query.countOnly ? [] : found.slice(0, limit).map(toKeyValue);
-  const shown = query.keysOnly ? kvs.map((kv) => ({ ...kv, value: new Uint8Array(0) })) : kvs;
+  const output = query.keysOnly ? kvs.map((kv) => ({ ...kv, value: new Uint8Array(0) })) : kvs;
   return {
     revision,
-    kvs: shown,
+    kvs: output,
     more: !query.countOnly && found.length > limit,
     count: found.length,
   };
 }
 
 /** Formats a response so that two responses are equal exactly when their strings are. */
-export function answerText(answer: ModelAnswer): string {
+export function formatResponse(answer: ModelResponse): string {
   if (answer.type === 'error') return `error ${answer.code}`;
   return answer.type === 'done' ? `done at ${answer.revision}` : txnText(answer.result);
 }
@@ -111,8 +111,8 @@ export function keyValueText(kv: KeyValue): string {
 
 export function stateText({ revision, compactRevision, keys, leases }: ModelState): string {
   const kvs = [...keys].sort(([a], [b]) => (a < b ? -1 : 1));
-  const shown = kvs.map((each) => keyValueText(toKeyValue(each))).join(' ');
-  return `${revision} ${compactRevision} [${shown}] ${[...leases].sort().join()}`;
+  const output = kvs.map((each) => keyValueText(toKeyValue(each))).join(' ');
+  return `${revision} ${compactRevision} [${output}] ${[...leases].sort().join()}`;
 }
 
 export function toKeyValue([key, kv]: readonly [string, ModelKey]): KeyValue {
@@ -156,7 +156,7 @@ function done(state: ModelState): ModelStep {
   return { state, answer: { type: 'done', revision: state.revision }, events: [] };
 }
 
-function refused(state: ModelState, code: StoreErrorCode): ModelStep {
+function rejected(state: ModelState, code: StoreErrorCode): ModelStep {
   return { state, answer: { type: 'error', code }, events: [] };
 }
 
@@ -166,7 +166,7 @@ function matching(state: ModelState, range: KeyRange): (readonly [string, ModelK
 }
 
 function stepRevoke(state: ModelState, id: bigint): ModelStep {
-  if (!state.leases.has(id)) return refused(state, 'lease-not-found');
+  if (!state.leases.has(id)) return rejected(state, 'lease-not-found');
   const leases = new Set([...state.leases].filter((each) => each !== id));
   const keys = [...state.keys].filter(([, kv]) => kv.lease === id).map(([key]) => key);
   const draft = new Draft({ ...state, leases });
@@ -185,7 +185,7 @@ function stepTxn(state: ModelState, txn: Txn): ModelStep {
       op.lease !== 0n &&
       !state.leases.has(op.lease)
     )
-      return refused(state, 'lease-not-found');
+      return rejected(state, 'lease-not-found');
   }
   const draft = new Draft(state);
   const responses = ops.map((op) => draft.run(op));

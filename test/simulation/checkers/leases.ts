@@ -11,17 +11,17 @@ interface KnownLease {
 
 export class LeaseSafety {
   /** The rate of the fastest member clock. */
-  readonly #rateMax: number;
+  readonly #maxRate: number;
   readonly #leases = new Map<bigint, KnownLease>();
 
-  constructor(rateMax: number) {
-    this.#rateMax = rateMax;
+  constructor(maxRate: number) {
+    this.#maxRate = maxRate;
   }
 
   /** Records that a grant or renewal sent at `calledMs` was acknowledged. */
   acknowledged(id: bigint, calledMs: number, ttlSeconds: number): void {
     const lease = this.#lease(id);
-    const untilMs = calledMs + (ttlSeconds * 1000) / this.#rateMax;
+    const untilMs = calledMs + (ttlSeconds * 1000) / this.#maxRate;
     lease.aliveUntilMs = Math.max(lease.aliveUntilMs, untilMs);
   }
 

@@ -3,9 +3,9 @@ import { Random } from '../random.js';
 import { checkLinearizability, type Operation, type SequentialModel } from './linearizability.js';
 
 type Request = { readonly write: number } | 'read';
-type Answer = number | 'ok';
+type Reply = number | 'ok';
 
-const register: SequentialModel<number, Request, Answer> = {
+const register: SequentialModel<number, Request, Reply> = {
   initial: 0,
   step: (state, request, answer) => {
     if (request !== 'read') return request.write;
@@ -16,12 +16,12 @@ const register: SequentialModel<number, Request, Answer> = {
 
 const operation = (
   request: Request,
-  answer: Answer | undefined,
+  answer: Reply | undefined,
   calledAt: number,
   returnedAt: number,
-): Operation<Request, Answer> => ({ request, answer, calledAt, returnedAt });
+): Operation<Request, Reply> => ({ request, answer, calledAt, returnedAt });
 
-const outcomeOf = (operations: readonly Operation<Request, Answer>[]): string =>
+const outcomeOf = (operations: readonly Operation<Request, Reply>[]): string =>
   checkLinearizability(register, operations).outcome;
 
 describe('checkLinearizability', () => {
@@ -77,17 +77,17 @@ describe('checkLinearizability', () => {
 
   it('agrees with brute force on small random histories', () => {
     const random = new Random(7);
-    let refused = 0;
+    let rejected = 0;
     for (let i = 0; i < 400; i++) {
       const operations = randomHistory(random);
       const expected = isLinearizableByBruteForce(operations);
-      if (!expected) refused++;
+      if (!expected) rejected++;
       expect({ operations, outcome: outcomeOf(operations) }).toEqual({
         operations,
         outcome: expected ? 'linearizable' : 'not-linearizable',
       });
     }
-    expect(refused).toBeGreaterThan(100);
+    expect(rejected).toBeGreaterThan(100);
   });
 
   it('returns unknown when the step limit is exceeded', () => {
@@ -99,10 +99,10 @@ describe('checkLinearizability', () => {
   });
 });
 
-function randomHistory(random: Random): Operation<Request, Answer>[] {
-  const moments = Array.from({ length: 12 }, (_, i) => i).sort(() => random.next() - 0.5);
+function randomHistory(random: Random): Operation<Request, Reply>[] {
+  const times = Array.from({ length: 12 }, (_, i) => i).sort(() => random.next() - 0.5);
   return Array.from({ length: 6 }, (_, i) => {
-    const [a, b] = [moments[2 * i]!, moments[2 * i + 1]!];
+    const [a, b] = [times[2 * i]!, times[2 * i + 1]!];
     const request: Request = random.chance(0.5) ? 'read' : { write: 1 + random.integer(2) };
     const isOpen = request !== 'read' && random.chance(0.3);
     const answer = request === 'read' ? random.integer(3) : isOpen ? undefined : 'ok';
@@ -111,7 +111,7 @@ function randomHistory(random: Random): Operation<Request, Answer>[] {
 }
 
 function isLinearizableByBruteForce(
-  left: readonly Operation<Request, Answer>[],
+  left: readonly Operation<Request, Reply>[],
   state = 0,
 ): boolean {
   if (left.every(({ answer }) => answer === undefined)) return true;

@@ -5,22 +5,22 @@
 // whose call precedes every pending return, and never revisit a (linearized set, state) pair. An
 // operation without a response may take effect at any time after its call, or never.
 
-export interface Operation<Request, Answer> {
+export interface Operation<Request, Reply> {
   readonly request: Request;
   /** The response, or undefined if the outcome is unknown. */
-  readonly answer: Answer | undefined;
+  readonly answer: Reply | undefined;
   /** Unique logical timestamps. `returnedAt` is ignored for an operation without a response. */
   readonly calledAt: number;
   readonly returnedAt: number;
 }
 
-export interface SequentialModel<State, Request, Answer> {
+export interface SequentialModel<State, Request, Reply> {
   readonly initial: State;
   /**
    * Returns the next state, or undefined if the model does not give this response. Returns the same
    * object if nothing changed.
    */
-  readonly step: (state: State, request: Request, answer: Answer | undefined) => State | undefined;
+  readonly step: (state: State, request: Request, answer: Reply | undefined) => State | undefined;
   readonly isEqual: (a: State, b: State) => boolean;
 }
 
@@ -39,34 +39,39 @@ export type Verdict =
   /** The search exceeded its step limit. */
   | { readonly outcome: 'unknown'; readonly looks: number };
 
-export function checkLinearizability<State, Request, Answer>(
-  model: SequentialModel<State, Request, Answer>,
-  operations: readonly Operation<Request, Answer>[],
-  looksMax = 500_000,
+export function checkLinearizability<State, Request, Reply>(
+  model: SequentialModel<State, Request, Reply>,
+  operations: readonly Operation<Request, Reply>[],
+  maxSteps = 500_000,
 ): Verdict {
-  return new Search(model, operations).run(looksMax);
+  return new Search(model, operations).run(maxSteps);
 }
 
 /** A call or return event in a doubly linked list. Linearized operations are lifted out of it. */
-interface Moment {
+interface EventNode {
   readonly operation: number;
   readonly isCall: boolean;
-  previous: Moment | undefined;
-  next: Moment | undefined;
+  previous: EventNode | undefined;
+  next: EventNode | undefined;
 }
 
-interface Taken<State> {
-  readonly call: Moment;
+interface StackFrame<State> {
+  readonly call: EventNode;
   /** The state before the operation. */
   readonly state: State;
 }
 
-class Search<State, Request, Answer> {
-  readonly #model: SequentialModel<State, Request, Answer>;
-  readonly #operations: readonly Operation<Request, Answer>[];
-  readonly #head: Moment = { operation: -1, isCall: false, previous: undefined, next: undefined };
-  readonly #returns = new Map<number, Moment>();
-  readonly #stack: Taken<State>[] = [];
+class Search<State, Request, Reply> {
+  readonly #model: SequentialModel<State, Request, Reply>;
+  readonly #operations: readonly Operation<Request, Reply>[];
+  readonly #head: EventNode = {
+    operation: -1,
+    isCall: false,
+    previous: undefined,
+    next: undefined,
+  };
+  readonly #returns = new Map<number, EventNode>();
+  readonly #stack: StackFrame<State>[] = [];
   readonly #seen = new SeenSet<State>();
   readonly #taken: BitSet;
   #state: State;
@@ -76,8 +81,8 @@ class Search<State, Request, Answer> {
   #stuckAt = -1;
 
   constructor(
-    model: SequentialModel<State, Request, Answer>,
-    operations: readonly Operation<Request, Answer>[],
+    model: SequentialModel<State, Request, Reply>,
+    operations: readonly Operation<Request, Reply>[],
   ) {
     this.#model = model;
     this.#operations = operations;
@@ -86,30 +91,30 @@ class Search<State, Request, Answer> {
     this.#link();
   }
 
-  run(looksMax: number): Verdict {
+  run(maxSteps: number): Verdict {
     let looks = 0;
     let at = this.#head.next;
     while (this.#openCount > 0) {
-      if (++looks > looksMax) return { outcome: 'unknown', looks };
+      if (++looks > maxSteps) return { outcome: 'unknown', looks };
       if (at?.isCall) {
         at = this.#take(at) ? this.#head.next : at.next;
         continue;
       }
       // This is the return of an operation that had to come earlier, or the end of the list, so
       // backtrack.
-      this.#note(at);
+      this.#recordLongest(at);
       const last = this.#stack.pop();
       if (!last) {
         const [reached, stuckAt] = [this.#reached, this.#stuckAt];
         return { outcome: 'not-linearizable', reached, stuckAt, looks };
       }
-      this.#giveBack(last);
+      this.#backtrack(last);
       at = last.call.next;
     }
     return { outcome: 'linearizable', looks };
   }
 
-  #take(call: Moment): boolean {
+  #take(call: EventNode): boolean {
     const { request, answer } = this.#operations[call.operation]!;
     const next = this.#model.step(this.#state, request, answer);
     if (next === undefined) return false;
@@ -129,51 +134,51 @@ class Search<State, Request, Answer> {
     return true;
   }
 
-  #giveBack({ call, state }: Taken<State>): void {
+  #backtrack({ call, state }: StackFrame<State>): void {
     const end = this.#returns.get(call.operation);
-    if (end) putBack(end);
-    putBack(call);
+    if (end) unlift(end);
+    unlift(call);
     this.#state = state;
     this.#taken.flip(call.operation);
     if (this.#operations[call.operation]!.answer !== undefined) this.#openCount++;
   }
 
-  #note(at: Moment | undefined): void {
+  #recordLongest(at: EventNode | undefined): void {
     if (this.#stuckAt >= 0 && this.#stack.length <= this.#reached.length) return;
     this.#reached = this.#stack.map(({ call }) => call.operation);
     this.#stuckAt = at?.operation ?? -1;
   }
 
   #link(): void {
-    const moments: (Moment & { readonly time: number })[] = [];
+    const events: (EventNode & { readonly time: number })[] = [];
     this.#operations.forEach(({ answer, calledAt, returnedAt }, operation) => {
       const links = { previous: undefined, next: undefined };
-      moments.push({ operation, isCall: true, time: calledAt, ...links });
+      events.push({ operation, isCall: true, time: calledAt, ...links });
       if (answer === undefined) return;
       this.#openCount++;
       const end = { operation, isCall: false, time: returnedAt, ...links };
-      moments.push(end);
+      events.push(end);
       this.#returns.set(operation, end);
     });
-    moments.sort((a, b) => a.time - b.time);
+    events.sort((a, b) => a.time - b.time);
     let last = this.#head;
-    for (const moment of moments) {
-      last.next = moment;
-      moment.previous = last;
-      last = moment;
+    for (const event of events) {
+      last.next = event;
+      event.previous = last;
+      last = event;
     }
   }
 }
 
-function lift(moment: Moment): void {
-  if (moment.previous) moment.previous.next = moment.next;
-  if (moment.next) moment.next.previous = moment.previous;
+function lift(event: EventNode): void {
+  if (event.previous) event.previous.next = event.next;
+  if (event.next) event.next.previous = event.previous;
 }
 
 /** Undoes lift(). Calls must be made in the reverse order of the lifts. */
-function putBack(moment: Moment): void {
-  if (moment.previous) moment.previous.next = moment;
-  if (moment.next) moment.next.previous = moment;
+function unlift(event: EventNode): void {
+  if (event.previous) event.previous.next = event;
+  if (event.next) event.next.previous = event;
 }
 
 class BitSet {

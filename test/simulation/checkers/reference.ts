@@ -10,7 +10,7 @@ import {
   isInRange,
   rangeOf,
   stepModel,
-  type ModelAnswer,
+  type ModelResponse,
   type ModelEvent,
   type ModelRequest,
   type ModelState,
@@ -19,8 +19,8 @@ import type { KeyRange, RangeQuery, RangeResult } from '../../../store/kv.js';
 import { tagOf } from '../workload.js';
 import { keyValueText } from './kv-model.js';
 
-export interface Logged {
-  readonly answer: ModelAnswer;
+export interface LoggedResult {
+  readonly answer: ModelResponse;
   /** The store's revision before the request. */
   readonly atRevision: number;
   /** Increases in log order. */
@@ -40,9 +40,9 @@ export class Reference {
   /** The revision after each log index. */
   readonly #revisionAfter: number[] = [];
   /** The committed revocation of each revoked lease. */
-  readonly #ended = new Map<bigint, Logged>();
+  readonly #revocations = new Map<bigint, LoggedResult>();
   #sequence = 0;
-  readonly #answers = new Map<string, Logged>();
+  readonly #resultsByTag = new Map<string, LoggedResult>();
 
   get state(): ModelState {
     return this.#state;
@@ -70,13 +70,13 @@ export class Reference {
    * Returns the result of the tagged request (see workload.ts), or undefined if it is not in the
    * log.
    */
-  answerTo(tag: string): Logged | undefined {
-    return this.#answers.get(tag);
+  findResult(tag: string): LoggedResult | undefined {
+    return this.#resultsByTag.get(tag);
   }
 
   /** Returns the lease's revocation, or undefined if none was committed. */
-  endOf(lease: bigint): Logged | undefined {
-    return this.#ended.get(lease);
+  findRevocation(lease: bigint): LoggedResult | undefined {
+    return this.#revocations.get(lease);
   }
 
   stateAt(revision: number): ModelState {
@@ -101,7 +101,7 @@ export class Reference {
       assert.fail(`${what} at revision ${at}: got ${text(result)}, expected ${text(expected)}`);
   }
 
-  #logged(answer: ModelAnswer): Logged {
+  #logged(answer: ModelResponse): LoggedResult {
     return { answer, atRevision: this.revision, sequence: this.#sequence++ };
   }
 
@@ -111,11 +111,11 @@ export class Reference {
     const { state, events, answer } = stepModel(this.#state, request);
     const tag = requestTag(request);
     if (tag !== undefined) {
-      assert.ok(!this.#answers.has(tag), `request ${tag} is in the log twice`);
-      this.#answers.set(tag, this.#logged(answer));
+      assert.ok(!this.#resultsByTag.has(tag), `request ${tag} is in the log twice`);
+      this.#resultsByTag.set(tag, this.#logged(answer));
     }
     if (request.type === 'lease-revoke' && state !== this.#state) {
-      this.#ended.set(request.id, this.#logged(answer));
+      this.#revocations.set(request.id, this.#logged(answer));
       this.onRevoked(request.id);
     }
     this.#state = state;

@@ -22,19 +22,24 @@ export function checkWatch(record: WatchRecord, reference: Reference, upTo = 0):
   let position = startRevision - 1;
   for (const batch of batches) {
     const { revision, events } = batch;
-    const isMark = events.length === 0;
-    if (isMark ? revision < position : revision <= position)
+    const isProgress = events.length === 0;
+    if (isProgress ? revision < position : revision <= position)
       assert.fail(`${name}: not ordered: ${revision} after ${position}`);
     assert.ok(revision <= reference.revision, `${name}: revision ${revision} is not committed`);
-    const missing = firstMatch(reference, query, position + 1, isMark ? revision : revision - 1);
+    const missing = firstMatch(
+      reference,
+      query,
+      position + 1,
+      isProgress ? revision : revision - 1,
+    );
     if (missing !== undefined) assert.fail(`${name}: ${missing} is left out before ${revision}`);
-    if (!isMark) checkBatch(record, reference, batch);
+    if (!isProgress) checkBatch(record, reference, batch);
     position = revision;
   }
   if (record.compactedAt !== undefined)
     assert.ok(position + 1 < record.compactedAt, `${name}: ended as compacted without need`);
-  const owed = firstMatch(reference, query, position + 1, upTo);
-  if (owed !== undefined) assert.fail(`${name}: revision ${owed} never arrived`);
+  const undelivered = firstMatch(reference, query, position + 1, upTo);
+  if (undelivered !== undefined) assert.fail(`${name}: revision ${undelivered} never arrived`);
 }
 
 function firstMatch(
@@ -62,10 +67,10 @@ function checkBatch(record: WatchRecord, reference: Reference, batch: WatchBatch
   const { name, query } = record;
   const { revision, events } = batch;
   const expected = expectedEvents(reference, query, revision);
-  const shown = events.map(eventText).join(', ');
-  const wanted = expected.map(modelEventText).join(', ');
-  if (shown !== wanted)
-    assert.fail(`${name}: revision ${revision} is [${shown}], expected [${wanted}]`);
+  const actualText = events.map(eventText).join(', ');
+  const expectedText = expected.map(modelEventText).join(', ');
+  if (actualText !== expectedText)
+    assert.fail(`${name}: revision ${revision} is [${actualText}], expected [${expectedText}]`);
   events.forEach((event, at) => {
     checkPrevious(name, reference, event, { revision, key: expected[at]!.key, query });
   });

@@ -12,7 +12,12 @@ export interface Mutant {
   readonly focus?: Focus;
 }
 
-export const rough: NetworkFaults = { lossRate: 0.2, doubleRate: 0, splitRate: 0.9, usualMs: 10 };
+export const lossyNetwork: NetworkFaults = {
+  lossRate: 0.2,
+  duplicateRate: 0,
+  splitRate: 0.9,
+  usualMs: 10,
+};
 
 /** Replaces a method with `wrap(original)` and returns a function that restores it. */
 export function patch<T extends object, K extends keyof T>(

@@ -3,8 +3,8 @@ import { Leader } from '../../../store/consensus/raft/leader.js';
 import { ReplicatedLog } from '../../../store/consensus/raft/log.js';
 import { Raft } from '../../../store/consensus/raft/raft.js';
 import { Replication } from '../../../store/consensus/raft/replication.js';
-import { RaftLog } from '../../../store/consensus/wal/wal.js';
-import { patch, rough, type Mutant } from './patch.js';
+import { Wal } from '../../../store/consensus/wal/wal.js';
+import { patch, lossyNetwork, type Mutant } from './patch.js';
 
 /** The private state of the Raft core that mutants access. */
 interface OpenCore {
@@ -47,10 +47,10 @@ export const raftMutants: readonly Mutant[] = [
     how: 'the hard state is left out of what the log writes',
     install: () =>
       patch(
-        RaftLog.prototype,
+        Wal.prototype,
         'save',
         (save) =>
-          function (this: RaftLog, { entries, snapshot }) {
+          function (this: Wal, { entries, snapshot }) {
             return save.call(this, { entries, ...(snapshot && { snapshot }) });
           },
       ),
@@ -78,10 +78,10 @@ export const raftMutants: readonly Mutant[] = [
     name: 'commits old terms by counting',
     how: 'entries of earlier terms count as committed once a majority has them (Raft §5.4.2, fig. 8)',
     focus: {
-      founders: 3,
+      initialMembers: 3,
       kinds: ['cut off new leaders', 'kill'],
       everyMs: 300,
-      network: rough,
+      network: lossyNetwork,
       chaosMs: 8_000,
     },
     install: () =>
@@ -102,7 +102,7 @@ export const raftMutants: readonly Mutant[] = [
     name: 'two membership changes at once',
     how: 'a change is proposed while an earlier one is not applied yet',
     focus: {
-      founders: 3,
+      initialMembers: 3,
       kinds: ['two changes at once', 'promote', 'add learner', 'partition', 'kill'],
       everyMs: 120,
     },

@@ -3,7 +3,7 @@ import { Leases } from '../../../store/state/leases.js';
 import { WatchHub } from '../../../store/state/watch/watch-hub.js';
 import { Watcher } from '../../../store/state/watch/watcher.js';
 import { Replication } from '../../../store/consensus/raft/replication.js';
-import { Reads } from '../../../store/consensus/linearizable-reads.js';
+import { LinearizableReads } from '../../../store/consensus/linearizable-reads.js';
 import { Replica } from '../../../store/consensus/replica.js';
 import { Network } from '../network.js';
 import { patch, type Mutant } from './patch.js';
@@ -12,7 +12,7 @@ export const serviceMutants: readonly Mutant[] = [
   {
     name: 'a leader skips ReadIndex',
     how: 'no heartbeat round before a linearizable read on the leader',
-    focus: { founders: 3, kinds: ['partition', 'one-way cut'], everyMs: 400 },
+    focus: { initialMembers: 3, kinds: ['partition', 'one-way cut'], everyMs: 400 },
     install: () =>
       patch(
         Replica.prototype,
@@ -26,7 +26,7 @@ export const serviceMutants: readonly Mutant[] = [
   {
     name: 'a leader without CheckQuorum skips ReadIndex',
     how: 'the leader skips the heartbeat round before a read and never steps down',
-    focus: { founders: 3, kinds: ['partition'], everyMs: 400 },
+    focus: { initialMembers: 3, kinds: ['partition'], everyMs: 400 },
     install: () => {
       const undo = [
         patch(Replication.prototype, 'takeQuorumActive', () => () => true),
@@ -40,7 +40,7 @@ export const serviceMutants: readonly Mutant[] = [
         ),
       ];
       return () => {
-        for (const mend of undo) mend();
+        for (const restore of undo) restore();
       };
     },
   },
@@ -49,10 +49,10 @@ export const serviceMutants: readonly Mutant[] = [
     how: 'a confirmed read is served from what happens to be applied',
     install: () =>
       patch(
-        Reads.prototype,
+        LinearizableReads.prototype,
         'release',
         (release) =>
-          function (this: Reads) {
+          function (this: LinearizableReads) {
             release.call(this, Infinity);
           },
       ),
@@ -68,8 +68,8 @@ export const serviceMutants: readonly Mutant[] = [
           async function (this: Replica, command) {
             if (command.type !== 'txn') return propose.call(this, command);
             const { compare, success, failure } = command.txn;
-            const asked = { compare, success: [], failure: [] };
-            const { succeeded } = await this.machine.reader.readTxn(asked);
+            const compareOnly = { compare, success: [], failure: [] };
+            const { succeeded } = await this.machine.reader.readTxn(compareOnly);
             // The first comparison is the request's tag (workload.ts).
             const decided = {
               compare: compare.slice(0, 1),
@@ -82,7 +82,7 @@ export const serviceMutants: readonly Mutant[] = [
   {
     name: 'responses report the current revision',
     how: 'lease grants and revocations report the revision at response time, not at apply time',
-    focus: { founders: 3, kinds: ['slow disk'], everyMs: 100 },
+    focus: { initialMembers: 3, kinds: ['slow disk'], everyMs: 100 },
     install: () =>
       patch(
         Replica.prototype,
@@ -117,7 +117,7 @@ export const serviceMutants: readonly Mutant[] = [
   {
     name: 'a forwarded request is accepted in any term',
     how: 'a leader accepts a batch from an earlier term that the sender has already retried elsewhere',
-    focus: { founders: 3, kinds: ['one-way cut', 'slow link', 'transfer'], everyMs: 150 },
+    focus: { initialMembers: 3, kinds: ['one-way cut', 'slow link', 'transfer'], everyMs: 150 },
     install: () =>
       patch(
         Replica.prototype,
@@ -131,7 +131,7 @@ export const serviceMutants: readonly Mutant[] = [
   {
     name: 'a former leader expires leases',
     how: 'an expiry is proposed without proof of leadership, and forwarded to the next leader',
-    focus: { founders: 3, kinds: ['pause', 'partition'], everyMs: 400 },
+    focus: { initialMembers: 3, kinds: ['pause', 'partition'], everyMs: 400 },
     install: () => {
       const undo: (() => void)[] = [];
       const confirmed = patch(Replica.prototype, 'confirmReadByQuorum', (confirmReadByQuorum) => {
@@ -151,7 +151,7 @@ export const serviceMutants: readonly Mutant[] = [
           },
       );
       return () => {
-        for (const mend of [...undo, confirmed, proposed]) mend();
+        for (const restore of [...undo, confirmed, proposed]) restore();
       };
     },
   },
@@ -159,7 +159,7 @@ export const serviceMutants: readonly Mutant[] = [
     name: 'a renewal leaves the checkpoint',
     how: 'the lease checkpoint is not cleared before a renewal is acknowledged',
     focus: {
-      founders: 3,
+      initialMembers: 3,
       kinds: ['slow disk', 'kill'],
       everyMs: 300,
       chaosMs: 8_000,

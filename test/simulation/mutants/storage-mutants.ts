@@ -1,13 +1,13 @@
 // Mutants of persistence: the WAL, the backend and snapshot installation.
-import type { LogDisk, LogFile } from '../../../store/consensus/wal/disk.js';
-import { RaftLog } from '../../../store/consensus/wal/wal.js';
+import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.js';
+import { Wal } from '../../../store/consensus/wal/wal.js';
 import { SimulatedDisk } from '../disk.js';
-import { SimulatedTablesHome } from '../tables-home.js';
-import { SimulatedTables } from '../tables.js';
+import { SimulatedBackendStorage } from '../tables-home.js';
+import { SimulatedBackend } from '../tables.js';
 import { patch, type Mutant } from './patch.js';
 
-function patchFile(change: (file: LogFile) => Partial<LogFile>): () => void {
-  const changed = (file: LogFile): LogFile => ({
+function patchFile(change: (file: WalFile) => Partial<WalFile>): () => void {
+  const changed = (file: WalFile): WalFile => ({
     get sizeBytes() {
       return file.sizeBytes;
     },
@@ -31,7 +31,7 @@ function patchFile(change: (file: LogFile) => Partial<LogFile>): () => void {
     SimulatedDisk.prototype,
     'mount',
     (mount) =>
-      function (this: SimulatedDisk, process): LogDisk {
+      function (this: SimulatedDisk, process): WalDisk {
         const disk = mount.call(this, process);
         return {
           ...disk,
@@ -53,10 +53,10 @@ export const storageMutants: readonly Mutant[] = [
     how: 'a save counts as done while its sync is under way (etcd-io/etcd#14370)',
     install: () =>
       patch(
-        RaftLog.prototype,
+        Wal.prototype,
         'save',
         (save) =>
-          function (this: RaftLog, batch) {
+          function (this: Wal, batch) {
             save.call(this, batch).catch(() => undefined);
             return Promise.resolve();
           },
@@ -73,10 +73,10 @@ export const storageMutants: readonly Mutant[] = [
     how: 'the index is committed first, the rows after it',
     install: () =>
       patch(
-        SimulatedTables.prototype,
+        SimulatedBackend.prototype,
         'mount',
         (mount) =>
-          function (this: SimulatedTables, process) {
+          function (this: SimulatedBackend, process) {
             const tables = mount.call(this, process);
             return {
               ...tables,
@@ -93,10 +93,10 @@ export const storageMutants: readonly Mutant[] = [
     how: 'after a restart entries that are in the tables are applied again',
     install: () =>
       patch(
-        SimulatedTables.prototype,
+        SimulatedBackend.prototype,
         'mount',
         (mount) =>
-          function (this: SimulatedTables, process) {
+          function (this: SimulatedBackend, process) {
             const tables = mount.call(this, process);
             const isIndex = (key: Uint8Array): boolean =>
               Buffer.from(key).toString() === 'consistent_index';
@@ -113,10 +113,10 @@ export const storageMutants: readonly Mutant[] = [
     how: 'tombstones are not stored, so the revision of a delete is forgotten',
     install: () =>
       patch(
-        SimulatedTables.prototype,
+        SimulatedBackend.prototype,
         'mount',
         (mount) =>
-          function (this: SimulatedTables, process) {
+          function (this: SimulatedBackend, process) {
             const tables = mount.call(this, process);
             return {
               ...tables,
@@ -134,10 +134,10 @@ export const storageMutants: readonly Mutant[] = [
     focus: { kinds: ['add learner', 'power at a disk operation', 'blackout'], everyMs: 150 },
     install: () =>
       patch(
-        SimulatedTablesHome.prototype,
+        SimulatedBackendStorage.prototype,
         'mount',
         (mount) =>
-          function (this: SimulatedTablesHome, process) {
+          function (this: SimulatedBackendStorage, process) {
             const home = mount.call(this, process);
             return {
               ...home,

@@ -10,17 +10,17 @@ import type { MemberOptions } from '../../../store/member/options.js';
 import type { AuthAdmin, Caller } from '../../../store/member-api.js';
 import { bytes, putOp, range, rangeOp, txnOf } from '../../contracts/operations.js';
 
-const nobody: Caller = { user: '', authRevision: 0 };
+const anonymous: Caller = { user: '', authRevision: 0 };
 const root: Caller = { user: 'root', authRevision: 0 };
-const closing: (() => Promise<void>)[] = [];
+const cleanups: (() => Promise<void>)[] = [];
 
 afterEach(async () => {
-  for (const close of closing.splice(0).reverse()) await close();
+  for (const close of cleanups.splice(0).reverse()) await close();
 });
 
 async function temporaryDir(): Promise<string> {
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-auth-'));
-  closing.push(() => rm(dir, { recursive: true, force: true }));
+  cleanups.push(() => rm(dir, { recursive: true, force: true }));
   return dir;
 }
 
@@ -32,7 +32,7 @@ async function member(options: Partial<MemberOptions> = {}): Promise<Member> {
     },
     ...options,
   });
-  closing.push(() => opened.close());
+  cleanups.push(() => opened.close());
   return opened;
 }
 
@@ -62,13 +62,13 @@ function movableClock(): { clock: Clock; pass: (ms: number) => void } {
   };
 }
 
-const refused = (code: string) => expect.objectContaining({ code }) as unknown;
+const errorWithCode = (code: string) => expect.objectContaining({ code }) as unknown;
 
 describe('authenticate', () => {
   it('fails while authentication is disabled', async () => {
     const { auth } = await member();
     expect(auth.isEnabled).toBe(false);
-    await expect(auth.authenticate('root', 'x')).rejects.toEqual(refused('auth-not-enabled'));
+    await expect(auth.authenticate('root', 'x')).rejects.toEqual(errorWithCode('auth-not-enabled'));
     await expect(auth.callerOf('anything')).resolves.toBeUndefined();
   });
 
@@ -76,18 +76,18 @@ describe('authenticate', () => {
     const { auth } = await member();
     await enable(auth);
     await auth.addUser('cert', undefined, undefined, root);
-    await expect(auth.authenticate('alice', 'wrong')).rejects.toEqual(refused('auth-failed'));
-    await expect(auth.authenticate('bob', 'x')).rejects.toEqual(refused('auth-failed'));
-    await expect(auth.authenticate('cert', 'x')).rejects.toEqual(refused('no-password-user'));
+    await expect(auth.authenticate('alice', 'wrong')).rejects.toEqual(errorWithCode('auth-failed'));
+    await expect(auth.authenticate('bob', 'x')).rejects.toEqual(errorWithCode('auth-failed'));
+    await expect(auth.authenticate('cert', 'x')).rejects.toEqual(errorWithCode('no-password-user'));
     const token = await auth.authenticate('alice', 'pässword');
     expect(token).toMatch(/^[a-zA-Z]{16}\.\d+$/);
     await expect(auth.callerOf(token)).resolves.toEqual({
       user: 'alice',
       authRevision: (await auth.status(root)).authRevision,
     });
-    await expect(auth.callerOf(`x${token}`)).rejects.toEqual(refused('invalid-auth-token'));
-    await expect(auth.callerOf('')).rejects.toEqual(refused('invalid-auth-token'));
-    await expect(auth.callerOf('abc.999999')).rejects.toEqual(refused('invalid-auth-token'));
+    await expect(auth.callerOf(`x${token}`)).rejects.toEqual(errorWithCode('invalid-auth-token'));
+    await expect(auth.callerOf('')).rejects.toEqual(errorWithCode('invalid-auth-token'));
+    await expect(auth.callerOf('abc.999999')).rejects.toEqual(errorWithCode('invalid-auth-token'));
   });
 
   it('accepts a precomputed bcrypt hash and rejects a malformed one', async () => {
@@ -98,14 +98,16 @@ describe('authenticate', () => {
     await expect(auth.authenticate('bob', 'geheim')).resolves.toContain('.');
     const notOne = Buffer.from('geheim').toString('base64');
     await expect(auth.addUser('eve', undefined, notOne, root)).rejects.toEqual(
-      refused('no-password-user'),
+      errorWithCode('no-password-user'),
     );
   });
 
   it('rejects a password that bcrypt would truncate', async () => {
     const { auth } = await member();
     const long = 'x'.repeat(73);
-    await expect(auth.addUser('u', long, undefined)).rejects.toEqual(refused('password-too-long'));
+    await expect(auth.addUser('u', long, undefined)).rejects.toEqual(
+      errorWithCode('password-too-long'),
+    );
   });
 
   it('limits the number of pending password checks', async () => {
@@ -149,7 +151,7 @@ describe('a simple token', () => {
     pass(900_000);
     await auth.callerOf(token);
     pass(1_000_000);
-    await expect(auth.callerOf(token)).rejects.toEqual(refused('invalid-auth-token'));
+    await expect(auth.callerOf(token)).rejects.toEqual(errorWithCode('invalid-auth-token'));
   });
 
   it.each<[string, (auth: AuthAdmin) => Promise<unknown>]>([
@@ -161,7 +163,7 @@ describe('a simple token', () => {
     await enable(auth);
     const token = await auth.authenticate('alice', 'pässword');
     await end(auth);
-    await expect(auth.callerOf(token)).rejects.toEqual(refused('invalid-auth-token'));
+    await expect(auth.callerOf(token)).rejects.toEqual(errorWithCode('invalid-auth-token'));
   });
 
   it('stays valid after a role change, which takes effect immediately', async () => {
@@ -173,9 +175,9 @@ describe('a simple token', () => {
     await opened.storeFor(before).txn(txnOf([putOp('a')]));
     await auth.revokePermission('r', bytes('a'), bytes('b'), root);
     const write = opened.storeFor(before).txn(txnOf([putOp('a')]));
-    await expect(write).rejects.toEqual(refused('auth-old-revision'));
+    await expect(write).rejects.toEqual(errorWithCode('auth-old-revision'));
     const again = opened.storeFor(await auth.callerOf(token)).txn(txnOf([putOp('a')]));
-    await expect(again).rejects.toEqual(refused('permission-denied'));
+    await expect(again).rejects.toEqual(errorWithCode('permission-denied'));
   });
 });
 
@@ -209,9 +211,9 @@ describe('a JWT', () => {
     expect(claims).toMatchObject({ username: 'alice', revision: authRevision });
     await expect(auth.callerOf(token)).resolves.toEqual({ user: 'alice', authRevision });
     const forged = `${token.slice(0, -8)}AAAAAAAA`;
-    await expect(auth.callerOf(forged)).rejects.toEqual(refused('invalid-auth-token'));
+    await expect(auth.callerOf(forged)).rejects.toEqual(errorWithCode('invalid-auth-token'));
     pass(11 * 60_000);
-    await expect(auth.callerOf(token)).rejects.toEqual(refused('invalid-auth-token'));
+    await expect(auth.callerOf(token)).rejects.toEqual(errorWithCode('invalid-auth-token'));
   });
 
   it('survives a restart and becomes stale after the next auth change', async () => {
@@ -226,7 +228,7 @@ describe('a JWT', () => {
     await again.storeFor(caller).txn(txnOf([putOp('a')]));
     await again.auth.addRole('more', root);
     const write = again.storeFor(await again.auth.callerOf(token)).txn(txnOf([putOp('a')]));
-    await expect(write).rejects.toEqual(refused('auth-old-revision'));
+    await expect(write).rejects.toEqual(errorWithCode('auth-old-revision'));
   });
 
   it.each([
@@ -265,7 +267,7 @@ describe('per-caller authorization', () => {
     const { id } = await trusted.grantLease(60);
     await trusted.txn(txnOf([putOp('x', '1', { lease: id })]));
     await expect(alice.range({ key: bytes('a') })).resolves.toMatchObject({ count: 0 });
-    const denied = refused('permission-denied');
+    const denied = errorWithCode('permission-denied');
     await expect(alice.range(range('x'))).rejects.toEqual(denied);
     await expect(alice.txn(txnOf([rangeOp('x')]))).rejects.toEqual(denied);
     expect(() => alice.watch(range('x'), new AbortController().signal)).toThrow(
@@ -277,8 +279,8 @@ describe('per-caller authorization', () => {
     await expect(alice.leaseTimeToLive(id, false)).resolves.toMatchObject({ id });
     await expect(alice.leases()).rejects.toEqual(denied);
     await expect(alice.revokeLease(id)).rejects.toEqual(denied);
-    await expect(opened.storeFor(nobody).range({ key: bytes('a') })).rejects.toEqual(
-      refused('user-empty'),
+    await expect(opened.storeFor(anonymous).range({ key: bytes('a') })).rejects.toEqual(
+      errorWithCode('user-empty'),
     );
   });
 
@@ -288,14 +290,14 @@ describe('per-caller authorization', () => {
     const { maintenance } = opened;
     const alice = { user: 'alice', authRevision: 0 };
     const alarm = { memberId: opened.header().memberId, alarm: 'nospace' } as const;
-    const denied = refused('permission-denied');
+    const denied = errorWithCode('permission-denied');
     await expect(maintenance.hash(alice)).rejects.toEqual(denied);
     await expect(maintenance.hashKv(0, alice)).rejects.toEqual(denied);
     await expect(maintenance.defragment(alice)).rejects.toEqual(denied);
     await expect(maintenance.activateAlarm(alarm, alice)).rejects.toEqual(denied);
     await expect(maintenance.alarms(alice)).resolves.toEqual([]);
-    await expect(maintenance.alarms(nobody)).rejects.toEqual(refused('user-empty'));
-    await expect(maintenance.status(nobody)).rejects.toEqual(refused('user-empty'));
+    await expect(maintenance.alarms(anonymous)).rejects.toEqual(errorWithCode('user-empty'));
+    await expect(maintenance.status(anonymous)).rejects.toEqual(errorWithCode('user-empty'));
   });
 
   it('lets a non-admin read only their own user and roles', async () => {
@@ -303,7 +305,7 @@ describe('per-caller authorization', () => {
     await enable(auth);
     const alice = { user: 'alice', authRevision: 0 };
     await auth.addRole('other', root);
-    const denied = refused('permission-denied');
+    const denied = errorWithCode('permission-denied');
     await expect(auth.getUser('alice', alice)).resolves.toEqual(['r']);
     await expect(auth.getUser('root', alice)).rejects.toEqual(denied);
     await expect(auth.getRole('r', alice)).resolves.toHaveLength(1);
@@ -312,6 +314,6 @@ describe('per-caller authorization', () => {
     await expect(auth.listRoles(alice)).rejects.toEqual(denied);
     await expect(auth.listUsers(root)).resolves.toEqual(['alice', 'root']);
     await expect(auth.changePassword('alice', 'x', undefined, alice)).rejects.toEqual(denied);
-    await expect(auth.status(nobody)).rejects.toEqual(refused('user-empty'));
+    await expect(auth.status(anonymous)).rejects.toEqual(errorWithCode('user-empty'));
   });
 });

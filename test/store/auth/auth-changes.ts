@@ -2,7 +2,7 @@
 import type { AuthChange } from '../../../store/auth/command.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import type { Caller } from '../../../store/member-api.js';
-import { memoryTables, type Tables } from '../../../store/backend/backend.js';
+import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
 import { bytes } from '../../contracts/operations.js';
 import { apply, errorOf, openMachine } from '../state/machines.js';
 
@@ -38,7 +38,7 @@ export const enabled: readonly AuthChange[] = [...withRoot, { action: 'enable' }
 
 export function machineAfter(
   changes: readonly AuthChange[],
-  tables: Tables = memoryTables(),
+  tables: Backend = memoryBackend(),
 ): StateMachine {
   const machine = openMachine(tables);
   for (const auth of changes) {
@@ -49,7 +49,7 @@ export function machineAfter(
 }
 
 /** Returns a caller at the current auth revision, so that it is never stale. */
-export const as = (machine: StateMachine, user: string): Caller => ({
+export const callerFor = (machine: StateMachine, user: string): Caller => ({
   user,
   authRevision: machine.auth.revision,
 });

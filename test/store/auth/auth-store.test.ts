@@ -2,14 +2,14 @@
 import { describe, expect, it } from '@jest/globals';
 import type { AuthChange } from '../../../store/auth/command.js';
 import type { Command } from '../../../store/state/command.js';
-import { memoryTables, type Tables } from '../../../store/backend/backend.js';
+import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
 import { bytes, putOp, txnOf } from '../../contracts/operations.js';
 import { apply, errorOf, openMachine, withLmdb } from '../state/machines.js';
 import {
   addRole,
   addUser,
   allow,
-  as,
+  callerFor,
   change,
   enabled,
   grantRole,
@@ -18,7 +18,7 @@ import {
   withRoot,
 } from './auth-changes.js';
 
-const rowsOf = (tables: Tables): string[] =>
+const rowsOf = (tables: Backend): string[] =>
   (['auth', 'authUsers', 'authRoles'] as const).flatMap((table) =>
     [...tables.scan(table)].map(
       ({ key, value }) =>
@@ -186,10 +186,10 @@ describe('user and role changes', () => {
       allow('r', 'read', 'b'),
       allow('r', 'readwrite', 'b'),
     ]);
-    const said = machine.auth
+    const summary = machine.auth
       .rolePermissions('r')
       .map(({ type, key, end }) => [type, Buffer.from(key).toString(), end?.length]);
-    expect(said).toEqual([
+    expect(summary).toEqual([
       ['read', 'b', 1],
       ['readwrite', 'b', undefined],
       ['read', 'm', undefined],
@@ -207,12 +207,12 @@ describe('user and role changes', () => {
   });
 
   it('ignores a granted role that no longer exists', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const row = Buffer.from('0a01751a04676f6e65', 'hex'); // User "u" with role "gone".
     await tables.commit([{ table: 'authUsers', key: bytes('u'), value: row }]);
     const machine = machineAfter(enabled, tables);
     expect(() => {
-      machine.auth.checkAccess(as(machine, 'u'), 'read', { key: bytes('k') });
+      machine.auth.checkAccess(callerFor(machine, 'u'), 'read', { key: bytes('k') });
     }).toThrow('permission denied');
     expect(change(machine, { action: 'change-password', user: 'u', password })).toBeUndefined();
   });
@@ -263,7 +263,7 @@ describe('replicated auth state', () => {
   ];
 
   it('is identical on members that apply the same commands', async () => {
-    const all = [memoryTables(), memoryTables()];
+    const all = [memoryBackend(), memoryBackend()];
     const [first, second] = all.map((tables) => openMachine(tables));
     for (const auth of changes) apply(first!, { type: 'auth', change: auth });
     const commands = changes.map((auth): Command => ({ type: 'auth', change: auth }));
@@ -285,16 +285,16 @@ describe('replicated auth state', () => {
       expect(again.auth.userNames()).toEqual(['alice', 'bob', 'cert', 'root']);
       expect(again.auth.user('alice')?.roles).toEqual(['r', 'é']);
       expect(again.auth.user('cert')?.options?.noPassword).toBe(true);
-      again.auth.checkAccess(as(again, 'alice'), 'write', { key: bytes('q') });
+      again.auth.checkAccess(callerFor(again, 'alice'), 'write', { key: bytes('q') });
       await again.close();
     });
   });
 
   it('is carried by a backend copy, as in a snapshot (#14571)', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const machine = machineAfter(changes, tables);
     await machine.flush();
-    const copy = memoryTables();
+    const copy = memoryBackend();
     for (const table of ['auth', 'authUsers', 'authRoles', 'meta'] as const)
       await copy.commit([...tables.scan(table)].map((row) => ({ table, ...row })));
     const other = openMachine(copy);

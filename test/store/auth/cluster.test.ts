@@ -8,7 +8,7 @@ const root = { user: 'root', authRevision: 0 };
 let members: readonly Member[];
 
 beforeAll(async () => {
-  await nodes.place('a', 'b', 'c');
+  await nodes.allocateUrls('a', 'b', 'c');
   const initialCluster = nodes.cluster('a', 'b', 'c');
   members = await Promise.all(
     ['a', 'b', 'c'].map((name) => nodes.start(name, { initialCluster, bcryptCost: 4 })),
@@ -43,12 +43,12 @@ describe('auth in a cluster', () => {
   });
 
   it('accepts a token from another member immediately', async () => {
-    for (const giver of members) {
-      const token = await giver.auth.authenticate('alice', 'password');
-      for (const taker of members) {
-        const caller = await taker.auth.callerOf(token);
+    for (const issuer of members) {
+      const token = await issuer.auth.authenticate('alice', 'password');
+      for (const verifier of members) {
+        const caller = await verifier.auth.callerOf(token);
         expect(caller?.user).toBe('alice');
-        await taker.storeFor(caller).txn(putA);
+        await verifier.storeFor(caller).txn(putA);
       }
     }
   });

@@ -4,8 +4,8 @@ import {
   decodeUser,
   encodeRole,
   encodeUser,
-  type RoleRow,
-  type UserRow,
+  type StoredRole,
+  type StoredUser,
 } from '../../../store/auth/codec.js';
 import type { KeyPermission } from '../../../store/member-api.js';
 
@@ -16,7 +16,7 @@ const hash = '$2a$10$fKXHqqDswGt7C7IPXq.na70OzL3YWPDBS6f1fgFLA0KmG0cs3AS3S';
 /**
  * The bytes that etcd 3.4.23 stored after `etcdctl user add`, `role grant-permission` and so on.
  */
-const users: readonly { row: UserRow; file: string }[] = [
+const users: readonly { row: StoredUser; file: string }[] = [
   {
     row: {
       name: 'alice',
@@ -38,7 +38,7 @@ const allow = (type: KeyPermission['type'], key: string, end?: string): KeyPermi
   ...(end !== undefined && { end: bytes(end) }),
 });
 
-const roles: readonly { row: RoleRow; file: string }[] = [
+const roles: readonly { row: StoredRole; file: string }[] = [
   { row: { name: 'zz', permissions: [] }, file: '0a027a7a' },
   {
     row: {

@@ -5,7 +5,15 @@ import type { StateMachine } from '../../../store/state/state-machine.js';
 import type { Compare, Op } from '../../../store/index.js';
 import { bytes, deleteOp, putOp, rangeOp, txnOf } from '../../contracts/operations.js';
 import { apply, errorOf } from '../state/machines.js';
-import { addRole, addUser, allow, as, enabled, grantRole, machineAfter } from './auth-changes.js';
+import {
+  addRole,
+  addUser,
+  allow,
+  callerFor,
+  enabled,
+  grantRole,
+  machineAfter,
+} from './auth-changes.js';
 
 describe('key permissions', () => {
   const setUp = (): StateMachine => {
@@ -42,7 +50,7 @@ describe('key permissions', () => {
   ])('%s', (_, ops, allowed) => {
     const machine = setUp();
     const by = ['reader', 'writer', 'both', 'plain', 'root'].filter((user) => {
-      const command: Command = { type: 'txn', txn: txnOf(ops), caller: as(machine, user) };
+      const command: Command = { type: 'txn', txn: txnOf(ops), caller: callerFor(machine, user) };
       const error = errorOf(apply(machine, command)[0]);
       expect([undefined, 'permission-denied']).toContain(error);
       return error === undefined;
@@ -57,7 +65,7 @@ describe('key permissions', () => {
         apply(machine, {
           type: 'txn',
           txn: { compare: [compare], success, failure },
-          caller: as(machine, user),
+          caller: callerFor(machine, user),
         })[0],
       );
     expect(run('writer', [putOp('b')], [])).toBe('permission-denied');
@@ -96,7 +104,7 @@ describe('key permissions', () => {
     const machine = setUp();
     apply(machine, { type: 'lease-grant', id: 7n, ttlSeconds: 60 });
     apply(machine, { type: 'txn', txn: txnOf([putOp('x', '', { lease: 7n })]) });
-    const caller = as(machine, 'both');
+    const caller = callerFor(machine, 'both');
     const attach = txnOf([putOp('b', '', { lease: 7n })]);
     expect(errorOf(apply(machine, { type: 'txn', txn: attach, caller })[0])).toBe(
       'permission-denied',

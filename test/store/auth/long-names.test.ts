@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
-import { sourceOf } from '../../../store/backup/byte-source.js';
+import { bufferSource } from '../../../store/backup/byte-source.js';
 import { openMember, restoreBackup, saveSnapshot } from '../../../store/index.js';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess, etcdctl } from '../../support/etcd-process.js';
@@ -67,7 +67,7 @@ describeWithEtcd('a snapshot with long role names', () => {
     expect(await member.auth.listRoles()).toEqual(names);
     await saveSnapshot(toEtcd, await member.maintenance.snapshot());
     await member.close();
-    const file = openBbolt(sourceOf(fs.readFileSync(toEtcd)));
+    const file = openBbolt(bufferSource(fs.readFileSync(toEtcd)));
     expect(Array.from(file.rows('authRoles'), ({ key }) => Buffer.from(key).toString())).toEqual(
       names,
     );

@@ -3,27 +3,27 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
-import { memoryTables, type Tables, type TableWrite } from '../../../store/backend/backend.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+import { memoryBackend, type Backend, type BackendWrite } from '../../../store/backend/backend.js';
 
-let folder: string;
+let dir: string;
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-append-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-append-'));
 });
-afterEach(() => rm(folder, { recursive: true }));
+afterEach(() => rm(dir, { recursive: true }));
 
-const rowOf = (id: number, value: string): TableWrite => ({
+const rowOf = (id: number, value: string): BackendWrite => ({
   table: 'key',
   key: Buffer.from(String(id).padStart(8, '0')),
   value: Buffer.from(value),
 });
 
-const textsOf = (tables: Tables): string[] =>
+const textsOf = (tables: Backend): string[] =>
   [...tables.scan('key')].map(({ key, value }) => `${String(key)}=${String(value)}`);
 
 describe('keys written in ascending order', () => {
   it('fill their LMDB pages', async () => {
-    const tables = await openLmdbTables(folder);
+    const tables = await openLmdbBackend(dir);
     const value = 'v'.repeat(1_100);
     for (let from = 0; from < 3_000; from += 300)
       await tables.commit(Array.from({ length: 300 }, (_, index) => rowOf(from + index, value)));
@@ -38,7 +38,7 @@ describe('keys written in any order', () => {
     const ids = fc.array(fc.array(fc.nat(50), { maxLength: 10 }), { maxLength: 10 });
     await fc.assert(
       fc.asyncProperty(ids, async (commits) => {
-        const [tables, twin] = [await openLmdbTables(folder), memoryTables()];
+        const [tables, twin] = [await openLmdbBackend(dir), memoryBackend()];
         await tables.commit([...tables.scan('key')].map(({ key }) => ({ table: 'key', key })));
         for (const [number, each] of commits.entries()) {
           // Some writes are deletes, including of the last key.
@@ -57,7 +57,7 @@ describe('keys written in any order', () => {
   });
 
   it('are not lost when another handle has written a higher key', async () => {
-    const [tables, other] = [await openLmdbTables(folder), await openLmdbTables(folder)];
+    const [tables, other] = [await openLmdbBackend(dir), await openLmdbBackend(dir)];
     await tables.commit([rowOf(1, 'ours')]);
     await other.commit([rowOf(9, 'theirs')]);
     await tables.commit([rowOf(2, 'ours'), rowOf(3, 'ours')]);

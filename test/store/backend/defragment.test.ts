@@ -3,36 +3,36 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { FileSteps } from '../../../store/backend/database-files.js';
-import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
-import type { Tables } from '../../../store/backend/backend.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+import type { Backend } from '../../../store/backend/backend.js';
 
 const key = (i: number): Uint8Array => Buffer.from(`key ${String(i).padStart(6, '0')}`);
 const value = Buffer.alloc(900, 'v');
 
-const put = (tables: Tables, from: number, count: number): Promise<void> =>
+const put = (tables: Backend, from: number, count: number): Promise<void> =>
   tables.commit(
     Array.from({ length: count }, (_, i) => ({ table: 'key', key: key(from + i), value })),
   );
 
-const remove = (tables: Tables, from: number, count: number): Promise<void> =>
+const remove = (tables: Backend, from: number, count: number): Promise<void> =>
   tables.commit(Array.from({ length: count }, (_, i) => ({ table: 'key', key: key(from + i) })));
 
-const rowCount = ({ scan }: { scan: Tables['scan'] }): number => [...scan('key')].length;
-const countIn = (tables: Tables): number => rowCount({ scan: (name) => tables.scan(name) });
+const rowCount = ({ scan }: { scan: Backend['scan'] }): number => [...scan('key')].length;
+const countIn = (tables: Backend): number => rowCount({ scan: (name) => tables.scan(name) });
 
 describe('LMDB backend defragmentation', () => {
-  let folder: string;
-  let tables: Tables | undefined;
+  let dir: string;
+  let tables: Backend | undefined;
   beforeEach(() => {
-    folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-defragment-'));
+    dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-defragment-'));
   });
   afterEach(async () => {
     await tables?.close();
-    fs.rmSync(folder, { recursive: true });
+    fs.rmSync(dir, { recursive: true });
   });
 
-  const openWithHoles = async (files?: FileSteps): Promise<Tables> => {
-    tables = await openLmdbTables(folder, files ? { files } : {});
+  const openWithHoles = async (files?: FileSteps): Promise<Backend> => {
+    tables = await openLmdbBackend(dir, files ? { files } : {});
     await put(tables, 0, 4000);
     await remove(tables, 100, 3900);
     return tables;
@@ -44,14 +44,14 @@ describe('LMDB backend defragmentation', () => {
     expect(opened.bytesInUse()).toBeLessThan(before / 4);
     await opened.defragment();
     expect(opened.fileBytes()).toBeLessThan(before / 4);
-    expect(opened.fileBytes()).toBe(fs.statSync(join(folder, 'db')).size);
+    expect(opened.fileBytes()).toBe(fs.statSync(join(dir, 'db')).size);
     expect(countIn(opened)).toBe(100);
   });
 
   it('leaves files readable only by their owner', async () => {
     const opened = await openWithHoles();
     const modes = (): number[] =>
-      fs.readdirSync(folder).map((name) => fs.statSync(join(folder, name)).mode & 0o077);
+      fs.readdirSync(dir).map((name) => fs.statSync(join(dir, name)).mode & 0o077);
     expect(modes()).toEqual([0, 0]);
     await opened.defragment();
     expect(new Set(modes())).toEqual(new Set([0]));
@@ -65,7 +65,7 @@ describe('LMDB backend defragmentation', () => {
     await Promise.all([put(opened, 7000, 10), opened.defragment(), opened.defragment()]);
     expect(countIn(opened)).toBe(130);
     await opened.close();
-    tables = await openLmdbTables(folder);
+    tables = await openLmdbBackend(dir);
     expect(countIn(tables)).toBe(130);
   });
 
@@ -82,11 +82,11 @@ describe('LMDB backend defragmentation', () => {
 
   it('keeps using the old file when the copy fails', async () => {
     const opened = await openWithHoles();
-    fs.mkdirSync(join(folder, 'db.defrag')); // Makes the copy fail, like a full disk.
+    fs.mkdirSync(join(dir, 'db.defrag')); // Makes the copy fail, like a full disk.
     await expect(opened.defragment()).rejects.toBeDefined();
     await put(opened, 9000, 5);
     expect(countIn(opened)).toBe(105);
-    fs.rmdirSync(join(folder, 'db.defrag'));
+    fs.rmdirSync(join(dir, 'db.defrag'));
     await opened.defragment();
     expect(countIn(opened)).toBe(105);
   });
@@ -94,14 +94,14 @@ describe('LMDB backend defragmentation', () => {
   // Simulates a crash just before each step. The directory must then hold a complete store.
   for (const step of ['remove', 'sync copy', 'rename', 'sync folder', 'remove lock']) {
     it(`loses nothing when killed before: ${step}`, async () => {
-      const dead = `${folder}/as-it-was`;
+      const dead = `${dir}/as-it-was`;
       let count = -Infinity; // Do not count the cleanup that opening performs.
       const die = (name: string): void => {
         if (count++ !== steps.indexOf(step)) return;
         expect(name).toBe(step.split(' ')[0]);
         fs.mkdirSync(dead);
-        for (const file of fs.readdirSync(folder))
-          if (file !== 'as-it-was') fs.copyFileSync(join(folder, file), join(dead, file));
+        for (const file of fs.readdirSync(dir))
+          if (file !== 'as-it-was') fs.copyFileSync(join(dir, file), join(dead, file));
       };
       const opened = await openWithHoles({
         sync: () => {
@@ -120,7 +120,7 @@ describe('LMDB backend defragmentation', () => {
       await opened.defragment();
       await opened.close();
       tables = undefined;
-      const revived = await openLmdbTables(dead);
+      const revived = await openLmdbBackend(dead);
       expect(countIn(revived)).toBe(100);
       expect(fs.readdirSync(dead).sort()).toEqual(['db', 'db-lock']);
       await put(revived, 8000, 10);

@@ -2,18 +2,18 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { checkTablesFile, TablesDamaged } from '../../../store/backend/file-check.js';
-import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
+import { checkBackendFile, BackendDamagedError } from '../../../store/backend/file-check.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe('backend file validation', () => {
-  let folder: string;
+  let dir: string;
   let path: string;
   beforeAll(async () => {
-    folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-tables-'));
-    path = join(folder, 'db');
-    const tables = await openLmdbTables(folder);
+    dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-tables-'));
+    path = join(dir, 'db');
+    const tables = await openLmdbBackend(dir);
     for (let round = 0; round < 20; round++) {
       const writes = Array.from({ length: 50 }, (_, index) => ({
         table: 'key' as const,
@@ -21,39 +21,39 @@ describe('backend file validation', () => {
         value: bytes('x'.repeat(200 * (1 + (index % 30)))),
       }));
       await tables.commit(writes);
-      checkTablesFile(path);
+      checkBackendFile(path);
       await tables.commit(writes.slice(10).map(({ table, key }) => ({ table, key })));
-      checkTablesFile(path);
+      checkBackendFile(path);
     }
     await tables.close();
   });
   afterAll(() => {
-    fs.rmSync(folder, { recursive: true });
+    fs.rmSync(dir, { recursive: true });
   });
 
   const damaged = (name: string, change: (whole: Buffer) => Buffer): string => {
-    const copy = join(folder, name);
+    const copy = join(dir, name);
     fs.writeFileSync(copy, change(fs.readFileSync(path)));
     return copy;
   };
 
   it('accepts a valid LMDB file, a missing file and an empty file', () => {
-    checkTablesFile(path);
-    checkTablesFile(join(folder, 'missing'));
-    checkTablesFile(damaged('empty', () => Buffer.alloc(0)));
+    checkBackendFile(path);
+    checkBackendFile(join(dir, 'missing'));
+    checkBackendFile(damaged('empty', () => Buffer.alloc(0)));
   });
 
   it.each([1, 100, 4096, 4200, 8192])('rejects a file truncated to %d bytes', (size) => {
     const copy = damaged(`cut-${size}`, (whole) => whole.subarray(0, size));
     expect(() => {
-      checkTablesFile(copy);
-    }).toThrow(TablesDamaged);
+      checkBackendFile(copy);
+    }).toThrow(BackendDamagedError);
   });
 
   it('rejects a non-LMDB file and names it in the error', () => {
     const copy = damaged('other', (whole) => Buffer.alloc(whole.length, 'other'));
     expect(() => {
-      checkTablesFile(copy);
+      checkBackendFile(copy);
     }).toThrow(`${copy} is damaged: it has no valid LMDB meta pages`);
   });
 });

@@ -7,13 +7,13 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, it } from '@jest/globals';
 
-const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-full-'));
+const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-full-'));
 afterAll(() => {
-  fs.rmSync(folder, { recursive: true, force: true });
+  fs.rmSync(dir, { recursive: true, force: true });
 });
 
 /** In units of 512 bytes. */
-const fileBlocksMax = (2 * 2 ** 20) / 512;
+const maxFileBlocks = (2 * 2 ** 20) / 512;
 
 const script = `
   const [, module, folder] = process.argv;
@@ -33,10 +33,10 @@ const script = `
 
 it('a commit on a full disk rejects without causing an unhandled rejection', async () => {
   const module = new URL('../../../store/backend/lmdb-backend.js', import.meta.url).href;
-  const shell = `ulimit -f ${fileBlocksMax}; exec "$0" --input-type=module -e "$1" "$2" "$3"`;
+  const shell = `ulimit -f ${maxFileBlocks}; exec "$0" --input-type=module -e "$1" "$2" "$3"`;
   const { stdout } = await promisify(execFile)('sh', [
     ...['-c', shell, process.execPath],
-    ...[script, module, join(folder, 'tables')],
+    ...[script, module, join(dir, 'tables')],
   ]);
   expect(stdout).toMatch(/^true .*\n$/);
 });

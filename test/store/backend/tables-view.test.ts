@@ -2,25 +2,25 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
-import { memoryTables, type Tables } from '../../../store/backend/backend.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-async function onDisk(run: (tables: Tables) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'frontdesk-view-'));
-  const tables = await openLmdbTables(folder);
+async function onDisk(run: (tables: Backend) => Promise<void>): Promise<void> {
+  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-view-'));
+  const tables = await openLmdbBackend(dir);
   try {
     await run(tables);
   } finally {
     await tables.close();
-    await rm(folder, { recursive: true });
+    await rm(dir, { recursive: true });
   }
 }
 
-const inMemory = (run: (tables: Tables) => Promise<void>): Promise<void> => run(memoryTables());
+const inMemory = (run: (tables: Backend) => Promise<void>): Promise<void> => run(memoryBackend());
 
-const put = (tables: Tables, count: number, value: string): Promise<void> =>
+const put = (tables: Backend, count: number, value: string): Promise<void> =>
   tables.commit(
     Array.from({ length: count }, (_, i) => ({
       table: 'key',
@@ -32,9 +32,9 @@ const put = (tables: Tables, count: number, value: string): Promise<void> =>
 describe.each([
   ['on disk', onDisk],
   ['in memory', inMemory],
-])('a backend view %s', (_name, withTables) => {
+])('a backend view %s', (_name, withBackend) => {
   it('is unaffected by updates, inserts and deletes, even during a scan', async () => {
-    await withTables(async (tables) => {
+    await withBackend(async (tables) => {
       await put(tables, 3_000, 'old');
       const view = tables.view();
       const rows = view.scan('key')[Symbol.iterator]();
@@ -57,7 +57,7 @@ describe.each([
   });
 
   it('sees the latest commit, scans from a start key, and can coexist with another view', async () => {
-    await withTables(async (tables) => {
+    await withBackend(async (tables) => {
       await put(tables, 3, 'a');
       const first = tables.view();
       await put(tables, 3, 'b');

@@ -4,13 +4,13 @@ import fc from 'fast-check';
 import { encodeMetaPage } from '../../../store/backup/bbolt-format.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
-import { sourceOf } from '../../../store/backup/byte-source.js';
-import { BackupDamaged } from '../../../store/backup/errors.js';
-import type { TableRow } from '../../../store/backend/backend.js';
+import { bufferSource } from '../../../store/backup/byte-source.js';
+import { BackupDamagedError } from '../../../store/backup/errors.js';
+import type { BucketEntry } from '../../../store/backend/backend.js';
 
-type Buckets = Readonly<Record<string, readonly TableRow[]>>;
+type Buckets = Readonly<Record<string, readonly BucketEntry[]>>;
 
-const row = (key: string | Uint8Array, value: string | Uint8Array): TableRow => ({
+const row = (key: string | Uint8Array, value: string | Uint8Array): BucketEntry => ({
   key: Buffer.from(key as string),
   value: Buffer.from(value as string),
 });
@@ -28,7 +28,7 @@ async function fileOf(buckets: Buckets, pageBytes = 4096): Promise<Buffer> {
 }
 
 function rowsIn(file: Uint8Array): Buckets {
-  const opened = openBbolt(sourceOf(file));
+  const opened = openBbolt(bufferSource(file));
   return Object.fromEntries(
     opened.bucketNames.map((name) => [name, [...(opened.rows(name) ?? [])]]),
   );
@@ -42,7 +42,7 @@ const textOf = (buckets: Buckets): string =>
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
-const many = (count: number, valueBytes: number): TableRow[] =>
+const many = (count: number, valueBytes: number): BucketEntry[] =>
   Array.from({ length: count }, (_, i) =>
     row(`key-${String(i).padStart(8, '0')}`, Buffer.alloc(valueBytes, i)),
   );
@@ -83,7 +83,7 @@ describe('a bbolt file', () => {
 
   it('is written in bounded memory', async () => {
     // Entries are generated lazily. If the writer retained them, they would take 100 MB.
-    const rows = function* (): Iterable<TableRow> {
+    const rows = function* (): Iterable<BucketEntry> {
       for (let i = 0; i < 20_000; i++)
         yield row(`key-${String(i).padStart(8, '0')}`, Buffer.alloc(5_000));
     };
@@ -109,9 +109,9 @@ describe('a bbolt file', () => {
   it('falls back to the other meta page when one is corrupt', async () => {
     const buckets = { key: many(3, 10) };
     const file = await fileOf(buckets);
-    for (const head of [0, 1]) {
+    for (const metaPage of [0, 1]) {
       const copy = Buffer.from(file);
-      copy[head * 4096 + 70] = 0xff;
+      copy[metaPage * 4096 + 70] = 0xff;
       expect(textOf(rowsIn(copy))).toBe(textOf(buckets));
     }
     const copy = Buffer.from(file);
@@ -136,7 +136,7 @@ describe('a corrupt bbolt file without a checksum', () => {
 
   it('is rejected if the root points to a meta page, another tree or past the end', async () => {
     const file = await fileOf(buckets, 512);
-    const { rootPage, pageCount } = openBbolt(sourceOf(file)).meta;
+    const { rootPage, pageCount } = openBbolt(bufferSource(file)).meta;
     const meta = { pageBytes: 512, freelistPage: 2, transaction: 9 };
     const rooted = (root: number): Buffer =>
       Buffer.concat([
@@ -145,15 +145,15 @@ describe('a corrupt bbolt file without a checksum', () => {
       ]);
     expect(textOf(rowsIn(rooted(rootPage)))).toBe(textOf(buckets));
     for (const root of [0, 1, pageCount, pageCount + 7, 2 ** 52]) {
-      expect(() => rowsIn(rooted(root))).toThrow(BackupDamaged);
+      expect(() => rowsIn(rooted(root))).toThrow(BackupDamagedError);
     }
     // Using another tree as the root bucket yields entries that belong to no bucket.
-    expect(() => rowsIn(rooted(rootPage - 1))).toThrow(BackupDamaged);
+    expect(() => rowsIn(rooted(rootPage - 1))).toThrow(BackupDamagedError);
   });
 
   it('is either read or reported as damaged after a single bit flip', async () => {
     const file = await fileOf(buckets, 512);
-    let refused = 0;
+    let rejected = 0;
     let tries = 0;
     for (let at = 0; at < file.length; at++) {
       if (at % 7 !== 0 && at % 512 >= 32) continue; // Test all page header bytes; sample the rest.
@@ -163,17 +163,17 @@ describe('a corrupt bbolt file without a checksum', () => {
       try {
         rowsIn(copy);
       } catch (error) {
-        if (!(error instanceof BackupDamaged)) throw error;
-        refused++;
+        if (!(error instanceof BackupDamagedError)) throw error;
+        rejected++;
       }
     }
-    expect(refused).toBeGreaterThan(tries / 20);
+    expect(rejected).toBeGreaterThan(tries / 20);
   });
 
   it('is reported as damaged when truncated to any length', async () => {
     const file = await fileOf(buckets, 512);
     for (let size = 0; size < file.length; size += 37)
-      expect(() => rowsIn(file.subarray(0, size))).toThrow(BackupDamaged);
+      expect(() => rowsIn(file.subarray(0, size))).toThrow(BackupDamagedError);
   });
 
   it('is either read or reported as damaged after a random overwrite', async () => {
@@ -188,7 +188,7 @@ describe('a corrupt bbolt file without a checksum', () => {
           try {
             rowsIn(copy);
           } catch (error) {
-            if (!(error instanceof BackupDamaged)) throw error;
+            if (!(error instanceof BackupDamagedError)) throw error;
           }
           return Promise.resolve();
         },

@@ -29,7 +29,7 @@ export const ctl = (endpoint: string, ...args: readonly string[]): Promise<strin
   ok(etcdctl(args, [endpoint]));
 
 /** A seeded random number generator, so that failures are reproducible. */
-function chance(seed: number): (below: number) => number {
+function seededIntegers(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -43,13 +43,17 @@ const text = (bytes: string): Uint8Array => Buffer.from(bytes);
  * Writes a history with puts, overwrites, deletes, txns, leases, multi-page values, a compaction
  * halfway, users and roles. Resolves with some revisions that are still readable.
  */
-export async function giveHistory(endpoint: string, seed: number, txns: number): Promise<number[]> {
+export async function writeHistory(
+  endpoint: string,
+  seed: number,
+  txns: number,
+): Promise<number[]> {
   const store = await connectEtcd({ endpoints: [endpoint] });
-  const below = chance(seed);
+  const below = seededIntegers(seed);
   try {
     const leases = [7n, 0x1234_5678_9abcn, 3n];
     for (const id of leases) await store.grantLease(5_000 + Number(id % 100n), id);
-    const kept: number[] = [];
+    const readable: number[] = [];
     for (let i = 0; i < txns; i++) {
       const { revision } = await store.txn({
         compare: [],
@@ -57,11 +61,11 @@ export async function giveHistory(endpoint: string, seed: number, txns: number):
         failure: [],
       });
       if (i === Math.floor(txns / 2)) await store.compact(revision - 3);
-      if (i > txns / 2 && i % 20 === 0) kept.push(revision);
+      if (i > txns / 2 && i % 20 === 0) readable.push(revision);
     }
     await store.revokeLease(3n);
-    await giveUsers(endpoint);
-    return kept;
+    await addUsers(endpoint);
+    return readable;
   } finally {
     await store.close();
   }
@@ -91,7 +95,7 @@ function opsOf(at: number, below: (bound: number) => number, leases: readonly bi
   });
 }
 
-async function giveUsers(endpoint: string): Promise<void> {
+async function addUsers(endpoint: string): Promise<void> {
   await ctl(endpoint, 'role', 'add', 'reader');
   await ctl(endpoint, 'role', 'grant-permission', 'reader', '--prefix=true', 'read', '/registry/');
   await ctl(endpoint, 'role', 'grant-permission', 'reader', 'readwrite', 'one', 'two');
@@ -100,7 +104,10 @@ async function giveUsers(endpoint: string): Promise<void> {
 }
 
 /** Captures the client-visible state that a migration must preserve, including past `revisions`. */
-export async function lookAt(endpoint: string, revisions: readonly number[]): Promise<unknown> {
+export async function captureState(
+  endpoint: string,
+  revisions: readonly number[],
+): Promise<unknown> {
   const store = await connectEtcd({ endpoints: [endpoint] });
   try {
     const [hash] = JSON.parse(await ctl(endpoint, 'endpoint', 'hashkv', '-w', 'json')) as [
@@ -136,7 +143,7 @@ async function contentOf(store: KeyValueStore, revision: number): Promise<string
   return `${all.count} keys ${hash.digest('hex')}`;
 }
 
-export interface MemberPlace {
+export interface RestoreTarget {
   readonly name: string;
   readonly dataDir: string;
   readonly endpoint: string;
@@ -146,28 +153,31 @@ export interface MemberPlace {
 /**
  * Returns member configurations with free ports and not yet created data directories under `dir`.
  */
-export async function placesFor(folder: string, count: number): Promise<readonly MemberPlace[]> {
+export async function allocateTargets(
+  dir: string,
+  count: number,
+): Promise<readonly RestoreTarget[]> {
   const ports = await freePorts(2 * count);
   return Array.from({ length: count }, (_, i) => ({
     name: `m${i + 1}`,
-    dataDir: join(folder, `m${i + 1}`),
+    dataDir: join(dir, `m${i + 1}`),
     endpoint: `http://127.0.0.1:${ports[2 * i] ?? 0}`,
     peerUrl: `http://127.0.0.1:${ports[2 * i + 1] ?? 0}`,
   }));
 }
 
-export const clusterText = (places: readonly MemberPlace[]): string =>
-  places.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
+export const clusterText = (targets: readonly RestoreTarget[]): string =>
+  targets.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
 
 /** Returns the restore flags for one member. etcdctl and frontdesk accept the same ones. */
 export function restoreFlags(
-  { name, dataDir, peerUrl }: MemberPlace,
-  places: readonly MemberPlace[],
+  { name, dataDir, peerUrl }: RestoreTarget,
+  targets: readonly RestoreTarget[],
 ): readonly string[] {
   return [
     `--name=${name}`,
     `--data-dir=${dataDir}`,
-    `--initial-cluster=${clusterText(places)}`,
+    `--initial-cluster=${clusterText(targets)}`,
     '--initial-cluster-token=restored',
     `--initial-advertise-peer-urls=${peerUrl}`,
   ];
@@ -175,22 +185,22 @@ export function restoreFlags(
 
 /** Starts members from existing data directories. */
 export function launchAll(
-  places: readonly MemberPlace[],
+  targets: readonly RestoreTarget[],
   command: readonly string[],
 ): Promise<readonly EtcdProcess[]> {
   return Promise.all(
-    places.map(({ name, dataDir, endpoint, peerUrl }) =>
+    targets.map(({ name, dataDir, endpoint, peerUrl }) =>
       EtcdProcess.launch({
         program: command,
         name,
         dataDir,
         endpoint,
-        ownsFolder: false,
+        ownsDataDir: false,
         tls: undefined,
         flags: [
           `--listen-peer-urls=${peerUrl}`,
           `--initial-advertise-peer-urls=${peerUrl}`,
-          `--initial-cluster=${clusterText(places)}`,
+          `--initial-cluster=${clusterText(targets)}`,
           '--initial-cluster-token=restored',
           '--unsafe-no-fsync',
         ],

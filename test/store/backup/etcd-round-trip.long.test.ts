@@ -10,20 +10,20 @@ import { etcdctl, EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.
 import {
   ctl,
   frontdesk,
-  giveHistory,
+  writeHistory,
   launchAll,
-  lookAt,
+  captureState,
   ok,
-  placesFor,
+  allocateTargets,
   restoreFlags,
 } from './etcd-fixture.js';
 
 const etcd: readonly string[] = ['etcd'];
 
-let folder = '';
+let dir = '';
 let snapshot = '';
 let revisions: number[] = [];
-let seen: unknown;
+let expectedState: unknown;
 const started: EtcdProcess[] = [];
 
 const start = async (program: readonly string[], dataDir: string): Promise<EtcdProcess> => {
@@ -33,7 +33,7 @@ const start = async (program: readonly string[], dataDir: string): Promise<EtcdP
 };
 
 const restoredBy = async (tool: 'etcdctl' | 'frontdesk', file: string): Promise<string> => {
-  const dataDir = await mkdtemp(join(folder, 'restored-'));
+  const dataDir = await mkdtemp(join(dir, 'restored-'));
   await rm(dataDir, { recursive: true });
   const args = ['snapshot', 'restore', file, '--data-dir', dataDir];
   await ok(tool === 'etcdctl' ? etcdctl(args, []) : frontdesk(...args));
@@ -42,17 +42,17 @@ const restoredBy = async (tool: 'etcdctl' | 'frontdesk', file: string): Promise<
 
 describeWithEtcd('migration between etcd and frontdesk', () => {
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'frontdesk-move-'));
-    snapshot = join(folder, 'etcd.snap');
-    const source = await start(etcd, join(folder, 'source'));
-    revisions = await giveHistory(source.endpoint, 42, 100);
-    seen = await lookAt(source.endpoint, revisions);
+    dir = await mkdtemp(join(tmpdir(), 'frontdesk-move-'));
+    snapshot = join(dir, 'etcd.snap');
+    const source = await start(etcd, join(dir, 'source'));
+    revisions = await writeHistory(source.endpoint, 42, 100);
+    expectedState = await captureState(source.endpoint, revisions);
     await ok(frontdesk('snapshot', 'save', snapshot, '--endpoints', source.endpoint));
     await source.terminate();
   }, 180_000);
   afterAll(async () => {
     await Promise.all(started.map((running) => running.kill()));
-    await rm(folder, { recursive: true, force: true });
+    await rm(dir, { recursive: true, force: true });
   });
 
   const hashOf = async (file: string): Promise<unknown> => {
@@ -71,14 +71,14 @@ describeWithEtcd('migration between etcd and frontdesk', () => {
 
   it('preserves all state through snapshots in both directions', async () => {
     await hashOf(snapshot);
-    const desk = await start(frontdeskEtcd, await restoredBy('frontdesk', snapshot));
-    expect(await lookAt(desk.endpoint, revisions)).toEqual(seen);
-    const back = join(folder, 'frontdesk.snap');
-    await ctl(desk.endpoint, 'snapshot', 'save', back);
-    await desk.terminate();
+    const server = await start(frontdeskEtcd, await restoredBy('frontdesk', snapshot));
+    expect(await captureState(server.endpoint, revisions)).toEqual(expectedState);
+    const back = join(dir, 'frontdesk.snap');
+    await ctl(server.endpoint, 'snapshot', 'save', back);
+    await server.terminate();
     await hashOf(back);
     const again = await start(etcd, await restoredBy('etcdctl', back));
-    expect(await lookAt(again.endpoint, revisions)).toEqual(seen);
+    expect(await captureState(again.endpoint, revisions)).toEqual(expectedState);
     // The restored store also accepts writes and maintenance.
     await ctl(again.endpoint, 'put', 'a', 'b');
     await ctl(again.endpoint, 'compact', String(revisions.at(-1)));
@@ -93,57 +93,59 @@ describeWithEtcd('migration between etcd and frontdesk', () => {
     const theirs = await start(etcd, copy);
     const members = await ctl(theirs.endpoint, 'member', 'list');
     await theirs.kill();
-    const desk = await start(frontdeskEtcd, dataDir);
-    expect(await lookAt(desk.endpoint, revisions)).toEqual(seen);
+    const server = await start(frontdeskEtcd, dataDir);
+    expect(await captureState(server.endpoint, revisions)).toEqual(expectedState);
     const idOf = (list: string): string | undefined => list.split(',')[0];
-    expect(idOf(await ctl(desk.endpoint, 'member', 'list'))).toBe(idOf(members));
+    expect(idOf(await ctl(server.endpoint, 'member', 'list'))).toBe(idOf(members));
     expect(existsSync(join(dataDir, 'member.etcd', 'snap', 'db'))).toBe(true);
-    await ctl(desk.endpoint, 'put', 'a', 'b');
-    await desk.restart();
-    expect(await ctl(desk.endpoint, 'get', 'a', '--print-value-only')).toBe('b\n');
-    await desk.kill();
+    await ctl(server.endpoint, 'put', 'a', 'b');
+    await server.restart();
+    expect(await ctl(server.endpoint, 'get', 'a', '--print-value-only')).toBe('b\n');
+    await server.kill();
   }, 180_000);
 
   it('imports the data directory of a cleanly stopped etcd, but not of a killed or running one', async () => {
-    const dataDir = join(folder, 'stopped');
+    const dataDir = join(dir, 'stopped');
     const source = await start(etcd, dataDir);
     await ctl(source.endpoint, 'put', 'a', 'first');
-    const refusal = async (): Promise<string> =>
+    const startupError = async (): Promise<string> =>
       (await EtcdProcess.start({ program: frontdeskEtcd, dataDir }).catch(String)) as string;
-    expect(await refusal()).toContain('stop that etcd first');
+    expect(await startupError()).toContain('stop that etcd first');
     await ctl(source.endpoint, 'put', 'a', 'second');
     await source.kill();
-    expect(await refusal()).toMatch(/has \d writes? that (was|were) not applied to its database/);
+    expect(await startupError()).toMatch(
+      /has \d writes? that (was|were) not applied to its database/,
+    );
     await source.restart();
     await source.terminate();
-    const desk = await start(frontdeskEtcd, dataDir);
-    expect(await ctl(desk.endpoint, 'get', 'a', '--print-value-only')).toBe('second\n');
-    await desk.kill();
+    const server = await start(frontdeskEtcd, dataDir);
+    expect(await ctl(server.endpoint, 'get', 'a', '--print-value-only')).toBe('second\n');
+    await server.kill();
   }, 180_000);
 
   it('requires credentials to save a snapshot and to read the restored store', async () => {
-    const source = await start(etcd, join(folder, 'guarded'));
+    const source = await start(etcd, join(dir, 'guarded'));
     await ctl(source.endpoint, 'put', 'a', 'b');
     await ctl(source.endpoint, 'user', 'add', 'root:secret');
     await ctl(source.endpoint, 'user', 'grant-role', 'root', 'root');
     await ctl(source.endpoint, 'auth', 'enable');
-    const guarded = join(folder, 'guarded.snap');
+    const guarded = join(dir, 'guarded.snap');
     const save = (...user: readonly string[]): ReturnType<typeof frontdesk> =>
       frontdesk('snapshot', 'save', guarded, '--endpoints', source.endpoint, ...user);
     for (const user of [[], ['--user=root:wrong']]) {
-      const refused = await save(...user);
-      expect(refused.code).toBe(1);
-      expect(refused.stderr).toMatch(/^frontdesk: etcdserver: /);
+      const denied = await save(...user);
+      expect(denied.code).toBe(1);
+      expect(denied.stderr).toMatch(/^frontdesk: etcdserver: /);
       expect(existsSync(guarded)).toBe(false);
     }
     await ok(save('--user=root', '--password=secret'));
     await source.kill();
-    const desk = await start(frontdeskEtcd, await restoredBy('frontdesk', guarded));
-    expect((await etcdctl(['get', 'a'], [desk.endpoint])).stderr).toContain('user name is empty');
-    expect(await ctl(desk.endpoint, '--user=root:secret', 'get', 'a', '--print-value-only')).toBe(
+    const server = await start(frontdeskEtcd, await restoredBy('frontdesk', guarded));
+    expect((await etcdctl(['get', 'a'], [server.endpoint])).stderr).toContain('user name is empty');
+    expect(await ctl(server.endpoint, '--user=root:secret', 'get', 'a', '--print-value-only')).toBe(
       'b\n',
     );
-    await desk.kill();
+    await server.kill();
   }, 180_000);
 
   it('restores three-member clusters of etcd, of frontdesk, and of frontdesk via etcdctl', async () => {
@@ -153,15 +155,15 @@ describeWithEtcd('migration between etcd and frontdesk', () => {
       { tool: 'etcdctl', program: frontdeskEtcd, name: 'adopted' },
     ] as const;
     for (const { tool, program, name } of ways) {
-      const places = await placesFor(join(folder, name), 3);
-      for (const place of places) {
-        const args = ['snapshot', 'restore', snapshot, ...restoreFlags(place, places)];
+      const targets = await allocateTargets(join(dir, name), 3);
+      for (const target of targets) {
+        const args = ['snapshot', 'restore', snapshot, ...restoreFlags(target, targets)];
         await ok(tool === 'etcdctl' ? etcdctl(args, []) : frontdesk(...args));
       }
-      const members = await launchAll(places, program);
+      const members = await launchAll(targets, program);
       started.push(...members);
       const [first, , third] = members;
-      expect(await lookAt(first!.endpoint, revisions)).toEqual(seen);
+      expect(await captureState(first!.endpoint, revisions)).toEqual(expectedState);
       const endpoints = members.map(({ endpoint }) => endpoint);
       const hashes = JSON.parse(
         await ok(etcdctl(['endpoint', 'hashkv', '-w', 'json'], endpoints)),

@@ -5,15 +5,15 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { adoptEtcdFolder } from '../../../store/import-etcd/migrate-data-dir.js';
+import { migrateEtcdDataDir } from '../../../store/import-etcd/migrate-data-dir.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
-import { encodeFile, planFile, type BucketRows } from '../../../store/backup/bbolt-writer.js';
-import { sourceOf } from '../../../store/backup/byte-source.js';
-import { restoreBackup, type Restored } from '../../../store/backup/restore.js';
+import { encodeFile, planFile, type BucketSource } from '../../../store/backup/bbolt-writer.js';
+import { bufferSource } from '../../../store/backup/byte-source.js';
+import { restoreBackup, type RestoreResult } from '../../../store/backup/restore.js';
 import { saveSnapshot } from '../../../store/backup/save.js';
 import { openMember, type Member } from '../../../store/index.js';
 
-let folder = '';
+let dir = '';
 let file = '';
 let whole: Buffer;
 let hash: number;
@@ -30,8 +30,8 @@ const cluster = [{ name: 'default', peerUrls: ['http://localhost:2380'] }];
 
 const restoreTo = (
   dataDir: string,
-  more: Partial<Parameters<typeof restoreBackup>[0]> = {},
-): Promise<Restored> =>
+  overrides: Partial<Parameters<typeof restoreBackup>[0]> = {},
+): Promise<RestoreResult> =>
   restoreBackup({
     file,
     dataDir,
@@ -40,15 +40,15 @@ const restoreTo = (
     clusterToken: 'etcd-cluster',
     skipHashCheck: false,
     bumpRevision: 0,
-    ...more,
+    ...overrides,
   });
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 beforeAll(async () => {
-  folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-restore-'));
-  file = join(folder, 'whole.snap');
-  const member = await openAt(join(folder, 'source'));
+  dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-restore-'));
+  file = join(dir, 'whole.snap');
+  const member = await openAt(join(dir, 'source'));
   const { id } = await member.store.grantLease(1_000);
   for (let i = 0; i < 300; i++) {
     const key = bytes(`key-${i % 200}`);
@@ -67,12 +67,12 @@ beforeAll(async () => {
   whole = fs.readFileSync(file);
 });
 afterAll(() => {
-  fs.rmSync(folder, { recursive: true, force: true });
+  fs.rmSync(dir, { recursive: true, force: true });
 });
 
 describe('restoreBackup', () => {
   it('creates a member with the same data and an identity derived from the flags', async () => {
-    const dataDir = join(folder, 'same');
+    const dataDir = join(dir, 'same');
     const restored = await restoreTo(dataDir, { clusterToken: 'another' });
     expect(restored).toMatchObject({ revision: 301, unknownBuckets: [] });
     const member = await openAt(dataDir);
@@ -83,13 +83,13 @@ describe('restoreBackup', () => {
       revision: 301,
     });
     const [lease = 0n] = await member.storeFor().leases();
-    const told = await member.storeFor().leaseTimeToLive(lease, true);
-    expect(told?.keys.length).toBeGreaterThan(10);
+    const ttl = await member.storeFor().leaseTimeToLive(lease, true);
+    expect(ttl?.keys.length).toBeGreaterThan(10);
     await member.close();
   });
 
   it('with a revision bump continues at the higher revision and compacts earlier ones', async () => {
-    const dataDir = join(folder, 'bumped');
+    const dataDir = join(dir, 'bumped');
     await restoreTo(dataDir, { bumpRevision: 1_000 });
     const member = await openAt(dataDir);
     const all = { key: Uint8Array.of(0), end: Uint8Array.of(0) };
@@ -108,30 +108,30 @@ describe('restoreBackup', () => {
     for (let at = 0; at < whole.length; at += 1_009) {
       const copy = Buffer.from(whole);
       copy[at] = (copy[at] ?? 0) ^ 0x10;
-      fs.writeFileSync(join(folder, 'flipped'), copy);
-      const target = join(folder, 'never');
-      await expect(restoreTo(target, { file: join(folder, 'flipped') })).rejects.toMatchObject({
+      fs.writeFileSync(join(dir, 'flipped'), copy);
+      const target = join(dir, 'never');
+      await expect(restoreTo(target, { file: join(dir, 'flipped') })).rejects.toMatchObject({
         name: 'BackupDamagedError',
       });
       expect(fs.existsSync(target)).toBe(false);
     }
     for (const size of [0, 1, 32, 512, 4_096, whole.length - 4_096, whole.length - 1]) {
-      fs.writeFileSync(join(folder, 'cut'), whole.subarray(0, size));
-      await expect(restoreTo(join(folder, 'never'), { file: join(folder, 'cut') })).rejects.toThrow(
+      fs.writeFileSync(join(dir, 'cut'), whole.subarray(0, size));
+      await expect(restoreTo(join(dir, 'never'), { file: join(dir, 'cut') })).rejects.toThrow(
         /is damaged|has no SHA-256 at its end/,
       );
     }
-    expect(fs.readdirSync(folder).filter((name) => name.startsWith('never'))).toEqual([]);
+    expect(fs.readdirSync(dir).filter((name) => name.startsWith('never'))).toEqual([]);
   });
 
   it('accepts a snapshot without a digest only with skipHashCheck, and validates each entry', async () => {
     const body = whole.subarray(0, whole.length - 32);
-    const bare = join(folder, 'bare');
+    const bare = join(dir, 'bare');
     fs.writeFileSync(bare, body);
-    await expect(restoreTo(join(folder, 'never'), { file: bare })).rejects.toThrow(
+    await expect(restoreTo(join(dir, 'never'), { file: bare })).rejects.toThrow(
       '--skip-hash-check',
     );
-    await restoreTo(join(folder, 'from-bare'), { file: bare, skipHashCheck: true });
+    await restoreTo(join(dir, 'from-bare'), { file: bare, skipHashCheck: true });
     // Entries that are valid in bbolt but invalid for the store.
     for (const [bucket, key, value] of [
       ['key', 'x', 'y'],
@@ -142,32 +142,32 @@ describe('restoreBackup', () => {
       ['meta', 'term', 'short'],
     ] as const) {
       fs.writeFileSync(bare, await withRow(body, bucket, { key: bytes(key), value: bytes(value) }));
-      const attempt = restoreTo(join(folder, 'never'), { file: bare, skipHashCheck: true });
+      const attempt = restoreTo(join(dir, 'never'), { file: bare, skipHashCheck: true });
       await expect(attempt).rejects.toThrow(`of bucket ${bucket} is invalid`);
     }
-    expect(fs.existsSync(join(folder, 'never'))).toBe(false);
+    expect(fs.existsSync(join(dir, 'never'))).toBe(false);
   });
 
   it('reports the unknown buckets of a newer etcd', async () => {
     const body = whole.subarray(0, whole.length - 32);
     const row = { key: bytes('a'), value: bytes('b') };
-    const newer = join(folder, 'newer');
+    const newer = join(dir, 'newer');
     fs.writeFileSync(newer, await withRow(body, 'zones', row));
-    const restored = await restoreTo(join(folder, 'older'), { file: newer, skipHashCheck: true });
+    const restored = await restoreTo(join(dir, 'older'), { file: newer, skipHashCheck: true });
     expect(restored.unknownBuckets).toEqual(['zones']);
   });
 
   it('rejects a non-empty target directory and an invalid initial cluster', async () => {
-    const target = join(folder, 'taken');
+    const target = join(dir, 'taken');
     fs.mkdirSync(target);
     fs.writeFileSync(join(target, 'precious'), '');
     await expect(restoreTo(target)).rejects.toThrow('exists and is not empty');
     expect(fs.readdirSync(target)).toEqual(['precious']);
-    await expect(restoreTo(join(folder, 'never'), { name: 'other' })).rejects.toThrow(
+    await expect(restoreTo(join(dir, 'never'), { name: 'other' })).rejects.toThrow(
       'there is no member other in the initial cluster',
     );
     const twins = [...cluster, { name: 'twin', peerUrls: ['http://localhost:2380'] }];
-    await expect(restoreTo(join(folder, 'never'), { initialCluster: twins })).rejects.toThrow(
+    await expect(restoreTo(join(dir, 'never'), { initialCluster: twins })).rejects.toThrow(
       'two members of the initial cluster have the same peer URLs',
     );
   });
@@ -175,19 +175,19 @@ describe('restoreBackup', () => {
 
 describe('importing an etcd data directory', () => {
   it('completes at the next start if it was interrupted between the two renames', async () => {
-    const dataDir = join(folder, 'cut-off');
+    const dataDir = join(dir, 'cut-off');
     await restoreTo(dataDir);
     fs.renameSync(join(dataDir, 'member'), join(dataDir, 'member.new'));
     fs.mkdirSync(join(dataDir, 'member.etcd'));
-    expect(await adoptEtcdFolder(dataDir)).toBeUndefined();
+    expect(await migrateEtcdDataDir(dataDir)).toBeUndefined();
     const member = await openAt(dataDir);
     expect((await member.maintenance.hashKv(0)).hash).toBe(hash);
     await member.close();
   });
 
   it('does nothing for a frontdesk directory or a missing one', async () => {
-    expect(await adoptEtcdFolder(join(folder, 'same'))).toBeUndefined();
-    expect(await adoptEtcdFolder(join(folder, 'nothing'))).toBeUndefined();
+    expect(await migrateEtcdDataDir(join(dir, 'same'))).toBeUndefined();
+    expect(await migrateEtcdDataDir(join(dir, 'nothing'))).toBeUndefined();
   });
 });
 
@@ -197,17 +197,19 @@ async function withRow(
   bucket: string,
   row: { key: Uint8Array; value: Uint8Array },
 ): Promise<Buffer> {
-  const opened = openBbolt(sourceOf(body));
-  const buckets: BucketRows[] = [...new Set([...opened.bucketNames, bucket])].sort().map((name) => {
-    const rows = new Map(
-      [...(opened.rows(name) ?? []), ...(name === bucket ? [row] : [])].map((each) => [
-        Buffer.from(each.key).toString('latin1'),
-        each,
-      ]),
-    );
-    const sorted = [...rows.values()].sort((a, b) => Buffer.compare(a.key, b.key));
-    return { name, rows: () => sorted };
-  });
+  const opened = openBbolt(bufferSource(body));
+  const buckets: BucketSource[] = [...new Set([...opened.bucketNames, bucket])]
+    .sort()
+    .map((name) => {
+      const rows = new Map(
+        [...(opened.rows(name) ?? []), ...(name === bucket ? [row] : [])].map((each) => [
+          Buffer.from(each.key).toString('latin1'),
+          each,
+        ]),
+      );
+      const sorted = [...rows.values()].sort((a, b) => Buffer.compare(a.key, b.key));
+      return { name, rows: () => sorted };
+    });
   const chunks: Uint8Array[] = [];
   for await (const chunk of encodeFile(buckets, await planFile(buckets))) chunks.push(chunk);
   return Buffer.concat(chunks);

@@ -4,24 +4,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { startSnapshotSchedule, type ScheduledSnapshots } from '../../../store/backup/schedule.js';
-import { statusOfBackup } from '../../../store/backup/status.js';
+import { readBackupStatus } from '../../../store/backup/status.js';
 import { writeBackup } from '../../../store/backup/write-backup.js';
-import { rowKey } from '../../../store/state/mvcc/revision.js';
+import { encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
 import { encodeKeyValue } from '../../../store/state/codec.js';
 import type { NodeSnapshot } from '../../../store/member-api.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
 const startMs = Date.parse('2026-11-22T10:15:00.250Z');
 const minuteMs = 60_000;
 
-let folder = '';
+let dir = '';
 let snapshots = '';
 let clock: SteppedClock;
 let revision = 1;
 let failure: Error | undefined;
 const failures: unknown[] = [];
-let tables = memoryTables();
+let tables = memoryBackend();
 
 async function takeSnapshot(): Promise<NodeSnapshot> {
   if (failure) throw failure;
@@ -31,7 +31,7 @@ async function takeSnapshot(): Promise<NodeSnapshot> {
   await tables.commit([
     {
       table: 'key',
-      key: rowKey(revision, 0),
+      key: encodeRevisionKey(revision, 0),
       value: encodeKeyValue({ ...kv, key: bytes, value: bytes }),
     },
   ]);
@@ -45,14 +45,14 @@ const schedule = (retention = 2): ScheduledSnapshots =>
   );
 
 /** Advances the clock and resolves once the snapshot that became due has been attempted. */
-async function pass(running: ScheduledSnapshots, minutes: number): Promise<void> {
+async function advance(running: ScheduledSnapshots, minutes: number): Promise<void> {
   const taken = new Promise<void>((resolve) => {
     const before = running.status();
-    const look = (): void => {
+    const poll = (): void => {
       if (running.status() !== before) resolve();
-      else setImmediate(look);
+      else setImmediate(poll);
     };
-    look();
+    poll();
   });
   clock.advance(minutes * minuteMs);
   await taken;
@@ -62,32 +62,32 @@ async function pass(running: ScheduledSnapshots, minutes: number): Promise<void>
 const files = (): string[] => readdirSync(snapshots).sort();
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-schedule-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-schedule-'));
 });
-afterAll(() => rm(folder, { recursive: true }));
+afterAll(() => rm(dir, { recursive: true }));
 beforeEach(() => {
   clock = new SteppedClock(startMs);
-  snapshots = join(folder, 'snapshots');
+  snapshots = join(dir, 'snapshots');
   rmSync(snapshots, { recursive: true, force: true });
   failure = undefined;
   failures.length = 0;
   revision = 1;
-  tables = memoryTables();
+  tables = memoryBackend();
 });
 
 describe('scheduled snapshots', () => {
   it('are complete files named by time and revision, pruned to the retention count', async () => {
     const running = schedule();
-    await pass(running, 0);
+    await advance(running, 0);
     expect(files()).toEqual(['snapshot-20261122T101500.250Z-r2.db']);
-    await pass(running, 10);
-    await pass(running, 10);
+    await advance(running, 10);
+    await advance(running, 10);
     await running.stop();
     expect(files()).toEqual([
       'snapshot-20261122T102500.250Z-r3.db',
       'snapshot-20261122T103500.250Z-r4.db',
     ]);
-    const found = await statusOfBackup(join(snapshots, files()[1] ?? ''));
+    const found = await readBackupStatus(join(snapshots, files()[1] ?? ''));
     expect(found).toMatchObject({ revision: 4, totalKeys: 3 });
     expect(running.status()).toEqual({
       lastSuccessMs: startMs + 20 * minuteMs,
@@ -99,21 +99,21 @@ describe('scheduled snapshots', () => {
 
   it('keep older files after a failure, count it, and retry after a minute', async () => {
     const running = schedule(1);
-    await pass(running, 0);
+    await advance(running, 0);
     failure = new Error('ENOSPC');
-    await pass(running, 10);
+    await advance(running, 10);
     expect(running.status()).toMatchObject({ failures: 1, lastRevision: 2 });
     expect(failures).toEqual([failure]);
     expect(files()).toEqual(['snapshot-20261122T101500.250Z-r2.db']);
     failure = undefined;
-    await pass(running, 1);
+    await advance(running, 1);
     expect(files()).toEqual(['snapshot-20261122T102600.250Z-r3.db']);
     await running.stop();
   });
 
   it('resume from the existing files after a restart and delete partial ones', async () => {
     const first = schedule();
-    await pass(first, 0);
+    await advance(first, 0);
     await first.stop();
     const half = join(snapshots, 'snapshot-20261122T101700.250Z-r9.db.part');
     writeFileSync(half, 'half');
@@ -123,7 +123,7 @@ describe('scheduled snapshots', () => {
     expect(second.status()).toMatchObject({ lastSuccessMs: startMs, lastRevision: 2 });
     clock.advance(5 * minuteMs);
     expect(files()).toHaveLength(3);
-    await pass(second, 1);
+    await advance(second, 1);
     await second.stop();
     expect(existsSync(half)).toBe(false);
     expect(files()).toEqual([
@@ -147,7 +147,7 @@ describe('scheduled snapshots', () => {
   it('report the error when the directory cannot be created', async () => {
     writeFileSync(snapshots, 'a file');
     const running = schedule();
-    await pass(running, 0);
+    await advance(running, 0);
     expect(String(failures[0])).toMatch(/EEXIST|ENOTDIR/);
     await running.stop();
     rmSync(snapshots);

@@ -5,29 +5,29 @@ import { Applier } from '../../../store/consensus/applier.js';
 import { encodeBatch, encodeCommand } from '../../../store/consensus/command.js';
 import { ConfChanges } from '../../../store/consensus/conf-changes.js';
 import { Proposals } from '../../../store/consensus/proposals.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { deleteOp, putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from '../state/machines.js';
 import { ManualClock } from '../state/manual-clock.js';
 
 const limits = {
   maxRequestBytes: 1e6,
-  batchBytesMax: 1e6,
-  batchCommandsMax: 10,
-  pendingMax: 10,
-  pendingBytesMax: 1e6,
-  forwardsMax: 1,
+  maxBatchBytes: 1e6,
+  maxBatchCommands: 10,
+  maxPending: 10,
+  maxPendingBytes: 1e6,
+  maxInflightForwards: 1,
   timeoutMs: 1_000,
 };
 
 describe('a snapshot that supersedes queued entries', () => {
   it('still passes their membership changes to the Raft core', () => {
     const membership = { voters: [1n], learners: [] };
-    const machine = openMachine(memoryTables(), { sliceBudget: 100 });
+    const machine = openMachine(memoryBackend(), { sliceBudget: 100 });
     for (let i = 0; i < 50; i++) apply(machine, command(putOp(`k${i}`)));
     const first = machine.appliedIndex + 1;
     const changes: ConfChange[] = [];
-    const turns: (() => void)[] = [];
+    const deferred: (() => void)[] = [];
     const applier = new Applier(
       {
         machine,
@@ -40,8 +40,8 @@ describe('a snapshot that supersedes queued entries', () => {
           },
         },
         onMembers: () => undefined,
-        defer: (task) => turns.push(task),
-        driver: () => ({ applied: () => undefined, fail: () => undefined }),
+        defer: (task) => deferred.push(task),
+        driver: () => ({ onApplied: () => undefined, fail: () => undefined }),
       },
       { index: first - 1, membership },
     );
@@ -59,12 +59,12 @@ describe('a snapshot that supersedes queued entries', () => {
     applier.apply(entries.slice(0, 2));
     applier.apply(entries.slice(2));
     expect(changes).toEqual([]);
-    applier.overtaken();
+    applier.abortForSnapshot();
     expect(changes).toEqual(added);
     // The backend is being replaced, so nothing more is written to the old one.
-    for (const turn of turns.splice(0)) turn();
-    expect([turns, machine.appliedIndex]).toEqual([[], first - 1]);
-    applier.installed(first + 10, membership);
+    for (const task of deferred.splice(0)) task();
+    expect([deferred, machine.appliedIndex]).toEqual([[], first - 1]);
+    applier.onSnapshotInstalled(first + 10, membership);
     expect([changes.length, applier.appliedIndex]).toEqual([2, first + 10]);
   });
 });

@@ -14,7 +14,7 @@ afterEach(async () => {
   cluster = undefined;
 });
 
-const three = async (options: TestClusterOptions = {}): Promise<TestCluster> => {
+const startThree = async (options: TestClusterOptions = {}): Promise<TestCluster> => {
   cluster = new TestCluster([1n, 2n, 3n], options);
   await cluster.startAll();
   return cluster;
@@ -22,7 +22,7 @@ const three = async (options: TestClusterOptions = {}): Promise<TestCluster> => 
 
 describe('a three-member cluster', () => {
   it('elects one leader and replicates writes made through any member', async () => {
-    const c = await three();
+    const c = await startThree();
     const leader = await c.leader();
     const follower = await c.follower();
     await put(leader, 'a', 'through the leader');
@@ -38,7 +38,7 @@ describe('a three-member cluster', () => {
   });
 
   it('batches concurrent writes into shared entries, including on followers', async () => {
-    const c = await three();
+    const c = await startThree();
     const follower = await c.follower();
     const before = follower.replica.appliedIndex;
     await Promise.all(Array.from({ length: 500 }, (_, i) => put(follower, `k${i}`)));
@@ -47,7 +47,7 @@ describe('a three-member cluster', () => {
   });
 
   it('elects a new leader that has every acknowledged write when the leader dies', async () => {
-    const c = await three();
+    const c = await startThree();
     const first = await c.leader();
     for (let i = 0; i < 20; i++) await put(first, `k${i}`, `${i}`);
     await c.kill(first.id);
@@ -63,7 +63,7 @@ describe('a three-member cluster', () => {
   });
 
   it('acknowledges nothing without a quorum and completes pending writes once it returns', async () => {
-    const c = await three();
+    const c = await startThree();
     const leader = await c.leader();
     const others = [...c.members.keys()].filter((id) => id !== leader.id);
     for (const id of others) await c.kill(id);
@@ -86,7 +86,7 @@ describe('a three-member cluster', () => {
   });
 
   it('transfers leadership on request and on graceful shutdown', async () => {
-    const c = await three();
+    const c = await startThree();
     const first = await c.leader();
     const second = await c.follower();
     await first.replica.transferLeader(second.id);
@@ -102,7 +102,7 @@ describe('a three-member cluster', () => {
   });
 
   it('keeps its identity and membership on restart, whatever the start options', async () => {
-    const c = await three();
+    const c = await startThree();
     await put(await c.leader(), 'a');
     for (const id of [1n, 2n, 3n]) await c.kill(id);
     for (const id of [1n, 2n, 3n]) await c.start(id, 'join');
@@ -115,7 +115,7 @@ describe('a three-member cluster', () => {
 
 describe('membership changes', () => {
   it('add a learner by snapshot, promote it, and notify a removed member', async () => {
-    const c = await three();
+    const c = await startThree();
     await put(await c.leader(), 'before', 'x');
     const context = bytes('{"name":"four"}');
     await c.changeMembers({ type: 'add-learner', member: 4n, context });
@@ -127,14 +127,14 @@ describe('membership changes', () => {
     await c.caughtUp(4n);
     expect(fourth.replica.membership.voters).toEqual([1n, 2n, 3n, 4n]);
     const leader = await c.leader();
-    const gone = [...c.members.keys()].find((id) => id !== leader.id && id !== 4n)!;
-    await c.changeMembers({ type: 'remove', member: gone, context: bytes('') });
-    await c.get(gone).replica.removed;
+    const removedId = [...c.members.keys()].find((id) => id !== leader.id && id !== 4n)!;
+    await c.changeMembers({ type: 'remove', member: removedId, context: bytes('') });
+    await c.get(removedId).replica.removed;
     await put(fourth, 'after', 'y');
   });
 
   it('let a leader remove itself and step down', async () => {
-    const c = await three();
+    const c = await startThree();
     const leader = await c.leader();
     await c.changeMembers({ type: 'remove', member: leader.id, context: bytes('') });
     await leader.replica.removed;
@@ -144,7 +144,7 @@ describe('membership changes', () => {
   });
 
   it('are rejected on followers and while another is pending', async () => {
-    const c = await three();
+    const c = await startThree();
     const follower = await c.follower();
     const change = { type: 'add-learner', member: 4n, context: bytes('{}') } as const;
     await expect(follower.replica.proposeConfChange(change)).rejects.toMatchObject({
@@ -163,7 +163,7 @@ describe('membership changes', () => {
 describe('peer requests', () => {
   it('return replies and error codes, and let non-members request only the member list', async () => {
     const members = { type: 'members', clusterId: 0xc1n, members: [] } as const;
-    const c = await three({
+    const c = await startThree({
       answer: (id, request) => {
         if (request.type === 'lease-renew')
           return Promise.resolve({
@@ -177,16 +177,16 @@ describe('peer requests', () => {
       },
     });
     const { peers } = c.get(1n);
-    expect(await peers.ask(2n, { type: 'lease-renew', id: -5n }, 5_000)).toMatchObject({
+    expect(await peers.request(2n, { type: 'lease-renew', id: -5n }, 5_000)).toMatchObject({
       id: -5n,
       ttlSeconds: 2,
     });
-    await expect(peers.ask(9n, { type: 'members' }, 5_000)).rejects.toMatchObject({
+    await expect(peers.request(9n, { type: 'members' }, 5_000)).rejects.toMatchObject({
       code: 'timeout',
     });
     const url = c.get(2n).peers.urls[0]!;
-    expect(await peers.askUrl(url, { type: 'members' }, 5_000)).toEqual(members);
-    await expect(peers.askUrl(url, { type: 'lease-ids' }, 5_000)).rejects.toMatchObject({
+    expect(await peers.requestUrl(url, { type: 'members' }, 5_000)).toEqual(members);
+    await expect(peers.requestUrl(url, { type: 'lease-ids' }, 5_000)).rejects.toMatchObject({
       code: 'timeout',
     });
   });
@@ -194,7 +194,7 @@ describe('peer requests', () => {
 
 describe('a write whose outcome is unknown', () => {
   it('fails with a timeout error', async () => {
-    const c = await three({ limits: { timeoutBaseMs: 0 } });
+    const c = await startThree({ limits: { timeoutBaseMs: 0 } });
     const leader = await c.leader();
     for (const id of [1n, 2n, 3n]) if (id !== leader.id) await c.kill(id);
     await expect(leader.replica.propose(putCommand('lost', 'x'))).rejects.toMatchObject({

@@ -1,16 +1,16 @@
 // The backend commits in the background, so a commit can fail while no request is in flight.
 import { expect, it } from '@jest/globals';
-import { memoryTablesHome } from '../../../store/consensus/backend-storage.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackendStorage } from '../../../store/consensus/backend-storage.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { put, TestCluster } from './test-cluster.js';
 
 it('a failed background commit is fatal even if no further write arrives', async () => {
-  const tables = memoryTables();
+  const tables = memoryBackend();
   const disk = { isFull: false };
   const commit = tables.commit.bind(tables);
   tables.commit = (writes) =>
     disk.isFull ? Promise.reject(new Error('no space')) : commit(writes);
-  const cluster = new TestCluster([1n], { homeOf: () => memoryTablesHome(tables) });
+  const cluster = new TestCluster([1n], { createStorage: () => memoryBackendStorage(tables) });
   try {
     await cluster.startAll();
     const leader = await cluster.leader();

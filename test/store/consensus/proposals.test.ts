@@ -6,11 +6,11 @@ import { ManualClock } from '../state/manual-clock.js';
 
 const limits = {
   maxRequestBytes: 1_000_000,
-  batchBytesMax: 1_000_000,
-  batchCommandsMax: 100,
-  pendingMax: 100,
-  pendingBytesMax: 250_000,
-  forwardsMax: 1,
+  maxBatchBytes: 1_000_000,
+  maxBatchCommands: 100,
+  maxPending: 100,
+  maxPendingBytes: 250_000,
+  maxInflightForwards: 1,
   timeoutMs: 1_000,
 };
 const big = command(putOp('k', 'v'.repeat(100_000)));

@@ -1,21 +1,21 @@
 // WAL batches are saved one at a time, so that the core sees them complete in the order issued.
 import { expect, it } from '@jest/globals';
-import type { LogDisk, LogFile } from '../../../store/consensus/wal/disk.js';
+import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.js';
 import { put, TestCluster } from './test-cluster.js';
 
-const syncTurns = 5;
+const syncIterations = 5;
 
 /** Delays each fsync by several event-loop iterations and records the peak concurrency. */
 class SlowDisks {
-  atOnce = 0;
+  maxConcurrent = 0;
 
-  of(disk: LogDisk): LogDisk {
+  of(disk: WalDisk): WalDisk {
     let running = 0;
-    const slow = (file: LogFile): LogFile => {
+    const slow = (file: WalFile): WalFile => {
       const sync = file.sync.bind(file);
       file.sync = async () => {
-        this.atOnce = Math.max(this.atOnce, ++running);
-        for (let turn = 0; turn < syncTurns; turn++) await new Promise(setImmediate);
+        this.maxConcurrent = Math.max(this.maxConcurrent, ++running);
+        for (let turn = 0; turn < syncIterations; turn++) await new Promise(setImmediate);
         await sync();
         running--;
       };
@@ -31,7 +31,7 @@ class SlowDisks {
 
 it('saves one batch at a time, even if a write is proposed while a Ready is being processed', async () => {
   const disks = new SlowDisks();
-  const cluster = new TestCluster([1n, 2n, 3n], { diskOf: (disk) => disks.of(disk) });
+  const cluster = new TestCluster([1n, 2n, 3n], { wrapDisk: (disk) => disks.of(disk) });
   try {
     await cluster.startAll();
     const leader = await cluster.leader();
@@ -45,7 +45,7 @@ it('saves one batch at a time, even if a write is proposed while a Ready is bein
     };
     await cluster.until(() => writes.length === 20);
     await Promise.all(writes);
-    expect([disks.atOnce, leader.fatal]).toEqual([1, []]);
+    expect([disks.maxConcurrent, leader.fatal]).toEqual([1, []]);
   } finally {
     await cluster.stop();
   }

@@ -2,11 +2,14 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { WatchBatch } from '../../../store/kv.js';
-import { lmdbTablesHome } from '../../../store/consensus/lmdb-backend-storage.js';
+import { lmdbBackendStorage } from '../../../store/consensus/lmdb-backend-storage.js';
 import { SnapshotReceiver } from '../../../store/consensus/snapshot/receiver.js';
-import { snapshotChunks, snapshotRows } from '../../../store/consensus/snapshot/stream.js';
-import { memoryTablesHome, type TablesHome } from '../../../store/consensus/backend-storage.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { snapshotChunks, decodeSnapshotChunks } from '../../../store/consensus/snapshot/stream.js';
+import {
+  memoryBackendStorage,
+  type BackendStorage,
+} from '../../../store/consensus/backend-storage.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from '../state/machines.js';
 import { bytes, put, read, TestCluster, type TestMember } from './test-cluster.js';
@@ -114,37 +117,37 @@ describe('a member that fell behind', () => {
 
 describe('a snapshot that the member does not need', () => {
   it("is not read, but is passed to the core so that the leader learns the member's index", async () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     for (let i = 0; i < 5; i++) apply(machine, command(putOp('k')));
-    const home = memoryTablesHome();
+    const storage = memoryBackendStorage();
     let isWoken = false;
     const wake = (): void => {
       isWoken = true;
     };
-    const receiver = new SnapshotReceiver(home, machine, wake);
+    const receiver = new SnapshotReceiver(storage, machine, wake);
     const snapshot = { index: 1, term: 1, membership: { voters: [1n, 2n], learners: [] } };
     const message = { type: 'snapshot', from: 2n, to: 1n, term: 1, snapshot } as const;
-    const received = receiver.receive(message, snapshotChunks(memoryTables().view(), 1_000));
+    const received = receiver.receive(message, snapshotChunks(memoryBackend().view(), 1_000));
     const arrival = receiver.take();
     expect([isWoken, arrival?.message]).toEqual([true, message]);
-    receiver.refuse(arrival!);
+    receiver.reject(arrival!);
     await expect(received).rejects.toThrow('not needed');
   });
 });
 
 describe('a crash while a snapshot is installed', () => {
   /** Wraps backend storage so that it crashes before or after one of its steps. */
-  const dyingHome = (
-    home: TablesHome,
-    { step, after, died }: { step: keyof TablesHome; after: boolean; died: () => void },
-  ): TablesHome => {
+  const crashingStorage = (
+    storage: BackendStorage,
+    { step, after, died }: { step: keyof BackendStorage; after: boolean; died: () => void },
+  ): BackendStorage => {
     let isDead = false;
     const die = (): Error => {
       isDead = true;
       died();
       return new Error('dies');
     };
-    const run = <T>(name: keyof TablesHome, work: () => Promise<T>): Promise<T> => {
+    const run = <T>(name: keyof BackendStorage, work: () => Promise<T>): Promise<T> => {
       if (isDead) return Promise.reject(new Error('dead'));
       if (name !== step) return work();
       if (!after) return Promise.reject(die());
@@ -153,12 +156,12 @@ describe('a crash while a snapshot is installed', () => {
       });
     };
     return {
-      open: () => home.open(),
-      sealedIndex: () => home.sealedIndex(),
-      stage: () => run('stage', () => home.stage()),
-      seal: (index) => run('seal', () => home.seal(index)),
-      adopt: () => run('adopt', () => home.adopt()),
-      discard: () => (isDead ? Promise.resolve() : home.discard()),
+      open: () => storage.open(),
+      sealedIndex: () => storage.sealedIndex(),
+      stage: () => run('stage', () => storage.stage()),
+      seal: (index) => run('seal', () => storage.seal(index)),
+      adopt: () => run('adopt', () => storage.adopt()),
+      discard: () => (isDead ? Promise.resolve() : storage.discard()),
     };
   };
   const points = [
@@ -177,10 +180,10 @@ describe('a crash while a snapshot is installed', () => {
     };
     cluster = new TestCluster([1n, 2n, 3n], {
       limits: shortLog,
-      homeOf: (folder, id) =>
+      createStorage: (dir, id) =>
         id === dying
-          ? dyingHome(lmdbTablesHome(folder), { step, after, died })
-          : lmdbTablesHome(folder),
+          ? crashingStorage(lmdbBackendStorage(dir), { step, after, died })
+          : lmdbBackendStorage(dir),
     });
     const c = cluster;
     await c.startAll();
@@ -190,7 +193,7 @@ describe('a crash while a snapshot is installed', () => {
     await writePast(c, 30);
     dying = id;
     const doomed = await c.start(id);
-    const snap = join(doomed.folder, 'snap');
+    const snap = join(doomed.dir, 'snap');
     await c.until(() => isDead && (step !== 'adopt' || doomed.fatal.length > 0));
     await c.kill(id);
     dying = undefined;
@@ -206,7 +209,7 @@ describe('a crash while a snapshot is installed', () => {
 
 describe('the snapshot stream', () => {
   const chunksOf = async (): Promise<Uint8Array[]> => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     await tables.commit([
       { table: 'key', key: bytes('a'), value: bytes('1'.repeat(100)) },
       { table: 'key', key: bytes('b'), value: bytes('2'.repeat(100)) },
@@ -222,7 +225,7 @@ describe('the snapshot stream', () => {
     const stream = async function* (): AsyncGenerator<Uint8Array> {
       yield* chunks;
     };
-    for await (const page of snapshotRows(stream()))
+    for await (const page of decodeSnapshotChunks(stream()))
       for (const { table, key } of page) rows.push(`${table} ${Buffer.from(key).toString()}`);
     return rows;
   };

@@ -5,34 +5,34 @@ import { join } from 'node:path';
 import { systemClock } from '../../../runtime/clock.js';
 import type { Command, CommandResult } from '../../../store/state/command.js';
 import type { ConfChange } from '../../../store/consensus/raft/message.js';
-import { lmdbTablesHome } from '../../../store/consensus/lmdb-backend-storage.js';
+import { lmdbBackendStorage } from '../../../store/consensus/lmdb-backend-storage.js';
 import type { ReplicaLimits } from '../../../store/consensus/limits.js';
 import { openReplica } from '../../../store/consensus/open-replica.js';
-import type { ReplicaParts } from '../../../store/consensus/replica-deps.js';
+import type { ReplicaDeps } from '../../../store/consensus/replica-deps.js';
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import type { PeerReply, PeerRequest } from '../../../store/consensus/peer-request.js';
 import type { Replica } from '../../../store/consensus/replica.js';
 import type { MemberInfo } from '../../../store/member-api.js';
-import { memberRow } from '../../../store/state/members.js';
-import type { TableWrite } from '../../../store/backend/backend.js';
-import type { TablesHome } from '../../../store/consensus/backend-storage.js';
+import { memberWrite } from '../../../store/state/members.js';
+import type { BackendWrite } from '../../../store/backend/backend.js';
+import type { BackendStorage } from '../../../store/consensus/backend-storage.js';
 import type { Transport } from '../../../store/consensus/transport.js';
-import { nodeDisk, type LogDisk } from '../../../store/consensus/wal/disk.js';
+import { nodeDisk, type WalDisk } from '../../../store/consensus/wal/disk.js';
 
 export interface TestMember {
   readonly id: bigint;
   readonly replica: Replica;
   readonly peers: Peers;
   readonly network: { isCut: boolean };
-  readonly folder: string;
+  readonly dir: string;
   /** The errors passed to `fatal`. */
   readonly fatal: unknown[];
 }
 
 export interface TestClusterOptions {
   readonly limits?: Partial<ReplicaLimits>;
-  readonly homeOf?: (folder: string, id: bigint) => TablesHome;
-  readonly diskOf?: (disk: LogDisk) => LogDisk;
+  readonly createStorage?: (dir: string, id: bigint) => BackendStorage;
+  readonly wrapDisk?: (disk: WalDisk) => WalDisk;
   readonly answer?: (id: bigint, request: PeerRequest) => Promise<PeerReply>;
 }
 
@@ -55,16 +55,16 @@ export class TestCluster {
 
   /** Starts a member, or restarts it if its data directory exists. */
   async start(id: bigint, how: 'found' | 'join' = 'found'): Promise<TestMember> {
-    const folder = join(this.root, id.toString());
+    const dir = join(this.root, id.toString());
     const peers = new Peers({ listenUrls: ['http://127.0.0.1:0'], clock: systemClock });
     const network = { isCut: false };
     const fatal: unknown[] = [];
-    const snap = join(folder, 'snap');
-    const disk = nodeDisk(join(folder, 'wal'));
-    const parts: ReplicaParts = {
-      disk: this.#options.diskOf?.(disk) ?? disk,
-      tables: this.#options.homeOf?.(snap, id) ?? lmdbTablesHome(snap),
-      transport: this.#placed(cuttable(peers, network)),
+    const snap = join(dir, 'snap');
+    const disk = nodeDisk(join(dir, 'wal'));
+    const deps: ReplicaDeps = {
+      disk: this.#options.wrapDisk?.(disk) ?? disk,
+      tables: this.#options.createStorage?.(snap, id) ?? lmdbBackendStorage(snap),
+      transport: this.#withActualUrls(cuttable(peers, network)),
       clock: systemClock,
       random: Math.random, // eslint-disable-line no-restricted-syntax -- the composition of a test
       defer: setImmediate,
@@ -72,7 +72,7 @@ export class TestCluster {
     };
     const identity = { clusterId, memberId: id };
     const replica = await openReplica(
-      parts,
+      deps,
       {
         heartbeatMs: 30,
         electionMs: 300,
@@ -84,11 +84,11 @@ export class TestCluster {
         ? { type: 'join', identity }
         : { type: 'found', identity, voters: this.#voters, rows: this.#voters.map(rowOf) },
     );
-    if (how === 'join') replica.introduce([...this.members.keys()].map(infoOf));
+    if (how === 'join') replica.setSeedMembers([...this.members.keys()].map(infoOf));
     await replica.start(
       (request) => this.#options.answer?.(id, request) ?? Promise.resolve({ type: 'none' }),
     );
-    const member = { id, replica, peers, network, folder, fatal };
+    const member = { id, replica, peers, network, dir, fatal };
     this.members.set(id, member);
     this.#refresh();
     return member;
@@ -155,7 +155,7 @@ export class TestCluster {
   }
 
   /** Supplies the running members' actual URLs, since ports are known only after they listen. */
-  #placed(inner: Transport): Transport {
+  #withActualUrls(inner: Transport): Transport {
     return {
       ...inner,
       start: (self, handlers) => inner.start(self, handlers),
@@ -178,7 +178,7 @@ const infoOf = (id: bigint): MemberInfo => ({
   isLearner: false,
 });
 
-const rowOf = (id: bigint): TableWrite => memberRow(infoOf(id));
+const rowOf = (id: bigint): BackendWrite => memberWrite(infoOf(id));
 
 /** Wraps a transport so that the test can disconnect it. */
 function cuttable(inner: Transport, network: { readonly isCut: boolean }): Transport {
@@ -202,11 +202,11 @@ function cuttable(inner: Transport, network: { readonly isCut: boolean }): Trans
     },
     forward: (leader, payload, term) =>
       network.isCut ? Promise.resolve('not-sent') : inner.forward(leader, payload, term),
-    keepsTerm: (member) => inner.keepsTerm(member),
+    supportsTermCheck: (member) => inner.supportsTermCheck(member),
     sendSnapshot: (message, chunks) =>
       network.isCut ? cut() : inner.sendSnapshot(message, chunks),
-    ask: (member, request, timeoutMs) => inner.ask(member, request, timeoutMs),
-    askUrl: (url, request, timeoutMs) => inner.askUrl(url, request, timeoutMs),
+    request: (member, request, timeoutMs) => inner.request(member, request, timeoutMs),
+    requestUrl: (url, request, timeoutMs) => inner.requestUrl(url, request, timeoutMs),
     activeSince: (member) => (network.isCut ? undefined : inner.activeSince(member)),
     stop: () => inner.stop(),
   };

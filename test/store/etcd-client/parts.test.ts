@@ -3,11 +3,11 @@ import { expect, it, describe } from '@jest/globals';
 import { status } from '@grpc/grpc-js';
 import type { WatchEvent } from '../../../store/index.js';
 import { BatchQueue } from '../../../store/etcd-client/batch-queue.js';
-import { CompactRevision } from '../../../store/etcd-client/compact-revision.js';
+import { CompactRevisionFinder } from '../../../store/etcd-client/compact-revision.js';
 import { parseEndpoint } from '../../../store/etcd-client/endpoint.js';
-import { codeOfText, failureOf } from '../../../store/etcd-client/error-mapping.js';
+import { errorCodeFromMessage, classifyFailure } from '../../../store/etcd-client/error-mapping.js';
 import { RevisionSplitter } from '../../../store/etcd-client/revision-splitter.js';
-import { answersProgress } from '../../../store/etcd-client/server-version.js';
+import { supportsReliableProgress } from '../../../store/etcd-client/server-version.js';
 
 const event = (modRevision: number, name = 'a'): WatchEvent => ({
   type: 'put',
@@ -56,23 +56,28 @@ it.each([
   ['3.3.27', false],
   ['', false],
 ])('reports whether etcd %s has reliable progress responses: %s', (version, isTrusted) => {
-  expect(answersProgress(version)).toBe(isTrusted);
+  expect(supportsReliableProgress(version)).toBe(isTrusted);
 });
 
 describe('gRPC error mapping', () => {
   it('identifies an error by its message, regardless of the status code', () => {
-    const { error } = failureOf({ code: status.UNKNOWN, details: 'etcdserver: too many requests' });
+    const { error } = classifyFailure({
+      code: status.UNKNOWN,
+      details: 'etcdserver: too many requests',
+    });
     expect(error.code).toBe('too-many-requests');
     expect(
-      codeOfText('rpc error: code = PermissionDenied desc = etcdserver: permission denied'),
+      errorCodeFromMessage(
+        'rpc error: code = PermissionDenied desc = etcdserver: permission denied',
+      ),
     ).toBe('permission-denied');
   });
 
   it('treats a call that was never sent as not applied', () => {
     const details = 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1';
-    expect(failureOf({ code: status.UNAVAILABLE, details })).toMatchObject({
+    expect(classifyFailure({ code: status.UNAVAILABLE, details })).toMatchObject({
       mayHaveRun: false,
-      isPassing: true,
+      isTransient: true,
       error: { code: 'stopped' },
     });
   });
@@ -87,7 +92,10 @@ describe('gRPC error mapping', () => {
     [status.INTERNAL, 'Received RST_STREAM with code 2'],
     [status.CANCELLED, 'context canceled'],
   ])('treats the outcome as unknown: %s %s', (code, details) => {
-    expect(failureOf({ code, details })).toMatchObject({ mayHaveRun: true, isPassing: true });
+    expect(classifyFailure({ code, details })).toMatchObject({
+      mayHaveRun: true,
+      isTransient: true,
+    });
   });
 
   it('does not retry size, permission or unknown-method errors', () => {
@@ -97,8 +105,8 @@ describe('gRPC error mapping', () => {
       [status.PERMISSION_DENIED, 'nope', 'permission-denied'],
       [status.UNIMPLEMENTED, 'unknown method X', 'not-capable'],
     ] as const) {
-      expect(failureOf({ code, details })).toMatchObject({
-        isPassing: false,
+      expect(classifyFailure({ code, details })).toMatchObject({
+        isTransient: false,
         mayHaveRun: false,
         error: { code: expected },
       });
@@ -107,7 +115,7 @@ describe('gRPC error mapping', () => {
 });
 
 describe('compaction revision search', () => {
-  const search = async (found: CompactRevision, compacted: number, current: number) => {
+  const search = async (found: CompactRevisionFinder, compacted: number, current: number) => {
     let asked = 0;
     const revision = await found.find(current, (at) => {
       asked += 1;
@@ -117,7 +125,7 @@ describe('compaction revision search', () => {
   };
 
   it('finds the revision by binary search, and needs one read while it is unchanged', async () => {
-    const found = new CompactRevision();
+    const found = new CompactRevisionFinder();
     expect(await search(found, 0, 1_000_000)).toEqual({ revision: 0, asked: 1 });
     expect((await search(found, 345_678, 1_000_000)).revision).toBe(345_678);
     expect(await search(found, 345_678, 1_000_010)).toEqual({ revision: 345_678, asked: 1 });
@@ -126,7 +134,7 @@ describe('compaction revision search', () => {
   });
 
   it('makes no reads on an empty store', async () => {
-    expect(await search(new CompactRevision(), 0, 1)).toEqual({ revision: 0, asked: 0 });
+    expect(await search(new CompactRevisionFinder(), 0, 1)).toEqual({ revision: 0, asked: 0 });
   });
 });
 

@@ -28,17 +28,17 @@ describe('calls during auth changes', () => {
     const { auth } = running.member;
     const enabled = auth.enable();
     const puts = Array.from({ length: 20 }, () => client.call('etcdserverpb.KV/Put', { key }));
-    const answers = await Promise.all(puts);
+    const outcomes = await Promise.all(puts);
     await enabled;
     const late = await client.call('etcdserverpb.KV/Put', { key });
     expect(late.failure).toEqual({ code: 3, details: 'etcdserver: user name is empty' });
-    for (const answer of answers) expect([undefined, 3]).toContain(answer.failure?.code);
+    for (const outcome of outcomes) expect([undefined, 3]).toContain(outcome.failure?.code);
   });
 
   it('are retried if the token is still valid', async () => {
     const { auth } = running.member;
     const login = { name: 'alice', password: 'password' };
-    const { token } = await client.ask('etcdserverpb.Auth/Authenticate', login);
+    const { token } = await client.request('etcdserverpb.Auth/Authenticate', login);
     for (let round = 0; round < 20; round++) {
       const [, put, range] = await Promise.all([
         auth.addRole(`more ${round}`, root),

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import Long from 'long';
 import protobuf from 'protobufjs';
 import { messageType, methodType, untypedMessage } from '../../../store/etcd-server/codec.js';
-import { encodeLong } from '../../../store/etcd-server/chunked-encoder.js';
-import { schema, type FieldRow } from '../../../store/etcd-server/schema.js';
+import { encodeChunked } from '../../../store/etcd-server/chunked-encoder.js';
+import { schema, type ProtoFieldDescriptor } from '../../../store/etcd-server/schema.js';
 
 const file = new URL('../../../../schemas/etcd/rpc.json', import.meta.url);
 const root = protobuf.Root.fromJSON(
@@ -17,7 +17,7 @@ const root = protobuf.Root.fromJSON(
 type Struct = Record<string, unknown>;
 
 /** Generates non-zero values only, because protobufjs encodes every field that is set. */
-function valueOf(field: FieldRow, depth: number): fc.Arbitrary<unknown> {
+function valueOf(field: ProtoFieldDescriptor, depth: number): fc.Arbitrary<unknown> {
   const one = ((): fc.Arbitrary<unknown> => {
     switch (field.kind) {
       case 'message':
@@ -204,6 +204,6 @@ describe('chunked encoding', () => {
     const inner = { succeeded: true, responses: [{ response_range: { header, kvs, more: true } }] };
     const type = messageType('etcdserverpb.TxnResponse');
     const message = { header, responses: [{ response_put: {} }, { response_txn: inner }] };
-    expect(type.encode(message).equals(await encodeLong(type.name, message))).toBe(true);
+    expect(type.encode(message).equals(await encodeChunked(type.name, message))).toBe(true);
   });
 });

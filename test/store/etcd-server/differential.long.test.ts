@@ -1,7 +1,7 @@
 // Sends the same random requests to a real etcd and to frontdesk. The responses must be equal
 // except for the cluster and member IDs. A failure prints the preceding requests.
 import { expect, it } from '@jest/globals';
-import type { Partially } from '../../../store/etcd-server/codec.js';
+import type { PartialMessage } from '../../../store/etcd-server/codec.js';
 import type { Methods, RequestOp, WatchResponse } from '../../../store/etcd-server/messages.js';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess } from '../../support/etcd-process.js';
@@ -88,7 +88,7 @@ class Requests {
     return Math.floor(this.revision * (this.#random() * 1.1)) - 1;
   }
 
-  #put(): Partially<Methods['etcdserverpb.KV/Put'][0]> {
+  #put(): PartialMessage<Methods['etcdserverpb.KV/Put'][0]> {
     const ignoreValue = this.#chance(0.1);
     const ignoreLease = this.#chance(0.1);
     return {
@@ -104,13 +104,13 @@ class Requests {
   /**
    * Avoids a put with two errors, because etcd reports a different one outside a txn than inside.
    */
-  #plainPut(): Partially<Methods['etcdserverpb.KV/Put'][0]> {
+  #plainPut(): PartialMessage<Methods['etcdserverpb.KV/Put'][0]> {
     const put = this.#put();
     const keeps = (put.ignore_value ?? false) || (put.ignore_lease ?? false);
     return keeps && !put.ignore_lease ? { ...put, lease: 0n } : put;
   }
 
-  #range(): Partially<Methods['etcdserverpb.KV/Range'][0]> {
+  #range(): PartialMessage<Methods['etcdserverpb.KV/Range'][0]> {
     const bound = (): number => (this.#chance(0.15) ? this.#revision() : 0);
     return {
       key: this.#chance(0.2) ? Buffer.from([0]) : this.#key(),
@@ -129,19 +129,19 @@ class Requests {
     };
   }
 
-  #delete(): Partially<Methods['etcdserverpb.KV/DeleteRange'][0]> {
+  #delete(): PartialMessage<Methods['etcdserverpb.KV/DeleteRange'][0]> {
     return { key: this.#key(), range_end: this.#end(), prev_kv: this.#chance(0.5) };
   }
 
   /**
    * Avoids open-ended deletes. etcd's duplicate check reads `\0` as a key and misses the overlap.
    */
-  #boundedDelete(): Partially<Methods['etcdserverpb.KV/DeleteRange'][0]> {
+  #boundedDelete(): PartialMessage<Methods['etcdserverpb.KV/DeleteRange'][0]> {
     const request = this.#delete();
     return request.range_end?.[0] === 0 ? { ...request, range_end: Buffer.alloc(0) } : request;
   }
 
-  #txn(depth: number): Partially<Methods['etcdserverpb.KV/Txn'][0]> {
+  #txn(depth: number): PartialMessage<Methods['etcdserverpb.KV/Txn'][0]> {
     const many = (most: number): null[] =>
       new Array<null>(Math.floor(this.#random() * (most + 1))).fill(null);
     return {
@@ -151,7 +151,7 @@ class Requests {
     };
   }
 
-  #compare(): Partially<Methods['etcdserverpb.KV/Txn'][0]['compare'][number]> {
+  #compare(): PartialMessage<Methods['etcdserverpb.KV/Txn'][0]['compare'][number]> {
     const target = this.#pick([0, 1, 2, 3, 4]);
     const number = this.#pick([0, 0, 1, this.#revision()]);
     const unions = [
@@ -170,7 +170,7 @@ class Requests {
     };
   }
 
-  #op(depth: number): Partially<RequestOp> {
+  #op(depth: number): PartialMessage<RequestOp> {
     const roll = this.#random();
     if (roll < 0.4) return { request_put: this.#put() };
     if (roll < 0.7) return { request_range: this.#range() };
@@ -256,15 +256,15 @@ describeWithEtcd('a real etcd and frontdesk', () => {
       await withBoth(async (etcd, ours) => {
         await play(seed, 500, etcd, ours);
         const all = { key: Uint8Array.of(0), range_end: Uint8Array.of(0) };
-        const { header } = await etcd.ask('etcdserverpb.KV/Put', { key: Buffer.from('last') });
-        await ours.ask('etcdserverpb.KV/Put', { key: Buffer.from('last') });
-        const { compact_revision } = await etcd.ask('etcdserverpb.Maintenance/HashKV', {});
+        const { header } = await etcd.request('etcdserverpb.KV/Put', { key: Buffer.from('last') });
+        await ours.request('etcdserverpb.KV/Put', { key: Buffer.from('last') });
+        const { compact_revision } = await etcd.request('etcdserverpb.Maintenance/HashKV', {});
         // etcd keeps a delete at the compaction revision only from 3.4.34 on.
         const from = Math.max(1, compact_revision + 1);
         const now = header?.revision ?? 0;
         expect(await history(ours, from, now)).toEqual(await history(etcd, from, now));
-        expect(plain(await ours.ask('etcdserverpb.KV/Range', all))).toEqual(
-          plain(await etcd.ask('etcdserverpb.KV/Range', all)),
+        expect(plain(await ours.request('etcdserverpb.KV/Range', all))).toEqual(
+          plain(await etcd.request('etcdserverpb.KV/Range', all)),
         );
       });
     },

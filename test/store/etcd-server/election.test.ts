@@ -18,17 +18,17 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 const text = (data: Uint8Array | undefined): string => Buffer.from(data ?? []).toString();
 
 async function lease(): Promise<bigint> {
-  return (await client.ask('etcdserverpb.Lease/LeaseGrant', { TTL: 60 })).ID;
+  return (await client.request('etcdserverpb.Lease/LeaseGrant', { TTL: 60 })).ID;
 }
 
 async function campaign(name: string, value: string) {
   const request = { name: bytes(name), lease: await lease(), value: bytes(value) };
-  const { leader } = await client.ask('v3electionpb.Election/Campaign', request);
+  const { leader } = await client.request('v3electionpb.Election/Campaign', request);
   return leader!;
 }
 
 const valueOf = async (name: string): Promise<string> => {
-  const { kv } = await client.ask('v3electionpb.Election/Leader', { name: bytes(name) });
+  const { kv } = await client.request('v3electionpb.Election/Leader', { name: bytes(name) });
   return text(kv?.value);
 };
 
@@ -38,18 +38,18 @@ describe('Election service', () => {
     expect(text(first.key)).toBe(`e/${first.lease.toString(16)}`);
     expect(await valueOf('e')).toBe('one');
     const second = campaign('e', 'two');
-    await client.ask('v3electionpb.Election/Proclaim', { leader: first, value: bytes('uno') });
+    await client.request('v3electionpb.Election/Proclaim', { leader: first, value: bytes('uno') });
     expect(await valueOf('e')).toBe('uno');
-    await client.ask('v3electionpb.Election/Resign', { leader: first });
+    await client.request('v3electionpb.Election/Resign', { leader: first });
     const leader = await second;
     expect(await valueOf('e')).toBe('two');
     const late = { leader: first, value: bytes('late') };
     const { failure } = await client.call('v3electionpb.Election/Proclaim', late);
     expect(failure).toEqual({ code: 2, details: 'election: not leader' });
     // A second resign succeeds and does not affect the next leader.
-    await client.ask('v3electionpb.Election/Resign', { leader: first });
+    await client.request('v3electionpb.Election/Resign', { leader: first });
     expect(await valueOf('e')).toBe('two');
-    await client.ask('v3electionpb.Election/Resign', { leader });
+    await client.request('v3electionpb.Election/Resign', { leader });
   });
 
   it('reports no leader before the first campaign', async () => {
@@ -68,9 +68,9 @@ describe('Election service', () => {
     const request = { name: bytes('w'), lease: ID, value: bytes('two') };
     const waiting = client.call('v3electionpb.Election/Campaign', request);
     const range = { key: bytes('w/'), range_end: bytes('w0') };
-    while ((await client.ask('etcdserverpb.KV/Range', range)).kvs.length < 2);
-    await client.ask('etcdserverpb.Lease/LeaseRevoke', { ID });
-    await client.ask('v3electionpb.Election/Resign', { leader: first });
+    while ((await client.request('etcdserverpb.KV/Range', range)).kvs.length < 2);
+    await client.request('etcdserverpb.Lease/LeaseRevoke', { ID });
+    await client.request('v3electionpb.Election/Resign', { leader: first });
     expect((await waiting).failure).toEqual({ code: 2, details: 'election: not leader' });
   });
 
@@ -78,9 +78,9 @@ describe('Election service', () => {
     const leader = await campaign('p', 'one');
     const { lease: ID, ...withoutLease } = leader;
     const proclaimed = { leader: withoutLease, value: bytes('uno') };
-    await client.ask('v3electionpb.Election/Proclaim', proclaimed);
+    await client.request('v3electionpb.Election/Proclaim', proclaimed);
     expect(await valueOf('p')).toBe('uno');
-    await client.ask('etcdserverpb.Lease/LeaseRevoke', { ID });
+    await client.request('etcdserverpb.Lease/LeaseRevoke', { ID });
     const { failure } = await client.call('v3electionpb.Election/Leader', { name: bytes('p') });
     expect(failure).toEqual({ code: 2, details: 'election: no leader' });
   });
@@ -88,8 +88,8 @@ describe('Election service', () => {
   it('updates the value when the leader campaigns again', async () => {
     const ID = await lease();
     const request = { name: bytes('again'), lease: ID };
-    await client.ask('v3electionpb.Election/Campaign', { ...request, value: bytes('a') });
-    await client.ask('v3electionpb.Election/Campaign', { ...request, value: bytes('b') });
+    await client.request('v3electionpb.Election/Campaign', { ...request, value: bytes('a') });
+    await client.request('v3electionpb.Election/Campaign', { ...request, value: bytes('b') });
     expect(await valueOf('again')).toBe('b');
   });
 
@@ -99,10 +99,10 @@ describe('Election service', () => {
     stream.halfClose();
     const first = await campaign('o', 'one');
     expect(text((await stream.next())?.kv?.value)).toBe('one');
-    await client.ask('v3electionpb.Election/Proclaim', { leader: first, value: bytes('uno') });
+    await client.request('v3electionpb.Election/Proclaim', { leader: first, value: bytes('uno') });
     expect(text((await stream.next())?.kv?.value)).toBe('uno');
     const second = campaign('o', 'two');
-    await client.ask('etcdserverpb.Lease/LeaseRevoke', { ID: first.lease });
+    await client.request('etcdserverpb.Lease/LeaseRevoke', { ID: first.lease });
     await second;
     expect(text((await stream.next())?.kv?.value)).toBe('two');
     await stream.cancel();

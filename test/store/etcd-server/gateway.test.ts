@@ -118,10 +118,10 @@ describe('the JSON gateway', () => {
     ['/v3/nothing', {}, 404, 5, 'Not Found'],
     ['/v3/__proto__', {}, 404, 5, 'Not Found'],
   ])('rejects %s %j', async (path, body, status, code, text) => {
-    const answer = await post(url, path, body);
-    expect(answer).toMatchObject({ status, body: { code } });
-    expect(answer.body['error']).toContain(text);
-    expect(answer.body['message']).toBe(answer.body['error']);
+    const reply = await post(url, path, body);
+    expect(reply).toMatchObject({ status, body: { code } });
+    expect(reply.body['error']).toContain(text);
+    expect(reply.body['message']).toBe(reply.body['error']);
   });
 
   it('accepts only POST', async () => {
@@ -134,8 +134,8 @@ describe('the JSON gateway', () => {
 
   it('has a path for every method, and a method for every path', () => {
     const served = running.api.served.map(({ method }) => method.path.slice(1));
-    const wanted = served.filter((path) => !path.startsWith('grpc.health.'));
-    expect([...new Set(Object.values(gatewayPaths))].sort()).toEqual(wanted.sort());
+    const expected = served.filter((path) => !path.startsWith('grpc.health.'));
+    expect([...new Set(Object.values(gatewayPaths))].sort()).toEqual(expected.sort());
   });
 
   it('rejects an oversized body', async () => {
@@ -200,28 +200,29 @@ describe('gateway streaming and authentication', () => {
   it('authenticates the caller by token', async () => {
     const own = await runApi();
     try {
-      const ask = (path: string, body: unknown, token?: string) =>
+      const callGateway = (path: string, body: unknown, token?: string) =>
         post(own.url, path, body, token === undefined ? {} : { authorization: token });
-      for (const name of ['root', 'u']) await ask('/v3/auth/user/add', { name, password: 'p' });
-      await ask('/v3/auth/user/grant', { user: 'root', role: 'root' });
-      await ask('/v3/auth/role/add', { name: 'r' });
-      await ask('/v3/auth/role/grant', { name: 'r', perm: { permType: 'READWRITE', key } });
-      await ask('/v3/auth/user/grant', { user: 'u', role: 'r' });
-      await ask('/v3/auth/enable', {});
+      for (const name of ['root', 'u'])
+        await callGateway('/v3/auth/user/add', { name, password: 'p' });
+      await callGateway('/v3/auth/user/grant', { user: 'root', role: 'root' });
+      await callGateway('/v3/auth/role/add', { name: 'r' });
+      await callGateway('/v3/auth/role/grant', { name: 'r', perm: { permType: 'READWRITE', key } });
+      await callGateway('/v3/auth/user/grant', { user: 'u', role: 'r' });
+      await callGateway('/v3/auth/enable', {});
       const put = { key, value: base64('1') };
-      expect(await ask('/v3/kv/put', put)).toMatchObject({
+      expect(await callGateway('/v3/kv/put', put)).toMatchObject({
         status: 400,
         body: { error: 'etcdserver: user name is empty' },
       });
-      const wrong = await ask('/v3/auth/authenticate', { name: 'u', password: 'q' });
+      const wrong = await callGateway('/v3/auth/authenticate', { name: 'u', password: 'q' });
       expect(wrong).toMatchObject({ status: 400, body: { code: 3 } });
-      const login = await ask('/v3/auth/authenticate', { name: 'u', password: 'p' });
+      const login = await callGateway('/v3/auth/authenticate', { name: 'u', password: 'p' });
       const token = String(login.body['token']);
-      expect((await ask('/v3/kv/put', put, token)).status).toBe(200);
-      expect((await ask('/v3/kv/put', put, `Bearer ${token}`)).status).toBe(200);
-      expect((await ask('/v3/kv/put', { ...put, key: 'eA==' }, token)).status).toBe(403);
-      expect((await ask('/v3/auth/user/list', {}, token)).status).toBe(403);
-      expect((await ask('/v3/kv/put', put, 'nonsense')).status).toBe(401);
+      expect((await callGateway('/v3/kv/put', put, token)).status).toBe(200);
+      expect((await callGateway('/v3/kv/put', put, `Bearer ${token}`)).status).toBe(200);
+      expect((await callGateway('/v3/kv/put', { ...put, key: 'eA==' }, token)).status).toBe(403);
+      expect((await callGateway('/v3/auth/user/list', {}, token)).status).toBe(403);
+      expect((await callGateway('/v3/kv/put', put, 'nonsense')).status).toBe(401);
       const create = { create_request: { key: 'eA==' } };
       const watch = await open('/v3/watch', create, own.url, token);
       const cancel_reason = expect.stringContaining('permission denied') as unknown;

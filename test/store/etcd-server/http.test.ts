@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { StoreNode } from '../../../store/index.js';
+import type { MemberApi } from '../../../store/index.js';
 import { statusPage } from '../../../store/etcd-server/http/health-endpoints.js';
-import { Histogram, metric, metricsText } from '../../../runtime/metrics.js';
+import { Histogram, metric, formatMetrics } from '../../../runtime/metrics.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
 import { RawClient } from './raw-client.js';
 import { runApi, type RunningApi } from './running-api.js';
@@ -73,8 +73,8 @@ describe('health endpoints', () => {
     const { memberId } = running.member.header();
     const alarm = { memberId, alarm: 'nospace' } as const;
     await running.member.maintenance.activateAlarm(alarm);
-    const ill = { status: 503, text: '{"health":"false","reason":"ALARM NOSPACE"}' };
-    expect(await get('/health')).toEqual(ill);
+    const unhealthy = { status: 503, text: '{"health":"false","reason":"ALARM NOSPACE"}' };
+    expect(await get('/health')).toEqual(unhealthy);
     expect((await get('/health?exclude=NOSPACE')).status).toBe(200);
     expect((await get('/readyz')).status).toBe(200);
     await running.member.maintenance.deactivateAlarm(alarm);
@@ -90,10 +90,10 @@ describe('health endpoints', () => {
 
   it('report a missing leader', async () => {
     // The same member, but reporting no leader.
-    const node: StoreNode = Object.create(running.member, {
+    const node: MemberApi = Object.create(running.member, {
       hasLeader: { value: false },
       storeFor: { value: () => running.member.storeFor() },
-    }) as StoreNode; // Safe because its prototype is the member.
+    }) as MemberApi; // Safe because its prototype is the member.
     const page = await statusPage(node, '/health', new URLSearchParams());
     expect(page).toMatchObject({
       status: 503,
@@ -123,7 +123,7 @@ describe('metrics', () => {
       `etcd_debugging_mvcc_current_revision ${revision}`,
     ]);
     const client = new RawClient(running.url);
-    await client.ask('etcdserverpb.KV/Range', { key: Buffer.from('metrics') });
+    await client.request('etcdserverpb.KV/Range', { key: Buffer.from('metrics') });
     client.close();
     const labels = 'grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Range"';
     expect(await values('grpc_server_handled_total')).toContain(
@@ -134,7 +134,7 @@ describe('metrics', () => {
   it('are written in Prometheus’s format', () => {
     const histogram = new Histogram('h', 'two\nlines', [1, 2]);
     for (const value of [0.5, 1, 1.5, 9]) histogram.observe(value);
-    const text = metricsText([
+    const text = formatMetrics([
       metric('counter', 'c', 'c\\', 1, { a: 'x"y\\z\n' }),
       histogram.family(),
       metric('counter', 'c', 'c\\', 2),

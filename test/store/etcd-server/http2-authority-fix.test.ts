@@ -5,7 +5,7 @@ import { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { expect, it } from '@jest/globals';
-import { greet, preface } from '../../../store/etcd-server/http2-authority-fix.js';
+import { prepareHttp2Connection, preface } from '../../../store/etcd-server/http2-authority-fix.js';
 import { startEtcdApi } from '../../../store/etcd-api.js';
 import { openMember } from '../../../store/index.js';
 import { makeEtcdTls } from '../../support/etcd-tls.js';
@@ -30,11 +30,11 @@ it('accepts a SETTINGS ACK that is sent before the server’s SETTINGS arrive', 
     const client = connect({ port, ALPNProtocols: ['h2'], rejectUnauthorized: false });
     // These frames are sent together with the end of the handshake.
     client.write(Buffer.concat([preface, settings, settingsAck, ping]));
-    let heard = Buffer.alloc(0);
-    while (!heard.includes('12345678')) {
+    let received = Buffer.alloc(0);
+    while (!received.includes('12345678')) {
       // Safe because the stream emits Buffers.
       const [bytes] = (await once(client, 'data')) as [Buffer];
-      heard = Buffer.concat([heard, bytes]);
+      received = Buffer.concat([received, bytes]);
     }
     client.destroy();
   }
@@ -51,7 +51,7 @@ it('does not rescan earlier frames for each new byte', async () => {
     },
   });
   let isReady = false;
-  greet(stream, preface, new ManualClock(), () => (isReady = true));
+  prepareHttp2Connection(stream, preface, new ManualClock(), () => (isReady = true));
   const frames = 20_000;
   stream.push(Buffer.concat(Array.from({ length: frames }, () => unknown)));
   for (const byte of Buffer.concat(Array.from({ length: 1_000 }, () => unknown))) {

@@ -6,11 +6,11 @@ import { credentials } from '@grpc/grpc-js';
 import { methodType } from '../../../store/etcd-server/codec.js';
 import { startEtcdApi, type EtcdApi } from '../../../store/etcd-api.js';
 import { openMember, type Member } from '../../../store/index.js';
-import { makeEtcdTls, type EtcdTlsDesk } from '../../support/etcd-tls.js';
+import { makeEtcdTls, type EtcdTlsFixture } from '../../support/etcd-tls.js';
 import { base64 } from './running-api.js';
 import { RawClient } from './raw-client.js';
 
-let tls: EtcdTlsDesk;
+let tls: EtcdTlsFixture;
 let ca: Buffer;
 let member: Member;
 let api: EtcdApi;
@@ -45,21 +45,21 @@ afterAll(async () => {
   expect(reports).toEqual([]);
 });
 
-interface Asked {
+interface Http2Reply {
   readonly status: number | undefined;
   readonly body: Buffer;
 }
 
-function ask(
+function send(
   over: ClientHttp2Session,
   headers: Readonly<Record<string, string>>,
   body?: string | Buffer,
-): Promise<Asked> {
+): Promise<Http2Reply> {
   return new Promise((resolve, reject) => {
     const stream = over.request(headers, { endStream: body === undefined });
     let status: number | undefined;
     const chunks: Buffer[] = [];
-    stream.on('response', (answer) => (status = answer[':status']));
+    stream.on('response', (responseHeaders) => (status = responseHeaders[':status']));
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
     stream.once('error', reject);
     stream.once('end', () => {
@@ -78,25 +78,25 @@ const post = (path: string, type = 'application/json'): Record<string, string> =
 
 describe('HTTP/2 over TLS', () => {
   it.each(['/health', '/metrics', '/version', '/readyz'])('serves %s', async (path) => {
-    expect((await ask(session, { ':path': path })).status).toBe(200);
+    expect((await send(session, { ':path': path })).status).toBe(200);
     const alone = connect(metricsUrl(), { ca });
-    expect((await ask(alone, { ':path': path })).status).toBe(200);
+    expect((await send(alone, { ':path': path })).status).toBe(200);
     alone.close();
   });
 
   it('serves the gateway and gRPC on one connection', async () => {
     const key = base64('one');
-    const put = await ask(session, post('/v3/kv/put'), JSON.stringify({ key, value: key }));
+    const put = await send(session, post('/v3/kv/put'), JSON.stringify({ key, value: key }));
     expect(put.status).toBe(200);
     const { request, response, path } = methodType('etcdserverpb.KV/Range');
     const message = request.encode({ key: Buffer.from('one') });
-    const head = Buffer.alloc(5);
-    head.writeUInt32BE(message.length, 1);
-    const framed = Buffer.concat([head, message]);
-    const range = await ask(session, post(path, 'application/grpc'), framed);
+    const prefix = Buffer.alloc(5);
+    prefix.writeUInt32BE(message.length, 1);
+    const framed = Buffer.concat([prefix, message]);
+    const range = await send(session, post(path, 'application/grpc'), framed);
     expect(response.decode(range.body.subarray(5)).count).toBe(1);
-    const refused = await ask(session, post('/v3/kv/put'), '{"key":');
-    expect(refused.status).toBe(400);
+    const invalid = await send(session, post('/v3/kv/put'), '{"key":');
+    expect(invalid.status).toBe(400);
   });
 
   it('reports no error when a client disconnects during its request body', async () => {
@@ -107,7 +107,7 @@ describe('HTTP/2 over TLS', () => {
     await new Promise((resolve) => stream.write('{"key":', resolve));
     await new Promise((resolve) => leaving.ping(resolve));
     leaving.destroy();
-    expect((await ask(session, { ':path': '/health' })).status).toBe(200);
+    expect((await send(session, { ':path': '/health' })).status).toBe(200);
     expect(reports).toEqual([]);
   });
 
@@ -122,7 +122,7 @@ describe('HTTP/2 over TLS', () => {
     await next();
     expect(lines.at(-1)).toContain('"created":true');
     const client = new RawClient(url(), credentials.createSsl(ca));
-    await client.ask('etcdserverpb.KV/Put', { key: Buffer.from('seen') });
+    await client.request('etcdserverpb.KV/Put', { key: Buffer.from('seen') });
     client.close();
     await next();
     expect(lines.at(-1)).toContain(base64('seen'));

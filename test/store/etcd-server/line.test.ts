@@ -1,7 +1,14 @@
 // Tests the lock and election queue on an in-memory store, including its behavior under compaction.
 import { describe, expect, it } from '@jest/globals';
-import { leadersOf, type Leader } from '../../../store/etcd-server/services/election-observe.js';
-import { leave, standInLine, type Place } from '../../../store/etcd-server/services/lock-queue.js';
+import {
+  observeLeaders,
+  type Leader,
+} from '../../../store/etcd-server/services/election-observe.js';
+import {
+  leaveQueue,
+  acquireInQueue,
+  type QueueEntry,
+} from '../../../store/etcd-server/services/lock-queue.js';
 import { openInMemoryStore } from '../../support/in-memory-store.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -14,15 +21,15 @@ function open() {
     store,
     end,
     /** Joins the queue with a new lease. */
-    join: async (value: string, signal = end.signal): Promise<Place | undefined> => {
+    join: async (value: string, signal = end.signal): Promise<QueueEntry | undefined> => {
       const { id } = await store.grantLease(60);
-      return standInLine(store, { name, lease: id, value: bytes(value) }, signal);
+      return acquireInQueue(store, { name, lease: id, value: bytes(value) }, signal);
     },
-    proclaim: (place: Place | undefined, value: string) =>
+    proclaim: (entry: QueueEntry | undefined, value: string) =>
       store.txn({
         compare: [],
         // Safe because the entry is the leader.
-        success: [{ type: 'put', key: place!.key, value: bytes(value), ignoreLease: true }],
+        success: [{ type: 'put', key: entry!.key, value: bytes(value), ignoreLease: true }],
         failure: [],
       }),
     /** Resolves when the queue has this length. */
@@ -44,15 +51,15 @@ async function next(leaders: AsyncGenerator<Leader, void>): Promise<string> {
 describe('observeLeaders', () => {
   it('yields every value to a slow observer', async () => {
     const { store, end, join, proclaim, lengthWhen } = open();
-    const leaders = leadersOf(store, name, end.signal);
-    const told = next(leaders);
+    const leaders = observeLeaders(store, name, end.signal);
+    const pending = next(leaders);
     const first = await join('one');
-    expect(await told).toBe('one');
+    expect(await pending).toBe('one');
     await proclaim(first, 'uno');
     const waiting = join('two');
     await lengthWhen(2);
     await proclaim(first, 'eins');
-    await leave(store, first!); // Safe because the entry is the leader.
+    await leaveQueue(store, first!); // Safe because the entry is the leader.
     const second = await waiting;
     await proclaim(second, 'dos');
     for (const value of ['uno', 'eins', 'two', 'dos']) expect(await next(leaders)).toBe(value);
@@ -64,14 +71,14 @@ describe('observeLeaders', () => {
   it('skips to the current value after a compaction, without duplicates', async () => {
     const { store, end, join, proclaim } = open();
     const first = await join('one');
-    const leaders = leadersOf(store, name, end.signal);
+    const leaders = observeLeaders(store, name, end.signal);
     expect(await next(leaders)).toBe('one');
     await proclaim(first, 'uno');
     await store.compact((await proclaim(first, 'eins')).revision);
     expect(await next(leaders)).toBe('eins');
-    const told = next(leaders);
+    const pending = next(leaders);
     await proclaim(first, 'ein');
-    expect(await told).toBe('ein');
+    expect(await pending).toBe('ein');
     end.abort();
   });
 });
@@ -83,29 +90,29 @@ describe('a queue entry', () => {
     const waiting = join('two');
     await lengthWhen(2);
     for (const value of ['a', 'b']) await store.compact((await proclaim(first, value)).revision);
-    await leave(store, first!); // Safe because the entry is the leader.
+    await leaveQueue(store, first!); // Safe because the entry is the leader.
     expect(await waiting).toBeDefined();
   });
 
   it('is removed on cancellation, and a stale release does not remove another entry', async () => {
     const { store, join, lengthWhen } = open();
     const first = await join('one');
-    const impatient = new AbortController();
-    const waiting = join('two', impatient.signal);
-    const refused = expect(waiting).rejects.toMatchObject({
+    const cancel = new AbortController();
+    const waiting = join('two', cancel.signal);
+    const rejected = expect(waiting).rejects.toMatchObject({
       ...{ status: 1, message: 'context canceled' },
     });
     await lengthWhen(2);
     const third = join('three');
     await lengthWhen(3);
-    impatient.abort();
-    await refused;
+    cancel.abort();
+    await rejected;
     await lengthWhen(2);
-    await leave(store, first!); // Safe because the entry is the leader.
+    await leaveQueue(store, first!); // Safe because the entry is the leader.
     const leader = await third;
     expect(leader).toBeDefined();
-    await leave(store, first!); // Safe because the entry was the leader.
-    await leave(store, { key: leader!.key, since: 1 }); // Safe because the entry is the leader.
+    await leaveQueue(store, first!); // Safe because the entry was the leader.
+    await leaveQueue(store, { key: leader!.key, createRevision: 1 }); // Safe because the entry is the leader.
     await lengthWhen(1);
   });
 });

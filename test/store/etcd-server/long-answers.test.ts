@@ -1,11 +1,11 @@
 // Tests the memory budget for large responses: admission, queueing and restarts.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { nobody } from '../../../store/etcd-server/caller-identity.js';
+import { anonymousCaller } from '../../../store/etcd-server/caller-identity.js';
 import type { Call } from '../../../store/etcd-server/handler-types.js';
 import { kvService } from '../../../store/etcd-server/services/kv-service.js';
 import {
-  LongAnswers,
-  type AnswerSize,
+  ResponseMemoryBudget,
+  type ResponseReservation,
 } from '../../../store/etcd-server/services/response-memory-budget.js';
 import { runEtcd, type RunningEtcd } from './running-etcd.js';
 
@@ -14,13 +14,13 @@ const utf8 = (text: string): Buffer => Buffer.from(text);
 /** The budget, which fits two responses of half a megabyte. */
 const megabyte = 1_000_000;
 
-interface Asked {
+interface TestCall {
   readonly call: Call;
   /** Simulates the client reading the response or canceling. */
   end(): void;
 }
 
-function ask(): Asked {
+function newCall(): TestCall {
   const over = new AbortController();
   const { signal } = over;
   return {
@@ -30,7 +30,7 @@ function ask(): Asked {
         return signal.aborted;
       },
       needsLeader: false,
-      caller: () => Promise.resolve(nobody),
+      caller: () => Promise.resolve(anonymousCaller),
     },
     end() {
       over.abort();
@@ -42,20 +42,20 @@ function ask(): Asked {
 const settle = () => new Promise(setImmediate);
 
 /** Builds a response of `bytes` and records it in `built`. */
-function give(answers: LongAnswers, { call }: Asked, bytes: number, built: number[]) {
-  return answers.give(call, async (size) => {
-    size.addBytes(bytes);
+function respond(budget: ResponseMemoryBudget, { call }: TestCall, bytes: number, built: number[]) {
+  return budget.run(call, async (reservation) => {
+    reservation.addBytes(bytes);
     built.push(bytes);
   });
 }
 
 it('a large response waits until earlier ones have been read', async () => {
-  const answers = new LongAnswers(megabyte);
+  const budget = new ResponseMemoryBudget(megabyte);
   const built: number[] = [];
-  const [first, second, third, fourth] = [ask(), ask(), ask(), ask()];
-  await give(answers, first, 500_001, built);
-  await give(answers, second, 500_002, built);
-  const waiting = [give(answers, third, 900_003, built), give(answers, fourth, 900_004, built)];
+  const [first, second, third, fourth] = [newCall(), newCall(), newCall(), newCall()];
+  await respond(budget, first, 500_001, built);
+  await respond(budget, second, 500_002, built);
+  const waiting = [respond(budget, third, 900_003, built), respond(budget, fourth, 900_004, built)];
   await settle();
   expect(built).toEqual([500_001, 500_002]);
   first.end();
@@ -68,35 +68,35 @@ it('a large response waits until earlier ones have been read', async () => {
 });
 
 it('a small response never waits, and a canceled call leaves the queue', async () => {
-  const answers = new LongAnswers(megabyte);
+  const budget = new ResponseMemoryBudget(megabyte);
   const built: number[] = [];
-  const [long, other, last] = [ask(), ask(), ask()];
-  await give(answers, long, 2 * megabyte, built);
-  const gone = give(answers, other, 100_000, built);
-  const waiting = give(answers, last, 100_001, built);
-  await give(answers, ask(), 1000, built);
+  const [long, other, last] = [newCall(), newCall(), newCall()];
+  await respond(budget, long, 2 * megabyte, built);
+  const canceled = respond(budget, other, 100_000, built);
+  const waiting = respond(budget, last, 100_001, built);
+  await respond(budget, newCall(), 1000, built);
   other.end();
-  await expect(gone).rejects.toThrow('context canceled');
+  await expect(canceled).rejects.toThrow('context canceled');
   long.end();
   await waiting;
   expect(built).toEqual([2 * megabyte, 1000, 100_001]);
 });
 
 it('when concurrent responses exceed the budget, the oldest continues and the others restart', async () => {
-  const answers = new LongAnswers(megabyte);
+  const budget = new ResponseMemoryBudget(megabyte);
   const log: string[] = [];
-  const calls = [ask(), ask(), ask()];
-  const build = (name: number) => async (size: AnswerSize) => {
+  const calls = [newCall(), newCall(), newCall()];
+  const build = (name: number) => async (reservation: ResponseReservation) => {
     log.push(`${name} begins`);
     for (let part = 0; part < 10; part++) {
-      size.addBytes(100_000);
+      reservation.addBytes(100_000);
       await settle();
     }
     log.push(`${name} is done`);
   };
-  const all = calls.map(async (asked, name) => {
-    await answers.give(asked.call, build(name));
-    asked.end();
+  const all = calls.map(async (testCall, name) => {
+    await budget.run(testCall.call, build(name));
+    testCall.end();
   });
   await Promise.all(all);
   expect(log.slice(0, 4)).toEqual(['0 begins', '1 begins', '2 begins', '0 is done']);
@@ -107,16 +107,16 @@ it('when concurrent responses exceed the budget, the oldest continues and the ot
 });
 
 it('non-restartable responses wait for the budget before running, four at a time', async () => {
-  const answers = new LongAnswers(megabyte);
-  const [unread, ...writers] = Array.from({ length: 21 }, ask);
-  await give(answers, unread!, megabyte, []);
-  const done: Asked[] = [];
-  const all = writers.map((asked) =>
-    answers.give(asked.call, async (size) => {
-      size.beginOnce(true);
-      done.push(asked);
+  const budget = new ResponseMemoryBudget(megabyte);
+  const [unread, ...writers] = Array.from({ length: 21 }, newCall);
+  await respond(budget, unread!, megabyte, []);
+  const done: TestCall[] = [];
+  const all = writers.map((testCall) =>
+    budget.run(testCall.call, async (reservation) => {
+      reservation.beginOnce(true);
+      done.push(testCall);
       await settle();
-      size.addBytes(2 * megabyte);
+      reservation.addBytes(2 * megabyte);
     }),
   );
   await settle();
@@ -126,20 +126,20 @@ it('non-restartable responses wait for the budget before running, four at a time
     await settle();
     await settle();
     expect(done).toHaveLength(count);
-    for (const asked of done) asked.end();
+    for (const testCall of done) testCall.end();
   }
   await Promise.all(all);
 });
 
 it('a non-restartable response is not restarted when it exceeds its estimate', async () => {
-  const answers = new LongAnswers(megabyte);
-  await give(answers, ask(), megabyte, []);
+  const budget = new ResponseMemoryBudget(megabyte);
+  await respond(budget, newCall(), megabyte, []);
   let made = 0;
 
-  await answers.give(ask().call, async (size) => {
-    size.beginOnce(false);
+  await budget.run(newCall().call, async (reservation) => {
+    reservation.beginOnce(false);
     made += 1;
-    size.addBytes(megabyte);
+    reservation.addBytes(megabyte);
   });
   expect(made).toBe(1);
 });
@@ -151,7 +151,8 @@ it('only a few large responses are sent per event-loop iteration', async () => {
     const found = served.find(({ method }) => method.path.endsWith(`/${name}`));
     if (found?.type !== 'unary') throw new Error(`no method ${name}`);
     const { request } = found.method;
-    return (message: object) => found.handle(request.decode(request.encode(message)), ask().call);
+    return (message: object) =>
+      found.handle(request.decode(request.encode(message)), newCall().call);
   };
   const key = utf8('long');
   await handlerOf('Put')({ key, value: new Uint8Array(megabyte) });
@@ -166,11 +167,11 @@ it('only a few large responses are sent per event-loop iteration', async () => {
   };
   const counting = countTurns();
   const txn = { success: [{ request_put: { key: utf8('a') } }, { request_range: { key } }] };
-  const asks = Array.from({ length: 40 }, async (_, at) => {
+  const requests = Array.from({ length: 40 }, async (_, at) => {
     await (at % 2 === 0 ? handlerOf('Range')({ key }) : handlerOf('Txn')(txn));
     sent++;
   });
-  await Promise.all(asks);
+  await Promise.all(requests);
   isOver = true;
   await counting;
   await etcd.close();
@@ -182,7 +183,7 @@ it('only a few large responses are sent per event-loop iteration', async () => {
 describe('writes that return data', () => {
   let etcd: RunningEtcd;
   /** Calls a KV method with a budget that one large response exhausts. */
-  let send: (name: string, request: object, asked: Asked) => Promise<unknown>;
+  let send: (name: string, request: object, testCall: TestCall) => Promise<unknown>;
 
   beforeAll(async () => {
     etcd = await runEtcd();
@@ -193,7 +194,7 @@ describe('writes that return data', () => {
       const message = found.method.request;
       return found.handle(message.decode(message.encode(request)), call);
     };
-    await send('Put', { key: utf8('long/1'), value: new Uint8Array(megabyte) }, ask());
+    await send('Put', { key: utf8('long/1'), value: new Uint8Array(megabyte) }, newCall());
   });
 
   afterAll(() => etcd.close());
@@ -211,18 +212,18 @@ describe('writes that return data', () => {
     const nested = (count: number) => ({
       success: Array.from({ length: count }, () => ({ request_txn: { success: reads } })),
     });
-    await send('Txn', nested(30), ask());
-    await expect(send('Txn', nested(50), ask())).rejects.toThrow('too many operations');
+    await send('Txn', nested(30), newCall());
+    await expect(send('Txn', nested(50), newCall())).rejects.toThrow('too many operations');
   });
 
   it('delays writes with large responses, but not writes with small ones', async () => {
-    const [unread, writer] = [ask(), ask()];
+    const [unread, writer] = [newCall(), newCall()];
     await send('Range', under('long'), unread);
-    await send('Txn', writeAndRead('short'), ask());
-    await send('DeleteRange', { ...under('short'), prev_kv: true }, ask());
+    await send('Txn', writeAndRead('short'), newCall());
+    await send('DeleteRange', { ...under('short'), prev_kv: true }, newCall());
     const log: string[] = [];
     const waiting = send('Txn', writeAndRead('long'), writer).then(() => log.push('written'));
-    await send('Range', under('short'), ask());
+    await send('Range', under('short'), newCall());
     log.push('read');
     unread.end();
     await waiting;
@@ -231,7 +232,7 @@ describe('writes that return data', () => {
   });
 
   it('delays a write that returns one large value while the budget is exhausted', async () => {
-    const [unread, writer, putter] = [ask(), ask(), ask()];
+    const [unread, writer, putter] = [newCall(), newCall(), newCall()];
     await send('Range', under('long'), unread);
     const get = { key: utf8('long/1') };
     const success = [
@@ -241,35 +242,35 @@ describe('writes that return data', () => {
     const written = send('Txn', { success }, writer);
     const put = send('Put', { ...get, value: new Uint8Array(megabyte), prev_kv: true }, putter);
     // Every write proposed before this one has now been applied.
-    await send('Put', { key: utf8('later'), value: utf8('1') }, ask());
-    expect(await send('Range', { key: utf8('single') }, ask())).toMatchObject({ count: 0 });
+    await send('Put', { key: utf8('later'), value: utf8('1') }, newCall());
+    expect(await send('Range', { key: utf8('single') }, newCall())).toMatchObject({ count: 0 });
     unread.end();
     await written;
     writer.end();
     await put;
     putter.end();
-    expect(await send('Range', { key: utf8('single') }, ask())).toMatchObject({ count: 1 });
+    expect(await send('Range', { key: utf8('single') }, newCall())).toMatchObject({ count: 1 });
   });
 
   it('does not delay a large put whose transaction reads only in the other branch', async () => {
-    const unread = ask();
+    const unread = newCall();
     await send('Range', under('long'), unread);
     const put = { key: utf8('other'), value: new Uint8Array(megabyte) };
     const failure = [{ request_range: { key: put.key } }];
-    const written = await send('Txn', { success: [{ request_put: put }], failure }, ask());
+    const written = await send('Txn', { success: [{ request_put: put }], failure }, newCall());
     expect(written).toMatchObject({ succeeded: true });
     unread.end();
   });
 
   it('counts the keys that a transaction writes and then reads', async () => {
-    const [unread, writer] = [ask(), ask()];
+    const [unread, writer] = [newCall(), newCall()];
     await send('Range', under('long'), unread);
     const put = { key: utf8(`named/${'x'.repeat(megabyte / 10)}`), value: utf8('1') };
     const success = [{ request_put: put }, { request_range: under('named') }];
     const waiting = send('Txn', { success }, writer);
     writer.end();
     await expect(waiting).rejects.toThrow('context canceled');
-    expect(await send('Range', { ...under('named'), count_only: true }, ask())).toMatchObject({
+    expect(await send('Range', { ...under('named'), count_only: true }, newCall())).toMatchObject({
       count: 0,
     });
     unread.end();

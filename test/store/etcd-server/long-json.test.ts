@@ -1,7 +1,7 @@
 // Streamed JSON must equal the JSON that is produced in one step.
 import { describe, expect, it } from '@jest/globals';
 import { messageType } from '../../../store/etcd-server/codec.js';
-import { encodeLong } from '../../../store/etcd-server/chunked-encoder.js';
+import { encodeChunked } from '../../../store/etcd-server/chunked-encoder.js';
 import { messageToJson } from '../../../store/etcd-server/http/json-messages.js';
 import { jsonPieces } from '../../../store/etcd-server/http/streaming-json.js';
 
@@ -24,7 +24,7 @@ const ranges = (count: number) => ({
 
 describe('a large gateway response', () => {
   it('is streamed in small pieces that add up to the same JSON', async () => {
-    const bytes = await encodeLong(name, ranges(20));
+    const bytes = await encodeChunked(name, ranges(20));
     const type = messageType(name);
     expect(bytes.equals(type.encode(ranges(20)))).toBe(true);
     const pieces = [...jsonPieces(name, bytes)].map((piece) => piece ?? '');
@@ -41,7 +41,7 @@ describe('a large gateway response', () => {
       if (!isDone) setImmediate(count);
     };
     setImmediate(count);
-    await encodeLong(name, ranges(60));
+    await encodeChunked(name, ranges(60));
     isDone = true;
     expect(turns).toBeGreaterThan(20);
   });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect as connectTcp } from 'node:net';
 import { connect } from 'node:tls';
 import { expect, it } from '@jest/globals';
-import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
 import { startEtcdApi } from '../../../store/etcd-api.js';
 import { openMember } from '../../../store/index.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
@@ -17,7 +17,7 @@ const call = (method: string, message: object): string => {
 };
 
 it('a large request pipelined behind an unread response arrives intact', async () => {
-  const issuer = createAuthority('ca', valid);
+  const issuer = createCa('ca', valid);
   const { certificate, key } = createServerCertificate(issuer, 'ca', 'a', ['127.0.0.1'], valid);
   const failures: unknown[] = [];
   const member = await openMember({ onFatal: (error) => failures.push(error) });
@@ -36,8 +36,8 @@ it('a large request pipelined behind an unread response arrives intact', async (
   const value = base64('x'.repeat(100_000));
   for (const name of ['a', 'b', 'c']) socket.write(call('kv/put', { key: base64(name), value }));
   socket.write('GET /health HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
-  const said = Buffer.concat(await socket.toArray()).toString();
-  expect(said.match(/HTTP\/1.1 200/g)).toHaveLength(20);
+  const received = Buffer.concat(await socket.toArray()).toString();
+  expect(received.match(/HTTP\/1.1 200/g)).toHaveLength(20);
   expect((await member.store.status()).revision).toBe(5);
   await api.close();
   await member.close();

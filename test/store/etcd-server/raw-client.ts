@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { Client, credentials, Metadata, type ClientDuplexStream } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
-import { methodType, type Partially } from '../../../store/etcd-server/codec.js';
+import { methodType, type PartialMessage } from '../../../store/etcd-server/codec.js';
 import type { Methods } from '../../../store/etcd-server/messages.js';
 
 export interface Failure {
@@ -32,14 +32,14 @@ export class RawClient {
 
   call<Path extends keyof Methods>(
     path: Path,
-    request: Partially<Methods[Path][0]>,
+    request: PartialMessage<Methods[Path][0]>,
     metadata: Readonly<Record<string, string>> = {},
   ): Promise<Outcome<Methods[Path][1]>> {
     const method = methodType(path);
     return new Promise((resolve) => {
       this.#client.makeUnaryRequest(
         method.path,
-        (message: Partially<Methods[Path][0]>) => method.request.encode(message),
+        (message: PartialMessage<Methods[Path][0]>) => method.request.encode(message),
         (bytes) => method.response.decode(bytes),
         request,
         metadataOf(metadata),
@@ -52,9 +52,9 @@ export class RawClient {
   }
 
   /** Returns the response, and throws if the call fails. */
-  async ask<Path extends keyof Methods>(
+  async request<Path extends keyof Methods>(
     path: Path,
-    request: Partially<Methods[Path][0]>,
+    request: PartialMessage<Methods[Path][0]>,
   ): Promise<Methods[Path][1]> {
     const { answer, failure } = await this.call(path, request);
     if (failure) throw new Error(`${path}: ${failure.code} ${failure.details}`);
@@ -69,7 +69,7 @@ export class RawClient {
     return new RawStream(
       this.#client.makeBidiStreamRequest(
         method.path,
-        (message: Partially<Methods[Path][0]>) => method.request.encode(message),
+        (message: PartialMessage<Methods[Path][0]>) => method.request.encode(message),
         (bytes) => method.response.decode(bytes),
         metadataOf(metadata),
       ),
@@ -79,7 +79,7 @@ export class RawClient {
   /** Returns all messages of a server stream, and its error if it failed. */
   async collect<Path extends keyof Methods>(
     path: Path,
-    request: Partially<Methods[Path][0]>,
+    request: PartialMessage<Methods[Path][0]>,
   ): Promise<{ messages: Methods[Path][1][]; failure: Failure | undefined }> {
     const stream = this.stream(path);
     stream.send(request);
@@ -98,13 +98,13 @@ export class RawClient {
 }
 
 export class RawStream<Request, Answer> {
-  readonly #raw: ClientDuplexStream<Partially<Request>, Answer>;
+  readonly #raw: ClientDuplexStream<PartialMessage<Request>, Answer>;
   readonly #received: Answer[] = [];
-  #isOver = false;
+  #isEnded = false;
   #wake: () => void = () => undefined;
   failure: Failure | undefined;
 
-  constructor(raw: ClientDuplexStream<Partially<Request>, Answer>) {
+  constructor(raw: ClientDuplexStream<PartialMessage<Request>, Answer>) {
     this.#raw = raw;
     raw.on('data', (message: Answer) => {
       this.#received.push(message);
@@ -114,14 +114,14 @@ export class RawStream<Request, Answer> {
       // Safe because grpc-js emits ServiceErrors.
       const { code, details } = error as unknown as Failure;
       this.failure = { code, details };
-      this.#over();
+      this.#onEnd();
     });
     raw.on('end', () => {
-      this.#over();
+      this.#onEnd();
     });
   }
 
-  send(message: Partially<Request>): void {
+  send(message: PartialMessage<Request>): void {
     this.#raw.write(message);
   }
 
@@ -141,7 +141,7 @@ export class RawStream<Request, Answer> {
   async next(): Promise<Answer | undefined> {
     for (;;) {
       const message = this.#received.shift();
-      if (message || this.#isOver) return message;
+      if (message || this.#isEnded) return message;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
@@ -149,13 +149,13 @@ export class RawStream<Request, Answer> {
   }
 
   async cancel(): Promise<void> {
-    const closed = this.#isOver ? undefined : once(this.#raw, 'end').catch(() => undefined);
+    const closed = this.#isEnded ? undefined : once(this.#raw, 'end').catch(() => undefined);
     this.#raw.cancel();
     await closed;
   }
 
-  #over(): void {
-    this.#isOver = true;
+  #onEnd(): void {
+    this.#isEnded = true;
     this.#wake();
   }
 }

@@ -37,7 +37,7 @@ export async function runApi(
   };
 }
 
-export interface Answer {
+export interface GatewayResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
 }
@@ -48,10 +48,10 @@ export async function post(
   path: string,
   body: unknown,
   headers: Readonly<Record<string, string>> = {},
-): Promise<Answer> {
+): Promise<GatewayResponse> {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
   const response = await fetch(`${url}${path}`, { method: 'POST', body: text, headers });
-  return { status: response.status, body: (await response.json()) as Answer['body'] };
+  return { status: response.status, body: (await response.json()) as GatewayResponse['body'] };
 }
 
 export const base64 = (text: string): string => Buffer.from(text).toString('base64');

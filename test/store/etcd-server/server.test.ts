@@ -8,7 +8,7 @@ import { text as textOf } from 'node:stream/consumers';
 import { credentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../../apiserver/pki/certificates.js';
@@ -58,12 +58,12 @@ describe('the response header', () => {
     const client = clientOf(url);
     const ids = Array.from({ length: 20 }, (_, i) => BigInt(i + 1));
     for (const ID of ids) {
-      await client.ask('etcdserverpb.Lease/LeaseGrant', { ID, TTL: 60 });
-      await client.ask('etcdserverpb.KV/Put', { key: bytes(`${ID}`), lease: ID });
+      await client.request('etcdserverpb.Lease/LeaseGrant', { ID, TTL: 60 });
+      await client.request('etcdserverpb.KV/Put', { key: bytes(`${ID}`), lease: ID });
     }
     // The revocations share a log entry, so they are applied together.
     const revoked = await Promise.all(
-      ids.map((ID) => client.ask('etcdserverpb.Lease/LeaseRevoke', { ID })),
+      ids.map((ID) => client.request('etcdserverpb.Lease/LeaseRevoke', { ID })),
     );
     const first = ids.length + 2;
     expect(revoked.map(({ header }) => header?.revision)).toEqual(ids.map((_, i) => first + i));
@@ -78,11 +78,11 @@ describe('a response that spans several read slices', () => {
     await api.member.store.txn(txnOf(keys.map((key) => putOp(key, `value of ${key}`))));
     const client = clientOf(api.url);
     const query = { key: bytes('k'), range_end: bytes('l') };
-    const whole = await client.ask('etcdserverpb.KV/Range', query);
+    const whole = await client.request('etcdserverpb.KV/Range', query);
     expect(whole).toMatchObject({ header: { revision: 2 }, count: 3_000, more: false });
     expect(whole.kvs.map(({ key }) => text(key))).toEqual(keys);
     expect(text(whole.kvs[2_999]!.value)).toBe('value of k3999');
-    const part = await client.ask('etcdserverpb.KV/Range', { ...query, limit: 2_500 });
+    const part = await client.request('etcdserverpb.KV/Range', { ...query, limit: 2_500 });
     expect([part.kvs.length, part.count, part.more]).toEqual([2_500, 3_000, true]);
     const { body } = await post(api.url, '/v3/kv/range', {
       key: base64('k'),
@@ -91,7 +91,7 @@ describe('a response that spans several read slices', () => {
     expect(body).toMatchObject({ count: '3000', header: { revision: '2' } });
     expect(body['kvs']).toHaveLength(3_000);
     // The same holds for a nested range in a txn and for the previous values of a delete.
-    const { responses } = await client.ask('etcdserverpb.KV/Txn', {
+    const { responses } = await client.request('etcdserverpb.KV/Txn', {
       success: [
         { request_put: { key: bytes('z') } },
         { request_txn: { success: [{ request_range: query }] } },
@@ -100,7 +100,10 @@ describe('a response that spans several read slices', () => {
     expect(responses[0]?.response_put?.header?.revision).toBe(3);
     const read = responses[1]?.response_txn?.responses[0]?.response_range;
     expect([read?.kvs, read?.count]).toEqual([whole.kvs, 3_000]);
-    const deleted = await client.ask('etcdserverpb.KV/DeleteRange', { ...query, prev_kv: true });
+    const deleted = await client.request('etcdserverpb.KV/DeleteRange', {
+      ...query,
+      prev_kv: true,
+    });
     expect(deleted).toMatchObject({ header: { revision: 4 }, deleted: 3_000 });
     expect(deleted.prev_kvs).toEqual(whole.kvs);
   });
@@ -109,7 +112,7 @@ describe('a response that spans several read slices', () => {
 describe('one port', () => {
   it('serves gRPC and HTTP/1', async () => {
     const { url } = await run({ http });
-    expect(await clientOf(url).ask('etcdserverpb.KV/Put', { key: bytes('a') })).toMatchObject({
+    expect(await clientOf(url).request('etcdserverpb.KV/Put', { key: bytes('a') })).toMatchObject({
       header: { revision: 2 },
     });
     expect(await get(`${url}/health`)).toBe('by HTTP/1');
@@ -126,9 +129,9 @@ describe('one port', () => {
   });
 
   it('serves several URLs, a Unix socket among them', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'frontdesk-unix-'));
-    closers.push(() => rm(folder, { recursive: true, force: true }));
-    const path = join(folder, 'etcd.sock');
+    const dir = await mkdtemp(join(tmpdir(), 'frontdesk-unix-'));
+    closers.push(() => rm(dir, { recursive: true, force: true }));
+    const path = join(dir, 'etcd.sock');
     const listenClientUrls = ['http://127.0.0.1:0', 'http://localhost:0', `unix://${path}`];
     const { server } = await run({ http, listenClientUrls });
     expect(server.urls[2]).toBe(`unix://${path}`);
@@ -142,13 +145,13 @@ describe('one port', () => {
   });
 
   it('counts connections that exceed the limit', async () => {
-    const { url, server } = await run({ http, connectionsMax: 1 });
+    const { url, server } = await run({ http, maxConnections: 1 });
     const { port } = new URL(url);
-    const kept = connect(Number(port), '127.0.0.1');
+    const openSocket = connect(Number(port), '127.0.0.1');
     closers.push(() => {
-      kept.destroy();
+      openSocket.destroy();
     });
-    kept.write('GET');
+    openSocket.write('GET');
     while (server.metrics.connections === 0) await new Promise(setImmediate);
     await expect(get(url)).rejects.toMatchObject({ code: 'ECONNRESET' });
     expect(server.metrics.refusedConnections).toBe(1);
@@ -158,7 +161,7 @@ describe('one port', () => {
 describe('TLS', () => {
   const now = Date.now(); // eslint-disable-line no-restricted-syntax -- certificates are good for real time
   const validity = { notBeforeMs: now - 3.6e6, notAfterMs: now + 3.6e6 };
-  const authority = createAuthority('test', validity);
+  const authority = createCa('test', validity);
   const pair = createServerCertificate(authority, 'test', 'etcd', ['127.0.0.1'], validity);
   const own = createClientCertificate(authority, 'test', { commonName: 'root' }, validity);
   const pem = (text: string): Buffer => Buffer.from(text);
@@ -173,14 +176,17 @@ describe('TLS', () => {
   it('serves gRPC and HTTP/1, and uses the certificate CN as the user', async () => {
     const { url } = await run({ http, tls, listenClientUrls: ['https://127.0.0.1:0'] });
     const client = clientOf(url, channel);
-    await client.ask('etcdserverpb.KV/Put', { key: bytes('a') });
+    await client.request('etcdserverpb.KV/Put', { key: bytes('a') });
     const asRoot = { ca: tls.trustedCa, key: own.key, cert: own.certificate };
     expect(await get(url, asRoot)).toBe('by HTTP/1');
-    await client.ask('etcdserverpb.Auth/RoleAdd', { name: 'root' });
-    await client.ask('etcdserverpb.Auth/UserAdd', { name: 'root', options: { no_password: true } });
-    await client.ask('etcdserverpb.Auth/UserGrantRole', { user: 'root', role: 'root' });
-    await client.ask('etcdserverpb.Auth/AuthEnable', {});
-    expect((await client.ask('etcdserverpb.KV/Range', { key: bytes('a') })).count).toBe(1);
+    await client.request('etcdserverpb.Auth/RoleAdd', { name: 'root' });
+    await client.request('etcdserverpb.Auth/UserAdd', {
+      name: 'root',
+      options: { no_password: true },
+    });
+    await client.request('etcdserverpb.Auth/UserGrantRole', { user: 'root', role: 'root' });
+    await client.request('etcdserverpb.Auth/AuthEnable', {});
+    expect((await client.request('etcdserverpb.KV/Range', { key: bytes('a') })).count).toBe(1);
   });
 
   it('rejects a client without a certificate', async () => {
@@ -244,7 +250,7 @@ describe('a call', () => {
   it('is counted in the gRPC metrics', async () => {
     const { url, server } = await run();
     const client = clientOf(url);
-    await client.ask('etcdserverpb.KV/Put', { key: bytes('a') });
+    await client.request('etcdserverpb.KV/Put', { key: bytes('a') });
     await client.call('etcdserverpb.KV/Put', {});
     const samples = server.metrics.samples();
     const of = (name: string, grpc_code?: string): number | undefined =>
@@ -267,18 +273,18 @@ describe('responses', () => {
     const client = clientOf(url);
     await put(member.store, 'a', '1');
     const { clusterId, memberId, raftTerm } = member.header();
-    const who = { cluster_id: clusterId, member_id: memberId, raft_term: raftTerm };
-    expect((await client.ask('etcdserverpb.KV/Range', { key: bytes('a') })).header).toEqual({
-      ...who,
+    const identity = { cluster_id: clusterId, member_id: memberId, raft_term: raftTerm };
+    expect((await client.request('etcdserverpb.KV/Range', { key: bytes('a') })).header).toEqual({
+      ...identity,
       revision: 2,
     });
-    expect((await client.ask('etcdserverpb.Cluster/MemberList', {})).header).toEqual({
-      ...who,
+    expect((await client.request('etcdserverpb.Cluster/MemberList', {})).header).toEqual({
+      ...identity,
       revision: 0,
     });
-    expect(await client.ask('etcdserverpb.Maintenance/Defragment', {})).toEqual({});
-    expect(await client.ask('etcdserverpb.Maintenance/Status', {})).toMatchObject({
-      header: { ...who, revision: 2 },
+    expect(await client.request('etcdserverpb.Maintenance/Defragment', {})).toEqual({});
+    expect(await client.request('etcdserverpb.Maintenance/Status', {})).toMatchObject({
+      header: { ...identity, revision: 2 },
       version: '3.6.14',
       storageVersion: '3.6.0',
       leader: memberId,
@@ -303,7 +309,7 @@ describe('responses', () => {
 describe('LeaseKeepAlive', () => {
   it('responds once per request, with a TTL of 0 for an unknown lease', async () => {
     const client = clientOf((await run()).url);
-    await client.ask('etcdserverpb.Lease/LeaseGrant', { ID: 9n, TTL: 100 });
+    await client.request('etcdserverpb.Lease/LeaseGrant', { ID: 9n, TTL: 100 });
     const stream = client.stream('etcdserverpb.Lease/LeaseKeepAlive');
     for (const ID of [9n, 8n, 9n]) stream.send({ ID });
     stream.halfClose();
@@ -312,7 +318,7 @@ describe('LeaseKeepAlive', () => {
     expect(await stream.next()).toMatchObject({ ID: 9n, TTL: 100 });
     expect(await stream.next()).toBeUndefined();
     expect(stream.failure).toBeUndefined();
-    expect(await client.ask('etcdserverpb.Lease/LeaseTimeToLive', { ID: 8n })).toMatchObject({
+    expect(await client.request('etcdserverpb.Lease/LeaseTimeToLive', { ID: 8n })).toMatchObject({
       ID: 8n,
       TTL: -1,
     });

@@ -15,7 +15,7 @@ beforeAll(async () => {
   const value = Buffer.alloc(1_000_000, 'v');
   // Socket buffers hold fewer than 16 of these values, and the gRPC client buffers 16 responses.
   for (let i = 0; i < 50; i++)
-    await client.ask('etcdserverpb.KV/Put', { key: Buffer.from(`a${i % 16}`), value });
+    await client.request('etcdserverpb.KV/Put', { key: Buffer.from(`a${i % 16}`), value });
 });
 afterAll(async () => {
   client.close();

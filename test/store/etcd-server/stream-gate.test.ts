@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers';
 import { expect, it } from '@jest/globals';
 import { preface } from '../../../store/etcd-server/http2-authority-fix.js';
-import { perTurnMax } from '../../../runtime/scheduler/request-gate.js';
+import { maxRequestsPerIteration } from '../../../runtime/scheduler/request-gate.js';
 import { runEtcd } from './running-etcd.js';
 
 it('spreads a burst of streams over several event-loop iterations, even if some are reset', async () => {
@@ -24,7 +24,7 @@ it('spreads a burst of streams over several event-loop iterations, even if some 
   };
   count();
   const session = connect(etcd.url);
-  const answers = Array.from({ length: 2_000 }, async (_, i) => {
+  const responses = Array.from({ length: 2_000 }, async (_, i) => {
     const stream = session.request({ ':path': '/', ':method': 'POST' });
     stream.on('error', () => undefined);
     if (i % 4 === 0) {
@@ -34,10 +34,10 @@ it('spreads a burst of streams over several event-loop iterations, even if some 
     stream.end(String(i));
     return (await buffer(stream)).toString();
   });
-  const texts = await Promise.all(answers);
+  const texts = await Promise.all(responses);
   isOver = true;
   expect(texts.filter((text, i) => i % 4 !== 0 && text !== String(i))).toEqual([]);
-  expect(Math.max(...begun)).toBeLessThanOrEqual(2 * perTurnMax);
+  expect(Math.max(...begun)).toBeLessThanOrEqual(2 * maxRequestsPerIteration);
   session.close();
   await etcd.close();
 });
@@ -57,7 +57,7 @@ it('survives a protocol error that closes a stream before it starts', async () =
     client.write(Buffer.concat([preface, frames]));
     await once(client, 'close');
   }
-  const answer = await fetch(etcd.url);
-  expect(answer.status).toBe(200);
+  const reply = await fetch(etcd.url);
+  expect(reply.status).toBe(200);
   await etcd.close();
 });

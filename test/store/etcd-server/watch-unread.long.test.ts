@@ -57,9 +57,9 @@ describe('a revision with more events than the JavaScript argument limit', () =>
         expect(seenKeys.every((key, index) => key === keys[index])).toBe(true);
       await put(big.member.store, 'next');
       for (let left = 2; left > 0;) {
-        const answer = (await watch.next())!;
-        if (answer.events.length === 0) continue; // Skip the progress response.
-        expect(seen(answer)).toEqual(['next@3']);
+        const response = (await watch.next())!;
+        if (response.events.length === 0) continue; // Skip the progress response.
+        expect(seen(response)).toEqual(['next@3']);
         left--;
       }
     } finally {
@@ -99,9 +99,9 @@ describe('a stream', () => {
   it('stops reading requests from a client that does not read the responses', async () => {
     stream.pause();
     const sent = 10_000;
-    const refused = { key: bytes('b'), range_end: bytes('a') };
-    for (let i = 0; i < sent; i++) stream.send({ create_request: refused });
-    for (let i = 0; i < 500; i++) await client.ask('etcdserverpb.Maintenance/Status', {});
+    const invalid = { key: bytes('b'), range_end: bytes('a') };
+    for (let i = 0; i < sent; i++) stream.send({ create_request: invalid });
+    for (let i = 0; i < 500; i++) await client.request('etcdserverpb.Maintenance/Status', {});
     const counts = etcd.server.metrics.of(methodType('etcdserverpb.Watch/Watch'));
     expect(counts.received).toBeLessThan(sent);
     stream.resume();

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Partially } from '../../../store/etcd-server/codec.js';
+import type { PartialMessage } from '../../../store/etcd-server/codec.js';
 import type {
   WatchCreateRequest,
   WatchRequest,
@@ -34,7 +34,7 @@ async function next(): Promise<WatchResponse> {
   return message;
 }
 
-async function create(request: Partially<WatchCreateRequest>): Promise<WatchResponse> {
+async function create(request: PartialMessage<WatchCreateRequest>): Promise<WatchResponse> {
   stream.send({ create_request: request });
   return next();
 }
@@ -61,7 +61,7 @@ describe('a watch', () => {
 
   it('sends all events of one revision in one response', async () => {
     await create({ key: bytes('a'), range_end: bytes('c') });
-    await client.ask('etcdserverpb.KV/Txn', {
+    await client.request('etcdserverpb.KV/Txn', {
       success: ['a', 'b', 'c'].map((key) => ({ request_put: { key: bytes(key) } })),
     });
     expect(seen(await next())).toEqual(['a@2', 'b@2']);
@@ -69,7 +69,7 @@ describe('a watch', () => {
 
   it('fragments an oversized response if the client allows it', async () => {
     await create({ ...all, range_end: all.end, fragment: true });
-    await client.ask('etcdserverpb.KV/Txn', {
+    await client.request('etcdserverpb.KV/Txn', {
       success: ['a', 'b', 'c'].map((key) => ({
         request_put: { key: bytes(key), value: Buffer.alloc(300) },
       })),
@@ -84,7 +84,7 @@ describe('a watch', () => {
     await create({ key: bytes('a'), filters: [0] });
     await putKey('a', 'old');
     expect((await next()).watch_id).toBe(0n);
-    await client.ask('etcdserverpb.KV/DeleteRange', { key: bytes('a') });
+    await client.request('etcdserverpb.KV/DeleteRange', { key: bytes('a') });
     const deleted = await next();
     expect(deleted).toMatchObject({ watch_id: 1n, events: [{ type: 1 }] });
     expect(deleted.events[0]!.prev_kv).toBeUndefined();

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import type { ClusterEvent, Member, MemberInfo, MemberOptions } from '../../../store/index.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
-import { TestNodes, until, whenNot } from './test-nodes.js';
+import { TestNodes, until, retryOn } from './test-nodes.js';
 
 let nodes: TestNodes;
 beforeEach(() => {
@@ -16,7 +16,7 @@ const names = (members: readonly MemberInfo[]): string =>
     .join(' ');
 
 /** Formats an event as a short string. */
-function wordsOf(event: ClusterEvent): string {
+function formatEvent(event: ClusterEvent): string {
   if ('unreachable' in event) return `${event.type} ${names(event.unreachable)}`;
   if ('leader' in event) return `${event.type} ${event.leader.name}`;
   if ('other' in event) return `${event.type} ${names([event.other])}`;
@@ -25,48 +25,48 @@ function wordsOf(event: ClusterEvent): string {
 }
 
 it('a member reports elections, compactions, membership changes and quorum loss', async () => {
-  const told: string[] = [];
+  const events: string[] = [];
   const onClusterEvent = (event: ClusterEvent): void => {
-    told.push(wordsOf(event));
+    events.push(formatEvent(event));
   };
-  const isTold = async (words: string): Promise<void> => {
-    await until(() => told.includes(words)).catch(() => {
-      throw new Error(`expected ${words}, got ${told.join(', ')}`);
+  const waitForEvent = async (expected: string): Promise<void> => {
+    await until(() => events.includes(expected)).catch(() => {
+      throw new Error(`expected ${expected}, got ${events.join(', ')}`);
     });
   };
-  await nodes.place('a', 'b', 'c');
+  await nodes.allocateUrls('a', 'b', 'c');
   const initialCluster = nodes.cluster('a', 'b', 'c');
   const start = (name: string, options: Partial<MemberOptions> = {}): Promise<Member> =>
     nodes.start(name, { initialCluster, ...options });
 
   const first = start('a', { onClusterEvent });
-  await isTold('waiting b c');
+  await waitForEvent('waiting b c');
   const [a] = await Promise.all([first, start('b'), start('c')]);
   const leader = (await nodes.leader()).name;
-  await isTold(`elected ${leader}`);
+  await waitForEvent(`elected ${leader}`);
 
   await a.store.txn(txnOf([putOp('x')]));
   const { revision } = a.header();
   await a.store.compact(revision);
-  await isTold(`compacted ${revision}`);
+  await waitForEvent(`compacted ${revision}`);
 
-  await nodes.place('d');
-  await whenNot('unhealthy', () => a.cluster.addMember([nodes.urlOf('d')], true));
-  await isTold('member-added nameless');
+  await nodes.allocateUrls('d');
+  await retryOn('unhealthy', () => a.cluster.addMember([nodes.urlOf('d')], true));
+  await waitForEvent('member-added nameless');
   const joining = {
     initialCluster: nodes.cluster('a', 'b', 'c', 'd'),
     initialClusterState: 'existing',
   } as const;
   const d = await nodes.start('d', { ...joining, onClusterEvent });
-  await isTold(`snapshot-received ${leader}`);
+  await waitForEvent(`snapshot-received ${leader}`);
   await a.cluster.removeMember(d.header().memberId);
-  await isTold('member-removed d');
+  await waitForEvent('member-removed d');
 
   for (const name of ['b', 'c']) await nodes.stop(name);
-  await isTold('no-majority b c');
+  await waitForEvent('no-majority b c');
   expect(a.unreachable.map(({ name }) => name).sort()).toEqual(['b', 'c']);
-  const count = (words: string): number => told.filter((one) => one === words).length;
-  expect(told.some((words) => words.startsWith('leader-lost'))).toBe(true);
+  const count = (expected: string): number => events.filter((one) => one === expected).length;
+  expect(events.some((expected) => expected.startsWith('leader-lost'))).toBe(true);
   expect([count('waiting b c'), count('no-majority b c')]).toEqual([1, 1]);
   await start('b');
   await until(() => a.hasLeader);

@@ -3,15 +3,15 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { join } from 'node:path';
 import { openMember, type Member } from '../../../store/index.js';
-import { bytes, fastClock, put, TestNodes, until, valueOf, whenNot } from './test-nodes.js';
+import { bytes, fastClock, put, TestNodes, until, valueOf, retryOn } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 
 describe('a bootstrapped three-member cluster', () => {
   const nodes = new TestNodes();
-  let founders: readonly Member[];
+  let initialMembers: readonly Member[];
   beforeAll(async () => {
-    founders = await nodes.found('a', 'b', 'c');
+    initialMembers = await nodes.bootstrap('a', 'b', 'c');
   }, 60_000);
   afterAll(async () => {
     await nodes.close();
@@ -19,7 +19,7 @@ describe('a bootstrapped three-member cluster', () => {
   });
 
   it('reports the same IDs, names and URLs on every member', async () => {
-    const lists = await Promise.all(founders.map((member) => member.cluster.members(true)));
+    const lists = await Promise.all(initialMembers.map((member) => member.cluster.members(true)));
     const [first] = lists;
     expect(lists).toEqual([first, first, first]);
     expect(first?.map(({ name, clientUrls }) => ({ name, clientUrls }))).toEqual(
@@ -27,15 +27,16 @@ describe('a bootstrapped three-member cluster', () => {
         ['a', 'b', 'c'].map((name) => ({ name, clientUrls: [`http://${name}.example:2379`] })),
       ),
     );
-    const headers = founders.map((member) => member.header());
+    const headers = initialMembers.map((member) => member.header());
     expect(new Set(headers.map(({ clusterId }) => clusterId)).size).toBe(1);
     expect(new Set(headers.map(({ memberId }) => memberId)).size).toBe(3);
   });
 
   it('serves through any member what was written through any other', async () => {
-    for (const [i, member] of founders.entries()) {
+    for (const [i, member] of initialMembers.entries()) {
       await put(member, `from ${i}`, `value ${i}`);
-      for (const reader of founders) expect(await valueOf(reader, `from ${i}`)).toBe(`value ${i}`);
+      for (const reader of initialMembers)
+        expect(await valueOf(reader, `from ${i}`)).toBe(`value ${i}`);
     }
   });
 
@@ -51,15 +52,15 @@ describe('a bootstrapped three-member cluster', () => {
   });
 
   it('renews a lease through any member', async () => {
-    const lease = await founders[0]!.store.grantLease(100);
-    for (const member of founders) {
+    const lease = await initialMembers[0]!.store.grantLease(100);
+    for (const member of initialMembers) {
       expect(await member.store.keepLeaseAlive(lease.id)).toMatchObject({ ttlSeconds: 100 });
       const left = await member.store.leaseTimeToLive(lease.id, true);
       expect(left).toMatchObject({ id: lease.id, grantedTtlSeconds: 100, keys: [] });
       expect(await member.store.leases()).toEqual([lease.id]);
     }
-    await founders[1]!.store.revokeLease(lease.id);
-    for (const member of founders) {
+    await initialMembers[1]!.store.revokeLease(lease.id);
+    for (const member of initialMembers) {
       await expect(member.store.keepLeaseAlive(lease.id)).rejects.toMatchObject(
         code('lease-not-found'),
       );
@@ -68,9 +69,9 @@ describe('a bootstrapped three-member cluster', () => {
   });
 
   it('has the same HashKV on every member at the same revision', async () => {
-    const { revision } = await put(founders[0]!, 'hashed');
-    for (const member of founders) await valueOf(member, 'hashed'); // Waits until it is applied.
-    const hashes = founders.map((member) => member.maintenance.hashKv(revision));
+    const { revision } = await put(initialMembers[0]!, 'hashed');
+    for (const member of initialMembers) await valueOf(member, 'hashed'); // Waits until it is applied.
+    const hashes = initialMembers.map((member) => member.maintenance.hashKv(revision));
     expect(new Set((await Promise.all(hashes)).map(({ hash }) => hash)).size).toBe(1);
   });
 
@@ -158,13 +159,13 @@ describe('a bootstrapped three-member cluster', () => {
   });
 
   it('continues without a removed member, which is notified and cannot rejoin', async () => {
-    const [asked, leaving] = [await nodes.leader(), await nodes.follower()];
+    const [leader, leaving] = [await nodes.leader(), await nodes.follower()];
     const id = leaving.header().memberId;
-    const rest = await whenNot('unhealthy', () => leaving.cluster.removeMember(id));
+    const rest = await retryOn('unhealthy', () => leaving.cluster.removeMember(id));
     expect(rest.map((one) => one.id)).not.toContain(id);
     await leaving.removed;
-    await put(asked, 'without it');
-    await expect(asked.cluster.removeMember(id)).rejects.toMatchObject(code('member-not-found'));
+    await put(leader, 'without it');
+    await expect(leader.cluster.removeMember(id)).rejects.toMatchObject(code('member-not-found'));
     await nodes.stop(leaving.name);
     const back = await openMember({
       name: leaving.name,
@@ -183,7 +184,7 @@ describe('a bootstrapped three-member cluster', () => {
     const leader = await nodes.leader();
     const id = leader.header().memberId;
     const other = await nodes.follower();
-    const rest = await whenNot('unhealthy', () => other.cluster.removeMember(id));
+    const rest = await retryOn('unhealthy', () => other.cluster.removeMember(id));
     expect(rest.map((one) => one.id)).toEqual([other.header().memberId]);
     await leader.removed;
     await until(() => other.isLeader);

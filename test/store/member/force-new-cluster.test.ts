@@ -7,7 +7,7 @@ afterEach(() => nodes.close());
 
 it('forceNewCluster keeps all acknowledged writes on a lone survivor, which can then add members', async () => {
   nodes = new TestNodes();
-  await nodes.found('a', 'b', 'c');
+  await nodes.bootstrap('a', 'b', 'c');
   const follower = await nodes.follower();
   for (const key of ['one', 'two', 'three']) await follower.store.txn(txnOf([putOp(key)]));
   const { memberId, clusterId, revision } = follower.header();
@@ -27,7 +27,7 @@ it('forceNewCluster keeps all acknowledged writes on a lone survivor, which can 
   const again = await nodes.start(name);
   expect(again.header().revision).toBe(revision + 2);
 
-  await nodes.place('d');
+  await nodes.allocateUrls('d');
   await again.cluster.addMember([nodes.urlOf('d')], false);
   const joining = {
     initialCluster: nodes.cluster(name, 'd'),

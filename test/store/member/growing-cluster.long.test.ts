@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { join } from 'node:path';
 import { Peers } from '../../../store/consensus/peers/peers.js';
-import { bytes, fastClock, put, TestNodes, until, valueOf, whenNot } from './test-nodes.js';
+import { bytes, fastClock, put, TestNodes, until, valueOf, retryOn } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 
@@ -17,8 +17,8 @@ describe('a cluster that grows from one member', () => {
   });
 
   it('adds a learner that serves only local reads, and promotes it once it has caught up', async () => {
-    const [first] = await nodes.found('a');
-    await nodes.place('b');
+    const [first] = await nodes.bootstrap('a');
+    await nodes.allocateUrls('b');
     await put(first!, 'key', 'from before');
     const { cluster } = first!;
     const { member, members } = await cluster.addMember([nodes.urlOf('b')], true);
@@ -41,27 +41,27 @@ describe('a cluster that grows from one member', () => {
     expect(learner.isLearner).toBe(true);
     expect((await learner.maintenance.status()).isLearner).toBe(true);
     await until(async () => (await valueOf(learner, 'key', false)) === 'from before');
-    for (const refused of [
+    for (const operation of [
       () => valueOf(learner, 'key'),
       () => put(learner, 'key'),
       () => learner.store.grantLease(10),
       () => learner.cluster.members(false),
       () => learner.maintenance.alarms(),
     ])
-      await expect(refused()).rejects.toMatchObject(code('learner-unsupported'));
+      await expect(operation()).rejects.toMatchObject(code('learner-unsupported'));
     expect(() =>
       learner.store.watch({ key: bytes('key') }, new AbortController().signal),
     ).toThrow();
 
-    await whenNot('learner-not-ready', () => cluster.promoteMember(member.id));
+    await retryOn('learner-not-ready', () => cluster.promoteMember(member.id));
     await until(() => !learner.isLearner);
     expect(await valueOf(learner, 'key')).toBe('from before');
     expect(await cluster.members(true)).toMatchObject([{ isLearner: false }, { isLearner: false }]);
   }, 30_000);
 
   it('adds voters one at a time, and none while an added voter has not started', async () => {
-    const [first] = await nodes.found('a');
-    await nodes.place('b', 'c');
+    const [first] = await nodes.bootstrap('a');
+    await nodes.allocateUrls('b', 'c');
     const { cluster } = first!;
     await expect(cluster.removeMember(first!.header().memberId)).rejects.toMatchObject(
       code('not-enough-started'),
@@ -74,7 +74,7 @@ describe('a cluster that grows from one member', () => {
       initialCluster: nodes.cluster('a', 'b'),
       initialClusterState: 'existing',
     });
-    await whenNot('unhealthy', () => cluster.addMember([nodes.urlOf('c')], false));
+    await retryOn('unhealthy', () => cluster.addMember([nodes.urlOf('c')], false));
     const third = await nodes.start('c', {
       initialCluster: nodes.cluster('a', 'b', 'c'),
       initialClusterState: 'existing',
@@ -84,7 +84,7 @@ describe('a cluster that grows from one member', () => {
     // A removed leader transfers leadership, then stops.
     const leader = await nodes.leader();
     const id = leader.header().memberId;
-    await whenNot('unhealthy', () => third.cluster.removeMember(id));
+    await retryOn('unhealthy', () => third.cluster.removeMember(id));
     await leader.removed;
     expect(leader.isLeader).toBe(false);
     await nodes.stop(leader.name);
@@ -92,7 +92,7 @@ describe('a cluster that grows from one member', () => {
   }, 30_000);
 
   it('rejects a member that lost its data and tries to bootstrap again', async () => {
-    await nodes.found('a', 'b', 'c');
+    await nodes.bootstrap('a', 'b', 'c');
     await nodes.stop('c');
     const initialCluster = nodes.cluster('a', 'b', 'c');
     await expect(
@@ -101,14 +101,14 @@ describe('a cluster that grows from one member', () => {
   }, 30_000);
 
   it('lets a member join again if it was stopped before receiving any state', async () => {
-    const [first] = await nodes.found('a');
-    await nodes.place('b');
+    const [first] = await nodes.bootstrap('a');
+    await nodes.allocateUrls('b');
     await put(first!, 'key');
     await first!.cluster.addMember([nodes.urlOf('b')], true);
     const initialCluster = nodes.cluster('a', 'b');
     const stop = new AbortController();
     // This transport can dial out, but the other member cannot reach it.
-    const deaf = new Peers({
+    const unreachable = new Peers({
       listenUrls: ['http://127.0.0.1:0'],
       clock: fastClock,
       electionMs: 5_000,
@@ -116,11 +116,11 @@ describe('a cluster that grows from one member', () => {
     const joining = nodes.start('b', {
       initialCluster,
       initialClusterState: 'existing',
-      transport: deaf,
+      transport: unreachable,
       signal: stop.signal,
     });
     joining.catch(() => undefined);
-    await until(() => deaf.urls.length > 0);
+    await until(() => unreachable.urls.length > 0);
     stop.abort();
     await expect(joining).rejects.toMatchObject(code('stopped'));
     // Alone it would wait forever, so it first contacts its peers and fails if none responds.
@@ -132,17 +132,17 @@ describe('a cluster that grows from one member', () => {
   }, 30_000);
 
   it('notifies a member that was removed while it was down', async () => {
-    await nodes.found('a', 'b', 'c');
-    const gone = await nodes.follower();
-    await nodes.stop(gone.name);
+    await nodes.bootstrap('a', 'b', 'c');
+    const absent = await nodes.follower();
+    await nodes.stop(absent.name);
     const leader = await nodes.leader();
-    await whenNot('unhealthy', () => leader.cluster.removeMember(gone.header().memberId));
-    const back = await nodes.start(gone.name);
+    await retryOn('unhealthy', () => leader.cluster.removeMember(absent.header().memberId));
+    const back = await nodes.start(absent.name);
     await back.removed;
   }, 30_000);
 
   it('serves only serializable reads without a quorum, and reports that it has no leader', async () => {
-    await nodes.found('a', 'b', 'c');
+    await nodes.bootstrap('a', 'b', 'c');
     await put(nodes.member('a'), 'key');
     expect(await valueOf(nodes.member('a'), 'key')).toBe('v');
     await nodes.stop('b');
@@ -164,19 +164,19 @@ describe('a cluster that grows from one member', () => {
   }, 30_000);
 
   it('restricts membership changes and maintenance to root when auth is enabled', async () => {
-    const [first] = await nodes.found('a');
+    const [first] = await nodes.bootstrap('a');
     const { auth, cluster } = first!;
     await auth.addUser('root', 'secret', undefined);
     await auth.addRole('root');
     await auth.grantRole('root', 'root');
     await auth.addUser('guest', 'secret', undefined);
     await auth.enable();
-    const [guest, nobody] = [
+    const [guest, anonymous] = [
       { user: 'guest', authRevision: 0 },
       { user: '', authRevision: 0 },
     ];
     const id = first!.header().memberId;
-    for (const refused of [
+    for (const operation of [
       () => cluster.addMember([nodes.urlOf('a')], false, guest),
       () => cluster.removeMember(id, guest),
       () => cluster.updateMember(id, ['http://new.example:1'], guest),
@@ -187,14 +187,14 @@ describe('a cluster that grows from one member', () => {
       () => first!.maintenance.snapshot(guest),
       () => first!.maintenance.activateAlarm({ memberId: id, alarm: 'nospace' }, guest),
     ])
-      await expect(refused()).rejects.toMatchObject(code('permission-denied'));
+      await expect(operation()).rejects.toMatchObject(code('permission-denied'));
     expect(await cluster.members(true, guest)).toHaveLength(1);
-    await expect(cluster.members(true, nobody)).rejects.toMatchObject(code('user-empty'));
+    await expect(cluster.members(true, anonymous)).rejects.toMatchObject(code('user-empty'));
     await cluster.moveLeader(id, { user: 'root', authRevision: 0 });
   }, 30_000);
 
   it('reports which bootstrap flag is inconsistent', async () => {
-    await nodes.place('a', 'b');
+    await nodes.allocateUrls('a', 'b');
     const start = (options: object): Promise<unknown> => nodes.start('a', options);
     await expect(start({ initialCluster: nodes.cluster('b') })).rejects.toThrow(
       /couldn't find local name "a"/,
@@ -213,7 +213,7 @@ describe('a cluster that grows from one member', () => {
   });
 
   it('stops waiting for a quorum when startup is aborted', async () => {
-    await nodes.place('a', 'b', 'c');
+    await nodes.allocateUrls('a', 'b', 'c');
     const stop = new AbortController();
     const starting = nodes.start('a', {
       initialCluster: nodes.cluster('a', 'b', 'c'),

@@ -10,14 +10,14 @@ type Json = Readonly<Record<string, unknown>>;
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
 /** Calls etcd's JSON gateway. */
-async function ask(etcd: EtcdProcess, path: string, body: Json): Promise<Json> {
+async function callGateway(etcd: EtcdProcess, path: string, body: Json): Promise<Json> {
   const response = await fetch(`${etcd.endpoint}/v3/${path}`, {
     method: 'POST',
     body: JSON.stringify(body),
   });
-  const answer = (await response.json()) as Json;
-  if (!response.ok) throw new Error(JSON.stringify(answer));
-  return answer;
+  const result = (await response.json()) as Json;
+  if (!response.ok) throw new Error(JSON.stringify(result));
+  return result;
 }
 
 interface HashKv {
@@ -29,11 +29,11 @@ async function hashKvOf(etcd: EtcdProcess, revision: number): Promise<HashKv> {
   const args = ['endpoint', 'hashkv', `--rev=${revision}`, '--write-out=json'];
   const { stdout, stderr, code } = await etcdctl(args, [etcd.endpoint]);
   if (code !== 0) throw new Error(stderr);
-  const [{ HashKV: answer } = { HashKV: undefined }] = JSON.parse(stdout) as {
+  const [{ HashKV: result } = { HashKV: undefined }] = JSON.parse(stdout) as {
     readonly HashKV?: HashKv;
   }[];
-  if (!answer) throw new Error(`no hash in ${stdout}`);
-  return { hash: answer.hash, compact_revision: answer.compact_revision };
+  if (!result) throw new Error(`no hash in ${stdout}`);
+  return { hash: result.hash, compact_revision: result.compact_revision };
 }
 
 function toJson(op: Op): Json {
@@ -70,7 +70,7 @@ function randomOf(seed: number): () => number {
 }
 
 /** Applies each operation to both the member and etcd. */
-class Twins {
+class StorePair {
   readonly #random: () => number;
   readonly member: Member;
   readonly etcd: EtcdProcess;
@@ -106,7 +106,7 @@ class Twins {
     while (keys.size < size) keys.add(`key ${this.below(30)}`);
     const ops = [...keys].map((key) => this.#op(Buffer.from(key)));
     const ours = await this.member.store.txn({ compare: [], success: ops, failure: [] });
-    const theirs = await ask(this.etcd, 'kv/txn', { success: ops.map(toJson) });
+    const theirs = await callGateway(this.etcd, 'kv/txn', { success: ops.map(toJson) });
     expect(String(ours.revision)).toBe((theirs['header'] as Json)['revision']);
     this.#revision = ours.revision;
   }
@@ -122,7 +122,7 @@ class Twins {
     // Negative lease IDs are valid too.
     const id = this.#nextLease++ * (this.below(2) === 0 ? 1n : -1n);
     await this.member.store.grantLease(3600, id);
-    await ask(this.etcd, 'lease/grant', { TTL: '3600', ID: String(id) });
+    await callGateway(this.etcd, 'lease/grant', { TTL: '3600', ID: String(id) });
     this.#leases.push(id);
   }
 
@@ -130,7 +130,7 @@ class Twins {
     const id = this.#leases.shift();
     if (id === undefined) return;
     await this.member.store.revokeLease(id);
-    const theirs = await ask(this.etcd, 'lease/revoke', { ID: String(id) });
+    const theirs = await callGateway(this.etcd, 'lease/revoke', { ID: String(id) });
     this.#revision = Number((theirs['header'] as Json)['revision']);
     expect(this.member.header().revision).toBe(this.#revision);
   }
@@ -141,7 +141,7 @@ class Twins {
     this.compactRevision += 1 + this.below(span);
     await this.member.store.compact(this.compactRevision, true);
     const physical = { revision: String(this.compactRevision), physical: true };
-    await ask(this.etcd, 'kv/compaction', physical);
+    await callGateway(this.etcd, 'kv/compaction', physical);
   }
 
   async compareHashes(): Promise<void> {
@@ -162,7 +162,7 @@ class Twins {
     const all = { key: Buffer.from('key'), end: Buffer.from('kez') };
     const op = { type: 'delete', ...all } as const;
     await this.member.store.txn({ compare: [], success: [op], failure: [] });
-    const theirs = await ask(this.etcd, 'kv/txn', { success: [toJson(op)] });
+    const theirs = await callGateway(this.etcd, 'kv/txn', { success: [toJson(op)] });
     this.#revision = Number((theirs['header'] as Json)['revision']);
   }
 
@@ -180,16 +180,16 @@ describeWithEtcd('HashKV', () => {
       },
     });
     try {
-      const twins = new Twins(member, etcd, 20_261_122);
-      await twins.compareHashes();
+      const pair = new StorePair(member, etcd, 20_261_122);
+      await pair.compareHashes();
       for (let round = 0; round < 8; round++) {
-        for (let i = 0; i < 40; i++) await twins.step();
-        await twins.compareHashes();
+        for (let i = 0; i < 40; i++) await pair.step();
+        await pair.compareHashes();
       }
-      await twins.clear();
-      await twins.compareHashes();
-      expect(twins.revision).toBeGreaterThan(150);
-      expect(twins.compactRevision).toBeGreaterThan(0);
+      await pair.clear();
+      await pair.compareHashes();
+      expect(pair.revision).toBeGreaterThan(150);
+      expect(pair.compactRevision).toBeGreaterThan(0);
     } finally {
       await member.close();
       await etcd.stop();

@@ -3,8 +3,8 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { memberRow } from '../../../store/state/members.js';
-import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
+import { memberWrite } from '../../../store/state/members.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
 import { TestNodes, until } from './test-nodes.js';
 
 let nodes: TestNodes;
@@ -18,22 +18,22 @@ const loseData = (name: string): void => {
 };
 
 /** Starts three members that advertise no client URLs, like API servers. */
-async function foundThree(): Promise<Parameters<TestNodes['start']>[1]> {
-  await nodes.place('a', 'b', 'c');
+async function startThree(): Promise<Parameters<TestNodes['start']>[1]> {
+  await nodes.allocateUrls('a', 'b', 'c');
   const options = { initialCluster: nodes.cluster('a', 'b', 'c'), clientUrls: [] };
   await Promise.all(['a', 'b', 'c'].map((name) => nodes.start(name, options)));
   return options;
 }
 
 it('a member that lost its data is rejected by its peers', async () => {
-  const options = await foundThree();
+  const options = await startThree();
   await nodes.stop('c');
   loseData('c');
   await expect(nodes.start('c', options)).rejects.toThrow(/has already been bootstrapped/);
 }, 30_000);
 
 it('a member that lost its data is rejected even if it restarts first', async () => {
-  const options = await foundThree();
+  const options = await startThree();
   await Promise.all(['a', 'b', 'c'].map((name) => nodes.stop(name)));
   loseData('c');
   const waiting = [nodes.start('c', options), nodes.start('b', options)];
@@ -48,21 +48,21 @@ it('a member that lost its data is rejected even if it restarts first', async ()
 }, 30_000);
 
 it('a member fails to start without its backend, which holds the member list', async () => {
-  const options = await foundThree();
+  const options = await startThree();
   await nodes.stop('c');
   fs.rmSync(join(nodes.root, 'c', 'member', 'snap'), { recursive: true });
   await expect(nodes.start('c', options)).rejects.toThrow(/the database is older than the log/);
 }, 30_000);
 
 it('a member that lost its data is rejected by peers that first recorded it under an earlier version', async () => {
-  const options = await foundThree();
+  const options = await startThree();
   const { memberId } = nodes.member('c').header();
   for (const name of ['a', 'b']) {
     await nodes.stop(name);
-    const tables = await openLmdbTables(join(nodes.root, name, 'member', 'snap'));
+    const tables = await openLmdbBackend(join(nodes.root, name, 'member', 'snap'));
     const [peerUrls, clientUrls] = [[nodes.urlOf('c')], []];
     await tables.commit([
-      memberRow({ id: memberId, name: 'c', peerUrls, clientUrls, isLearner: false }),
+      memberWrite({ id: memberId, name: 'c', peerUrls, clientUrls, isLearner: false }),
     ]);
     await tables.close();
     await nodes.start(name, options);

@@ -1,14 +1,14 @@
 // Tests requests that are forwarded to a leader just as it fails.
 import { afterAll, expect, it } from '@jest/globals';
-import { Obstacles } from '../../../store/fault-injection.js';
+import { FaultInjector } from '../../../store/fault-injection.js';
 import { fastClock, TestNodes } from './test-nodes.js';
 
 const nodes = new TestNodes();
 afterAll(() => nodes.close());
 
 it('a follower retries a lease renewal with the next leader', async () => {
-  await nodes.place('a', 'b', 'c');
-  const obstacles = new Map(['a', 'b', 'c'].map((name) => [name, new Obstacles(fastClock)]));
+  await nodes.allocateUrls('a', 'b', 'c');
+  const obstacles = new Map(['a', 'b', 'c'].map((name) => [name, new FaultInjector(fastClock)]));
   const initialCluster = nodes.cluster('a', 'b', 'c');
   await Promise.all(
     [...obstacles].map(([name, own]) => nodes.start(name, { initialCluster, obstacles: own })),

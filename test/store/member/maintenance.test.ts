@@ -104,14 +104,14 @@ describe('maintenance of a single member', () => {
     const { id } = await member.store.grantLease(100);
     await put(member, 'key');
     await member.maintenance.activateAlarm({ memberId: 1n, alarm: 'corrupt' });
-    for (const refused of [
+    for (const operation of [
       () => put(member, 'key'),
       () => remove('key', 'kez'),
       () => member.store.compact(2),
       () => member.store.grantLease(100),
       () => member.store.revokeLease(id),
     ])
-      await expect(refused()).rejects.toMatchObject(code('corrupt'));
+      await expect(operation()).rejects.toMatchObject(code('corrupt'));
     expect((await member.store.range({ key: bytes('key') })).count).toBe(1);
     await member.maintenance.deactivateAlarm({ memberId: 1n, alarm: 'corrupt' });
     await put(member, 'key');

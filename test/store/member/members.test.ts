@@ -1,24 +1,24 @@
 import { describe, expect, it } from '@jest/globals';
-import { Members, encodeMember, memberRow } from '../../../store/state/members.js';
-import { memoryTables, type TableWrite } from '../../../store/backend/backend.js';
+import { Members, encodeMember, memberWrite } from '../../../store/state/members.js';
+import { memoryBackend, type BackendWrite } from '../../../store/backend/backend.js';
 import type { MemberInfo } from '../../../store/index.js';
 
-const member = (id: bigint, more: Partial<MemberInfo> = {}): MemberInfo => ({
+const member = (id: bigint, overrides: Partial<MemberInfo> = {}): MemberInfo => ({
   id,
   name: '',
   peerUrls: [`http://peer-${id.toString()}.example:2380`],
   clientUrls: [],
   isLearner: false,
-  ...more,
+  ...overrides,
 });
 
-async function membersWith(...rows: readonly TableWrite[]): Promise<Members> {
-  const tables = memoryTables();
+async function membersWith(...rows: readonly BackendWrite[]): Promise<Members> {
+  const tables = memoryBackend();
   await tables.commit(rows);
   return new Members(tables);
 }
 
-const text = ({ table, key, value }: TableWrite): string =>
+const text = ({ table, key, value }: BackendWrite): string =>
   `${table} ${Buffer.from(key).toString()} ${value ? Buffer.from(value).toString() : '-'}`;
 
 describe('the member list', () => {
@@ -28,7 +28,7 @@ describe('the member list', () => {
       peerUrls: ['http://localhost:2380'],
       clientUrls: ['http://localhost:2379'],
     });
-    expect(text(memberRow(started))).toBe(
+    expect(text(memberWrite(started))).toBe(
       'members 91bc3c398fb3c146 {"id":10501334649042878790,"peerURLs":["http://localhost:2380"],"name":"default","clientURLs":["http://localhost:2379"]}',
     );
     const odd = member(1n, { isLearner: true, name: 'a<b>&c' });
@@ -39,27 +39,31 @@ describe('the member list', () => {
 
   it('is loaded from the backend, sorted by ID', async () => {
     const list = [member(2n), member(0xffffffffffffffffn, { name: 'z' }), member(16n)];
-    const members = await membersWith(...list.map(memberRow));
+    const members = await membersWith(...list.map(memberWrite));
     expect(members.list()).toEqual([list[0], list[2], list[1]]);
   });
 
   it('tracks a member being added as a learner, promoted and removed', async () => {
-    const members = await membersWith(memberRow(member(1n)));
-    const told = encodeMember(member(2n, { isLearner: true }));
-    const added = members.changed(2n, { voters: [1n], learners: [2n] }, told);
-    expect(added.map(text)).toEqual([text(memberRow(member(2n, { isLearner: true })))]);
-    const promoted = members.changed(2n, { voters: [1n, 2n], learners: [] }, new Uint8Array(0));
-    expect(promoted.map(text)).toEqual([text(memberRow(member(2n)))]);
+    const members = await membersWith(memberWrite(member(1n)));
+    const encoded = encodeMember(member(2n, { isLearner: true }));
+    const added = members.applyConfChange(2n, { voters: [1n], learners: [2n] }, encoded);
+    expect(added.map(text)).toEqual([text(memberWrite(member(2n, { isLearner: true })))]);
+    const promoted = members.applyConfChange(
+      2n,
+      { voters: [1n, 2n], learners: [] },
+      new Uint8Array(0),
+    );
+    expect(promoted.map(text)).toEqual([text(memberWrite(member(2n)))]);
     // Repeating the change has no effect.
-    expect(members.changed(2n, { voters: [1n, 2n], learners: [] }, told)).toEqual([]);
-    const removed = members.changed(2n, { voters: [1n], learners: [] }, new Uint8Array(0));
+    expect(members.applyConfChange(2n, { voters: [1n, 2n], learners: [] }, encoded)).toEqual([]);
+    const removed = members.applyConfChange(2n, { voters: [1n], learners: [] }, new Uint8Array(0));
     expect(removed.map(text)).toEqual(['members 2 -', 'members_removed 2 removed']);
     expect(members.removed).toEqual([2n]);
     expect(members.list()).toEqual([member(1n)]);
   });
 
   it('records published names and client URLs, and the cluster version on first publish', async () => {
-    const members = await membersWith(memberRow(member(1n)));
+    const members = await membersWith(memberWrite(member(1n)));
     const publish = {
       type: 'member-publish',
       id: 1n,
@@ -68,7 +72,7 @@ describe('the member list', () => {
       peerUrls: ['http://ignored:1'],
     } as const;
     expect(members.run(publish).map(text)).toEqual([
-      text(memberRow(member(1n, { name: 'a', clientUrls: ['http://a:1'] }))),
+      text(memberWrite(member(1n, { name: 'a', clientUrls: ['http://a:1'] }))),
       'cluster clusterVersion 3.6.0',
     ]);
     expect(members.run(publish)).toHaveLength(1);

@@ -9,13 +9,13 @@ beforeEach(() => {
 afterEach(() => nodes.close());
 
 it('a member rejoins after all its peers changed URLs while it was down', async () => {
-  await nodes.found('a', 'b', 'c');
+  await nodes.bootstrap('a', 'b', 'c');
   await nodes.stop('a');
   const away = nodes.urlOf('a');
   for (const name of ['b', 'c']) {
     const { cluster } = nodes.member(name);
     const { memberId } = nodes.member(name).header();
-    await nodes.place(name);
+    await nodes.allocateUrls(name);
     await cluster.updateMember(memberId, [nodes.urlOf(name)]);
     await nodes.stop(name);
     await nodes.start(name);

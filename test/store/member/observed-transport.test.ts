@@ -1,46 +1,46 @@
 import { expect, it } from '@jest/globals';
 import { SnapshotReceiver } from '../../../store/consensus/snapshot/receiver.js';
 import { snapshotChunks } from '../../../store/consensus/snapshot/stream.js';
-import { memoryTablesHome } from '../../../store/consensus/backend-storage.js';
+import { memoryBackendStorage } from '../../../store/consensus/backend-storage.js';
 import {
   noTransport,
   type SnapshotMessage,
   type TransportHandlers,
 } from '../../../store/consensus/transport.js';
 import { observedTransport } from '../../../store/member/observed-transport.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { openMachine } from '../state/machines.js';
 
 const snapshot = { index: 9, term: 1, membership: { voters: [1n, 2n], learners: [] } };
 const message: SnapshotMessage = { type: 'snapshot', from: 2n, to: 1n, term: 1, snapshot };
 
 it('reports a snapshot that fails on a full disk, but not one that the receiver declines', async () => {
-  const home = memoryTablesHome();
-  const noRoom = (): Promise<never> => Promise.reject(new Error('no space left'));
-  const full = { ...memoryTables(), commit: noRoom };
+  const storage = memoryBackendStorage();
+  const failNoSpace = (): Promise<never> => Promise.reject(new Error('no space left'));
+  const full = { ...memoryBackend(), commit: failNoSpace };
   const receiver = new SnapshotReceiver(
     {
-      open: () => home.open(),
-      sealedIndex: () => home.sealedIndex(),
+      open: () => storage.open(),
+      sealedIndex: () => storage.sealedIndex(),
       stage: () => Promise.resolve(full),
-      seal: (index) => home.seal(index),
-      adopt: () => home.adopt(),
-      discard: () => home.discard(),
+      seal: (index) => storage.seal(index),
+      adopt: () => storage.adopt(),
+      discard: () => storage.discard(),
     },
-    openMachine(memoryTables()),
+    openMachine(memoryBackend()),
     () => undefined,
   );
-  const told: unknown[] = [];
+  const notes: unknown[] = [];
   const observer = {
-    noteMembers: () => undefined,
-    noteReceiving: () => undefined,
-    noteSnapshot: (note: unknown) => told.push(note),
+    onMembersChanged: () => undefined,
+    onReceiving: () => undefined,
+    onSnapshot: (note: unknown) => notes.push(note),
   };
   let handlers: Partial<TransportHandlers> = {};
   const inner = {
     ...noTransport,
-    start: (_self: unknown, given: TransportHandlers): Promise<void> => {
-      handlers = given;
+    start: (_self: unknown, provided: TransportHandlers): Promise<void> => {
+      handlers = provided;
       return Promise.resolve();
     },
   };
@@ -50,18 +50,18 @@ it('reports a snapshot that fails on a full disk, but not one that the receiver 
       messages: () => undefined,
       forwarded: () => 'not-leader',
       snapshot: (one, chunks) => receiver.receive(one, chunks),
-      ask: () => Promise.resolve({ type: 'none' }),
+      handleRequest: () => Promise.resolve({ type: 'none' }),
       unreachable: () => undefined,
       removed: () => undefined,
       isEmpty: () => false,
       lostData: () => undefined,
     },
   );
-  const send = () => handlers.snapshot?.(message, snapshotChunks(memoryTables().view(), 1_000));
+  const send = () => handlers.snapshot?.(message, snapshotChunks(memoryBackend().view(), 1_000));
   await expect(send()).rejects.toThrow('a commit failed: no space left. Is the disk full');
   const why = 'a commit failed: no space left. Is the disk full, or broken?';
-  expect(told).toEqual([{ type: 'snapshot-failed', other: 2n, why }]);
+  expect(notes).toEqual([{ type: 'snapshot-failed', other: 2n, why }]);
   receiver.close();
   await expect(send()).rejects.toThrow('cannot receive a snapshot now');
-  expect(told).toHaveLength(1);
+  expect(notes).toHaveLength(1);
 });

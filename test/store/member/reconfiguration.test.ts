@@ -6,16 +6,16 @@ import {
   checkRemove,
   type Health,
 } from '../../../store/member/leader/reconfiguration.js';
-import { checkedPeerUrls, isPeerUrl } from '../../../store/member/peer-urls.js';
+import { normalizePeerUrls, isPeerUrl } from '../../../store/member/peer-urls.js';
 
 /** Builds a member list: `a` has started, `a?` has not, and `a-` is a learner. */
-const members = (...words: readonly string[]): readonly MemberInfo[] =>
-  words.map((word) => ({
-    id: BigInt(word.charCodeAt(0)),
-    name: word.endsWith('?') ? '' : word.charAt(0),
+const members = (...specs: readonly string[]): readonly MemberInfo[] =>
+  specs.map((spec) => ({
+    id: BigInt(spec.charCodeAt(0)),
+    name: spec.endsWith('?') ? '' : spec.charAt(0),
     peerUrls: [],
     clientUrls: [],
-    isLearner: word.endsWith('-'),
+    isLearner: spec.endsWith('-'),
   }));
 const id = (name: string): bigint => BigInt(name.charCodeAt(0));
 
@@ -137,7 +137,7 @@ describe('peer URLs', () => {
     expect(bad.filter((url) => isPeerUrl(url))).toEqual([]);
   });
   it('are sorted, because member IDs are derived from them', () => {
-    expect(checkedPeerUrls(['http://b:1', 'http://a:1'])).toEqual(['http://a:1', 'http://b:1']);
-    expect(() => checkedPeerUrls([])).toThrow(/URLs are invalid/);
+    expect(normalizePeerUrls(['http://b:1', 'http://a:1'])).toEqual(['http://a:1', 'http://b:1']);
+    expect(() => normalizePeerUrls([])).toThrow(/URLs are invalid/);
   });
 });

@@ -15,7 +15,7 @@ const row = (key: string, value = 'seed') => ({ key: bytes(key), value: bytes(va
 
 describe('Member.reset', () => {
   const opened: Member[] = [];
-  const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-reset-'));
+  const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-reset-'));
   const open = async (dataDir?: string, options: Partial<MemberOptions> = {}): Promise<Member> => {
     const member = await openMember({
       ...options,
@@ -29,7 +29,7 @@ describe('Member.reset', () => {
   };
   afterEach(async () => {
     await Promise.all(opened.splice(0).map((member) => member.close()));
-    fs.rmSync(folder, { recursive: true, force: true });
+    fs.rmSync(dir, { recursive: true, force: true });
   });
 
   it('replaces all keys with the seed keys, each at version 1', async () => {
@@ -62,7 +62,7 @@ describe('Member.reset', () => {
     await member.store.txn(txnOf([putOp('a')]));
     await member.reset(rows);
     expect((await member.store.range({ ...all, countOnly: true })).count).toBe(40);
-    const durable = await open(folder);
+    const durable = await open(dir);
     await expect(durable.reset(rows)).rejects.toMatchObject({ code: 'request-too-large' });
   });
 
@@ -147,11 +147,11 @@ describe('Member.reset', () => {
   });
 
   it('survives a restart', async () => {
-    const member = await open(folder);
+    const member = await open(dir);
     await member.store.txn(txnOf([putOp('a', '1'), putOp('b', '1')]));
     const revision = await member.reset([row('b')]);
     await member.close();
-    const again = await open(folder);
+    const again = await open(dir);
     const { kvs, ...rest } = await again.store.range(all);
     expect([rest.revision, kvs.length]).toEqual([revision, 1]);
     await expect(again.store.range({ ...all, revision: revision - 1 })).rejects.toMatchObject({

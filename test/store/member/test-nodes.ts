@@ -30,7 +30,7 @@ export class TestNodes {
   readonly failures: unknown[] = [];
 
   /** Assigns a peer URL with a free port to each name. */
-  async place(...names: readonly string[]): Promise<void> {
+  async allocateUrls(...names: readonly string[]): Promise<void> {
     const ports = await freePorts(names.length);
     names.forEach((name, i) => {
       this.urls.set(name, `http://127.0.0.1:${ports[i] ?? 0}`);
@@ -48,8 +48,8 @@ export class TestNodes {
   }
 
   /** Bootstraps a new cluster with the named members. */
-  async found(...names: readonly string[]): Promise<readonly Member[]> {
-    await this.place(...names);
+  async bootstrap(...names: readonly string[]): Promise<readonly Member[]> {
+    await this.allocateUrls(...names);
     const initialCluster = this.cluster(...names);
     return Promise.all(names.map((name) => this.start(name, { initialCluster })));
   }
@@ -112,9 +112,9 @@ export class TestNodes {
 /** Polls until the condition holds or the timeout expires. */
 export async function until(
   isTrue: () => boolean | Promise<boolean>,
-  maxMs = 20_000,
+  timeoutMs = 20_000,
 ): Promise<void> {
-  const deadline = systemClock.monotonic() + maxMs;
+  const deadline = systemClock.monotonic() + timeoutMs;
   while (!(await isTrue())) {
     if (systemClock.monotonic() > deadline) throw new Error('timed out waiting for the condition');
     await new Promise<void>((resolve) => {
@@ -125,13 +125,13 @@ export async function until(
 }
 
 /** Retries `run` while it fails with `code`, for up to 20 seconds. */
-export async function whenNot<T>(code: string, run: () => Promise<T>): Promise<T> {
+export async function retryOn<T>(code: string, run: () => Promise<T>): Promise<T> {
   for (let deadline = systemClock.monotonic() + 20_000; ;) {
     try {
       return await run();
     } catch (error) {
-      const isAwaited = error instanceof Error && 'code' in error && error.code === code;
-      if (!isAwaited || systemClock.monotonic() > deadline) throw error;
+      const isRetryable = error instanceof Error && 'code' in error && error.code === code;
+      if (!isRetryable || systemClock.monotonic() > deadline) throw error;
     }
     await until(() => true);
     await new Promise(setImmediate);

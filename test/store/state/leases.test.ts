@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { openInMemoryStore } from '../../support/in-memory-store.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { bytes, get, putOp, write } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { ManualClock } from './manual-clock.js';
@@ -105,7 +105,7 @@ describe('leases', () => {
   });
 
   it('can be loaded after a negative checkpoint, which earlier versions wrote to the log', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const machine = openMachine(tables);
     grant(machine, 1n, 301);
     apply(machine, { type: 'lease-checkpoint', id: 1n, remainingSeconds: -99 });
@@ -132,7 +132,7 @@ describe('leases', () => {
   });
 
   it('recover their attached keys after a restart', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const machine = openMachine(tables);
     grant(machine, 1n, 60);
     grant(machine, 2n, 60);
@@ -172,6 +172,6 @@ describe('leases', () => {
 });
 
 function withLeases(clock: ManualClock) {
-  const of = openMachine(memoryTables(), { clock });
+  const of = openMachine(memoryBackend(), { clock });
   return { of, leases: of.leases };
 }

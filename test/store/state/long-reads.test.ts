@@ -2,8 +2,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { KeyValue, RangeQuery } from '../../../store/index.js';
 import { StateMachine } from '../../../store/state/state-machine.js';
-import { sortInSteps } from '../../../store/state/incremental.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { sortIncrementally } from '../../../store/state/incremental.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { all, bytes, deleteOp, putOp, rangeOp, text, txnOf } from '../../contracts/operations.js';
 import { apply, command, finishCompaction, withLmdb } from './machines.js';
 import { ManualClock } from './manual-clock.js';
@@ -18,7 +18,7 @@ async function collect(machine: StateMachine, query: RangeQuery) {
 /**
  * Runs the deferred tasks one at a time, calling `between` before each, and returns their count.
  */
-async function runTurns(turns: (() => void)[], between: () => void = () => undefined) {
+async function runDeferred(turns: (() => void)[], between: () => void = () => undefined) {
   let count = 0;
   for (;;) {
     await new Promise(setImmediate);
@@ -37,11 +37,11 @@ describe('a read over many keys', () => {
     const before = machine.reader.range(all);
     const read = collect(machine, all);
     let writes = 0;
-    const turnCount = await runTurns(turns, () => {
+    const yieldCount = await runDeferred(turns, () => {
       apply(machine, command(putOp(keys[writes++ % 50]!, 'new'), putOp('k00a', 'new')));
       apply(machine, command(deleteOp('k4', 'k5')));
     });
-    expect(turnCount).toBeGreaterThan(10);
+    expect(yieldCount).toBeGreaterThan(10);
     expect(await read).toEqual(before);
     expect(machine.reader.range(all).count).toBeLessThan(before.count);
   });
@@ -56,12 +56,12 @@ describe('a read over many keys', () => {
       apply(machine, command(deleteOp('k', 'l')));
       apply(machine, { type: 'compact', revision: machine.revision });
       await machine.flush();
-      await runTurns(turns, () => {
+      await runDeferred(turns, () => {
         clock.advance(1_000);
       });
       expect(await read).toEqual(before);
       const isCompacted = finishCompaction(machine, clock);
-      await runTurns(turns);
+      await runDeferred(turns);
       await isCompacted;
       expect(machine.reader.range(all).count).toBe(0);
       await machine.close();
@@ -80,7 +80,7 @@ describe('a read over many keys', () => {
     fill(machine);
     apply(machine, command(putOp('k07', 'z'), putOp('k30', 'a')));
     const read = collect(machine, { ...all, ...rest });
-    await runTurns(turns);
+    await runDeferred(turns);
     expect(await read).toEqual(machine.reader.range({ ...all, ...rest }));
   });
 
@@ -89,7 +89,7 @@ describe('a read over many keys', () => {
     fill(machine);
     const everything = rangeOp('k', { end: bytes('l') });
     const read = machine.reader.readTxn(txnOf([everything, everything]));
-    await runTurns(turns, () => apply(machine, command(putOp('k20', 'new'))));
+    await runDeferred(turns, () => apply(machine, command(putOp('k20', 'new'))));
     const { responses, revision } = await read;
     expect(revision).toBe(51);
     expect(responses[1]).toEqual(responses[0]);
@@ -110,7 +110,7 @@ describe('a read over many keys', () => {
       txnOf([{ type: 'txn', txn: txnOf(ranges) }]),
     ]) {
       const read = machine.reader.readTxn(txn);
-      expect(await runTurns(turns)).toBeGreaterThan(2);
+      expect(await runDeferred(turns)).toBeGreaterThan(2);
       expect((await read).succeeded).toBe(true);
     }
   });
@@ -124,12 +124,12 @@ describe('a read over many keys', () => {
     };
     const reads = [1, 2, 3].map(() => machine.reader.rangeTo(all, count));
     const begun = slices;
-    const turnsTaken = await runTurns(turns);
+    const yieldCount = await runDeferred(turns);
     await Promise.all(reads);
-    expect(slices - begun).toBeLessThanOrEqual(turnsTaken);
-    expect(machine.reader.readingTurn).toBeDefined();
-    await runTurns(turns);
-    expect(machine.reader.readingTurn).toBeUndefined();
+    expect(slices - begun).toBeLessThanOrEqual(yieldCount);
+    expect(machine.reader.whenBudgetAvailable).toBeDefined();
+    await runDeferred(turns);
+    expect(machine.reader.whenBudgetAvailable).toBeUndefined();
   });
 
   it('in a write txn is limited in size: the writes apply and the result reports the limit', () => {
@@ -158,11 +158,11 @@ describe('paginated reads', () => {
     const many = Array.from({ length: 3_000 }, (_, index) => `k${String(index).padStart(4, '0')}`);
     apply(machine, command(...many.map((key) => putOp(key))));
     let query: RangeQuery = { ...all, limit: 1, revision: machine.revision };
-    const turnCounts: number[] = [];
+    const yieldCounts: number[] = [];
     const seen: string[] = [];
     for (let page = 0; page < 20; page++) {
       const read = collect(machine, query);
-      turnCounts.push(await runTurns(turns));
+      yieldCounts.push(await runDeferred(turns));
       const { kvs, count, more } = await read;
       expect([count, more]).toEqual([3_000 - page, true]);
       seen.push(text(kvs[0]!.key));
@@ -170,8 +170,8 @@ describe('paginated reads', () => {
       apply(machine, command(putOp('k0000'), deleteOp('k2000')));
     }
     expect(seen).toEqual(many.slice(0, 20));
-    expect(turnCounts[0]).toBeGreaterThan(20);
-    expect(Math.max(...turnCounts.slice(1))).toBe(0);
+    expect(yieldCounts[0]).toBeGreaterThan(20);
+    expect(Math.max(...yieldCounts.slice(1))).toBe(0);
   });
 });
 
@@ -180,7 +180,7 @@ describe('sortInSteps', () => {
     const items = Array.from({ length: 30_000 }, (_, at) => ({ at, by: (at * 7_919) % 10_007 }));
     let compared = 0;
     let comparedMost = 0;
-    const steps = sortInSteps(items, (a, b) => {
+    const steps = sortIncrementally(items, (a, b) => {
       comparedMost = Math.max(comparedMost, ++compared);
       return a.by - b.by;
     });
@@ -193,23 +193,23 @@ describe('sortInSteps', () => {
 
 describe('loading a large backend', () => {
   it('is spread over many event-loop iterations', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const { machine } = openSlow(tables);
     apply(machine, { type: 'lease-grant', id: 5n, ttlSeconds: 60 });
     fill(machine);
     apply(machine, command(putOp('leased', '', { lease: 5n })));
     await machine.flush();
-    let turnCount = 0;
+    let yieldCount = 0;
     const loaded = await StateMachine.load(tables, {
       clock: new ManualClock(),
       quotaBytes: 0,
       sliceBudget: 100,
       defer: (task) => {
-        turnCount++;
+        yieldCount++;
         setImmediate(task);
       },
     });
-    expect(turnCount).toBeGreaterThan(10);
+    expect(yieldCount).toBeGreaterThan(10);
     expect(loaded.reader.range(all)).toEqual(machine.reader.range(all));
     expect(loaded.leases.keysOf(5n)).toEqual(['leased']);
   });
@@ -217,7 +217,7 @@ describe('loading a large backend', () => {
 
 describe('StateMachine.load', () => {
   it('rejects with "stopped" when aborted while reading the backend', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const { machine, turns } = openSlow(tables);
     fill(machine);
     await machine.flush();

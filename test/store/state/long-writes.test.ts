@@ -1,7 +1,7 @@
 // Tests that large entries are applied over many event-loop iterations, yet atomically.
 import { describe, expect, it } from '@jest/globals';
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { all, deleteOp, putOp, text } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { fill, keys, openSlow } from './slow-machine.js';
@@ -16,16 +16,16 @@ describe('an entry that writes many keys', () => {
     const stop = new AbortController();
     const watch = machine.watch(all, stop.signal);
     const steps = machine.applySteps(machine.appliedIndex + 1, 1, [wipe]);
-    let turnCount = 0;
+    let yieldCount = 0;
     const late: ReturnType<StateMachine['watch']>[] = [];
     let step = steps.next();
     for (; !step.done; step = steps.next()) {
-      turnCount++;
+      yieldCount++;
       expect(machine.reader.range(all)).toEqual(before);
       expect(watch.take()).toBeUndefined();
       late.push(machine.watch(all, stop.signal));
     }
-    expect(turnCount).toBeGreaterThan(20);
+    expect(yieldCount).toBeGreaterThan(20);
     expect(step.value).toMatchObject([
       { result: { revision: 52, responses: [{ deleted: 50 }, {}] } },
     ]);
@@ -50,9 +50,9 @@ describe('an entry that writes many keys', () => {
     const { machine } = openSlow();
     fill(machine);
     const steps = machine.applySteps(machine.appliedIndex + 1, 1, commands);
-    let turnCount = 0;
-    while (!steps.next().done) turnCount++;
-    expect(turnCount).toBeGreaterThan(20);
+    let yieldCount = 0;
+    while (!steps.next().done) yieldCount++;
+    expect(yieldCount).toBeGreaterThan(20);
   });
 
   it('yields while sorting the keys of a revoked lease', () => {
@@ -62,9 +62,9 @@ describe('an entry that writes many keys', () => {
     apply(machine, command(...many.map((key) => putOp(key, '', { lease: 5n }))));
     const revoke = { type: 'lease-revoke', id: 5n } as const;
     const steps = machine.applySteps(machine.appliedIndex + 1, 1, [revoke]);
-    let turnCount = 0;
-    while (machine.status().deletes === 0 && !steps.next().done) turnCount++;
-    expect(turnCount).toBeGreaterThan(2);
+    let yieldCount = 0;
+    while (machine.status().deletes === 0 && !steps.next().done) yieldCount++;
+    expect(yieldCount).toBeGreaterThan(2);
     while (!steps.next().done);
     expect(machine.reader.range(all).count).toBe(0);
   });
@@ -80,7 +80,7 @@ describe('an entry that writes many keys', () => {
   });
 
   it('is persisted atomically', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const { machine } = openSlow(tables);
     fill(machine);
     const steps = machine.applySteps(machine.appliedIndex + 1, 1, [wipe]);
@@ -118,7 +118,7 @@ describe('an entry that writes many keys', () => {
   });
 
   it('is read from the backend in several steps by a watch that starts before it', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const machine = openMachine(tables);
     const many = Array.from({ length: 20_000 }, (_, index) => `k${10_000 + index}`);
     apply(machine, command(...many.map((key) => putOp(key))));

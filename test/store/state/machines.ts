@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command, CommandResult } from '../../../store/state/command.js';
 import { StateMachine, type StateMachineOptions } from '../../../store/state/state-machine.js';
-import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
-import type { Tables, TableWrite } from '../../../store/backend/backend.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+import type { Backend, BackendWrite } from '../../../store/backend/backend.js';
 import type { Op, RangeResult } from '../../../store/index.js';
 import { all, txnOf } from '../../contracts/operations.js';
 import { ManualClock } from './manual-clock.js';
@@ -13,7 +13,7 @@ import { ManualClock } from './manual-clock.js';
 export const command = (...ops: Op[]): Command => ({ type: 'txn', txn: txnOf(ops) });
 
 export function openMachine(
-  tables: Tables,
+  tables: Backend,
   options: Partial<StateMachineOptions> = {},
 ): StateMachine {
   return StateMachine.open(tables, { clock: new ManualClock(), quotaBytes: 2 ** 30, ...options });
@@ -32,19 +32,21 @@ export function contents(machine: StateMachine): RangeResult {
   return machine.reader.range(all);
 }
 
-export async function withLmdb(run: (open: () => Promise<Tables>) => Promise<void>): Promise<void> {
+export async function withLmdb(
+  run: (open: () => Promise<Backend>) => Promise<void>,
+): Promise<void> {
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-mvcc-'));
   try {
-    await run(() => openLmdbTables(dir));
+    await run(() => openLmdbBackend(dir));
   } finally {
     await rm(dir, { recursive: true, force: true });
   }
 }
 
 /** Records every backend commit, so that a test can rebuild the state after any of them. */
-export function recordCommits(tables: Tables): { tables: Tables; commits: TableWrite[][] } {
-  const commits: TableWrite[][] = [];
-  const recording: Tables = {
+export function recordCommits(tables: Backend): { tables: Backend; commits: BackendWrite[][] } {
+  const commits: BackendWrite[][] = [];
+  const recording: Backend = {
     volatile: tables.volatile,
     get: (table, key) => tables.get(table, key),
     scan: (table, start) => tables.scan(table, start),

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { bytes, putOp, txnOf } from '../../contracts/operations.js';
 import { apply, command, contents, errorOf, openMachine } from './machines.js';
 
@@ -16,7 +16,7 @@ it.each([
   ['a value comparison without a value', comparing({ target: 'value' })],
   ['a revision comparison with a bigint', comparing({ target: 'mod', number: 2n })],
 ])('applying %s gives an error result and changes nothing', async (_, malformed) => {
-  const machine = openMachine(memoryTables());
+  const machine = openMachine(memoryBackend());
   apply(machine, command(putOp('a')));
   expect(errorOf(apply(machine, malformed)[0])).toBe('malformed-command');
   expect(contents(machine)).toMatchObject({ revision: 2, count: 1 });

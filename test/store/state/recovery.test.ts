@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Command } from '../../../store/state/command.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryTables, type Tables } from '../../../store/backend/backend.js';
+import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
 import { all, drain, plainBatch, plainRange } from '../../contracts/operations.js';
 import { step, type Step } from '../../contracts/random-cases.js';
 import { finishCompaction, openMachine, recordCommits, withLmdb } from './machines.js';
@@ -46,7 +46,7 @@ async function stateOf(machine: StateMachine) {
   };
 }
 
-async function replayAll(tables: Tables, commands: readonly Command[]) {
+async function replayAll(tables: Backend, commands: readonly Command[]) {
   const clock = new ManualClock();
   const machine = openMachine(tables, { clock });
   for (const [i, each] of commands.entries()) machine.apply(i + 1, 1, [each]);
@@ -63,19 +63,19 @@ describe('recovery', () => {
   it('from any commit yields the same keys, history, leases and hash', async () => {
     await fc.assert(
       fc.asyncProperty(steps, pauses, async (commands, waits) => {
-        const { tables, commits } = recordCommits(memoryTables());
+        const { tables, commits } = recordCommits(memoryBackend());
         const clock = new ManualClock();
         // Most commits are split into several backend commits.
-        const flush = { intervalMs: 100, opsMax: 2_000, partOpsMax: 2 };
+        const flush = { intervalMs: 100, maxOps: 2_000, maxChunkOps: 2 };
         const machine = openMachine(tables, { clock, compaction: pace, flush });
         for (const [i, each] of commands.entries()) {
           machine.apply(i + 1, 1, [each]);
           await clock.settle(waits[i] ?? 0);
         }
         await machine.flush();
-        const { state: goal } = await replayAll(memoryTables(), commands);
+        const { state: goal } = await replayAll(memoryBackend(), commands);
         for (let cut = 0; cut <= commits.length; cut++) {
-          const rest = memoryTables();
+          const rest = memoryBackend();
           for (const writes of commits.slice(0, cut)) await rest.commit(writes);
           expect((await replayAll(rest, commands)).state).toEqual(goal);
         }
@@ -87,7 +87,7 @@ describe('recovery', () => {
   it('yields the same state on LMDB after a close and reopen', async () => {
     await fc.assert(
       fc.asyncProperty(steps, fc.nat(29), async (commands, at) => {
-        const { state: goal } = await replayAll(memoryTables(), commands);
+        const { state: goal } = await replayAll(memoryBackend(), commands);
         await withLmdb(async (open) => {
           const first = openMachine(await open(), { compaction: pace });
           for (const [i, each] of commands.slice(0, at).entries()) first.apply(i + 1, 1, [each]);

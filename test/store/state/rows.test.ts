@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { crc32c } from '../../../store/backend/crc32c.js';
-import { parseRowKey, rowKey } from '../../../store/state/mvcc/revision.js';
+import { parseRevisionKey, encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
 import {
   decodeAlarm,
   decodeKeyValue,
@@ -10,7 +10,7 @@ import {
   encodeKeyValue,
   encodeLease,
 } from '../../../store/state/codec.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { bytes, deleteOp, putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine, withLmdb } from './machines.js';
 import { ManualClock } from './manual-clock.js';
@@ -20,15 +20,21 @@ const counter = fc.maxSafeNat();
 
 describe('revision keys', () => {
   it("use etcd's format: two big-endian numbers joined by _, with a t suffix for tombstones", () => {
-    expect(hex(rowKey(258, 3))).toBe('00000000000001025f0000000000000003');
-    expect(hex(rowKey(1, 0, true))).toBe('00000000000000015f000000000000000074');
+    expect(hex(encodeRevisionKey(258, 3))).toBe('00000000000001025f0000000000000003');
+    expect(hex(encodeRevisionKey(1, 0, true))).toBe('00000000000000015f000000000000000074');
   });
 
   it('round-trip and sort in revision order', () => {
     fc.assert(
       fc.property(counter, counter, counter, fc.boolean(), (main, sub, other, tombstone) => {
-        expect(parseRowKey(rowKey(main, sub, tombstone))).toEqual({ main, sub, tombstone });
-        expect(Buffer.compare(rowKey(main, 0), rowKey(other, 0))).toBe(Math.sign(main - other));
+        expect(parseRevisionKey(encodeRevisionKey(main, sub, tombstone))).toEqual({
+          main,
+          sub,
+          tombstone,
+        });
+        expect(Buffer.compare(encodeRevisionKey(main, 0), encodeRevisionKey(other, 0))).toBe(
+          Math.sign(main - other),
+        );
       }),
     );
   });
@@ -93,7 +99,7 @@ describe('HashKV', () => {
   it('is the same before and after physical compaction, and on both backends', async () => {
     await withLmdb(async (open) => {
       const hashes = [];
-      for (const tables of [memoryTables(), await open()]) {
+      for (const tables of [memoryBackend(), await open()]) {
         const clock = new ManualClock();
         const machine = openMachine(tables, { clock });
         for (let i = 0; i < 50; i++)

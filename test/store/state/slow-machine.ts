@@ -1,13 +1,13 @@
 // A state machine whose deferred tasks the test runs itself, and enough keys to make it yield
 // often.
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import { putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { ManualClock } from './manual-clock.js';
 
 /** Opens a machine that yields every few keys, and returns it with its queue of deferred tasks. */
-export function openSlow(tables = memoryTables()) {
+export function openSlow(tables = memoryBackend()) {
   const turns: (() => void)[] = [];
   const clock = new ManualClock();
   const machine = openMachine(tables, {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { openInMemoryStore } from '../../support/in-memory-store.js';
 import type { Command } from '../../../store/state/command.js';
-import { memoryTables } from '../../../store/backend/backend.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
 import {
   all,
   bytes,
@@ -57,14 +57,14 @@ const stateOf = (machine: ReturnType<typeof openMachine>) => ({
 
 describe('StateMachine', () => {
   it('skips an entry whose index it has already applied', () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     expect(machine.apply(1, 1, [command(putOp('a', '1'))])).toHaveLength(1);
     expect(machine.apply(1, 1, [command(putOp('a', '1'))])).toEqual([]);
     expect(contents(machine).kvs[0]).toMatchObject({ version: 1 });
   });
 
   it('returns one result or error per command, in order', () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     const results = apply(
       machine,
       command(putOp('a', '1')),
@@ -83,7 +83,7 @@ describe('StateMachine', () => {
   });
 
   it('returns an error for an invalid command instead of throwing, and changes nothing', () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     // The cast builds an unknown operation type.
     const nothing = { type: 'none' } as unknown as Parameters<typeof command>[0];
     const results = apply(machine, command(nothing), command(putOp('', '')));
@@ -106,7 +106,7 @@ describe('StateMachine', () => {
   });
 
   it('reaches the same state by replaying the log after a crash at any commit', async () => {
-    const { tables, commits } = recordCommits(memoryTables());
+    const { tables, commits } = recordCommits(memoryBackend());
     const clock = new ManualClock();
     const machine = openMachine(tables, { clock });
     for (const [i, commands] of history.entries()) {
@@ -117,7 +117,7 @@ describe('StateMachine', () => {
     await machine.flush();
     const goal = stateOf(machine);
     for (let cut = 0; cut <= commits.length; cut++) {
-      const rest = memoryTables();
+      const rest = memoryBackend();
       for (const writes of commits.slice(0, cut)) await rest.commit(writes);
       const again = openMachine(rest);
       replay(again);
@@ -128,7 +128,7 @@ describe('StateMachine', () => {
 
   it('commits in the background and reports the durable index', async () => {
     const clock = new ManualClock();
-    const machine = openMachine(memoryTables(), { clock });
+    const machine = openMachine(memoryBackend(), { clock });
     apply(machine, command(putOp('a', '1')));
     expect(contents(machine).count).toBe(1);
     expect(machine.durableIndex).toBe(0);
@@ -139,8 +139,8 @@ describe('StateMachine', () => {
   });
 
   it('commits early when many operations are pending', async () => {
-    const machine = openMachine(memoryTables(), {
-      flush: { intervalMs: 1e9, opsMax: 10, partOpsMax: 1e9 },
+    const machine = openMachine(memoryBackend(), {
+      flush: { intervalMs: 1e9, maxOps: 10, maxChunkOps: 1e9 },
     });
     for (let i = 0; i < 10; i++) apply(machine, command(putOp('a', `${i}`)));
     await new Promise(setImmediate);
@@ -148,7 +148,7 @@ describe('StateMachine', () => {
   });
 
   it('makes every applied entry durable on flush, including no-ops', async () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     apply(machine, command(putOp('a', '1')));
     const flushed = machine.flush();
     apply(machine, command(putOp('b', '1')));
@@ -160,7 +160,7 @@ describe('StateMachine', () => {
   });
 
   it('fails permanently after a failed commit', async () => {
-    const { tables } = recordCommits(memoryTables());
+    const { tables } = recordCommits(memoryBackend());
     const failing = { ...tables, commit: () => Promise.reject(new Error('disk full')) };
     const machine = openMachine(failing);
     apply(machine, command(putOp('a', '1')));
@@ -172,8 +172,8 @@ describe('StateMachine', () => {
   it('reads values from the cache, from pending commits and from the backend', async () => {
     await withLmdb(async (open) => {
       const machine = openMachine(await open(), {
-        recent: { revisionsMax: 2, bytesMax: 1e6 },
-        flush: { intervalMs: 1e9, opsMax: 5, partOpsMax: 1e9 },
+        recent: { maxRevisions: 2, maxBytes: 1e6 },
+        flush: { intervalMs: 1e9, maxOps: 5, maxChunkOps: 1e9 },
       });
       for (let i = 0; i < 23; i++) {
         apply(machine, command(putOp(`k${i}`, `${i}`)));
@@ -188,13 +188,13 @@ describe('StateMachine', () => {
   });
 
   it('does not read values for keys-only ranges and counts', async () => {
-    const { tables } = recordCommits(memoryTables());
+    const { tables } = recordCommits(memoryBackend());
     let reads = 0;
     const counting = {
       ...tables,
       get: (...of: Parameters<typeof tables.get>) => (reads++, tables.get(...of)),
     };
-    const machine = openMachine(counting, { recent: { revisionsMax: 0, bytesMax: 0 } });
+    const machine = openMachine(counting, { recent: { maxRevisions: 0, maxBytes: 0 } });
     for (let i = 0; i < 10; i++) apply(machine, command(putOp(`k${i}`, 'v')));
     await machine.flush();
     reads = 0;
@@ -206,7 +206,7 @@ describe('StateMachine', () => {
   });
 
   it('rejects only commands that need space under a NOSPACE alarm', () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     apply(machine, command(putOp('a', '1')), { type: 'lease-grant', id: 1n, ttlSeconds: 9 });
     apply(machine, { type: 'alarm', action: 'activate', alarm: 'nospace', member: 1n });
     const errors = apply(
@@ -222,15 +222,15 @@ describe('StateMachine', () => {
       { type: 'lease-revoke', id: 1n },
       { type: 'compact', revision: 2 },
     ).map(errorOf);
-    const refused = 'no-space';
+    const noSpace = 'no-space';
     const fine = undefined;
-    expect(errors).toEqual([refused, refused, refused, fine, fine, fine, fine]);
+    expect(errors).toEqual([noSpace, noSpace, noSpace, fine, fine, fine, fine]);
     apply(machine, { type: 'alarm', action: 'deactivate', alarm: 'nospace', member: 1n });
     expect(errorOf(apply(machine, command(putOp('b', '1')))[0])).toBeUndefined();
   });
 
   it("rejects all changes until every member's CORRUPT alarm is cleared", () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     for (const member of [1n, 2n])
       apply(machine, { type: 'alarm', action: 'activate', alarm: 'corrupt', member });
     const changes: Command[] = [
@@ -262,7 +262,7 @@ describe('StateMachine', () => {
 
   it('tracks its size as data is added and compacted', async () => {
     const clock = new ManualClock();
-    const machine = openMachine(memoryTables(), { clock });
+    const machine = openMachine(memoryBackend(), { clock });
     expect(machine.status().sizeBytes).toBe(0);
     apply(machine, command(putOp('small', 'v')), command(putOp('big', 'v'.repeat(10_000))));
     const full = machine.status().sizeBytes;
@@ -279,8 +279,8 @@ describe('StateMachine', () => {
   });
 
   it('rejects watches above the watcher limit', async () => {
-    const limits = { queueBatchesMax: 5, queueBytesMax: 1e6, maxWatchers: 1 };
-    const machine = openMachine(memoryTables(), { watchers: limits });
+    const limits = { maxQueueBatches: 5, maxQueueBytes: 1e6, maxWatchers: 1 };
+    const machine = openMachine(memoryBackend(), { watchers: limits });
     const stop = new AbortController();
     const first = machine.watch(all, stop.signal);
     await expect(machine.watch(all, stop.signal).next()).rejects.toMatchObject({

@@ -1,23 +1,31 @@
 // The ExtendedResourceToleration plugin. Nodes with special devices are tainted with the extended
 // resource's name, and a Pod that requests the resource gets the matching toleration.
-import { child, children, ensure, text } from '../../../kinds/validation/field-accessors.js';
-import { isExtended } from '../../../kinds/validation/resource-names.js';
+import {
+  getObject,
+  getObjects,
+  getOrCreateObject,
+  getString,
+} from '../../../kinds/validation/field-accessors.js';
+import { isExtendedResource } from '../../../kinds/validation/resource-names.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import { objectOf } from '../../new-object.js';
+import { matchObject } from '../../new-object.js';
 
 export const extendedResourceToleration = (): AdmissionPlugin => ({
   name: 'ExtendedResourceToleration',
   mutate: (request) => {
-    const pod = objectOf(request, '', 'pods', ['CREATE', 'UPDATE']);
+    const pod = matchObject(request, '', 'pods', ['CREATE', 'UPDATE']);
     if (pod === undefined) return;
     const names = ['containers', 'initContainers']
-      .flatMap((list) => children(pod, 'spec', list))
-      .flatMap((container) => Object.keys(child(container, 'resources', 'requests') ?? {}))
-      .filter(isExtended);
+      .flatMap((list) => getObjects(pod, 'spec', list))
+      .flatMap((container) => Object.keys(getObject(container, 'resources', 'requests') ?? {}))
+      .filter(isExtendedResource);
     if (names.length === 0) return;
-    const spec = ensure(pod, 'spec');
-    spec['tolerations'] = withDevices(children(spec, 'tolerations'), new Set(names.sort()));
+    const spec = getOrCreateObject(pod, 'spec');
+    spec['tolerations'] = addResourceTolerations(
+      getObjects(spec, 'tolerations'),
+      new Set(names.sort()),
+    );
   },
 });
 
@@ -26,20 +34,20 @@ const effect = 'NoSchedule';
 /**
  * Adds a toleration for each resource. An equivalent toleration with tolerationSeconds is replaced.
  */
-function withDevices(
+function addResourceTolerations(
   tolerations: readonly JsonObject[],
-  devices: ReadonlySet<string>,
+  resourceNames: ReadonlySet<string>,
 ): JsonObject[] {
-  const missing = new Set(devices);
-  const kept = tolerations.map((toleration) => {
-    const key = text(toleration, 'key');
-    const isMeant =
-      devices.has(key) &&
-      text(toleration, 'operator') === 'Exists' &&
-      text(toleration, 'effect') === effect;
-    if (!isMeant) return toleration;
+  const missing = new Set(resourceNames);
+  const updated = tolerations.map((toleration) => {
+    const key = getString(toleration, 'key');
+    const isMatch =
+      resourceNames.has(key) &&
+      getString(toleration, 'operator') === 'Exists' &&
+      getString(toleration, 'effect') === effect;
+    if (!isMatch) return toleration;
     missing.delete(key);
     return { key, operator: 'Exists', effect };
   });
-  return [...kept, ...[...missing].map((key) => ({ key, operator: 'Exists', effect }))];
+  return [...updated, ...[...missing].map((key) => ({ key, operator: 'Exists', effect }))];
 }

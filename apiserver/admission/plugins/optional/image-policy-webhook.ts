@@ -1,33 +1,40 @@
 // The ImagePolicyWebhook plugin. Sends an ImageReview to a backend that decides whether a Pod's
 // images are allowed, and caches the decision.
-import { child, children, flag, integer, text, textMap } from '../../../kinds/validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getBool,
+  getInt,
+  getString,
+  getStringMap,
+} from '../../../kinds/validation/field-accessors.js';
 import { stringifyJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import { askerOf } from '../../../apimachinery/user-info.js';
-import { Remembered } from '../../../../runtime/ttl-cache.js';
-import { answerOfKind } from '../../../webhook-client/response-kind.js';
-import { isTooMuch } from '../../../webhook-client/response-limits.js';
-import { isTurnedAway } from '../../../webhook-client/concurrency-limiter.js';
-import { callPatiently } from '../../../webhook-client/retry.js';
-import type { WebhookClient, WebhookPlace } from '../../../webhook-client/webhook-client.js';
+import { fairnessKey } from '../../../apimachinery/user-info.js';
+import { TtlCache } from '../../../../runtime/ttl-cache.js';
+import { checkResponseKind } from '../../../webhook-client/response-kind.js';
+import { isResponseTooLarge } from '../../../webhook-client/response-limits.js';
+import { isQueueFull } from '../../../webhook-client/concurrency-limiter.js';
+import { callWithRetry } from '../../../webhook-client/retry.js';
+import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
 import type { Clock } from '../../../../store/index.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { refusal } from '../../refusal.js';
+import { admissionForbidden } from '../../refusal.js';
 
-export interface ImagePolicyParts {
+export interface ImagePolicyDeps {
   readonly client: WebhookClient;
   readonly clock: Clock;
-  readonly place: WebhookPlace;
+  readonly endpoint: WebhookEndpoint;
 }
 
-interface Verdict {
+interface ImageReviewResult {
   readonly isAllowed: boolean;
   readonly reason: string;
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-const asked = { group: 'imagepolicy.k8s.io', version: 'v1alpha1', kind: 'ImageReview' };
-const kind = { kind: asked.kind, apiVersion: `${asked.group}/${asked.version}` };
+const reviewKind = { group: 'imagepolicy.k8s.io', version: 'v1alpha1', kind: 'ImageReview' };
+const typeMeta = { kind: reviewKind.kind, apiVersion: `${reviewKind.group}/${reviewKind.version}` };
 const auditPrefix = 'imagepolicywebhook.image-policy.k8s.io/';
 const timeoutMs = 30_000;
 
@@ -35,37 +42,46 @@ const timeoutMs = 30_000;
  * Creates the plugin from the `imagePolicy` field of `configuration`. Throws if that is invalid.
  */
 export function imagePolicyWebhook(
-  { client, clock, place }: ImagePolicyParts,
+  { client, clock, endpoint }: ImagePolicyDeps,
   configuration: JsonObject | undefined,
 ): AdmissionPlugin {
-  const policy = child(configuration, 'imagePolicy');
-  const allowedMs = msOf(policy, 'allowTTL', 300, 1000);
-  const deniedMs = msOf(policy, 'denyTTL', 30, 1000);
-  const pauseMs = msOf(policy, 'retryBackoff', 500, 1);
-  const known = new Remembered<Verdict>(clock);
-  const ask = async (question: string, { signal, user }: AdmissionRequest): Promise<Verdict> => {
-    const patience = { clock, signal, whom: askerOf(user), timeoutMs, pauseMs };
-    const verdict = verdictOf(await callPatiently(client, place, question, patience));
-    const bytes = verdict.reason.length + JSON.stringify(verdict.annotations).length;
-    known.add(question, verdict, verdict.isAllowed ? allowedMs : deniedMs, bytes);
-    return verdict;
+  const policy = getObject(configuration, 'imagePolicy');
+  const allowedMs = readDurationMs(policy, 'allowTTL', 300, 1000);
+  const deniedMs = readDurationMs(policy, 'denyTTL', 30, 1000);
+  const pauseMs = readDurationMs(policy, 'retryBackoff', 500, 1);
+  const cache = new TtlCache<ImageReviewResult>(clock);
+  const review = async (
+    body: string,
+    { signal, user }: AdmissionRequest,
+  ): Promise<ImageReviewResult> => {
+    const retryOptions = {
+      clock,
+      signal,
+      fairnessKey: fairnessKey(user),
+      timeoutMs,
+      initialDelayMs: pauseMs,
+    };
+    const result = parseReviewResult(await callWithRetry(client, endpoint, body, retryOptions));
+    const bytes = result.reason.length + JSON.stringify(result.annotations).length;
+    cache.add(body, result, result.isAllowed ? allowedMs : deniedMs, bytes);
+    return result;
   };
   return {
     name: 'ImagePolicyWebhook',
-    isElsewhere: true,
+    callsExternalService: true,
     validate: async (request) => {
-      const spec = questionOf(request);
+      const spec = buildReviewSpec(request);
       if (spec === undefined) return;
-      const question = stringifyJson({ ...kind, metadata: {}, spec, status: { allowed: false } });
+      const body = stringifyJson({ ...typeMeta, metadata: {}, spec, status: { allowed: false } });
       const { isAllowed, reason, annotations } =
-        known.get(question) ??
-        (await ask(question, request).catch((error: unknown) =>
-          withoutVerdict(request, error, flag(policy, 'defaultAllow')),
+        cache.get(body) ??
+        (await review(body, request).catch((error: unknown) =>
+          handleWebhookError(request, error, getBool(policy, 'defaultAllow')),
         ));
       for (const [key, value] of Object.entries(annotations))
         request.annotate?.(auditPrefix + key, value);
       if (isAllowed) return;
-      throw refusal(
+      throw admissionForbidden(
         request,
         reason === ''
           ? 'one or more images rejected by webhook backend'
@@ -76,15 +92,19 @@ export function imagePolicyWebhook(
 }
 
 /** Handles a failed webhook call, applying `defaultAllow` where it is safe to fail open. */
-function withoutVerdict(request: AdmissionRequest, error: unknown, isAllowed: boolean): Verdict {
-  if (isTurnedAway(error)) throw error;
-  if (isAllowed && !isTooMuch(error))
+function handleWebhookError(
+  request: AdmissionRequest,
+  error: unknown,
+  isAllowed: boolean,
+): ImageReviewResult {
+  if (isQueueFull(error)) throw error;
+  if (isAllowed && !isResponseTooLarge(error))
     return { isAllowed, reason: '', annotations: { 'failed-open': 'true' } };
-  throw refusal(request, error instanceof Error ? error.message : String(error));
+  throw admissionForbidden(request, error instanceof Error ? error.message : String(error));
 }
 
 /** Builds the ImageReview spec, or returns undefined if the request does not set Pod images. */
-function questionOf({
+function buildReviewSpec({
   resource,
   subresource,
   operation,
@@ -97,8 +117,8 @@ function questionOf({
   const lists =
     subresource === undefined ? ['containers', 'initContainers'] : ['ephemeralContainers'];
   const containers = lists
-    .flatMap((list) => children(object, 'spec', list))
-    .map((container) => ({ image: text(container, 'image') }));
+    .flatMap((list) => getObjects(object, 'spec', list))
+    .map((container) => ({ image: getString(container, 'image') }));
   const annotations = Object.entries(object.metadata.annotations ?? {}).filter(([key]) =>
     key.includes('.image-policy.k8s.io/'),
   );
@@ -109,29 +129,30 @@ function questionOf({
   };
 }
 
-function verdictOf(given: Json): Verdict {
-  const answer = answerOfKind(given, asked);
+function parseReviewResult(json: Json): ImageReviewResult {
+  const response = checkResponseKind(json, reviewKind);
   return {
-    isAllowed: flag(answer, 'status', 'allowed'),
-    reason: text(answer, 'status', 'reason'),
-    annotations: textMap(answer, 'status', 'auditAnnotations'),
+    isAllowed: getBool(response, 'status', 'allowed'),
+    reason: getString(response, 'status', 'reason'),
+    annotations: getStringMap(response, 'status', 'auditAnnotations'),
   };
 }
 
-const longestMs = 30 * 60 * 1000;
+const maxDurationMs = 30 * 60 * 1000;
 
 /**
  * Reads a duration in milliseconds. A value of 0 selects the default, and -1 disables the setting.
  */
-function msOf(
+function readDurationMs(
   policy: JsonObject | undefined,
   field: string,
-  usual: number,
+  defaultValue: number,
   unitMs: number,
 ): number {
-  const given = integer(policy, field);
-  if (given === -1) return 0;
-  const ms = (given === 0 ? usual : given) * unitMs;
-  if (ms < 0 || ms > longestMs) throw new Error(`imagePolicy.${field}: ${given} is out of range`);
+  const value = getInt(policy, field);
+  if (value === -1) return 0;
+  const ms = (value === 0 ? defaultValue : value) * unitMs;
+  if (ms < 0 || ms > maxDurationMs)
+    throw new Error(`imagePolicy.${field}: ${value} is out of range`);
   return ms;
 }

@@ -2,14 +2,15 @@
 // NamespaceLifecycle, it also rejects deletes.
 import { notFound } from '../../../apimachinery/api-error.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import type { Lookup } from '../../listers.js';
+import type { EntryGetter } from '../../listers.js';
 
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
-export const namespaceExists = (look: Lookup): AdmissionPlugin => ({
+export const namespaceExists = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'NamespaceExists',
   validate: async ({ namespace, operation }) => {
     if (namespace === undefined || operation === 'CONNECT') return;
-    if ((await look(namespaces, namespace)) === undefined) throw notFound(namespaces, namespace);
+    if ((await getEntry(namespaces, namespace)) === undefined)
+      throw notFound(namespaces, namespace);
   },
 });

@@ -2,25 +2,25 @@
 import { ApiError } from '../../../apimachinery/api-error.js';
 import type { LocalClient } from '../../../apimachinery/local-client-types.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import type { Lookup } from '../../listers.js';
-import { refusal } from '../../refusal.js';
+import type { EntryGetter } from '../../listers.js';
+import { admissionForbidden } from '../../refusal.js';
 
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
 export const namespaceAutoProvision = (
-  look: Lookup,
+  getEntry: EntryGetter,
   client: () => LocalClient,
 ): AdmissionPlugin => ({
   name: 'NamespaceAutoProvision',
   mutate: async (request) => {
     const { namespace: name, operation, isDryRun } = request;
     if (name === undefined || operation !== 'CREATE' || isDryRun) return;
-    if ((await look(namespaces, name)) !== undefined) return;
+    if ((await getEntry(namespaces, name)) !== undefined) return;
     try {
       await client().create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      if (error.reason !== 'AlreadyExists') throw refusal(request, error.message);
+      if (error.reason !== 'AlreadyExists') throw admissionForbidden(request, error.message);
     }
   },
 });

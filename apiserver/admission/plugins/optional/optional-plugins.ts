@@ -1,14 +1,14 @@
 // The plugins that are off unless --enable-admission-plugins names them, as in kube-apiserver. This
 // module is loaded only when one is enabled. Each factory receives the plugin's section of the
 // admission configuration and throws if it is invalid.
-import type { Catalog } from '../../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apimachinery/local-client-types.js';
-import type { WebhookClient, WebhookPlace } from '../../../webhook-client/webhook-client.js';
+import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
 import type { Clock } from '../../../../store/index.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import type { LookingParts } from '../default-plugins.js';
-import { refusal } from '../../refusal.js';
+import type { PluginDeps } from '../default-plugins.js';
+import { admissionForbidden } from '../../refusal.js';
 import { alwaysPullImages } from './always-pull-images.js';
 import { denyServiceExternalIps } from './deny-service-external-ips.js';
 import { eventRateLimit } from './event-rate-limit.js';
@@ -22,41 +22,44 @@ import { ownerReferences } from './owner-references.js';
 import { podNodeSelector } from './pod-node-selector.js';
 import { podTolerationRestriction } from './pod-toleration-restriction.js';
 
-export interface OptionalParts extends LookingParts {
-  readonly catalog: Catalog;
+export interface OptionalPluginDeps extends PluginDeps {
+  readonly catalog: ResourceRegistry;
   readonly clock: Clock;
   /** The loopback client. */
   readonly client: () => LocalClient;
   readonly webhooks: WebhookClient;
   /** The backend of ImagePolicyWebhook, or undefined if none is configured. */
-  readonly imagePolicy: WebhookPlace | undefined;
+  readonly imagePolicy: WebhookEndpoint | undefined;
 }
 
-type Make = (parts: OptionalParts, configuration: JsonObject | undefined) => AdmissionPlugin;
+type PluginFactory = (
+  deps: OptionalPluginDeps,
+  configuration: JsonObject | undefined,
+) => AdmissionPlugin;
 
-export const optionalPlugins: Readonly<Record<string, Make>> = {
+export const optionalPlugins: Readonly<Record<string, PluginFactory>> = {
   AlwaysAdmit: () => ({ name: 'AlwaysAdmit' }),
   AlwaysDeny: () => ({
     name: 'AlwaysDeny',
     mutate: (request) => {
-      throw refusal(request, 'admission control is denying all modifications');
+      throw admissionForbidden(request, 'admission control is denying all modifications');
     },
   }),
   AlwaysPullImages: alwaysPullImages,
   DenyServiceExternalIPs: denyServiceExternalIps,
   EventRateLimit: ({ clock }, configuration) => eventRateLimit(clock, configuration),
   ExtendedResourceToleration: extendedResourceToleration,
-  ImagePolicyWebhook: ({ webhooks: client, clock, imagePolicy: place }, configuration) => {
-    if (place === undefined) throw new Error('no config specified');
-    return imagePolicyWebhook({ client, clock, place }, configuration);
+  ImagePolicyWebhook: ({ webhooks: client, clock, imagePolicy: endpoint }, configuration) => {
+    if (endpoint === undefined) throw new Error('no config specified');
+    return imagePolicyWebhook({ client, clock, endpoint }, configuration);
   },
   LimitPodHardAntiAffinityTopology: limitPodAntiAffinity,
-  NamespaceAutoProvision: ({ look, client }) => namespaceAutoProvision(look, client),
-  NamespaceExists: ({ look }) => namespaceExists(look),
+  NamespaceAutoProvision: ({ getEntry, client }) => namespaceAutoProvision(getEntry, client),
+  NamespaceExists: ({ getEntry }) => namespaceExists(getEntry),
   NodeRestriction: nodeRestriction,
   OwnerReferencesPermissionEnforcement: ({ authorizer, catalog }) =>
     ownerReferences(authorizer, catalog),
-  PodNodeSelector: ({ look }, configuration) => podNodeSelector(look, configuration),
-  PodTolerationRestriction: ({ look }, configuration) =>
-    podTolerationRestriction(look, configuration),
+  PodNodeSelector: ({ getEntry }, configuration) => podNodeSelector(getEntry, configuration),
+  PodTolerationRestriction: ({ getEntry }, configuration) =>
+    podTolerationRestriction(getEntry, configuration),
 };

@@ -2,17 +2,17 @@
 // garbage-collected, so it requires permission to delete the object. Setting blockOwnerDeletion
 // delays the owner's deletion, so it requires permission to update the owner's finalizers.
 import type { Authorizer } from '../../../auth/authorization/authorizer.js';
-import type { Catalog } from '../../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import { quote } from '../../../apimachinery/api-error.js';
 import { equalJson } from '../../../apimachinery/json/json.js';
 import { parseApiVersion, type OwnerReference } from '../../../apimachinery/kube-object.js';
-import { Slices } from '../../../../runtime/scheduler/work-budget.js';
+import { WorkBudget } from '../../../../runtime/scheduler/work-budget.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { refusal } from '../../refusal.js';
+import { admissionForbidden } from '../../refusal.js';
 
 type Owners = readonly OwnerReference[];
 /** The verb and resource of an authorization check. */
-interface Asked {
+interface AccessCheck {
   readonly verb: 'delete' | 'update';
   readonly group: string;
   readonly version: string;
@@ -22,7 +22,10 @@ interface Asked {
   readonly name: string;
 }
 
-export const ownerReferences = (authorizer: Authorizer, catalog: Catalog): AdmissionPlugin => ({
+export const ownerReferences = (
+  authorizer: Authorizer,
+  catalog: ResourceRegistry,
+): AdmissionPlugin => ({
   name: 'OwnerReferencesPermissionEnforcement',
   validate: async (request) => {
     const { operation, object, oldObject } = request;
@@ -30,64 +33,71 @@ export const ownerReferences = (authorizer: Authorizer, catalog: Catalog): Admis
     const owners = object?.metadata.ownerReferences ?? [];
     const before = oldObject?.metadata.ownerReferences ?? [];
     if (equalJson([...owners], [...before])) return;
-    const demand = async ({ verb, ...resource }: Asked, why: string): Promise<void> => {
+    const requirePermission = async (
+      { verb, ...resource }: AccessCheck,
+      message: string,
+    ): Promise<void> => {
       const { user } = request;
       const { allowed, reason } = await authorizer.authorize({ user, verb, resource, path: '' });
-      if (!allowed) throw refusal(request, `${why}: ${reason}, <nil>`);
+      if (!allowed) throw admissionForbidden(request, `${message}: ${reason}, <nil>`);
     };
     if (operation === 'UPDATE')
-      await demand(deletionOf(request), `cannot set an ownerRef on a resource you can't delete`);
-    const held = newlyHeld(owners, before);
-    if (held.length === 0) return;
+      await requirePermission(
+        deleteCheck(request),
+        `cannot set an ownerRef on a resource you can't delete`,
+      );
+    const blocking = newlyBlockingOwners(owners, before);
+    if (blocking.length === 0) return;
     // A user who may update finalizers on all resources needs no mapping of the owner's kind.
     const { allowed } = await authorizer.authorize({
       ...{ user: request.user, verb: 'update', path: '' },
-      resource: { ...anything, subresource: 'finalizers', namespace: '' },
+      resource: { ...allResources, subresource: 'finalizers', namespace: '' },
     });
     if (allowed) return;
-    const slices = new Slices();
-    for (const owner of held) {
-      await slices.step();
-      await demand(
-        finalizersOf(request, owner, catalog),
+    const budget = new WorkBudget();
+    for (const owner of blocking) {
+      await budget.step();
+      await requirePermission(
+        finalizersCheck(request, owner, catalog),
         `cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on`,
       );
     }
   },
 });
 
-const anything = { group: '*', version: '*', plural: '*', name: '*' };
+const allResources = { group: '*', version: '*', plural: '*', name: '*' };
 
-const deletionOf = ({
+const deleteCheck = ({
   resource,
   subresource = '',
   namespace = '',
   name,
-}: AdmissionRequest): Asked => {
+}: AdmissionRequest): AccessCheck => {
   const { group, version, plural } = resource;
   return { verb: 'delete', group, version, plural, subresource, namespace, name };
 };
 
 /** Returns the references on which blockOwnerDeletion is newly set. */
-function newlyHeld(owners: Owners, before: Owners): Owners {
-  const holds = ({ blockOwnerDeletion }: OwnerReference): boolean => blockOwnerDeletion === true;
-  const held = new Set(before.filter(holds).map(({ uid }) => uid));
-  return owners.filter((owner) => holds(owner) && !held.has(owner.uid));
+function newlyBlockingOwners(owners: Owners, before: Owners): Owners {
+  const isBlocking = ({ blockOwnerDeletion }: OwnerReference): boolean =>
+    blockOwnerDeletion === true;
+  const blocking = new Set(before.filter(isBlocking).map(({ uid }) => uid));
+  return owners.filter((owner) => isBlocking(owner) && !blocking.has(owner.uid));
 }
 
-function finalizersOf(
+function finalizersCheck(
   request: AdmissionRequest,
   { apiVersion, kind, name }: OwnerReference,
-  catalog: Catalog,
-): Asked {
+  catalog: ResourceRegistry,
+): AccessCheck {
   const { group, version } = parseApiVersion(apiVersion);
   const resource = catalog.findKind(group, version, kind);
   if (resource === undefined)
-    throw refusal(
+    throw admissionForbidden(
       request,
       `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}: no matches for kind ${quote(kind)} in version ${quote(apiVersion)}`,
     );
   const namespace = resource.scope === 'Namespaced' ? (request.namespace ?? '') : '';
-  const asked = { group, version, plural: resource.plural, subresource: 'finalizers' };
-  return { verb: 'update', ...asked, namespace, name };
+  const target = { group, version, plural: resource.plural, subresource: 'finalizers' };
+  return { verb: 'update', ...target, namespace, name };
 }

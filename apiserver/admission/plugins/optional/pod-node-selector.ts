@@ -1,16 +1,20 @@
 // The PodNodeSelector plugin. Merges the node selector in a namespace's annotation into its Pods,
 // and rejects selectors outside the namespace's configured allowlist.
-import { child, ensure, textMap } from '../../../kinds/validation/field-accessors.js';
+import {
+  getObject,
+  getOrCreateObject,
+  getStringMap,
+} from '../../../kinds/validation/field-accessors.js';
 import { notFound, quote } from '../../../apimachinery/api-error.js';
 import { ownValue, setKey } from '../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { isLabelValue, isQualifiedName } from '../../../apimachinery/validation/names.js';
-import { unchanged } from '../../../storage/preconditions.js';
+import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import type { Lookup } from '../../listers.js';
-import { objectOf } from '../../new-object.js';
-import { refusal } from '../../refusal.js';
-import { unexpected } from './unexpected.js';
+import type { EntryGetter } from '../../listers.js';
+import { matchObject } from '../../new-object.js';
+import { admissionForbidden } from '../../refusal.js';
+import { unclassifiedError } from './unexpected.js';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -22,45 +26,52 @@ const annotation = 'scheduler.alpha.kubernetes.io/node-selector';
  * the annotation.
  */
 export function podNodeSelector(
-  look: Lookup,
+  getEntry: EntryGetter,
   configuration: JsonObject | undefined,
 ): AdmissionPlugin {
   const selectors = new Map(
-    Object.entries(textMap(configuration, 'podNodeSelectorPluginConfig')).map(([name, text]) => [
-      name,
-      labelsOf(text),
-    ]),
+    Object.entries(getStringMap(configuration, 'podNodeSelectorPluginConfig')).map(
+      ([name, raw]) => [name, parseSelector(raw)],
+    ),
   );
   /** Returns the namespace's node selector. Throws if the Pod's selector conflicts with it. */
-  const wantedFor = async (request: AdmissionRequest, pod: KubeObject): Promise<Labels> => {
-    const own = child(pod, 'spec', 'nodeSelector') ?? {};
-    const wanted = await selectorOf(request, look, selectors.get('clusterDefaultNodeSelector'));
-    if (Object.entries(wanted).some(([key, value]) => (ownValue(own, key) ?? value) !== value))
-      throw refusal(
+  const resolveSelector = async (request: AdmissionRequest, pod: KubeObject): Promise<Labels> => {
+    const podSelector = getObject(pod, 'spec', 'nodeSelector') ?? {};
+    const required = await getNamespaceSelector(
+      request,
+      getEntry,
+      selectors.get('clusterDefaultNodeSelector'),
+    );
+    if (
+      Object.entries(required).some(
+        ([key, value]) => (ownValue(podSelector, key) ?? value) !== value,
+      )
+    )
+      throw admissionForbidden(
         request,
         'pod node label selector conflicts with its namespace node label selector',
       );
-    return wanted;
+    return required;
   };
   return {
     name: 'PodNodeSelector',
     mutate: async (request) => {
-      const pod = objectOf(request, '', 'pods');
+      const pod = matchObject(request, '', 'pods');
       if (pod === undefined) return;
-      const wanted = Object.entries(await wantedFor(request, pod));
-      if (wanted.length === 0) return;
-      const selector = ensure(ensure(pod, 'spec'), 'nodeSelector');
-      for (const [key, value] of wanted) setKey(selector, key, value);
+      const required = Object.entries(await resolveSelector(request, pod));
+      if (required.length === 0) return;
+      const selector = getOrCreateObject(getOrCreateObject(pod, 'spec'), 'nodeSelector');
+      for (const [key, value] of required) setKey(selector, key, value);
     },
     validate: async (request) => {
-      const pod = objectOf(request, '', 'pods');
+      const pod = matchObject(request, '', 'pods');
       if (pod === undefined) return;
-      await wantedFor(request, pod);
+      await resolveSelector(request, pod);
       const allowed = selectors.get(request.namespace ?? '') ?? {};
       if (Object.keys(allowed).length === 0) return;
-      const asked = Object.entries(child(pod, 'spec', 'nodeSelector') ?? {});
-      if (!asked.every(([key, value]) => ownValue(allowed, key) === value))
-        throw refusal(
+      const requested = Object.entries(getObject(pod, 'spec', 'nodeSelector') ?? {});
+      if (!requested.every(([key, value]) => ownValue(allowed, key) === value))
+        throw admissionForbidden(
           request,
           'pod node label selector labels conflict with its namespace whitelist',
         );
@@ -68,32 +79,32 @@ export function podNodeSelector(
   };
 }
 
-async function selectorOf(
+async function getNamespaceSelector(
   { namespace = '', guards }: AdmissionRequest,
-  look: Lookup,
-  usual: Labels = {},
+  getEntry: EntryGetter,
+  clusterDefault: Labels = {},
 ): Promise<Labels> {
-  const entry = await look(namespaces, namespace);
+  const entry = await getEntry(namespaces, namespace);
   if (entry === undefined) throw notFound(namespaces, namespace);
-  guards.push(unchanged(entry));
-  const text = entry.metadata.annotations?.[annotation];
-  if (text === undefined) return usual;
+  guards.push(requireUnchanged(entry));
+  const raw = entry.metadata.annotations?.[annotation];
+  if (raw === undefined) return clusterDefault;
   try {
-    return labelsOf(text);
+    return parseSelector(raw);
   } catch (error) {
-    throw unexpected(error);
+    throw unclassifiedError(error);
   }
 }
 
 /** Parses a selector of the form `a=b,c=d`. Throws if it is invalid. */
-function labelsOf(text: string): Labels {
+function parseSelector(raw: string): Labels {
   const labels = new Map<string, string>();
-  for (const part of text === '' ? [] : text.split(',')) {
+  for (const part of raw === '' ? [] : raw.split(',')) {
     const pair = part.split('=').map((side) => side.trim());
     const [key = '', value = ''] = pair;
     if (pair.length !== 2) throw new Error(`invalid selector: [${part.split('=').join(' ')}]`);
-    const [why] = [...isQualifiedName(key), ...isLabelValue(value)];
-    if (why !== undefined) throw new Error(`invalid selector: ${quote(part)}: ${why}`);
+    const [message] = [...isQualifiedName(key), ...isLabelValue(value)];
+    if (message !== undefined) throw new Error(`invalid selector: ${quote(part)}: ${message}`);
     labels.set(key, value);
   }
   return Object.fromEntries(labels);

@@ -1,7 +1,7 @@
 // The PodTolerationRestriction plugin. Adds default tolerations to Pods and checks them against an
 // allowlist. Both come from the namespace's annotations, or else from the plugin configuration.
-import { children, ensure, isSet } from '../../../kinds/validation/field-accessors.js';
-import { qosClassOf } from '../../../kinds/core/pod/pod-resources.js';
+import { getObjects, getOrCreateObject, isSet } from '../../../kinds/validation/field-accessors.js';
+import { computeQosClass } from '../../../kinds/core/pod/pod-resources.js';
 import { notFound } from '../../../apimachinery/api-error.js';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import {
@@ -10,19 +10,23 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../../apimachinery/kube-object.js';
-import { unchanged } from '../../../storage/preconditions.js';
+import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { type Lookup, readOnce } from '../../listers.js';
-import { objectOf } from '../../new-object.js';
-import { refusal } from '../../refusal.js';
-import { expectConfiguration } from './configuration.js';
-import { covers, reachReader, withoutCovered } from './toleration-superset.js';
-import { unexpected } from './unexpected.js';
+import { type EntryGetter, memoizeByEntry } from '../../listers.js';
+import { matchObject } from '../../new-object.js';
+import { admissionForbidden } from '../../refusal.js';
+import { checkConfigurationKind } from './configuration.js';
+import {
+  isSuperset,
+  createTolerationInterner,
+  dropRedundantTolerations,
+} from './toleration-superset.js';
+import { unclassifiedError } from './unexpected.js';
 
 type Tolerations = readonly JsonObject[];
 
 /** Bounds the work, because tolerations are compared pairwise. */
-const tolerationsMax = 250;
+const maxTolerations = 250;
 
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 const memoryPressure = {
@@ -32,35 +36,40 @@ const memoryPressure = {
 };
 
 /** A field is undefined if this source does not set it. */
-interface Said {
+interface TolerationSettings {
   readonly added: Tolerations | undefined;
   readonly allowed: Tolerations | undefined;
 }
 
 export function podTolerationRestriction(
-  look: Lookup,
+  getEntry: EntryGetter,
   configuration: JsonObject | undefined,
 ): AdmissionPlugin {
   const version = 'podtolerationrestriction.admission.k8s.io/v1alpha1';
-  expectConfiguration(configuration, [version], 'Configuration');
-  const usual: Said = {
-    added: tolerationsOf([...children(configuration, 'default')]),
-    allowed: tolerationsOf([...children(configuration, 'whitelist')]),
+  checkConfigurationKind(configuration, [version], 'Configuration');
+  const clusterSettings: TolerationSettings = {
+    added: parseTolerations([...getObjects(configuration, 'default')]),
+    allowed: parseTolerations([...getObjects(configuration, 'whitelist')]),
   };
-  const saidFor = async ({ namespace = '', guards }: AdmissionRequest): Promise<Said> => {
-    const entry = await look(namespaces, namespace);
+  const getNamespaceSettings = async ({
+    namespace = '',
+    guards,
+  }: AdmissionRequest): Promise<TolerationSettings> => {
+    const entry = await getEntry(namespaces, namespace);
     if (entry === undefined) throw notFound(namespaces, namespace);
-    guards.push(unchanged(entry));
+    guards.push(requireUnchanged(entry));
     try {
-      return saidBy(entry);
+      return readNamespaceSettings(entry);
     } catch (error) {
-      throw unexpected(error);
+      throw unclassifiedError(error);
     }
   };
-  const judge = (pod: KubeObject, { allowed }: Said): void => {
+  const checkAllowlist = (pod: KubeObject, { allowed }: TolerationSettings): void => {
     const scope = allowed === undefined ? 'cluster' : 'namespace';
-    if (!areWithin(children(pod, 'spec', 'tolerations'), allowed ?? usual.allowed ?? []))
-      throw unexpected(
+    if (
+      !areAllowed(getObjects(pod, 'spec', 'tolerations'), allowed ?? clusterSettings.allowed ?? [])
+    )
+      throw unclassifiedError(
         `pod tolerations (possibly merged with namespace default tolerations) conflict with its ${scope} whitelist`,
       );
   };
@@ -69,66 +78,73 @@ export function podTolerationRestriction(
     mutate: async (request) => {
       const pod = podOf(request);
       if (pod === undefined) return;
-      const said = await saidFor(request);
-      add(pod, request.operation === 'CREATE' ? (said.added ?? usual.added ?? []) : []);
-      judge(pod, said);
+      const settings = await getNamespaceSettings(request);
+      mergeTolerations(
+        pod,
+        request.operation === 'CREATE' ? (settings.added ?? clusterSettings.added ?? []) : [],
+      );
+      checkAllowlist(pod, settings);
     },
     validate: async (request) => {
       const pod = podOf(request);
-      if (pod !== undefined) judge(pod, await saidFor(request));
+      if (pod !== undefined) checkAllowlist(pod, await getNamespaceSettings(request));
     },
   };
 }
 
 function podOf(request: AdmissionRequest): KubeObject | undefined {
-  const pod = objectOf(request, '', 'pods', ['CREATE', 'UPDATE']);
-  if (children(pod, 'spec', 'tolerations').length > tolerationsMax)
-    throw refusal(request, `a Pod may have at most ${tolerationsMax} tolerations`);
+  const pod = matchObject(request, '', 'pods', ['CREATE', 'UPDATE']);
+  if (getObjects(pod, 'spec', 'tolerations').length > maxTolerations)
+    throw admissionForbidden(request, `a Pod may have at most ${maxTolerations} tolerations`);
   return pod;
 }
 
 /** Reads the settings from a Namespace. Throws if an annotation is not a list of tolerations. */
-const saidBy = readOnce(({ metadata: { annotations = {} } }): Said => {
-  const read = (name: string): Tolerations | undefined => {
-    const text = annotations[`scheduler.alpha.kubernetes.io/${name}`];
-    return text === undefined ? undefined : tolerationsOf(text === '' ? [] : parseJson(text));
-  };
-  return { added: read('defaultTolerations'), allowed: read('tolerationsWhitelist') };
-});
+const readNamespaceSettings = memoizeByEntry(
+  ({ metadata: { annotations = {} } }): TolerationSettings => {
+    const read = (name: string): Tolerations | undefined => {
+      const raw = annotations[`scheduler.alpha.kubernetes.io/${name}`];
+      return raw === undefined ? undefined : parseTolerations(raw === '' ? [] : parseJson(raw));
+    };
+    return { added: read('defaultTolerations'), allowed: read('tolerationsWhitelist') };
+  },
+);
 
-function tolerationsOf(value: Json): Tolerations {
+function parseTolerations(value: Json): Tolerations {
   const list = value ?? [];
   if (!Array.isArray(list) || !list.every(isToleration))
     throw new Error('expected a list of tolerations');
-  if (list.length > tolerationsMax) throw new Error(`more than ${tolerationsMax} tolerations`);
+  if (list.length > maxTolerations) throw new Error(`more than ${maxTolerations} tolerations`);
   return list;
 }
 
-const types = {
+const fieldTypes = {
   ...{ key: 'string', operator: 'string', value: 'string', effect: 'string' },
   tolerationSeconds: 'number',
 };
 
 const isToleration = (value: Json): value is JsonObject =>
   isJsonObject(value) &&
-  Object.entries(types).every(
+  Object.entries(fieldTypes).every(
     ([field, type]) => !isSet(value, field) || typeof value[field] === type,
   );
 
 /** Merges in the default tolerations. If there are none, the Pod's list keeps any duplicates. */
-function add(pod: KubeObject, added: Tolerations): void {
-  const spec = ensure(pod, 'spec');
-  const all = [...added, ...(qosClassOf(spec) === 'BestEffort' ? [] : [memoryPressure])];
+function mergeTolerations(pod: KubeObject, defaults: Tolerations): void {
+  const spec = getOrCreateObject(pod, 'spec');
+  const all = [...defaults, ...(computeQosClass(spec) === 'BestEffort' ? [] : [memoryPressure])];
   if (all.length === 0) return;
-  const reaches = [...children(spec, 'tolerations'), ...all].map(reachReader());
-  spec['tolerations'] = withoutCovered(reaches).map(({ toleration }) => ({ ...toleration }));
+  const scopes = [...getObjects(spec, 'tolerations'), ...all].map(createTolerationInterner());
+  spec['tolerations'] = dropRedundantTolerations(scopes).map(({ toleration }) => ({
+    ...toleration,
+  }));
 }
 
-function areWithin(tolerations: Tolerations, allowed: Tolerations): boolean {
+function areAllowed(tolerations: Tolerations, allowed: Tolerations): boolean {
   if (allowed.length === 0) return true;
-  const reachOf = reachReader();
-  const wide = allowed.map(reachOf);
+  const toScope = createTolerationInterner();
+  const allowedScopes = allowed.map(toScope);
   return tolerations
-    .map(reachOf)
-    .every((toleration) => wide.some((each) => covers(each, toleration)));
+    .map(toScope)
+    .every((toleration) => allowedScopes.some((each) => isSuperset(each, toleration)));
 }

@@ -2,40 +2,40 @@
 // `maxKeys` keys, the least recently used bucket is evicted and starts full when it is next used.
 import { createHash } from 'node:crypto';
 
-export interface Rate {
+export interface TokenBucketOptions {
   readonly perSecond: number;
   readonly burst: number;
-  readonly keysMax: number;
+  readonly maxKeys: number;
 }
 
 interface Bucket {
-  readonly left: number;
+  readonly tokens: number;
   readonly atMs: number;
 }
 
 export class TokenBuckets {
-  readonly #rate: Rate;
+  readonly #rate: TokenBucketOptions;
   readonly #buckets = new Map<string, Bucket>();
 
-  constructor(rate: Rate) {
+  constructor(rate: TokenBucketOptions) {
     this.#rate = rate;
   }
 
   /** Takes one token. Returns false if the key has exceeded its rate. */
-  take(asked: string, nowMs: number): boolean {
-    const key = shortened(asked);
-    const { perSecond, burst, keysMax } = this.#rate;
-    const { left, atMs } = this.#buckets.get(key) ?? { left: burst, atMs: nowMs };
-    const filled = Math.min(burst, left + (Math.max(0, nowMs - atMs) / 1000) * perSecond);
-    const isLeft = filled >= 1;
+  take(rawKey: string, nowMs: number): boolean {
+    const key = hashIfLong(rawKey);
+    const { perSecond, burst, maxKeys } = this.#rate;
+    const { tokens, atMs } = this.#buckets.get(key) ?? { tokens: burst, atMs: nowMs };
+    const filled = Math.min(burst, tokens + (Math.max(0, nowMs - atMs) / 1000) * perSecond);
+    const hasToken = filled >= 1;
     this.#buckets.delete(key); // Reinsert to keep the map in LRU order.
-    this.#buckets.set(key, { left: isLeft ? filled - 1 : filled, atMs: nowMs });
+    this.#buckets.set(key, { tokens: hasToken ? filled - 1 : filled, atMs: nowMs });
     const [oldest] = this.#buckets.keys();
-    if (this.#buckets.size > keysMax && oldest !== undefined) this.#buckets.delete(oldest);
-    return isLeft;
+    if (this.#buckets.size > maxKeys && oldest !== undefined) this.#buckets.delete(oldest);
+    return hasToken;
   }
 }
 
 /** Hashes long keys, because a key can be as large as a request body. */
-const shortened = (key: string): string =>
+const hashIfLong = (key: string): string =>
   key.length < 200 ? key : createHash('sha256').update(key).digest('base64');

@@ -1,13 +1,13 @@
 // Decides whether one toleration is a superset of another, that is, tolerates every taint that the
 // other does.
-import { integer, isSet, text } from '../../../kinds/validation/field-accessors.js';
+import { getInt, isSet, getString } from '../../../kinds/validation/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 
 /**
  * A toleration prepared for comparison. The key and value are interned as numbers, because hundreds
  * of long strings may be compared pairwise.
  */
-export interface Reach {
+export interface InternedToleration {
   readonly toleration: JsonObject;
   readonly key: number;
   readonly value: number;
@@ -20,52 +20,57 @@ export interface Reach {
 /**
  * Returns a function that interns tolerations. Only results of the same function are comparable.
  */
-export function reachReader(): (toleration: JsonObject) => Reach {
-  const numbers = new Map([['', 0]]);
-  const numberOf = (word: string): number => {
-    const known = numbers.get(word) ?? numbers.size;
-    numbers.set(word, known);
-    return known;
+export function createTolerationInterner(): (toleration: JsonObject) => InternedToleration {
+  const ids = new Map([['', 0]]);
+  const intern = (value: string): number => {
+    const id = ids.get(value) ?? ids.size;
+    ids.set(value, id);
+    return id;
   };
   return (toleration) => {
     const isLimited = isSet(toleration, 'tolerationSeconds');
     return {
       toleration,
-      key: numberOf(text(toleration, 'key')),
-      value: numberOf(text(toleration, 'value')),
-      effect: text(toleration, 'effect'),
-      operator: text(toleration, 'operator'),
-      seconds: isLimited ? integer(toleration, 'tolerationSeconds') : Infinity,
+      key: intern(getString(toleration, 'key')),
+      value: intern(getString(toleration, 'value')),
+      effect: getString(toleration, 'effect'),
+      operator: getString(toleration, 'operator'),
+      seconds: isLimited ? getInt(toleration, 'tolerationSeconds') : Infinity,
     };
   };
 }
 
-const isSame = (a: Reach, b: Reach): boolean =>
+const isSame = (a: InternedToleration, b: InternedToleration): boolean =>
   a.key === b.key &&
   a.value === b.value &&
   a.effect === b.effect &&
   a.operator === b.operator &&
   a.seconds === b.seconds;
 
-export function covers(wide: Reach, narrow: Reach): boolean {
-  if (isSame(wide, narrow)) return true;
-  const isForAll = wide.operator === 'Exists';
-  const hasKey = wide.key === narrow.key || (isForAll && wide.key === 0);
-  const hasEffect = wide.effect === narrow.effect || wide.effect === '';
-  const isLongEnough = wide.effect !== 'NoExecute' || narrow.seconds <= wide.seconds;
+export function isSuperset(superset: InternedToleration, subset: InternedToleration): boolean {
+  if (isSame(superset, subset)) return true;
+  const matchesAnyValue = superset.operator === 'Exists';
+  const hasKey = superset.key === subset.key || (matchesAnyValue && superset.key === 0);
+  const hasEffect = superset.effect === subset.effect || superset.effect === '';
+  const isLongEnough = superset.effect !== 'NoExecute' || subset.seconds <= superset.seconds;
   // The subset must set `Equal` explicitly, although an empty operator means the same.
   const hasValue =
-    ['', 'Equal'].includes(wide.operator) &&
-    narrow.operator === 'Equal' &&
-    wide.value === narrow.value;
-  return hasKey && hasEffect && isLongEnough && (isForAll || hasValue);
+    ['', 'Equal'].includes(superset.operator) &&
+    subset.operator === 'Equal' &&
+    superset.value === subset.value;
+  return hasKey && hasEffect && isLongEnough && (matchesAnyValue || hasValue);
 }
 
 /** Removes the tolerations that another one makes redundant, preserving order. */
-export const withoutCovered = (all: readonly Reach[]): readonly Reach[] =>
+export const dropRedundantTolerations = (
+  all: readonly InternedToleration[],
+): readonly InternedToleration[] =>
   all.filter(
     (each, index) =>
       !all.some(
-        (other, at) => at !== index && covers(other, each) && (at < index || !covers(each, other)),
+        (other, otherIndex) =>
+          otherIndex !== index &&
+          isSuperset(other, each) &&
+          (otherIndex < index || !isSuperset(each, other)),
       ),
   );

@@ -2,5 +2,5 @@
 // reason and the plain message.
 import { ApiError } from '../../../apimachinery/api-error.js';
 
-export const unexpected = (error: unknown): ApiError =>
+export const unclassifiedError = (error: unknown): ApiError =>
   new ApiError(500, '', error instanceof Error ? error.message : String(error));

@@ -2,60 +2,60 @@
 // reporting order, and the messages match upstream's PodSecurity plugin.
 // See https://kubernetes.io/docs/concepts/security/pod-security-standards/.
 import {
-  child,
-  children,
-  flag,
-  integer,
+  getObject,
+  getObjects,
+  getBool,
+  getInt,
   isSet,
-  text,
-  texts,
+  getString,
+  getStrings,
 } from '../../../kinds/validation/field-accessors.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
-  contextOf,
-  counted,
-  distinct,
-  isAnybody,
-  quoted,
-  settersOf,
-  settersText,
+  securityContextOf,
+  formatNames,
+  sortedUnique,
+  hasSetters,
+  joinQuoted,
+  findSetters,
+  formatSetters,
   type Control,
   type PodView,
   type Violation,
 } from './pod-view.js';
 
-const words = (list: string): ReadonlySet<string> => new Set(list.split(' '));
+const toSet = (list: string): ReadonlySet<string> => new Set(list.split(' '));
 
 /** Maps a minor version to the space-separated values that became allowed in it. */
-type Growing = Readonly<Record<number, string>>;
-const known = (growing: Growing, version: number): ReadonlySet<string> =>
+type VersionedAllowlist = Readonly<Record<number, string>>;
+const allowedAt = (allowlist: VersionedAllowlist, version: number): ReadonlySet<string> =>
   new Set(
-    Object.entries(growing)
+    Object.entries(allowlist)
       .filter(([since]) => Number(since) <= version)
       .flatMap(([, list]) => list.split(' ')),
   );
 
-const sysctls: Growing = {
+const sysctls: VersionedAllowlist = {
   0: 'kernel.shm_rmid_forced net.ipv4.ip_local_port_range net.ipv4.tcp_syncookies net.ipv4.ping_group_range net.ipv4.ip_unprivileged_port_start',
   27: 'net.ipv4.ip_local_reserved_ports',
   29: 'net.ipv4.tcp_keepalive_time net.ipv4.tcp_fin_timeout net.ipv4.tcp_keepalive_intvl net.ipv4.tcp_keepalive_probes',
   32: 'net.ipv4.tcp_rmem net.ipv4.tcp_wmem',
 };
-const selinuxTypes: Growing = {
+const selinuxTypes: VersionedAllowlist = {
   0: 'container_t container_init_t container_kvm_t',
   31: 'container_engine_t',
 };
-const capabilities = words(
+const capabilities = toSet(
   'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT',
 );
 
 const appArmorAnnotation = 'container.apparmor.security.beta.kubernetes.io/';
 
 function appArmor(pod: PodView): Violation | undefined {
-  const setters = settersOf(
+  const setters = findSetters(
     pod,
-    (context) => text(context, 'appArmorProfile', 'type') === 'Unconfined',
+    (context) => getString(context, 'appArmorProfile', 'type') === 'Unconfined',
   );
   const annotations = Object.entries(pod.annotations).filter(
     ([name, value]) =>
@@ -64,61 +64,63 @@ function appArmor(pod: PodView): Violation | undefined {
       value !== 'runtime/default' &&
       !value.startsWith('localhost/'),
   );
-  if (!isAnybody(setters) && annotations.length === 0) return undefined;
-  const who = [
-    ...(isAnybody(setters) ? [settersText(setters)] : []),
+  if (!hasSetters(setters) && annotations.length === 0) return undefined;
+  const subjects = [
+    ...(hasSetters(setters) ? [formatSetters(setters)] : []),
     ...(annotations.length > 0 ? [`annotation${annotations.length === 1 ? '' : 's'}`] : []),
   ];
   const values = [
-    ...(isAnybody(setters) ? ['"Unconfined"'] : []),
+    ...(hasSetters(setters) ? ['"Unconfined"'] : []),
     ...annotations.map(([name, value]) => `"${name}=${JSON.stringify(value)}"`).sort(),
   ];
   return {
     title: `forbidden AppArmor profile${values.length === 1 ? '' : 's'}`,
-    detail: `${who.join(' and ')} must not set AppArmor profile type to ${values.join(', ')}`,
+    detail: `${subjects.join(' and ')} must not set AppArmor profile type to ${values.join(', ')}`,
   };
 }
 
 function addedCapabilities({ containers }: PodView): Violation | undefined {
   const forbidden = (container: JsonObject): readonly string[] =>
-    texts(contextOf(container), 'capabilities', 'add').filter((name) => !capabilities.has(name));
+    getStrings(securityContextOf(container), 'capabilities', 'add').filter(
+      (name) => !capabilities.has(name),
+    );
   const bad = containers.filter((container) => forbidden(container).length > 0);
   return bad.length === 0
     ? undefined
     : {
         title: 'non-default capabilities',
-        detail: `${counted('container', bad)} must not include ${quoted(distinct(bad.flatMap(forbidden)))} in securityContext.capabilities.add`,
+        detail: `${formatNames('container', bad)} must not include ${joinQuoted(sortedUnique(bad.flatMap(forbidden)))} in securityContext.capabilities.add`,
       };
 }
 
 function hostNamespaces({ spec }: PodView): Violation | undefined {
-  const shared = ['hostNetwork', 'hostPID', 'hostIPC'].filter((field) => flag(spec, field));
+  const shared = ['hostNetwork', 'hostPID', 'hostIPC'].filter((field) => getBool(spec, field));
   return shared.length === 0
     ? undefined
     : { title: 'host namespaces', detail: shared.map((field) => `${field}=true`).join(', ') };
 }
 
 function hostPaths({ spec }: PodView): Violation | undefined {
-  const bad = children(spec, 'volumes').filter((volume) => isSet(volume, 'hostPath'));
+  const bad = getObjects(spec, 'volumes').filter((volume) => isSet(volume, 'hostPath'));
   return bad.length === 0
     ? undefined
-    : { title: 'hostPath volumes', detail: counted('volume', bad) };
+    : { title: 'hostPath volumes', detail: formatNames('volume', bad) };
 }
 
 function hostPorts({ containers }: PodView): Violation | undefined {
   const portsOf = (container: JsonObject): readonly string[] =>
-    children(container, 'ports')
-      .map((port) => integer(port, 'hostPort'))
+    getObjects(container, 'ports')
+      .map((port) => getInt(port, 'hostPort'))
       .filter((port) => port !== 0)
       .map(String);
   const bad = containers.filter((container) => portsOf(container).length > 0);
-  const ports = distinct(bad.flatMap(portsOf));
+  const ports = sortedUnique(bad.flatMap(portsOf));
   const verb = bad.length === 1 ? 'uses' : 'use';
   return bad.length === 0
     ? undefined
     : {
         title: 'hostPort',
-        detail: `${counted('container', bad)} ${verb} hostPort${ports.length === 1 ? '' : 's'} ${ports.join(', ')}`,
+        detail: `${formatNames('container', bad)} ${verb} hostPort${ports.length === 1 ? '' : 's'} ${ports.join(', ')}`,
       };
 }
 
@@ -126,54 +128,57 @@ function hostPorts({ containers }: PodView): Violation | undefined {
  * The kubelet would connect to any host that a probe or lifecycle handler names, from the node's
  * network.
  */
-function hostsOfHandlers({ containers }: PodView): Violation | undefined {
+function probeAndLifecycleHosts({ containers }: PodView): Violation | undefined {
   const hostsOf = (container: JsonObject): readonly string[] =>
     [
       ...['livenessProbe', 'readinessProbe', 'startupProbe'].map((probe) =>
-        child(container, probe),
+        getObject(container, probe),
       ),
-      ...['postStart', 'preStop'].map((moment) => child(container, 'lifecycle', moment)),
+      ...['postStart', 'preStop'].map((hook) => getObject(container, 'lifecycle', hook)),
     ]
-      .flatMap((handler) => [text(handler, 'httpGet', 'host'), text(handler, 'tcpSocket', 'host')])
+      .flatMap((handler) => [
+        getString(handler, 'httpGet', 'host'),
+        getString(handler, 'tcpSocket', 'host'),
+      ])
       .filter((host) => host !== '');
   const bad = containers.filter((container) => hostsOf(container).length > 0);
-  const hosts = distinct(bad.flatMap(hostsOf));
+  const hosts = sortedUnique(bad.flatMap(hostsOf));
   const verb = bad.length === 1 ? 'uses' : 'use';
   return bad.length === 0
     ? undefined
     : {
         title: 'probe or lifecycle host',
-        detail: `${counted('container', bad)} ${verb} probe or lifecycle host${hosts.length === 1 ? '' : 's'} ${quoted(hosts)}`,
+        detail: `${formatNames('container', bad)} ${verb} probe or lifecycle host${hosts.length === 1 ? '' : 's'} ${joinQuoted(hosts)}`,
       };
 }
 
 /** Builds a check that forbids a value in the securityContext of the Pod or any container. */
 const context =
-  (title: string, isForbidden: (context: JsonObject) => boolean, what: string) =>
+  (title: string, isForbidden: (context: JsonObject) => boolean, description: string) =>
   (pod: PodView): Violation | undefined => {
-    const setters = settersOf(pod, isForbidden);
-    return isAnybody(setters)
-      ? { title, detail: `${settersText(setters)} must not set ${what}` }
+    const setters = findSetters(pod, isForbidden);
+    return hasSetters(setters)
+      ? { title, detail: `${formatSetters(setters)} must not set ${description}` }
       : undefined;
   };
 
 function selinux(pod: PodView, version: number): Violation | undefined {
-  const types = known(selinuxTypes, version);
-  const optionsOf = (context: JsonObject): JsonObject => child(context, 'seLinuxOptions') ?? {};
+  const types = allowedAt(selinuxTypes, version);
+  const optionsOf = (context: JsonObject): JsonObject => getObject(context, 'seLinuxOptions') ?? {};
   const typeOf = (context: JsonObject): readonly string[] =>
-    [text(optionsOf(context), 'type')].filter((type) => type !== '' && !types.has(type));
+    [getString(optionsOf(context), 'type')].filter((type) => type !== '' && !types.has(type));
   const named = (context: JsonObject, field: string): boolean =>
-    text(optionsOf(context), field) !== '';
-  const setters = settersOf(
+    getString(optionsOf(context), field) !== '';
+  const setters = findSetters(
     pod,
     (context) => typeOf(context).length > 0 || named(context, 'user') || named(context, 'role'),
   );
-  if (!isAnybody(setters)) return undefined;
-  const contexts = [pod.securityContext, ...setters.containers.map(contextOf)];
-  const forbidden = distinct(contexts.flatMap(typeOf));
-  const faults = [
+  if (!hasSetters(setters)) return undefined;
+  const contexts = [pod.securityContext, ...setters.containers.map(securityContextOf)];
+  const forbidden = sortedUnique(contexts.flatMap(typeOf));
+  const problems = [
     ...(forbidden.length > 0
-      ? [`type${forbidden.length === 1 ? '' : 's'} ${quoted(forbidden)}`]
+      ? [`type${forbidden.length === 1 ? '' : 's'} ${joinQuoted(forbidden)}`]
       : []),
     ...['user', 'role']
       .filter((field) => contexts.some((each) => named(each, field)))
@@ -181,34 +186,34 @@ function selinux(pod: PodView, version: number): Violation | undefined {
   ];
   return {
     title: 'seLinuxOptions',
-    detail: `${settersText(setters)} set forbidden securityContext.seLinuxOptions: ${faults.join('; ')}`,
+    detail: `${formatSetters(setters)} set forbidden securityContext.seLinuxOptions: ${problems.join('; ')}`,
   };
 }
 
 function forbiddenSysctls({ securityContext }: PodView, version: number): Violation | undefined {
-  const safe = known(sysctls, version);
-  const bad = children(securityContext, 'sysctls')
-    .map((sysctl) => text(sysctl, 'name'))
+  const safe = allowedAt(sysctls, version);
+  const bad = getObjects(securityContext, 'sysctls')
+    .map((sysctl) => getString(sysctl, 'name'))
     .filter((name) => !safe.has(name));
   return bad.length === 0 ? undefined : { title: 'forbidden sysctls', detail: bad.join(', ') };
 }
 
 const seccompFields = context(
   'seccompProfile',
-  (each) => text(each, 'seccompProfile', 'type') === 'Unconfined',
+  (each) => getString(each, 'seccompProfile', 'type') === 'Unconfined',
   'securityContext.seccompProfile.type to "Unconfined"',
 );
 
 /** Checks the seccomp annotations that predate the seccompProfile field. */
 function seccompAnnotations({ annotations, containers }: PodView): Violation | undefined {
   const prefix = 'container.seccomp.security.alpha.kubernetes.io/';
-  const names = containers.map((container) => prefix + text(container, 'name'));
+  const names = containers.map((container) => prefix + getString(container, 'name'));
   const bad = ['seccomp.security.alpha.kubernetes.io/pod', ...names].flatMap((name) => {
     const value = ownValue(annotations, name) ?? 'runtime/default';
-    const isFine = ['runtime/default', 'docker/default'].includes(value);
-    return isFine || value.startsWith('localhost/') ? [] : [`${name}=${JSON.stringify(value)}`];
+    const isAllowed = ['runtime/default', 'docker/default'].includes(value);
+    return isAllowed || value.startsWith('localhost/') ? [] : [`${name}=${JSON.stringify(value)}`];
   });
-  const all = distinct(bad);
+  const all = sortedUnique(bad);
   return all.length === 0
     ? undefined
     : {
@@ -217,9 +222,9 @@ function seccompAnnotations({ annotations, containers }: PodView): Violation | u
       };
 }
 
-export const unmasked = context(
+export const checkProcMount = context(
   'procMount',
-  (each) => !['', 'Default'].includes(text(each, 'procMount')),
+  (each) => !['', 'Default'].includes(getString(each, 'procMount')),
   'securityContext.procMount to "Unmasked"',
 );
 
@@ -229,19 +234,19 @@ export const baseline: readonly Control[] = [
   { name: 'hostNamespaces', find: hostNamespaces },
   { name: 'volumes', find: hostPaths },
   { name: 'hostPorts', find: hostPorts },
-  { name: 'hosts', since: 34, find: hostsOfHandlers },
+  { name: 'hosts', since: 34, find: probeAndLifecycleHosts },
   {
     name: 'privileged',
     find: context(
       'privileged',
-      (each) => flag(each, 'privileged'),
+      (each) => getBool(each, 'privileged'),
       'securityContext.privileged=true',
     ),
   },
   {
     name: 'procMount',
-    sparesOwnUsersAt: 'baseline',
-    find: unmasked,
+    relaxedForUserNamespaceAt: 'baseline',
+    find: checkProcMount,
   },
   { name: 'selinux', find: selinux },
   {
@@ -253,7 +258,7 @@ export const baseline: readonly Control[] = [
     name: 'hostProcess',
     find: context(
       'hostProcess',
-      (each) => flag(each, 'windowsOptions', 'hostProcess'),
+      (each) => getBool(each, 'windowsOptions', 'hostProcess'),
       'securityContext.windowsOptions.hostProcess=true',
     ),
   },

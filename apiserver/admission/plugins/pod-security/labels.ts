@@ -1,11 +1,11 @@
 // Parses a namespace's Pod Security labels, such as `pod-security.kubernetes.io/enforce=baseline`
 // and `pod-security.kubernetes.io/enforce-version=v1.30`, for the enforce, audit and warn modes.
 import { invalid, type FieldError } from '../../../apimachinery/validation/field-error.js';
-import { levels, standardText, type Level, type Standard } from './levels.js';
+import { levels, formatStandard, type Level, type Standard } from './levels.js';
 
 type Labels = Readonly<Record<string, string>>;
 
-export const prefix = 'pod-security.kubernetes.io/';
+export const podSecurityLabelPrefix = 'pod-security.kubernetes.io/';
 const modes = ['enforce', 'audit', 'warn'] as const;
 
 export interface Standards {
@@ -17,12 +17,13 @@ export interface Standards {
   readonly warn: Standard;
 }
 
-const isLevel = (text: string): text is Level => levels.some((level) => level === text);
+const isLevel = (raw: string): raw is Level => levels.some((level) => level === raw);
 
 /** An invalid level counts as `restricted` for enforce, and as `privileged` for audit and warn. */
-function standardOf(labels: Labels, mode: (typeof modes)[number]): Standard {
-  const level = labels[prefix + mode] ?? 'privileged';
-  const [, minor] = /^v1\.(\d+)$/.exec(labels[`${prefix}${mode}-version`] ?? '') ?? [];
+function parseStandard(labels: Labels, mode: (typeof modes)[number]): Standard {
+  const level = labels[podSecurityLabelPrefix + mode] ?? 'privileged';
+  const [, minor] =
+    /^v1\.(\d+)$/.exec(labels[`${podSecurityLabelPrefix}${mode}-version`] ?? '') ?? [];
   return {
     level: isLevel(level) ? level : mode === 'enforce' ? 'restricted' : 'privileged',
     version: minor === undefined ? undefined : Number(minor),
@@ -37,45 +38,48 @@ export const isStricter = (a: Standard, b: Standard): boolean =>
  * enforce but not warn, warn is raised to the enforce level, because workloads such as Deployments
  * are only warned about, never rejected.
  */
-export function standardsOf(own: Labels, defaults: Labels = {}): Standards {
-  const labels = { ...defaults, ...own };
+export function resolveStandards(namespaceLabels: Labels, defaults: Labels = {}): Standards {
+  const labels = { ...defaults, ...namespaceLabels };
   const [enforce, audit, warn] = [
-    standardOf(labels, 'enforce'),
-    standardOf(labels, 'audit'),
-    standardOf(labels, 'warn'),
+    parseStandard(labels, 'enforce'),
+    parseStandard(labels, 'audit'),
+    parseStandard(labels, 'warn'),
   ];
-  const follows =
-    own[`${prefix}warn`] === undefined &&
-    isLevel(own[`${prefix}enforce`] ?? '') &&
+  const inheritsEnforce =
+    namespaceLabels[`${podSecurityLabelPrefix}warn`] === undefined &&
+    isLevel(namespaceLabels[`${podSecurityLabelPrefix}enforce`] ?? '') &&
     isStricter(enforce, warn);
-  if (!follows) return { enforce, audit, warn };
-  const { version } = own[`${prefix}warn-version`] === undefined ? enforce : warn;
+  if (!inheritsEnforce) return { enforce, audit, warn };
+  const { version } =
+    namespaceLabels[`${podSecurityLabelPrefix}warn-version`] === undefined ? enforce : warn;
   return { enforce, audit, warn: { level: enforce.level, version } };
 }
 
 /**
  * Summarizes the labels for a message, such as `enforce=baseline:latest, warn=restricted:v1.30`.
  */
-export const askedBy = (labels: Labels): string =>
+export const formatPolicyLabels = (labels: Labels): string =>
   modes
-    .filter((mode) => [mode, `${mode}-version`].some((name) => labels[prefix + name] !== undefined))
-    .map((mode) => [mode, standardOf(labels, mode)] as const)
+    .filter((mode) =>
+      [mode, `${mode}-version`].some((name) => labels[podSecurityLabelPrefix + name] !== undefined),
+    )
+    .map((mode) => [mode, parseStandard(labels, mode)] as const)
     .filter(([, { level }]) => level !== 'privileged')
-    .map(([mode, standard]) => `${mode}=${standardText(standard)}`)
+    .map(([mode, standard]) => `${mode}=${formatStandard(standard)}`)
     .join(', ');
 
 export function labelErrors(labels: Labels): FieldError[] {
   const errors: FieldError[] = [];
-  const check = (name: string, isFine: (text: string) => boolean, why: string): void => {
-    const value = labels[prefix + name];
-    if (value !== undefined && !isFine(value))
-      errors.push(invalid(`metadata.labels[${prefix}${name}]`, value, why));
+  const check = (name: string, isValid: (raw: string) => boolean, message: string): void => {
+    const value = labels[podSecurityLabelPrefix + name];
+    if (value !== undefined && !isValid(value))
+      errors.push(invalid(`metadata.labels[${podSecurityLabelPrefix}${name}]`, value, message));
   };
   for (const mode of modes) {
     check(mode, isLevel, `must be one of ${levels.join(', ')}`);
     check(
       `${mode}-version`,
-      (text) => text === 'latest' || /^v1\.(?:0|[1-9]\d*)$/.test(text),
+      (raw) => raw === 'latest' || /^v1\.(?:0|[1-9]\d*)$/.test(raw),
       'must be "latest" or "v1.x"',
     );
   }

@@ -1,9 +1,9 @@
 // Evaluates a Pod against a level of the Pod Security Standards, as defined in a given Kubernetes
 // version.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { Steps } from '../../../apimachinery/incremental.js';
+import type { Incremental } from '../../../apimachinery/incremental.js';
 import { baseline } from './baseline.js';
-import { viewOf, type Control, type Violation } from './pod-view.js';
+import { toPodView, type Control, type Violation } from './pod-view.js';
 import { restricted } from './restricted.js';
 
 export const levels = ['privileged', 'baseline', 'restricted'] as const;
@@ -16,34 +16,35 @@ export interface Standard {
 }
 
 /** Formats a standard as `restricted:latest` or `baseline:v1.20`. */
-export const standardText = ({ level, version }: Standard): string =>
+export const formatStandard = ({ level, version }: Standard): string =>
   `${level}:${version === undefined ? 'latest' : `v1.${version}`}`;
 
 /** For Pods with more containers than this, evaluation yields before each check. */
-const fewContainers = 500;
+const maxContainersWithoutYield = 500;
 
 /** Returns the violations of a Pod or Pod template. */
-export function* violations(
+export function* findViolations(
   pod: JsonObject | undefined,
   { level, version = Infinity }: Standard,
-): Steps<readonly Violation[]> {
+): Incremental<readonly Violation[]> {
   if (level === 'privileged') return [];
-  const isThere = ({ since = 0 }: Control): boolean => since <= version;
-  const own = level === 'restricted' ? restricted.filter(isThere) : [];
-  const others = baseline.filter(
-    (control) => isThere(control) && own.every(({ name }) => name !== control.name),
+  const isInVersion = ({ since = 0 }: Control): boolean => since <= version;
+  const restrictedChecks = level === 'restricted' ? restricted.filter(isInVersion) : [];
+  const baselineChecks = baseline.filter(
+    (control) =>
+      isInVersion(control) && restrictedChecks.every(({ name }) => name !== control.name),
   );
-  const view = viewOf(pod);
-  const isSpared = ({ sparesOwnUsersAt }: Control): boolean =>
-    view.hasOwnUsers && version >= 35 && sparesOwnUsersAt === level;
+  const view = toPodView(pod);
+  const isRelaxed = ({ relaxedForUserNamespaceAt }: Control): boolean =>
+    view.usesUserNamespace && version >= 35 && relaxedForUserNamespaceAt === level;
   const found: Violation[] = [];
-  for (const control of [...others, ...own]) {
-    if (view.containers.length > fewContainers) yield;
-    const violation = isSpared(control) ? undefined : control.find(view, version);
+  for (const control of [...baselineChecks, ...restrictedChecks]) {
+    if (view.containers.length > maxContainersWithoutYield) yield;
+    const violation = isRelaxed(control) ? undefined : control.find(view, version);
     if (violation !== undefined) found.push(violation);
   }
   return found;
 }
 
-export const detailsOf = (found: readonly Violation[]): string =>
+export const formatViolations = (found: readonly Violation[]): string =>
   found.map(({ title, detail }) => `${title} (${detail})`).join(', ');

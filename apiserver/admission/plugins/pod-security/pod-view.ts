@@ -1,11 +1,11 @@
 // The view of a Pod that Pod Security checks use, and helpers that name the violators in messages,
 // such as `pod and containers "a", "b"`.
 import {
-  child,
-  children,
-  optionalFlag,
-  text,
-  textMap,
+  getObject,
+  getObjects,
+  getOptionalBool,
+  getString,
+  getStringMap,
 } from '../../../kinds/validation/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 
@@ -17,26 +17,26 @@ export interface PodView {
   readonly containers: readonly JsonObject[];
   readonly isWindows: boolean;
   /** True if the Pod runs in a user namespace (`hostUsers: false`). */
-  readonly hasOwnUsers: boolean;
+  readonly usesUserNamespace: boolean;
 }
 
 /** Builds the view of a Pod or Pod template. */
-export function viewOf(pod: JsonObject | undefined): PodView {
-  const spec = child(pod, 'spec') ?? {};
+export function toPodView(pod: JsonObject | undefined): PodView {
+  const spec = getObject(pod, 'spec') ?? {};
   return {
-    annotations: textMap(pod, 'metadata', 'annotations'),
+    annotations: getStringMap(pod, 'metadata', 'annotations'),
     spec,
-    securityContext: child(spec, 'securityContext') ?? {},
+    securityContext: getObject(spec, 'securityContext') ?? {},
     containers: ['initContainers', 'containers', 'ephemeralContainers'].flatMap((field) => [
-      ...children(spec, field),
+      ...getObjects(spec, field),
     ]),
-    isWindows: text(spec, 'os', 'name') === 'windows',
-    hasOwnUsers: optionalFlag(spec, 'hostUsers') === false,
+    isWindows: getString(spec, 'os', 'name') === 'windows',
+    usesUserNamespace: getOptionalBool(spec, 'hostUsers') === false,
   };
 }
 
-export const contextOf = (container: JsonObject): JsonObject =>
-  child(container, 'securityContext') ?? {};
+export const securityContextOf = (container: JsonObject): JsonObject =>
+  getObject(container, 'securityContext') ?? {};
 
 export interface Violation {
   readonly title: string;
@@ -49,23 +49,23 @@ export interface Control {
   /** The Kubernetes minor version that introduced the check. */
   readonly since?: number;
   /** The level at which, since 1.35, the check is skipped for Pods in a user namespace. */
-  readonly sparesOwnUsersAt?: 'baseline' | 'restricted';
+  readonly relaxedForUserNamespaceAt?: 'baseline' | 'restricted';
   readonly find: (pod: PodView, version: number) => Violation | undefined;
 }
 
-export const quoted = (values: Iterable<string>): string =>
+export const joinQuoted = (values: Iterable<string>): string =>
   [...values].map((value) => JSON.stringify(value)).join(', ');
 
 /** Deduplicates and sorts the values. */
-export const distinct = (values: Iterable<string>): readonly string[] =>
+export const sortedUnique = (values: Iterable<string>): readonly string[] =>
   [...new Set(values)].sort();
 
 export const namesOf = (items: readonly JsonObject[]): readonly string[] =>
-  items.map((item) => text(item, 'name'));
+  items.map((item) => getString(item, 'name'));
 
 /** Formats named items as `container "a"` or `containers "a", "b"`. */
-export const counted = (word: string, items: readonly JsonObject[]): string =>
-  `${word}${items.length === 1 ? '' : 's'} ${quoted(namesOf(items))}`;
+export const formatNames = (noun: string, items: readonly JsonObject[]): string =>
+  `${noun}${items.length === 1 ? '' : 's'} ${joinQuoted(namesOf(items))}`;
 
 /** Records whether the Pod itself sets a value, and which containers do. */
 export interface Setters {
@@ -74,18 +74,18 @@ export interface Setters {
 }
 
 /** Finds the securityContexts that contain a forbidden value. */
-export const settersOf = (
+export const findSetters = (
   { securityContext, containers }: PodView,
   isForbidden: (context: JsonObject) => boolean,
 ): Setters => ({
   pod: isForbidden(securityContext),
-  containers: containers.filter((container) => isForbidden(contextOf(container))),
+  containers: containers.filter((container) => isForbidden(securityContextOf(container))),
 });
 
-export const isAnybody = ({ pod, containers }: Setters): boolean => pod || containers.length > 0;
+export const hasSetters = ({ pod, containers }: Setters): boolean => pod || containers.length > 0;
 
-export const settersText = ({ pod, containers }: Setters): string =>
+export const formatSetters = ({ pod, containers }: Setters): string =>
   [
     ...(pod ? ['pod'] : []),
-    ...(containers.length > 0 ? [counted('container', containers)] : []),
+    ...(containers.length > 0 ? [formatNames('container', containers)] : []),
   ].join(' and ');

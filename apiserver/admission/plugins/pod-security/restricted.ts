@@ -1,70 +1,74 @@
 // The checks that the `restricted` level adds to or overrides in `baseline`. They require a Pod to
 // drop privileges explicitly.
 import {
-  child,
-  children,
-  flag,
+  getObject,
+  getObjects,
+  getBool,
   isSet,
-  optionalFlag,
-  optionalInteger,
-  text,
-  texts,
+  getOptionalBool,
+  getOptionalInt,
+  getString,
+  getStrings,
 } from '../../../kinds/validation/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { unmasked } from './baseline.js';
+import { checkProcMount } from './baseline.js';
 import {
-  contextOf,
-  counted,
-  distinct,
-  isAnybody,
-  quoted,
-  settersOf,
-  settersText,
+  securityContextOf,
+  formatNames,
+  sortedUnique,
+  hasSetters,
+  joinQuoted,
+  findSetters,
+  formatSetters,
   type Control,
   type PodView,
   type Violation,
 } from './pod-view.js';
 
 /** Since 1.25, Windows Pods are exempt from Linux-only checks. */
-const onLinux =
+const linuxOnly =
   (find: Control['find']): Control['find'] =>
   (pod, version) =>
     pod.isWindows && version >= 25 ? undefined : find(pod, version);
 
 function escalation({ containers }: PodView): Violation | undefined {
   const bad = containers.filter(
-    (container) => optionalFlag(contextOf(container), 'allowPrivilegeEscalation') !== false,
+    (container) =>
+      getOptionalBool(securityContextOf(container), 'allowPrivilegeEscalation') !== false,
   );
   return bad.length === 0
     ? undefined
     : {
         title: 'allowPrivilegeEscalation != false',
-        detail: `${counted('container', bad)} must set securityContext.allowPrivilegeEscalation=false`,
+        detail: `${formatNames('container', bad)} must set securityContext.allowPrivilegeEscalation=false`,
       };
 }
 
 function capabilities({ containers }: PodView): Violation | undefined {
   const added = (container: JsonObject): readonly string[] =>
-    texts(contextOf(container), 'capabilities', 'add').filter(
+    getStrings(securityContextOf(container), 'capabilities', 'add').filter(
       (name) => name !== 'NET_BIND_SERVICE',
     );
-  const keeping = containers.filter(
-    (container) => !texts(contextOf(container), 'capabilities', 'drop').includes('ALL'),
+  const notDroppingAll = containers.filter(
+    (container) =>
+      !getStrings(securityContextOf(container), 'capabilities', 'drop').includes('ALL'),
   );
   const adding = containers.filter((container) => added(container).length > 0);
-  const faults = [
-    ...(keeping.length > 0
-      ? [`${counted('container', keeping)} must set securityContext.capabilities.drop=["ALL"]`]
+  const problems = [
+    ...(notDroppingAll.length > 0
+      ? [
+          `${formatNames('container', notDroppingAll)} must set securityContext.capabilities.drop=["ALL"]`,
+        ]
       : []),
     ...(adding.length > 0
       ? [
-          `${counted('container', adding)} must not include ${quoted(distinct(adding.flatMap(added)))} in securityContext.capabilities.add`,
+          `${formatNames('container', adding)} must not include ${joinQuoted(sortedUnique(adding.flatMap(added)))} in securityContext.capabilities.add`,
         ]
       : []),
   ];
-  return faults.length === 0
+  return problems.length === 0
     ? undefined
-    : { title: 'unrestricted capabilities', detail: faults.join('; ') };
+    : { title: 'unrestricted capabilities', detail: problems.join('; ') };
 }
 
 const volumeTypes = new Set(
@@ -78,58 +82,62 @@ function volumes({ spec }: PodView): Violation | undefined {
     Object.keys(volume).filter(
       (field) => field !== 'name' && isSet(volume, field) && !volumeTypes.has(field),
     );
-  const bad = children(spec, 'volumes').filter((volume) => typesOf(volume).length > 0);
-  const types = distinct(bad.flatMap(typesOf));
+  const bad = getObjects(spec, 'volumes').filter((volume) => typesOf(volume).length > 0);
+  const types = sortedUnique(bad.flatMap(typesOf));
   const verb = bad.length === 1 ? 'uses' : 'use';
   return bad.length === 0
     ? undefined
     : {
         title: 'restricted volume types',
-        detail: `${counted('volume', bad)} ${verb} restricted volume type${types.length === 1 ? '' : 's'} ${quoted(types)}`,
+        detail: `${formatNames('volume', bad)} ${verb} restricted volume type${types.length === 1 ? '' : 's'} ${joinQuoted(types)}`,
       };
 }
 
 function nonRoot(pod: PodView): Violation | undefined {
   const title = 'runAsNonRoot != true';
   const field = 'securityContext.runAsNonRoot';
-  const refusing = settersOf(pod, (context) => optionalFlag(context, 'runAsNonRoot') === false);
-  if (isAnybody(refusing))
-    return { title, detail: `${settersText(refusing)} must not set ${field}=false` };
-  if (flag(pod.securityContext, 'runAsNonRoot')) return undefined;
-  const silent = pod.containers.filter((each) => !isSet(contextOf(each), 'runAsNonRoot'));
-  return silent.length === 0
+  const violators = findSetters(
+    pod,
+    (context) => getOptionalBool(context, 'runAsNonRoot') === false,
+  );
+  if (hasSetters(violators))
+    return { title, detail: `${formatSetters(violators)} must not set ${field}=false` };
+  if (getBool(pod.securityContext, 'runAsNonRoot')) return undefined;
+  const unset = pod.containers.filter((each) => !isSet(securityContextOf(each), 'runAsNonRoot'));
+  return unset.length === 0
     ? undefined
-    : { title, detail: `pod or ${counted('container', silent)} must set ${field}=true` };
+    : { title, detail: `pod or ${formatNames('container', unset)} must set ${field}=true` };
 }
 
 function rootUser(pod: PodView): Violation | undefined {
-  const setters = settersOf(pod, (context) => optionalInteger(context, 'runAsUser') === 0);
-  return isAnybody(setters)
-    ? { title: 'runAsUser=0', detail: `${settersText(setters)} must not set runAsUser=0` }
+  const setters = findSetters(pod, (context) => getOptionalInt(context, 'runAsUser') === 0);
+  return hasSetters(setters)
+    ? { title: 'runAsUser=0', detail: `${formatSetters(setters)} must not set runAsUser=0` }
     : undefined;
 }
 
 function seccomp(pod: PodView): Violation | undefined {
   const title = 'seccompProfile';
   const field = 'securityContext.seccompProfile.type';
-  const typeOf = (context: JsonObject): string => text(child(context, 'seccompProfile'), 'type');
-  const refusing = settersOf(pod, (context) => typeOf(context) === 'Unconfined');
-  if (isAnybody(refusing))
-    return { title, detail: `${settersText(refusing)} must not set ${field} to "Unconfined"` };
+  const typeOf = (context: JsonObject): string =>
+    getString(getObject(context, 'seccompProfile'), 'type');
+  const violators = findSetters(pod, (context) => typeOf(context) === 'Unconfined');
+  if (hasSetters(violators))
+    return { title, detail: `${formatSetters(violators)} must not set ${field} to "Unconfined"` };
   if (typeOf(pod.securityContext) !== '') return undefined;
-  const silent = pod.containers.filter((each) => typeOf(contextOf(each)) === '');
-  const wanted = 'to "RuntimeDefault" or "Localhost"';
-  return silent.length === 0
+  const unset = pod.containers.filter((each) => typeOf(securityContextOf(each)) === '');
+  const expected = 'to "RuntimeDefault" or "Localhost"';
+  return unset.length === 0
     ? undefined
-    : { title, detail: `pod or ${counted('container', silent)} must set ${field} ${wanted}` };
+    : { title, detail: `pod or ${formatNames('container', unset)} must set ${field} ${expected}` };
 }
 
 export const restricted: readonly Control[] = [
-  { name: 'escalation', since: 8, find: onLinux(escalation) },
-  { name: 'capabilities', since: 22, find: onLinux(capabilities) },
-  { name: 'procMount', since: 35, find: unmasked },
+  { name: 'escalation', since: 8, find: linuxOnly(escalation) },
+  { name: 'capabilities', since: 22, find: linuxOnly(capabilities) },
+  { name: 'procMount', since: 35, find: checkProcMount },
   { name: 'volumes', find: volumes },
-  { name: 'nonRoot', sparesOwnUsersAt: 'restricted', find: nonRoot },
-  { name: 'rootUser', since: 23, sparesOwnUsersAt: 'restricted', find: rootUser },
-  { name: 'seccomp', since: 19, find: onLinux(seccomp) },
+  { name: 'nonRoot', relaxedForUserNamespaceAt: 'restricted', find: nonRoot },
+  { name: 'rootUser', since: 23, relaxedForUserNamespaceAt: 'restricted', find: rootUser },
+  { name: 'seccomp', since: 19, find: linuxOnly(seccomp) },
 ];

@@ -1,22 +1,26 @@
 // Parses the cluster-wide PodSecurityConfiguration: default standards for unlabeled namespaces, and
 // exemptions.
-import { child, text, texts } from '../../../kinds/validation/field-accessors.js';
-import { checkFields, struct, texts as fieldsOfText } from '../../../apimachinery/config-file.js';
+import { getObject, getString, getStrings } from '../../../kinds/validation/field-accessors.js';
+import {
+  checkFields,
+  struct,
+  stringFields as fieldsOfText,
+} from '../../../apimachinery/config-file.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionRequest } from '../../chain.js';
-import { labelErrors, prefix } from './labels.js';
+import { labelErrors, podSecurityLabelPrefix } from './labels.js';
 
-export interface Settings {
+export interface PodSecuritySettings {
   /** The defaults, in the form of namespace labels. */
   readonly defaults: Readonly<Record<string, string>>;
   /** Returns the kind of exemption that applies, or undefined if there is none. */
-  exemptionOf(request: AdmissionRequest, pod: JsonObject): string | undefined;
+  findExemption(request: AdmissionRequest, pod: JsonObject): string | undefined;
   isExempt(namespace: string): boolean;
 }
 
-export const noSettings: Settings = {
+export const defaultPodSecuritySettings: PodSecuritySettings = {
   defaults: {},
-  exemptionOf: () => undefined,
+  findExemption: () => undefined,
   isExempt: () => false,
 };
 
@@ -28,7 +32,7 @@ const standards = ['enforce', 'audit', 'warn'].flatMap((mode) => [mode, `${mode}
 const names = { list: 'string' } as const;
 
 /** Unknown fields are rejected, because a misspelled mode would silently enforce nothing. */
-const shape = struct('PodSecurityConfiguration', {
+const schema = struct('PodSecurityConfiguration', {
   defaults: struct('PodSecurityDefaults', fieldsOfText(...standards)),
   exemptions: struct('PodSecurityExemptions', {
     ...{ usernames: names, namespaces: names, runtimeClasses: names },
@@ -36,29 +40,32 @@ const shape = struct('PodSecurityConfiguration', {
 });
 
 /** Throws if the configuration is invalid. */
-export function readSettings(configuration: JsonObject): Settings {
+export function parsePodSecurityConfiguration(configuration: JsonObject): PodSecuritySettings {
   const { apiVersion, kind } = configuration;
   if (kind !== 'PodSecurityConfiguration' || !versions.some((version) => version === apiVersion))
     throw new Error(`expected a PodSecurityConfiguration of ${versions.join(', ')}`);
-  checkFields(configuration, shape);
+  checkFields(configuration, schema);
   const defaults = Object.fromEntries(
-    Object.entries(child(configuration, 'defaults') ?? {})
+    Object.entries(getObject(configuration, 'defaults') ?? {})
       .filter(([, value]) => value !== '')
-      .map(([name, value]) => [prefix + name, typeof value === 'string' ? value : '']),
+      .map(([name, value]) => [
+        podSecurityLabelPrefix + name,
+        typeof value === 'string' ? value : '',
+      ]),
   );
   const [error] = labelErrors(defaults);
   if (error !== undefined) throw new Error(`defaults: ${error.field}: ${error.message}`);
   const [users, namespaces, classes] = ['usernames', 'namespaces', 'runtimeClasses'].map(
-    (field) => new Set(texts(configuration, 'exemptions', field)),
+    (field) => new Set(getStrings(configuration, 'exemptions', field)),
   );
   const isExempt = (namespace: string): boolean => namespaces?.has(namespace) === true;
   return {
     defaults,
     isExempt,
-    exemptionOf: ({ namespace = '', user }, pod) => {
+    findExemption: ({ namespace = '', user }, pod) => {
       if (isExempt(namespace)) return 'namespace';
       if (users?.has(user.name) === true) return 'user';
-      const runtimeClass = text(pod, 'spec', 'runtimeClassName');
+      const runtimeClass = getString(pod, 'spec', 'runtimeClassName');
       return runtimeClass !== '' && classes?.has(runtimeClass) === true
         ? 'runtimeClass'
         : undefined;

@@ -7,158 +7,176 @@ import {
   type KubeObject,
 } from '../../../apimachinery/kube-object.js';
 import { quantityValue, type Quantity } from '../../../apimachinery/quantity.js';
-import { classOf } from '../../../kinds/core/persistent-volume-claim/columns.js';
+import { getStorageClassName } from '../../../kinds/core/persistent-volume-claim/columns.js';
 import type { Resource } from '../../../kinds/resource.js';
 import {
-  child,
-  children,
-  integer,
-  optionalFlag,
-  text,
+  getObject,
+  getObjects,
+  getInt,
+  getOptionalBool,
+  getString,
 } from '../../../kinds/validation/field-accessors.js';
-import { quantityOf } from '../../../kinds/validation/quantities.js';
+import { asQuantity } from '../../../kinds/validation/quantities.js';
 import type { AdmissionRequest } from '../../chain.js';
-import { isChargedUpdate, isPodName, missingAmounts, podUsage } from './pod-usage.js';
+import {
+  isChargedUpdate,
+  isPodQuotaResource,
+  checkRequiredResources,
+  podUsage,
+} from './pod-usage.js';
 
 /** Quantities by quota resource name. */
-export type Amounts = Map<string, Quantity>;
+export type UsageList = Map<string, Quantity>;
 
-export interface Measure {
+export interface QuotaEvaluator {
   /** Returns true if this evaluator tracks the quota resource name. */
-  readonly counts: (name: string) => boolean;
-  readonly usage: (object: KubeObject, nowMs: number) => Amounts;
+  readonly tracks: (name: string) => boolean;
+  readonly usage: (object: KubeObject, nowMs: number) => UsageList;
   /** True if an update can change the object's usage. */
   readonly changes: boolean;
   /** Returns true for the updates that are checked against quota. If absent, none are. */
   readonly isChecked?: (request: AdmissionRequest) => boolean;
   /** Returns an error message if the object omits a value that a quota on `names` requires. */
-  readonly missing?: (object: KubeObject, names: readonly string[]) => string | undefined;
+  readonly checkConstraints?: (object: KubeObject, names: readonly string[]) => string | undefined;
 }
 
-export const units = (count: number): Quantity => ({
+export const countQuantity = (count: number): Quantity => ({
   nano: BigInt(count) * 10n ** 9n,
   format: 'DecimalSI',
 });
-const one = units(1);
+const one = countQuantity(1);
 
 const isPlainUpdate = ({ subresource }: AdmissionRequest): boolean => subresource === undefined;
 
 /** Resources with an object-count quota name that predates the `count/` prefix. */
-const oldNames = new Set(['configmaps', 'resourcequotas', 'replicationcontrollers', 'secrets']);
+const legacyCountNames = new Set([
+  'configmaps',
+  'resourcequotas',
+  'replicationcontrollers',
+  'secrets',
+]);
 
 const serviceNames = ['services', 'services.nodeports', 'services.loadbalancers'];
-const claimNames = ['persistentvolumeclaims', 'requests.storage'];
-const ofStorageClass = '.storageclass.storage.k8s.io/';
-const ofDeviceClass = '.deviceclass.resource.k8s.io/devices';
+const pvcNames = ['persistentvolumeclaims', 'requests.storage'];
+const storageClassInfix = '.storageclass.storage.k8s.io/';
+const deviceClassSuffix = '.deviceclass.resource.k8s.io/devices';
 
-const measures: Readonly<Record<string, Measure>> = {
+const evaluators: Readonly<Record<string, QuotaEvaluator>> = {
   pods: {
-    counts: isPodName,
+    tracks: isPodQuotaResource,
     usage: podUsage,
     changes: true,
     isChecked: isChargedUpdate,
-    missing: missingAmounts,
+    checkConstraints: checkRequiredResources,
   },
   services: {
-    counts: (name) => name === 'count/services' || serviceNames.includes(name),
+    tracks: (name) => name === 'count/services' || serviceNames.includes(name),
     usage: serviceUsage,
     changes: true,
     isChecked: isPlainUpdate,
   },
   persistentvolumeclaims: {
-    counts: (name) =>
+    tracks: (name) =>
       name === 'count/persistentvolumeclaims' ||
-      claimNames.some((known) => name === known || name.endsWith(ofStorageClass + known)),
-    usage: claimUsage,
+      pvcNames.some((pvcName) => name === pvcName || name.endsWith(storageClassInfix + pvcName)),
+    usage: pvcUsage,
     changes: true,
     isChecked: isPlainUpdate,
   },
   'resourceclaims.resource.k8s.io': {
-    counts: (name) =>
-      name === 'count/resourceclaims.resource.k8s.io' || name.endsWith(ofDeviceClass),
+    tracks: (name) =>
+      name === 'count/resourceclaims.resource.k8s.io' || name.endsWith(deviceClassSuffix),
     usage: deviceUsage,
     changes: true,
     isChecked: isPlainUpdate,
   },
 };
 
-const known = new WeakMap<Resource, Measure>();
+const cache = new WeakMap<Resource, QuotaEvaluator>();
 
 /** Returns the evaluator for a resource, or undefined if quotas cannot count it. */
-export function measureOf(resource: Resource): Measure | undefined {
+export function getQuotaEvaluator(resource: Resource): QuotaEvaluator | undefined {
   const { scope, plural, virtual } = resource;
   if (scope !== 'Namespaced' || plural === 'events' || virtual) return undefined;
-  const found = known.get(resource);
-  if (found !== undefined) return found;
+  const cached = cache.get(resource);
+  if (cached !== undefined) return cached;
   const name = qualifiedName(resource);
-  const measure = (Object.hasOwn(measures, name) && measures[name]) || countOf(name);
-  known.set(resource, measure);
-  return measure;
+  const evaluator =
+    (Object.hasOwn(evaluators, name) && evaluators[name]) || objectCountEvaluator(name);
+  cache.set(resource, evaluator);
+  return evaluator;
 }
 
-function countOf(name: string): Measure {
-  const names = [`count/${name}`, ...(oldNames.has(name) ? [name] : [])];
+function objectCountEvaluator(name: string): QuotaEvaluator {
+  const names = [`count/${name}`, ...(legacyCountNames.has(name) ? [name] : [])];
   return {
-    counts: (asked) => names.includes(asked),
+    tracks: (resourceName) => names.includes(resourceName),
     usage: () => new Map(names.map((each) => [each, one])),
     changes: false,
   };
 }
 
-function serviceUsage(service: KubeObject): Amounts {
-  const spec = child(service, 'spec');
-  const ports = children(spec, 'ports');
-  const type = text(spec, 'type');
-  const isBalanced = type === 'LoadBalancer';
-  const hasOwnPorts = isBalanced && optionalFlag(spec, 'allocateLoadBalancerNodePorts') === false;
-  const nodePorts = hasOwnPorts ? ports.filter((port) => integer(port, 'nodePort') !== 0) : ports;
+function serviceUsage(service: KubeObject): UsageList {
+  const spec = getObject(service, 'spec');
+  const ports = getObjects(spec, 'ports');
+  const type = getString(spec, 'type');
+  const isLoadBalancer = type === 'LoadBalancer';
+  const hasOnlyExplicitPorts =
+    isLoadBalancer && getOptionalBool(spec, 'allocateLoadBalancerNodePorts') === false;
+  const nodePorts = hasOnlyExplicitPorts
+    ? ports.filter((port) => getInt(port, 'nodePort') !== 0)
+    : ports;
   return new Map([
     ['count/services', one],
     ['services', one],
-    ['services.loadbalancers', units(isBalanced ? 1 : 0)],
-    ['services.nodeports', units(isBalanced || type === 'NodePort' ? nodePorts.length : 0)],
+    ['services.loadbalancers', countQuantity(isLoadBalancer ? 1 : 0)],
+    [
+      'services.nodeports',
+      countQuantity(isLoadBalancer || type === 'NodePort' ? nodePorts.length : 0),
+    ],
   ]);
 }
 
-function claimUsage(claim: KubeObject): Amounts {
-  const used: Amounts = new Map([['count/persistentvolumeclaims', one]]);
-  const storageClass = classOf(claim);
-  const charge = (name: string, amount: Quantity): void => {
-    used.set(name, amount);
-    if (storageClass !== '') used.set(storageClass + ofStorageClass + name, amount);
+function pvcUsage(pvc: KubeObject): UsageList {
+  const used: UsageList = new Map([['count/persistentvolumeclaims', one]]);
+  const storageClass = getStorageClassName(pvc);
+  const charge = (name: string, quantity: Quantity): void => {
+    used.set(name, quantity);
+    if (storageClass !== '') used.set(storageClass + storageClassInfix + name, quantity);
   };
   charge('persistentvolumeclaims', one);
-  const asked = quantityOf(child(claim, 'spec', 'resources', 'requests')?.['storage']);
-  if (asked === undefined) return used;
+  const requested = asQuantity(getObject(pvc, 'spec', 'resources', 'requests')?.['storage']);
+  if (requested === undefined) return used;
   // During an expansion, the allocated storage can exceed the request.
-  const allocated = quantityOf(child(claim, 'status', 'allocatedResources')?.['storage']);
-  const most = allocated !== undefined && allocated.nano > asked.nano ? allocated : asked;
-  charge('requests.storage', { ...most, nano: quantityValue(most) * 10n ** 9n });
+  const allocated = asQuantity(getObject(pvc, 'status', 'allocatedResources')?.['storage']);
+  const largest =
+    allocated !== undefined && allocated.nano > requested.nano ? allocated : requested;
+  charge('requests.storage', { ...largest, nano: quantityValue(largest) * 10n ** 9n });
   return used;
 }
 
 /** The maximum number of devices that one request can be allocated. */
-const devicesMax = 32;
+const maxDevicesPerRequest = 32;
 
-function deviceUsage(claim: KubeObject): Amounts {
+function deviceUsage(claim: KubeObject): UsageList {
   const used = new Map<string, number>();
-  for (const request of children(claim, 'spec', 'devices', 'requests')) {
-    const most = new Map<string, number>();
+  for (const request of getObjects(claim, 'spec', 'devices', 'requests')) {
+    const largest = new Map<string, number>();
     const { exactly } = request;
-    const options = isJsonObject(exactly) ? [exactly] : children(request, 'firstAvailable');
+    const options = isJsonObject(exactly) ? [exactly] : getObjects(request, 'firstAvailable');
     for (const option of options) {
-      const name = text(option, 'deviceClassName') + ofDeviceClass;
-      most.set(name, Math.max(most.get(name) ?? 0, devicesOf(option)));
+      const name = getString(option, 'deviceClassName') + deviceClassSuffix;
+      largest.set(name, Math.max(largest.get(name) ?? 0, deviceCount(option)));
     }
-    for (const [name, count] of most) used.set(name, (used.get(name) ?? 0) + count);
+    for (const [name, count] of largest) used.set(name, (used.get(name) ?? 0) + count);
   }
-  const amounts: Amounts = new Map([['count/resourceclaims.resource.k8s.io', one]]);
-  for (const [name, count] of used) amounts.set(name, units(count));
-  return amounts;
+  const usage: UsageList = new Map([['count/resourceclaims.resource.k8s.io', one]]);
+  for (const [name, count] of used) usage.set(name, countQuantity(count));
+  return usage;
 }
 
-function devicesOf(option: JsonObject): number {
-  const mode = text(option, 'allocationMode');
-  if (mode === 'All') return devicesMax;
-  return mode === 'ExactCount' ? integer(option, 'count') : 0;
+function deviceCount(option: JsonObject): number {
+  const mode = getString(option, 'allocationMode');
+  if (mode === 'All') return maxDevicesPerRequest;
+  return mode === 'ExactCount' ? getInt(option, 'count') : 0;
 }

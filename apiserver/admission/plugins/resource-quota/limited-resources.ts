@@ -1,26 +1,30 @@
 // Implements `limitedResources` of ResourceQuotaConfiguration: resources that may be consumed only
 // if a quota covers them. By default, a resource that no quota names is unlimited.
-import { compareText } from '../../../apimachinery/utf8-compare.js';
+import { compareUtf8 } from '../../../apimachinery/utf8-compare.js';
 import { qualifiedName } from '../../../apimachinery/api-error.js';
-import { checkFields, struct, texts as fieldsOfText } from '../../../apimachinery/config-file.js';
+import {
+  checkFields,
+  struct,
+  stringFields as fieldsOfText,
+} from '../../../apimachinery/config-file.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { children, text, texts } from '../../../kinds/validation/field-accessors.js';
+import { getObjects, getString, getStrings } from '../../../kinds/validation/field-accessors.js';
 import type { Resource } from '../../../kinds/resource.js';
-import type { Measure } from './evaluators.js';
-import type { Charged, Quota } from './quota.js';
-import { isWithin, scopesIn, type Scope } from './scopes.js';
+import type { QuotaEvaluator } from './evaluators.js';
+import type { ObjectUsage, Quota } from './quota.js';
+import { matchesScopes, parseScopeRequirements, type QuotaScope } from './scopes.js';
 
-export interface Limited {
+export interface LimitedResource {
   /** The group-qualified resource name, such as `pods`. */
   readonly kind: string;
   /** Substrings of quota resource names (`matchContains`), such as `requests.example.com/gpu`. */
   readonly names: readonly string[];
-  readonly scopes: readonly Scope[];
+  readonly scopes: readonly QuotaScope[];
 }
 
 const version = 'apiserver.config.k8s.io/v1';
 
-const shape = struct('ResourceQuotaConfiguration', {
+const schema = struct('ResourceQuotaConfiguration', {
   limitedResources: {
     list: struct('LimitedResource', {
       ...fieldsOfText('apiGroup', 'resource'),
@@ -36,46 +40,54 @@ const shape = struct('ResourceQuotaConfiguration', {
 });
 
 /** Throws if the configuration is invalid. */
-export function readLimited(configuration: JsonObject): readonly Limited[] {
+export function parseLimitedResources(configuration: JsonObject): readonly LimitedResource[] {
   const { apiVersion, kind } = configuration;
   if (kind !== 'ResourceQuotaConfiguration' || apiVersion !== version)
     throw new Error(`expected a ResourceQuotaConfiguration of ${version}`);
-  checkFields(configuration, shape);
-  return children(configuration, 'limitedResources').map((limited) => ({
-    kind: qualifiedName({ group: text(limited, 'apiGroup'), plural: text(limited, 'resource') }),
-    names: texts(limited, 'matchContains'),
-    scopes: scopesIn(limited, 'matchScopes'),
+  checkFields(configuration, schema);
+  return getObjects(configuration, 'limitedResources').map((limited) => ({
+    kind: qualifiedName({
+      group: getString(limited, 'apiGroup'),
+      plural: getString(limited, 'resource'),
+    }),
+    names: getStrings(limited, 'matchContains'),
+    scopes: parseScopeRequirements(limited, 'matchScopes'),
   }));
 }
 
 /**
  * Returns an error message if the object consumes a limited resource or scope that no quota covers.
  */
-export function uncounted(
+export function checkQuotaCoverage(
   resource: Resource,
-  { object, usage }: Charged,
-  measure: Measure,
+  { object, usage }: ObjectUsage,
+  evaluator: QuotaEvaluator,
   quotas: readonly Quota[],
-  limited: readonly Limited[],
+  limited: readonly LimitedResource[],
 ): string | undefined {
   const kind = qualifiedName(resource);
-  const parts = limited.filter((each) => each.kind === kind).flatMap(({ names }) => names);
-  const within = quotas.filter(({ scopes }) => isWithin(object, scopes));
+  const substrings = limited.filter((each) => each.kind === kind).flatMap(({ names }) => names);
+  const within = quotas.filter(({ scopes }) => matchesScopes(object, scopes));
   const counted = new Set(within.flatMap(({ hard }) => [...hard.keys()]));
-  const free = [...usage]
-    .filter(([name, { nano }]) => nano > 0n && parts.some((part) => name.includes(part)))
+  const uncovered = [...usage]
+    .filter(
+      ([name, { nano }]) => nano > 0n && substrings.some((substring) => name.includes(substring)),
+    )
     .map(([name]) => name)
-    .filter((name) => !counted.has(name) || !measure.counts(name));
-  if (free.length > 0) return `insufficient quota to consume: ${free.sort(compareText).join(',')}`;
-  const matching = (scopes: readonly Scope[]): readonly Scope[] =>
-    scopes.filter((scope) => isWithin(object, [scope]));
-  const known = new Set(quotas.flatMap(({ scopes }) => matching(scopes)).map(({ name }) => name));
-  const open = limited
+    .filter((name) => !counted.has(name) || !evaluator.tracks(name));
+  if (uncovered.length > 0)
+    return `insufficient quota to consume: ${uncovered.sort(compareUtf8).join(',')}`;
+  const matching = (scopes: readonly QuotaScope[]): readonly QuotaScope[] =>
+    scopes.filter((scope) => matchesScopes(object, [scope]));
+  const coveredScopes = new Set(
+    quotas.flatMap(({ scopes }) => matching(scopes)).map(({ name }) => name),
+  );
+  const uncoveredScopes = limited
     .flatMap(({ scopes }) => matching(scopes))
-    .filter(({ name }) => !known.has(name));
-  if (open.length === 0) return undefined;
-  const shown = open.map(
+    .filter(({ name }) => !coveredScopes.has(name));
+  if (uncoveredScopes.length === 0) return undefined;
+  const formatted = uncoveredScopes.map(
     ({ name, operator, values }) => `{${name} ${operator} [${values.join(' ')}]}`,
   );
-  return `insufficient quota to match these scopes: [${shown.join(' ')}]`;
+  return `insufficient quota to match these scopes: [${formatted.join(' ')}]`;
 }

@@ -2,38 +2,38 @@
 // usage is committed together with the object, and only if the quotas are unchanged since this
 // check.
 import { forbidden } from '../../../apimachinery/api-error.js';
-import { compareText } from '../../../apimachinery/utf8-compare.js';
+import { compareUtf8 } from '../../../apimachinery/utf8-compare.js';
 import { addQuantities, formatQuantity, type Quantity } from '../../../apimachinery/quantity.js';
-import { unchanged, type Guard } from '../../../storage/preconditions.js';
-import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../../chain.js';
-import type { Found, LookupAll } from '../../listers.js';
+import { requireUnchanged, type WritePrecondition } from '../../../storage/preconditions.js';
+import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../../chain.js';
+import type { ListerSnapshot, EntryLister } from '../../listers.js';
 import { withoutQuotas } from './usage-tracker.js';
-import { uncounted, type Limited } from './limited-resources.js';
-import { measureOf, type Amounts, type Measure } from './evaluators.js';
-import { Charged, quotaOf, resourceQuotas, type Quota } from './quota.js';
-import { isWithin } from './scopes.js';
+import { checkQuotaCoverage, type LimitedResource } from './limited-resources.js';
+import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';
+import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.js';
+import { matchesScopes } from './scopes.js';
 
-interface Judging {
-  readonly lookAll: LookupAll;
-  readonly limited: readonly Limited[];
+interface QuotaCheckDeps {
+  readonly listObjects: EntryLister;
+  readonly limited: readonly LimitedResource[];
 }
 
 /** `limited` lists the resources that may be consumed only under a covering quota. */
 export function resourceQuota(
-  lookAll: LookupAll,
-  limited: readonly Limited[] = [],
+  listObjects: EntryLister,
+  limited: readonly LimitedResource[] = [],
 ): AdmissionPlugin {
   return {
     name: 'ResourceQuota',
     validate: (request) => {
-      const measure = measureOf(request.resource);
-      if (measure === undefined || !isChecked(request, measure)) return undefined;
-      const judged = judge(request, measure, { lookAll, limited });
-      if (judged instanceof Promise)
-        return judged.then((guard) => {
+      const evaluator = getQuotaEvaluator(request.resource);
+      if (evaluator === undefined || !isChecked(request, evaluator)) return undefined;
+      const precondition = checkQuotas(request, evaluator, { listObjects, limited });
+      if (precondition instanceof Promise)
+        return precondition.then((guard) => {
           request.guards.push(guard);
         });
-      request.guards.push(judged);
+      request.guards.push(precondition);
       return undefined;
     },
   };
@@ -43,20 +43,23 @@ export function resourceQuota(
  * Checks the quotas and returns the precondition for the write. Conflicts on a quota are common, so
  * after one only this check is repeated, not the whole write.
  */
-function judge(
+function checkQuotas(
   request: AdmissionRequest,
-  measure: Measure,
-  judging: Judging,
-): Guard | Promise<Guard> {
-  const decide = (found: Found): Guard => ({
-    ...check(request, measure, found, judging.limited),
-    renew: () => judge(request, measure, judging),
+  evaluator: QuotaEvaluator,
+  deps: QuotaCheckDeps,
+): WritePrecondition | Promise<WritePrecondition> {
+  const decide = (found: ListerSnapshot): WritePrecondition => ({
+    ...check(request, evaluator, found, deps.limited),
+    renew: () => checkQuotas(request, evaluator, deps),
   });
-  const found = judging.lookAll(resourceQuotas, request.namespace ?? '');
+  const found = deps.listObjects(resourceQuotas, request.namespace ?? '');
   return found instanceof Promise ? found.then(decide) : decide(found);
 }
 
-function isChecked(request: AdmissionRequest, { isChecked: isCheckedUpdate }: Measure): boolean {
+function isChecked(
+  request: AdmissionRequest,
+  { isChecked: isCheckedUpdate }: QuotaEvaluator,
+): boolean {
   const { operation, subresource } = request;
   if (operation === 'CREATE') return subresource === undefined;
   return operation === 'UPDATE' && isCheckedUpdate?.(request) === true;
@@ -64,64 +67,78 @@ function isChecked(request: AdmissionRequest, { isChecked: isCheckedUpdate }: Me
 
 function check(
   request: AdmissionRequest,
-  measure: Measure,
-  { entries, unchanged: asSeen }: Found,
-  limited: readonly Limited[],
-): Guard {
+  evaluator: QuotaEvaluator,
+  { entries, unchanged: condition }: ListerSnapshot,
+  limited: readonly LimitedResource[],
+): WritePrecondition {
   const { object, oldObject } = request;
-  const is = object && new Charged(measure, object, beforeAll);
-  const was = oldObject && new Charged(measure, oldObject, beforeAll);
+  const newUsage = object && new ObjectUsage(evaluator, object, epochMs);
+  const oldUsage = oldObject && new ObjectUsage(evaluator, oldObject, epochMs);
   // An update that does not increase usage needs no covering quota.
-  if (limited.length > 0 && is !== undefined && more(is.usage, was?.usage).size > 0) {
-    const why = uncounted(request.resource, is, measure, entries.map(quotaOf), limited);
-    if (why !== undefined) throw forbidden(request.resource, shownName(request), why);
+  if (
+    limited.length > 0 &&
+    newUsage !== undefined &&
+    usageIncrease(newUsage.usage, oldUsage?.usage).size > 0
+  ) {
+    const message = checkQuotaCoverage(
+      request.resource,
+      newUsage,
+      evaluator,
+      entries.map(getQuota),
+      limited,
+    );
+    if (message !== undefined) throw forbidden(request.resource, displayName(request), message);
   }
   for (const entry of entries) {
-    const why = is && problemWith(quotaOf(entry), measure, is, was);
-    if (why !== undefined) throw forbidden(request.resource, shownName(request), why);
+    const message = newUsage && checkQuota(getQuota(entry), evaluator, newUsage, oldUsage);
+    if (message !== undefined) throw forbidden(request.resource, displayName(request), message);
   }
-  return entries.length === 0 ? withoutQuotas(asSeen) : unchanged(asSeen);
+  return entries.length === 0 ? withoutQuotas(condition) : requireUnchanged(condition);
 }
 
 /** Evaluating usage at time 0 means that no Pod is past its deletion grace period. */
-const beforeAll = 0;
+const epochMs = 0;
 
-function problemWith(
+function checkQuota(
   quota: Quota,
-  measure: Measure,
-  is: Charged,
-  was: Charged | undefined,
+  evaluator: QuotaEvaluator,
+  newUsage: ObjectUsage,
+  oldUsage: ObjectUsage | undefined,
 ): string | undefined {
-  const names = [...quota.hard.keys()].filter(measure.counts);
-  if (names.length === 0 || !isWithin(is.object, quota.scopes)) return undefined;
-  const missing = measure.missing?.(is.object, names);
+  const names = [...quota.hard.keys()].filter(evaluator.tracks);
+  if (names.length === 0 || !matchesScopes(newUsage.object, quota.scopes)) return undefined;
+  const missing = evaluator.checkConstraints?.(newUsage.object, names);
   if (missing !== undefined) return `failed quota: ${quota.name}: ${missing}`;
   const uncounted = names.filter((name) => !quota.used.has(name));
   if (uncounted.length > 0)
-    return `status unknown for quota: ${quota.name}, resources: ${uncounted.sort(compareText).join(',')}`;
-  const asked = more(is.usage, was?.by(quota));
+    return `status unknown for quota: ${quota.name}, resources: ${uncounted.sort(compareUtf8).join(',')}`;
+  const requested = usageIncrease(newUsage.usage, oldUsage?.forQuota(quota));
   const exceeded = names
-    .filter((name) => isTooMuch(quota, name, asked.get(name)))
-    .sort(compareText);
+    .filter((name) => exceedsHardLimit(quota, name, requested.get(name)))
+    .sort(compareUtf8);
   if (exceeded.length === 0) return undefined;
-  const show = (amounts: Amounts): string =>
-    exceeded.map((name) => `${name}=${formatQuantity(amounts.get(name) ?? none)}`).join(',');
-  return `exceeded quota: ${quota.name}, requested: ${show(asked)}, used: ${show(quota.used)}, limited: ${show(quota.hard)}`;
+  const format = (usage: UsageList): string =>
+    exceeded.map((name) => `${name}=${formatQuantity(usage.get(name) ?? zero)}`).join(',');
+  return `exceeded quota: ${quota.name}, requested: ${format(requested)}, used: ${format(quota.used)}, limited: ${format(quota.hard)}`;
 }
 
-const none: Quantity = { nano: 0n, format: 'DecimalSI' };
+const zero: Quantity = { nano: 0n, format: 'DecimalSI' };
 
 /** Returns the increases in usage from `before` to `after`. */
-function more(after: Amounts, before?: Amounts): Amounts {
-  const asked: Amounts = new Map();
-  for (const [name, amount] of after) {
-    const nano = amount.nano - (before?.get(name)?.nano ?? 0n);
-    if (nano > 0n) asked.set(name, { ...amount, nano });
+function usageIncrease(after: UsageList, before?: UsageList): UsageList {
+  const requested: UsageList = new Map();
+  for (const [name, quantity] of after) {
+    const nano = quantity.nano - (before?.get(name)?.nano ?? 0n);
+    if (nano > 0n) requested.set(name, { ...quantity, nano });
   }
-  return asked;
+  return requested;
 }
 
-function isTooMuch({ hard, used }: Quota, name: string, asked: Quantity | undefined): boolean {
-  if (asked === undefined) return false;
-  return addQuantities(used.get(name) ?? none, asked).nano > (hard.get(name) ?? none).nano;
+function exceedsHardLimit(
+  { hard, used }: Quota,
+  name: string,
+  requested: Quantity | undefined,
+): boolean {
+  if (requested === undefined) return false;
+  return addQuantities(used.get(name) ?? zero, requested).nano > (hard.get(name) ?? zero).nano;
 }

@@ -2,61 +2,74 @@
 // match no scope.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../../apimachinery/selectors/label-selector.js';
-import { qosClassOf } from '../../../kinds/core/pod/pod-resources.js';
-import { child, children, isSet, text, texts } from '../../../kinds/validation/field-accessors.js';
+import { computeQosClass } from '../../../kinds/core/pod/pod-resources.js';
+import {
+  getObject,
+  getObjects,
+  isSet,
+  getString,
+  getStrings,
+} from '../../../kinds/validation/field-accessors.js';
 import { isTerminating } from './pod-usage.js';
 
 /** One of a quota's `scopes`, or a requirement of its scopeSelector. */
-export interface Scope {
+export interface QuotaScope {
   readonly name: string;
   readonly operator: string;
   readonly values: readonly string[];
 }
 
-export const scopesOf = (spec: JsonObject | undefined): readonly Scope[] => [
-  ...texts(spec, 'scopes').map((name) => ({ name, operator: 'Exists', values: [] })),
-  ...scopesIn(child(spec, 'scopeSelector'), 'matchExpressions'),
+export const parseQuotaScopes = (spec: JsonObject | undefined): readonly QuotaScope[] => [
+  ...getStrings(spec, 'scopes').map((name) => ({ name, operator: 'Exists', values: [] })),
+  ...parseScopeRequirements(getObject(spec, 'scopeSelector'), 'matchExpressions'),
 ];
 
-export const scopesIn = (parent: JsonObject | undefined, list: string): readonly Scope[] =>
-  children(parent, list).map((expression) => ({
-    name: text(expression, 'scopeName'),
-    operator: text(expression, 'operator'),
-    values: texts(expression, 'values'),
+export const parseScopeRequirements = (
+  parent: JsonObject | undefined,
+  list: string,
+): readonly QuotaScope[] =>
+  getObjects(parent, list).map((expression) => ({
+    name: getString(expression, 'scopeName'),
+    operator: getString(expression, 'operator'),
+    values: getStrings(expression, 'values'),
   }));
 
-export const isWithin = (object: KubeObject, scopes: readonly Scope[]): boolean =>
+export const matchesScopes = (object: KubeObject, scopes: readonly QuotaScope[]): boolean =>
   scopes.every((scope) => {
-    const isOf = tests[object.kind]?.[scope.name];
-    return isOf?.(object, scope) === true;
+    const matcher = matchers[object.kind]?.[scope.name];
+    return matcher?.(object, scope) === true;
   });
 
-type Test = (object: KubeObject, scope: Scope) => boolean;
+type ScopeMatcher = (object: KubeObject, scope: QuotaScope) => boolean;
 
 const isBestEffort = (pod: KubeObject): boolean =>
-  qosClassOf(child(pod, 'spec') ?? {}) === 'BestEffort';
+  computeQosClass(getObject(pod, 'spec') ?? {}) === 'BestEffort';
 
-const tests: Readonly<Record<string, Readonly<Record<string, Test>>>> = {
+const matchers: Readonly<Record<string, Readonly<Record<string, ScopeMatcher>>>> = {
   Pod: {
     Terminating: isTerminating,
     NotTerminating: (pod) => !isTerminating(pod),
     BestEffort: isBestEffort,
     NotBestEffort: (pod) => !isBestEffort(pod),
-    CrossNamespacePodAffinity: looksElsewhere,
-    PriorityClass: (pod, scope) => isChosen(scope, [text(pod, 'spec', 'priorityClassName')]),
+    CrossNamespacePodAffinity: hasCrossNamespaceAffinity,
+    PriorityClass: (pod, scope) =>
+      matchesClassSelector(scope, [getString(pod, 'spec', 'priorityClassName')]),
   },
   PersistentVolumeClaim: {
-    VolumeAttributesClass: (claim, scope) =>
-      isChosen(scope, [
-        text(claim, 'spec', 'volumeAttributesClassName'),
-        text(claim, 'status', 'currentVolumeAttributesClassName'),
-        text(claim, 'status', 'modifyVolumeStatus', 'targetVolumeAttributesClassName'),
+    VolumeAttributesClass: (pvc, scope) =>
+      matchesClassSelector(scope, [
+        getString(pvc, 'spec', 'volumeAttributesClassName'),
+        getString(pvc, 'status', 'currentVolumeAttributesClassName'),
+        getString(pvc, 'status', 'modifyVolumeStatus', 'targetVolumeAttributesClassName'),
       ]),
   },
 };
 
 /** Returns true if any of the object's class names matches the selector. '' means no class. */
-function isChosen({ name: key, operator, values }: Scope, classes: readonly string[]): boolean {
+function matchesClassSelector(
+  { name: key, operator, values }: QuotaScope,
+  classes: readonly string[],
+): boolean {
   const names = classes.filter((name) => name !== '');
   if (operator === 'Exists') return names.length > 0;
   const selector = labelSelectorFrom({
@@ -67,18 +80,18 @@ function isChosen({ name: key, operator, values }: Scope, classes: readonly stri
 }
 
 /** Returns true if a Pod affinity or anti-affinity term selects other namespaces. */
-function looksElsewhere(pod: KubeObject): boolean {
-  const affinity = child(pod, 'spec', 'affinity');
+function hasCrossNamespaceAffinity(pod: KubeObject): boolean {
+  const affinity = getObject(pod, 'spec', 'affinity');
   return ['podAffinity', 'podAntiAffinity'].some((kind) => {
-    const rules = child(affinity, kind);
+    const rules = getObject(affinity, kind);
     const terms = [
-      ...children(rules, 'requiredDuringSchedulingIgnoredDuringExecution'),
-      ...children(rules, 'preferredDuringSchedulingIgnoredDuringExecution').map(
-        (weighted) => child(weighted, 'podAffinityTerm') ?? {},
+      ...getObjects(rules, 'requiredDuringSchedulingIgnoredDuringExecution'),
+      ...getObjects(rules, 'preferredDuringSchedulingIgnoredDuringExecution').map(
+        (weighted) => getObject(weighted, 'podAffinityTerm') ?? {},
       ),
     ];
     return terms.some(
-      (term) => texts(term, 'namespaces').length > 0 || isSet(term, 'namespaceSelector'),
+      (term) => getStrings(term, 'namespaces').length > 0 || isSet(term, 'namespaceSelector'),
     );
   });
 }

@@ -2,16 +2,16 @@
 // `claims.a__dot__b` refers to the claim `a.b`.
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import { unescapedName } from '../../../cel/schema/identifier-escaping.js';
-import { Dictionary, List, type Value } from '../../../cel/interpreter/values.js';
+import { unescapeIdentifier } from '../../../cel/schema/identifier-escaping.js';
+import { CelMap, CelList, type CelValue } from '../../../cel/interpreter/values.js';
 
-export function claimValue(json: Json): Value {
+export function claimToCelValue(json: Json): CelValue {
   if (json === null || typeof json === 'boolean' || typeof json === 'string') return json;
   if (typeof json === 'number' || typeof json === 'bigint') return Number(json);
   return Array.isArray(json) ? new ClaimList(json) : new ClaimMap(json);
 }
 
-class ClaimList extends List {
+class ClaimList extends CelList {
   readonly #items: readonly Json[];
 
   constructor(items: readonly Json[]) {
@@ -23,31 +23,31 @@ class ClaimList extends List {
     return this.#items.length;
   }
 
-  at(index: number): Value | undefined {
+  at(index: number): CelValue | undefined {
     const item = this.#items[index];
-    return item === undefined ? undefined : claimValue(item);
+    return item === undefined ? undefined : claimToCelValue(item);
   }
 }
 
-class ClaimMap extends Dictionary {
-  readonly #members: JsonObject;
+class ClaimMap extends CelMap {
+  readonly #fields: JsonObject;
 
-  constructor(members: JsonObject) {
+  constructor(fields: JsonObject) {
     super();
-    this.#members = members;
+    this.#fields = fields;
   }
 
   get size(): number {
-    return Object.keys(this.#members).length;
+    return Object.keys(this.#fields).length;
   }
 
-  get(key: Value): Value | undefined {
+  get(key: CelValue): CelValue | undefined {
     if (typeof key !== 'string') return undefined;
-    const value = ownValue(this.#members, unescapedName(key));
-    return value === undefined ? undefined : claimValue(value);
+    const value = ownValue(this.#fields, unescapeIdentifier(key));
+    return value === undefined ? undefined : claimToCelValue(value);
   }
 
   keys(): Iterable<string> {
-    return Object.keys(this.#members);
+    return Object.keys(this.#fields);
   }
 }

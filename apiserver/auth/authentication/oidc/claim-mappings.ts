@@ -2,123 +2,142 @@
 // take either a claim or a CEL expression, but not both. `validators` lists the check for each
 // field and each combination.
 import { types } from '../../../cel/checker/types.js';
-import { child, children, optionalText, text } from '../../../kinds/validation/field-accessors.js';
-import { invalid, required, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import {
+  getObject,
+  getObjects,
+  getOptionalString,
+  getString,
+} from '../../../kinds/validation/field-accessors.js';
+import {
+  invalid,
+  required,
+  type FieldError,
+} from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isDomainPrefixedPath } from '../../../apimachinery/validation/names.js';
-import type { Expressed } from '../../cel-expression.js';
+import type { AuthExpression } from '../../cel-expression.js';
 import { compileExpression, usesClaim, type CompileOptions } from './expressions.js';
-import { Repeats } from './duplicate-checker.js';
+import { DuplicateChecker } from './duplicate-checker.js';
 
 /** The source of a user attribute. `prefix` is prepended to the claim's value. */
-export type Source =
+export type ClaimSource =
   | { readonly type: 'claim'; readonly claim: string; readonly prefix: string }
-  | ({ readonly type: 'expression' } & Expressed);
+  | ({ readonly type: 'expression' } & AuthExpression);
 
-export interface Condition extends Expressed {
+export interface JwtValidationRule extends AuthExpression {
   /** The error message for when the expression is not true. */
   readonly message: string;
 }
 
 export interface ClaimRules {
-  readonly username: Source;
-  readonly groups: Source | undefined;
-  readonly uid: Source | undefined;
+  readonly username: ClaimSource;
+  readonly groups: ClaimSource | undefined;
+  readonly uid: ClaimSource | undefined;
   /** The expression for each extra key. */
-  readonly extra: ReadonlyMap<string, Expressed>;
+  readonly extra: ReadonlyMap<string, AuthExpression>;
   /** Required claims and their values. */
   readonly demanded: ReadonlyMap<string, string>;
-  readonly claimConditions: readonly Condition[];
-  readonly userConditions: readonly Condition[];
+  readonly claimConditions: readonly JwtValidationRule[];
+  readonly userConditions: readonly JwtValidationRule[];
 }
 
 type Parent = JsonObject | undefined;
-type Given = 'neither' | 'claim' | 'expression' | 'both';
-type Fault = (entry: Parent, field: string) => FieldError | undefined;
+type SourceKind = 'neither' | 'claim' | 'expression' | 'both';
+type EntryValidator = (entry: Parent, field: string) => FieldError | undefined;
 
-function givenIn(entry: Parent): Given {
-  const hasExpression = text(entry, 'expression') !== '';
-  if (text(entry, 'claim') === '') return hasExpression ? 'expression' : 'neither';
+function getSourceKind(entry: Parent): SourceKind {
+  const hasExpression = getString(entry, 'expression') !== '';
+  if (getString(entry, 'claim') === '') return hasExpression ? 'expression' : 'neither';
   return hasExpression ? 'both' : 'claim';
 }
 
-const missing: Fault = (_entry, field) => required(field, 'claim or expression is required');
+const requireClaimOrExpression: EntryValidator = (_entry, field) =>
+  required(field, 'claim or expression is required');
 
-const twofold =
-  (shown: (entry: Parent) => string): Fault =>
+const forbidBoth =
+  (formatValue: (entry: Parent) => string): EntryValidator =>
   (entry, field) =>
-    invalid(field, shown(entry), "claim and expression can't both be set");
+    invalid(field, formatValue(entry), "claim and expression can't both be set");
 
-const barred =
-  (name: string, given: Given): Fault =>
+const forbidField =
+  (name: string, sourceKind: SourceKind): EntryValidator =>
   (entry, field) => {
-    const value = optionalText(entry, name);
+    const value = getOptionalString(entry, name);
     // An empty prefix counts as set: it explicitly disables prefixing.
     return value === undefined || (value === '' && name !== 'prefix')
       ? undefined
-      : invalid(`${field}.${name}`, value, `may not be specified when ${given} is set`);
+      : invalid(`${field}.${name}`, value, `may not be specified when ${sourceKind} is set`);
   };
 
-const unprefixed: Fault = (entry, field) =>
-  optionalText(entry, 'prefix') === undefined
+const requirePrefix: EntryValidator = (entry, field) =>
+  getOptionalString(entry, 'prefix') === undefined
     ? required(
         `${field}.prefix`,
         'prefix is required when claim is set. It can be set to an empty string to disable prefixing',
       )
     : undefined;
 
-const ofGroups = {
-  both: twofold(() => ''),
-  claim: unprefixed,
-  expression: barred('prefix', 'expression'),
+const prefixedValidators = {
+  both: forbidBoth(() => ''),
+  claim: requirePrefix,
+  expression: forbidField('prefix', 'expression'),
 };
 
-const faults = {
-  username: { ...ofGroups, neither: missing },
-  groups: ofGroups,
-  uid: { both: ofGroups.both },
+const validators = {
+  username: { ...prefixedValidators, neither: requireClaimOrExpression },
+  groups: prefixedValidators,
+  uid: { both: prefixedValidators.both },
   condition: {
-    neither: missing,
-    both: twofold((entry) => text(entry, 'claim')),
-    claim: barred('message', 'claim'),
-    expression: barred('requiredValue', 'expression'),
+    neither: requireClaimOrExpression,
+    both: forbidBoth((entry) => getString(entry, 'claim')),
+    claim: forbidField('message', 'claim'),
+    expression: forbidField('requiredValue', 'expression'),
   },
-} satisfies Readonly<Record<string, Partial<Readonly<Record<Given, Fault>>>>>;
+} satisfies Readonly<Record<string, Partial<Readonly<Record<SourceKind, EntryValidator>>>>>;
 
 /** Validates a claim-or-expression entry and returns which of the two is set. */
-function look(row: keyof typeof faults, entry: Parent, field: string, errors: FieldError[]): Given {
-  const given = givenIn(entry);
-  const ofRow: Partial<Readonly<Record<Given, Fault>>> = faults[row];
-  const error = ofRow[given]?.(entry, field);
+function validateEntry(
+  entryType: keyof typeof validators,
+  entry: Parent,
+  field: string,
+  errors: FieldError[],
+): SourceKind {
+  const sourceKind = getSourceKind(entry);
+  const byKind: Partial<Readonly<Record<SourceKind, EntryValidator>>> = validators[entryType];
+  const error = byKind[sourceKind]?.(entry, field);
   if (error !== undefined) errors.push(error);
-  return given;
+  return sourceKind;
 }
 
 /**
  * Returns undefined if the mapping is absent or invalid. Validation errors are appended to
  * `errors`.
  */
-function sourceOf(
+function parseSource(
   name: 'username' | 'groups' | 'uid',
   mappings: Parent,
   field: string,
   errors: FieldError[],
-): Source | undefined {
-  const entry = child(mappings, name);
-  const place = `${field}.${name}`;
-  const given = look(name, entry, place, errors);
-  if (given === 'claim')
-    return { type: given, claim: text(entry, 'claim'), prefix: text(entry, 'prefix') };
-  if (given !== 'expression') return undefined;
-  const expression = text(entry, 'expression');
-  const options = { about: 'claims', field: `${place}.expression` } as const;
+): ClaimSource | undefined {
+  const entry = getObject(mappings, name);
+  const fieldPath = `${field}.${name}`;
+  const sourceKind = validateEntry(name, entry, fieldPath, errors);
+  if (sourceKind === 'claim')
+    return {
+      type: sourceKind,
+      claim: getString(entry, 'claim'),
+      prefix: getString(entry, 'prefix'),
+    };
+  if (sourceKind !== 'expression') return undefined;
+  const expression = getString(entry, 'expression');
+  const options = { about: 'claims', field: `${fieldPath}.expression` } as const;
   const program = compileExpression(expression, options, errors);
-  return program && { type: given, expression, program };
+  return program && { type: sourceKind, expression, program };
 }
 
 const reserved = /^([^/]+\.)?(k8s|kubernetes)\.io\//;
 
-const keyFaults = (key: string): readonly string[] => [
+const validateExtraKey = (key: string): readonly string[] => [
   ...isDomainPrefixedPath(key),
   ...(key === key.toLowerCase() ? [] : ['must be lowercase']),
   ...(reserved.test(key)
@@ -126,73 +145,76 @@ const keyFaults = (key: string): readonly string[] => [
     : []),
 ];
 
-function extraOf(
+function parseExtraMappings(
   mappings: Parent,
   field: string,
   errors: FieldError[],
-): ReadonlyMap<string, Expressed> {
-  const extra = new Map<string, Expressed>();
-  const keys = new Repeats(errors);
-  for (const [index, entry] of children(mappings, 'extra').entries()) {
-    const place = `${field}.extra[${index}]`;
-    const [key, expression] = [text(entry, 'key'), text(entry, 'valueExpression')];
-    for (const why of keyFaults(key)) errors.push(invalid(`${place}.key`, key, why));
-    if (!keys.isNew(key, `${place}.key`)) continue;
-    const options = { about: 'claims', field: `${place}.valueExpression` } as const;
+): ReadonlyMap<string, AuthExpression> {
+  const extra = new Map<string, AuthExpression>();
+  const keys = new DuplicateChecker(errors);
+  for (const [index, entry] of getObjects(mappings, 'extra').entries()) {
+    const fieldPath = `${field}.extra[${index}]`;
+    const [key, expression] = [getString(entry, 'key'), getString(entry, 'valueExpression')];
+    for (const message of validateExtraKey(key))
+      errors.push(invalid(`${fieldPath}.key`, key, message));
+    if (!keys.isNew(key, `${fieldPath}.key`)) continue;
+    const options = { about: 'claims', field: `${fieldPath}.valueExpression` } as const;
     const program = compileExpression(expression, options, errors);
     if (program !== undefined) extra.set(key, { expression, program });
   }
   return extra;
 }
 
-type ReadCondition = (rule: JsonObject, field: string) => readonly Condition[];
+type ReadCondition = (rule: JsonObject, field: string) => readonly JwtValidationRule[];
 
-function conditionsAbout(about: CompileOptions['about'], errors: FieldError[]): ReadCondition {
-  const repeats = new Repeats(errors);
+function createRuleParser(about: CompileOptions['about'], errors: FieldError[]): ReadCondition {
+  const duplicates = new DuplicateChecker(errors);
   return (rule, field) => {
-    const expression = text(rule, 'expression');
-    const place = `${field}.expression`;
-    if (expression !== '' && !repeats.isNew(expression, place)) return [];
-    const options = { about, wanted: types.bool, field: place };
+    const expression = getString(rule, 'expression');
+    const fieldPath = `${field}.expression`;
+    if (expression !== '' && !duplicates.isNew(expression, fieldPath)) return [];
+    const options = { about, wanted: types.bool, field: fieldPath };
     const program = compileExpression(expression, options, errors);
-    return program === undefined ? [] : [{ expression, program, message: text(rule, 'message') }];
+    return program === undefined
+      ? []
+      : [{ expression, program, message: getString(rule, 'message') }];
   };
 }
 
-function ofClaims(
+function parseClaimValidationRules(
   entry: JsonObject,
   field: string,
   errors: FieldError[],
 ): Pick<ClaimRules, 'demanded' | 'claimConditions'> {
   const demanded = new Map<string, string>();
-  const claims = new Repeats(errors);
-  const read = conditionsAbout('claims', errors);
-  const claimConditions = children(entry, 'claimValidationRules').flatMap((rule, index) => {
-    const place = `${field}.claimValidationRules[${index}]`;
-    const given = look('condition', rule, place, errors);
-    const claim = text(rule, 'claim');
-    if (given === 'claim' && claims.isNew(claim, `${place}.claim`))
-      demanded.set(claim, text(rule, 'requiredValue'));
-    return given === 'expression' ? read(rule, place) : [];
+  const claims = new DuplicateChecker(errors);
+  const read = createRuleParser('claims', errors);
+  const claimConditions = getObjects(entry, 'claimValidationRules').flatMap((rule, index) => {
+    const fieldPath = `${field}.claimValidationRules[${index}]`;
+    const sourceKind = validateEntry('condition', rule, fieldPath, errors);
+    const claim = getString(rule, 'claim');
+    if (sourceKind === 'claim' && claims.isNew(claim, `${fieldPath}.claim`))
+      demanded.set(claim, getString(rule, 'requiredValue'));
+    return sourceKind === 'expression' ? read(rule, fieldPath) : [];
   });
   return { demanded, claimConditions };
 }
 
-const readsVerified = ({ expression }: Expressed): boolean =>
+const usesEmailVerified = ({ expression }: AuthExpression): boolean =>
   usesClaim(expression, 'email_verified');
 
 /**
  * Requires some expression to use `email_verified` if the user name comes from `email`, because a
  * user can claim any unverified address.
  */
-function checkMail(
-  username: Source | undefined,
-  others: readonly Expressed[],
+function validateEmailVerified(
+  username: ClaimSource | undefined,
+  others: readonly AuthExpression[],
   field: string,
   errors: FieldError[],
 ): void {
   if (username?.type !== 'expression' || !usesClaim(username.expression, 'email')) return;
-  if ([username, ...others].some(readsVerified)) return;
+  if ([username, ...others].some(usesEmailVerified)) return;
   errors.push(
     invalid(
       field,
@@ -203,29 +225,33 @@ function checkMail(
 }
 
 /** A placeholder for an invalid user name mapping. It is never evaluated. */
-const nobody: Source = { type: 'claim', claim: '', prefix: '' };
+const placeholderSource: ClaimSource = { type: 'claim', claim: '', prefix: '' };
 
 /** Parses one entry of `jwt`. If it appends to `errors`, the result must not be used. */
-export function claimRules(entry: JsonObject, field: string, errors: FieldError[]): ClaimRules {
-  const { demanded, claimConditions } = ofClaims(entry, field, errors);
-  const mappings = child(entry, 'claimMappings');
-  const place = `${field}.claimMappings`;
+export function parseClaimRules(
+  entry: JsonObject,
+  field: string,
+  errors: FieldError[],
+): ClaimRules {
+  const { demanded, claimConditions } = parseClaimValidationRules(entry, field, errors);
+  const mappings = getObject(entry, 'claimMappings');
+  const fieldPath = `${field}.claimMappings`;
   const errorsBefore = errors.length;
-  const username = sourceOf('username', mappings, place, errors);
-  const isNameSound = errors.length === errorsBefore;
-  const groups = sourceOf('groups', mappings, place, errors);
-  const uid = sourceOf('uid', mappings, place, errors);
-  const extra = extraOf(mappings, place, errors);
-  if (isNameSound) {
+  const username = parseSource('username', mappings, fieldPath, errors);
+  const isUsernameValid = errors.length === errorsBefore;
+  const groups = parseSource('groups', mappings, fieldPath, errors);
+  const uid = parseSource('uid', mappings, fieldPath, errors);
+  const extra = parseExtraMappings(mappings, fieldPath, errors);
+  if (isUsernameValid) {
     const others = [...extra.values(), ...claimConditions];
-    checkMail(username, others, `${place}.username.expression`, errors);
+    validateEmailVerified(username, others, `${fieldPath}.username.expression`, errors);
   }
-  const read = conditionsAbout('user', errors);
-  const userConditions = children(entry, 'userValidationRules').flatMap((rule, index) =>
+  const read = createRuleParser('user', errors);
+  const userConditions = getObjects(entry, 'userValidationRules').flatMap((rule, index) =>
     read(rule, `${field}.userValidationRules[${index}]`),
   );
   return {
-    ...{ username: username ?? nobody, groups, uid, extra },
+    ...{ username: username ?? placeholderSource, groups, uid, extra },
     ...{ demanded, claimConditions, userConditions },
   };
 }

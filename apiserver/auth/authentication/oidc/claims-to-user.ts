@@ -1,31 +1,31 @@
 // Maps the claims of a verified OIDC token to a user. Only the first error is reported, with
 // kube-apiserver's wording.
-import { List, type Value } from '../../../cel/interpreter/values.js';
-import { valueOf } from '../../../cel/schema/json-to-cel.js';
+import { CelList, type CelValue } from '../../../cel/interpreter/values.js';
+import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
-import { resultOf, type Expressed } from '../../cel-expression.js';
-import { authenticated } from '../implied-groups.js';
-import type { ClaimRules, Condition, Source } from './claim-mappings.js';
-import { claimValue } from './cel-claims.js';
+import { evaluateAuthExpression, type AuthExpression } from '../../cel-expression.js';
+import { withAuthenticatedGroup } from '../implied-groups.js';
+import type { ClaimRules, JwtValidationRule, ClaimSource } from './claim-mappings.js';
+import { claimToCelValue } from './cel-claims.js';
 
 /** @throws Error with a message that is returned to the client. */
-export async function userOfClaims(claims: JsonObject, rules: ClaimRules): Promise<UserInfo> {
+export async function claimsToUser(claims: JsonObject, rules: ClaimRules): Promise<UserInfo> {
   checkDistributed(claims, rules.groups);
-  const token: Token = { claims, variables: { claims: claimValue(claims) } };
-  const username = await nameOf(token, rules.username);
-  const groups = await groupsOf(token, rules.groups);
-  const uid = rules.uid === undefined ? '' : await textOf(token, rules.uid, 'uid');
-  const extra = await extraOf(token, rules.extra);
-  for (const [claim, wanted] of rules.demanded) checkDemanded(claims, claim, wanted);
-  await check(rules.claimConditions, token.variables, 'claim validation expression');
-  const user = valueOf({ username, uid, groups: [...groups], extra });
-  await check(rules.userConditions, { user }, 'user info validation rule');
-  return { name: username, uid, groups: authenticated(username, groups), extra };
+  const token: Token = { claims, variables: { claims: claimToCelValue(claims) } };
+  const username = await mapUsername(token, rules.username);
+  const groups = await mapGroups(token, rules.groups);
+  const uid = rules.uid === undefined ? '' : await mapString(token, rules.uid, 'uid');
+  const extra = await mapExtra(token, rules.extra);
+  for (const [claim, expected] of rules.demanded) checkRequiredClaim(claims, claim, expected);
+  await checkValidationRules(rules.claimConditions, token.variables, 'claim validation expression');
+  const user = jsonToCel({ username, uid, groups: [...groups], extra });
+  await checkValidationRules(rules.userConditions, { user }, 'user info validation rule');
+  return { name: username, uid, groups: withAuthenticatedGroup(username, groups), extra };
 }
 
-type Variables = Parameters<typeof resultOf>[1];
+type Variables = Parameters<typeof evaluateAuthExpression>[1];
 
 interface Token {
   readonly claims: JsonObject;
@@ -33,82 +33,90 @@ interface Token {
   readonly variables: Variables;
 }
 
-const refusal = (why: string, cause?: unknown): Error => new Error(`oidc: ${why}`, { cause });
+const oidcError = (message: string, cause?: unknown): Error =>
+  new Error(`oidc: ${message}`, { cause });
 
 /** Go's names for JSON types. */
 const typeNames: Readonly<Record<string, string>> = { boolean: 'bool', bigint: 'number' };
 const typeName = (value: Json): string =>
   Array.isArray(value) ? 'array' : (typeNames[typeof value] ?? typeof value);
-const misread = (value: Json, wanted: string): string =>
-  `json: cannot unmarshal ${typeName(value)} into Go value of type ${wanted}`;
+const unmarshalMessage = (value: Json, expected: string): string =>
+  `json: cannot unmarshal ${typeName(value)} into Go value of type ${expected}`;
 
 /**
  * Rejects distributed group claims (OpenID Connect Core 1.0 §5.6.2). They are not supported, and
  * ignoring them would change the user's identity.
  */
-function checkDistributed(claims: JsonObject, groups: Source | undefined): void {
+function checkDistributed(claims: JsonObject, groups: ClaimSource | undefined): void {
   if (groups?.type !== 'claim' || ownValue(claims, groups.claim) !== undefined) return;
-  const elsewhere = ownValue(claims, '_claim_names');
-  if (isJsonObject(elsewhere) && ownValue(elsewhere, groups.claim) !== undefined)
-    throw refusal('could not expand distributed claims: they are not supported here');
+  const claimNames = ownValue(claims, '_claim_names');
+  if (isJsonObject(claimNames) && ownValue(claimNames, groups.claim) !== undefined)
+    throw oidcError('could not expand distributed claims: they are not supported here');
 }
 
-async function nameOf(token: Token, source: Source): Promise<string> {
-  const name = await textOf(token, source, 'username');
+async function mapUsername(token: Token, source: ClaimSource): Promise<string> {
+  const name = await mapString(token, source, 'username');
   if (source.type === 'expression') {
-    if (name === '') throw refusal('empty username via CEL expression is not allowed');
+    if (name === '') throw oidcError('empty username via CEL expression is not allowed');
     return name;
   }
   const { claim, prefix } = source;
   // The claim is empty, so the name would consist of the configured prefix alone.
-  if (name === prefix) throw refusal(`username claim ${JSON.stringify(claim)} is empty`);
+  if (name === prefix) throw oidcError(`username claim ${JSON.stringify(claim)} is empty`);
   if (claim === 'email') checkVerified(ownValue(token.claims, 'email_verified'));
   return name;
 }
 
 function checkVerified(isVerified: Json | undefined): void {
   if (isVerified === undefined || isVerified === true) return;
-  if (isVerified === false || isVerified === null) throw refusal('email not verified');
-  throw refusal(`parse 'email_verified' claim: ${misread(isVerified, 'bool')}`);
+  if (isVerified === false || isVerified === null) throw oidcError('email not verified');
+  throw oidcError(`parse 'email_verified' claim: ${unmarshalMessage(isVerified, 'bool')}`);
 }
 
-const claimWords = { username: 'username claims', uid: 'uid claim' };
+const claimLabels = { username: 'username claims', uid: 'uid claim' };
 
 /** Returns the user name or UID, including its prefix. */
-async function textOf(
+async function mapString(
   { claims, variables }: Token,
-  source: Source,
-  what: keyof typeof claimWords,
+  source: ClaimSource,
+  what: keyof typeof claimLabels,
 ): Promise<string> {
   if (source.type === 'claim') {
     const { claim, prefix } = source;
     const value = ownValue(claims, claim);
-    const where = `parse ${claimWords[what]} ${JSON.stringify(claim)}`;
-    if (value === undefined) throw refusal(`${where}: claim not present`);
+    const errorPrefix = `parse ${claimLabels[what]} ${JSON.stringify(claim)}`;
+    if (value === undefined) throw oidcError(`${errorPrefix}: claim not present`);
     if (value !== null && typeof value !== 'string')
-      throw refusal(`${where}: ${misread(value, 'string')}`);
+      throw oidcError(`${errorPrefix}: ${unmarshalMessage(value, 'string')}`);
     return `${prefix}${value ?? ''}`;
   }
-  const where = `error evaluating ${what} claim expression`;
-  const value = await evaluated(source, variables, where);
+  const errorPrefix = `error evaluating ${what} claim expression`;
+  const value = await evaluateOrThrow(source, variables, errorPrefix);
   if (typeof value === 'string') return value;
-  throw refusal(`${where}: ${what} claim expression must return a string`);
+  throw oidcError(`${errorPrefix}: ${what} claim expression must return a string`);
 }
 
-const evaluated = (expressed: Expressed, variables: Variables, where: string): Promise<Value> =>
-  resultOf(expressed, variables).catch((error: unknown) => {
-    throw refusal(`${where}: ${error instanceof Error ? error.message : String(error)}`, error);
+const evaluateOrThrow = (
+  compiled: AuthExpression,
+  variables: Variables,
+  errorPrefix: string,
+): Promise<CelValue> =>
+  evaluateAuthExpression(compiled, variables).catch((error: unknown) => {
+    throw oidcError(
+      `${errorPrefix}: ${error instanceof Error ? error.message : String(error)}`,
+      error,
+    );
   });
 
-async function groupsOf(
+async function mapGroups(
   { claims, variables }: Token,
-  source: Source | undefined,
+  source: ClaimSource | undefined,
 ): Promise<readonly string[]> {
   if (source === undefined) return [];
   if (source.type === 'expression') {
-    const where = 'error evaluating group claim expression';
-    const groups = textsIn(await evaluated(source, variables, where));
-    if (groups === undefined) throw refusal(`${where}: ${neitherText}`);
+    const errorPrefix = 'error evaluating group claim expression';
+    const groups = toStringList(await evaluateOrThrow(source, variables, errorPrefix));
+    if (groups === undefined) throw oidcError(`${errorPrefix}: ${notStringsMessage}`);
     return groups;
   }
   const { claim, prefix } = source;
@@ -116,18 +124,20 @@ async function groupsOf(
   const groups = Array.isArray(value) ? value : [value];
   return groups.map((group) => {
     if (typeof group === 'string') return prefix + group;
-    throw refusal(`parse groups claim ${JSON.stringify(claim)}: ${misread(value, 'string')}`);
+    throw oidcError(
+      `parse groups claim ${JSON.stringify(claim)}: ${unmarshalMessage(value, 'string')}`,
+    );
   });
 }
 
-const neitherText = 'expression must return a string or a list of strings';
+const notStringsMessage = 'expression must return a string or a list of strings';
 
 /**
  * Returns the non-empty strings in a value, or undefined if it is not null, a string or a list of
  * strings.
  */
-function textsIn(value: Value): readonly string[] | undefined {
-  const items = value instanceof List ? [...value] : value === null ? [] : [value];
+function toStringList(value: CelValue): readonly string[] | undefined {
+  const items = value instanceof CelList ? [...value] : value === null ? [] : [value];
   return items.every((item) => typeof item === 'string')
     ? items.filter((item) => item !== '')
     : undefined;
@@ -135,16 +145,16 @@ function textsIn(value: Value): readonly string[] | undefined {
 
 const credentialKey = 'authentication.kubernetes.io/credential-id';
 
-async function extraOf(
+async function mapExtra(
   { claims, variables }: Token,
   rules: ClaimRules['extra'],
 ): Promise<Record<string, string[]>> {
   const extra = new Map<string, string[]>();
-  for (const [key, expressed] of rules) {
-    const values = textsIn(await resultOf(expressed, variables));
+  for (const [key, compiled] of rules) {
+    const values = toStringList(await evaluateAuthExpression(compiled, variables));
     if (values === undefined)
-      throw refusal(
-        `error evaluating extra claim expression: ${expressed.expression}: ${neitherText}`,
+      throw oidcError(
+        `error evaluating extra claim expression: ${compiled.expression}: ${notStringsMessage}`,
       );
     if (values.length > 0) extra.set(key, [...values]);
   }
@@ -153,26 +163,28 @@ async function extraOf(
   return Object.fromEntries([...extra.keys()].sort().map((key) => [key, extra.get(key) ?? []]));
 }
 
-function checkDemanded(claims: JsonObject, claim: string, wanted: string): void {
+function checkRequiredClaim(claims: JsonObject, claim: string, expected: string): void {
   const value = ownValue(claims, claim);
-  if (value === undefined) throw refusal(`required claim ${claim} not present in ID token`);
+  if (value === undefined) throw oidcError(`required claim ${claim} not present in ID token`);
   if (value !== null && typeof value !== 'string')
-    throw refusal(`parse claim ${claim}: ${misread(value, 'string')}`);
-  const found = value ?? '';
-  if (found !== wanted)
-    throw refusal(`required claim ${claim} value does not match. Got = ${found}, want = ${wanted}`);
+    throw oidcError(`parse claim ${claim}: ${unmarshalMessage(value, 'string')}`);
+  const actual = value ?? '';
+  if (actual !== expected)
+    throw oidcError(
+      `required claim ${claim} value does not match. Got = ${actual}, want = ${expected}`,
+    );
 }
 
-async function check(
-  conditions: readonly Condition[],
+async function checkValidationRules(
+  conditions: readonly JwtValidationRule[],
   variables: Variables,
   what: string,
 ): Promise<void> {
   for (const condition of conditions) {
-    const where = `error evaluating ${what}`;
-    if ((await evaluated(condition, variables, where)) !== true)
-      throw refusal(
-        `${where}: validation expression '${condition.expression}' failed: ${condition.message}`,
+    const errorPrefix = `error evaluating ${what}`;
+    if ((await evaluateOrThrow(condition, variables, errorPrefix)) !== true)
+      throw oidcError(
+        `${errorPrefix}: validation expression '${condition.expression}' failed: ${condition.message}`,
       );
   }
 }

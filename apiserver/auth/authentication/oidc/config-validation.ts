@@ -1,20 +1,25 @@
 // Validates an AuthenticationConfiguration and compiles its JWT authenticators and anonymous access
 // settings. All errors are reported together.
-import { child, children, flag, text } from '../../../kinds/validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getBool,
+  getString,
+} from '../../../kinds/validation/field-accessors.js';
 import {
   forbiddenField,
   invalid,
-  linesOf,
+  formatFieldErrors,
   tooMany,
   type FieldError,
 } from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { claimRules, type ClaimRules } from './claim-mappings.js';
-import { issuerRules, type IssuerRules } from './issuer-config.js';
-import { Repeats } from './duplicate-checker.js';
+import { parseClaimRules, type ClaimRules } from './claim-mappings.js';
+import { parseIssuerConfig, type IssuerConfig } from './issuer-config.js';
+import { DuplicateChecker } from './duplicate-checker.js';
 
 export interface JwtRules extends ClaimRules {
-  readonly issuer: IssuerRules;
+  readonly issuer: IssuerConfig;
 }
 
 /** Settings for requests without credentials. */
@@ -30,54 +35,55 @@ export interface AuthenticationRules {
   readonly anonymous: AnonymousRules | undefined;
 }
 
-export const anonymousTwice = forbiddenField(
+export const anonymousFlagConflictError = forbiddenField(
   'anonymous',
   '--anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file',
 );
-export const anonymousChanged = forbiddenField(
+export const anonymousChangedError = forbiddenField(
   'anonymous',
   'changed from initial configuration file',
 );
 
-const issuersMax = 64;
+const maxIssuers = 64;
 
 /**
  * @param ownIssuers The cluster's ServiceAccount issuers.
  * @throws Error that lists all validation errors.
  */
-export function rulesOf(
+export function compileAuthenticationConfiguration(
   configuration: JsonObject,
   ownIssuers: readonly string[],
 ): AuthenticationRules {
-  const entries = children(configuration, 'jwt');
-  if (entries.length > issuersMax) throw refusal([tooMany('jwt', entries.length, issuersMax)]);
+  const entries = getObjects(configuration, 'jwt');
+  if (entries.length > maxIssuers)
+    throw invalidConfigurationError([tooMany('jwt', entries.length, maxIssuers)]);
   const errors: FieldError[] = [];
-  const [urls, discoveryUrls] = [new Repeats(errors), new Repeats(errors)];
+  const [urls, discoveryUrls] = [new DuplicateChecker(errors), new DuplicateChecker(errors)];
   const jwt = entries.map((entry, index) => {
     const field = `jwt[${index}]`;
-    const ground = { issuer: child(entry, 'issuer'), ownIssuers };
-    const issuer = issuerRules(ground, `${field}.issuer`, errors);
-    const rules = { issuer, ...claimRules(entry, field, errors) };
+    const context = { issuer: getObject(entry, 'issuer'), ownIssuers };
+    const issuer = parseIssuerConfig(context, `${field}.issuer`, errors);
+    const rules = { issuer, ...parseClaimRules(entry, field, errors) };
     urls.isNew(issuer.url, `${field}.issuer.url`);
     if (issuer.discoveryUrl !== '')
       discoveryUrls.isNew(issuer.discoveryUrl, `${field}.issuer.discoveryURL`);
     return rules;
   });
-  const anonymous = anonymousOf(child(configuration, 'anonymous'), errors);
-  if (errors.length > 0) throw refusal(errors);
+  const anonymous = parseAnonymous(getObject(configuration, 'anonymous'), errors);
+  if (errors.length > 0) throw invalidConfigurationError(errors);
   return { jwt, anonymous };
 }
 
-const refusal = (errors: readonly FieldError[]): Error =>
-  new Error(`invalid authentication configuration: ${linesOf(errors)}`);
+const invalidConfigurationError = (errors: readonly FieldError[]): Error =>
+  new Error(`invalid authentication configuration: ${formatFieldErrors(errors)}`);
 
-function anonymousOf(
-  given: JsonObject | undefined,
+function parseAnonymous(
+  config: JsonObject | undefined,
   errors: FieldError[],
 ): AnonymousRules | undefined {
-  if (given === undefined) return undefined;
-  const isEnabled = flag(given, 'enabled');
-  const paths = children(given, 'conditions').map((condition) => text(condition, 'path'));
+  if (config === undefined) return undefined;
+  const isEnabled = getBool(config, 'enabled');
+  const paths = getObjects(config, 'conditions').map((condition) => getString(condition, 'path'));
   if (!isEnabled && paths.length > 0)
     errors.push(
       invalid(

@@ -3,47 +3,53 @@
 import {
   readConfigFile,
   struct,
-  texts,
-  versionsOfConfig,
+  stringFields,
+  configApiVersions,
   type ConfigKind,
 } from '../../../apimachinery/config-file.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 
-const mapping = struct('PrefixedClaimOrExpression', texts('claim', 'prefix', 'expression'));
+const mapping = struct('PrefixedClaimOrExpression', stringFields('claim', 'prefix', 'expression'));
 
 const issuer = struct('Issuer', {
-  ...texts('url', 'discoveryURL', 'certificateAuthority', 'audienceMatchPolicy'),
-  ...texts('egressSelectorType'),
+  ...stringFields('url', 'discoveryURL', 'certificateAuthority', 'audienceMatchPolicy'),
+  ...stringFields('egressSelectorType'),
   audiences: { list: 'string' },
 });
 
 const jwt = struct('JWTAuthenticator', {
   issuer,
   claimValidationRules: {
-    list: struct('ClaimValidationRule', texts('claim', 'requiredValue', 'expression', 'message')),
+    list: struct(
+      'ClaimValidationRule',
+      stringFields('claim', 'requiredValue', 'expression', 'message'),
+    ),
   },
   claimMappings: struct('ClaimMappings', {
     username: mapping,
     groups: mapping,
-    uid: struct('ClaimOrExpression', texts('claim', 'expression')),
-    extra: { list: struct('ExtraMapping', texts('key', 'valueExpression')) },
+    uid: struct('ClaimOrExpression', stringFields('claim', 'expression')),
+    extra: { list: struct('ExtraMapping', stringFields('key', 'valueExpression')) },
   }),
-  userValidationRules: { list: struct('UserValidationRule', texts('expression', 'message')) },
+  userValidationRules: {
+    list: struct('UserValidationRule', stringFields('expression', 'message')),
+  },
 });
 
 const configuration: ConfigKind = {
-  kinds: { AuthenticationConfiguration: versionsOfConfig('v1alpha1', 'v1beta1', 'v1') },
+  kinds: { AuthenticationConfiguration: configApiVersions('v1alpha1', 'v1beta1', 'v1') },
   shape: struct('AuthenticationConfiguration', {
     jwt: { list: jwt },
     anonymous: struct('AnonymousAuthConfig', {
       enabled: 'bool',
-      conditions: { list: struct('AnonymousAuthCondition', texts('path')) },
+      conditions: { list: struct('AnonymousAuthCondition', stringFields('path')) },
     }),
   }),
 };
 
 /** @throws Error if the file is malformed. */
-export const parseConfiguration = (text: string): JsonObject => readConfigFile(text, configuration);
+export const parseAuthenticationConfiguration = (text: string): JsonObject =>
+  readConfigFile(text, configuration);
 
 /** The values of the --oidc-* flags. Unset string flags are empty. */
 export interface OidcOptions {
@@ -57,14 +63,14 @@ export interface OidcOptions {
 }
 
 /** @param caBundle A PEM bundle, or an empty string to use the system's root CAs. */
-export function configurationOfOptions(options: OidcOptions, authority: string): JsonObject {
+export function configurationFromOidcFlags(options: OidcOptions, caBundle: string): JsonObject {
   const { issuerUrl: url, clientId, usernameClaim, groupsClaim, groupsPrefix } = options;
   return {
     jwt: [
       {
-        issuer: { url, audiences: [clientId], certificateAuthority: authority },
+        issuer: { url, audiences: [clientId], certificateAuthority: caBundle },
         claimMappings: {
-          username: { claim: usernameClaim, prefix: prefixOf(options) },
+          username: { claim: usernameClaim, prefix: getUsernamePrefix(options) },
           ...(groupsClaim !== '' && { groups: { claim: groupsClaim, prefix: groupsPrefix } }),
         },
         claimValidationRules: Object.entries(options.requiredClaims).map(
@@ -79,7 +85,7 @@ export function configurationOfOptions(options: OidcOptions, authority: string):
  * By default, user names are prefixed with the issuer URL, because only an email address is unique
  * across issuers.
  */
-function prefixOf({ issuerUrl, usernameClaim, usernamePrefix }: OidcOptions): string {
+function getUsernamePrefix({ issuerUrl, usernameClaim, usernamePrefix }: OidcOptions): string {
   if (usernamePrefix === '-') return '';
   return usernamePrefix === '' && usernameClaim !== 'email' ? `${issuerUrl}#` : usernamePrefix;
 }

@@ -1,8 +1,8 @@
 // Reports a Duplicate field error for each repeated value in a list.
 import { duplicate, type FieldError } from '../../../apimachinery/validation/field-error.js';
 
-export class Repeats {
-  readonly #before = new Set<string>();
+export class DuplicateChecker {
+  readonly #seen = new Set<string>();
   readonly #errors: FieldError[];
 
   constructor(errors: FieldError[]) {
@@ -11,11 +11,11 @@ export class Repeats {
 
   /** Returns true if the value has not been seen before. Otherwise, it records an error. */
   isNew(value: string, field: string): boolean {
-    if (this.#before.has(value)) {
+    if (this.#seen.has(value)) {
       this.#errors.push(duplicate(field, value));
       return false;
     }
-    this.#before.add(value);
+    this.#seen.add(value);
     return true;
   }
 }

@@ -1,19 +1,23 @@
 // Compiles the CEL expressions of an AuthenticationConfiguration. An expression sees either the
 // token's `claims` or the mapped `user`.
-import { compile, CompileError, type Compiled } from '../../../cel/environment.js';
+import { compile, CompileError, type CompiledExpression } from '../../../cel/environment.js';
 import { listOf, mapOf, types, type Type } from '../../../cel/checker/types.js';
-import { isSame } from '../../../cel/checker/type-params.js';
+import { isSameType } from '../../../cel/checker/type-params.js';
 import type { Expression } from '../../../cel/parser/ast.js';
 import { parse } from '../../../cel/parser/parser.js';
 import { Source } from '../../../cel/parser/source.js';
-import { invalid, required, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import {
+  invalid,
+  required,
+  type FieldError,
+} from '../../../apimachinery/validation/field-error.js';
 
-const texts = listOf(types.string);
+const stringList = listOf(types.string);
 const userFields = new Map<string, Type>([
   ['username', types.string],
   ['uid', types.string],
-  ['groups', texts],
-  ['extra', mapOf(types.string, texts)],
+  ['groups', stringList],
+  ['extra', mapOf(types.string, stringList)],
 ]);
 
 const variables = {
@@ -37,18 +41,18 @@ export function compileExpression(
   text: string,
   { about, wanted, field }: CompileOptions,
   errors: FieldError[],
-): Compiled | undefined {
+): CompiledExpression | undefined {
   if (text === '') {
     errors.push(required(field));
     return undefined;
   }
   try {
     const compiled = compile(text, { variables: { [about]: variables[about] } });
-    if (wanted === undefined || isSame(compiled.type, wanted)) return compiled;
+    if (wanted === undefined || isSameType(compiled.type, wanted)) return compiled;
     errors.push(invalid(field, text, 'must evaluate to bool'));
   } catch (error) {
     if (!(error instanceof CompileError)) throw error;
-    errors.push(invalid(field, text, error.told));
+    errors.push(invalid(field, text, error.validationMessage));
   }
   return undefined;
 }
@@ -57,42 +61,42 @@ export function compileExpression(
 export function usesClaim(text: string, claim: string): boolean {
   const parsed = parse(new Source(text));
   if (!('expression' in parsed)) return false;
-  const waiting: (Expression | undefined)[] = [parsed.expression];
-  while (waiting.length > 0) {
-    const at = waiting.pop();
-    if (at === undefined) continue;
-    if (isRead(at, claim)) return true;
-    waiting.push(...partsOf(at));
+  const stack: (Expression | undefined)[] = [parsed.expression];
+  while (stack.length > 0) {
+    const node = stack.pop();
+    if (node === undefined) continue;
+    if (readsClaim(node, claim)) return true;
+    stack.push(...childNodes(node));
   }
   return false;
 }
 
-function isRead(at: Expression, claim: string): boolean {
-  if (at.type === 'select') return isClaims(at.operand) && at.field === claim;
-  if (at.type !== 'call' || at.name !== '_?._') return false;
-  const [operand, name] = at.args;
+function readsClaim(node: Expression, claim: string): boolean {
+  if (node.type === 'select') return isClaims(node.operand) && node.field === claim;
+  if (node.type !== 'call' || node.name !== '_?._') return false;
+  const [operand, name] = node.args;
   return isClaims(operand) && name?.type === 'literal' && name.value === claim;
 }
 
 const isClaims = (operand: Expression | undefined): boolean =>
   operand?.type === 'identifier' && operand.name === 'claims';
 
-function partsOf(at: Expression): readonly (Expression | undefined)[] {
-  switch (at.type) {
+function childNodes(node: Expression): readonly (Expression | undefined)[] {
+  switch (node.type) {
     case 'literal':
     case 'identifier':
       return [];
     case 'select':
-      return [at.operand];
+      return [node.operand];
     case 'call':
-      return [at.target, ...at.args];
+      return [node.target, ...node.args];
     case 'list':
-      return at.items;
+      return node.items;
     case 'map':
-      return at.entries.flatMap(({ key, value }) => [key, value]);
+      return node.entries.flatMap(({ key, value }) => [key, value]);
     case 'object':
-      return at.fields.map(({ value }) => value);
+      return node.fields.map(({ value }) => value);
     case 'loop':
-      return [at.range, at.start, at.condition, at.step, at.result];
+      return [node.range, node.start, node.condition, node.step, node.result];
   }
 }

@@ -2,11 +2,11 @@
 import { request, type Agent } from 'node:https';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { withEnds } from '../../../webhook-client/any-signal.js';
+import { withAnySignal } from '../../../webhook-client/any-signal.js';
 
-const bytesMax = 512 * 1024;
+const maxBytes = 512 * 1024;
 const timeoutMs = 10_000;
-const redirectsMax = 10;
+const maxRedirects = 10;
 /** Web application firewalls reject requests without a User-Agent. */
 const requestHeaders = { Accept: 'application/json', 'User-Agent': 'frontdesk' };
 
@@ -14,19 +14,25 @@ const requestHeaders = { Accept: 'application/json', 'User-Agent': 'frontdesk' }
 export const fetchJson = (
   url: string,
   agent: Agent,
-  ended: AbortSignal,
+  shutdownSignal: AbortSignal,
   ms = timeoutMs,
 ): Promise<JsonObject> =>
   // AbortSignal.any is avoided: on Node.js 20, a timeout signal that only it references is garbage
   // collected.
-  withEnds([ended, AbortSignal.timeout(ms)], (signal) => documentAt(url, agent, signal));
+  withAnySignal([shutdownSignal, AbortSignal.timeout(ms)], (signal) =>
+    fetchWithRedirects(url, agent, signal),
+  );
 
-async function documentAt(url: string, agent: Agent, signal: AbortSignal): Promise<JsonObject> {
-  let at = url;
-  for (let redirects = 0; redirects <= redirectsMax; redirects++) {
-    const { code, location, text } = await answerOf(at, agent, signal);
+async function fetchWithRedirects(
+  url: string,
+  agent: Agent,
+  signal: AbortSignal,
+): Promise<JsonObject> {
+  let currentUrl = url;
+  for (let redirects = 0; redirects <= maxRedirects; redirects++) {
+    const { code, location, text } = await httpsGet(currentUrl, agent, signal);
     if (code >= 300 && code < 400 && location !== undefined) {
-      at = new URL(location, at).href;
+      currentUrl = new URL(location, currentUrl).href;
       continue;
     }
     if (code !== 200) throw new Error(`${code}: ${text.slice(0, 256)}`);
@@ -34,35 +40,35 @@ async function documentAt(url: string, agent: Agent, signal: AbortSignal): Promi
     if (!isJsonObject(document)) throw new Error('expected a JSON object');
     return document;
   }
-  throw new Error(`stopped after ${redirectsMax} redirects`);
+  throw new Error(`stopped after ${maxRedirects} redirects`);
 }
 
-interface Answer {
+interface HttpResponse {
   readonly code: number;
   readonly location: string | undefined;
   readonly text: string;
 }
 
-function answerOf(url: string, agent: Agent, signal: AbortSignal): Promise<Answer> {
+function httpsGet(url: string, agent: Agent, signal: AbortSignal): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const fail = (error: Error): void => {
       reject(new Error(`Get ${JSON.stringify(url)}: ${error.message}`, { cause: error }));
     };
     // This throws for any scheme but HTTPS, because keys fetched without TLS could be replaced in
     // transit.
-    const sent = request(url, { agent, signal, headers: requestHeaders });
-    sent.once('error', fail);
+    const outgoing = request(url, { agent, signal, headers: requestHeaders });
+    outgoing.once('error', fail);
     // No other event is emitted for a 101 response.
-    sent.once('upgrade', (_response, socket) => {
+    outgoing.once('upgrade', (_response, socket) => {
       socket.destroy();
       fail(new Error('the issuer has switched to another protocol'));
     });
-    sent.once('response', (response) => {
+    outgoing.once('response', (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
       response.on('data', (chunk: Buffer) => {
         size += chunk.length;
-        if (size > bytesMax) response.destroy(new Error(`more than ${bytesMax} bytes`));
+        if (size > maxBytes) response.destroy(new Error(`more than ${maxBytes} bytes`));
         else chunks.push(chunk);
       });
       response.once('error', fail);
@@ -71,6 +77,6 @@ function answerOf(url: string, agent: Agent, signal: AbortSignal): Promise<Answe
         resolve({ code, location: headers.location, text: Buffer.concat(chunks).toString() });
       });
     });
-    sent.end();
+    outgoing.end();
   });
 }

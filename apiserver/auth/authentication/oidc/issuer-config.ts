@@ -1,12 +1,16 @@
 // Parses and validates the `issuer` of a JWT authenticator: its URLs, CA bundle and audiences.
 import { X509Certificate } from 'node:crypto';
-import { text, texts } from '../../../kinds/validation/field-accessors.js';
-import { invalid, required, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import { getString, getStrings } from '../../../kinds/validation/field-accessors.js';
+import {
+  invalid,
+  required,
+  type FieldError,
+} from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { pemBlocks } from '../../../apimachinery/pem.js';
-import { Repeats } from './duplicate-checker.js';
+import { DuplicateChecker } from './duplicate-checker.js';
 
-export interface IssuerRules {
+export interface IssuerConfig {
   readonly url: string;
   /** If empty, the well-known path under `url` is used. */
   readonly discoveryUrl: string;
@@ -19,33 +23,36 @@ export interface IssuerRules {
   readonly audiences: readonly string[];
 }
 
-interface Ground {
+interface IssuerContext {
   readonly issuer: JsonObject | undefined;
   /** The cluster's ServiceAccount issuers, which an external issuer must not overlap with. */
   readonly ownIssuers: readonly string[];
 }
 
-type Test = (value: string, ground: Ground) => boolean;
-type Fault = readonly [isSo: Test, why: string | ((value: string, ground: Ground) => string)];
+type Predicate = (value: string, context: IssuerContext) => boolean;
+type FieldCheck = readonly [
+  isSo: Predicate,
+  why: string | ((value: string, context: IssuerContext) => string),
+];
 
 const isHttps = (url: string): boolean => /^https:/i.test(url);
-const isUnreadable = (url: string): boolean => isHttps(url) && !URL.canParse(url);
+const isUnparsable = (url: string): boolean => isHttps(url) && !URL.canParse(url);
 
 /** Forbids a URL component. The check is skipped for a URL that does not parse. */
-const part = (pattern: RegExp, what: string): Fault => [
-  (url) => !isUnreadable(url) && pattern.test(url),
-  `URL must not contain ${what}`,
+const forbidUrlComponent = (pattern: RegExp, component: string): FieldCheck => [
+  (url) => !isUnparsable(url) && pattern.test(url),
+  `URL must not contain ${component}`,
 ];
 
-const ofUrl: readonly Fault[] = [
+const urlChecks: readonly FieldCheck[] = [
   [(url) => !isHttps(url), 'URL scheme must be https'],
-  [isUnreadable, (url) => `parse ${JSON.stringify(url)}: invalid URL`],
-  part(/^[^/?#]*\/\/[^/?#]*@/, 'a username or password'),
-  part(/^[^?#]*\?[^#]/, 'a query'),
-  part(/#./, 'a fragment'),
+  [isUnparsable, (url) => `parse ${JSON.stringify(url)}: invalid URL`],
+  forbidUrlComponent(/^[^/?#]*\/\/[^/?#]*@/, 'a username or password'),
+  forbidUrlComponent(/^[^?#]*\?[^#]/, 'a query'),
+  forbidUrlComponent(/#./, 'a fragment'),
 ];
 
-const bare = (url: string): string => url.replace(/\/+$/, '');
+const trimTrailingSlashes = (url: string): string => url.replace(/\/+$/, '');
 
 const certificates = (pem: string): readonly string[] =>
   [...pemBlocks(pem)].filter(({ label }) => label === 'CERTIFICATE').map((block) => block.text);
@@ -53,21 +60,22 @@ const certificates = (pem: string): readonly string[] =>
 const egressTypes = ['controlplane', 'cluster'];
 
 /** The checks for each field, in reporting order. Empty values are not checked. */
-const faults = {
+const fieldChecks = {
   url: [
     [
       (url, { ownIssuers }) => ownIssuers.includes(url),
       (_url, { ownIssuers }) =>
         `URL must not overlap with disallowed issuers: [${[...ownIssuers].sort().join(' ')}]`,
     ],
-    ...ofUrl,
+    ...urlChecks,
   ],
   discoveryURL: [
     [
-      (url, { issuer }) => bare(url) === bare(text(issuer, 'url')),
+      (url, { issuer }) =>
+        trimTrailingSlashes(url) === trimTrailingSlashes(getString(issuer, 'url')),
       'discoveryURL must be different from URL',
     ],
-    ...ofUrl,
+    ...urlChecks,
   ],
   certificateAuthority: [
     [
@@ -86,7 +94,7 @@ const faults = {
       'egress selector must be either controlplane or cluster',
     ],
   ],
-} satisfies Readonly<Record<string, readonly Fault[]>>;
+} satisfies Readonly<Record<string, readonly FieldCheck[]>>;
 
 function isCertificate(pem: string): boolean {
   try {
@@ -97,51 +105,59 @@ function isCertificate(pem: string): boolean {
 }
 
 /** Parses the issuer and appends validation errors to `errors`. */
-export function issuerRules(ground: Ground, field: string, errors: FieldError[]): IssuerRules {
-  const { issuer } = ground;
-  const read = (name: keyof typeof faults): string => {
-    const value = text(issuer, name);
+export function parseIssuerConfig(
+  context: IssuerContext,
+  field: string,
+  errors: FieldError[],
+): IssuerConfig {
+  const { issuer } = context;
+  const read = (name: keyof typeof fieldChecks): string => {
+    const value = getString(issuer, name);
     if (value === '') return value;
-    const shown = name === 'certificateAuthority' ? '<omitted>' : value;
-    for (const [isSo, why] of faults[name])
-      if (isSo(value, ground))
+    const displayValue = name === 'certificateAuthority' ? '<omitted>' : value;
+    for (const [isInvalid, message] of fieldChecks[name])
+      if (isInvalid(value, context))
         errors.push(
-          invalid(`${field}.${name}`, shown, typeof why === 'string' ? why : why(value, ground)),
+          invalid(
+            `${field}.${name}`,
+            displayValue,
+            typeof message === 'string' ? message : message(value, context),
+          ),
         );
     return value;
   };
-  if (text(issuer, 'url') === '') errors.push(required(`${field}.url`));
-  const found = {
+  if (getString(issuer, 'url') === '') errors.push(required(`${field}.url`));
+  const config = {
     ...{ url: read('url'), discoveryUrl: read('discoveryURL') },
-    audiences: audiencesOf(issuer, field, errors),
+    audiences: parseAudiences(issuer, field, errors),
     authority: read('certificateAuthority') || undefined,
   };
   read('egressSelectorType');
-  return found;
+  return config;
 }
 
-function audiencesOf(
+function parseAudiences(
   issuer: JsonObject | undefined,
   field: string,
   errors: FieldError[],
 ): readonly string[] {
-  const audiences = texts(issuer, 'audiences');
-  const place = `${field}.audiences`;
+  const audiences = getStrings(issuer, 'audiences');
+  const fieldPath = `${field}.audiences`;
   if (audiences.length === 0) {
-    errors.push(required(place, `at least one ${place} is required`));
+    errors.push(required(fieldPath, `at least one ${fieldPath} is required`));
     return audiences;
   }
-  const repeats = new Repeats(errors);
+  const duplicates = new DuplicateChecker(errors);
   for (const [index, audience] of audiences.entries()) {
-    if (audience === '') errors.push(required(`${place}[${index}]`));
-    repeats.isNew(audience, `${place}[${index}]`);
+    if (audience === '') errors.push(required(`${fieldPath}[${index}]`));
+    duplicates.isNew(audience, `${fieldPath}[${index}]`);
   }
-  const policy = text(issuer, 'audienceMatchPolicy');
-  const [allowed, why] =
+  const policy = getString(issuer, 'audienceMatchPolicy');
+  const [allowed, message] =
     audiences.length === 1
       ? [['', 'MatchAny'], 'must be empty or MatchAny for single audience']
       : [['MatchAny'], 'must be MatchAny for multiple audiences'];
   if (!allowed.includes(policy))
-    errors.push(invalid(`${field}.audienceMatchPolicy`, policy, `audienceMatchPolicy ${why}`));
+    errors.push(invalid(`${field}.audienceMatchPolicy`, policy, `audienceMatchPolicy ${message}`));
   return audiences;
 }

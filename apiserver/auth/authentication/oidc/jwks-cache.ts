@@ -4,62 +4,62 @@
 import { Agent } from 'node:https';
 import { compactVerify, createLocalJWKSet, errors, type JWTVerifyGetKey } from 'jose';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { clientTlsOptions, pause, type Clock } from '../../../../store/index.js';
+import { clientTlsOptions, sleep, type Clock } from '../../../../store/index.js';
 import { fetchJson } from './fetch-json.js';
-import type { IssuerRules } from './issuer-config.js';
+import type { IssuerConfig } from './issuer-config.js';
 
-const againMs = 10_000;
+const retryIntervalMs = 10_000;
 /** The refresh interval. A key that the issuer has removed stays valid for up to this long. */
-const freshMs = 10 * 60_000;
+const refreshIntervalMs = 10 * 60_000;
 /** The maximum number of keys to try for a token that does not identify a single key. */
-const triedMax = 16;
+const maxKeysTried = 16;
 
-export interface Surroundings {
+export interface JwksCacheDeps {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Called when discovery or a JWKS request fails. */
-  readonly tell: (issuer: string, error: unknown) => void;
+  readonly onError: (issuer: string, error: unknown) => void;
 }
 
-export class IssuerKeys {
-  readonly #issuer: IssuerRules;
-  readonly #surroundings: Surroundings;
+export class JwksCache {
+  readonly #issuer: IssuerConfig;
+  readonly #deps: JwksCacheDeps;
   readonly #agent: Agent;
   #url = '';
   #keys: JWTVerifyGetKey | undefined;
-  #askedAtMs = -Infinity;
-  #asking: Promise<boolean> | undefined;
+  #fetchedAtMs = -Infinity;
+  #refreshing: Promise<boolean> | undefined;
 
-  constructor(issuer: IssuerRules, surroundings: Surroundings) {
+  constructor(issuer: IssuerConfig, deps: JwksCacheDeps) {
     this.#issuer = issuer;
-    this.#surroundings = surroundings;
+    this.#deps = deps;
     this.#agent = new Agent(clientTlsOptions({ ca: issuer.authority }));
-    surroundings.signal.addEventListener('abort', () => {
+    deps.signal.addEventListener('abort', () => {
       this.#agent.destroy();
     });
   }
 
-  get areKnown(): boolean {
+  get hasKeys(): boolean {
     return this.#keys !== undefined;
   }
 
   /** Retries discovery until keys are loaded or the signal aborts. */
-  async find(): Promise<void> {
-    const { clock, signal } = this.#surroundings;
-    let told = '';
+  async initialize(): Promise<void> {
+    const { clock, signal } = this.#deps;
+    let lastMessage = '';
     while (!signal.aborted) {
       try {
         this.#url = await this.#discover();
-        if (await this.#ask()) {
-          void this.#keepFresh();
+        if (await this.#refresh()) {
+          void this.#refreshLoop();
           return;
         }
       } catch (error) {
-        const why = String(error);
-        if (why !== told) this.#tell(error);
-        told = why;
+        const message = String(error);
+        if (message !== lastMessage) this.#reportError(error);
+        lastMessage = message;
       }
-      await pause(clock, againMs, signal);
+      await sleep(clock, retryIntervalMs, signal);
     }
   }
 
@@ -67,39 +67,40 @@ export class IssuerKeys {
    * Verifies the token's signature and returns its payload.
    * @throws Error if no key verifies it.
    */
-  async payloadOf(token: string, algorithms: readonly string[]): Promise<Uint8Array> {
+  async verifySignature(token: string, algorithms: readonly string[]): Promise<Uint8Array> {
     if (this.#keys === undefined) throw new Error('oidc: authenticator not initialized');
     const verified = await verify(token, this.#keys, algorithms);
     if (verified !== undefined) return verified;
-    const isAsked = this.#asking !== undefined || this.#age >= againMs;
-    const again = isAsked && (await this.#ask()) ? this.#keys : undefined;
-    const found = again && (await verify(token, again, algorithms));
-    if (found === undefined)
+    const canRefresh = this.#refreshing !== undefined || this.#ageMs >= retryIntervalMs;
+    const refreshedKeys = canRefresh && (await this.#refresh()) ? this.#keys : undefined;
+    const payload = refreshedKeys && (await verify(token, refreshedKeys, algorithms));
+    if (payload === undefined)
       throw new Error('failed to verify signature: failed to verify id token signature');
-    return found;
+    return payload;
   }
 
   /**
    * Refreshes even while no tokens arrive. Otherwise, the first token after an idle period could be
    * verified with a revoked key.
    */
-  async #keepFresh(): Promise<void> {
-    const { clock, signal } = this.#surroundings;
+  async #refreshLoop(): Promise<void> {
+    const { clock, signal } = this.#deps;
     for (;;) {
-      await pause(clock, freshMs - this.#age, signal);
+      await sleep(clock, refreshIntervalMs - this.#ageMs, signal);
       if (signal.aborted) return;
-      if (this.#age >= freshMs) await this.#ask();
+      if (this.#ageMs >= refreshIntervalMs) await this.#refresh();
     }
   }
 
-  get #age(): number {
-    return this.#surroundings.clock.monotonic() - this.#askedAtMs;
+  get #ageMs(): number {
+    return this.#deps.clock.monotonic() - this.#fetchedAtMs;
   }
 
   async #discover(): Promise<string> {
     const { url, discoveryUrl } = this.#issuer;
-    const place = discoveryUrl || `${url.replace(/\/$/, '')}/.well-known/openid-configuration`;
-    const { issuer, jwks_uri: keysUrl } = await this.#fetch(place);
+    const documentUrl =
+      discoveryUrl || `${url.replace(/\/$/, '')}/.well-known/openid-configuration`;
+    const { issuer, jwks_uri: keysUrl } = await this.#fetch(documentUrl);
     if (issuer !== url)
       throw new Error(
         `oidc: issuer did not match the issuer returned by provider, expected ${JSON.stringify(url)} got ${JSON.stringify(issuer)}`,
@@ -113,33 +114,33 @@ export class IssuerKeys {
    * Refreshes the keys. Concurrent callers share one request. On failure, it returns false and
    * keeps the cached keys.
    */
-  #ask(): Promise<boolean> {
-    this.#asking ??= this.#learn().finally(() => {
-      this.#asking = undefined;
+  #refresh(): Promise<boolean> {
+    this.#refreshing ??= this.#fetchKeys().finally(() => {
+      this.#refreshing = undefined;
     });
-    return this.#asking;
+    return this.#refreshing;
   }
 
-  async #learn(): Promise<boolean> {
-    this.#askedAtMs = this.#surroundings.clock.monotonic();
+  async #fetchKeys(): Promise<boolean> {
+    this.#fetchedAtMs = this.#deps.clock.monotonic();
     try {
       const { keys } = await this.#fetch(this.#url);
       this.#keys = createKeySet(keys);
       return true;
     } catch (error) {
-      this.#tell(error);
+      this.#reportError(error);
       return false;
     }
   }
 
   /** Reports an error, unless the cache has been stopped. */
-  #tell(error: unknown): void {
-    const { signal, tell } = this.#surroundings;
-    if (!signal.aborted) tell(this.#issuer.url, error);
+  #reportError(error: unknown): void {
+    const { signal, onError } = this.#deps;
+    if (!signal.aborted) onError(this.#issuer.url, error);
   }
 
   #fetch(url: string): Promise<JsonObject> {
-    return fetchJson(url, this.#agent, this.#surroundings.signal);
+    return fetchJson(url, this.#agent, this.#deps.signal);
   }
 }
 
@@ -179,7 +180,7 @@ async function verify(
     if (!(error instanceof errors.JWKSMultipleMatchingKeys)) return undefined;
     let tried = 0;
     for await (const key of error) {
-      if (++tried > triedMax) return undefined;
+      if (++tried > maxKeysTried) return undefined;
       const verified = await compactVerify(token, key, { algorithms }).catch(() => undefined);
       if (verified !== undefined) return verified.payload;
     }

@@ -5,29 +5,29 @@ import { decodeProtectedHeader } from 'jose';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
-import { shareTurn } from '../../../../runtime/scheduler/yield.js';
-import { Remembered } from '../../../../runtime/ttl-cache.js';
+import { yieldIfOverBudget } from '../../../../runtime/scheduler/yield.js';
+import { TtlCache } from '../../../../runtime/ttl-cache.js';
 import { goList } from '../../authorization/rbac/escalation-check.js';
-import type { TokenJudge, TokenVerdict } from '../bearer-token.js';
-import { IssuerKeys, type Surroundings } from './jwks-cache.js';
+import type { AudienceAwareAuthenticator, TokenAuthResult } from '../bearer-token.js';
+import { JwksCache, type JwksCacheDeps } from './jwks-cache.js';
 import type { JwtRules } from './config-validation.js';
-import { checkClaims, issuerIn } from './standard-claims.js';
-import { userOfClaims } from './claims-to-user.js';
+import { checkClaims, getIssuerClaim } from './standard-claims.js';
+import { claimsToUser } from './claims-to-user.js';
 
 /** The supported algorithms. `none` and the HMAC algorithms are deliberately excluded. */
 export const signingAlgorithms = ['ES', 'PS', 'RS'].flatMap((family) =>
   ['256', '384', '512'].map((bits) => family + bits),
 );
 
-const tokenLengthMax = 64 * 1024;
-const rememberedMs = 10_000;
+const maxTokenLength = 64 * 1024;
+const cacheTtlMs = 10_000;
 
 interface Issuer {
   readonly rules: JwtRules;
-  readonly keys: IssuerKeys;
+  readonly keys: JwksCache;
 }
 
-export interface IssuersOptions extends Surroundings {
+export interface JwtAuthenticatorOptions extends JwksCacheDeps {
   readonly algorithms: readonly string[];
   /**
    * The API server's audiences. An OIDC token is checked against its issuer's audiences, and then
@@ -36,20 +36,20 @@ export interface IssuersOptions extends Surroundings {
   readonly audiences: readonly string[];
 }
 
-export class Issuers implements TokenJudge {
+export class JwtAuthenticator implements AudienceAwareAuthenticator {
   readonly #issuers: ReadonlyMap<string, Issuer>;
-  readonly #options: IssuersOptions;
-  readonly #known: Remembered<UserInfo>;
+  readonly #options: JwtAuthenticatorOptions;
+  readonly #cache: TtlCache<UserInfo>;
 
-  constructor(rules: readonly JwtRules[], options: IssuersOptions) {
+  constructor(rules: readonly JwtRules[], options: JwtAuthenticatorOptions) {
     this.#options = options;
-    this.#known = new Remembered(options.clock);
+    this.#cache = new TtlCache(options.clock);
     // Every issuer adds an abort listener.
     setMaxListeners(0, options.signal);
     this.#issuers = new Map(
       rules.map((each) => [
         each.issuer.url,
-        { rules: each, keys: new IssuerKeys(each.issuer, options) },
+        { rules: each, keys: new JwksCache(each.issuer, options) },
       ]),
     );
   }
@@ -58,63 +58,68 @@ export class Issuers implements TokenJudge {
    * Resolves when all issuers have their keys or the signal aborts. An issuer's tokens are rejected
    * until its keys are loaded.
    */
-  async find(): Promise<void> {
-    await Promise.all([...this.#issuers.values()].map(({ keys }) => keys.find()));
+  async initialize(): Promise<void> {
+    await Promise.all([...this.#issuers.values()].map(({ keys }) => keys.initialize()));
   }
 
-  get areFound(): boolean {
-    return [...this.#issuers.values()].every(({ keys }) => keys.areKnown);
+  get isInitialized(): boolean {
+    return [...this.#issuers.values()].every(({ keys }) => keys.hasKeys);
   }
 
-  async authenticate(token: string, asked: readonly string[]): Promise<TokenVerdict | undefined> {
-    const audiences = asked.filter((one) => this.#options.audiences.includes(one));
-    if (audiences.length === 0 || token.length > tokenLengthMax) return undefined;
-    const known = this.#known.get(token);
-    if (known !== undefined) return { type: 'user', user: known, audiences };
-    await shareTurn(token.length);
-    const issuer = this.#issuers.get(issuerOf(token));
+  async authenticate(
+    token: string,
+    requestedAudiences: readonly string[],
+  ): Promise<TokenAuthResult | undefined> {
+    const audiences = requestedAudiences.filter((one) => this.#options.audiences.includes(one));
+    if (audiences.length === 0 || token.length > maxTokenLength) return undefined;
+    const cached = this.#cache.get(token);
+    if (cached !== undefined) return { type: 'user', user: cached, audiences };
+    await yieldIfOverBudget(token.length);
+    const issuer = this.#issuers.get(unverifiedIssuer(token));
     if (issuer === undefined) return undefined;
     try {
-      const user = await this.#userOf(token, issuer);
+      const user = await this.#authenticateWithIssuer(token, issuer);
       return { type: 'user', user, audiences };
     } catch (error) {
       return { type: 'refused', why: error instanceof Error ? error.message : String(error) };
     }
   }
 
-  async #userOf(token: string, { rules, keys }: Issuer): Promise<UserInfo> {
+  async #authenticateWithIssuer(token: string, { rules, keys }: Issuer): Promise<UserInfo> {
     const { clock, algorithms } = this.#options;
-    const { claims, expiresAtMs } = await this.#claimsOf(token, keys, algorithms)
+    const { claims, expiresAtMs } = await this.#verifyAndDecode(token, keys, algorithms)
       .then((found) => ({
         claims: found,
         expiresAtMs: checkClaims(found, rules.issuer, clock.now()),
       }))
       .catch((error: unknown) => {
         const why = error instanceof Error ? error.message : String(error);
-        throw new Error(keys.areKnown ? `oidc: verify token: ${why}` : why, { cause: error });
+        throw new Error(keys.hasKeys ? `oidc: verify token: ${why}` : why, { cause: error });
       });
-    const user = await userOfClaims(claims, rules);
-    this.#known.add(token, user, Math.min(rememberedMs, expiresAtMs - clock.now()));
+    const user = await claimsToUser(claims, rules);
+    this.#cache.add(token, user, Math.min(cacheTtlMs, expiresAtMs - clock.now()));
     return user;
   }
 
-  async #claimsOf(
+  async #verifyAndDecode(
     token: string,
-    keys: IssuerKeys,
+    keys: JwksCache,
     algorithms: readonly string[],
   ): Promise<JsonObject> {
-    const { alg = '' } = headerOf(token);
+    const { alg = '' } = decodeHeader(token);
     if (!algorithms.includes(alg))
       throw new Error(
         `oidc: id token signed with unsupported algorithm, expected ${goList(algorithms)} got ${JSON.stringify(alg)}`,
       );
-    const claims = parseJson(new TextDecoder().decode(await keys.payloadOf(token, algorithms)));
+    const claims = parseJson(
+      new TextDecoder().decode(await keys.verifySignature(token, algorithms)),
+    );
     if (!isJsonObject(claims)) throw new Error('oidc: failed to unmarshal claims');
     return claims;
   }
 }
 
-function headerOf(token: string): { readonly alg?: string | undefined } {
+function decodeHeader(token: string): { readonly alg?: string | undefined } {
   try {
     return decodeProtectedHeader(token);
   } catch (error) {
@@ -123,11 +128,11 @@ function headerOf(token: string): { readonly alg?: string | undefined } {
 }
 
 /** Returns the unverified `iss` claim, or an empty string if the token is not a JWT. */
-function issuerOf(token: string): string {
+function unverifiedIssuer(token: string): string {
   const parts = token.split('.', 4);
   if (parts.length !== 3) return '';
   try {
-    return issuerIn(parseJson(Buffer.from(parts[1] ?? '', 'base64url').toString()));
+    return getIssuerClaim(parseJson(Buffer.from(parts[1] ?? '', 'base64url').toString()));
   } catch {
     return '';
   }

@@ -3,7 +3,7 @@
 import { ownValue, stringifyJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import { goList } from '../../authorization/rbac/escalation-check.js';
-import type { IssuerRules } from './issuer-config.js';
+import type { IssuerConfig } from './issuer-config.js';
 
 /** The clock skew allowed for `nbf`. No skew is allowed for `exp`. */
 const leewayMs = 60_000;
@@ -12,14 +12,14 @@ const leewayMs = 60_000;
  * Returns the `iss` claim, or an empty string. Google uses its issuer both with and without the
  * scheme.
  */
-export function issuerIn(claims: Json): string {
+export function getIssuerClaim(claims: Json): string {
   const issuer = isJsonObject(claims) ? ownValue(claims, 'iss') : undefined;
   if (issuer === 'accounts.google.com') return `https://${issuer}`;
   return typeof issuer === 'string' ? issuer : '';
 }
 
 /** The zero value of Go's time.Time. */
-const neverMs = Date.parse('0001-01-01T00:00:00Z');
+const goZeroTimeMs = Date.parse('0001-01-01T00:00:00Z');
 
 /**
  * Returns the token's expiration in Unix milliseconds.
@@ -27,46 +27,46 @@ const neverMs = Date.parse('0001-01-01T00:00:00Z');
  */
 export function checkClaims(
   claims: JsonObject,
-  { url, audiences }: Pick<IssuerRules, 'url' | 'audiences'>,
+  { url, audiences }: Pick<IssuerConfig, 'url' | 'audiences'>,
   nowMs: number,
 ): number {
-  const named = audiencesOf(ownValue(claims, 'aud'));
+  const tokenAudiences = parseAudienceClaim(ownValue(claims, 'aud'));
   const subject = ownValue(claims, 'sub') ?? '';
-  if (typeof subject !== 'string') throw misread(subject, 'sub', 'string');
-  const issuer = issuerIn(claims);
+  if (typeof subject !== 'string') throw unmarshalError(subject, 'sub', 'string');
+  const issuer = getIssuerClaim(claims);
   if (issuer !== url)
     throw new Error(
       `oidc: id token issued by a different provider, expected ${JSON.stringify(url)} got ${JSON.stringify(issuer)}`,
     );
-  if (!named.some((one) => audiences.includes(one))) {
+  if (!tokenAudiences.some((one) => audiences.includes(one))) {
     const [only = ''] = audiences;
-    const wanted =
+    const expected =
       audiences.length > 1 ? `in ${goList([...audiences].sort())}` : JSON.stringify(only);
-    throw new Error(`oidc: expected audience ${wanted} got ${goList(named)}`);
+    throw new Error(`oidc: expected audience ${expected} got ${goList(tokenAudiences)}`);
   }
-  const expiresAtMs = timeOf(claims, 'exp') ?? neverMs;
+  const expiresAtMs = parseTimeClaim(claims, 'exp') ?? goZeroTimeMs;
   if (expiresAtMs < nowMs)
     throw new Error(`oidc: token is expired (Token Expiry: ${goTime(expiresAtMs)})`);
-  const beginsAtMs = timeOf(claims, 'nbf');
-  if (beginsAtMs !== undefined && nowMs + leewayMs < beginsAtMs)
+  const notBeforeMs = parseTimeClaim(claims, 'nbf');
+  if (notBeforeMs !== undefined && nowMs + leewayMs < notBeforeMs)
     throw new Error(
-      `oidc: current time ${goTime(nowMs)} before the nbf (not before) time: ${goTime(beginsAtMs)}`,
+      `oidc: current time ${goTime(nowMs)} before the nbf (not before) time: ${goTime(notBeforeMs)}`,
     );
   return expiresAtMs;
 }
 
-function audiencesOf(value: Json | undefined): readonly string[] {
-  const named = Array.isArray(value) ? value : value === undefined ? [] : [value];
-  return named.map((one) => {
+function parseAudienceClaim(value: Json | undefined): readonly string[] {
+  const tokenAudiences = Array.isArray(value) ? value : value === undefined ? [] : [value];
+  return tokenAudiences.map((one) => {
     if (typeof one === 'string') return one;
-    throw misread(value ?? null, 'aud', '[]string');
+    throw unmarshalError(value ?? null, 'aud', '[]string');
   });
 }
 
 const jsonNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 
 /** Reads a time claim, which is in seconds, as Unix milliseconds. */
-function timeOf(claims: JsonObject, name: string): number | undefined {
+function parseTimeClaim(claims: JsonObject, name: string): number | undefined {
   const value = ownValue(claims, name);
   if (value === undefined || value === null) return undefined;
   // Some issuers send the number as a string, which Go also accepts.
@@ -77,10 +77,10 @@ function timeOf(claims: JsonObject, name: string): number | undefined {
   );
 }
 
-function misread(value: Json, name: string, wanted: string): Error {
-  const found = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
+function unmarshalError(value: Json, name: string, expected: string): Error {
+  const actual = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
   return new Error(
-    `oidc: failed to unmarshal claims: json: cannot unmarshal ${found} into Go struct field idToken.${name} of type ${wanted}`,
+    `oidc: failed to unmarshal claims: json: cannot unmarshal ${actual} into Go struct field idToken.${name} of type ${expected}`,
   );
 }
 

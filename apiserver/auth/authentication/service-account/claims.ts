@@ -3,12 +3,12 @@
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 
 /** An object reference. The UID distinguishes the object from a later one with the same name. */
-export interface ClaimedObject {
+export interface BoundObjectRef {
   readonly name: string;
   readonly uid: string;
 }
 
-export interface AccountClaims {
+export interface ServiceAccountClaims {
   readonly issuer: string;
   /** The `jti` claim. */
   readonly id: string;
@@ -17,10 +17,10 @@ export interface AccountClaims {
   readonly notBefore: number;
   readonly expiresAt: number;
   readonly namespace: string;
-  readonly account: ClaimedObject;
-  readonly secret?: ClaimedObject | undefined;
-  readonly pod?: ClaimedObject | undefined;
-  readonly node?: ClaimedObject | undefined;
+  readonly account: BoundObjectRef;
+  readonly secret?: BoundObjectRef | undefined;
+  readonly pod?: BoundObjectRef | undefined;
+  readonly node?: BoundObjectRef | undefined;
   /**
    * The nominal expiration of a token whose lifetime was extended for clients that do not reload
    * it.
@@ -28,12 +28,15 @@ export interface AccountClaims {
   readonly warnAfter?: number | undefined;
 }
 
-export const accountUser = ({ namespace, account }: Pick<AccountClaims, 'namespace' | 'account'>) =>
+export const usernameFromClaims = ({
+  namespace,
+  account,
+}: Pick<ServiceAccountClaims, 'namespace' | 'account'>) =>
   `system:serviceaccount:${namespace}:${account.name}`;
 
-export function claimsJson(claims: AccountClaims): JsonObject {
+export function claimsJson(claims: ServiceAccountClaims): JsonObject {
   const { node, pod, secret, warnAfter } = claims;
-  const refJson = ({ name, uid }: ClaimedObject): JsonObject => ({
+  const refJson = ({ name, uid }: BoundObjectRef): JsonObject => ({
     name,
     ...(uid !== '' && { uid }),
   });
@@ -52,40 +55,42 @@ export function claimsJson(claims: AccountClaims): JsonObject {
       ...(warnAfter !== undefined && { warnafter: warnAfter }),
     },
     nbf: claims.notBefore,
-    sub: accountUser(claims),
+    sub: usernameFromClaims(claims),
   };
 }
 
 /** Returns undefined if the payload does not have the claims of a ServiceAccount token. */
-export function readClaims(payload: Json): AccountClaims | undefined {
+export function readClaims(payload: Json): ServiceAccountClaims | undefined {
   if (!isJsonObject(payload)) return undefined;
-  const about = payload['kubernetes.io'];
-  if (!isJsonObject(about)) return undefined;
-  const account = refOf(about['serviceaccount']);
+  const privateClaims = payload['kubernetes.io'];
+  if (!isJsonObject(privateClaims)) return undefined;
+  const account = parseRef(privateClaims['serviceaccount']);
   if (account === undefined) return undefined;
-  const { aud, warnafter } = { aud: payload['aud'], warnafter: about['warnafter'] };
+  const { aud, warnafter } = { aud: payload['aud'], warnafter: privateClaims['warnafter'] };
   return {
-    issuer: text(payload['iss']),
-    id: text(payload['jti']),
-    audiences: (Array.isArray(aud) ? aud : [aud ?? '']).map(text).filter((one) => one !== ''),
+    issuer: stringOrEmpty(payload['iss']),
+    id: stringOrEmpty(payload['jti']),
+    audiences: (Array.isArray(aud) ? aud : [aud ?? ''])
+      .map(stringOrEmpty)
+      .filter((one) => one !== ''),
     issuedAt: seconds(payload['iat']) ?? 0,
     notBefore: seconds(payload['nbf']) ?? 0,
     // A token without `exp` counts as expired. Only legacy Secret-based tokens never expire.
     expiresAt: seconds(payload['exp']) ?? 0,
-    namespace: text(about['namespace']),
+    namespace: stringOrEmpty(privateClaims['namespace']),
     account,
-    secret: refOf(about['secret']),
-    pod: refOf(about['pod']),
-    node: refOf(about['node']),
+    secret: parseRef(privateClaims['secret']),
+    pod: parseRef(privateClaims['pod']),
+    node: parseRef(privateClaims['node']),
     warnAfter: seconds(warnafter),
   };
 }
 
-function refOf(value: Json | undefined): ClaimedObject | undefined {
+function parseRef(value: Json | undefined): BoundObjectRef | undefined {
   if (!isJsonObject(value)) return undefined;
-  return { name: text(value['name']), uid: text(value['uid']) };
+  return { name: stringOrEmpty(value['name']), uid: stringOrEmpty(value['uid']) };
 }
 
-const text = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
+const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 const seconds = (value: Json | undefined): number | undefined =>
   typeof value === 'number' ? value : undefined;

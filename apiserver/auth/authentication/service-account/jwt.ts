@@ -3,12 +3,12 @@
 import { compactVerify, decodeProtectedHeader, SignJWT } from 'jose';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import type { AccountKey, SigningKey } from './keys.js';
+import type { ServiceAccountKey, SigningKey } from './keys.js';
 
 export const sign = (claims: JsonObject, { id, algorithm, privateKey }: SigningKey) =>
   new SignJWT(claims).setProtectedHeader({ alg: algorithm, kid: id }).sign(privateKey);
 
-export type Verified =
+export type VerificationResult =
   | { readonly type: 'signed'; readonly payload: Json }
   | { readonly type: 'refused'; readonly why: string };
 
@@ -16,7 +16,10 @@ export type Verified =
  * Verifies the signature. Each key is used only with its own algorithm, which rules out `none` and
  * the use of a public key as an HMAC secret.
  */
-export async function verify(token: string, keys: readonly AccountKey[]): Promise<Verified> {
+export async function verify(
+  token: string,
+  keys: readonly ServiceAccountKey[],
+): Promise<VerificationResult> {
   const kid = keyIdOf(token);
   const candidates = kid === undefined ? keys : keys.filter(({ id }) => id === kid);
   if (candidates.length === 0) return { type: 'refused', why: 'invalid signature, no keys found' };

@@ -2,21 +2,21 @@
 // the algorithm; a token's `alg` header is never trusted.
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 
-export interface AccountKey {
+export interface ServiceAccountKey {
   /** The `kid`: the SHA-256 digest of the SubjectPublicKeyInfo, as in kube-apiserver. */
   readonly id: string;
   readonly algorithm: string;
   readonly publicKey: KeyObject;
 }
 
-export interface SigningKey extends AccountKey {
+export interface SigningKey extends ServiceAccountKey {
   readonly privateKey: KeyObject;
 }
 
 /** The signing key, and all verification keys with the signing key first. */
-export interface AccountKeys {
+export interface ServiceAccountKeySet {
   readonly signing: SigningKey;
-  readonly all: readonly AccountKey[];
+  readonly all: readonly ServiceAccountKey[];
 }
 
 const algorithmOfCurve: Readonly<Record<string, string>> = {
@@ -26,7 +26,7 @@ const algorithmOfCurve: Readonly<Record<string, string>> = {
 };
 
 /** @throws Error if the key is not an RSA key or an ECDSA key on a supported curve. */
-export function accountKey(publicKey: KeyObject): AccountKey {
+export function toServiceAccountKey(publicKey: KeyObject): ServiceAccountKey {
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = publicKey;
   const algorithm = type === 'rsa' ? 'RS256' : algorithmOfCurve[details?.namedCurve ?? ''];
   if (algorithm === undefined)
@@ -36,21 +36,21 @@ export function accountKey(publicKey: KeyObject): AccountKey {
 }
 
 /** @throws Error if the PEM data is not a supported private key. */
-export function signingKey(pem: string): SigningKey {
+export function parseSigningKey(pem: string): SigningKey {
   const privateKey = createPrivateKey(pem);
-  return { ...accountKey(createPublicKey(privateKey)), privateKey };
+  return { ...toServiceAccountKey(createPublicKey(privateKey)), privateKey };
 }
 
-const blocks = /-----BEGIN ([A-Z0-9 ]+)-----[^-]+-----END \1-----/g;
+const pemBlockPattern = /-----BEGIN ([A-Z0-9 ]+)-----[^-]+-----END \1-----/g;
 
 /**
  * Reads the public keys from any number of PEM public keys, private keys and certificates.
  * @throws Error if there are none.
  */
-export function readAccountKeys(pem: string): readonly AccountKey[] {
-  const found = [...pem.matchAll(blocks)]
+export function parseServiceAccountKeys(pem: string): readonly ServiceAccountKey[] {
+  const keys = [...pem.matchAll(pemBlockPattern)]
     .filter(([, label]) => label !== 'EC PARAMETERS')
-    .map(([block]) => accountKey(createPublicKey(block)));
-  if (found.length === 0) throw new Error('no PEM key found');
-  return found;
+    .map(([block]) => toServiceAccountKey(createPublicKey(block)));
+  if (keys.length === 0) throw new Error('no PEM key found');
+  return keys;
 }

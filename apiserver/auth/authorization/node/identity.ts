@@ -5,5 +5,5 @@ const prefix = 'system:node:';
 export const nodesGroup = 'system:nodes';
 
 /** Returns the user's node name, or undefined if the user is not a node. The name may be empty. */
-export const nodeOf = ({ name, groups }: UserInfo): string | undefined =>
+export const nodeNameOfUser = ({ name, groups }: UserInfo): string | undefined =>
   name.startsWith(prefix) && groups.includes(nodesGroup) ? name.slice(prefix.length) : undefined;

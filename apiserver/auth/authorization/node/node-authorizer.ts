@@ -1,24 +1,24 @@
 // The Node authorizer (--authorization-mode=Node,RBAC). A kubelet may access its own Node, Pods and
 // Lease, the objects that its Pods reference, and the resources that every node needs. The
 // NodeRestriction admission plugin checks the content of its writes.
-import { nothing } from '../always-allow-deny.js';
-import type { Followed } from '../rbac/rbac-authorizer.js';
-import { allows } from '../rbac/policy-rule.js';
+import { emptyResolvedRules } from '../always-allow-deny.js';
+import type { AuthorizerInformerDeps } from '../rbac/rbac-authorizer.js';
+import { ruleAllows } from '../rbac/policy-rule.js';
 import type {
   Attributes,
   Authorizer,
   Decision,
-  HeldRules,
+  ResolvedRules,
   PolicyRule,
   RuleResolver,
 } from '../authorizer.js';
 import { quote, qualifiedName } from '../../../apimachinery/api-error.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
-import { followNodes } from './graph-populator.js';
-import { nodeOf } from './identity.js';
+import { populateNodeGraph } from './graph-populator.js';
+import { nodeNameOfUser } from './identity.js';
 import { NodeGraph } from './node-graph.js';
-import { rules, type Question } from './rules.js';
+import { nodeRulesByResource, type NodeRequest } from './rules.js';
 
 const allowed: Decision = { allowed: true, reason: '' };
 const noOpinion: Decision = { allowed: false, reason: '' };
@@ -26,48 +26,48 @@ const noOpinion: Decision = { allowed: false, reason: '' };
 export class NodeAuthorizer implements Authorizer, RuleResolver {
   readonly #graph = new NodeGraph();
   /** The rules that apply to all nodes, regardless of their Pods. */
-  readonly #shared: readonly PolicyRule[];
+  readonly #staticRules: readonly PolicyRule[];
   /** Pending until the graph has synced, and undefined afterwards. */
-  #starting: Promise<void> | undefined;
+  #syncing: Promise<void> | undefined;
 
   /** @param staticRules The rules of the system:node ClusterRole. */
-  constructor(shared: readonly PolicyRule[]) {
-    this.#shared = shared;
+  constructor(staticRules: readonly PolicyRule[]) {
+    this.#staticRules = staticRules;
   }
 
-  follow(followed: Followed): void {
-    this.#starting = followNodes(this.#graph, followed).then(() => {
-      this.#starting = undefined;
+  start(deps: AuthorizerInformerDeps): void {
+    this.#syncing = populateNodeGraph(this.#graph, deps).then(() => {
+      this.#syncing = undefined;
     });
   }
 
   authorize(attributes: Attributes): Decision | Promise<Decision> {
-    const node = nodeOf(attributes.user);
+    const node = nodeNameOfUser(attributes.user);
     if (node === undefined) return noOpinion;
     return (
-      this.#starting?.then(() => this.#decide(node, attributes)) ?? this.#decide(node, attributes)
+      this.#syncing?.then(() => this.#decide(node, attributes)) ?? this.#decide(node, attributes)
     );
   }
 
   #decide(node: string, attributes: Attributes): Decision {
     const { user, verb, resource } = attributes;
     if (node === '') return { allowed: false, reason: `unknown node for user ${quote(user.name)}` };
-    const rule = resource && ownValue(rules, qualifiedName(resource));
+    const rule = resource && ownValue(nodeRulesByResource, qualifiedName(resource));
     if (resource === undefined || rule === undefined)
-      return this.#shared.some((rule) => allows(rule, attributes)) ? allowed : noOpinion;
-    const question: Question = { ...resource, node, verb, graph: this.#graph };
-    const reason = rule(question);
+      return this.#staticRules.some((rule) => ruleAllows(rule, attributes)) ? allowed : noOpinion;
+    const request: NodeRequest = { ...resource, node, verb, graph: this.#graph };
+    const reason = rule(request);
     return reason === undefined ? allowed : { allowed: false, reason };
   }
 
-  rulesOf(user: UserInfo): HeldRules {
-    const isNode = nodeOf(user) !== undefined;
+  rulesOf(user: UserInfo): ResolvedRules {
+    const isNode = nodeNameOfUser(user) !== undefined;
     return isNode
       ? {
-          ...nothing,
+          ...emptyResolvedRules,
           missing: 'node authorizer does not support user rule resolution',
           hasMore: true,
         }
-      : nothing;
+      : emptyResolvedRules;
   }
 }

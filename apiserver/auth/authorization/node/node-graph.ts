@@ -6,10 +6,10 @@
 //
 // An update costs time proportional to the object's references. A query reads a few maps.
 import { mirrorAnnotation } from '../../../kinds/core/pod/annotations.js';
-import { referencesOf } from '../../../kinds/core/pod/references.js';
-import { child, text } from '../../../kinds/validation/field-accessors.js';
+import { visitPodReferences } from '../../../kinds/core/pod/references.js';
+import { getObject, getString } from '../../../kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
-import { CountedPairs } from './ref-counted-edges.js';
+import { RefCountedEdges } from './ref-counted-edges.js';
 import { secretsOfVolume } from './volume-secrets.js';
 
 interface PodOnNode {
@@ -29,49 +29,49 @@ export class NodeGraph {
   readonly #pods = new Map<string, PodOnNode>();
   readonly #volumes = new Map<string, BoundVolume>();
   /** Maps a key such as `volumeattachments/a` to the node in the object's spec. */
-  readonly #named = new Map<string, string>();
+  readonly #nodeNames = new Map<string, string>();
   /** Edges from a key such as `secrets/default/a` to the nodes whose Pods reference the object. */
-  readonly #nodes = new CountedPairs();
+  readonly #nodesByObject = new RefCountedEdges();
   /** Edges from a node to the PVCs that its Pods use. */
-  readonly #claims = new CountedPairs();
-  readonly #volumesOfClaims = new CountedPairs();
-  readonly #volumesOfSecrets = new CountedPairs();
+  readonly #pvcsByNode = new RefCountedEdges();
+  readonly #volumesByPvc = new RefCountedEdges();
+  readonly #volumesBySecret = new RefCountedEdges();
 
   /** Updates a Pod's edges. `pod` is undefined if the Pod was deleted. */
   setPod(path: string, pod: KubeObject | undefined): void {
     const before = this.#pods.get(path);
-    const after = pod && onNode(pod);
-    if (before?.node === after?.node && isSame(before?.keys, after?.keys)) return;
-    if (before !== undefined) this.#pair(before, 'remove');
-    if (after !== undefined) this.#pair(after, 'add');
+    const after = pod && toPodOnNode(pod);
+    if (before?.node === after?.node && areKeysEqual(before?.keys, after?.keys)) return;
+    if (before !== undefined) this.#updatePodEdges(before, 'remove');
+    if (after !== undefined) this.#updatePodEdges(after, 'add');
     if (after === undefined) this.#pods.delete(path);
     else this.#pods.set(path, after);
   }
 
-  #pair({ node, keys }: PodOnNode, how: 'add' | 'remove'): void {
+  #updatePodEdges({ node, keys }: PodOnNode, operation: 'add' | 'remove'): void {
     for (const key of keys) {
-      this.#nodes[how](key, node);
-      if (key.startsWith(claims)) this.#claims[how](node, key.slice(claims.length));
+      this.#nodesByObject[operation](key, node);
+      if (key.startsWith(pvcPrefix)) this.#pvcsByNode[operation](node, key.slice(pvcPrefix.length));
     }
   }
 
   setVolume(name: string, volume: KubeObject | undefined): void {
     const before = this.#volumes.get(name);
     const after = volume && boundVolume(volume);
-    for (const [each, how] of [[before, 'remove'] as const, [after, 'add'] as const]) {
+    for (const [each, operation] of [[before, 'remove'] as const, [after, 'add'] as const]) {
       if (each === undefined) continue;
-      this.#volumesOfClaims[how](each.claim, name);
-      for (const secret of each.secrets) this.#volumesOfSecrets[how](secret, name);
+      this.#volumesByPvc[operation](each.claim, name);
+      for (const secret of each.secrets) this.#volumesBySecret[operation](secret, name);
     }
     if (after === undefined) this.#volumes.delete(name);
     else this.#volumes.set(name, after);
   }
 
   /** Updates an object that has `spec.nodeName`. `key` is, for example, `resourceslices/a`. */
-  setNamed(key: string, object: KubeObject | undefined): void {
-    const node = text(object, 'spec', 'nodeName');
-    if (node === '') this.#named.delete(key);
-    else this.#named.set(key, node);
+  setNodeScopedObject(key: string, object: KubeObject | undefined): void {
+    const node = getString(object, 'spec', 'nodeName');
+    if (node === '') this.#nodeNames.delete(key);
+    else this.#nodeNames.set(key, node);
   }
 
   /** Returns true if the object is related to the node. `path` is `namespace/name` or `name`. */
@@ -79,13 +79,13 @@ export class NodeGraph {
     if (plural === 'pods') return this.#pods.get(path)?.node === node;
     if (plural === 'persistentvolumes') {
       const claim = this.#volumes.get(path)?.claim;
-      return claim !== undefined && this.#claims.has(node, claim);
+      return claim !== undefined && this.#pvcsByNode.has(node, claim);
     }
     const key = `${plural}/${path}`;
     return (
-      this.#nodes.has(key, node) ||
-      this.#named.get(key) === node ||
-      (plural === 'secrets' && this.#opensVolume(node, path))
+      this.#nodesByObject.has(key, node) ||
+      this.#nodeNames.get(key) === node ||
+      (plural === 'secrets' && this.#isVolumeSecret(node, path))
     );
   }
 
@@ -93,40 +93,40 @@ export class NodeGraph {
    * Returns true if a volume on the node needs the Secret. The search starts at the node, because a
    * node uses few volumes while a Secret may serve thousands.
    */
-  #opensVolume(node: string, secret: string): boolean {
-    const opened = this.#volumesOfSecrets.of(secret);
-    if (opened.size === 0) return false;
-    for (const claim of this.#claims.of(node).keys())
-      for (const volume of this.#volumesOfClaims.of(claim).keys())
-        if (opened.has(volume)) return true;
+  #isVolumeSecret(node: string, secret: string): boolean {
+    const volumes = this.#volumesBySecret.targets(secret);
+    if (volumes.size === 0) return false;
+    for (const claim of this.#pvcsByNode.targets(node).keys())
+      for (const volume of this.#volumesByPvc.targets(claim).keys())
+        if (volumes.has(volume)) return true;
     return false;
   }
 }
 
-const claims = 'persistentvolumeclaims/';
+const pvcPrefix = 'persistentvolumeclaims/';
 
 /**
  * Returns the Pod's node and references, or undefined if it is not scheduled. References of a
  * mirror Pod are ignored, because the node creates it and could otherwise grant itself access.
  */
-function onNode(pod: KubeObject): PodOnNode | undefined {
-  const node = text(pod, 'spec', 'nodeName');
+function toPodOnNode(pod: KubeObject): PodOnNode | undefined {
+  const node = getString(pod, 'spec', 'nodeName');
   if (node === '') return undefined;
   const { namespace = '', annotations } = pod.metadata;
   if (annotations?.[mirrorAnnotation] !== undefined) return { node, keys: [] };
   const keys = new Set<string>();
-  referencesOf(pod, (plural, name) => {
+  visitPodReferences(pod, (plural, name) => {
     keys.add(`${plural}/${namespace}/${name}`);
   });
   return { node, keys: [...keys] };
 }
 
-const isSame = (a: readonly string[] = [], b: readonly string[] = []): boolean =>
+const areKeysEqual = (a: readonly string[] = [], b: readonly string[] = []): boolean =>
   a.length === b.length && a.every((key, index) => key === b[index]);
 
 function boundVolume(volume: KubeObject): BoundVolume | undefined {
-  const claim = child(volume, 'spec', 'claimRef');
+  const claim = getObject(volume, 'spec', 'claimRef');
   if (claim === undefined) return undefined;
-  const path = `${text(claim, 'namespace')}/${text(claim, 'name')}`;
+  const path = `${getString(claim, 'namespace')}/${getString(claim, 'name')}`;
   return { claim: path, secrets: secretsOfVolume(volume) };
 }

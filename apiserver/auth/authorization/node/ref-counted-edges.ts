@@ -5,30 +5,30 @@ type Counts = Map<string, number>;
 
 const none: ReadonlyMap<string, number> = new Map();
 
-export class CountedPairs {
-  readonly #of = new Map<string, Counts>();
+export class RefCountedEdges {
+  readonly #edges = new Map<string, Counts>();
 
   /** Returns the targets of the edges from `key`, with their reference counts. */
-  of(key: string): ReadonlyMap<string, number> {
-    return this.#of.get(key) ?? none;
+  targets(key: string): ReadonlyMap<string, number> {
+    return this.#edges.get(key) ?? none;
   }
 
-  has(key: string, other: string): boolean {
-    return this.#of.get(key)?.has(other) === true;
+  has(key: string, target: string): boolean {
+    return this.#edges.get(key)?.has(target) === true;
   }
 
-  add(key: string, other: string): void {
-    const counts: Counts = this.#of.get(key) ?? new Map<string, number>();
-    if (counts.size === 0) this.#of.set(key, counts);
-    counts.set(other, (counts.get(other) ?? 0) + 1);
+  add(key: string, target: string): void {
+    const counts: Counts = this.#edges.get(key) ?? new Map<string, number>();
+    if (counts.size === 0) this.#edges.set(key, counts);
+    counts.set(target, (counts.get(target) ?? 0) + 1);
   }
 
-  remove(key: string, other: string): void {
-    const counts = this.#of.get(key);
-    const count = counts?.get(other);
+  remove(key: string, target: string): void {
+    const counts = this.#edges.get(key);
+    const count = counts?.get(target);
     if (counts === undefined || count === undefined) return;
-    if (count > 1) counts.set(other, count - 1);
-    else counts.delete(other);
-    if (counts.size === 0) this.#of.delete(key);
+    if (count > 1) counts.set(target, count - 1);
+    else counts.delete(target);
+    if (counts.size === 0) this.#edges.delete(key);
   }
 }

@@ -1,11 +1,11 @@
 // The Node authorizer's rules for node-related resources. The first rule that matches the verb and
 // subresource decides, based on its conditions. If no rule matches, the request is not allowed.
 // Resources that are not listed here fall under the static rules for all nodes.
-import { selects, type ReadSelection } from '../request-selectors.js';
+import { requiresFieldValue, type LazySelectors } from '../request-selectors.js';
 import type { NodeGraph } from './node-graph.js';
 
 /** A resource request from the kubelet of `node`. */
-export interface Question {
+export interface NodeRequest {
   readonly node: string;
   readonly verb: string;
   /** The resource name without its API group. */
@@ -14,32 +14,32 @@ export interface Question {
   /** The namespace and the name are empty if the request has none. */
   readonly namespace: string;
   readonly name: string;
-  readonly selection?: ReadSelection | undefined;
+  readonly selection?: LazySelectors | undefined;
   readonly graph: NodeGraph;
 }
 
 /**
  * Returns undefined if the condition holds, and otherwise the denial reason, which may be empty.
  */
-type Condition = (question: Question) => string | undefined;
+type Condition = (request: NodeRequest) => string | undefined;
 
 /**
  * Space-separated verbs, a subresource and conditions. An empty subresource means the object
  * itself, and `any` matches everything.
  */
-type Line = readonly [verbs: string, subresource: string, ...conditions: readonly Condition[]];
+type NodeRule = readonly [verbs: string, subresource: string, ...conditions: readonly Condition[]];
 
 const any = '*';
-const read = 'get list watch';
-const change = 'get update patch delete';
+const readVerbs = 'get list watch';
+const objectVerbs = 'get update patch delete';
 
-const never = (why: string) => () => why;
+const deny = (reason: string) => () => reason;
 
-const placed: Condition = ({ namespace }) =>
+const requireNamespace: Condition = ({ namespace }) =>
   namespace === '' ? 'can only read namespaced object of this type' : undefined;
 
 /** Requires the object to be related to the node in the graph. */
-const own: Condition = ({ graph, node, plural, namespace, name }) => {
+const requireRelated: Condition = ({ graph, node, plural, namespace, name }) => {
   if (name === '') return 'No Object name found';
   const path = namespace === '' ? name : `${namespace}/${name}`;
   return graph.isRelated(node, plural, path)
@@ -48,127 +48,134 @@ const own: Condition = ({ graph, node, plural, namespace, name }) => {
 };
 
 /** Requires the object to have the same name as the node. */
-const namesake =
+const requireNodeName =
   (kind: string): Condition =>
   ({ node, name }) =>
     name === node ? undefined : `can only access ${kind} with the same name as the requesting node`;
 
-const itself: Condition = ({ node, name }) => {
+const requireOwnNode: Condition = ({ node, name }) => {
   if (name === node) return undefined;
-  const what = name === '' ? 'all nodes' : `'${name}'`;
-  return `node '${node}' cannot read ${what}, only its own Node object`;
+  const target = name === '' ? 'all nodes' : `'${name}'`;
+  return `node '${node}' cannot read ${target}, only its own Node object`;
 };
 
-const isOnNode = ({ selection, node }: Question) => selects(selection, 'spec.nodeName', node);
+const isOnNode = ({ selection, node }: NodeRequest) =>
+  requiresFieldValue(selection, 'spec.nodeName', node);
 
-const podsOnNode: Condition = (question) => {
-  if (isOnNode(question)) return undefined;
-  return question.name === ''
+const podsOnNode: Condition = (request) => {
+  if (isOnNode(request)) return undefined;
+  return request.name === ''
     ? 'can only list/watch pods with spec.nodeName field selector'
-    : own(question);
+    : requireRelated(request);
 };
 
-const slicesOnNode: Condition = (question) =>
-  isOnNode(question)
+const slicesOnNode: Condition = (request) =>
+  isOnNode(request)
     ? undefined
     : 'can only list/watch/deletecollection resourceslices with nodeName field selector';
 
 const sliceVerbs =
   'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection';
 
-const amongNodeLeases: Condition = ({ namespace }) =>
+const requireLeaseNamespace: Condition = ({ namespace }) =>
   namespace === 'kube-node-lease'
     ? undefined
     : 'can only access leases in the "kube-node-lease" system namespace';
 
-const single = 'can only create tokens for individual service accounts';
-const forSomebody: Condition = ({ name }) => (name === '' ? single : undefined);
+const tokenOnlyReason = 'can only create tokens for individual service accounts';
+const requireServiceAccountName: Condition = ({ name }) =>
+  name === '' ? tokenOnlyReason : undefined;
 
-const ofPod: readonly Line[] = [
-  [read, '', placed, own],
-  [read, any, never('cannot read subresource')],
-  [any, any, never('can only read resources of this type')],
+const podReferenceRules: readonly NodeRule[] = [
+  [readVerbs, '', requireNamespace, requireRelated],
+  [readVerbs, any, deny('cannot read subresource')],
+  [any, any, deny('can only read resources of this type')],
 ];
 
-const ofVolume: readonly Line[] = [
-  ['get', '', own],
-  ['get', any, never('cannot get subresource')],
-  [any, any, never('can only get individual resources of this type')],
+const getOnlyRules: readonly NodeRule[] = [
+  ['get', '', requireRelated],
+  ['get', any, deny('cannot get subresource')],
+  [any, any, deny('can only get individual resources of this type')],
 ];
 
 /**
  * Keyed by `resource.group`. The NodeRestriction admission plugin, which sees the object, checks
  * that a written object belongs to the node.
  */
-const lines: Readonly<Record<string, readonly Line[]>> = {
-  secrets: ofPod,
-  configmaps: ofPod,
-  persistentvolumes: ofVolume,
-  'resourceclaims.resource.k8s.io': ofVolume,
-  'volumeattachments.storage.k8s.io': ofVolume,
+const ruleTable: Readonly<Record<string, readonly NodeRule[]>> = {
+  secrets: podReferenceRules,
+  configmaps: podReferenceRules,
+  persistentvolumes: getOnlyRules,
+  'resourceclaims.resource.k8s.io': getOnlyRules,
+  'volumeattachments.storage.k8s.io': getOnlyRules,
   persistentvolumeclaims: [
-    ['update patch', 'status', own],
-    [any, 'status', never('can only get/update/patch this type')],
-    ...ofVolume,
+    ['update patch', 'status', requireRelated],
+    [any, 'status', deny('can only get/update/patch this type')],
+    ...getOnlyRules,
   ],
   serviceaccounts: [
-    ['get', '', placed, own],
-    ['create', 'token', forSomebody, own],
-    ['create', any, forSomebody, never('can only create token subresource of serviceaccount')],
-    [any, any, never(single)],
+    ['get', '', requireNamespace, requireRelated],
+    ['create', 'token', requireServiceAccountName, requireRelated],
+    [
+      'create',
+      any,
+      requireServiceAccountName,
+      deny('can only create token subresource of serviceaccount'),
+    ],
+    [any, any, deny(tokenOnlyReason)],
   ],
   nodes: [
     ['create update patch', ''],
     ['update patch', 'status'],
-    [read, '', itself],
+    [readVerbs, '', requireOwnNode],
   ],
   pods: [
     ['create delete', ''],
     ['create', 'eviction'],
     ['update patch', 'status'],
-    ['get', '', own],
+    ['get', '', requireRelated],
     ['list watch', '', podsOnNode],
   ],
   'leases.coordination.k8s.io': [
-    ['create', any, amongNodeLeases],
-    [change, any, amongNodeLeases, namesake('node lease')],
-    [any, any, never('can only get, create, update, patch, or delete a node lease')],
+    ['create', any, requireLeaseNamespace],
+    [objectVerbs, any, requireLeaseNamespace, requireNodeName('node lease')],
+    [any, any, deny('can only get, create, update, patch, or delete a node lease')],
   ],
   'csinodes.storage.k8s.io': [
     ['create', ''],
-    [change, '', namesake('CSINode')],
-    [`create ${change}`, any, never('cannot authorize CSINode subresources')],
-    [any, any, never('can only get, create, update, patch, or delete a CSINode')],
+    [objectVerbs, '', requireNodeName('CSINode')],
+    [`create ${objectVerbs}`, any, deny('cannot authorize CSINode subresources')],
+    [any, any, deny('can only get, create, update, patch, or delete a CSINode')],
   ],
   'resourceslices.resource.k8s.io': [
     ['create', ''],
-    [change, '', own],
+    [objectVerbs, '', requireRelated],
     ['list watch deletecollection', '', slicesOnNode],
-    [any, '', never(sliceVerbs)],
-    [any, any, never('cannot authorize ResourceSlice subresources')],
+    [any, '', deny(sliceVerbs)],
+    [any, any, deny('cannot authorize ResourceSlice subresources')],
   ],
 };
 
-function ruleOf(ofKind: readonly Line[]): Condition {
-  const split = ofKind.map(([verbs, subresource, ...conditions]) => ({
+function compileRules(resourceRules: readonly NodeRule[]): Condition {
+  const split = resourceRules.map(([verbs, subresource, ...conditions]) => ({
     ...{ verbs: verbs.split(' '), subresource, conditions },
   }));
-  return (question) => {
-    const line = split.find(
+  return (request) => {
+    const rule = split.find(
       ({ verbs, subresource }) =>
-        (subresource === any || subresource === question.subresource) &&
-        (verbs[0] === any || verbs.includes(question.verb)),
+        (subresource === any || subresource === request.subresource) &&
+        (verbs[0] === any || verbs.includes(request.verb)),
     );
-    if (line === undefined) return '';
-    for (const condition of line.conditions) {
-      const why = condition(question);
-      if (why !== undefined) return why;
+    if (rule === undefined) return '';
+    for (const condition of rule.conditions) {
+      const reason = condition(request);
+      if (reason !== undefined) return reason;
     }
     return undefined;
   };
 }
 
 /** The compiled rules, keyed by `resource.group`, such as `leases.coordination.k8s.io`. */
-export const rules: Readonly<Record<string, Condition>> = Object.fromEntries(
-  Object.entries(lines).map(([kind, ofKind]) => [kind, ruleOf(ofKind)]),
+export const nodeRulesByResource: Readonly<Record<string, Condition>> = Object.fromEntries(
+  Object.entries(ruleTable).map(([kind, resourceRules]) => [kind, compileRules(resourceRules)]),
 );

@@ -1,6 +1,6 @@
 // Lists the Secrets that a kubelet needs to mount a PersistentVolume. Secrets that only controllers
 // need are excluded.
-import { child, text } from '../../../kinds/validation/field-accessors.js';
+import { getObject, getString } from '../../../kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 
 /** Secret references, as `spec.<source>.<reference>`. */
@@ -19,15 +19,17 @@ const references: readonly (readonly [string, string])[] = [
 
 /** Returns the Secrets as `namespace/name`. The namespace defaults to that of the bound PVC. */
 export function secretsOfVolume(volume: KubeObject): readonly string[] {
-  const spec = child(volume, 'spec');
-  const ofClaim = text(spec, 'claimRef', 'namespace');
+  const spec = getObject(volume, 'spec');
+  const pvcNamespace = getString(spec, 'claimRef', 'namespace');
   const found = references.flatMap(([source, reference]) => {
-    const secret = child(spec, source, reference);
-    return secret === undefined ? [] : [[text(secret, 'namespace'), text(secret, 'name')]];
+    const secret = getObject(spec, source, reference);
+    return secret === undefined
+      ? []
+      : [[getString(secret, 'namespace'), getString(secret, 'name')]];
   });
-  const azure = child(spec, 'azureFile');
-  found.push([text(azure, 'secretNamespace'), text(azure, 'secretName')]);
+  const azure = getObject(spec, 'azureFile');
+  found.push([getString(azure, 'secretNamespace'), getString(azure, 'secretName')]);
   return found
     .filter(([, name]) => name !== '')
-    .map(([namespace = '', name = '']) => `${namespace || ofClaim}/${name}`);
+    .map(([namespace = '', name = '']) => `${namespace || pvcNamespace}/${name}`);
 }

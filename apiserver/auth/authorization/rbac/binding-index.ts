@@ -17,18 +17,18 @@ export interface Grant {
   readonly subjectKind: string;
 }
 
-type Few = readonly Grant[];
+type GrantList = readonly Grant[];
 /** Grants by role key and then by binding. */
-type Many = Map<string, Map<string, Grant>>;
+type GrantsByRole = Map<string, Map<string, Grant>>;
 
-const fewMax = 8;
+const maxListLength = 8;
 
 /** Returns a key that is unique across Roles and ClusterRoles. */
 export const roleKey = ({ name, namespace }: RoleRef): string =>
   namespace === undefined ? name : `${namespace}/${name}`;
 
-export class Grants {
-  readonly #bySubject = new Map<string, Few | Many>();
+export class BindingIndex {
+  readonly #bySubject = new Map<string, GrantList | GrantsByRole>();
 
   get isEmpty(): boolean {
     return this.#bySubject.size === 0;
@@ -39,63 +39,63 @@ export class Grants {
   }
 
   /** @param sharedList A list of one grant, which several subjects may share. */
-  add(subject: string, given: readonly [Grant]): void {
-    const held = this.#bySubject.get(subject);
-    if (held instanceof Map) addTo(held, given[0]);
-    else if (held === undefined) this.#bySubject.set(subject, given);
-    else this.#bySubject.set(subject, grown([...held, ...given]));
+  add(subject: string, sharedList: readonly [Grant]): void {
+    const existing = this.#bySubject.get(subject);
+    if (existing instanceof Map) addTo(existing, sharedList[0]);
+    else if (existing === undefined) this.#bySubject.set(subject, sharedList);
+    else this.#bySubject.set(subject, indexIfLarge([...existing, ...sharedList]));
   }
 
   remove(subject: string, role: RoleRef, binding: string): void {
-    const held = this.#bySubject.get(subject);
-    if (held === undefined) return;
-    if (held instanceof Map) {
-      const bindings = held.get(roleKey(role));
+    const existing = this.#bySubject.get(subject);
+    if (existing === undefined) return;
+    if (existing instanceof Map) {
+      const bindings = existing.get(roleKey(role));
       bindings?.delete(binding);
-      if (bindings?.size === 0) held.delete(roleKey(role));
-      if (held.size === 0) this.#bySubject.delete(subject);
+      if (bindings?.size === 0) existing.delete(roleKey(role));
+      if (existing.size === 0) this.#bySubject.delete(subject);
       return;
     }
-    const rest = held.filter((grant) => grant.binding !== binding);
+    const rest = existing.filter((grant) => grant.binding !== binding);
     if (rest.length === 0) this.#bySubject.delete(subject);
     else this.#bySubject.set(subject, rest);
   }
 
-  gives(subject: string, role: RoleRef): boolean {
-    const held = this.#bySubject.get(subject);
-    return held instanceof Map
-      ? held.has(roleKey(role))
-      : held?.some((grant) => isSame(grant.role, role)) === true;
+  hasRole(subject: string, role: RoleRef): boolean {
+    const existing = this.#bySubject.get(subject);
+    return existing instanceof Map
+      ? existing.has(roleKey(role))
+      : existing?.some((grant) => isSameRole(grant.role, role)) === true;
   }
 
   /** Yields one grant for each role that is bound to the subject. */
-  *of(subject: string): Generator<Grant> {
-    const held = this.#bySubject.get(subject);
-    if (held === undefined) return;
-    if (held instanceof Map) {
-      for (const bindings of held.values()) {
+  *grantsFor(subject: string): Generator<Grant> {
+    const existing = this.#bySubject.get(subject);
+    if (existing === undefined) return;
+    if (existing instanceof Map) {
+      for (const bindings of existing.values()) {
         const [first] = bindings.values();
         if (first !== undefined) yield first;
       }
       return;
     }
-    for (const [index, grant] of held.entries())
-      if (!held.slice(0, index).some(({ role }) => isSame(role, grant.role))) yield grant;
+    for (const [index, grant] of existing.entries())
+      if (!existing.slice(0, index).some(({ role }) => isSameRole(role, grant.role))) yield grant;
   }
 }
 
-const isSame = (a: RoleRef, b: RoleRef): boolean =>
+const isSameRole = (a: RoleRef, b: RoleRef): boolean =>
   a.name === b.name && a.namespace === b.namespace;
 
-function grown(grants: Few): Few | Many {
-  if (grants.length <= fewMax) return grants;
-  const many: Many = new Map();
-  for (const grant of grants) addTo(many, grant);
-  return many;
+function indexIfLarge(grants: GrantList): GrantList | GrantsByRole {
+  if (grants.length <= maxListLength) return grants;
+  const byRole: GrantsByRole = new Map();
+  for (const grant of grants) addTo(byRole, grant);
+  return byRole;
 }
 
-function addTo(many: Many, grant: Grant): void {
+function addTo(byRole: GrantsByRole, grant: Grant): void {
   const key = roleKey(grant.role);
-  const bindings = many.get(key) ?? new Map<string, Grant>();
-  many.set(key, bindings.set(grant.binding, grant));
+  const bindings = byRole.get(key) ?? new Map<string, Grant>();
+  byRole.set(key, bindings.set(grant.binding, grant));
 }

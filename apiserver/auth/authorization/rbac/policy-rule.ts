@@ -2,7 +2,7 @@
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Attributes, PolicyRule } from '../authorizer.js';
 
-interface Joined {
+interface MergedRule {
   readonly rule: PolicyRule;
   /** The merged resourceNames, set once a second rule is merged. An empty set means all names. */
   names?: Set<string>;
@@ -14,19 +14,19 @@ interface Joined {
  */
 export function readRules(role: JsonObject): readonly PolicyRule[] {
   const rules = role['rules'];
-  const read: Joined[] = [];
-  const known = new Map<string, Joined>();
-  let last: Joined | undefined;
+  const read: MergedRule[] = [];
+  const known = new Map<string, MergedRule>();
+  let last: MergedRule | undefined;
   for (const json of Array.isArray(rules) ? rules : []) {
     if (!isJsonObject(json)) continue;
     const rule = readRule(json);
     // Mergeable rules are usually adjacent, and building a key costs more than parsing a rule.
-    let found = last !== undefined && isAlike(last.rule, rule) ? last : undefined;
+    let found = last !== undefined && differsOnlyInNames(last.rule, rule) ? last : undefined;
     if (found === undefined) {
       const key = keyOf(rule);
       found = known.get(key);
       // Different rules can have the same key, because their strings may contain the separators.
-      if (found === undefined || !isAlike(found.rule, rule)) {
+      if (found === undefined || !differsOnlyInNames(found.rule, rule)) {
         last = { rule };
         read.push(last);
         known.set(key, last);
@@ -34,52 +34,52 @@ export function readRules(role: JsonObject): readonly PolicyRule[] {
       }
     }
     last = found;
-    join(found, rule.resourceNames);
+    mergeNames(found, rule.resourceNames);
   }
   return read.map(({ rule, names }) => (names ? { ...rule, resourceNames: [...names] } : rule));
 }
 
-function join(joined: Joined, more: readonly string[]): void {
-  joined.names ??= new Set(joined.rule.resourceNames);
-  if (more.length === 0) joined.names.clear();
-  else if (joined.names.size > 0) for (const name of more) joined.names.add(name);
+function mergeNames(merged: MergedRule, names: readonly string[]): void {
+  merged.names ??= new Set(merged.rule.resourceNames);
+  if (names.length === 0) merged.names.clear();
+  else if (merged.names.size > 0) for (const name of names) merged.names.add(name);
 }
 
 const keyOf = ({ verbs, apiGroups, resources, nonResourceURLs }: PolicyRule): string =>
   `${verbs.join()} ${apiGroups.join()} ${resources.join()} ${nonResourceURLs.join()}`;
 
-const isAlike = (a: PolicyRule, b: PolicyRule): boolean =>
-  isSame(a.verbs, b.verbs) &&
-  isSame(a.apiGroups, b.apiGroups) &&
-  isSame(a.resources, b.resources) &&
-  isSame(a.nonResourceURLs, b.nonResourceURLs);
+const differsOnlyInNames = (a: PolicyRule, b: PolicyRule): boolean =>
+  areListsEqual(a.verbs, b.verbs) &&
+  areListsEqual(a.apiGroups, b.apiGroups) &&
+  areListsEqual(a.resources, b.resources) &&
+  areListsEqual(a.nonResourceURLs, b.nonResourceURLs);
 
-const isSame = (a: readonly string[], b: readonly string[]): boolean =>
+const areListsEqual = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((item, index) => item === b[index]);
 
 const readRule = (rule: JsonObject): PolicyRule => ({
-  verbs: texts(rule['verbs']),
-  apiGroups: texts(rule['apiGroups']),
-  resources: texts(rule['resources']),
-  resourceNames: texts(rule['resourceNames']),
-  nonResourceURLs: texts(rule['nonResourceURLs']),
+  verbs: toStrings(rule['verbs']),
+  apiGroups: toStrings(rule['apiGroups']),
+  resources: toStrings(rule['resources']),
+  resourceNames: toStrings(rule['resourceNames']),
+  nonResourceURLs: toStrings(rule['nonResourceURLs']),
 });
 
 const none: readonly string[] = [];
-const isText = (item: Json): item is string => typeof item === 'string';
-function texts(value: Json | undefined): readonly string[] {
+const isString = (item: Json): item is string => typeof item === 'string';
+function toStrings(value: Json | undefined): readonly string[] {
   if (!Array.isArray(value) || value.length === 0) return none;
-  return value.every(isText) ? value : value.filter(isText);
+  return value.every(isString) ? value : value.filter(isString);
 }
 
 /** Returns true if the rule allows the request. This is on the hot path of every request. */
-export function allows(rule: PolicyRule, { verb, resource, path }: Attributes): boolean {
-  if (!hasOrAll(rule.verbs, verb)) return false;
+export function ruleAllows(rule: PolicyRule, { verb, resource, path }: Attributes): boolean {
+  if (!hasOrWildcard(rule.verbs, verb)) return false;
   if (resource === undefined)
     return rule.nonResourceURLs.some((pattern) => coversPath(pattern, path));
   return (
     rule.nonResourceURLs.length === 0 &&
-    hasOrAll(rule.apiGroups, resource.group) &&
+    hasOrWildcard(rule.apiGroups, resource.group) &&
     coversResource(rule.resources, resource.plural, resource.subresource) &&
     (rule.resourceNames.length === 0 || has(rule.resourceNames, resource.name))
   );
@@ -89,12 +89,12 @@ export function allows(rule: PolicyRule, { verb, resource, path }: Attributes): 
  * Returns true if `rule` allows everything that `other` does. Always returns false if either has
  * non-resource URLs.
  */
-export const covers = (rule: PolicyRule, other: PolicyRule): boolean =>
+export const ruleCovers = (rule: PolicyRule, other: PolicyRule): boolean =>
   rule.nonResourceURLs.length === 0 &&
   other.nonResourceURLs.length === 0 &&
-  other.verbs.every((verb) => hasOrAll(rule.verbs, verb)) &&
-  other.apiGroups.every((group) => hasOrAll(rule.apiGroups, group)) &&
-  other.resources.every((resource) => hasOrAll(rule.resources, resource)) &&
+  other.verbs.every((verb) => hasOrWildcard(rule.verbs, verb)) &&
+  other.apiGroups.every((group) => hasOrWildcard(rule.apiGroups, group)) &&
+  other.resources.every((resource) => hasOrWildcard(rule.resources, resource)) &&
   (rule.resourceNames.length === 0 ||
     (other.resourceNames.length > 0 &&
       other.resourceNames.every((name) => has(rule.resourceNames, name))));
@@ -103,22 +103,23 @@ export const covers = (rule: PolicyRule, other: PolicyRule): boolean =>
  * Lists up to this length are scanned. Nearly all are that short, and a Set for each would use more
  * memory than the rule itself.
  */
-const shortMax = 16;
+const maxScanLength = 16;
 /**
  * Longer strings are looked up in a Set, which is faster than comparing them with many strings that
  * share a prefix.
  */
-const shortWordMax = 256;
+const maxScanStringLength = 256;
 const sets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 function has(list: readonly string[], value: string): boolean {
-  if (list.length <= shortMax && value.length <= shortWordMax) return list.includes(value);
+  if (list.length <= maxScanLength && value.length <= maxScanStringLength)
+    return list.includes(value);
   const found = sets.get(list) ?? new Set(list);
   sets.set(list, found);
   return found.has(value);
 }
 
-const hasOrAll = (list: readonly string[], value: string): boolean =>
+const hasOrWildcard = (list: readonly string[], value: string): boolean =>
   has(list, value) || has(list, '*');
 
 /**
@@ -131,8 +132,8 @@ const coversResource = (
   subresource: string,
 ): boolean =>
   subresource === ''
-    ? hasOrAll(resources, plural)
-    : hasOrAll(resources, `${plural}/${subresource}`) || has(resources, `*/${subresource}`);
+    ? hasOrWildcard(resources, plural)
+    : hasOrWildcard(resources, `${plural}/${subresource}`) || has(resources, `*/${subresource}`);
 
 /** Matches a non-resource URL. A trailing `*` matches any suffix, as in `/healthz/*`. */
 export function coversPath(pattern: string, path: string): boolean {

@@ -1,25 +1,29 @@
 // The RBAC authorizer. It keeps an index of roles and bindings up to date with informers, so that a
 // decision does not read the store.
 import type { Clock } from '../../../../store/index.js';
-import type { Catalog } from '../../../kinds/resource-registry.js';
+import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { mastersGroup, type UserInfo } from '../../../apimachinery/user-info.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
 import type { WatchCaches } from '../../../storage/cache/watch-cache-manager.js';
-import { inform, type Told } from '../../../storage/informer.js';
-import { fillTurn, nowOrInLaterTurns, type WaitingSteps } from '../../../../runtime/scheduler/yield.js';
+import { startInformer, type InformerEvent } from '../../../storage/informer.js';
+import {
+  chargeIteration,
+  runNowOrIncrementally,
+  type AsyncIncremental,
+} from '../../../../runtime/scheduler/yield.js';
 import type {
   Attributes,
   Authorizer,
   Decision,
-  HeldRules,
+  ResolvedRules,
   PolicyRule,
   RuleResolver,
 } from '../authorizer.js';
-import { allows } from './policy-rule.js';
-import { wordsOf } from './role-rule-cache.js';
+import { ruleAllows } from './policy-rule.js';
+import { estimateRulesSize } from './role-rule-cache.js';
 import type { RoleRef } from './binding-index.js';
-import { holderText, RoleBook, type Held as HeldGrant } from './rbac-index.js';
+import { formatSubject, RbacIndex, type MatchedGrant as HeldGrant } from './rbac-index.js';
 
 export const rbacGroup = 'rbac.authorization.k8s.io';
 
@@ -27,45 +31,45 @@ export const rbacGroup = 'rbac.authorization.k8s.io';
  * The number of rule tests per event-loop iteration, shared by all requests. Batches of up to
  * `minChargedTests` are not charged.
  */
-const testsPerTurn = 5_000;
-const fewTests = 500;
+const testsPerIteration = 5_000;
+const minChargedTests = 500;
 /**
  * Limits the size of a user's resolved rules. No real user comes near it, but a user who can write
  * roles could create millions of rules, and every request for them would build its own list.
  */
-const heldWordsMax = 500_000;
+const maxResolvedRulesSize = 500_000;
 /** The maximum number of missing roles that an error message lists. */
-const missingShownMax = 100;
+const maxMissingRolesListed = 100;
 
-export interface Held {
+export interface EffectiveRules {
   readonly rules: readonly PolicyRule[];
   readonly missing: readonly RoleRef[];
   /** True if the list was truncated at the size limit. */
   readonly hasMore: boolean;
 }
 
-export interface Followed {
-  readonly catalog: Catalog;
+export interface AuthorizerInformerDeps {
+  readonly catalog: ResourceRegistry;
   readonly caches: WatchCaches;
   readonly signal: AbortSignal;
 }
 
-export class Rbac implements Authorizer, RuleResolver {
-  readonly #book: RoleBook;
+export class RbacAuthorizer implements Authorizer, RuleResolver {
+  readonly #index: RbacIndex;
   /** Pending until all roles and bindings have synced, and undefined afterwards. */
-  #starting: Promise<void> | undefined;
+  #syncing: Promise<void> | undefined;
 
   constructor(clock: Clock) {
-    this.#book = new RoleBook(clock);
+    this.#index = new RbacIndex(clock);
   }
 
   /** Starts the informers. Decisions wait until they have synced. */
-  follow(followed: Followed): void {
-    const role = ({ path, after }: Told): void => {
-      this.#book.setRole(path, after);
+  start(deps: AuthorizerInformerDeps): void {
+    const role = ({ path, after }: InformerEvent): void => {
+      this.#index.setRole(path, after);
     };
-    const binding = ({ path, after }: Told): void => {
-      this.#book.setBinding(path, objectOf(after));
+    const binding = ({ path, after }: InformerEvent): void => {
+      this.#index.setBinding(path, readEntry(after));
     };
     const kinds = {
       clusterroles: role,
@@ -73,45 +77,45 @@ export class Rbac implements Authorizer, RuleResolver {
       clusterrolebindings: binding,
       rolebindings: binding,
     };
-    const starting = Object.entries(kinds).map(([plural, tell]) => {
-      const { catalog, caches, signal } = followed;
+    const syncs = Object.entries(kinds).map(([plural, tell]) => {
+      const { catalog, caches, signal } = deps;
       const cache = () => {
-        const row = catalog.find(rbacGroup, 'v1', plural);
-        return row && caches.for(row);
+        const resource = catalog.find(rbacGroup, 'v1', plural);
+        return resource && caches.for(resource);
       };
-      return inform({ cache, clock: caches.clock, signal, tell }).synced;
+      return startInformer({ cache, clock: caches.clock, signal, onChange: tell }).synced;
     });
-    this.#starting = Promise.all(starting).then(() => {
-      this.#starting = undefined;
+    this.#syncing = Promise.all(syncs).then(() => {
+      this.#syncing = undefined;
     });
   }
 
   authorize(attributes: Attributes): Decision | Promise<Decision> {
-    return this.#starting?.then(() => this.#decide(attributes)) ?? this.#decide(attributes);
+    return this.#syncing?.then(() => this.#decide(attributes)) ?? this.#decide(attributes);
   }
 
-  async rulesOf(user: UserInfo, namespace: string): Promise<HeldRules> {
-    const { rules, missing, hasMore } = await this.held(user, namespace);
-    return { rules, missing: notFound(missing, kindOf), hasMore };
+  async rulesOf(user: UserInfo, namespace: string): Promise<ResolvedRules> {
+    const { rules, missing, hasMore } = await this.effectiveRules(user, namespace);
+    return { rules, missing: formatMissingRoles(missing, kindOf), hasMore };
   }
 
   /**
    * Returns the user's rules in a namespace ('' for cluster scope), and the bound roles that do not
    * exist.
    */
-  async held(user: UserInfo, namespace: string): Promise<Held> {
-    await this.#starting;
+  async effectiveRules(user: UserInfo, namespace: string): Promise<EffectiveRules> {
+    await this.#syncing;
     const rules: PolicyRule[] = [];
     const missing: RoleRef[] = [];
-    let words = 0;
-    for (const { grant } of this.#book.grantsOf(user, namespace)) {
+    let size = 0;
+    for (const { grant } of this.#index.grantsOf(user, namespace)) {
       const { role } = grant;
-      await this.#book.turnFor(role);
-      const found = this.#book.rulesOf(role);
+      await this.#index.prepare(role);
+      const found = this.#index.rulesOf(role);
       if (found === undefined) missing.push(role);
       else {
-        words += wordsOf(found);
-        if (words > heldWordsMax) return { rules, missing, hasMore: true };
+        size += estimateRulesSize(found);
+        if (size > maxResolvedRulesSize) return { rules, missing, hasMore: true };
         for (const rule of found) rules.push(rule);
       }
     }
@@ -119,83 +123,83 @@ export class Rbac implements Authorizer, RuleResolver {
   }
 
   /** Returns the users who have no permissions beyond those of system:authenticated. */
-  async powerless(users: readonly UserInfo[]): Promise<readonly UserInfo[]> {
-    await this.#starting;
-    return users.filter((user) => !user.groups.includes(mastersGroup) && !this.#book.names(user));
+  async filterUnprivileged(users: readonly UserInfo[]): Promise<readonly UserInfo[]> {
+    await this.#syncing;
+    return users.filter((user) => !user.groups.includes(mastersGroup) && !this.#index.names(user));
   }
 
   /** Returns undefined if the role does not exist. */
   async rulesOfRole(role: RoleRef): Promise<readonly PolicyRule[] | undefined> {
-    await this.#starting;
-    await this.#book.turnFor(role);
-    return this.#book.rulesOf(role);
+    await this.#syncing;
+    await this.#index.prepare(role);
+    return this.#index.rulesOf(role);
   }
 
   #decide(attributes: Attributes): Decision | Promise<Decision> {
-    const { changes } = this.#book;
-    const decision = this.#lookOnce(attributes);
+    const { changes } = this.#index;
+    const decision = this.#evaluateOnce(attributes);
     if (!(decision instanceof Promise)) return decision;
     // Roles or bindings changed while the evaluation was paused. The permission may have moved to a
     // binding that was already visited, so evaluate once more.
     return decision.then((found) =>
-      found.allowed || this.#book.changes === changes ? found : this.#lookOnce(attributes),
+      found.allowed || this.#index.changes === changes ? found : this.#evaluateOnce(attributes),
     );
   }
 
-  #lookOnce(attributes: Attributes): Decision | Promise<Decision> {
-    return nowOrInLaterTurns(this.#look(attributes), attributes.waiter);
+  #evaluateOnce(attributes: Attributes): Decision | Promise<Decision> {
+    return runNowOrIncrementally(this.#evaluate(attributes), attributes.waiter);
   }
 
   /**
    * Evaluates the user's roles, nearly always in one step. It can yield, because a user who can
    * write roles could bind thousands of rules to all users.
    */
-  *#look(attributes: Attributes): WaitingSteps<Decision> {
+  *#evaluate(attributes: Attributes): AsyncIncremental<Decision> {
     const missing: RoleRef[] = [];
     const { user, resource } = attributes;
     const namespace = resource?.namespace ?? '';
-    const { changes } = this.#book;
-    let asked = 0;
-    for (const held of this.#book.grantsOf(user, namespace)) {
-      const { role } = held.grant;
-      const turn = this.#book.turnFor(role);
-      if (turn !== undefined) yield turn;
-      const rules = this.#book.rulesOf(role);
-      asked += 1 + (rules?.length ?? 0);
-      if (asked > fewTests) {
-        if (fillTurn(asked / testsPerTurn)) yield;
-        asked = 0;
+    const { changes } = this.#index;
+    let testCount = 0;
+    for (const effectiveRules of this.#index.grantsOf(user, namespace)) {
+      const { role } = effectiveRules.grant;
+      const loading = this.#index.prepare(role);
+      if (loading !== undefined) yield loading;
+      const rules = this.#index.rulesOf(role);
+      testCount += 1 + (rules?.length ?? 0);
+      if (testCount > minChargedTests) {
+        if (chargeIteration(testCount / testsPerIteration)) yield;
+        testCount = 0;
       }
-      const isAllowed = (rule: PolicyRule): boolean => allows(rule, attributes);
+      const isAllowed = (rule: PolicyRule): boolean => ruleAllows(rule, attributes);
       if (rules === undefined) missing.push(role);
       else if (rules.some(isAllowed)) {
         // The binding may have been removed, or the role changed, while the evaluation was paused.
-        const isStillSo = (): boolean =>
-          this.#book.gives(user, namespace, role) &&
-          this.#book.rulesOf(role)?.some(isAllowed) === true;
-        if (this.#book.changes === changes || isStillSo()) return allowedBy(held);
+        const isStillAllowed = (): boolean =>
+          this.#index.isBound(user, namespace, role) &&
+          this.#index.rulesOf(role)?.some(isAllowed) === true;
+        if (this.#index.changes === changes || isStillAllowed()) return allowedBy(effectiveRules);
       }
     }
     return {
       allowed: false,
-      reason: missing.length === 0 ? '' : `RBAC: ${notFound(missing, kindOf)}`,
+      reason: missing.length === 0 ? '' : `RBAC: ${formatMissingRoles(missing, kindOf)}`,
     };
   }
 }
 
 const kindOf = ({ kind }: RoleRef): string => kind.toLowerCase();
 
-const objectOf = (entry: StoredEntry | undefined): KubeObject | undefined => entry?.read();
+const readEntry = (entry: StoredEntry | undefined): KubeObject | undefined => entry?.read();
 
-function allowedBy(held: HeldGrant): Decision {
-  const { role, binding } = held.grant;
+function allowedBy(effectiveRules: HeldGrant): Decision {
+  const { role, binding } = effectiveRules.grant;
   const [namespace = '', name] = binding.split('/');
   const [kind, path] =
     name === undefined ? ['ClusterRoleBinding', binding] : ['RoleBinding', `${name}/${namespace}`];
   const of = `${role.kind} ${JSON.stringify(role.name)}`;
   return {
     allowed: true,
-    reason: `RBAC: allowed by ${kind} ${JSON.stringify(path)} of ${of} to ${holderText(held)}`,
+    reason: `RBAC: allowed by ${kind} ${JSON.stringify(path)} of ${of} to ${formatSubject(effectiveRules)}`,
   };
 }
 
@@ -203,13 +207,16 @@ function allowedBy(held: HeldGrant): Decision {
  * Formats not-found errors like a Go aggregate error: without duplicates, and in brackets if there
  * are several.
  */
-export function notFound(roles: readonly RoleRef[], what: (role: RoleRef) => string): string {
-  const texts = [
+export function formatMissingRoles(
+  roles: readonly RoleRef[],
+  formatKind: (role: RoleRef) => string,
+): string {
+  const messages = [
     ...new Set(
       roles
-        .slice(0, missingShownMax)
-        .map((role) => `${what(role)}.${rbacGroup} ${JSON.stringify(role.name)} not found`),
+        .slice(0, maxMissingRolesListed)
+        .map((role) => `${formatKind(role)}.${rbacGroup} ${JSON.stringify(role.name)} not found`),
     ),
   ];
-  return texts.length <= 1 ? texts.join() : `[${texts.join(', ')}]`;
+  return messages.length <= 1 ? messages.join() : `[${messages.join(', ')}]`;
 }

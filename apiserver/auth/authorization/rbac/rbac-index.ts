@@ -1,15 +1,19 @@
 // Indexes roles and bindings by subject, so that an RBAC decision costs the same with ten bindings
 // as with ten thousand.
 import type { Clock } from '../../../../store/index.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apimachinery/kube-object.js';
 import { authenticatedGroup, type UserInfo } from '../../../apimachinery/user-info.js';
 import { namespaceOf } from '../../../storage/cache/entry.js';
 import type { PolicyRule } from '../authorizer.js';
-import { Grants, roleKey, type Grant, type RoleRef } from './binding-index.js';
-import { ReadRoles, type Readable } from './role-rule-cache.js';
+import { BindingIndex, roleKey, type Grant, type RoleRef } from './binding-index.js';
+import { RoleRuleCache, type StoredRole } from './role-rule-cache.js';
 
 /** A grant, with the user or group name that it matched. */
-export interface Held {
+export interface MatchedGrant {
   readonly grant: Grant;
   readonly holder: string;
 }
@@ -20,8 +24,8 @@ interface Binding {
   readonly subjects: readonly string[];
 }
 
-interface Place {
-  readonly scope: Grants;
+interface SubjectLookup {
+  readonly scope: BindingIndex;
   readonly key: string;
   readonly holder: string;
 }
@@ -29,15 +33,15 @@ interface Place {
 const userKey = (name: string): string => `User ${name}`;
 const groupKey = (name: string): string => `Group ${name}`;
 
-export class RoleBook {
-  readonly #clusterRoles: ReadRoles;
+export class RbacIndex {
+  readonly #clusterRoles: RoleRuleCache;
   /**
    * Roles have their own cache and parse queue, so that a user who can write Roles in one namespace
    * cannot evict or delay ClusterRoles.
    */
-  readonly #roles: ReadRoles;
+  readonly #roles: RoleRuleCache;
   /** Bindings by namespace, with ClusterRoleBindings under ''. */
-  readonly #scopes = new Map<string, Grants>();
+  readonly #scopes = new Map<string, BindingIndex>();
   /**
    * Parsed bindings by path. They are retained so that removing a binding with 20,000 subjects does
    * not block the event loop to parse it again.
@@ -47,15 +51,15 @@ export class RoleBook {
   changes = 0;
 
   constructor(clock: Clock) {
-    this.#clusterRoles = new ReadRoles(clock);
-    this.#roles = new ReadRoles(clock);
+    this.#clusterRoles = new RoleRuleCache(clock);
+    this.#roles = new RoleRuleCache(clock);
   }
 
   /**
    * Updates the role at `path`, which is `name` or `namespace/name`. `role` is undefined if it was
    * deleted.
    */
-  setRole(path: string, role: Readable | undefined): void {
+  setRole(path: string, role: StoredRole | undefined): void {
     this.changes++;
     (path.includes('/') ? this.#roles : this.#clusterRoles).set(path, role);
   }
@@ -64,31 +68,31 @@ export class RoleBook {
   setBinding(path: string, binding: KubeObject | undefined): void {
     this.changes++;
     const namespace = namespaceOf(path);
-    this.#forget(namespace, path);
-    if (binding !== undefined) this.#learn(namespace, path, binding);
+    this.#removeBinding(namespace, path);
+    if (binding !== undefined) this.#addBinding(namespace, path, binding);
   }
 
-  #learn(namespace: string, path: string, binding: KubeObject): void {
-    const role = roleOf(binding, namespace);
+  #addBinding(namespace: string, path: string, binding: KubeObject): void {
+    const role = getRoleRef(binding, namespace);
     if (role === undefined) return;
-    const scope = this.#scopes.get(namespace) ?? new Grants();
+    const scope = this.#scopes.get(namespace) ?? new BindingIndex();
     this.#scopes.set(namespace, scope);
-    const given = new Map<string, readonly [Grant]>();
+    const grantsByKind = new Map<string, readonly [Grant]>();
     const subjects = subjectsOf(binding, namespace);
     for (const [key, subjectKind] of subjects) {
-      const shared = given.get(subjectKind) ?? [{ role, binding: path, subjectKind }];
-      given.set(subjectKind, shared);
+      const shared = grantsByKind.get(subjectKind) ?? [{ role, binding: path, subjectKind }];
+      grantsByKind.set(subjectKind, shared);
       scope.add(key, shared);
     }
     this.#bindings.set(path, { role, subjects: [...subjects.keys()] });
   }
 
-  #forget(namespace: string, path: string): void {
-    const known = this.#bindings.get(path);
+  #removeBinding(namespace: string, path: string): void {
+    const existing = this.#bindings.get(path);
     const scope = this.#scopes.get(namespace);
-    if (known === undefined || scope === undefined) return;
+    if (existing === undefined || scope === undefined) return;
     this.#bindings.delete(path);
-    for (const key of known.subjects) scope.remove(key, known.role, path);
+    for (const key of existing.subjects) scope.remove(key, existing.role, path);
     if (scope.isEmpty) this.#scopes.delete(namespace);
   }
 
@@ -96,24 +100,24 @@ export class RoleBook {
    * Yields the grants of the user and its groups, cluster-wide ones first. Each role appears once
    * per subject and scope.
    */
-  *grantsOf(user: UserInfo, namespace: string): Generator<Held> {
-    for (const { scope, key, holder } of this.#placesOf(user, namespace))
-      for (const grant of scope.of(key)) yield { grant, holder };
+  *grantsOf(user: UserInfo, namespace: string): Generator<MatchedGrant> {
+    for (const { scope, key, holder } of this.#lookups(user, namespace))
+      for (const grant of scope.grantsFor(key)) yield { grant, holder };
   }
 
   /**
    * Returns true if the role is bound to the user, without iterating over all of the user's grants.
    */
-  gives(user: UserInfo, namespace: string, role: RoleRef): boolean {
-    for (const { scope, key } of this.#placesOf(user, namespace))
-      if (scope.gives(key, role)) return true;
+  isBound(user: UserInfo, namespace: string, role: RoleRef): boolean {
+    for (const { scope, key } of this.#lookups(user, namespace))
+      if (scope.hasRole(key, role)) return true;
     return false;
   }
 
   /** Yields the index keys to look up for the user and its groups. */
-  *#placesOf({ name, groups }: UserInfo, namespace: string): Generator<Place> {
-    for (const place of namespace === '' ? [''] : ['', namespace]) {
-      const scope = this.#scopes.get(place);
+  *#lookups({ name, groups }: UserInfo, namespace: string): Generator<SubjectLookup> {
+    for (const scopeNamespace of namespace === '' ? [''] : ['', namespace]) {
+      const scope = this.#scopes.get(scopeNamespace);
       if (scope === undefined) continue;
       yield { scope, key: userKey(name), holder: name };
       for (const group of groups) yield { scope, key: groupKey(group), holder: group };
@@ -125,27 +129,27 @@ export class RoleBook {
    * system:authenticated.
    */
   names({ name, groups }: UserInfo): boolean {
-    const own = groups.filter((group) => group !== authenticatedGroup).map(groupKey);
-    const keys = [userKey(name), ...own];
+    const groupKeys = groups.filter((group) => group !== authenticatedGroup).map(groupKey);
+    const keys = [userKey(name), ...groupKeys];
     return [...this.#scopes.values()].some((scope) => keys.some((key) => scope.has(key)));
   }
 
   /** Must be called before `rulesOf`. See `RoleRuleCache.prepare`. */
-  turnFor(ref: RoleRef): Promise<void> | undefined {
-    return this.#like(ref).turnFor(roleKey(ref));
+  prepare(ref: RoleRef): Promise<void> | undefined {
+    return this.#cacheFor(ref).prepare(roleKey(ref));
   }
 
   /** Returns undefined if the role does not exist. */
   rulesOf(ref: RoleRef): readonly PolicyRule[] | undefined {
-    return this.#like(ref).get(roleKey(ref));
+    return this.#cacheFor(ref).get(roleKey(ref));
   }
 
-  #like({ namespace }: RoleRef): ReadRoles {
+  #cacheFor({ namespace }: RoleRef): RoleRuleCache {
     return namespace === undefined ? this.#clusterRoles : this.#roles;
   }
 }
 
-export function roleOf(binding: KubeObject, namespace: string): RoleRef | undefined {
+export function getRoleRef(binding: KubeObject, namespace: string): RoleRef | undefined {
   const ref = binding['roleRef'];
   if (!isJsonObject(ref)) return undefined;
   const { kind, name } = ref;
@@ -161,26 +165,30 @@ function subjectsOf(binding: KubeObject, namespace: string): ReadonlyMap<string,
   const kinds = new Map<string, string>();
   for (const subject of Array.isArray(subjects) ? subjects.filter(isJsonObject) : []) {
     const { kind } = subject;
-    const key = keyOf(subject, namespace);
+    const key = subjectKey(subject, namespace);
     if (typeof kind === 'string' && key !== undefined && !kinds.has(key)) kinds.set(key, kind);
   }
   return kinds;
 }
 
-function keyOf({ kind, name, namespace }: JsonObject, own: string): string | undefined {
+function subjectKey(
+  { kind, name, namespace }: JsonObject,
+  bindingNamespace: string,
+): string | undefined {
   if (typeof name !== 'string') return undefined;
   if (kind === 'User') return userKey(name);
   if (kind === 'Group') return groupKey(name);
   if (kind !== 'ServiceAccount') return undefined;
-  const place = typeof namespace === 'string' && namespace !== '' ? namespace : own;
-  return userKey(`${accountPrefix}${place}:${name}`);
+  const scopeNamespace =
+    typeof namespace === 'string' && namespace !== '' ? namespace : bindingNamespace;
+  return userKey(`${serviceAccountPrefix}${scopeNamespace}:${name}`);
 }
 
-const accountPrefix = 'system:serviceaccount:';
+const serviceAccountPrefix = 'system:serviceaccount:';
 
 /** Formats a subject for a decision's reason: `User "bob"` or `ServiceAccount "default/web"`. */
-export function holderText({ grant: { subjectKind }, holder }: Held): string {
+export function formatSubject({ grant: { subjectKind }, holder }: MatchedGrant): string {
   if (subjectKind !== 'ServiceAccount') return `${subjectKind} ${JSON.stringify(holder)}`;
-  const [place = '', ...name] = holder.slice(accountPrefix.length).split(':');
-  return `${subjectKind} ${JSON.stringify(`${name.join(':')}/${place}`)}`;
+  const [scopeNamespace = '', ...name] = holder.slice(serviceAccountPrefix.length).split(':');
+  return `${subjectKind} ${JSON.stringify(`${name.join(':')}/${scopeNamespace}`)}`;
 }

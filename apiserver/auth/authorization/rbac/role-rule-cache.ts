@@ -4,55 +4,55 @@
 import type { Clock } from '../../../../store/index.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { namespaceOf } from '../../../storage/cache/entry.js';
-import { largeBytes, shareTurn } from '../../../../runtime/scheduler/yield.js';
-import { RestingLine } from '../../../../runtime/scheduler/throttled-queue.js';
+import { largeObjectBytes, yieldIfOverBudget } from '../../../../runtime/scheduler/yield.js';
+import { ThrottledQueue } from '../../../../runtime/scheduler/throttled-queue.js';
 import type { PolicyRule } from '../authorizer.js';
 import { readRules } from './policy-rule.js';
 
 /** The cache capacity, counted in strings. A single role can have up to 400,000. */
-const wordsMax = 2_000_000;
+const defaultMaxSize = 2_000_000;
 /** The assumed size of a short string. Roles with long strings are charged by their stored size. */
-const wordBytes = 40;
+const bytesPerString = 40;
 /** The fixed overhead of a rule, counted in strings. */
-const ruleWords = 6;
+const ruleOverhead = 6;
 
 /**
  * A stored role. `read` throws if the value is not an object, which can happen after a direct write
  * to the store.
  */
-export interface Readable {
+export interface StoredRole {
   readonly sizeBytes: number;
   read(): KubeObject;
 }
 
-interface Kept {
+interface CacheEntry {
   readonly rules: readonly PolicyRule[];
-  readonly words: number;
+  readonly size: number;
 }
 
-export class ReadRoles {
-  readonly #written = new Map<string, Readable>();
+export class RoleRuleCache {
+  readonly #stored = new Map<string, StoredRole>();
   /** In insertion order, so the oldest entry is evicted first. */
-  readonly #kept = new Map<string, Kept>();
-  readonly #wordsMax: number;
-  #words = 0;
+  readonly #cache = new Map<string, CacheEntry>();
+  readonly #maxSize: number;
+  #size = 0;
   /** Throttles the parsing of large roles, which takes about 100 ms each. */
-  readonly #line: RestingLine;
-  readonly #inLine = new Map<string, Promise<void>>();
+  readonly #parseQueue: ThrottledQueue;
+  readonly #queued = new Map<string, Promise<void>>();
 
-  constructor(clock: Clock, max = wordsMax) {
-    this.#line = new RestingLine(clock);
-    this.#wordsMax = max;
+  constructor(clock: Clock, max = defaultMaxSize) {
+    this.#parseQueue = new ThrottledQueue(clock);
+    this.#maxSize = max;
   }
 
   /**
    * Updates the role at `path`, which is `name` or `namespace/name`. `role` is undefined if it was
    * deleted.
    */
-  set(path: string, role: Readable | undefined): void {
-    this.#forget(path);
-    if (role === undefined) this.#written.delete(path);
-    else this.#written.set(path, role);
+  set(path: string, role: StoredRole | undefined): void {
+    this.#evict(path);
+    if (role === undefined) this.#stored.delete(path);
+    else this.#stored.set(path, role);
   }
 
   /**
@@ -60,60 +60,63 @@ export class ReadRoles {
    * await first, because parsing would exceed this event-loop iteration's budget. A large role is
    * parsed once for all waiting callers.
    */
-  turnFor(path: string): Promise<void> | undefined {
-    if (this.#kept.has(path)) return undefined;
-    const written = this.#written.get(path);
-    if (written === undefined) return undefined;
-    if (written.sizeBytes <= largeBytes) return shareTurn(written.sizeBytes);
-    const reading =
-      this.#inLine.get(path) ??
-      this.#line.run(namespaceOf(path), () => {
-        this.#inLine.delete(path);
+  prepare(path: string): Promise<void> | undefined {
+    if (this.#cache.has(path)) return undefined;
+    const stored = this.#stored.get(path);
+    if (stored === undefined) return undefined;
+    if (stored.sizeBytes <= largeObjectBytes) return yieldIfOverBudget(stored.sizeBytes);
+    const parsing =
+      this.#queued.get(path) ??
+      this.#parseQueue.run(namespaceOf(path), () => {
+        this.#queued.delete(path);
         this.get(path);
       });
-    this.#inLine.set(path, reading);
-    return reading;
+    this.#queued.set(path, parsing);
+    return parsing;
   }
 
   /** Returns undefined if the role does not exist. */
   get(path: string): readonly PolicyRule[] | undefined {
-    const kept = this.#kept.get(path);
-    if (kept !== undefined) return kept.rules;
-    const written = this.#written.get(path);
-    if (written === undefined) return undefined;
-    const rules = rulesIn(written);
-    this.#keep(path, { rules, words: Math.max(wordsOf(rules), written.sizeBytes / wordBytes) });
+    const cached = this.#cache.get(path);
+    if (cached !== undefined) return cached.rules;
+    const stored = this.#stored.get(path);
+    if (stored === undefined) return undefined;
+    const rules = parseRulesOrEmpty(stored);
+    this.#insert(path, {
+      rules,
+      size: Math.max(estimateRulesSize(rules), stored.sizeBytes / bytesPerString),
+    });
     return rules;
   }
 
-  #keep(path: string, { rules, words }: Kept): void {
-    this.#kept.set(path, { rules, words });
-    this.#words += words;
-    for (const oldest of this.#kept.keys()) {
-      if (this.#words <= this.#wordsMax || oldest === path) return;
-      this.#forget(oldest);
+  #insert(path: string, { rules, size }: CacheEntry): void {
+    this.#cache.set(path, { rules, size });
+    this.#size += size;
+    for (const oldest of this.#cache.keys()) {
+      if (this.#size <= this.#maxSize || oldest === path) return;
+      this.#evict(oldest);
     }
   }
 
-  #forget(path: string): void {
-    this.#words -= this.#kept.get(path)?.words ?? 0;
-    this.#kept.delete(path);
+  #evict(path: string): void {
+    this.#size -= this.#cache.get(path)?.size ?? 0;
+    this.#cache.delete(path);
   }
 }
 
-function rulesIn(written: Readable): readonly PolicyRule[] {
+function parseRulesOrEmpty(stored: StoredRole): readonly PolicyRule[] {
   try {
-    return readRules(written.read());
+    return readRules(stored.read());
   } catch {
     return [];
   }
 }
 
-export function wordsOf(rules: readonly PolicyRule[]): number {
-  let words = 0;
+export function estimateRulesSize(rules: readonly PolicyRule[]): number {
+  let size = 0;
   for (const { verbs, apiGroups, resources, resourceNames, nonResourceURLs } of rules) {
-    words += ruleWords + verbs.length + apiGroups.length + resources.length;
-    words += resourceNames.length + nonResourceURLs.length;
+    size += ruleOverhead + verbs.length + apiGroups.length + resources.length;
+    size += resourceNames.length + nonResourceURLs.length;
   }
-  return words;
+  return size;
 }

@@ -2,24 +2,27 @@
 // requests are sent to it.
 import { compileAs } from '../../../cel/admission-variables.js';
 import { types } from '../../../cel/checker/types.js';
-import { valueOf } from '../../../cel/schema/json-to-cel.js';
-import { schemaType } from '../../../cel/schema/schema-type.js';
-import { child } from '../../../kinds/validation/field-accessors.js';
+import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
+import { schemaToCelType } from '../../../cel/schema/schema-type.js';
+import { getObject } from '../../../kinds/validation/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { resultOf, type Expressed } from '../../cel-expression.js';
+import { evaluateAuthExpression, type AuthExpression } from '../../cel-expression.js';
 
-const text: SchemaNode = { type: 'string' };
-const texts: SchemaNode = { type: 'array', items: text };
-const record = (names: string): Readonly<Record<string, SchemaNode>> =>
-  Object.fromEntries(names.split(' ').map((name) => [name, text]));
+const stringSchema: SchemaNode = { type: 'string' };
+const stringListSchema: SchemaNode = { type: 'array', items: stringSchema };
+const stringProperties = (names: string): Readonly<Record<string, SchemaNode>> =>
+  Object.fromEntries(names.split(' ').map((name) => [name, stringSchema]));
 const requirement: SchemaNode = {
   type: 'object',
-  properties: { ...record('key operator'), values: texts },
+  properties: { ...stringProperties('key operator'), values: stringListSchema },
 };
 const selector: SchemaNode = {
   type: 'object',
-  properties: { ...record('rawSelector'), requirements: { type: 'array', items: requirement } },
+  properties: {
+    ...stringProperties('rawSelector'),
+    requirements: { type: 'array', items: requirement },
+  },
 };
 const resourceFields = 'namespace verb group version resource subresource name';
 
@@ -30,22 +33,22 @@ const spec: SchemaNode = {
     resourceAttributes: {
       type: 'object',
       properties: {
-        ...record(resourceFields),
+        ...stringProperties(resourceFields),
         fieldSelector: selector,
         labelSelector: selector,
       },
     },
-    nonResourceAttributes: { type: 'object', properties: record('path verb') },
-    ...record('user uid'),
-    groups: texts,
-    extra: { type: 'object', additionalProperties: texts },
+    nonResourceAttributes: { type: 'object', properties: stringProperties('path verb') },
+    ...stringProperties('user uid'),
+    groups: stringListSchema,
+    extra: { type: 'object', additionalProperties: stringListSchema },
   },
 };
 const requestType =
-  schemaType(spec, false, 'kubernetes.SubjectAccessReviewSpec')?.type ?? types.dyn;
+  schemaToCelType(spec, false, 'kubernetes.SubjectAccessReviewSpec')?.type ?? types.dyn;
 
 /** @throws Error if the expression does not compile. */
-export function compileCondition(expression: string): Expressed {
+export function compileCondition(expression: string): AuthExpression {
   const program = compileAs(expression, { variables: { request: requestType } }, types.bool);
   if (typeof program === 'string') throw new Error(program);
   return { expression, program };
@@ -55,36 +58,36 @@ export function compileCondition(expression: string): Expressed {
  * Returns whether all conditions are true. Returns an error message if one failed to evaluate and
  * none was false.
  */
-export async function hold(
-  conditions: readonly Expressed[],
-  asked: JsonObject,
+export async function evaluateMatchConditions(
+  conditions: readonly AuthExpression[],
+  reviewSpec: JsonObject,
 ): Promise<boolean | string> {
-  const request = valueOf(withEmpty(asked), requestType);
-  const problems: string[] = [];
+  const request = jsonToCel(withEmptyDefaults(reviewSpec), requestType);
+  const errors: string[] = [];
   for (const condition of conditions) {
     try {
-      if ((await resultOf(condition, { request })) !== true) return false;
+      if ((await evaluateAuthExpression(condition, { request })) !== true) return false;
     } catch (error) {
-      problems.push(`cel evaluation error: ${error instanceof Error ? error.message : ''}`);
+      errors.push(`cel evaluation error: ${error instanceof Error ? error.message : ''}`);
     }
   }
-  if (problems.length === 0) return true;
-  return problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`;
+  if (errors.length === 0) return true;
+  return errors.length === 1 ? errors.join() : `[${errors.join(', ')}]`;
 }
 
 /**
  * Fills in omitted fields, so that an expression such as `request.resourceAttributes.namespace ==
  * ''` works.
  */
-function withEmpty(asked: JsonObject): JsonObject {
+function withEmptyDefaults(reviewSpec: JsonObject): JsonObject {
   const empty = (names: string): JsonObject =>
     Object.fromEntries(names.split(' ').map((name) => [name, '']));
   const [resource, path] = ['resourceAttributes', 'nonResourceAttributes'].map((name) =>
-    child(asked, name),
+    getObject(reviewSpec, name),
   );
   return {
     ...{ ...empty('user uid'), groups: [], extra: {} },
-    ...asked,
+    ...reviewSpec,
     ...(resource && { resourceAttributes: { ...empty(resourceFields), ...resource } }),
     ...(path && { nonResourceAttributes: { ...empty('path verb'), ...path } }),
   };

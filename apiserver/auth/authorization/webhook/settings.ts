@@ -1,19 +1,19 @@
 // The settings of an authorization webhook, from flags or an AuthorizationConfiguration.
-import type { WebhookPlace } from '../../../webhook-client/webhook-client.js';
-import type { Expressed } from '../../cel-expression.js';
+import type { WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
+import type { AuthExpression } from '../../cel-expression.js';
 
 export interface WebhookSettings {
   /** The name that labels the webhook's metrics. */
   readonly name: string;
-  readonly place: WebhookPlace;
+  readonly place: WebhookEndpoint;
   /** The SubjectAccessReview API version to send. */
   readonly version: 'v1' | 'v1beta1';
   readonly timeoutMs: number;
   /** Cache TTLs for authorized and unauthorized responses. Zero disables caching. */
-  readonly allowedMs: number;
-  readonly refusedMs: number;
+  readonly authorizedTtlMs: number;
+  readonly unauthorizedTtlMs: number;
   /** If true, a failed call denies the request, and the remaining authorizers are skipped. */
   readonly failsClosed: boolean;
   /** The webhook is called only if all conditions are true. */
-  readonly conditions: readonly Expressed[];
+  readonly conditions: readonly AuthExpression[];
 }

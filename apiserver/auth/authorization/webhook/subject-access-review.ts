@@ -5,34 +5,34 @@ import type { LabelRequirement } from '../../../apimachinery/selectors/label-sel
 import type { Attributes } from '../authorizer.js';
 
 /** Drops empty strings, like Go's `omitempty`. */
-const filled = (fields: Readonly<Record<string, string>>): JsonObject =>
+const omitEmpty = (fields: Readonly<Record<string, string>>): JsonObject =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ''));
 
-export function specOf({ user, verb, resource, path }: Attributes): JsonObject {
+export function toSubjectAccessReviewSpec({ user, verb, resource, path }: Attributes): JsonObject {
   const { name, uid, groups, extra } = user;
   return {
     ...(resource === undefined
-      ? { nonResourceAttributes: filled({ path, verb }) }
-      : { resourceAttributes: aboutResource(verb, resource) }),
-    ...filled({ user: name }),
+      ? { nonResourceAttributes: omitEmpty({ path, verb }) }
+      : { resourceAttributes: toResourceAttributes(verb, resource) }),
+    ...omitEmpty({ user: name }),
     ...(groups.length > 0 && { groups: [...groups] }),
     ...(Object.keys(extra).length > 0 && {
       extra: Object.fromEntries(Object.entries(extra).map(([key, list]) => [key, [...list]])),
     }),
-    ...filled({ uid }),
+    ...omitEmpty({ uid }),
   };
 }
 
-function aboutResource(
+function toResourceAttributes(
   verb: string,
-  about: Exclude<Attributes['resource'], undefined>,
+  attributes: Exclude<Attributes['resource'], undefined>,
 ): JsonObject {
-  const { group, version, plural, subresource, namespace, name, selection } = about;
+  const { group, version, plural, subresource, namespace, name, selection } = attributes;
   const { fields = [], labels = [] } = selection?.() ?? {};
-  const named = { namespace, verb, group, version, resource: plural, subresource, name };
+  const stringFields = { namespace, verb, group, version, resource: plural, subresource, name };
   const labelRequirements = labels.flatMap(labelRequirement);
   return {
-    ...filled(named),
+    ...omitEmpty(stringFields),
     ...(fields.length > 0 && { fieldSelector: { requirements: fields.map(fieldRequirement) } }),
     ...(labelRequirements.length > 0 && { labelSelector: { requirements: labelRequirements } }),
   };
@@ -58,7 +58,7 @@ const operators: Readonly<Partial<Record<LabelRequirement['operator'], string>>>
 };
 
 function labelRequirement({ key, operator, values }: LabelRequirement): JsonObject[] {
-  const known = operators[operator];
-  if (known === undefined) return [];
-  return [{ key, operator: known, ...(values.length > 0 && { values: [...values] }) }];
+  const mapped = operators[operator];
+  if (mapped === undefined) return [];
+  return [{ key, operator: mapped, ...(values.length > 0 && { values: [...values] }) }];
 }

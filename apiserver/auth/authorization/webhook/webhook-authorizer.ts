@@ -1,25 +1,25 @@
 // The Webhook authorizer. It sends a SubjectAccessReview to a remote service, which allows the
 // request, denies it or has no opinion.
 import type { Clock } from '../../../../store/index.js';
-import { flag, text } from '../../../kinds/validation/field-accessors.js';
+import { getBool, getString } from '../../../kinds/validation/field-accessors.js';
 import { checkTypes, type Shape } from '../../../apimachinery/config-file.js';
 import { stringifyJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import { askerOf } from '../../../apimachinery/user-info.js';
-import { Remembered } from '../../../../runtime/ttl-cache.js';
-import { answerOfKind } from '../../../webhook-client/response-kind.js';
-import { isTurnedAway } from '../../../webhook-client/concurrency-limiter.js';
-import { callPatiently } from '../../../webhook-client/retry.js';
-import type { WebhookClient, WebhookPlace } from '../../../webhook-client/webhook-client.js';
-import { withEnds } from '../../../webhook-client/any-signal.js';
-import type { Attributes, Decision, HeldRules } from '../authorizer.js';
-import { nothing, type Mode } from '../always-allow-deny.js';
-import { hold } from './match-conditions.js';
-import { specOf } from './subject-access-review.js';
+import { fairnessKey } from '../../../apimachinery/user-info.js';
+import { TtlCache } from '../../../../runtime/ttl-cache.js';
+import { checkResponseKind } from '../../../webhook-client/response-kind.js';
+import { isQueueFull } from '../../../webhook-client/concurrency-limiter.js';
+import { callWithRetry } from '../../../webhook-client/retry.js';
+import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
+import { withAnySignal } from '../../../webhook-client/any-signal.js';
+import type { Attributes, Decision, ResolvedRules } from '../authorizer.js';
+import { emptyResolvedRules, type Mode } from '../always-allow-deny.js';
+import { evaluateMatchConditions } from './match-conditions.js';
+import { toSubjectAccessReviewSpec } from './subject-access-review.js';
 import type { WebhookSettings } from './settings.js';
 import type { WebhookMetrics } from './webhook-metrics.js';
 
-export interface WebhookGround {
+export interface WebhookAuthorizerDeps {
   readonly client: WebhookClient;
   readonly clock: Clock;
   readonly metrics: WebhookMetrics;
@@ -29,100 +29,100 @@ export interface WebhookGround {
 
 export class WebhookAuthorizer implements Mode {
   readonly #settings: WebhookSettings;
-  readonly #ground: WebhookGround;
-  readonly #allowed: Remembered<Decision>;
+  readonly #deps: WebhookAuthorizerDeps;
+  readonly #authorizedCache: TtlCache<Decision>;
   /**
    * Unauthorized results have their own cache, so that a flood of denied requests cannot evict
    * authorized ones.
    */
-  readonly #refused: Remembered<Decision>;
+  readonly #unauthorizedCache: TtlCache<Decision>;
 
-  constructor(settings: WebhookSettings, ground: WebhookGround) {
+  constructor(settings: WebhookSettings, deps: WebhookAuthorizerDeps) {
     this.#settings = { ...settings, place: withTimeout(settings) };
-    this.#ground = ground;
-    this.#allowed = new Remembered(ground.clock);
-    this.#refused = new Remembered(ground.clock);
+    this.#deps = deps;
+    this.#authorizedCache = new TtlCache(deps.clock);
+    this.#unauthorizedCache = new TtlCache(deps.clock);
   }
 
   async authorize(attributes: Attributes): Promise<Decision> {
-    const { conditions, allowedMs, refusedMs } = this.#settings;
-    const spec = specOf(attributes);
+    const { conditions, authorizedTtlMs, unauthorizedTtlMs } = this.#settings;
+    const spec = toSubjectAccessReviewSpec(attributes);
     if (conditions.length > 0) {
-      const matches = await this.#isMeant(spec);
-      if (typeof matches === 'string') return this.#failed(matches);
+      const matches = await this.#matchesConditions(spec);
+      if (typeof matches === 'string') return this.#failureDecision(matches);
       if (!matches) return { allowed: false, reason: '' };
     }
-    const question = stringifyJson(spec);
-    const known = this.#allowed.get(question) ?? this.#refused.get(question);
-    if (known !== undefined) return known;
+    const cacheKey = stringifyJson(spec);
+    const cached = this.#authorizedCache.get(cacheKey) ?? this.#unauthorizedCache.get(cacheKey);
+    if (cached !== undefined) return cached;
     try {
-      const { user, asker = askerOf(user) } = attributes;
-      const answer = await this.#ask(spec, asker, attributes.waiter);
-      const decision = decisionOf(answer, this.#settings.version);
+      const { user, asker = fairnessKey(user) } = attributes;
+      const response = await this.#callWebhook(spec, asker, attributes.waiter);
+      const decision = parseDecision(response, this.#settings.version);
       const { length } = decision.reason;
-      if (decision.allowed) this.#allowed.add(question, decision, allowedMs, length);
-      else this.#refused.add(question, decision, refusedMs, length);
+      if (decision.allowed) this.#authorizedCache.add(cacheKey, decision, authorizedTtlMs, length);
+      else this.#unauthorizedCache.add(cacheKey, decision, unauthorizedTtlMs, length);
       return decision;
     } catch (error) {
       attributes.waiter?.signal.throwIfAborted();
-      if (isTurnedAway(error)) throw error;
-      return this.#failed(error instanceof Error ? error.message : String(error));
+      if (isQueueFull(error)) throw error;
+      return this.#failureDecision(error instanceof Error ? error.message : String(error));
     }
   }
 
-  async #isMeant(spec: JsonObject): Promise<boolean | string> {
-    const { clock, metrics } = this.#ground;
+  async #matchesConditions(spec: JsonObject): Promise<boolean | string> {
+    const { clock, metrics } = this.#deps;
     const { name, conditions } = this.#settings;
     const startMs = clock.monotonic();
-    const matches = await hold(conditions, spec);
+    const matches = await evaluateMatchConditions(conditions, spec);
     metrics.matched(name, matches, (clock.monotonic() - startMs) / 1000);
     return matches;
   }
 
-  async #ask(spec: JsonObject, whom: string, waiter: Attributes['waiter']): Promise<Json> {
-    const { client, clock, metrics, signal } = this.#ground;
+  async #callWebhook(spec: JsonObject, whom: string, waiter: Attributes['waiter']): Promise<Json> {
+    const { client, clock, metrics, signal } = this.#deps;
     const { name, place, version, timeoutMs, failsClosed } = this.#settings;
     const apiVersion = `authorization.k8s.io/${version}`;
     const review = {
       kind: 'SubjectAccessReview',
       apiVersion,
       metadata: {},
-      spec: asIn(version, spec),
+      spec: convertSpec(version, spec),
     };
     const body = stringifyJson({ ...review, status: { allowed: false } });
-    const ends = waiter === undefined ? [signal] : [signal, waiter.signal];
-    return withEnds(ends, (ended) =>
-      callPatiently(client, place, body, {
-        ...{ clock, signal: ended, whom, timeoutMs },
-        called: (result, seconds) => {
+    const signals = waiter === undefined ? [signal] : [signal, waiter.signal];
+    return withAnySignal(signals, (combinedSignal) =>
+      callWithRetry(client, place, body, {
+        ...{ clock, signal: combinedSignal, fairnessKey: whom, timeoutMs },
+        onAttempt: (result, seconds) => {
           metrics.called(name, result, seconds);
         },
-        gaveUp: (result) => {
+        onGiveUp: (result) => {
           if (!failsClosed && result !== 'canceled') metrics.failedOpen(name, result);
         },
       }),
     );
   }
 
-  #failed(error: string): Decision {
+  #failureDecision(error: string): Decision {
     return { allowed: false, reason: '', isFinal: this.#settings.failsClosed, error };
   }
 
-  rulesOf(): HeldRules {
+  rulesOf(): ResolvedRules {
     const missing = 'webhook authorizer does not support user rule resolution';
-    return { ...nothing, missing, hasMore: true };
+    return { ...emptyResolvedRules, missing, hasMore: true };
   }
 }
 
 /** Adds the `timeout` query parameter to the webhook's URL. */
-function withTimeout({ place, timeoutMs }: WebhookSettings): WebhookPlace {
+function withTimeout({ place, timeoutMs }: WebhookSettings): WebhookEndpoint {
   const url = new URL(place.url);
   url.searchParams.set('timeout', `${timeoutMs / 1000}s`);
   return { ...place, url: url.href };
 }
 
 /** Converts the spec to the API version. In v1beta1, `groups` is called `group`. */
-function asIn(version: WebhookSettings['version'], spec: JsonObject): JsonObject {
+function convertSpec(version: WebhookSettings['version'], spec: JsonObject): JsonObject {
   const { groups, ...others } = spec;
   return version === 'v1' || groups === undefined ? spec : { ...others, group: groups };
 }
@@ -131,7 +131,7 @@ function asIn(version: WebhookSettings['version'], spec: JsonObject): JsonObject
  * The response is type-checked, so that a malformed denial is an error and is not read as no
  * opinion.
  */
-const answerShape: Shape = {
+const responseShape: Shape = {
   struct: 'SubjectAccessReview',
   fields: {
     status: {
@@ -141,12 +141,14 @@ const answerShape: Shape = {
   },
 };
 
-function decisionOf(given: Json, version: string): Decision {
+function parseDecision(body: Json, version: string): Decision {
   const kind = 'SubjectAccessReview';
-  const answer = answerOfKind(given, { group: 'authorization.k8s.io', version, kind });
-  checkTypes(answer, answerShape);
-  const [allowed, denied] = ['allowed', 'denied'].map((field) => flag(answer, 'status', field));
-  const reason = text(answer, 'status', 'reason');
+  const response = checkResponseKind(body, { group: 'authorization.k8s.io', version, kind });
+  checkTypes(response, responseShape);
+  const [allowed, denied] = ['allowed', 'denied'].map((field) =>
+    getBool(response, 'status', field),
+  );
+  const reason = getString(response, 'status', 'reason');
   if (denied !== true) return { allowed: allowed === true, reason };
   const error =
     allowed === true

@@ -5,27 +5,27 @@ import { Histogram, type MetricFamily, type MetricLine } from '../../../../store
 type Labels = Readonly<Record<string, string>>;
 
 const prefix = 'apiserver_authorization_';
-const callBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-const conditionBounds = [0.001, 0.005, 0.01, 0.025, 0.1, 0.2, 0.25];
+const callBuckets = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+const conditionBuckets = [0.001, 0.005, 0.01, 0.025, 0.1, 0.2, 0.25];
 
 /** The series of one metric, by label set. The configuration bounds their number. */
 class Series<T> {
-  readonly #make: () => T;
-  readonly #known = new Map<string, { readonly labels: Labels; value: T }>();
+  readonly #create: () => T;
+  readonly #byLabels = new Map<string, { readonly labels: Labels; value: T }>();
 
-  constructor(make: () => T) {
-    this.#make = make;
+  constructor(create: () => T) {
+    this.#create = create;
   }
 
   change(labels: Labels, change: (value: T) => T): void {
     const id = JSON.stringify(labels);
-    const known = this.#known.get(id) ?? { labels, value: this.#make() };
-    known.value = change(known.value);
-    this.#known.set(id, known);
+    const entry = this.#byLabels.get(id) ?? { labels, value: this.#create() };
+    entry.value = change(entry.value);
+    this.#byLabels.set(id, entry);
   }
 
   lines(linesOf: (value: T) => readonly MetricLine[]): MetricLine[] {
-    return [...this.#known.values()].flatMap(({ labels, value }) =>
+    return [...this.#byLabels.values()].flatMap(({ labels, value }) =>
       linesOf(value).map((line) => ({ ...line, labels: { ...labels, ...line.labels } })),
     );
   }
@@ -45,11 +45,11 @@ const observe =
 
 export class WebhookMetrics {
   readonly #calls = counter();
-  readonly #seconds = histogram(callBounds);
+  readonly #seconds = histogram(callBuckets);
   readonly #failedOpen = counter();
   readonly #conditionErrors = counter();
   readonly #exclusions = counter();
-  readonly #conditionSeconds = histogram(conditionBounds);
+  readonly #conditionSeconds = histogram(conditionBuckets);
 
   called(name: string, result: CallResult, seconds: number): void {
     this.#calls.change({ name, result }, add);

@@ -2,33 +2,34 @@
 import {
   big,
   dim,
-  disksOf,
+  diskTimingPanel,
   inColumns,
   plain,
   terminal,
-  transactionOf,
-  yamlOf,
-  type Evidence,
+  transactionPanel,
+  formatYamlDiff,
+  type DetailPanel,
 } from './detail-panel.js';
-import { plus, subjectOf, whoOf } from './format.js';
-import type { About, RequestSentence } from './types.js';
+import { pluralize, subjectOf, requesterName } from './format.js';
+import type { RequestCaptionContext, RequestCaptionTemplate } from './types.js';
 
-const gates: Readonly<Record<string, string>> = {
+const breakpointLabels: Readonly<Record<string, string>> = {
   admission: 'before admission',
   transaction: 'before the transaction',
   disk: 'before the leader’s disk',
   followers: 'before the followers answer',
 };
 
-export const heldSentence: RequestSentence = {
+export const pausedCaption: RequestCaptionTemplate = {
   scene: 'held',
-  say: ({ request }) => `Held ${gates[request.holds.at(-1)?.gate ?? ''] ?? 'on its way'}.`,
-  more: (about) =>
-    `${whoOf(about.request)} really waits, for at most five minutes. ${behind(about)}`,
-  evidence: (about) => held(about),
+  say: ({ request }) =>
+    `Held ${breakpointLabels[request.holds.at(-1)?.gate ?? ''] ?? 'on its way'}.`,
+  more: (context) =>
+    `${requesterName(context.request)} really waits, for at most five minutes. ${describeQueue(context)}`,
+  evidence: (context) => pausedPanel(context),
 };
 
-export const leftSentence: RequestSentence = {
+export const disconnectedCaption: RequestCaptionTemplate = {
   scene: 'left',
   say: ({ request }) => `${subjectOf(request)} did not wait for the answer.`,
   more: ({ request }) =>
@@ -39,14 +40,14 @@ export const leftSentence: RequestSentence = {
 };
 
 /** Builds the detail panel for the request's state at its breakpoint. */
-function held({ memory, request, picture }: About): Evidence {
+function pausedPanel({ eventStore, request, frame }: RequestCaptionContext): DetailPanel {
   switch (request.holds.at(-1)?.gate) {
     case 'transaction':
-      return request.filled ? inColumns(yamlOf(request.filled)) : transactionOf(request);
+      return request.filled ? inColumns(formatYamlDiff(request.filled)) : transactionPanel(request);
     case 'disk':
-      return transactionOf(request);
+      return transactionPanel(request);
     case 'followers':
-      return disksOf(memory, request, picture.real);
+      return diskTimingPanel(eventStore, request, frame.real);
     default:
       return big(
         plain(`${request.method} ${request.path.split('?')[0] ?? ''}`),
@@ -59,10 +60,10 @@ function held({ memory, request, picture }: About): Evidence {
  * Describes the effect on other writes. They queue behind a write that is paused at the Raft log,
  * and overtake one that is paused earlier.
  */
-function behind({ memory, request, picture: { real } }: About): string {
+function describeQueue({ eventStore, request, frame: { real } }: RequestCaptionContext): string {
   const gate = request.holds.at(-1)?.gate;
   if (gate === 'admission' || gate === 'transaction') return 'Other writes overtake it.';
-  const waiting = [...memory.requests.values()].filter(
+  const waiting = [...eventStore.requests.values()].filter(
     ({ id, asks, answered, endedAt }) =>
       id !== request.id &&
       asks !== undefined &&
@@ -71,5 +72,5 @@ function behind({ memory, request, picture: { real } }: About): string {
   ).length;
   return waiting === 0
     ? 'Later writes queue behind it.'
-    : `${plus(waiting, 'later write queues', 'later writes queue')} behind it.`;
+    : `${pluralize(waiting, 'later write queues', 'later writes queue')} behind it.`;
 }

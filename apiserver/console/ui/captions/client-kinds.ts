@@ -1,18 +1,27 @@
 // Classifies requests, for example as interactive or automated by their User-Agent.
-import type { Request } from '../state/records.js';
+import type { RequestRecord } from '../state/records.js';
 
-const tools = new Set(['kubectl', 'helm', 'curl', 'k9s', 'kustomize', 'Mozilla', 'frontdesk-cli']);
+const interactiveClients = new Set([
+  'kubectl',
+  'helm',
+  'curl',
+  'k9s',
+  'kustomize',
+  'Mozilla',
+  'frontdesk-cli',
+]);
 
 /** Returns the product name of a User-Agent: `kubectl` for `kubectl/v1.36.0 (linux/amd64) …`. */
-export const programOf = (agent: string): string => /^[^/\s]+/.exec(agent)?.[0] ?? 'somebody';
+export const clientNameOf = (agent: string): string => /^[^/\s]+/.exec(agent)?.[0] ?? 'somebody';
 
-export const isPerson = ({ agent }: Request): boolean => tools.has(programOf(agent));
+export const isInteractive = ({ agent }: RequestRecord): boolean =>
+  interactiveClients.has(clientNameOf(agent));
 
 /** Resources with constant background traffic that is not worth narrating. */
-const chatter = new Set(['leases', 'events', 'endpointslices', 'endpoints', 'tokenreviews']);
-const writes = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
+const noisyResources = new Set(['leases', 'events', 'endpointslices', 'endpoints', 'tokenreviews']);
+const writeVerbs = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
 
-export const isWrite = ({ verb }: Request): boolean => writes.has(verb);
+export const isWrite = ({ verb }: RequestRecord): boolean => writeVerbs.has(verb);
 
-export const isChatter = ({ plural, path }: Request): boolean =>
-  chatter.has(plural) || plural.endsWith('reviews') || path.includes('dryRun=All');
+export const isBackgroundNoise = ({ plural, path }: RequestRecord): boolean =>
+  noisyResources.has(plural) || plural.endsWith('reviews') || path.includes('dryRun=All');

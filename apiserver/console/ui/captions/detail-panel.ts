@@ -1,37 +1,40 @@
 // Builds the detail panel below a caption as columns of text lines: a terminal, a YAML diff, a
 // transaction or disk timings.
 import type { FieldChange } from '../../events.js';
-import { commandOf } from './kubectl-commands.js';
-import type { Memory } from '../state/event-store.js';
-import { duration, shortKey, size } from './format.js';
-import type { Request } from '../state/records.js';
+import { formatCommand } from './kubectl-commands.js';
+import type { EventStore } from '../state/event-store.js';
+import { formatDuration, shortKey, formatBytes } from './format.js';
+import type { RequestRecord } from '../state/records.js';
 
 export type Tone = 'plain' | 'new' | 'no' | 'dim';
 
-export interface Line {
+export interface PanelLine {
   readonly text: string;
   readonly tone: Tone;
 }
 
-export interface Evidence {
+export interface DetailPanel {
   readonly size: 'small' | 'big';
-  readonly columns: readonly (readonly Line[])[];
+  readonly columns: readonly (readonly PanelLine[])[];
 }
 
-export const plain = (text: string): Line => ({ text, tone: 'plain' });
-export const dim = (text: string): Line => ({ text, tone: 'dim' });
-export const added = (text: string): Line => ({ text, tone: 'new' });
-export const refused = (text: string): Line => ({ text, tone: 'no' });
+export const plain = (text: string): PanelLine => ({ text, tone: 'plain' });
+export const dim = (text: string): PanelLine => ({ text, tone: 'dim' });
+export const added = (text: string): PanelLine => ({ text, tone: 'new' });
+export const errorLine = (text: string): PanelLine => ({ text, tone: 'no' });
 
-export const big = (...lines: readonly Line[]): Evidence => ({ size: 'big', columns: [lines] });
+export const big = (...lines: readonly PanelLine[]): DetailPanel => ({
+  size: 'big',
+  columns: [lines],
+});
 
-export const terminal = (request: Request, ...answer: readonly Line[]): Evidence =>
-  big(plain(`$ ${commandOf(request)}`), ...answer);
+export const terminal = (request: RequestRecord, ...answer: readonly PanelLine[]): DetailPanel =>
+  big(plain(`$ ${formatCommand(request)}`), ...answer);
 
 const columnLines = 7;
 
 /** Lays lines out in up to two columns, and replaces the overflow with a count. */
-export function inColumns(lines: readonly Line[]): Evidence {
+export function inColumns(lines: readonly PanelLine[]): DetailPanel {
   const max = 2 * columnLines;
   const fitting = lines.length <= max ? lines : lines.slice(0, max - 1);
   const rest = lines.length - fitting.length;
@@ -51,55 +54,68 @@ function splitPath(path: string): readonly [string, string] {
   return at < 0 ? ['', path] : [path.slice(0, at), path.slice(at + 1)];
 }
 
-const pathMax = 26;
+const maxPathLength = 26;
 
 /** Shortens `spec.template.spec.containers[web]` to `…spec.containers[web]`. */
 function shortPath(path: string): string {
-  const [above, name] = splitPath(path);
-  return path.length <= pathMax ? path : `…${splitPath(above)[1]}.${name}`;
+  const [parentPath, name] = splitPath(path);
+  return path.length <= maxPathLength ? path : `…${splitPath(parentPath)[1]}.${name}`;
 }
 
 /** Server-managed fields that would only clutter the diff. */
-const dull =
+const ignoredFields =
   /^metadata\.(?:uid|creationTimestamp|generation|resourceVersion|annotations|managedFields)|^status\b/;
 
-export function yamlOf(changes: readonly FieldChange[]): readonly Line[] {
-  const lines: Line[] = [];
+export function formatYamlDiff(changes: readonly FieldChange[]): readonly PanelLine[] {
+  const lines: PanelLine[] = [];
   let parent = '';
-  for (const { path, old, new: now } of changes.filter((change) => !dull.test(change.path))) {
-    const [above, name] = splitPath(path);
-    if (above !== parent && above !== '') lines.push(dim(`  ${shortPath(above)}:`));
-    parent = above;
-    const indent = above === '' ? '' : '  ';
+  for (const { path, old, new: now } of changes.filter(
+    (change) => !ignoredFields.test(change.path),
+  )) {
+    const [parentPath, name] = splitPath(path);
+    if (parentPath !== parent && parentPath !== '') lines.push(dim(`  ${shortPath(parentPath)}:`));
+    parent = parentPath;
+    const indent = parentPath === '' ? '' : '  ';
     if (old !== undefined && now !== undefined) {
-      lines.push(refused(`- ${indent}${name}: ${old}`), added(`+ ${indent}${name}: ${now}`));
-    } else if (now === undefined) lines.push(refused(`- ${indent}${name}: ${old ?? ''}`));
+      lines.push(errorLine(`- ${indent}${name}: ${old}`), added(`+ ${indent}${name}: ${now}`));
+    } else if (now === undefined) lines.push(errorLine(`- ${indent}${name}: ${old ?? ''}`));
     else lines.push(added(`+ ${indent}${name}: ${now}`));
   }
   return lines;
 }
 
-export function transactionOf({ asks, answered, plural, namespace, name }: Request): Evidence {
+export function transactionPanel({
+  asks,
+  answered,
+  plural,
+  namespace,
+  name,
+}: RequestRecord): DetailPanel {
   // A stale resourceVersion is rejected before any transaction is sent, so fall back to the
   // response.
   const expected = asks?.expected ?? answered?.expected ?? 0;
   const key = shortKey(asks?.key ?? `${plural}/${namespace}/${name}`);
   const condition = expected === 0 ? 'has no revision' : `is still at revision ${expected}`;
-  const act = asks?.deletes === true ? 'delete it' : `put it${asks ? `, ${size(asks.bytes)}` : ''}`;
+  const act =
+    asks?.deletes === true ? 'delete it' : `put it${asks ? `, ${formatBytes(asks.bytes)}` : ''}`;
   const others = asks && asks.others > 0 ? `, and ${asks.others} more` : '';
   const otherwise = expected === 0 ? 'else 409 AlreadyExists' : 'else 409 Conflict';
   return big(plain(`if   ${key}  ${condition}`), plain(`then ${act}${others}`), dim(otherwise));
 }
 
 /** Lists the time from appending the entry until each member persisted it. */
-export function disksOf(memory: Memory, request: Request, real: number): Evidence {
-  const column = request.place === undefined ? undefined : memory.column(request.place);
+export function diskTimingPanel(
+  eventStore: EventStore,
+  request: RequestRecord,
+  real: number,
+): DetailPanel {
+  const column = request.place === undefined ? undefined : eventStore.column(request.place);
   const index = column?.index;
   if (column === undefined || index === undefined) return big();
-  const lines = [...memory.members.values()]
+  const lines = [...eventStore.members.values()]
     .map(({ name, saved }) => ({ name, at: saved.whenReached(index) ?? Infinity }))
     .filter(({ at }) => at <= real)
     .sort((a, b) => a.at - b.at)
-    .map(({ name, at }) => plain(`${name}: on disk after ${duration(at - column.at)}`));
+    .map(({ name, at }) => plain(`${name}: on disk after ${formatDuration(at - column.at)}`));
   return big(dim(`entry ${index}, term ${column.term}`), ...lines);
 }

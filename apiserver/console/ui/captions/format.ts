@@ -1,6 +1,6 @@
 // Formats users, kinds, objects, durations and sizes for captions.
-import { isPerson, programOf } from './client-kinds.js';
-import type { Request } from '../state/records.js';
+import { isInteractive, clientNameOf } from './client-kinds.js';
+import type { RequestRecord } from '../state/records.js';
 
 const kinds: Readonly<Record<string, string>> = {
   configmaps: 'ConfigMap',
@@ -27,13 +27,13 @@ const singular = (plural: string): string =>
     ? `${plural.slice(0, -3)}y`
     : plural.replace(/(ss|x|ch)es$/, '$1').replace(/s$/, '');
 
-const capital = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
+const capitalize = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
 /** Converts a resource such as `deployments` to its kind, `Deployment`. */
-export const kindOf = (plural: string): string => kinds[plural] ?? capital(singular(plural));
+export const kindOf = (plural: string): string => kinds[plural] ?? capitalize(singular(plural));
 
 /** Returns the type as kubectl prints it, such as `deployment.apps`. */
-export function typeOf({ plural, path }: Request): string {
+export function typeOf({ plural, path }: RequestRecord): string {
   const group = /^\/apis\/([^/]+)\//.exec(path)?.[1];
   return group === undefined ? singular(plural) : `${singular(plural)}.${group}`;
 }
@@ -42,42 +42,42 @@ export function typeOf({ plural, path }: Request): string {
  * Returns a display name for the requester: the user name if it looks like a person's, or else the
  * ServiceAccount or client name.
  */
-export function whoOf(request: Request): string {
+export function requesterName(request: RequestRecord): string {
   const { user, agent } = request;
-  if (isPerson(request))
-    return user !== undefined && /^[a-z]{2,20}$/.test(user) ? user : programOf(agent);
+  if (isInteractive(request))
+    return user !== undefined && /^[a-z]{2,20}$/.test(user) ? user : clientNameOf(agent);
   const account = /^system:serviceaccount:[^:]+:(.+)$/.exec(user ?? '')?.[1];
-  return account ?? programOf(agent);
+  return account ?? clientNameOf(agent);
 }
 
 /**
  * Returns the requester as the subject of a sentence. A person's name is capitalized, but a client
  * name is not.
  */
-export function subjectOf(request: Request): string {
-  const who = whoOf(request);
-  if (!isPerson(request)) return 'A controller';
-  return who === request.user ? capital(who) : who;
+export function subjectOf(request: RequestRecord): string {
+  const requester = requesterName(request);
+  if (!isInteractive(request)) return 'A controller';
+  return requester === request.user ? capitalize(requester) : requester;
 }
 
 /**
  * Returns the object's name. A create has no name in its URL, so the name comes from the key that
  * it writes.
  */
-export const nameOf = ({ name, asks }: Request): string =>
+export const nameOf = ({ name, asks }: RequestRecord): string =>
   name === '' && asks !== undefined ? asks.key.slice(asks.key.lastIndexOf('/') + 1) : name;
 
-export const objectOf = (request: Request): string =>
+export const describeObject = (request: RequestRecord): string =>
   nameOf(request) === '' ? request.plural : `${kindOf(request.plural)} ${nameOf(request)}`;
 
 /** Formats a duration, such as 0.4 ms, 13 ms or 2.1 s. */
-export function duration(ms: number): string {
+export function formatDuration(ms: number): string {
   if (ms < 9.95) return `${ms.toFixed(1)} ms`;
   if (ms < 1000) return `${Math.round(ms)} ms`;
   return ms < 60_000 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 60_000)} min`;
 }
 
-export const size = (bytes: number): string =>
+export const formatBytes = (bytes: number): string =>
   bytes < 1000
     ? `${bytes} bytes`
     : bytes < 1e6
@@ -86,10 +86,10 @@ export const size = (bytes: number): string =>
 
 const numbers = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 export const numberWord = (value: number): string => numbers[value] ?? String(value);
-export const startsSentence = capital;
+export const sentenceCase = capitalize;
 
 /** Strips the `/registry/` prefix from a key. */
 export const shortKey = (key: string): string => key.replace(/^\/registry\//, '');
 
-export const plus = (count: number, one: string, many = `${one}s`): string =>
+export const pluralize = (count: number, one: string, many = `${one}s`): string =>
   `${count.toLocaleString('en')} ${count === 1 ? one : many}`;

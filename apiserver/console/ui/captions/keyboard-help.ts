@@ -1,6 +1,6 @@
 // The keyboard help. Every control in the UI is reachable by keyboard.
 import { inColumns, plain } from './detail-panel.js';
-import type { ChosenWords } from './selection.js';
+import type { SelectionCaption } from './selection.js';
 
 const keys: readonly (readonly [string, string])[] = [
   ['space', 'play, pause'],
@@ -15,8 +15,8 @@ const keys: readonly (readonly [string, string])[] = [
   ['Esc', 'close'],
 ];
 
-export const helpWords: ChosenWords = {
+export const helpCaption: SelectionCaption = {
   say: 'The keyboard does it, too.',
   more: 'With the mouse: click whatever you want to know more of, and pull the lines to go back.',
-  evidence: inColumns(keys.map(([key, does]) => plain(`${key.padEnd(9)} ${does}`))),
+  evidence: inColumns(keys.map(([key, description]) => plain(`${key.padEnd(9)} ${description}`))),
 };

@@ -1,21 +1,21 @@
 // Reconstructs the kubectl command behind a request, and the output that it prints. kubectl is
 // recognized by its User-Agent, and most subcommands by their field manager.
-import { shellWord } from '../../../apimachinery/shell-quote.js';
-import { isPerson, programOf } from './client-kinds.js';
+import { shellQuote } from '../../../apimachinery/shell-quote.js';
+import { isInteractive, clientNameOf } from './client-kinds.js';
 import { kindOf, nameOf, typeOf } from './format.js';
-import type { Request } from '../state/records.js';
+import type { RequestRecord } from '../state/records.js';
 
 /** Some kinds can only be created from a file, and others need more arguments than a name. */
-function madeBy(object: string): string {
+function createCommand(object: string): string {
   if (/^(?:pod|service|replicaset|daemonset|statefulset) /.test(object)) return 'create -f …';
   if (/^(?:deployment|job|cronjob) /.test(object)) return `create ${object} --image=…`;
   return `create ${object.replace(/^secret /, 'secret … ')}`;
 }
 
 /** Commands by the `fieldManager` query parameter. */
-const signed: Readonly<Record<string, (object: string, name: string) => string>> = {
+const byFieldManager: Readonly<Record<string, (object: string, name: string) => string>> = {
   'kubectl-client-side-apply': () => 'apply -f …',
-  'kubectl-create': madeBy,
+  'kubectl-create': createCommand,
   'kubectl-run': (_, name) => `run ${name} --image=…`,
   'kubectl-expose': (_, name) => `expose … --name=${name}`,
   'kubectl-replace': () => 'replace -f …',
@@ -40,28 +40,29 @@ const byVerb: Readonly<Record<string, (object: string, plural: string) => string
   watch: (_, plural) => `get ${plural} --watch`,
 };
 
-const managerOf = (path: string): string =>
+const getFieldManager = (path: string): string =>
   new URLSearchParams(path.split('?')[1] ?? '').get('fieldManager') ?? '';
 const isScale = (path: string): boolean => /\/scale(?:\?|$)/.test(path);
 
-export function commandOf(request: Request): string {
+export function formatCommand(request: RequestRecord): string {
   const { agent, verb, plural, namespace, path, method } = request;
   // Quote the name, because role names can contain any character and users paste this command into
   // a shell.
-  const name = shellWord(nameOf(request));
+  const name = shellQuote(nameOf(request));
   const [address = ''] = path.split('?');
-  if (!isPerson(request) || programOf(agent) !== 'kubectl') return `${method} ${address}`;
+  if (!isInteractive(request) || clientNameOf(agent) !== 'kubectl') return `${method} ${address}`;
   const object = `${kindOf(plural).toLowerCase()}${name === '' ? '' : ` ${name}`}`;
-  const place = namespace === '' || namespace === 'default' ? '' : ` -n ${shellWord(namespace)}`;
-  if (isScale(path)) return `kubectl scale ${object} --replicas=…${place}`;
-  const manager = managerOf(path);
+  const namespaceFlag =
+    namespace === '' || namespace === 'default' ? '' : ` -n ${shellQuote(namespace)}`;
+  if (isScale(path)) return `kubectl scale ${object} --replicas=…${namespaceFlag}`;
+  const manager = getFieldManager(path);
   if (verb === 'patch' && manager === 'kubectl') return 'kubectl apply --server-side -f …';
-  const words = signed[manager]?.(object, name) ?? byVerb[verb]?.(object, plural) ?? verb;
-  return `kubectl ${words}${place}`;
+  const args = byFieldManager[manager]?.(object, name) ?? byVerb[verb]?.(object, plural) ?? verb;
+  return `kubectl ${args}${namespaceFlag}`;
 }
 
 /** The past-tense verb that kubectl prints, by field manager. */
-const doneAs: Readonly<Record<string, string>> = {
+const resultByFieldManager: Readonly<Record<string, string>> = {
   'kubectl-annotate': 'annotated',
   'kubectl-autoscale': 'autoscaled',
   'kubectl-edit': 'edited',
@@ -73,7 +74,7 @@ const doneAs: Readonly<Record<string, string>> = {
   'kubectl-taint': 'tainted',
 };
 
-const done: Readonly<Record<string, string>> = {
+const resultByVerb: Readonly<Record<string, string>> = {
   create: 'created',
   update: 'replaced',
   patch: 'configured',
@@ -81,20 +82,23 @@ const done: Readonly<Record<string, string>> = {
 };
 
 /** Returns the line that the client prints for the response. */
-export function outcomeOf(request: Request): string {
+export function formatOutcome(request: RequestRecord): string {
   const { answered, verb, plural, path } = request;
   const name = nameOf(request);
   if (answered === undefined) return '';
-  if (answered.code >= 400) return `${answered.code} ${reasons[answered.code] ?? 'refused'}`;
-  if (!isPerson(request)) return `${answered.code} ${answered.code === 201 ? 'Created' : 'OK'}`;
-  const what = isScale(path) ? 'scaled' : (doneAs[managerOf(path)] ?? done[verb]);
-  if (what === undefined) return `${answered.code} OK`;
+  if (answered.code >= 400) return `${answered.code} ${statusReasons[answered.code] ?? 'refused'}`;
+  if (!isInteractive(request))
+    return `${answered.code} ${answered.code === 201 ? 'Created' : 'OK'}`;
+  const result = isScale(path)
+    ? 'scaled'
+    : (resultByFieldManager[getFieldManager(path)] ?? resultByVerb[verb]);
+  if (result === undefined) return `${answered.code} OK`;
   if (verb === 'delete') return `${typeOf(request)} "${name}" deleted`;
-  return name === '' ? `${kindOf(plural)} ${what}` : `${typeOf(request)}/${name} ${what}`;
+  return name === '' ? `${kindOf(plural)} ${result}` : `${typeOf(request)}/${name} ${result}`;
 }
 
 /** The status reasons that kubectl prints in parentheses, by HTTP status code. */
-export const reasons: Readonly<Record<number, string>> = {
+export const statusReasons: Readonly<Record<number, string>> = {
   400: 'BadRequest',
   401: 'Unauthorized',
   403: 'Forbidden',

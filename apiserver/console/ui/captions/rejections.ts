@@ -1,28 +1,28 @@
 // Captions for rejected requests, with the reason and the error that the client prints.
-import { isPerson, isWrite } from './client-kinds.js';
-import { reasons } from './kubectl-commands.js';
-import { big, plain, refused, terminal, type Evidence } from './detail-panel.js';
-import { duration, kindOf, objectOf, subjectOf, whoOf } from './format.js';
-import type { About, RequestSentence } from './types.js';
+import { isInteractive, isWrite } from './client-kinds.js';
+import { statusReasons } from './kubectl-commands.js';
+import { big, plain, errorLine, terminal, type DetailPanel } from './detail-panel.js';
+import { formatDuration, kindOf, describeObject, subjectOf, requesterName } from './format.js';
+import type { RequestCaptionContext, RequestCaptionTemplate } from './types.js';
 
-const code = ({ request }: About): number => request.answered?.code ?? 0;
+const code = ({ request }: RequestCaptionContext): number => request.answered?.code ?? 0;
 /** Shortens the error message. The object's name is already on screen. */
-const message = ({ request }: About): string =>
+const message = ({ request }: RequestCaptionContext): string =>
   (request.answered?.message ?? '')
     .replace(/^Operation cannot be fulfilled on [^:]+:/, '…')
     .replace(/; please apply your changes to the latest version.*$/, '; …');
 
-const evidence = (about: About): Evidence => {
-  const { request } = about;
-  const text = `Error from server (${reasons[code(about)] ?? code(about)}): ${message(about)}`;
-  if (isPerson(request)) return terminal(request, refused(text));
-  return big(plain(`${request.method} ${request.path}`), refused(text));
+const evidence = (context: RequestCaptionContext): DetailPanel => {
+  const { request } = context;
+  const text = `Error from server (${statusReasons[code(context)] ?? code(context)}): ${message(context)}`;
+  if (isInteractive(request)) return terminal(request, errorLine(text));
+  return big(plain(`${request.method} ${request.path}`), errorLine(text));
 };
 
-export const refusals: readonly RequestSentence[] = [
+export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
   {
     scene: 'refused',
-    when: (about) => code(about) === 409 && /already exists/.test(message(about)),
+    when: (context) => code(context) === 409 && /already exists/.test(message(context)),
     say: ({ request }) =>
       `There is a ${kindOf(request.plural)} ${request.name} already.`.replace('  ', ' '),
     more: () => 'A key is made once. So it is refused, and reaches no disk.',
@@ -30,11 +30,11 @@ export const refusals: readonly RequestSentence[] = [
   },
   {
     scene: 'refused',
-    when: (about) => code(about) === 409 && /modified/.test(message(about)),
-    say: ({ memory, request, picture }) => {
-      const past = memory.key(request.asks?.key ?? keyOfRequest(request)) ?? undefined;
-      const revision = past?.states.findLast(
-        (state) => state.revision <= picture.revision,
+    when: (context) => code(context) === 409 && /modified/.test(message(context)),
+    say: ({ eventStore, request, frame }) => {
+      const history = eventStore.key(request.asks?.key ?? keyOfRequest(request)) ?? undefined;
+      const revision = history?.states.findLast(
+        (state) => state.revision <= frame.revision,
       )?.revision;
       return revision === undefined
         ? 'But the key has moved on.'
@@ -49,23 +49,23 @@ export const refusals: readonly RequestSentence[] = [
   },
   {
     scene: 'refused',
-    when: (about) => code(about) === 403 && /is forbidden: User/.test(message(about)),
+    when: (context) => code(context) === 403 && /is forbidden: User/.test(message(context)),
     say: ({ request }) => `${subjectOf(request)} may not do this.`,
     more: ({ request }) =>
-      `No role lets \`${request.user ?? whoOf(request)}\` ${request.verb} ${request.plural} here. The way ends at the second station.`,
+      `No role lets \`${request.user ?? requesterName(request)}\` ${request.verb} ${request.plural} here. The way ends at the second station.`,
     evidence,
   },
   {
     scene: 'refused',
-    when: (about) => code(about) === 404,
-    say: ({ request }) => `There is no ${objectOf(request)}.`,
+    when: (context) => code(context) === 404,
+    say: ({ request }) => `There is no ${describeObject(request)}.`,
     more: ({ request }) =>
       isWrite(request) ? 'What is not stored cannot be changed.' : 'No key has this name.',
     evidence,
   },
   {
     scene: 'refused',
-    when: (about) => code(about) === 410,
+    when: (context) => code(context) === 410,
     say: () => 'That is too long ago.',
     more: () =>
       'What came after that revision is compacted away. A controller lists everything now, and watches from there.',
@@ -73,14 +73,14 @@ export const refusals: readonly RequestSentence[] = [
   },
   {
     scene: 'refused',
-    when: (about) => code(about) === 422 || code(about) === 400,
+    when: (context) => code(context) === 422 || code(context) === 400,
     say: () => 'It breaks a rule.',
     more: () => 'All mistakes are told at once. Nothing was written.',
     evidence,
   },
   {
     scene: 'refused',
-    when: (about) => code(about) === 503 && /no leader/.test(message(about)),
+    when: (context) => code(context) === 503 && /no leader/.test(message(context)),
     say: () => 'Nobody can write now.',
     more: ({ members, request }) =>
       request.place === undefined
@@ -90,9 +90,9 @@ export const refusals: readonly RequestSentence[] = [
   },
   {
     scene: 'refused',
-    when: (about) => code(about) >= 500,
+    when: (context) => code(context) >= 500,
     say: ({ request }) =>
-      `It did not work, after ${duration((request.answered?.at ?? 0) - request.at)}.`,
+      `It did not work, after ${formatDuration((request.answered?.at ?? 0) - request.at)}.`,
     more: () => 'The server says why. The client may try again.',
     evidence,
   },
@@ -108,5 +108,9 @@ export const refusals: readonly RequestSentence[] = [
  * Derives the key from the request, because a stale resourceVersion is rejected before any
  * transaction names the key.
  */
-export const keyOfRequest = ({ plural, namespace, name }: About['request']): string =>
+export const keyOfRequest = ({
+  plural,
+  namespace,
+  name,
+}: RequestCaptionContext['request']): string =>
   ['/registry', plural, namespace, name].filter((part) => part !== '').join('/');

@@ -1,15 +1,15 @@
 // The details of a selected request: its command, HTTP call, defaulted fields, transaction, log
 // entry, notified watchers and timings.
 import { revisionOf } from '../state/entry-revisions.js';
-import { stations, type Station } from '../../events.js';
-import { commandOf, outcomeOf } from './kubectl-commands.js';
-import { dim, plain, transactionOf, yamlOf, type Line } from './detail-panel.js';
-import type { Memory } from '../state/event-store.js';
-import { duration, whoOf } from './format.js';
-import type { Request, Revision } from '../state/records.js';
-import type { ChosenWords } from './selection.js';
+import { requestStages, type RequestStage } from '../../events.js';
+import { formatCommand, formatOutcome } from './kubectl-commands.js';
+import { dim, plain, transactionPanel, formatYamlDiff, type PanelLine } from './detail-panel.js';
+import type { EventStore } from '../state/event-store.js';
+import { formatDuration, requesterName } from './format.js';
+import type { RequestRecord, RevisionRecord } from '../state/records.js';
+import type { SelectionCaption } from './selection.js';
 
-const left: Readonly<Record<Station, string>> = {
+const stageLabels: Readonly<Record<RequestStage, string>> = {
   client: 'received',
   permission: 'who and may',
   admission: 'defaults and admission',
@@ -17,17 +17,17 @@ const left: Readonly<Record<Station, string>> = {
   transaction: 'transaction',
 };
 
-interface Moment {
+interface Milestone {
   readonly what: string;
   readonly at: number;
 }
 
-function momentsOf(memory: Memory, request: Request): readonly Moment[] {
+function listMilestones(eventStore: EventStore, request: RequestRecord): readonly Milestone[] {
   const { passed, answered, asks, holds } = request;
-  const column = memory.column(request.place ?? Infinity);
+  const column = eventStore.column(request.place ?? Infinity);
   const index = column?.index;
-  const moments: { what: string; at: number | undefined }[] = [
-    ...stations.map((station) => ({ what: left[station], at: passed[station] })),
+  const milestones: { what: string; at: number | undefined }[] = [
+    ...requestStages.map((station) => ({ what: stageLabels[station], at: passed[station] })),
     { what: 'asks the store', at: asks?.at },
     ...holds.flatMap(({ gate, from, to }) => [
       { what: `held: ${gate}`, at: from },
@@ -36,22 +36,22 @@ function momentsOf(memory: Memory, request: Request): readonly Moment[] {
     { what: `answer ${answered?.code ?? ''}`, at: answered?.at },
   ];
   if (index !== undefined) {
-    moments.push({ what: `entry ${index} in the log`, at: column?.at });
-    for (const { name, saved } of memory.members.values())
-      moments.push({ what: `on the disk of ${name}`, at: saved.whenReached(index) });
-    moments.push({ what: `revision ${column?.revision ?? ''} counts`, at: column?.appliedAt });
+    milestones.push({ what: `entry ${index} in the log`, at: column?.at });
+    for (const { name, saved } of eventStore.members.values())
+      milestones.push({ what: `on the disk of ${name}`, at: saved.whenReached(index) });
+    milestones.push({ what: `revision ${column?.revision ?? ''} counts`, at: column?.appliedAt });
   }
-  moments.push({ what: 'watchers are told', at: revisionOf(memory, request)?.told?.at });
-  return moments
-    .filter((moment): moment is Moment => moment.at !== undefined)
+  milestones.push({ what: 'watchers are told', at: revisionOf(eventStore, request)?.told?.at });
+  return milestones
+    .filter((milestone): milestone is Milestone => milestone.at !== undefined)
     .sort((a, b) => a.at - b.at);
 }
 
-function toldOf(memory: Memory, { told }: Revision): readonly Line[] {
+function watcherLines(eventStore: EventStore, { told }: RevisionRecord): readonly PanelLine[] {
   if (told === undefined) return [dim('nobody: no watch is open for it')];
   const names = [...told.ids].map((id) => {
-    const watch = memory.requests.get(id);
-    return watch ? `${whoOf(watch)} watches ${watch.plural}` : 'a watcher from before';
+    const watch = eventStore.requests.get(id);
+    return watch ? `${requesterName(watch)} watches ${watch.plural}` : 'a watcher from before';
   });
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -61,15 +61,15 @@ function toldOf(memory: Memory, { told }: Revision): readonly Line[] {
   return told.more > 0 ? [...lines, dim(`and ${told.more} more`)] : lines;
 }
 
-export function requestWords(memory: Memory, request: Request): ChosenWords {
+export function requestCaption(eventStore: EventStore, request: RequestRecord): SelectionCaption {
   const { at, answered, asks, filled = [], member, path, method, agent, user } = request;
-  const column = memory.column(request.place ?? Infinity);
-  const made = revisionOf(memory, request);
-  const moments = momentsOf(memory, request);
+  const column = eventStore.column(request.place ?? Infinity);
+  const record = revisionOf(eventStore, request);
+  const milestones = listMilestones(eventStore, request);
   // Show the time since the request arrived and since the previous milestone.
-  const times = moments.map(({ what, at: when }, n) => {
-    const took = duration(when - (moments[n - 1]?.at ?? at));
-    return plain(`${duration(when - at).padStart(8)} ${`+${took}`.padStart(9)}  ${what}`);
+  const times = milestones.map(({ what, at: when }, n) => {
+    const took = formatDuration(when - (milestones[n - 1]?.at ?? at));
+    return plain(`${formatDuration(when - at).padStart(8)} ${`+${took}`.padStart(9)}  ${what}`);
   });
   const call = [
     `${method} ${path}`,
@@ -82,21 +82,23 @@ export function requestWords(memory: Memory, request: Request): ChosenWords {
       ? []
       : [
           plain(`entry ${column.index}, term ${column.term}`),
-          plain(`revision ${made?.revision ?? 'none yet'}`),
+          plain(`revision ${record?.revision ?? 'none yet'}`),
         ];
-  const written = asks ? [...transactionOf(request).columns.flat(), dim(' '), ...entry] : [];
+  const written = asks ? [...transactionPanel(request).columns.flat(), dim(' '), ...entry] : [];
   return {
-    say: commandOf(request),
+    say: formatCommand(request),
     more: answered
-      ? `${outcomeOf(request)}, after ${duration(answered.at - at)}.`
+      ? `${formatOutcome(request)}, after ${formatDuration(answered.at - at)}.`
       : 'It has no answer yet.',
     sheet: {
       lists: [
         { title: 'When', lines: times },
         { title: 'The HTTP call', lines: call.map(plain) },
         ...(written.length > 0 ? [{ title: 'What the store was asked', lines: written }] : []),
-        ...(filled.length > 0 ? [{ title: 'What was filled in', lines: yamlOf(filled) }] : []),
-        ...(made ? [{ title: 'Who was told', lines: toldOf(memory, made) }] : []),
+        ...(filled.length > 0
+          ? [{ title: 'What was filled in', lines: formatYamlDiff(filled) }]
+          : []),
+        ...(record ? [{ title: 'Who was told', lines: watcherLines(eventStore, record) }] : []),
       ],
     },
   };

@@ -1,75 +1,79 @@
 // Captions for each stage of a request, from the command to the response.
-import { shellWord } from '../../../apimachinery/shell-quote.js';
-import { isPerson } from './client-kinds.js';
-import { commandOf, outcomeOf } from './kubectl-commands.js';
+import { shellQuote } from '../../../apimachinery/shell-quote.js';
+import { isInteractive } from './client-kinds.js';
+import { formatCommand, formatOutcome } from './kubectl-commands.js';
 import {
   added,
   big,
   dim,
-  disksOf,
+  diskTimingPanel,
   inColumns,
   plain,
-  refused,
+  errorLine,
   terminal,
-  transactionOf,
-  yamlOf,
+  transactionPanel,
+  formatYamlDiff,
 } from './detail-panel.js';
-import { majorityOf } from '../view-model/members.js';
+import { quorumSize } from '../view-model/members.js';
 import {
-  duration,
+  formatDuration,
   kindOf,
   numberWord,
-  objectOf,
-  startsSentence,
+  describeObject,
+  sentenceCase,
   subjectOf,
-  whoOf,
+  requesterName,
 } from './format.js';
-import type { Request } from '../state/records.js';
-import type { About, RequestSentence } from './types.js';
-import { heldSentence, leftSentence } from './breakpoints.js';
-import { refusals } from './rejections.js';
+import type { RequestRecord } from '../state/records.js';
+import type { RequestCaptionContext, RequestCaptionTemplate } from './types.js';
+import { pausedCaption, disconnectedCaption } from './breakpoints.js';
+import { rejectionCaptions } from './rejections.js';
 
-const isStatus = ({ request }: About): boolean => /\/status(?:\?|$)/.test(request.path);
+const isStatus = ({ request }: RequestCaptionContext): boolean =>
+  /\/status(?:\?|$)/.test(request.path);
 /** Longer paths are shortened from the start, so that they do not need a line of their own. */
-const pathMax = 46;
-function http({ request }: About): string {
+const maxPathLength = 46;
+function formatRequestLine({ request }: RequestCaptionContext): string {
   const [path = ''] = request.path.split('?');
   const tail = path.slice(path.indexOf('/namespaces/'));
-  return `${request.method} ${path.length > pathMax && tail !== path ? `…${tail}` : path}`;
+  return `${request.method} ${path.length > maxPathLength && tail !== path ? `…${tail}` : path}`;
 }
 
-const becomesOne = (about: About): string => {
-  const from = / -f /.test(commandOf(about.request)) ? 'file' : 'command';
-  return `The ${from} becomes one request: \`${http(about)}\``;
+const describeHttpRequest = (context: RequestCaptionContext): string => {
+  const from = / -f /.test(formatCommand(context.request)) ? 'file' : 'command';
+  return `The ${from} becomes one request: \`${formatRequestLine(context)}\``;
 };
 
-export const requestSentences: readonly RequestSentence[] = [
+export const requestCaptions: readonly RequestCaptionTemplate[] = [
   {
     scene: 'asks for',
-    when: (about) => !isPerson(about.request) && isStatus(about),
+    when: (context) => !isInteractive(context.request) && isStatus(context),
     say: () => 'A controller saw it and reports back.',
-    more: ({ request }) => `Programs write the same way as people. This one is ${whoOf(request)}.`,
-    evidence: (about) => big(plain(http(about))),
+    more: ({ request }) =>
+      `Programs write the same way as people. This one is ${requesterName(request)}.`,
+    evidence: (context) => big(plain(formatRequestLine(context))),
   },
   {
     scene: 'asks for',
-    when: ({ request }) => !isPerson(request),
-    say: ({ request }) => `A controller ${deeds[request.verb] ?? 'changes'} ${aThing(request)}.`,
-    more: ({ request }) => `It is ${whoOf(request)}. Programs write the same way as people.`,
-    evidence: (about) => big(plain(http(about))),
+    when: ({ request }) => !isInteractive(request),
+    say: ({ request }) =>
+      `A controller ${verbPhrases[request.verb] ?? 'changes'} ${describeTarget(request)}.`,
+    more: ({ request }) =>
+      `It is ${requesterName(request)}. Programs write the same way as people.`,
+    evidence: (context) => big(plain(formatRequestLine(context))),
   },
   {
     scene: 'asks for',
     when: ({ request, summary }) => request.verb === 'create' && /^\d+ × /.test(summary),
     say: ({ request, summary }) => `${subjectOf(request)} asks for ${summary.split(',')[0] ?? ''}.`,
-    more: becomesOne,
+    more: describeHttpRequest,
     evidence: ({ request }) => terminal(request),
   },
   {
     scene: 'asks for',
     say: ({ request }) =>
-      `${subjectOf(request)} ${deeds[request.verb] ?? 'changes'} ${aThing(request)}.`,
-    more: becomesOne,
+      `${subjectOf(request)} ${verbPhrases[request.verb] ?? 'changes'} ${describeTarget(request)}.`,
+    more: describeHttpRequest,
     evidence: ({ request }) => terminal(request),
   },
   {
@@ -83,20 +87,20 @@ export const requestSentences: readonly RequestSentence[] = [
     scene: 'filled',
     say: () => 'What was left out is filled in.',
     more: () => 'First the defaults, then admission, which may change or refuse.',
-    evidence: ({ request }) => inColumns(yamlOf(request.filled ?? [])),
+    evidence: ({ request }) => inColumns(formatYamlDiff(request.filled ?? [])),
   },
   {
     scene: 'rules',
     say: () => 'Does it keep all rules?',
     more: () => 'Every mistake would be told at once. There is none.',
-    evidence: ({ request }) => inColumns(yamlOf(request.filled ?? [])),
+    evidence: ({ request }) => inColumns(formatYamlDiff(request.filled ?? [])),
   },
   {
     scene: 'compare',
     say: () => 'Write it, unless somebody was faster.',
     more: () =>
       'Compare and put are one transaction. Until it is decided, the dot is only pencilled in.',
-    evidence: ({ request }) => transactionOf(request),
+    evidence: ({ request }) => transactionPanel(request),
   },
   {
     scene: 'written',
@@ -104,30 +108,30 @@ export const requestSentences: readonly RequestSentence[] = [
     say: () => 'The leader writes it down first.',
     more: ({ leader }) =>
       `It goes into the log of ${leader?.name ?? 'the leader'} and onto its disk. Meanwhile the others get a copy.`,
-    evidence: ({ memory, request, picture }) => disksOf(memory, request, picture.real),
+    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'written',
     say: () => 'It is written down first.',
     more: () => 'The entry goes into the log, and onto the disk.',
-    evidence: ({ memory, request, picture }) => disksOf(memory, request, picture.real),
+    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'enough',
     when: ({ members }) => members.length > 1,
-    say: enough,
+    say: describeCommit,
     more: ({ members }) => {
-      const spare = members.length - majorityOf(members.length);
-      const machines = `${startsSentence(numberWord(spare))} machine${spare === 1 ? '' : 's'}`;
+      const spare = members.length - quorumSize(members.length);
+      const machines = `${sentenceCase(numberWord(spare))} machine${spare === 1 ? '' : 's'}`;
       return `${machines} may burn down now, and the entry is still there.`;
     },
-    evidence: ({ memory, request, picture }) => disksOf(memory, request, picture.real),
+    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'enough',
     say: () => 'It is on the disk. That is enough.',
     more: () => 'There is one member only. With three, one may burn down.',
-    evidence: ({ memory, request, picture }) => disksOf(memory, request, picture.real),
+    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'revision',
@@ -136,19 +140,19 @@ export const requestSentences: readonly RequestSentence[] = [
       members.length > 1
         ? 'Each member applies the entry to its own copy of the registry.'
         : 'The entry is applied to the registry.',
-    evidence: (about) =>
+    evidence: (context) =>
       big(
-        plain(`$ etcdctl get ${shellWord(about.request.asks?.key ?? '')}`),
-        dim(`revision ${about.revision}  ${about.summary}`),
+        plain(`$ etcdctl get ${shellQuote(context.request.asks?.key ?? '')}`),
+        dim(`revision ${context.revision}  ${context.summary}`),
       ),
   },
   {
     scene: 'told',
     say: () => 'Whoever watches is told.',
     more: () => 'A watch is a walk along the revisions, one dot after the other.',
-    evidence: ({ picture }) =>
+    evidence: ({ frame }) =>
       big(
-        ...picture.watchers.map(({ name, last }) =>
+        ...frame.watchers.map(({ name, last }) =>
           last === '' ? dim(name) : plain(`${name}: ${last}`),
         ),
       ),
@@ -156,9 +160,9 @@ export const requestSentences: readonly RequestSentence[] = [
   {
     scene: 'answered',
     say: ({ request }) =>
-      `${subjectOf(request)} has the answer after ${duration((request.answered?.at ?? 0) - request.at)}.`,
+      `${subjectOf(request)} has the answer after ${formatDuration((request.answered?.at ?? 0) - request.at)}.`,
     more: () => 'The request is history now: one column, which nobody can change.',
-    evidence: ({ request }) => terminal(request, added(outcomeOf(request))),
+    evidence: ({ request }) => terminal(request, added(formatOutcome(request))),
   },
   {
     scene: 'read',
@@ -176,17 +180,17 @@ export const requestSentences: readonly RequestSentence[] = [
   },
   {
     scene: 'read',
-    say: ({ request }) => `${subjectOf(request)} reads ${objectOf(request)}.`,
+    say: ({ request }) => `${subjectOf(request)} reads ${describeObject(request)}.`,
     more: () => 'Reading changes nothing: no entry, no new revision, no disk.',
     evidence: ({ request }) => terminal(request),
   },
-  heldSentence,
-  leftSentence,
+  pausedCaption,
+  disconnectedCaption,
   {
     scene: 'waits',
     say: ({ request }) => `${subjectOf(request)} has to wait.`,
     more: ({ members }) =>
-      `The command hangs: nobody leads. ${startsSentence(numberWord(majorityOf(members.length)))} members must agree on a leader first.`,
+      `The command hangs: nobody leads. ${sentenceCase(numberWord(quorumSize(members.length)))} members must agree on a leader first.`,
     evidence: ({ request }) => terminal(request, dim('▏')),
   },
   {
@@ -194,19 +198,19 @@ export const requestSentences: readonly RequestSentence[] = [
     say: () => 'Not enough disks. The write has to wait.',
     more: ({ members }) =>
       `More than half of ${members.length} must have it. Nothing is lost, and nothing is promised.`,
-    evidence: ({ memory, request, picture }) => disksOf(memory, request, picture.real),
+    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'lost',
     say: ({ request }) => `${subjectOf(request)} gets no answer.`,
     more: ({ request }) =>
       `The connection ended with ${request.member}. Whether the write counts, only the log knows.`,
-    evidence: ({ request }) => terminal(request, refused('error: the connection was closed')),
+    evidence: ({ request }) => terminal(request, errorLine('error: the connection was closed')),
   },
-  ...refusals,
+  ...rejectionCaptions,
 ];
 
-const deeds: Readonly<Record<string, string>> = {
+const verbPhrases: Readonly<Record<string, string>> = {
   create: 'makes',
   update: 'changes',
   patch: 'changes',
@@ -214,21 +218,21 @@ const deeds: Readonly<Record<string, string>> = {
   deletecollection: 'deletes',
 };
 
-const aThing = ({ verb, plural, name }: Request): string =>
+const describeTarget = ({ verb, plural, name }: RequestRecord): string =>
   verb === 'create' || name === '' ? `a new ${kindOf(plural)}` : `the ${kindOf(plural)} ${name}`;
 
 /**
  * Builds the quorum caption. More members than a quorum may have persisted the entry by the time it
  * commits.
  */
-function enough({ memory, request, members, beat }: About): string {
-  const index = memory.column(request.place ?? Infinity)?.index ?? Infinity;
-  const disks = [...memory.members.values()].filter(
+function describeCommit({ eventStore, request, members, beat }: RequestCaptionContext): string {
+  const index = eventStore.column(request.place ?? Infinity)?.index ?? Infinity;
+  const disks = [...eventStore.members.values()].filter(
     ({ saved }) => (saved.whenReached(index) ?? Infinity) <= beat.at,
   );
   const all = numberWord(members.length);
-  const needed = numberWord(majorityOf(members.length));
+  const needed = numberWord(quorumSize(members.length));
   return disks.length === members.length
-    ? `All ${all} disks have it. ${startsSentence(needed)} were enough.`
-    : `${startsSentence(numberWord(disks.length))} of ${all} disks have it. That is enough.`;
+    ? `All ${all} disks have it. ${sentenceCase(needed)} were enough.`
+    : `${sentenceCase(numberWord(disks.length))} of ${all} disks have it. That is enough.`;
 }

@@ -2,59 +2,62 @@
 // Captions use short, plain English, with real names, keys, revisions and times.
 import { revisionOf } from '../state/entry-revisions.js';
 import { big, dim, inColumns, plain } from './detail-panel.js';
-import type { Memory } from '../state/event-store.js';
+import type { EventStore } from '../state/event-store.js';
 import { leaderOf, membersAt } from '../view-model/members.js';
-import { plus } from './format.js';
-import type { Picture } from '../view-model/frame.js';
-import type { About, Sentence, Told, Words } from './types.js';
-import { memberSentences } from './member-events.js';
-import { requestSentences } from './request-events.js';
+import { pluralize } from './format.js';
+import type { Frame } from '../view-model/frame.js';
+import type { RequestCaptionContext, CaptionTemplate, CaptionContext, Caption } from './types.js';
+import { memberCaptions } from './member-events.js';
+import { requestCaptions } from './request-events.js';
 
 const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hello';
 
 /** The caption before any event, which explains the view and suggests a first command. */
-const opening = (picture: Picture, kubeconfig?: string): Words => ({
+const introCaption = (frame: Frame, kubeconfig?: string): Caption => ({
   say: 'This is all that a cluster remembers.',
   more:
     'A line is a key. A dot is a change to it, and has a number: its revision.\n' +
     'The past is on the left. Now is at the end of the lines, and waits for a command.',
   evidence:
     kubeconfig === undefined
-      ? big(plain('$ ▏'), dim(plus(picture.others.count + picture.rows.length, 'key')))
+      ? big(plain('$ ▏'), dim(pluralize(frame.others.count + frame.rows.length, 'key')))
       : inColumns([plain(`$ export KUBECONFIG=${kubeconfig}`), plain(`$ ${firstCommand}`)]),
 });
 
 /** `kubeconfig` is the path to show in the suggested command. */
-export function wordsFor(memory: Memory, picture: Picture, kubeconfig?: string): Words {
-  const { beat } = picture;
-  if (picture.real === 0 && picture.revision > 0 && picture.shown < 0) return past(picture);
-  if (beat === undefined) return opening(picture, kubeconfig);
-  const members = membersAt(memory, picture.real);
-  const told: Told = { memory, beat, picture, members, leader: leaderOf(members) };
-  const request = memory.requests.get(beat.request ?? '');
+export function selectCaption(eventStore: EventStore, frame: Frame, kubeconfig?: string): Caption {
+  const { beat } = frame;
+  if (frame.real === 0 && frame.revision > 0 && frame.shown < 0) return historyCaption(frame);
+  if (beat === undefined) return introCaption(frame, kubeconfig);
+  const members = membersAt(eventStore, frame.real);
+  const context: CaptionContext = { eventStore, beat, frame, members, leader: leaderOf(members) };
+  const request = eventStore.requests.get(beat.request ?? '');
   if (request === undefined) {
-    const fits = memberSentences.find(
-      ({ scene, when }) => scene === beat.scene && (!when || when(told)),
+    const template = memberCaptions.find(
+      ({ scene, when }) => scene === beat.scene && (!when || when(context)),
     );
-    return fits === undefined ? opening(picture) : spoken(fits, told);
+    return template === undefined ? introCaption(frame) : renderCaption(template, context);
   }
-  const { revision = 0, changes = [] } = revisionOf(memory, request) ?? {};
+  const { revision = 0, changes = [] } = revisionOf(eventStore, request) ?? {};
   const summary =
     (changes.find(({ key }) => key === request.asks?.key) ?? changes[0])?.summary ?? '';
-  const about: About = { ...told, request, revision, summary };
-  const fits = requestSentences.find(
-    ({ scene, when }) => scene === beat.scene && (!when || when(about)),
+  const captionContext: RequestCaptionContext = { ...context, request, revision, summary };
+  const template = requestCaptions.find(
+    ({ scene, when }) => scene === beat.scene && (!when || when(captionContext)),
   );
-  return fits === undefined ? opening(picture) : spoken(fits, about);
+  return template === undefined ? introCaption(frame) : renderCaption(template, captionContext);
 }
 
-const spoken = <Of>({ say, more, evidence }: Sentence<Of>, about: Of): Words => ({
-  say: say(about),
-  more: more(about),
-  evidence: evidence?.(about),
+const renderCaption = <Context>(
+  { say, more, evidence }: CaptionTemplate<Context>,
+  captionContext: Context,
+): Caption => ({
+  say: say(captionContext),
+  more: more(captionContext),
+  evidence: evidence?.(captionContext),
 });
 
-export const past = ({ revision }: Picture, oldest = 0): Words => ({
+export const historyCaption = ({ revision }: Frame, oldest = 0): Caption => ({
   say: `The registry at revision ${revision}.`,
   more:
     revision > oldest

@@ -1,11 +1,11 @@
 // The labels of the request stages: a title, and a note with the result once the request has
 // reached the stage.
-import type { Station } from '../../events.js';
-import { commandOf, outcomeOf } from './kubectl-commands.js';
-import { plus, whoOf } from './format.js';
-import type { ThreadNow } from '../view-model/request-position.js';
+import type { RequestStage } from '../../events.js';
+import { formatCommand, formatOutcome } from './kubectl-commands.js';
+import { pluralize, requesterName } from './format.js';
+import type { RequestPosition } from '../view-model/request-position.js';
 
-const titles: Readonly<Record<Station, string>> = {
+const titles: Readonly<Record<RequestStage, string>> = {
   client: 'Client',
   permission: 'Permission',
   admission: 'Defaults and admission',
@@ -13,27 +13,27 @@ const titles: Readonly<Record<Station, string>> = {
   transaction: 'Transaction',
 };
 
-export const titleOf = (station: Station, thread?: ThreadNow): string =>
-  station === 'client' && thread ? whoOf(thread.request) : titles[station];
+export const stageTitle = (station: RequestStage, thread?: RequestPosition): string =>
+  station === 'client' && thread ? requesterName(thread.request) : titles[station];
 
-export function noteOf(
-  station: Station,
-  { request, isAnswered, isRefused, to }: ThreadNow,
+export function stageNote(
+  station: RequestStage,
+  { request, isAnswered, isRefused, to }: RequestPosition,
 ): string {
   const { asks, answered, filled = [], verb, plural, passed } = request;
   // A rejected request has not passed the stage that rejected it.
-  const isEnd = isRefused && answered !== undefined && passed[station] === undefined;
+  const isRejectedHere = isRefused && answered !== undefined && passed[station] === undefined;
   switch (station) {
     case 'client':
-      return isAnswered ? outcomeOf(request) : commandOf(request);
+      return isAnswered ? formatOutcome(request) : formatCommand(request);
     case 'permission':
-      if (isEnd) return `may not ${verb} ${plural}`;
-      return to === 'permission' ? `may ${whoOf(request)}?` : `may ${verb} ${plural}`;
+      if (isRejectedHere) return `may not ${verb} ${plural}`;
+      return to === 'permission' ? `may ${requesterName(request)}?` : `may ${verb} ${plural}`;
     case 'admission':
-      if (isEnd) return 'refused';
-      return filled.length === 0 ? 'nothing to add' : `${plus(filled.length, 'line')} more`;
+      if (isRejectedHere) return 'refused';
+      return filled.length === 0 ? 'nothing to add' : `${pluralize(filled.length, 'line')} more`;
     case 'rules':
-      return isEnd ? 'broken' : to === 'rules' ? 'all of them?' : 'all kept';
+      return isRejectedHere ? 'broken' : to === 'rules' ? 'all of them?' : 'all kept';
     case 'transaction':
       if (asks === undefined) return answered?.expected ? `if still ${answered.expected}` : '';
       return `${asks.expected === 0 ? 'if there is none' : `if still ${asks.expected}`}: ${asks.deletes ? 'delete' : 'put'}`;

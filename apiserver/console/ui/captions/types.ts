@@ -1,20 +1,20 @@
 // Types for captions and caption templates. A template applies to one scene, optionally under a
 // condition.
-import type { Evidence } from './detail-panel.js';
-import type { Memory } from '../state/event-store.js';
-import type { MemberNow } from '../view-model/members.js';
-import type { Picture } from '../view-model/frame.js';
-import type { Beat, Scene } from '../playback/schedule.js';
-import type { Request } from '../state/records.js';
+import type { DetailPanel } from './detail-panel.js';
+import type { EventStore } from '../state/event-store.js';
+import type { MemberView } from '../view-model/members.js';
+import type { Frame } from '../view-model/frame.js';
+import type { CaptionCue, Scene } from '../playback/schedule.js';
+import type { RequestRecord } from '../state/records.js';
 
-export interface Words {
+export interface Caption {
   readonly say: string;
   readonly more: string;
-  readonly evidence?: Evidence | undefined;
+  readonly evidence?: DetailPanel | undefined;
 }
 
 /** A lesson's replacement for the caption, with the command to show at the prompt. */
-export interface Lesson {
+export interface LessonCaption {
   readonly say: string;
   readonly more: string;
   readonly command?: string;
@@ -22,28 +22,28 @@ export interface Lesson {
 }
 
 /** The data that a caption is built from. */
-export interface Told {
-  readonly memory: Memory;
-  readonly beat: Beat;
-  readonly picture: Picture;
-  readonly members: readonly MemberNow[];
-  readonly leader: MemberNow | undefined;
+export interface CaptionContext {
+  readonly eventStore: EventStore;
+  readonly beat: CaptionCue;
+  readonly frame: Frame;
+  readonly members: readonly MemberView[];
+  readonly leader: MemberView | undefined;
 }
 
-export interface About extends Told {
-  readonly request: Request;
+export interface RequestCaptionContext extends CaptionContext {
+  readonly request: RequestRecord;
   /** The value summary of the key that the request changed. */
   readonly summary: string;
   readonly revision: number;
 }
 
-export interface Sentence<Of> {
+export interface CaptionTemplate<Context> {
   readonly scene: Scene;
-  readonly when?: (about: Of) => boolean;
-  readonly say: (about: Of) => string;
-  readonly more: (about: Of) => string;
-  readonly evidence?: (about: Of) => Evidence;
+  readonly when?: (context: Context) => boolean;
+  readonly say: (context: Context) => string;
+  readonly more: (context: Context) => string;
+  readonly evidence?: (context: Context) => DetailPanel;
 }
 
-export type RequestSentence = Sentence<About>;
-export type OtherSentence = Sentence<Told>;
+export type RequestCaptionTemplate = CaptionTemplate<RequestCaptionContext>;
+export type MemberCaptionTemplate = CaptionTemplate<CaptionContext>;

@@ -1,18 +1,18 @@
 // The state of the write breakpoints, shared by both views. A breakpoint is unset, armed for the
 // next write, or holding a paused write.
-import { gates, type Gate } from '../../events.js';
-import type { Desk } from '../state/app-state.js';
-import type { Drawn } from './timeline/context.js';
+import { gates, type Breakpoint } from '../../events.js';
+import type { AppState } from '../state/app-state.js';
+import type { TimelineContext } from './timeline/context.js';
 
-export const gateNames: Readonly<Record<Gate, string>> = {
+export const breakpointNames: Readonly<Record<Breakpoint, string>> = {
   admission: 'admission',
   transaction: 'the transaction',
   disk: 'the leader’s disk',
   followers: 'the followers answer',
 };
 
-export interface GateNow {
-  readonly gate: Gate;
+export interface BreakpointState {
+  readonly gate: Breakpoint;
   /** True if the narrated write is paused here. */
   readonly isHeld: boolean;
   readonly isShut: boolean;
@@ -20,18 +20,22 @@ export interface GateNow {
 }
 
 /** Returns no breakpoints if the console is read-only. */
-export function gatesNow({ desk, layout, picture }: Drawn): readonly GateNow[] {
-  if (desk.hello.value?.mayControl !== true) return [];
+export function getBreakpointStates({
+  app,
+  layout,
+  frame,
+}: TimelineContext): readonly BreakpointState[] {
+  if (app.hello.value?.mayControl !== true) return [];
   const { members } = layout;
-  const nobodyLeads = members.length > 0 && !picture.members.some(({ role }) => role === 'leads');
-  const needsLog = { admission: 0, transaction: 0, disk: 1, followers: 2 };
+  const hasNoLeader = members.length > 0 && !frame.members.some(({ role }) => role === 'leads');
+  const minMembers = { admission: 0, transaction: 0, disk: 1, followers: 2 };
   return gates
-    .filter((gate) => members.length >= needsLog[gate])
+    .filter((gate) => members.length >= minMembers[gate])
     .map((gate) => {
-      const isHeld = picture.thread?.gate === gate;
-      const isArmed = desk.armed.value.has(gate);
+      const isHeld = frame.thread?.gate === gate;
+      const isArmed = app.armed.value.has(gate);
       // Without a leader, no write gets past this point, even if no breakpoint is set.
-      const isClosed = gate === 'disk' && nobodyLeads && picture.real > 0;
+      const isClosed = gate === 'disk' && hasNoLeader && frame.real > 0;
       const isShut = isHeld || isArmed || isClosed;
       const open = isClosed ? 'nobody leads' : 'hold here';
       const words = isHeld ? 'let it go' : isArmed ? 'holds the next write' : open;
@@ -40,17 +44,20 @@ export function gatesNow({ desk, layout, picture }: Drawn): readonly GateNow[] {
 }
 
 /** Returns the props that make an SVG group behave like a button. */
-export const gateButton = (desk: Desk, { gate, isHeld, isShut }: GateNow) => ({
+export const breakpointButtonProps = (
+  app: AppState,
+  { gate, isHeld, isShut }: BreakpointState,
+) => ({
   class: `gate ${isShut ? 'shut' : ''} ${isHeld ? 'held' : ''}`,
   role: 'button' as const,
   tabIndex: 0,
   'aria-pressed': isShut,
-  'aria-label': isHeld ? 'let it go' : `hold before ${gateNames[gate]}`,
-  onClick: () => void desk.toggleGate(gate),
+  'aria-label': isHeld ? 'let it go' : `hold before ${breakpointNames[gate]}`,
+  onClick: () => void app.toggleBreakpoint(gate),
   onKeyDown: (event: KeyboardEvent) => {
     if (event.key !== 'Enter' && event.key !== ' ') return;
     event.preventDefault();
     event.stopPropagation();
-    void desk.toggleGate(gate);
+    void app.toggleBreakpoint(gate);
   },
 });

@@ -1,122 +1,127 @@
 // The caption area: a headline, an explanation and a detail panel. Selections, the key browser and
 // lessons use the same area.
-import { commandOf } from '../captions/kubectl-commands.js';
-import type { Desk } from '../state/app-state.js';
-import { plain, type Evidence, type Line } from '../captions/detail-panel.js';
+import { formatCommand } from '../captions/kubectl-commands.js';
+import type { AppState } from '../state/app-state.js';
+import { plain, type DetailPanel, type PanelLine } from '../captions/detail-panel.js';
 import { FaultButtons } from './fault-buttons.js';
-import { helpWords } from '../captions/keyboard-help.js';
-import { Holding } from './paused-write.js';
-import { plus } from '../captions/format.js';
-import { answerOf, refusal, tableOf, useAnswer } from '../state/use-key-details.js';
-import { lineLayout } from '../view-model/flow-layout.js';
-import { Lines, Sheet } from './details-sheet.js';
-import { past, wordsFor } from '../captions/select-caption.js';
-import { changeWords, columnWords, keyWords, type ChosenWords } from '../captions/selection.js';
-import { tableWords } from '../captions/table.js';
-import { memberWords } from '../captions/member-details.js';
-import { requestWords } from '../captions/request-details.js';
+import { helpCaption } from '../captions/keyboard-help.js';
+import { PausedWriteControls } from './paused-write.js';
+import { pluralize } from '../captions/format.js';
+import { getKeyDetails, detailsError, getTable, useKeyDetails } from '../state/use-key-details.js';
+import { computeFlowLayout } from '../view-model/flow-layout.js';
+import { Lines, DetailsSheet } from './details-sheet.js';
+import { historyCaption, selectCaption } from '../captions/select-caption.js';
+import {
+  changeCaption,
+  columnCaption,
+  keyCaption,
+  type SelectionCaption,
+} from '../captions/selection.js';
+import { tableCaption } from '../captions/table.js';
+import { memberCaption } from '../captions/member-details.js';
+import { requestCaption } from '../captions/request-details.js';
 
-function chosenWords(desk: Desk): ChosenWords | undefined {
-  const { memory } = desk.director;
-  const chosen = desk.chosen.value;
+function selectionCaption(app: AppState): SelectionCaption | undefined {
+  const { eventStore } = app.scheduler;
+  const chosen = app.chosen.value;
   switch (chosen?.type) {
     case 'change':
-      return changeWords(memory, chosen.key, chosen.revision, answerOf(chosen.key));
+      return changeCaption(eventStore, chosen.key, chosen.revision, getKeyDetails(chosen.key));
     case 'key':
-      return keyWords(memory, chosen.key, answerOf(chosen.key));
+      return keyCaption(eventStore, chosen.key, getKeyDetails(chosen.key));
     case 'table':
-      return tableWords(chosen.folder, desk.revision.value, tableOf(chosen.folder));
+      return tableCaption(chosen.folder, app.revision.value, getTable(chosen.folder));
     case 'help':
-      return helpWords;
+      return helpCaption;
     case 'column':
-      return columnWords(memory, chosen.place);
+      return columnCaption(eventStore, chosen.place);
     case 'member':
-      return memberWords(memory, chosen.name, desk.picture.value.real);
+      return memberCaption(eventStore, chosen.name, app.frame.value.real);
     case 'request': {
-      const request = memory.requests.get(chosen.id);
-      return request && requestWords(memory, request);
+      const request = eventStore.requests.get(chosen.id);
+      return request && requestCaption(eventStore, request);
     }
     case undefined:
       return undefined;
   }
 }
 
-function wordsNow(desk: Desk): ChosenWords {
-  const { memory } = desk.director;
-  const picture = desk.picture.value;
-  const chosen = chosenWords(desk);
+function currentCaption(app: AppState): SelectionCaption {
+  const { eventStore } = app.scheduler;
+  const frame = app.frame.value;
+  const chosen = selectionCaption(app);
   if (chosen) return chosen;
-  const filter = desk.filter.value;
+  const filter = app.filter.value;
   if (filter !== undefined) {
-    const count = memory.registry.countAt(picture.revision).toLocaleString('en');
-    const below = desk.registry.more(desk.layout.value.keyRows);
-    const scroll = below === 0 ? '' : ` Scroll for ${plus(below, 'more line')}.`;
+    const count = eventStore.registry.countAt(frame.revision).toLocaleString('en');
+    const below = app.registry.more(app.layout.value.keyRows);
+    const scroll = below === 0 ? '' : ` Scroll for ${pluralize(below, 'more line')}.`;
     return {
-      say: `${count} keys at revision ${picture.revision}.`,
+      say: `${count} keys at revision ${frame.revision}.`,
       more:
-        picture.rows.length === 0
+        frame.rows.length === 0
           ? `None of them has \`${filter}\` in its name.`
           : `Type a part of a name. A folder opens by a click.${scroll}`,
     };
   }
-  const lesson = desk.lesson.value;
-  if (lesson && !picture.thread && desk.isLive.value) {
+  const lesson = app.lesson.value;
+  if (lesson && !frame.thread && app.isLive.value) {
     const { say, more, command, isDone } = lesson;
     if (command === undefined) return { say, more };
-    const line: Line = isDone ? { text: `✓ ${command}`, tone: 'new' } : plain(`$ ${command}`);
+    const line: PanelLine = isDone ? { text: `✓ ${command}`, tone: 'new' } : plain(`$ ${command}`);
     return { say, more, evidence: { size: 'big', columns: [[line]] } };
   }
-  const isPast = !desk.isPlaying.value && picture.beat === undefined && picture.revision > 0;
+  const isPast = !app.isPlaying.value && frame.beat === undefined && frame.revision > 0;
   return isPast
-    ? past(picture, desk.hello.value?.oldestRevision)
-    : wordsFor(memory, picture, desk.hello.value?.kubeconfig);
+    ? historyCaption(frame, app.hello.value?.oldestRevision)
+    : selectCaption(eventStore, frame, app.hello.value?.kubeconfig);
 }
 
-export function Tell({ desk }: { readonly desk: Desk }) {
-  const { pad, places, now, say, more, isNarrow, width, bar, ruler, watchers } = desk.layout.value;
-  useAnswer(desk);
-  const words = wordsNow(desk);
+export function CaptionArea({ app }: { readonly app: AppState }) {
+  const { pad, places, now, say, more, isNarrow, width, bar, ruler, watchers } = app.layout.value;
+  useKeyDetails(app);
+  const caption = currentCaption(app);
   const top = isNarrow ? 18 : places.client - 22;
-  const hasSheet = words.sheet !== undefined;
-  const isLine = desk.isFollowing.value && !desk.chosen.value;
-  const isOpen = desk.filter.value !== undefined;
+  const hasSheet = caption.sheet !== undefined;
+  const showsFlow = app.isFlowView.value && !app.chosen.value;
+  const isOpen = app.filter.value !== undefined;
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
   // marker.
-  const room = isNarrow || hasSheet || isLine ? width - 2 * pad : now - pad - 70;
+  const captionWidth = isNarrow || hasSheet || showsFlow ? width - 2 * pad : now - pad - 70;
   const end = hasSheet ? bar : (watchers[0] ?? ruler);
   const style = {
     left: `${pad}px`,
     top: `${top}px`,
-    width: `${room}px`,
+    width: `${captionWidth}px`,
     height: `${end - 12 - top}px`,
   };
-  const hasProof = desk.chosen.value !== undefined || (!isOpen && !isLine && !isNarrow);
+  const hasPanel = app.chosen.value !== undefined || (!isOpen && !showsFlow && !isNarrow);
   return (
     <>
       <section id="tell" class={hasSheet ? 'long' : ''} style={style}>
         <h1 aria-live="polite" style={{ fontSize: `${hasSheet ? say * 0.7 : say}px` }}>
-          {words.say}
+          {caption.say}
         </h1>
         <p style={{ fontSize: `${more}px` }}>
-          <Marked text={refusal.value?.message ?? words.more} />
+          <InlineCode text={detailsError.value?.message ?? caption.more} />
         </p>
-        {!hasSheet && <Holding desk={desk} />}
-        {hasProof && words.evidence && <Proof desk={desk} evidence={words.evidence} />}
-        <Next desk={desk} words={words} />
-        {words.sheet && <Sheet desk={desk} sheet={words.sheet} />}
-        {desk.chosen.value && (
+        {!hasSheet && <PausedWriteControls app={app} />}
+        {hasPanel && caption.evidence && <DetailPanelView app={app} evidence={caption.evidence} />}
+        <SelectionActions app={app} caption={caption} />
+        {caption.sheet && <DetailsSheet app={app} sheet={caption.sheet} />}
+        {app.chosen.value && (
           <button
             id="close"
             type="button"
             onClick={() => {
-              desk.close();
+              app.close();
             }}
           >
             Close
           </button>
         )}
       </section>
-      {isLine && words.evidence && <BelowLine desk={desk} evidence={words.evidence} />}
+      {showsFlow && caption.evidence && <FlowDetailPanel app={app} evidence={caption.evidence} />}
     </>
   );
 }
@@ -124,11 +129,17 @@ export function Tell({ desk }: { readonly desk: Desk }) {
 /**
  * The detail panel of the request flow view. It omits the command, which that view already shows.
  */
-function BelowLine({ desk, evidence }: { readonly desk: Desk; readonly evidence: Evidence }) {
-  const layout = desk.layout.value;
-  const { top, width, height } = lineLayout(layout).evidence;
-  const request = desk.picture.value.thread?.request;
-  const command = request ? `$ ${commandOf(request)}` : '';
+function FlowDetailPanel({
+  app,
+  evidence,
+}: {
+  readonly app: AppState;
+  readonly evidence: DetailPanel;
+}) {
+  const layout = app.layout.value;
+  const { top, width, height } = computeFlowLayout(layout).evidence;
+  const request = app.frame.value.thread?.request;
+  const command = request ? `$ ${formatCommand(request)}` : '';
   const columns = evidence.columns.map((lines) => lines.filter(({ text }) => text !== command));
   return (
     <div
@@ -140,13 +151,13 @@ function BelowLine({ desk, evidence }: { readonly desk: Desk; readonly evidence:
         height: `${height}px`,
       }}
     >
-      <Proof desk={desk} evidence={{ size: 'small', columns }} />
+      <DetailPanelView app={app} evidence={{ size: 'small', columns }} />
     </div>
   );
 }
 
 /** Renders text between backticks as code and preserves line breaks. */
-function Marked({ text }: { readonly text: string }) {
+function InlineCode({ text }: { readonly text: string }) {
   return (
     <>
       {text
@@ -156,8 +167,14 @@ function Marked({ text }: { readonly text: string }) {
   );
 }
 
-function Proof({ desk, evidence }: { readonly desk: Desk; readonly evidence: Evidence }) {
-  const { code, terminal } = desk.layout.value;
+function DetailPanelView({
+  app,
+  evidence,
+}: {
+  readonly app: AppState;
+  readonly evidence: DetailPanel;
+}) {
+  const { code, terminal } = app.layout.value;
   return (
     <div
       class={`proof ${evidence.size}`}
@@ -171,21 +188,27 @@ function Proof({ desk, evidence }: { readonly desk: Desk; readonly evidence: Evi
 }
 
 /** Actions for the selected item, such as replaying a request. */
-function Next({ desk, words }: { readonly desk: Desk; readonly words: ChosenWords }) {
-  const chosen = desk.chosen.value;
+function SelectionActions({
+  app,
+  caption,
+}: {
+  readonly app: AppState;
+  readonly caption: SelectionCaption;
+}) {
+  const chosen = app.chosen.value;
   if (chosen === undefined) return null;
   if (chosen.type === 'member') {
-    const member = desk.picture.value.members.find(({ name }) => name === chosen.name);
-    return <div class="next">{member && <FaultButtons desk={desk} member={member} />}</div>;
+    const member = app.frame.value.members.find(({ name }) => name === chosen.name);
+    return <div class="next">{member && <FaultButtons app={app} member={member} />}</div>;
   }
-  const oldest = refusal.value?.oldest;
+  const oldest = detailsError.value?.oldest;
   if (oldest !== undefined) {
     return (
       <div class="next">
         <button
           type="button"
           onClick={() => {
-            desk.goToRevision(oldest);
+            app.goToRevision(oldest);
           }}
         >
           Show revision {oldest}, the oldest there is
@@ -193,16 +216,16 @@ function Next({ desk, words }: { readonly desk: Desk; readonly words: ChosenWord
       </div>
     );
   }
-  const mayReplay = chosen.type === 'request' && desk.threadOf(chosen.id) !== undefined;
-  if (chosen.type !== 'request' && (words.next ?? []).length === 0) return null;
+  const mayReplay = chosen.type === 'request' && app.threadOf(chosen.id) !== undefined;
+  if (chosen.type !== 'request' && (caption.next ?? []).length === 0) return null;
   return (
     <div class="next">
-      {words.next?.map(({ label, chosen: other }) => (
+      {caption.next?.map(({ label, chosen: other }) => (
         <button
           key={label}
           type="button"
           onClick={() => {
-            desk.choose(other);
+            app.choose(other);
           }}
         >
           {label}
@@ -212,7 +235,7 @@ function Next({ desk, words }: { readonly desk: Desk; readonly words: ChosenWord
         <button
           type="button"
           onClick={() => {
-            desk.follow(chosen.id);
+            app.follow(chosen.id);
           }}
         >
           Follow it again

@@ -1,10 +1,10 @@
 // A panel over the timeline for long content: a YAML value, a key's history or a request's timings.
-import type { Desk } from '../state/app-state.js';
-import type { Line } from '../captions/detail-panel.js';
-import { answerOf, reveal } from '../state/use-key-details.js';
-import type { Sheet as Sheets } from '../captions/selection.js';
+import type { AppState } from '../state/app-state.js';
+import type { PanelLine } from '../captions/detail-panel.js';
+import { getKeyDetails, reveal } from '../state/use-key-details.js';
+import type { SheetContent as Sheets } from '../captions/selection.js';
 
-export const Lines = ({ lines }: { readonly lines: readonly Line[] }) => (
+export const Lines = ({ lines }: { readonly lines: readonly PanelLine[] }) => (
   <div>
     {lines.map(({ text, tone }, n) => (
       <span key={n} class={`line ${tone}`}>
@@ -14,11 +14,11 @@ export const Lines = ({ lines }: { readonly lines: readonly Line[] }) => (
   </div>
 );
 
-export function Sheet({ desk, sheet }: { readonly desk: Desk; readonly sheet: Sheets }) {
-  const chosen = desk.chosen.value;
-  const isHidden = chosen?.type === 'key' && answerOf(chosen.key)?.isHidden === true;
+export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly sheet: Sheets }) {
+  const chosen = app.chosen.value;
+  const isHidden = chosen?.type === 'key' && getKeyDetails(chosen.key)?.isHidden === true;
   const { text, isBig } = sheet;
-  const { code, terminal } = desk.layout.value;
+  const { code, terminal } = app.layout.value;
   const size = isBig === true ? terminal : code;
   return (
     <div class="sheet" style={{ fontSize: `${size}px` }} tabIndex={0}>
@@ -29,7 +29,7 @@ export function Sheet({ desk, sheet }: { readonly desk: Desk; readonly sheet: Sh
             <button
               type="button"
               onClick={() => {
-                reveal(desk, chosen.key);
+                reveal(app, chosen.key);
               }}
             >
               Show this one
@@ -46,7 +46,7 @@ export function Sheet({ desk, sheet }: { readonly desk: Desk; readonly sheet: Sh
                 type="button"
                 onClick={() => {
                   if (chosen?.type === 'key')
-                    desk.choose({ type: 'change', key: chosen.key, revision });
+                    app.choose({ type: 'change', key: chosen.key, revision });
                 }}
               >
                 {revision}

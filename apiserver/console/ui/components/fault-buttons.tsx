@@ -1,39 +1,39 @@
 // The fault injection buttons next to each member, and its election timer.
 import { faults } from '../../events.js';
-import type { Desk } from '../state/app-state.js';
-import type { Drawn } from './timeline/context.js';
-import { lineLayout } from '../view-model/flow-layout.js';
-import type { MemberNow } from '../view-model/members.js';
+import type { AppState } from '../state/app-state.js';
+import type { TimelineContext } from './timeline/context.js';
+import { computeFlowLayout } from '../view-model/flow-layout.js';
+import type { MemberView } from '../view-model/members.js';
 
 /** Rendered as HTML over the SVG, so that the buttons are reachable by keyboard. */
-export function Faults({ desk, layout, picture }: Drawn) {
-  if (desk.hello.value === undefined || layout.isNarrow || desk.chosen.value) return null;
-  const line = desk.isFollowing.value ? lineLayout(layout) : undefined;
+export function FaultControls({ app, layout, frame }: TimelineContext) {
+  if (app.hello.value === undefined || layout.isNarrow || app.chosen.value) return null;
+  const line = app.isFlowView.value ? computeFlowLayout(layout) : undefined;
   // There is no space between more than three logs. Clicking a member's name also shows the
   // buttons.
-  if (line && picture.members.length > 3) return null;
+  if (line && frame.members.length > 3) return null;
   return (
     <>
-      {picture.members.map((member, n) => {
+      {frame.members.map((member, n) => {
         const left = line ? line.logFrom + 6 : layout.right;
         const y = line ? (line.members[n] ?? 0) + line.cell / 2 + 18 : (layout.members[n] ?? 0);
         const place = { left: `${left}px`, top: `${y}px`, fontSize: `${layout.text}px` };
-        return <Beside key={member.name} {...{ desk, member, place }} />;
+        return <MemberControls key={member.name} {...{ app, member, place }} />;
       })}
     </>
   );
 }
 
-interface BesideProps {
-  readonly desk: Desk;
-  readonly member: MemberNow;
+interface MemberControlsProps {
+  readonly app: AppState;
+  readonly member: MemberView;
   readonly place: { readonly left: string; readonly top: string; readonly fontSize: string };
 }
 
-function Beside({ desk, member, place }: BesideProps) {
+function MemberControls({ app, member, place }: MemberControlsProps) {
   const { name, state, role, silenceMs, patienceMs } = member;
-  const isWell = state === 'runs';
-  if (isWell && silenceMs > 0) {
+  const isHealthy = state === 'runs';
+  if (isHealthy && silenceMs > 0) {
     const share = Math.min(1, silenceMs / (patienceMs || 1000));
     return (
       <div class="beside silence shown" style={place}>
@@ -43,17 +43,17 @@ function Beside({ desk, member, place }: BesideProps) {
     );
   }
   return (
-    <div class={`beside ${role === 'leads' || !isWell ? 'shown' : ''}`} style={place}>
-      <FaultButtons desk={desk} member={member} />
+    <div class={`beside ${role === 'leads' || !isHealthy ? 'shown' : ''}`} style={place}>
+      <FaultButtons app={app} member={member} />
     </div>
   );
 }
 
-const back = { gone: 'start again', starts: 'starts …' } as const;
+const restartLabels = { gone: 'start again', starts: 'starts …' } as const;
 
-export function FaultButtons({ desk, member }: Omit<BesideProps, 'place'>) {
+export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'place'>) {
   const { name, state } = member;
-  const hello = desk.hello.value;
+  const hello = app.hello.value;
   if (hello?.mayControl !== true) return null;
   if (state !== 'runs') {
     return (
@@ -61,9 +61,9 @@ export function FaultButtons({ desk, member }: Omit<BesideProps, 'place'>) {
         type="button"
         aria-label={`start again: ${name}`}
         disabled={state === 'starts'}
-        onClick={() => void desk.sendCommand({ type: 'mend', member: name })}
+        onClick={() => void app.sendCommand({ type: 'mend', member: name })}
       >
-        {state === 'gone' || state === 'starts' ? back[state] : 'mend'}
+        {state === 'gone' || state === 'starts' ? restartLabels[state] : 'mend'}
       </button>
     );
   }
@@ -77,7 +77,7 @@ export function FaultButtons({ desk, member }: Omit<BesideProps, 'place'>) {
           key={fault}
           type="button"
           aria-label={`${fault}: ${name}`}
-          onClick={() => void desk.sendCommand({ type: 'fault', member: name, fault })}
+          onClick={() => void app.sendCommand({ type: 'fault', member: name, fault })}
         >
           {fault}
         </button>

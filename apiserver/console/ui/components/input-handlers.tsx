@@ -1,13 +1,13 @@
 // Keyboard, pointer and wheel handlers. Dragging the timeline to the right goes back in time.
-import type { Desk } from '../state/app-state.js';
-import type { Lessons } from '../state/lessons.js';
+import type { AppState } from '../state/app-state.js';
+import type { LessonsState } from '../state/lessons.js';
 import { positionAt } from '../playback/animation.js';
 
 /**
  * Returns true if the focused input handles this key itself. The slider handles navigation keys but
  * not letters.
  */
-const isField = (target: EventTarget | null, key: string): boolean =>
+const isHandledByInput = (target: EventTarget | null, key: string): boolean =>
   target instanceof HTMLInputElement && target.type === 'range'
     ? /^(?:Arrow|Page|Home|End)/.test(key)
     : target instanceof HTMLInputElement || target instanceof HTMLSelectElement;
@@ -15,9 +15,9 @@ const isField = (target: EventTarget | null, key: string): boolean =>
 /**
  * Up and Down move between keys. Left and Right then move between the changes of the selected key.
  */
-function walk(desk: Desk, pressed: string): boolean {
-  const rows = desk.picture.value.rows.filter(({ dots }) => dots.length > 0);
-  const chosen = desk.chosen.value;
+function navigateChanges(app: AppState, pressed: string): boolean {
+  const rows = app.frame.value.rows.filter(({ dots }) => dots.length > 0);
+  const chosen = app.chosen.value;
   const at = chosen?.type === 'change' ? rows.findIndex(({ key }) => key === chosen.key) : -1;
   const down = { ArrowUp: -1, ArrowDown: 1 }[pressed];
   const on = { ArrowLeft: -1, ArrowRight: 1 }[pressed];
@@ -30,8 +30,8 @@ function walk(desk: Desk, pressed: string): boolean {
   const last = row.dots.length - 1;
   const next = row.dots[on === undefined ? last : Math.min(last, Math.max(0, dot + on))];
   if (next === undefined) return false;
-  desk.isPlaying.value = false;
-  desk.chosen.value = { type: 'change', key: row.key, revision: next.revision };
+  app.isPlaying.value = false;
+  app.chosen.value = { type: 'change', key: row.key, revision: next.revision };
   return true;
 }
 
@@ -39,117 +39,120 @@ function walk(desk: Desk, pressed: string): boolean {
  * In the key browser, Up and Down move between rows, even while the filter has focus. Enter opens
  * the row.
  */
-function walkRegistry(desk: Desk, pressed: string): boolean {
-  const { registry, picture } = desk;
-  const rows = picture.value.rows;
+function navigateKeyBrowser(app: AppState, pressed: string): boolean {
+  const { registry, frame } = app;
+  const rows = frame.value.rows;
   const marked = rows.findIndex(({ key }) => key === registry.marked.value);
   if (pressed === 'Enter') {
     const row = rows[marked];
-    if (row) desk.openKey(row.key);
+    if (row) app.openKey(row.key);
     return row !== undefined;
   }
   const step = { ArrowUp: -1, ArrowDown: 1 }[pressed];
   if (step === undefined) return false;
   const next = marked + step;
-  if (next < 0 || next >= rows.length) desk.scroll(step);
-  const last = desk.picture.value.rows.length - 1;
+  if (next < 0 || next >= rows.length) app.scroll(step);
+  const last = app.frame.value.rows.length - 1;
   const line = Math.min(last, Math.max(0, next));
-  registry.marked.value = desk.picture.value.rows[line]?.key;
+  registry.marked.value = app.frame.value.rows[line]?.key;
   return true;
 }
 
-const does: Readonly<Record<string, (desk: Desk) => void>> = {
-  ' ': (desk) => {
-    desk.play();
+const keyActions: Readonly<Record<string, (app: AppState) => void>> = {
+  ' ': (app) => {
+    app.play();
   },
-  ArrowRight: (desk) => {
-    desk.step(1);
+  ArrowRight: (app) => {
+    app.step(1);
   },
-  ArrowLeft: (desk) => {
-    desk.step(-1);
+  ArrowLeft: (app) => {
+    app.step(-1);
   },
-  Home: (desk) => {
-    desk.goTo(-Infinity);
+  Home: (app) => {
+    app.goTo(-Infinity);
   },
-  End: (desk) => {
-    desk.goLive();
+  End: (app) => {
+    app.goLive();
   },
-  f: (desk) => {
-    desk.isFollowing.value = !desk.isFollowing.value;
+  f: (app) => {
+    app.isFlowView.value = !app.isFlowView.value;
   },
-  '?': (desk) => {
-    desk.choose({ type: 'help' });
+  '?': (app) => {
+    app.choose({ type: 'help' });
   },
-  '/': (desk) => {
-    desk.open('');
+  '/': (app) => {
+    app.open('');
   },
-  Enter: (desk) => {
-    const chosen = desk.chosen.value;
-    if (chosen?.type === 'change') desk.chosen.value = { type: 'key', key: chosen.key };
+  Enter: (app) => {
+    const chosen = app.chosen.value;
+    if (chosen?.type === 'change') app.chosen.value = { type: 'key', key: chosen.key };
   },
 };
 
-export function followKeys(desk: Desk, lessons: Lessons): void {
+export function installKeyboardHandlers(app: AppState, lessons: LessonsState): void {
   addEventListener('keydown', (event) => {
     const { key, target } = event;
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (key === 'Escape') {
-      if (desk.chosen.value) desk.close();
-      else if (desk.isFollowing.value) desk.isFollowing.value = false;
-      else desk.open(undefined);
+      if (app.chosen.value) app.close();
+      else if (app.isFlowView.value) app.isFlowView.value = false;
+      else app.open(undefined);
       return;
     }
-    if (desk.filter.value !== undefined && !desk.chosen.value && walkRegistry(desk, key)) {
+    if (app.filter.value !== undefined && !app.chosen.value && navigateKeyBrowser(app, key)) {
       event.preventDefault();
       return;
     }
-    if (isField(target, key)) return;
+    if (isHandledByInput(target, key)) return;
     if (target instanceof HTMLButtonElement && (key === ' ' || key === 'Enter')) return;
     if (key === 'l') lessons.toggle();
-    else if (!walk(desk, key)) {
-      const member = desk.picture.value.members[Number(key) - 1];
-      if (member) desk.choose({ type: 'member', name: member.name });
-      const act = does[key];
-      if (act === undefined) return;
-      act(desk);
+    else if (!navigateChanges(app, key)) {
+      const member = app.frame.value.members[Number(key) - 1];
+      if (member) app.choose({ type: 'member', name: member.name });
+      const action = keyActions[key];
+      if (action === undefined) return;
+      action(app);
     }
     event.preventDefault();
   });
 }
 
-const wheelColumn = 60;
-const slack = 4;
+const wheelDeltaPerColumn = 60;
+const dragThreshold = 4;
 
-export function followPointer(desk: Desk): void {
-  let held: { readonly x: number; readonly position: number; isPulled: boolean } | undefined;
-  const position = (): number => positionAt(desk.director.programme, desk.shown.value);
-  const isPaper = (target: EventTarget | null): target is Element =>
+export function installPointerHandlers(app: AppState): void {
+  let drag: { readonly x: number; readonly position: number; isDragging: boolean } | undefined;
+  const position = (): number => positionAt(app.scheduler.schedule, app.shown.value);
+  const isInTimeline = (target: EventTarget | null): target is Element =>
     target instanceof Element && target.closest('#score') !== null;
   addEventListener('pointerdown', ({ target, clientX }) => {
-    if (!isPaper(target) || target.closest('.pick, .dot, .gate')) return;
-    held = { x: clientX, position: position(), isPulled: false };
+    if (!isInTimeline(target) || target.closest('.pick, .dot, .gate')) return;
+    drag = { x: clientX, position: position(), isDragging: false };
   });
   addEventListener('pointermove', ({ clientX }) => {
-    if (held === undefined) return;
-    const { column, scale } = desk.layout.value;
-    const moved = clientX - held.x;
-    if (Math.abs(moved) > slack) held.isPulled = true;
-    if (held.isPulled)
-      desk.pull(held.position - (moved / column / scale) * desk.picture.value.density);
+    if (drag === undefined) return;
+    const { column, scale } = app.layout.value;
+    const moved = clientX - drag.x;
+    if (Math.abs(moved) > dragThreshold) drag.isDragging = true;
+    if (drag.isDragging)
+      app.scrollToColumn(drag.position - (moved / column / scale) * app.frame.value.density);
   });
   addEventListener('pointerup', () => {
-    if (held?.isPulled === true) desk.pull(Math.round(position()));
-    else if (held) desk.close();
-    held = undefined;
+    if (drag?.isDragging === true) app.scrollToColumn(Math.round(position()));
+    else if (drag) app.close();
+    drag = undefined;
   });
   addEventListener(
     'wheel',
     (event) => {
-      if (!isPaper(event.target)) return;
+      if (!isInTimeline(event.target)) return;
       event.preventDefault();
       const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
-      if (desk.filter.value !== undefined && !isSideways) desk.scroll(Math.sign(event.deltaY) * 3);
-      else desk.pull(position() + (isSideways ? event.deltaX : event.deltaY) / wheelColumn);
+      if (app.filter.value !== undefined && !isSideways) app.scroll(Math.sign(event.deltaY) * 3);
+      else
+        app.scrollToColumn(
+          position() + (isSideways ? event.deltaX : event.deltaY) / wheelDeltaPerColumn,
+        );
     },
     { passive: false },
   );

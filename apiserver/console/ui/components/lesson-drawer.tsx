@@ -2,16 +2,16 @@
 // step's command in a terminal, and the next step appears when the server reports its effect.
 import { useEffect, useRef } from 'preact/hooks';
 import { lessons as all } from '../../lessons/lessons.js';
-import type { Desk } from '../state/app-state.js';
-import type { Lessons } from '../state/lessons.js';
-import { Command, Marked, Next, Past } from './lesson-step.js';
+import type { AppState } from '../state/app-state.js';
+import type { LessonsState } from '../state/lessons.js';
+import { CopyableCommand, InlineMarkdown, CurrentStep, FinishedStep } from './lesson-step.js';
 
-interface Shown {
-  readonly desk: Desk;
-  readonly lessons: Lessons;
+interface DrawerProps {
+  readonly app: AppState;
+  readonly lessons: LessonsState;
 }
 
-export function Drawer({ desk, lessons }: Shown) {
+export function LessonDrawer({ app, lessons }: DrawerProps) {
   const drawer = useRef<HTMLElement>(null);
   const now = lessons.now.value;
   const isOpen = lessons.isOpen.value;
@@ -33,16 +33,16 @@ export function Drawer({ desk, lessons }: Shown) {
       ref={drawer}
       tabIndex={-1}
       aria-label="Lessons"
-      class={desk.isProjector.value ? 'large' : ''}
+      class={app.isProjector.value ? 'large' : ''}
       onKeyDown={onKeyDown}
     >
-      <Ways lessons={lessons} />
-      {now ? <One desk={desk} lessons={lessons} /> : <List lessons={lessons} />}
+      <DrawerNav lessons={lessons} />
+      {now ? <LessonView app={app} lessons={lessons} /> : <LessonList lessons={lessons} />}
     </aside>
   );
 }
 
-function Ways({ lessons }: { readonly lessons: Lessons }) {
+function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
   const { progress, step = 0 } = lessons.now.value ?? {};
   const count = progress?.lesson.steps.length ?? 0;
   return (
@@ -70,7 +70,7 @@ function Ways({ lessons }: { readonly lessons: Lessons }) {
   );
 }
 
-const List = ({ lessons }: { readonly lessons: Lessons }) => (
+const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
   <>
     <h2>Learn it from your own commands.</h2>
     <p>
@@ -95,34 +95,41 @@ const List = ({ lessons }: { readonly lessons: Lessons }) => (
   </>
 );
 
-function One({ desk, lessons }: Shown) {
+function LessonView({ app, lessons }: DrawerProps) {
   const now = lessons.now.value;
   if (now === undefined) return null;
   const { lesson } = now.progress;
   const next = lesson.steps[now.step];
-  const { canKill = false, members = [] } = desk.hello.value ?? {};
-  const isMissed = lesson.needs !== undefined && !(canKill && members.length >= 3);
+  const { canKill = false, members = [] } = app.hello.value ?? {};
+  const isUnsupported = lesson.needs !== undefined && !(canKill && members.length >= 3);
   return (
     <>
       <h2>{lesson.title}</h2>
       <p>
-        <Marked text={lesson.about} />
+        <InlineMarkdown text={lesson.about} />
       </p>
       {lesson.steps.slice(0, now.step).map((step, n) => (
-        <Past key={n} step={step} isLast={n === now.step - 1} isSkipped={now.skipped.includes(n)} />
+        <FinishedStep
+          key={n}
+          step={step}
+          isLast={n === now.step - 1}
+          isSkipped={now.skipped.includes(n)}
+        />
       ))}
-      {isMissed && (
+      {isUnsupported && (
         <p class="no">
           For this lesson you need a cluster of three that <code>frontdesk learn</code> has started.
         </p>
       )}
-      {!isMissed && next && <Next key={now.step} desk={desk} lessons={lessons} step={next} />}
-      {next === undefined && <End lessons={lessons} />}
+      {!isUnsupported && next && (
+        <CurrentStep key={now.step} app={app} lessons={lessons} step={next} />
+      )}
+      {next === undefined && <LessonEnd lessons={lessons} />}
     </>
   );
 }
 
-function End({ lessons }: { readonly lessons: Lessons }) {
+function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
   const lesson = lessons.now.value?.progress.lesson;
   const next = all[all.findIndex((each) => each === lesson) + 1];
   return (
@@ -130,7 +137,7 @@ function End({ lessons }: { readonly lessons: Lessons }) {
       {lesson?.again !== undefined && (
         <>
           <p>This removes what the lesson has made:</p>
-          <Command text={lesson.again} />
+          <CopyableCommand text={lesson.again} />
         </>
       )}
       {next && (

@@ -1,29 +1,29 @@
 // Renders a lesson step: its explanation, a command to copy, and an optional button with the same
 // effect.
 import { useRef, useState } from 'preact/hooks';
-import type { Step } from '../../lessons/lesson.js';
-import type { Desk } from '../state/app-state.js';
-import type { Lessons } from '../state/lessons.js';
-import { duration, size } from '../captions/format.js';
+import type { LessonStep } from '../../lessons/lesson.js';
+import type { AppState } from '../state/app-state.js';
+import type { LessonsState } from '../state/lessons.js';
+import { formatDuration, formatBytes } from '../captions/format.js';
 
-interface Shown {
-  readonly desk: Desk;
-  readonly lessons: Lessons;
-  readonly step: Step;
+interface CurrentStepProps {
+  readonly app: AppState;
+  readonly lessons: LessonsState;
+  readonly step: LessonStep;
 }
 
-export function Next({ desk, lessons, step }: Shown) {
-  const { mayControl = false, canKill = false } = desk.hello.value ?? {};
+export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
+  const { mayControl = false, canKill = false } = app.hello.value ?? {};
   const { order, command, before } = step;
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
   // button is offered.
-  const isTyped = canKill || !command.startsWith('frontdesk learn');
+  const showsCommand = canKill || !command.startsWith('frontdesk learn');
   return (
     <section aria-live="polite">
       <p>
-        <Marked text={before} />
+        <InlineMarkdown text={before} />
       </p>
-      {isTyped && <Command text={command} />}
+      {showsCommand && <CopyableCommand text={command} />}
       {order && !mayControl && (
         <p class="no">
           This page only looks. To act from it, start the server with --console=control.
@@ -31,8 +31,8 @@ export function Next({ desk, lessons, step }: Shown) {
       )}
       <p class="also">
         {order && mayControl && (
-          <button type="button" class="here" onClick={() => void desk.sendCommand(order)}>
-            {isTyped ? 'or do it from here' : 'Do it from here'}
+          <button type="button" class="here" onClick={() => void app.sendCommand(order)}>
+            {showsCommand ? 'or do it from here' : 'Do it from here'}
           </button>
         )}
         <button
@@ -44,41 +44,42 @@ export function Next({ desk, lessons, step }: Shown) {
           skip
         </button>
       </p>
-      {lessons.now.value?.progress.lesson.measures && <Time lessons={lessons} />}
+      {lessons.now.value?.progress.lesson.measures && <LastWriteLatency lessons={lessons} />}
     </section>
   );
 }
 
-interface Gone {
-  readonly step: Step;
+interface FinishedStepProps {
+  readonly step: LessonStep;
   readonly isLast: boolean;
   readonly isSkipped: boolean;
 }
 
 /** Renders a finished step. Its conclusion is omitted if the step was skipped. */
-export const Past = ({ step, isLast, isSkipped }: Gone) => (
+export const FinishedStep = ({ step, isLast, isSkipped }: FinishedStepProps) => (
   <section class={isLast && !isSkipped ? 'done last' : 'done'}>
     <pre>
       {isSkipped ? '–' : '✓'} {step.command}
     </pre>
-    <p>{isSkipped ? 'Skipped.' : <Marked text={step.after} />}</p>
+    <p>{isSkipped ? 'Skipped.' : <InlineMarkdown text={step.after} />}</p>
   </section>
 );
 
-function Time({ lessons }: { readonly lessons: Lessons }) {
+function LastWriteLatency({ lessons }: { readonly lessons: LessonsState }) {
   const last = lessons.measured.value;
   if (last === undefined) return null;
   return (
     <p class="time">
-      <b>{duration(last.ms)}</b>
+      <b>{formatDuration(last.ms)}</b>
       <span>
-        for your last write, {size(last.bytes)}. Until enough disks had it: {duration(last.logMs)}.
+        for your last write, {formatBytes(last.bytes)}. Until enough disks had it:{' '}
+        {formatDuration(last.logMs)}.
       </span>
     </p>
   );
 }
 
-export function Command({ text }: { readonly text: string }) {
+export function CopyableCommand({ text }: { readonly text: string }) {
   const [isCopied, setCopied] = useState(false);
   const line = useRef<HTMLPreElement>(null);
   const copy = (): void => {
@@ -105,15 +106,15 @@ export function Command({ text }: { readonly text: string }) {
 }
 
 /** Renders Markdown `code` and [links](https://…). */
-export const Marked = ({ text }: { readonly text: string }) => (
+export const InlineMarkdown = ({ text }: { readonly text: string }) => (
   <>
     {text.split(/(`[^`]+`|\[[^\]]+\]\([^)]+\))/).map((part, n) => {
       if (part.startsWith('`')) return <code key={n}>{part.slice(1, -1)}</code>;
-      const [, words, url] = /^\[(.+)\]\((.+)\)$/.exec(part) ?? [];
+      const [, label, url] = /^\[(.+)\]\((.+)\)$/.exec(part) ?? [];
       if (url === undefined) return part;
       return (
         <a key={n} href={url} target="_blank" rel="noreferrer">
-          {words}
+          {label}
         </a>
       );
     })}

@@ -1,49 +1,50 @@
 // Controls for breakpoints: releasing a paused write, and choosing the client whose next write is
 // paused.
-import { programOf } from '../captions/client-kinds.js';
-import type { Desk } from '../state/app-state.js';
-import { gateNames } from './breakpoints.js';
-import { gateAt } from '../view-model/request-position.js';
+import { clientNameOf } from '../captions/client-kinds.js';
+import type { AppState } from '../state/app-state.js';
+import { breakpointNames } from './breakpoints.js';
+import { breakpointAt } from '../view-model/request-position.js';
 
-export function Holding({ desk }: { readonly desk: Desk }) {
-  const { thread } = desk.picture.value;
-  const mayControl = desk.hello.value?.mayControl === true;
+export function PausedWriteControls({ app }: { readonly app: AppState }) {
+  const { thread } = app.frame.value;
+  const mayControl = app.hello.value?.mayControl === true;
   // When playback is in the past, it may show a write that has since been released.
-  const isOpen = thread && gateAt(desk.director.memory, thread.request, Infinity) !== undefined;
+  const isOpen =
+    thread && breakpointAt(app.scheduler.eventStore, thread.request, Infinity) !== undefined;
   const gate = isOpen === true ? thread.gate : undefined;
-  if (!mayControl || desk.chosen.value || desk.filter.value !== undefined) return null;
+  if (!mayControl || app.chosen.value || app.filter.value !== undefined) return null;
   if (gate !== undefined) {
     return (
       <div class="holding">
-        <button type="button" class="go" onClick={() => void desk.toggleGate(gate)}>
+        <button type="button" class="go" onClick={() => void app.toggleBreakpoint(gate)}>
           Let it go
         </button>
       </div>
     );
   }
-  const [armed] = desk.armed.value;
+  const [armed] = app.armed.value;
   if (armed === undefined) return null;
   return (
     <div class="holding">
-      The next write of <Clients desk={desk} /> stops before {gateNames[armed]}.
+      The next write of <ClientSelect app={app} /> stops before {breakpointNames[armed]}.
     </div>
   );
 }
 
-const clientsMax = 12;
+const maxClients = 12;
 
 /** Offers the clients that have sent requests recently. */
-function Clients({ desk }: { readonly desk: Desk }) {
-  const { client } = desk.controls;
-  const seen = [...desk.director.memory.requests.values()]
+function ClientSelect({ app }: { readonly app: AppState }) {
+  const { client } = app.controls;
+  const seen = [...app.scheduler.eventStore.requests.values()]
     .slice(-500)
-    .map(({ agent }) => programOf(agent));
-  const names = [...new Set(['kubectl', client.value, ...seen.reverse()])].slice(0, clientsMax);
+    .map(({ agent }) => clientNameOf(agent));
+  const names = [...new Set(['kubectl', client.value, ...seen.reverse()])].slice(0, maxClients);
   return (
     <select
       aria-label="Whose write is held"
       value={client.value}
-      onChange={({ currentTarget }) => void desk.controls.choose(currentTarget.value)}
+      onChange={({ currentTarget }) => void app.controls.setClient(currentTarget.value)}
     >
       {names.map((name) => (
         <option key={name}>{name}</option>

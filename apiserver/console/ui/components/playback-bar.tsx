@@ -1,9 +1,9 @@
 // The playback bar: play and step buttons, the time slider with its chapters, the speed, and
 // display options.
-import type { Desk } from '../state/app-state.js';
-import type { Lessons } from '../state/lessons.js';
+import type { AppState } from '../state/app-state.js';
+import type { LessonsState } from '../state/lessons.js';
 import { chapters } from '../playback/chapters.js';
-import { paces } from '../playback/player.js';
+import { playbackSpeeds } from '../playback/player.js';
 
 const icons = {
   play: 'M5 3l10 6-10 6z',
@@ -18,17 +18,17 @@ const Icon = ({ is }: { readonly is: keyof typeof icons }) => (
   </svg>
 );
 
-interface Shown {
-  readonly desk: Desk;
-  readonly lessons: Lessons;
+interface PlaybackBarProps {
+  readonly app: AppState;
+  readonly lessons: LessonsState;
 }
 
-export function Bar({ desk, lessons }: Shown) {
-  const { pad, bar, text, isNarrow } = desk.layout.value;
-  const isPlaying = desk.isPlaying.value;
+export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
+  const { pad, bar, text, isNarrow } = app.layout.value;
+  const isPlaying = app.isPlaying.value;
   const style = { left: `${pad}px`, right: `${pad}px`, top: `${bar}px`, fontSize: `${text}px` };
-  const { programme } = desk.director;
-  const isBehind = programme.end - desk.shown.value > 3 || !isPlaying;
+  const { schedule } = app.scheduler;
+  const isBehind = schedule.end - app.shown.value > 3 || !isPlaying;
   return (
     <footer id="bar" class={isNarrow ? 'narrow' : ''} style={style}>
       <button
@@ -36,7 +36,7 @@ export function Bar({ desk, lessons }: Shown) {
         type="button"
         aria-label={isPlaying ? 'Pause' : 'Play'}
         onClick={() => {
-          desk.play();
+          app.play();
         }}
       >
         <Icon is={isPlaying ? 'pause' : 'play'} />
@@ -46,7 +46,7 @@ export function Bar({ desk, lessons }: Shown) {
           type="button"
           aria-label="One step back"
           onClick={() => {
-            desk.step(-1);
+            app.step(-1);
           }}
         >
           <Icon is="back" />
@@ -55,37 +55,37 @@ export function Bar({ desk, lessons }: Shown) {
           type="button"
           aria-label="One step on"
           onClick={() => {
-            desk.step(1);
+            app.step(1);
           }}
         >
           <Icon is="next" />
         </button>
       </span>
-      <Time desk={desk} />
+      <TimeSlider app={app} />
       <button
         type="button"
         class={isBehind ? 'live' : 'live is-now'}
         onClick={() => {
-          desk.goLive();
+          app.goLive();
         }}
       >
-        {desk.isConnected.value ? 'Live' : 'Lost'}
+        {app.isConnected.value ? 'Live' : 'Lost'}
       </button>
-      <Looks desk={desk} lessons={lessons} />
+      <DisplayOptions app={app} lessons={lessons} />
     </footer>
   );
 }
 
-const Speed = ({ desk }: Pick<Shown, 'desk'>) => (
+const SpeedSelect = ({ app }: Pick<PlaybackBarProps, 'app'>) => (
   <select
     aria-label="Speed"
-    value={paces.indexOf(desk.pace.value)}
+    value={playbackSpeeds.indexOf(app.pace.value)}
     onChange={({ currentTarget }) => {
-      desk.pace.value = paces[Number(currentTarget.value)] ?? desk.pace.value;
+      app.pace.value = playbackSpeeds[Number(currentTarget.value)] ?? app.pace.value;
       currentTarget.blur();
     }}
   >
-    {paces.map(({ label }, n) => (
+    {playbackSpeeds.map(({ label }, n) => (
       <option key={label} value={n}>
         {label}
       </option>
@@ -93,28 +93,28 @@ const Speed = ({ desk }: Pick<Shown, 'desk'>) => (
   </select>
 );
 
-function Looks({ desk, lessons }: Shown) {
+function DisplayOptions({ app, lessons }: PlaybackBarProps) {
   const root = document.documentElement;
-  const isDark = desk.isDark.value;
+  const isDark = app.isDark.value;
   return (
     <>
-      <Speed desk={desk} />
+      <SpeedSelect app={app} />
       <button
         type="button"
         title="One request from left to right (f)"
-        aria-pressed={desk.isFollowing.value}
+        aria-pressed={app.isFlowView.value}
         onClick={() => {
-          desk.isFollowing.value = !desk.isFollowing.value;
+          app.isFlowView.value = !app.isFlowView.value;
         }}
       >
         Follow
       </button>
-      {!desk.layout.value.isNarrow && (
+      {!app.layout.value.isNarrow && (
         <button
           type="button"
-          aria-pressed={desk.isProjector.value}
+          aria-pressed={app.isProjector.value}
           onClick={() => {
-            desk.isProjector.value = !desk.isProjector.value;
+            app.isProjector.value = !app.isProjector.value;
           }}
         >
           Large
@@ -123,7 +123,7 @@ function Looks({ desk, lessons }: Shown) {
       <button
         type="button"
         onClick={() => {
-          desk.isDark.value = !isDark;
+          app.isDark.value = !isDark;
           root.dataset['theme'] = isDark ? 'light' : 'dark';
         }}
       >
@@ -143,32 +143,32 @@ function Looks({ desk, lessons }: Shown) {
   );
 }
 
-function Time({ desk }: { readonly desk: Desk }) {
-  const { programme, memory } = desk.director;
-  const shown = desk.shown.value;
-  const end = Math.max(programme.end, programme.start + 1);
+function TimeSlider({ app }: { readonly app: AppState }) {
+  const { schedule, eventStore } = app.scheduler;
+  const shown = app.shown.value;
+  const end = Math.max(schedule.end, schedule.start + 1);
   const older = Math.min(
     30,
-    Math.max(0, (programme.shifts[0]?.place ?? 0) - memory.firstPlace - 1),
+    Math.max(0, (schedule.shifts[0]?.place ?? 0) - eventStore.firstPlace - 1),
   );
-  const first = programme.start - older;
-  const share = (at: number): string => `${(Math.max(0, at - first) / (end - first)) * 100}%`;
-  const { width, isNarrow } = desk.layout.value;
-  const marks = isNarrow ? [] : chapters(programme, memory, { first, end, width: width - 560 });
+  const first = schedule.start - older;
+  const toPercent = (at: number): string => `${(Math.max(0, at - first) / (end - first)) * 100}%`;
+  const { width, isNarrow } = app.layout.value;
+  const marks = isNarrow ? [] : chapters(schedule, eventStore, { first, end, width: width - 560 });
   const current = marks.findLast(({ from }) => from <= shown + 0.01);
   return (
     <div id="time">
       <input
         type="range"
         aria-label="Time"
-        aria-valuetext={`revision ${desk.picture.value.revision}`}
+        aria-valuetext={`revision ${app.frame.value.revision}`}
         min={first}
         max={end}
         step={0.01}
         value={shown}
-        style={{ '--at': share(shown) }}
+        style={{ '--at': toPercent(shown) }}
         onInput={({ currentTarget }) => {
-          desk.goTo(Number(currentTarget.value));
+          app.goTo(Number(currentTarget.value));
         }}
       />
       {marks.map((mark) => (
@@ -176,9 +176,9 @@ function Time({ desk }: { readonly desk: Desk }) {
           key={mark.from}
           type="button"
           aria-current={mark === current}
-          style={{ left: share(mark.from) }}
+          style={{ left: toPercent(mark.from) }}
           onClick={() => {
-            desk.goTo(mark.from, true);
+            app.goTo(mark.from, true);
           }}
         >
           {mark.title}

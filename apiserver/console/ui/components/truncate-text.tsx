@@ -1,15 +1,15 @@
 // Truncates text to a width, using measured glyph widths.
 const context = document.createElement('canvas').getContext('2d');
 const widths = new Map<string, number>();
-const widthsMax = 5000;
+const maxCachedWidths = 5000;
 
-function measured(text: string, font: string): number {
+function measureText(text: string, font: string): number {
   const id = `${font} ${text}`;
   let width = widths.get(id);
   if (width === undefined) {
     if (context) context.font = font;
     width = context?.measureText(text).width ?? text.length * 8;
-    if (widths.size >= widthsMax) widths.clear();
+    if (widths.size >= maxCachedWidths) widths.clear();
     widths.set(id, width);
   }
   return width;
@@ -22,29 +22,29 @@ let sans = '';
  * Truncates the end with an ellipsis. `size` is for the sans-serif font; monospace text is slightly
  * wider.
  */
-export function fitted(text: string, width: number, size: number, weight = 400): string {
+export function truncateToWidth(text: string, width: number, size: number, weight = 400): string {
   sans ||= family();
   const font = `${weight} ${size}px ${sans}`;
-  if (measured(text, font) <= width) return text;
-  let length = Math.max(1, Math.floor((text.length * width) / measured(text, font)));
-  while (length > 1 && measured(`${text.slice(0, length)}…`, font) > width) length--;
+  if (measureText(text, font) <= width) return text;
+  let length = Math.max(1, Math.floor((text.length * width) / measureText(text, font)));
+  while (length > 1 && measureText(`${text.slice(0, length)}…`, font) > width) length--;
   return `${text.slice(0, length)}…`;
 }
 
 /** Fits a key as a prefix and a name. The prefix is shortened first. */
-export function fittedKey(key: string, width: number, size: number): readonly [string, string] {
+export function truncateKey(key: string, width: number, size: number): readonly [string, string] {
   sans ||= family();
   // The name of a key prefix includes its trailing slash.
   const at = key.lastIndexOf('/', key.length - 2) + 1;
-  const [folders, name] = [key.slice(0, at), fitted(key.slice(at), width, size, 600)];
-  const room = width - measured(name, `600 ${size}px ${sans}`);
+  const [prefix, name] = [key.slice(0, at), truncateToWidth(key.slice(at), width, size, 600)];
+  const remainingWidth = width - measureText(name, `600 ${size}px ${sans}`);
   const font = `400 ${size}px ${sans}`;
-  if (measured(folders, font) <= room) return [folders, name];
+  if (measureText(prefix, font) <= remainingWidth) return [prefix, name];
   // Shorten `deployments/default/` to `deployments/…/`, because the resource matters more than the
   // namespace.
-  const [kind = ''] = folders.split('/');
+  const [kind = ''] = prefix.split('/');
   for (const shorter of [`${kind}/…/`, `${kind.slice(0, 6)}…/`, '…/']) {
-    if (measured(shorter, font) <= room) return [shorter, name];
+    if (measureText(shorter, font) <= remainingWidth) return [shorter, name];
   }
   return ['', name];
 }
@@ -52,5 +52,5 @@ export function fittedKey(key: string, width: number, size: number): readonly [s
 /** Returns the width of a name that was truncated to `max`. */
 export function widthOf(name: string, max: number, size: number): number {
   sans ||= family();
-  return Math.min(max, measured(name, `600 ${size}px ${sans}`));
+  return Math.min(max, measureText(name, `600 ${size}px ${sans}`));
 }

@@ -1,15 +1,15 @@
 // Picks the notable events that are labeled under the time slider, preferring the newest that fit.
-import { isPerson } from '../captions/client-kinds.js';
-import type { Memory } from '../state/event-store.js';
+import { isInteractive } from '../captions/client-kinds.js';
+import type { EventStore } from '../state/event-store.js';
 import { nameOf } from '../captions/format.js';
-import type { Beat, Programme } from './schedule.js';
+import type { CaptionCue, Schedule } from './schedule.js';
 
 export interface Chapter {
   readonly from: number;
   readonly title: string;
 }
 
-interface Room {
+interface SliderRange {
   readonly first: number;
   readonly end: number;
   /** The width of the whole slider. */
@@ -19,16 +19,20 @@ interface Room {
 const letterWidth = 8.5;
 const gap = 18;
 
-function titleOf({ scene, request: id, member, at }: Beat, memory: Memory): string | undefined {
-  const request = memory.requests.get(id ?? '');
+function titleOf(
+  { scene, request: id, member, at }: CaptionCue,
+  eventStore: EventStore,
+): string | undefined {
+  const request = eventStore.requests.get(id ?? '');
   switch (scene) {
     case 'asks for':
-      return request && isPerson(request) ? nameOf(request) || request.plural : undefined;
+      return request && isInteractive(request) ? nameOf(request) || request.plural : undefined;
     case 'refused':
       return request?.answered?.code === 409 ? 'A conflict' : 'Refused';
     case 'fault': {
       const wasLeader =
-        memory.member(member ?? '').pulses.findLast((pulse) => pulse.at <= at)?.role === 'leads';
+        eventStore.member(member ?? '').pulses.findLast((pulse) => pulse.at <= at)?.role ===
+        'leads';
       return wasLeader ? 'The leader dies' : `${member ?? ''} fails`;
     }
     case 'returns':
@@ -41,19 +45,28 @@ function titleOf({ scene, request: id, member, at }: Beat, memory: Memory): stri
 }
 
 /** Member events take priority over users' commands. */
-const isRare = ({ scene }: Beat): boolean => scene === 'fault' || scene === 'returns';
+const isMemberEvent = ({ scene }: CaptionCue): boolean => scene === 'fault' || scene === 'returns';
 
-export function chapters({ beats }: Programme, memory: Memory, room: Room): readonly Chapter[] {
-  const { first, end, width } = room;
+export function chapters(
+  { beats }: Schedule,
+  eventStore: EventStore,
+  range: SliderRange,
+): readonly Chapter[] {
+  const { first, end, width } = range;
   const newest = beats.slice(-500).reverse();
-  const found: (Chapter & { readonly x: number; readonly needs: number })[] = [];
-  for (const beat of [...newest.filter(isRare), ...newest.filter((other) => !isRare(other))]) {
-    const title = titleOf(beat, memory);
+  const found: (Chapter & { readonly x: number; readonly labelWidth: number })[] = [];
+  for (const beat of [
+    ...newest.filter(isMemberEvent),
+    ...newest.filter((other) => !isMemberEvent(other)),
+  ]) {
+    const title = titleOf(beat, eventStore);
     if (title === undefined) continue;
     const x = ((beat.from - first) / (end - first)) * width;
-    const needs = title.length * letterWidth + gap;
-    const isFree = found.every((other) => x + needs <= other.x || other.x + other.needs <= x);
-    if (isFree && x + needs <= width) found.push({ from: beat.from, title, x, needs });
+    const labelWidth = title.length * letterWidth + gap;
+    const isFree = found.every(
+      (other) => x + labelWidth <= other.x || other.x + other.labelWidth <= x,
+    );
+    if (isFree && x + labelWidth <= width) found.push({ from: beat.from, title, x, labelWidth });
   }
   return found.sort((a, b) => a.from - b.from);
 }

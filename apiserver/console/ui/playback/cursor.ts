@@ -2,10 +2,10 @@
 // while real time nearly stops, and idle periods are shortened. The cursor also tracks the playback
 // backlog, so that narration can drop detail under load.
 import type { Time } from '../../events.js';
-import { Programme, type Beat } from './schedule.js';
+import { Schedule, type CaptionCue } from './schedule.js';
 
 /** An idle period takes at most this many seconds of playback. */
-const idleMax = 1;
+const maxIdleSeconds = 1;
 /**
  * Events closer than this need no knot of their own, because time is interpolated between knots.
  */
@@ -14,59 +14,59 @@ const knotEveryMs = 50;
  * The minimum real time between knots, so that simultaneous events still play in sequence.
  * Timestamps have a precision of 0.25 µs.
  */
-const apartMs = 0.01;
+const minKnotGapMs = 0.01;
 
-export class Stage {
-  readonly programme = new Programme();
+export class PlaybackCursor {
+  readonly schedule = new Schedule();
   #real: Time = 0;
   #shown = 0;
-  #rest = 0;
+  #dwellSeconds = 0;
   /** The seconds of playback that remain for a viewer who has watched continuously. */
-  #behind = 0;
-  #heardAt: Time = 0;
+  #backlogSeconds = 0;
+  #eventTime: Time = 0;
 
   get behind(): number {
-    return this.#behind;
+    return this.#backlogSeconds;
   }
 
   /** The playback time of the event that is being scheduled. */
   get shown(): number {
-    return this.#shownAt(this.#heardAt);
+    return this.#shownAt(this.#eventTime);
   }
 
   get now(): Time {
-    return this.#heardAt;
+    return this.#eventTime;
   }
 
   moveTo(at: Time): void {
     if (this.#real === 0) this.#knot(at, 0);
-    const passed = Math.max(0, at - this.#heardAt) / 1000;
-    this.#heardAt = Math.max(at, this.#heardAt);
-    this.#behind = Math.max(0, this.#behind - passed);
-    if (this.#rest > 0 || at - this.#real >= knotEveryMs) this.#knotHere();
+    const elapsedSeconds = Math.max(0, at - this.#eventTime) / 1000;
+    this.#eventTime = Math.max(at, this.#eventTime);
+    this.#backlogSeconds = Math.max(0, this.#backlogSeconds - elapsedSeconds);
+    if (this.#dwellSeconds > 0 || at - this.#real >= knotEveryMs) this.#knotHere();
   }
 
   /** Delays the next event by at least this many seconds of playback. */
-  rest(seconds: number): void {
+  dwell(seconds: number): void {
     if (seconds <= 0) return;
     this.#knotHere();
-    this.#rest = seconds;
-    this.#behind += seconds;
+    this.#dwellSeconds = seconds;
+    this.#backlogSeconds += seconds;
   }
 
-  beat(beat: Omit<Beat, 'from' | 'at'>): void {
-    this.programme.beats.push({ ...beat, from: this.shown, at: this.#heardAt });
+  beat(beat: Omit<CaptionCue, 'from' | 'at'>): void {
+    this.schedule.beats.push({ ...beat, from: this.shown, at: this.#eventTime });
   }
 
   /** Gives the key its own row from now on. */
   touch(key: string): void {
-    const { rows } = this.programme;
+    const { rows } = this.schedule;
     rows.push({ from: this.shown, keys: withKey(rows.at(-1)?.keys ?? [], key) });
   }
 
   /** Scrolls the timeline until this column is at `now`. */
   shiftTo(place: number): void {
-    const { shifts } = this.programme;
+    const { shifts } = this.schedule;
     const last = shifts.at(-1);
     if (last?.place === place) return;
     // Merge scrolls that follow each other closely into one movement.
@@ -76,30 +76,30 @@ export class Stage {
 
   /** Extends the schedule to `now`, even though no event has arrived. */
   extendTo(now: Time): void {
-    if (this.#real > 0) this.programme.extend(Math.max(now, this.#heardAt), this.#shownAt(now));
+    if (this.#real > 0) this.schedule.extend(Math.max(now, this.#eventTime), this.#shownAt(now));
   }
 
   #shownAt(at: Time): number {
-    const passed = Math.max(0, at - this.#real) / 1000;
-    return this.#shown + Math.max(this.#rest, Math.min(passed, idleMax));
+    const elapsedSeconds = Math.max(0, at - this.#real) / 1000;
+    return this.#shown + Math.max(this.#dwellSeconds, Math.min(elapsedSeconds, maxIdleSeconds));
   }
 
   #knotHere(): void {
-    this.#knot(this.#heardAt, this.#shownAt(this.#heardAt));
+    this.#knot(this.#eventTime, this.#shownAt(this.#eventTime));
   }
 
   #knot(at: Time, shown: number): void {
-    this.#real = Math.max(at, this.#real + apartMs);
+    this.#real = Math.max(at, this.#real + minKnotGapMs);
     this.#shown = shown;
-    this.#rest = 0;
-    this.programme.knot(this.#real, shown);
+    this.#dwellSeconds = 0;
+    this.schedule.knot(this.#real, shown);
   }
 }
 
 /** The maximum number of keys with their own row. The least recently written key is evicted. */
-const rowsMax = 4;
+const maxRows = 4;
 
 const withKey = (keys: readonly string[], key: string): readonly string[] => [
   key,
-  ...keys.filter((other) => other !== key).slice(0, rowsMax - 1),
+  ...keys.filter((other) => other !== key).slice(0, maxRows - 1),
 ];

@@ -1,22 +1,22 @@
 // Chooses how much of a request to narrate and how long to dwell on each step. The first write is
 // shown in full, later writes more quickly, and controllers' writes briefly. Detail drops when
 // playback falls behind.
-import type { Gate, Time } from '../../events.js';
-import { isChatter, isPerson, isWrite } from '../captions/client-kinds.js';
-import type { Memory } from '../state/event-store.js';
-import type { Scene, Thread } from './schedule.js';
-import type { Request } from '../state/records.js';
+import type { Breakpoint, Time } from '../../events.js';
+import { isBackgroundNoise, isInteractive, isWrite } from '../captions/client-kinds.js';
+import type { EventStore } from '../state/event-store.js';
+import type { Scene, RequestTrack } from './schedule.js';
+import type { RequestRecord } from '../state/records.js';
 
 /**
  * `hurried` shows only the start and end of a user's write, and `brief` only the start of a write.
  */
-export type Manner = 'first' | 'later' | 'hurried' | 'brief' | 'read';
+export type DetailLevel = 'first' | 'later' | 'hurried' | 'brief' | 'read';
 
 /**
  * Dwell times in seconds, for the first write and for later ones. If a dwell is too short to read,
  * the previous caption stays.
  */
-const rests: Partial<Record<Scene, readonly [number, number]>> = {
+const dwellSeconds: Partial<Record<Scene, readonly [number, number]>> = {
   'asks for': [2.4, 1.6],
   may: [1.9, 0.45],
   filled: [2.8, 1.8],
@@ -28,23 +28,23 @@ const rests: Partial<Record<Scene, readonly [number, number]>> = {
   told: [2, 0.5],
   answered: [2.4, 1.6],
 };
-const readableFrom = 1;
+const minReadableSeconds = 1;
 /** Returns the dwell time for each member's disk write. */
-export const savedRestOf = (manner?: Manner): number =>
+export const diskDwellSeconds = (manner?: DetailLevel): number =>
   manner === 'brief' || manner === 'hurried' ? 0.12 : 0.35;
 /** The fraction of the dwell time that is used at the `brief` level. */
-const briefShare = 0.4;
-const behindMax = { whole: 12, program: 16, brief: 25 };
+const briefFactor = 0.4;
+const maxBacklogSeconds = { whole: 12, program: 16, brief: 25 };
 /**
  * A read that the same client follows with another request within this time is part of the same
  * command.
  */
 export const sameCommandMs = 110;
 
-export interface Followed {
-  readonly thread: Thread;
-  readonly request: Request;
-  readonly manner: Manner;
+export interface NarratedRequest {
+  readonly thread: RequestTrack;
+  readonly request: RequestRecord;
+  readonly manner: DetailLevel;
   /**
    * The steps that have been narrated. Later entries cause the same steps, so only the first of
    * each belongs to this request.
@@ -53,27 +53,28 @@ export interface Followed {
 }
 
 /** The only scenes that get a caption at these detail levels. */
-const told: Partial<Record<Manner, readonly Scene[]>> = {
+const captionedScenes: Partial<Record<DetailLevel, readonly Scene[]>> = {
   hurried: ['asks for', 'answered'],
   brief: ['asks for'],
 };
 
 /** The dwell for the admission step if no fields were changed. */
-export const emptyRest = { seconds: 0.5, isReadable: false };
+export const emptyDwell = { seconds: 0.5, isReadable: false };
 
-export function restOf(
+export function getDwell(
   scene: Scene,
-  manner: Manner,
+  manner: DetailLevel,
 ): { readonly seconds: number; readonly isReadable: boolean } {
-  const [first, later] = rests[scene] ?? [2, 2];
+  const [first, later] = dwellSeconds[scene] ?? [2, 2];
   const seconds = manner === 'first' ? first : later;
-  const isReadable = seconds >= readableFrom && (told[manner]?.includes(scene) ?? true);
+  const isReadable =
+    seconds >= minReadableSeconds && (captionedScenes[manner]?.includes(scene) ?? true);
   if (manner === 'hurried') return { seconds: isReadable ? seconds : seconds * 0.2, isReadable };
-  return { seconds: manner === 'brief' ? seconds * briefShare : seconds, isReadable };
+  return { seconds: manner === 'brief' ? seconds * briefFactor : seconds, isReadable };
 }
 
-export interface Circumstances {
-  readonly memory: Memory;
+export interface NarrationContext {
+  readonly eventStore: EventStore;
   /** The seconds of playback that are scheduled but not yet shown. */
   readonly behind: number;
   /** The keys that have their own row. */
@@ -84,22 +85,29 @@ export interface Circumstances {
 }
 
 /** Returns undefined if the request should not be narrated. */
-export function mannerFor(request: Request, now: Circumstances): Manner | undefined {
+export function chooseDetailLevel(
+  request: RequestRecord,
+  now: NarrationContext,
+): DetailLevel | undefined {
   const { behind, isBusy, rows, isFirst } = now;
-  if (behind > behindMax.brief || isChatter(request) || request.plural === '') return undefined;
-  if (!isWrite(request)) return isWorthReading(request, now) && !isBusy ? 'read' : undefined;
-  if (!isPerson(request)) {
+  if (behind > maxBacklogSeconds.brief || isBackgroundNoise(request) || request.plural === '')
+    return undefined;
+  if (!isWrite(request)) return shouldNarrateRead(request, now) && !isBusy ? 'read' : undefined;
+  if (!isInteractive(request)) {
     const isKnown = rows.some((key) => key.endsWith(`/${request.name}`));
-    return behind < behindMax.program && isKnown && !isBusy ? 'brief' : undefined;
+    return behind < maxBacklogSeconds.program && isKnown && !isBusy ? 'brief' : undefined;
   }
   if (isBusy) return 'brief';
-  if (behind > behindMax.whole) return 'hurried';
+  if (behind > maxBacklogSeconds.whole) return 'hurried';
   return isFirst ? 'first' : 'later';
 }
 
-function isWorthReading(request: Request, { memory, behind }: Circumstances): boolean {
-  if (!isPerson(request) || behind > 2) return false;
-  for (const other of memory.requests.values()) {
+function shouldNarrateRead(
+  request: RequestRecord,
+  { eventStore, behind }: NarrationContext,
+): boolean {
+  if (!isInteractive(request) || behind > 2) return false;
+  for (const other of eventStore.requests.values()) {
     const isSame = other.agent === request.agent && other.member === request.member;
     const after = other.at - request.at;
     if (isSame && after > 0 && after < sameCommandMs && other.plural !== '') return false;
@@ -107,10 +115,14 @@ function isWorthReading(request: Request, { memory, behind }: Circumstances): bo
   return true;
 }
 
-const sameMomentMs = 40;
+const simultaneousMs = 40;
 
 /** Returns true if the request was paused at this breakpoint at about the time `now`. */
-export function isStoppedAt(request: Request | undefined, gate: Gate, now: Time): boolean {
+export function isPausedAt(
+  request: RequestRecord | undefined,
+  gate: Breakpoint,
+  now: Time,
+): boolean {
   const hold = request?.holds.at(-1);
-  return hold?.gate === gate && Math.abs(hold.from - now) < sameMomentMs;
+  return hold?.gate === gate && Math.abs(hold.from - now) < simultaneousMs;
 }

@@ -1,71 +1,79 @@
 // The playback position and mode: playing, stepping or live. With `prefers-reduced-motion`,
 // playback jumps to the end of each caption.
 import { signal } from '@preact/signals';
-import type { Memory } from '../state/event-store.js';
-import { advanced, paces, stepBack, stepOn, type Pace } from './player.js';
-import type { Programme } from './schedule.js';
+import type { EventStore } from '../state/event-store.js';
+import {
+  advancePlayback,
+  playbackSpeeds,
+  stepBack,
+  stepForward,
+  type PlaybackSpeed,
+} from './player.js';
+import type { Schedule } from './schedule.js';
 
-const still = matchMedia('(prefers-reduced-motion: reduce)');
+const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
-export class Showing {
+export class PlaybackState {
   readonly shown = signal(0);
   readonly isPlaying = signal(true);
   readonly isLive = signal(true);
-  readonly pace = signal<Pace>(paces[0] ?? { label: '1×', of: 'story', factor: 1 });
+  readonly pace = signal<PlaybackSpeed>(
+    playbackSpeeds[0] ?? { label: '1×', of: 'story', factor: 1 },
+  );
   /** The underlying position, which advances smoothly even when the displayed position jumps. */
   #at = 0;
   #stopAt = Infinity;
   /** True if playback is paused only while a selection is open. */
-  #goesOn = false;
+  #shouldResume = false;
 
   /** Advances playback and returns true if it has reached the end of the schedule. */
-  run(programme: Programme, seconds: number): boolean {
-    const way = { pace: this.pace.value, isLive: this.isLive.value };
-    const next = advanced(programme, this.#at, seconds, way);
+  run(schedule: Schedule, seconds: number): boolean {
+    const mode = { pace: this.pace.value, isLive: this.isLive.value };
+    const next = advancePlayback(schedule, this.#at, seconds, mode);
     if (next >= this.#stopAt) {
-      this.#show(this.#stopAt);
+      this.#seek(this.#stopAt);
       this.#stopAt = Infinity;
       this.isPlaying.value = false;
       return false;
     }
     this.#at = next;
-    this.shown.value = still.matches ? Math.max(next, stepOn(programme, next)) : next;
-    if (next >= programme.end) this.isLive.value = true;
-    return next >= programme.end;
+    this.shown.value = reducedMotion.matches ? Math.max(next, stepForward(schedule, next)) : next;
+    if (next >= schedule.end) this.isLive.value = true;
+    return next >= schedule.end;
   }
 
   play(isPlaying: boolean): void {
     this.#stopAt = Infinity;
-    this.#goesOn = false;
+    this.#shouldResume = false;
     this.isPlaying.value = isPlaying;
   }
 
   /** Pauses playback while the viewer inspects a selection. */
-  stand(): void {
-    const goesOn = this.#goesOn || (this.isPlaying.value && this.#stopAt === Infinity);
+  suspend(): void {
+    const shouldResume = this.#shouldResume || (this.isPlaying.value && this.#stopAt === Infinity);
     this.play(false);
-    this.#goesOn = goesOn;
+    this.#shouldResume = shouldResume;
   }
 
   /** Resumes after `suspend`, unless the viewer has moved to another time since. */
-  goOn(): void {
-    if (this.#goesOn) this.play(true);
+  resume(): void {
+    if (this.#shouldResume) this.play(true);
   }
 
-  goTo({ programme, memory }: Told, shown: number, isPlaying: boolean): void {
-    const older = (programme.shifts[0]?.place ?? 0) - memory.firstPlace - 1;
-    const first = programme.start - Math.max(0, older);
-    this.#show(Math.min(programme.end, Math.max(first, shown)));
-    this.isLive.value = isPlaying && shown >= programme.end;
+  goTo({ schedule, eventStore }: PlaybackSource, shown: number, isPlaying: boolean): void {
+    const older = (schedule.shifts[0]?.place ?? 0) - eventStore.firstPlace - 1;
+    const first = schedule.start - Math.max(0, older);
+    this.#seek(Math.min(schedule.end, Math.max(first, shown)));
+    this.isLive.value = isPlaying && shown >= schedule.end;
     this.play(isPlaying);
   }
 
-  step(told: Told, direction: 1 | -1): void {
-    const { programme } = told;
+  step(source: PlaybackSource, direction: 1 | -1): void {
+    const { schedule } = source;
     const now = this.shown.value;
-    const until = direction < 0 ? stepBack(programme, now) : stepOn(programme, now);
-    if (direction < 0 || still.matches || until <= now) {
-      this.goTo(told, until, false);
+    const until = direction < 0 ? stepBack(schedule, now) : stepForward(schedule, now);
+    if (direction < 0 || reducedMotion.matches || until <= now) {
+      this.goTo(source, until, false);
       return;
     }
     this.isLive.value = false;
@@ -73,13 +81,13 @@ export class Showing {
     this.#stopAt = until;
   }
 
-  #show(shown: number): void {
+  #seek(shown: number): void {
     this.#at = shown;
     this.shown.value = shown;
   }
 }
 
-interface Told {
-  readonly programme: Programme;
-  readonly memory: Memory;
+interface PlaybackSource {
+  readonly schedule: Schedule;
+  readonly eventStore: EventStore;
 }

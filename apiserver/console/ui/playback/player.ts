@@ -1,16 +1,16 @@
 // Advances playback time. Narrated speeds leave time to read each caption, and real-time speeds
 // scale real time uniformly. Live playback speeds up when it falls behind.
-import type { Programme } from './schedule.js';
-import { lastUpTo } from '../state/monotonic-series.js';
+import type { Schedule } from './schedule.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
 
-export interface Pace {
+export interface PlaybackSpeed {
   readonly label: string;
   /** Whether `factor` scales playback time (`story`) or real time (`real`). */
   readonly of: 'story' | 'real';
   readonly factor: number;
 }
 
-export const paces: readonly Pace[] = [
+export const playbackSpeeds: readonly PlaybackSpeed[] = [
   { label: '1×', of: 'story', factor: 1 },
   { label: '2×', of: 'story', factor: 2 },
   { label: '½×', of: 'story', factor: 0.5 },
@@ -24,21 +24,23 @@ export const paces: readonly Pace[] = [
  * Live playback may lag by this many seconds, the length of one narrated request, before it speeds
  * up.
  */
-const behindMax = 14;
+const maxLagSeconds = 14;
 const catchUpSeconds = 4;
 
-export function advanced(
-  programme: Programme,
+export function advancePlayback(
+  schedule: Schedule,
   shown: number,
   seconds: number,
-  { pace, isLive }: { readonly pace: Pace; readonly isLive: boolean },
+  { pace, isLive }: { readonly pace: PlaybackSpeed; readonly isLive: boolean },
 ): number {
-  const hurry = isLive ? Math.max(0, programme.end - shown - behindMax) / catchUpSeconds : 0;
-  if (pace.of === 'story' || shown < programme.start) {
-    return Math.min(programme.end, shown + seconds * (pace.factor + hurry));
+  const catchUpRate = isLive
+    ? Math.max(0, schedule.end - shown - maxLagSeconds) / catchUpSeconds
+    : 0;
+  if (pace.of === 'story' || shown < schedule.start) {
+    return Math.min(schedule.end, shown + seconds * (pace.factor + catchUpRate));
   }
-  const real = programme.realAt(shown) + seconds * 1000 * pace.factor;
-  return Math.min(programme.end, Math.max(shown, programme.shownAt(real)));
+  const real = schedule.realAt(shown) + seconds * 1000 * pace.factor;
+  return Math.min(schedule.end, Math.max(shown, schedule.shownAt(real)));
 }
 
 /**
@@ -47,16 +49,16 @@ export function advanced(
 const beforeNext = 0.05;
 
 /** Returns the end of the current caption, or of the next one if playback is already there. */
-export function stepOn({ beats, end }: Programme, shown: number): number {
-  const index = lastUpTo(beats, shown, ({ from }) => from);
+export function stepForward({ beats, end }: Schedule, shown: number): number {
+  const index = lastIndexAtMost(beats, shown, ({ from }) => from);
   const endOf = (beat: number): number => Math.max(0, (beats[beat + 1]?.from ?? end) - beforeNext);
   const here = endOf(index);
   return here - shown > beforeNext ? here : endOf(Math.min(index + 1, beats.length - 1));
 }
 
 /** Returns the end of the previous caption. Before the first caption, it steps back one column. */
-export function stepBack({ beats, start }: Programme, shown: number): number {
-  const index = lastUpTo(beats, shown, ({ from }) => from);
+export function stepBack({ beats, start }: Schedule, shown: number): number {
+  const index = lastIndexAtMost(beats, shown, ({ from }) => from);
   const from = beats[index]?.from;
   if (from === undefined) return shown <= start ? Math.ceil(shown - 1.001) : start;
   return from - beforeNext;

@@ -1,143 +1,143 @@
 // Narrates one request at a time, stage by stage, and dwells on each stage long enough to read its
 // caption. Under load, it shows less detail. Other requests appear only as gray timeline columns.
-import { stations, type Fact } from '../../events.js';
-import { isPerson, isWrite } from '../captions/client-kinds.js';
-import type { Memory } from '../state/event-store.js';
-import { answers, leaderOf, majorityOf, membersAt } from '../view-model/members.js';
+import { requestStages, type ConsoleEvent } from '../../events.js';
+import { isInteractive, isWrite } from '../captions/client-kinds.js';
+import type { EventStore } from '../state/event-store.js';
+import { isResponsive, leaderOf, quorumSize, membersAt } from '../view-model/members.js';
 import {
-  emptyRest,
-  isStoppedAt,
-  mannerFor,
-  restOf,
+  emptyDwell,
+  isPausedAt,
+  chooseDetailLevel,
+  getDwell,
   sameCommandMs,
-  savedRestOf,
-  type Followed,
-  type Manner,
+  diskDwellSeconds,
+  type NarratedRequest,
+  type DetailLevel,
 } from './detail-level.js';
-import { nextPlace, type Place, type Scene, type Thread } from './schedule.js';
-import type { Request } from '../state/records.js';
-import type { Stage } from './cursor.js';
+import { nextLocation, type MarkerLocation, type Scene, type RequestTrack } from './schedule.js';
+import type { RequestRecord } from '../state/records.js';
+import type { PlaybackCursor } from './cursor.js';
 
 /**
  * Events within this time after the response, such as watch deliveries and the last disk write,
  * still belong to the request.
  */
-const afterAnswerMs = 40;
+const afterResponseMs = 40;
 
-export class Following {
-  readonly #memory: Memory;
-  readonly #stage: Stage;
-  #now: Followed | undefined;
+export class RequestNarrator {
+  readonly #eventStore: EventStore;
+  readonly #cursor: PlaybackCursor;
+  #current: NarratedRequest | undefined;
   #closesAt = Infinity;
-  #hasToldWrite = false;
+  #hasNarratedWrite = false;
 
-  constructor(memory: Memory, stage: Stage) {
-    this.#memory = memory;
-    this.#stage = stage;
+  constructor(eventStore: EventStore, cursor: PlaybackCursor) {
+    this.#eventStore = eventStore;
+    this.#cursor = cursor;
   }
 
   /** The column of the narrated request. It stays at `now` until the response is shown. */
   get place(): number | undefined {
-    return this.#now?.request.place;
+    return this.#current?.request.place;
   }
 
   /**
    * Must be called before each event. Ends the narration and returns true if the current request is
    * over.
    */
-  passBy(at: number): boolean {
-    if (this.#now === undefined || at <= this.#closesAt) return false;
+  closeIfFinished(at: number): boolean {
+    if (this.#current === undefined || at <= this.#closesAt) return false;
     this.#close();
     return true;
   }
 
   begin(id: string, isBusy: boolean): void {
-    const request = this.#memory.requests.get(id);
-    const isOwnWrite = request !== undefined && isPerson(request) && isWrite(request);
+    const request = this.#eventStore.requests.get(id);
+    const isOwnWrite = request !== undefined && isInteractive(request) && isWrite(request);
     // `kubectl scale` reads and then immediately writes, and the write is the interesting part.
-    if (isOwnWrite && this.#now?.manner === 'read') this.#close();
-    if (request === undefined || this.#now !== undefined) return;
-    const manner = mannerFor(request, {
-      memory: this.#memory,
-      behind: this.#stage.behind,
-      rows: this.#stage.programme.rows.at(-1)?.keys ?? [],
+    if (isOwnWrite && this.#current?.manner === 'read') this.#close();
+    if (request === undefined || this.#current !== undefined) return;
+    const manner = chooseDetailLevel(request, {
+      eventStore: this.#eventStore,
+      behind: this.#cursor.behind,
+      rows: this.#cursor.schedule.rows.at(-1)?.keys ?? [],
       isBusy,
-      isFirst: !this.#hasToldWrite,
+      isFirst: !this.#hasNarratedWrite,
     });
     if (manner === undefined) return;
-    this.#follow(request, manner);
+    this.#startNarration(request, manner);
     // A watch stays open, so only its start is narrated, like any other read.
-    if (request.verb === 'watch') this.#closesAt = this.#stage.now + afterAnswerMs;
-    if (manner === 'first') this.#hasToldWrite = true;
-    this.#tell(manner === 'read' ? 'read' : 'asks for');
+    if (request.verb === 'watch') this.#closesAt = this.#cursor.now + afterResponseMs;
+    if (manner === 'first') this.#hasNarratedWrite = true;
+    this.#narrate(manner === 'read' ? 'read' : 'asks for');
   }
 
-  #follow(request: Request, manner: Manner): void {
-    const { shown } = this.#stage;
-    const path: Thread['path'] = [{ from: shown, place: 'client' }];
-    const thread: Thread = { request: request.id, from: shown, until: Infinity, path };
-    this.#stage.programme.threads.push(thread);
-    this.#now = { thread, request, manner, done: new Set() };
+  #startNarration(request: RequestRecord, manner: DetailLevel): void {
+    const { shown } = this.#cursor;
+    const path: RequestTrack['path'] = [{ from: shown, place: 'client' }];
+    const thread: RequestTrack = { request: request.id, from: shown, until: Infinity, path };
+    this.#cursor.schedule.threads.push(thread);
+    this.#current = { thread, request, manner, done: new Set() };
   }
 
   /** Switches to a paused write, which takes priority over the current request. */
-  #followHeld(request: Request): void {
+  #switchToPausedWrite(request: RequestRecord): void {
     this.#close();
-    this.#follow(request, 'later');
-    for (const station of stations) if (request.passed[station]) this.#go(station);
+    this.#startNarration(request, 'later');
+    for (const station of requestStages) if (request.passed[station]) this.#moveTo(station);
   }
 
-  hear(fact: Extract<Fact, { id: string }>): void {
-    if (fact.id !== this.#now?.thread.request) {
+  handleEvent(event: Extract<ConsoleEvent, { id: string }>): void {
+    if (event.id !== this.#current?.thread.request) {
       // A key that a user writes gets its own row, even if the request is not narrated.
-      const request = this.#memory.requests.get(fact.id);
-      if (fact.type === 'asks' && request && isPerson(request)) this.#stage.touch(fact.key);
-      if (fact.type !== 'held' || request === undefined) return;
-      this.#followHeld(request);
+      const request = this.#eventStore.requests.get(event.id);
+      if (event.type === 'asks' && request && isInteractive(request)) this.#cursor.touch(event.key);
+      if (event.type !== 'held' || request === undefined) return;
+      this.#switchToPausedWrite(request);
     }
-    const { manner, request } = this.#now ?? {};
-    switch (fact.type) {
+    const { manner, request } = this.#current ?? {};
+    switch (event.type) {
       case 'user':
-        this.#go('permission');
-        if (manner !== 'read') this.#tell('may');
-        else this.#stage.rest(0.7);
+        this.#moveTo('permission');
+        if (manner !== 'read') this.#narrate('may');
+        else this.#cursor.dwell(0.7);
         return;
       case 'passed': {
-        const next = nextPlace[fact.station];
+        const next = nextLocation[event.station];
         if (next === undefined || manner === 'read') return;
         const [place] = next;
         if (
           (place === 'admission' || place === 'transaction') &&
-          isStoppedAt(request, place, this.#stage.now)
+          isPausedAt(request, place, this.#cursor.now)
         )
           return;
-        this.#go(next[0]);
-        this.#tell(next[1]);
+        this.#moveTo(next[0]);
+        this.#narrate(next[1]);
         return;
       }
       case 'asks':
-        this.#asks(fact.key);
+        this.#onTransaction(event.key);
         return;
       case 'held':
         // For this breakpoint, the write continues into the leader's log and waits there.
-        if (fact.gate === 'followers') return;
-        this.#go(`gate:${fact.gate}`);
-        this.#stage.beat({ scene: 'held', request: fact.id });
-        this.#stage.rest(1.5);
+        if (event.gate === 'followers') return;
+        this.#moveTo(`gate:${event.gate}`);
+        this.#cursor.beat({ scene: 'held', request: event.id });
+        this.#cursor.dwell(1.5);
         return;
       case 'released':
-        if (fact.gate === 'admission') {
-          this.#go('admission');
-          this.#tell('filled');
-        } else if (fact.gate === 'transaction') {
-          this.#go('transaction');
-          this.#tell('compare');
-          this.#go('key');
-          this.#stage.rest(0.7);
+        if (event.gate === 'admission') {
+          this.#moveTo('admission');
+          this.#narrate('filled');
+        } else if (event.gate === 'transaction') {
+          this.#moveTo('transaction');
+          this.#narrate('compare');
+          this.#moveTo('key');
+          this.#cursor.dwell(0.7);
         }
         return;
       case 'answered':
-        this.#answered(fact);
+        this.#onResponse(event);
         return;
       case 'ended':
         // The request ended without a response, because the client disconnected.
@@ -147,117 +147,117 @@ export class Following {
     }
   }
 
-  #asks(key: string): void {
-    this.#stage.touch(key);
+  #onTransaction(key: string): void {
+    this.#cursor.touch(key);
     // The transaction is known before the breakpoint, but is only submitted after the release.
-    if (isStoppedAt(this.#now?.request, 'transaction', this.#stage.now)) return;
-    this.#go('key');
-    this.#stage.rest(this.#now?.manner === 'first' ? 1.5 : 0.7);
-    const members = membersAt(this.#memory, this.#stage.now);
-    const writtenAt = this.#memory.column(this.place ?? Infinity)?.at ?? Infinity;
-    const isSoon = writtenAt - this.#stage.now < sameCommandMs;
-    if (this.#memory.hasLog && !leaderOf(members) && !isSoon) this.#waits('waits');
+    if (isPausedAt(this.#current?.request, 'transaction', this.#cursor.now)) return;
+    this.#moveTo('key');
+    this.#cursor.dwell(this.#current?.manner === 'first' ? 1.5 : 0.7);
+    const members = membersAt(this.#eventStore, this.#cursor.now);
+    const writtenAt = this.#eventStore.column(this.place ?? Infinity)?.at ?? Infinity;
+    const isSoon = writtenAt - this.#cursor.now < sameCommandMs;
+    if (this.#eventStore.hasLog && !leaderOf(members) && !isSoon) this.#showWaiting('waits');
   }
 
-  #waits(scene: Scene): void {
-    this.#stage.moveTo(this.#stage.now);
-    if (scene === 'waits') this.#go('gate:disk');
-    this.#stage.beat({ scene, request: this.#now?.thread.request ?? '' });
-    this.#stage.rest(2.4);
+  #showWaiting(scene: Scene): void {
+    this.#cursor.moveTo(this.#cursor.now);
+    if (scene === 'waits') this.#moveTo('gate:disk');
+    this.#cursor.beat({ scene, request: this.#current?.thread.request ?? '' });
+    this.#cursor.dwell(2.4);
   }
 
   /** Called when the request's entry first appears in a log. */
   written(): void {
-    const last = this.#now?.thread.path.at(-1)?.place;
+    const last = this.#current?.thread.path.at(-1)?.place;
     if (last === 'log') return;
-    this.#go('log');
-    this.#tell('written');
-    if (this.#now?.request.holds.some(({ gate }) => gate === 'followers') === true) {
-      this.#stage.beat({ scene: 'held', request: this.#now.thread.request });
-      this.#stage.rest(1.5);
+    this.#moveTo('log');
+    this.#narrate('written');
+    if (this.#current?.request.holds.some(({ gate }) => gate === 'followers') === true) {
+      this.#cursor.beat({ scene: 'held', request: this.#current.thread.request });
+      this.#cursor.dwell(1.5);
       return;
     }
-    const members = membersAt(this.#memory, this.#stage.now);
-    const alive = members.filter(answers).length;
-    if (alive < majorityOf(members.length)) this.#waits('no majority');
+    const members = membersAt(this.#eventStore, this.#cursor.now);
+    const alive = members.filter(isResponsive).length;
+    if (alive < quorumSize(members.length)) this.#showWaiting('no majority');
   }
 
   saved(by: string): void {
     if (this.#isDone(by)) return;
-    this.#stage.rest(savedRestOf(this.#now?.manner));
+    this.#cursor.dwell(diskDwellSeconds(this.#current?.manner));
   }
 
   committed(): void {
-    if (!this.#isDone('committed')) this.#tell('enough');
+    if (!this.#isDone('committed')) this.#narrate('enough');
   }
 
   applied(): void {
     if (this.#isDone('applied')) return;
-    this.#go('key');
-    this.#tell('revision');
+    this.#moveTo('key');
+    this.#narrate('revision');
   }
 
-  told(): void {
-    if (!this.#isDone('told')) this.#tell('told');
+  deliveredToWatchers(): void {
+    if (!this.#isDone('told')) this.#narrate('told');
   }
 
   #isDone(step: string): boolean {
-    const done = this.#now?.done;
+    const done = this.#current?.done;
     if (done === undefined || done.has(step)) return true;
     done.add(step);
     return false;
   }
 
-  #answered({ code, at }: Extract<Fact, { type: 'answered' }>): void {
-    if (this.#now === undefined) return;
-    const { thread, manner } = this.#now;
+  #onResponse({ code, at }: Extract<ConsoleEvent, { type: 'answered' }>): void {
+    if (this.#current === undefined) return;
+    const { thread, manner } = this.#current;
     if (code < 400) {
-      this.#go('client');
-      if (manner === 'read') this.#stage.rest(1.8);
-      else this.#tell('answered');
+      this.#moveTo('client');
+      if (manner === 'read') this.#cursor.dwell(1.8);
+      else this.#narrate('answered');
     } else {
-      const { shown } = this.#stage;
+      const { shown } = this.#cursor;
       const isRead = manner === 'read';
       // A conflict is shown at the key. Any other rejection is shown at the current stage.
-      if (code === 409) this.#go('key');
+      if (code === 409) this.#moveTo('key');
       thread.refusedFrom = shown + (isRead ? 0 : 0.8);
       thread.path.push({ from: shown + (isRead ? 1 : 3), place: 'client' });
-      this.#stage.beat({ scene: 'refused', request: thread.request });
-      this.#stage.rest(isRead ? 3 : 5.5);
+      this.#cursor.beat({ scene: 'refused', request: thread.request });
+      this.#cursor.dwell(isRead ? 3 : 5.5);
     }
-    this.#closesAt = at + afterAnswerMs;
+    this.#closesAt = at + afterResponseMs;
   }
 
   /** Ends the narration if the request's member has died, which also closed the connection. */
-  lose(member: string): void {
-    if (this.#now?.request.member === member && this.#closesAt === Infinity) this.#stop('lost');
+  onMemberLost(member: string): void {
+    if (this.#current?.request.member === member && this.#closesAt === Infinity) this.#stop('lost');
   }
 
   #stop(scene: Scene): void {
-    if (this.#now === undefined) return;
-    this.#stage.beat({ scene, request: this.#now.thread.request });
-    this.#now.thread.refusedFrom = this.#stage.shown;
-    this.#stage.rest(2.4);
-    this.#closesAt = this.#stage.now;
+    if (this.#current === undefined) return;
+    this.#cursor.beat({ scene, request: this.#current.thread.request });
+    this.#current.thread.refusedFrom = this.#cursor.shown;
+    this.#cursor.dwell(2.4);
+    this.#closesAt = this.#cursor.now;
   }
 
   #close(): void {
-    if (this.#now) this.#now.thread.until = this.#stage.shown;
-    this.#now = undefined;
+    if (this.#current) this.#current.thread.until = this.#cursor.shown;
+    this.#current = undefined;
     this.#closesAt = Infinity;
   }
 
-  #go(place: Place): void {
-    const path = this.#now?.thread.path;
-    if (path && path.at(-1)?.place !== place) path.push({ from: this.#stage.shown, place });
+  #moveTo(place: MarkerLocation): void {
+    const path = this.#current?.thread.path;
+    if (path && path.at(-1)?.place !== place) path.push({ from: this.#cursor.shown, place });
   }
 
-  #tell(scene: Scene): void {
-    if (this.#now === undefined) return;
-    const { manner, thread, request } = this.#now;
+  #narrate(scene: Scene): void {
+    if (this.#current === undefined) return;
+    const { manner, thread, request } = this.#current;
     const isFilled = scene !== 'filled' || (request.filled?.length ?? 0) > 0;
-    const { seconds, isReadable } = isFilled ? restOf(scene, manner) : emptyRest;
-    if (isReadable) this.#stage.beat({ scene, request: thread.request });
-    this.#stage.rest(seconds);
+    const { seconds, isReadable } = isFilled ? getDwell(scene, manner) : emptyDwell;
+    if (isReadable) this.#cursor.beat({ scene, request: thread.request });
+    this.#cursor.dwell(seconds);
   }
 }

@@ -1,10 +1,10 @@
 // The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
 // milliseconds) and playback time (seconds since the first event, called `shown`).
-import type { Station, Time } from '../../events.js';
-import { lastUpTo } from '../state/monotonic-series.js';
+import type { RequestStage, Time } from '../../events.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
 
 /** The locations of a request's marker, from top to bottom. */
-export type Place =
+export type MarkerLocation =
   | 'client'
   | 'permission'
   | 'gate:admission'
@@ -17,12 +17,12 @@ export type Place =
   | 'log';
 
 /** The animation path of a narrated request. */
-export interface Thread {
+export interface RequestTrack {
   readonly request: string;
   readonly from: number;
   /** The playback time at which the narration ends, or Infinity while it is in progress. */
   until: number;
-  readonly path: { readonly from: number; readonly place: Place }[];
+  readonly path: { readonly from: number; readonly place: MarkerLocation }[];
   /** The playback time from which the request is drawn as rejected. */
   refusedFrom?: number;
 }
@@ -55,14 +55,14 @@ export type Scene =
   | 'busy';
 
 /** The next location after each stage, and the scene that is narrated there. */
-export const nextPlace: Partial<Record<Station, readonly [Place, Scene]>> = {
+export const nextLocation: Partial<Record<RequestStage, readonly [MarkerLocation, Scene]>> = {
   permission: ['admission', 'filled'],
   admission: ['rules', 'rules'],
   rules: ['transaction', 'compare'],
 };
 
 /** The start of one caption. */
-export interface Beat {
+export interface CaptionCue {
   readonly from: number;
   readonly scene: Scene;
   readonly at: Time;
@@ -87,11 +87,11 @@ const fromOf = ({ from }: { readonly from: number }): number => from;
 export const currentOf = <T extends { readonly from: number }>(
   items: readonly T[],
   shown: number,
-): T | undefined => items[lastUpTo(items, shown, fromOf)];
+): T | undefined => items[lastIndexAtMost(items, shown, fromOf)];
 
-export class Programme {
-  readonly beats: Beat[] = [];
-  readonly threads: Thread[] = [];
+export class Schedule {
+  readonly beats: CaptionCue[] = [];
+  readonly threads: RequestTrack[] = [];
   readonly shifts: Shift[] = [];
   /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];
@@ -120,21 +120,33 @@ export class Programme {
   }
 
   realAt(shown: number): Time {
-    const index = lastUpTo(this.#knots, shown, (knot) => knot.shown);
-    return between(this.#knots[index], this.#knots[index + 1] ?? this.#end, shown, 'shown', 'real');
+    const index = lastIndexAtMost(this.#knots, shown, (knot) => knot.shown);
+    return interpolate(
+      this.#knots[index],
+      this.#knots[index + 1] ?? this.#end,
+      shown,
+      'shown',
+      'real',
+    );
   }
 
   shownAt(real: Time): number {
-    const index = lastUpTo(this.#knots, real, (knot) => knot.real);
-    return between(this.#knots[index], this.#knots[index + 1] ?? this.#end, real, 'real', 'shown');
+    const index = lastIndexAtMost(this.#knots, real, (knot) => knot.real);
+    return interpolate(
+      this.#knots[index],
+      this.#knots[index + 1] ?? this.#end,
+      real,
+      'real',
+      'shown',
+    );
   }
 }
 
 type Axis = 'real' | 'shown';
 type Knot = Readonly<Record<Axis, number>>;
 
-function between(before: Knot | undefined, after: Knot, value: number, from: Axis, to: Axis) {
+function interpolate(before: Knot | undefined, after: Knot, value: number, from: Axis, to: Axis) {
   if (before === undefined || value >= after[from]) return after[to];
-  const share = (value - before[from]) / (after[from] - before[from] || 1);
-  return before[to] + share * (after[to] - before[to]);
+  const fraction = (value - before[from]) / (after[from] - before[from] || 1);
+  return before[to] + fraction * (after[to] - before[to]);
 }

@@ -1,12 +1,12 @@
 // Maps events from real time onto playback time. It first sorts the events of all members.
 // Scheduled events never move, so a playback position always shows the same state.
-import type { Fact, Time } from '../../events.js';
-import { Following } from './request-narrator.js';
-import type { Memory } from '../state/event-store.js';
-import type { Programme } from './schedule.js';
-import { Stage } from './cursor.js';
-import { lastUpTo } from '../state/monotonic-series.js';
-import { Watchman } from './member-narrator.js';
+import type { ConsoleEvent, Time } from '../../events.js';
+import { RequestNarrator } from './request-narrator.js';
+import type { EventStore } from '../state/event-store.js';
+import type { Schedule } from './schedule.js';
+import { PlaybackCursor } from './cursor.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
+import { MemberNarrator } from './member-narrator.js';
 
 /**
  * Members send events in batches, so only events older than this are known to be in order. The
@@ -15,124 +15,131 @@ import { Watchman } from './member-narrator.js';
 export const lookAheadMs = 120;
 /** How long playback stays in busy mode after a `rate` event. */
 const busyMs = 2500;
-const quietRest = 0.7;
+const quietDwellSeconds = 0.7;
 
-export class Director {
-  readonly memory: Memory;
-  readonly #stage = new Stage();
-  readonly #following: Following;
-  readonly #watchman: Watchman;
-  #waiting: Fact[] = [];
+export class PlaybackScheduler {
+  readonly eventStore: EventStore;
+  readonly #cursor = new PlaybackCursor();
+  readonly #requestNarrator: RequestNarrator;
+  readonly #memberNarrator: MemberNarrator;
+  #pending: ConsoleEvent[] = [];
   #busyUntil: Time = 0;
   /** The position after the last applied column. */
   #next: number | undefined;
 
-  constructor(memory: Memory) {
-    this.memory = memory;
-    this.#following = new Following(memory, this.#stage);
-    this.#watchman = new Watchman(memory, this.#stage);
+  constructor(eventStore: EventStore) {
+    this.eventStore = eventStore;
+    this.#requestNarrator = new RequestNarrator(eventStore, this.#cursor);
+    this.#memberNarrator = new MemberNarrator(eventStore, this.#cursor);
   }
 
-  get programme(): Programme {
-    return this.#stage.programme;
+  get schedule(): Schedule {
+    return this.#cursor.schedule;
   }
 
-  hear(facts: readonly Fact[]): void {
-    for (const fact of facts) {
-      this.memory.hear(fact);
-      const last = this.#waiting.at(-1);
-      if (last === undefined || last.at <= fact.at) this.#waiting.push(fact);
-      else this.#waiting.splice(lastUpTo(this.#waiting, fact.at, ({ at }) => at) + 1, 0, fact);
+  handleEvents(events: readonly ConsoleEvent[]): void {
+    for (const event of events) {
+      this.eventStore.handleEvent(event);
+      const last = this.#pending.at(-1);
+      if (last === undefined || last.at <= event.at) this.#pending.push(event);
+      else
+        this.#pending.splice(
+          lastIndexAtMost(this.#pending, event.at, ({ at }) => at) + 1,
+          0,
+          event,
+        );
     }
   }
 
   /** True if some events are still too recent to schedule. */
-  get isWaiting(): boolean {
-    return this.#waiting.length > 0;
+  get hasPendingEvents(): boolean {
+    return this.#pending.length > 0;
   }
 
   /** Schedules the events that are old enough. `now` is in the members' clock. */
-  settle(now: Time): void {
-    const count = lastUpTo(this.#waiting, now - lookAheadMs, ({ at }) => at) + 1;
-    const ready = this.#waiting.slice(0, count);
-    this.#waiting = this.#waiting.slice(count);
-    for (const fact of ready) this.#lay(fact);
-    if (this.#following.passBy(now - lookAheadMs)) this.#turnPaper();
-    this.#stage.extendTo(now - lookAheadMs);
+  scheduleUpTo(now: Time): void {
+    const count = lastIndexAtMost(this.#pending, now - lookAheadMs, ({ at }) => at) + 1;
+    const ready = this.#pending.slice(0, count);
+    this.#pending = this.#pending.slice(count);
+    for (const event of ready) this.#scheduleEvent(event);
+    if (this.#requestNarrator.closeIfFinished(now - lookAheadMs)) this.#advanceTimeline();
+    this.#cursor.extendTo(now - lookAheadMs);
   }
 
-  #lay(fact: Fact): void {
-    if (fact.type === 'pulse' && !this.#watchman.isNews(fact)) return;
-    this.#stage.moveTo(fact.at);
-    if (this.#following.passBy(fact.at)) this.#turnPaper();
-    switch (fact.type) {
+  #scheduleEvent(event: ConsoleEvent): void {
+    if (event.type === 'pulse' && !this.#memberNarrator.isNoteworthy(event)) return;
+    this.#cursor.moveTo(event.at);
+    if (this.#requestNarrator.closeIfFinished(event.at)) this.#advanceTimeline();
+    switch (event.type) {
       case 'request':
-        this.#following.begin(fact.id, this.#isBusy);
+        this.#requestNarrator.begin(event.id, this.#isBusy);
         return;
       case 'entry':
       case 'saved':
       case 'committed':
       case 'applied':
-        this.#log(fact);
+        this.#onLogEvent(event);
         return;
       case 'changed':
-        if (!this.memory.hasLog) this.#counts(this.memory.placeOfRevision(fact.revision));
+        if (!this.eventStore.hasLog)
+          this.#onColumnApplied(this.eventStore.placeOfRevision(event.revision));
         return;
       case 'told': {
-        const place = this.memory.placeOfRevision(fact.revision);
-        if (place !== undefined && place === this.#following.place) this.#following.told();
+        const place = this.eventStore.placeOfRevision(event.revision);
+        if (place !== undefined && place === this.#requestNarrator.place)
+          this.#requestNarrator.deliveredToWatchers();
         return;
       }
       case 'rate':
-        if (!this.#isBusy) this.#stage.beat({ scene: 'busy' });
-        this.#busyUntil = fact.at + busyMs;
+        if (!this.#isBusy) this.#cursor.beat({ scene: 'busy' });
+        this.#busyUntil = event.at + busyMs;
         return;
       case 'state':
-        this.#watchman.state(fact);
-        if (fact.state === 'gone') this.#following.lose(fact.member);
+        this.#memberNarrator.state(event);
+        if (event.state === 'gone') this.#requestNarrator.onMemberLost(event.member);
         return;
       case 'pulse':
-        this.#watchman.pulse(fact);
+        this.#memberNarrator.pulse(event);
         return;
       case 'armed':
       case 'copied':
       case 'restored':
         return;
       default:
-        this.#following.hear(fact);
+        this.#requestNarrator.handleEvent(event);
     }
   }
 
   get #isBusy(): boolean {
-    return this.#stage.now < this.#busyUntil;
+    return this.#cursor.now < this.#busyUntil;
   }
 
-  #log(fact: Extract<Fact, { index: number }>): void {
-    const { place } = this.#following;
-    const own = place === undefined ? undefined : this.memory.column(place);
-    const isNew = this.#isFirst(fact);
-    if (own?.index !== undefined && fact.index >= own.index && isNew) {
-      if (fact.type === 'entry' && fact.index === own.index) {
-        this.#stage.shiftTo(own.place);
-        this.#following.written();
-      } else if (fact.type === 'saved') this.#following.saved(fact.by);
-      else if (fact.type === 'committed') this.#following.committed();
-      else if (fact.type === 'applied') this.#following.applied();
+  #onLogEvent(event: Extract<ConsoleEvent, { index: number }>): void {
+    const { place } = this.#requestNarrator;
+    const own = place === undefined ? undefined : this.eventStore.column(place);
+    const isNew = this.#isFirstReport(event);
+    if (own?.index !== undefined && event.index >= own.index && isNew) {
+      if (event.type === 'entry' && event.index === own.index) {
+        this.#cursor.shiftTo(own.place);
+        this.#requestNarrator.written();
+      } else if (event.type === 'saved') this.#requestNarrator.saved(event.by);
+      else if (event.type === 'committed') this.#requestNarrator.committed();
+      else if (event.type === 'applied') this.#requestNarrator.applied();
     }
-    if (fact.type === 'applied') this.#counts(this.memory.placeOfEntry(fact.index));
-    this.#watchman.log(fact);
+    if (event.type === 'applied') this.#onColumnApplied(this.eventStore.placeOfEntry(event.index));
+    this.#memberNarrator.log(event);
   }
 
-  readonly #firsts = new Map<string, number>();
+  readonly #highestIndexes = new Map<string, number>();
 
   /**
    * Every member reports the same log progress, and only the first report is shown. Persistence is
    * shown for each member.
    */
-  #isFirst(fact: Extract<Fact, { index: number }>): boolean {
-    const of = fact.type === 'saved' ? `saved ${fact.by}` : fact.type;
-    if (fact.index <= (this.#firsts.get(of) ?? 0)) return false;
-    this.#firsts.set(of, fact.index);
+  #isFirstReport(event: Extract<ConsoleEvent, { index: number }>): boolean {
+    const key = event.type === 'saved' ? `saved ${event.by}` : event.type;
+    if (event.index <= (this.#highestIndexes.get(key) ?? 0)) return false;
+    this.#highestIndexes.set(key, event.index);
     return true;
   }
 
@@ -140,17 +147,17 @@ export class Director {
    * Advances the timeline past an applied column. If a narrated write is in progress, this is
    * deferred until its response.
    */
-  #counts(place: number | undefined): void {
+  #onColumnApplied(place: number | undefined): void {
     if (place === undefined || (this.#next !== undefined && place < this.#next)) return;
     this.#next = place + 1;
-    if (this.#following.place !== undefined) return;
-    this.#stage.shiftTo(this.#next);
-    if (this.#stage.behind < 1 && !this.#isBusy) this.#stage.rest(quietRest);
+    if (this.#requestNarrator.place !== undefined) return;
+    this.#cursor.shiftTo(this.#next);
+    if (this.#cursor.behind < 1 && !this.#isBusy) this.#cursor.dwell(quietDwellSeconds);
   }
 
-  #turnPaper(): void {
+  #advanceTimeline(): void {
     if (this.#next === undefined) return;
-    this.#stage.shiftTo(this.#next);
-    this.#stage.rest(0.9);
+    this.#cursor.shiftTo(this.#next);
+    this.#cursor.dwell(0.9);
   }
 }

@@ -1,6 +1,6 @@
 // The console server's response types, apart from events. Errors are `{message}`, with a
 // human-readable message.
-import type { FieldChange, Gate } from '../../events.js';
+import type { FieldChange, Breakpoint } from '../../events.js';
 import type { ListedKey } from './records.js';
 
 /** The first message of every event stream. It resets the UI's state. */
@@ -13,7 +13,7 @@ export interface Hello {
   readonly oldestRevision: number;
   readonly revision: number;
   /** The armed breakpoints. */
-  readonly armed?: readonly Gate[];
+  readonly armed?: readonly Breakpoint[];
   /** The current time in the members' clock. */
   readonly now?: number;
   readonly kubeconfig?: string;
@@ -28,13 +28,13 @@ export interface ListedKeys {
 }
 
 /** Objects as `kubectl get` prints them. */
-export interface TableAnswer {
+export interface TableResponse {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
   readonly count: number;
 }
 
-export interface KeyAnswer {
+export interface KeyResponse {
   readonly key: string;
   readonly revision: number;
   /** The value as YAML. */

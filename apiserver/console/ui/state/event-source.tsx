@@ -1,37 +1,37 @@
 // Connects to the server's event stream. After a reconnect, or if the browser falls behind, the
 // stream starts over with a `hello` event.
-import type { Fact } from '../../events.js';
-import { openAddress } from './url-sync.js';
-import type { Desk } from './app-state.js';
-import type { Lessons } from './lessons.js';
+import type { ConsoleEvent } from '../../events.js';
+import { restoreFromUrl } from './url-sync.js';
+import type { AppState } from './app-state.js';
+import type { LessonsState } from './lessons.js';
 import type { Hello, ListedKeys } from './api-types.js';
 
-export function listen(desk: Desk, lessons: Lessons): void {
-  const events = new EventSource('events');
-  events.addEventListener('hello', (event: MessageEvent<string>) => {
+export function connectEventSource(app: AppState, lessons: LessonsState): void {
+  const source = new EventSource('events');
+  source.addEventListener('hello', (event: MessageEvent<string>) => {
     // Safe because the server shares these types.
     const hello = JSON.parse(event.data) as Hello;
-    desk.begin(hello);
+    app.begin(hello);
     lessons.begin(hello);
-    desk.isConnected.value = true;
-    void list(desk);
+    app.isConnected.value = true;
+    void loadKeys(app);
   });
-  events.addEventListener('facts', (event: MessageEvent<string>) => {
-    const facts = JSON.parse(event.data) as Fact[];
-    desk.hear(facts);
-    lessons.hear(facts);
+  source.addEventListener('facts', (event: MessageEvent<string>) => {
+    const events = JSON.parse(event.data) as ConsoleEvent[];
+    app.handleEvents(events);
+    lessons.handleEvents(events);
   });
   // This event marks the end of the replay of buffered events.
-  events.addEventListener('now', () => {
-    desk.openNow();
-    openAddress(desk);
+  source.addEventListener('now', () => {
+    app.finishReplay();
+    restoreFromUrl(app);
   });
-  events.addEventListener('error', () => {
-    desk.isConnected.value = false;
+  source.addEventListener('error', () => {
+    app.isConnected.value = false;
   });
 }
 
-async function list(desk: Desk): Promise<void> {
-  const answer = await fetch('keys');
-  if (answer.ok) desk.list((await answer.json()) as ListedKeys);
+async function loadKeys(app: AppState): Promise<void> {
+  const response = await fetch('keys');
+  if (response.ok) app.list((await response.json()) as ListedKeys);
 }

@@ -1,36 +1,36 @@
 // The UI's store of received events, indexed by request, member, revision and key, so that the
 // state at any time can be looked up. PlaybackScheduler decides what is shown when.
-import type { Fact } from '../../events.js';
-import { forgetOldest, heardOf } from './request-history.js';
+import type { ConsoleEvent } from '../../events.js';
+import { evictOldestRequest, applyRequestEvent } from './request-history.js';
 import {
-  firstAfter,
+  firstRevisionOfEntry,
   newMember,
-  pulsed,
+  recordMemberStatus,
   type Column,
-  type KeyPast,
+  type KeyRecord,
   type ListedKey,
-  type MemberPast,
-  type Request,
-  type Revision,
+  type MemberRecord,
+  type RequestRecord,
+  type RevisionRecord,
 } from './records.js';
-import { RegistryPast, revisionsOf } from './key-history.js';
+import { KeyHistoryIndex, revisionsOf } from './key-history.js';
 
 /** Older requests are evicted, except for open watches. */
-const requestsMax = 20_000;
-const columnsMax = 200_000;
-const ratesMax = 4_000;
+const maxRequests = 20_000;
+const maxColumns = 200_000;
+const maxRates = 4_000;
 
-export class Memory {
-  readonly requests = new Map<string, Request>();
+export class EventStore {
+  readonly requests = new Map<string, RequestRecord>();
   /** All watch requests, open or ended, in arrival order. */
-  readonly watches: Request[] = [];
-  readonly members = new Map<string, MemberPast>();
-  readonly revisions = new Map<number, Revision>();
-  readonly registry = new RegistryPast();
+  readonly watches: RequestRecord[] = [];
+  readonly members = new Map<string, MemberRecord>();
+  readonly revisions = new Map<number, RevisionRecord>();
+  readonly registry = new KeyHistoryIndex();
   readonly #placeOfIndex = new Map<number, number>();
   readonly #placeOfRevision = new Map<number, number>();
   /** Rate events in arrival order. */
-  readonly rates: Extract<Fact, { type: 'rate' }>[] = [];
+  readonly rates: Extract<ConsoleEvent, { type: 'rate' }>[] = [];
   #columns: Column[] = [];
   /** The position of the first element of `#columns`. */
   #firstPlace = 0;
@@ -46,7 +46,7 @@ export class Memory {
     return isKnown ? this.members.size : 0;
   }
 
-  member(name: string): MemberPast {
+  member(name: string): MemberRecord {
     let member = this.members.get(name);
     if (member === undefined) {
       member = newMember(name);
@@ -61,11 +61,11 @@ export class Memory {
     const first = this.#columns.find(({ revision }) => revision !== undefined)?.revision;
     const isUnknown = (revision: number): boolean =>
       !this.revisions.has(revision) && revision < (first ?? Infinity);
-    for (const made of revisionsOf(keys, isUnknown)) this.revisions.set(made.revision, made);
+    for (const record of revisionsOf(keys, isUnknown)) this.revisions.set(record.revision, record);
     const past = [...this.revisions.keys()].filter(
       (revision) => revision < (first ?? Infinity) && !this.#placeOfRevision.has(revision),
     );
-    const older = past.sort((a, b) => b - a).slice(0, columnsMax);
+    const older = past.sort((a, b) => b - a).slice(0, maxColumns);
     this.#older = older.map((revision, n) => {
       const place = this.#firstPlace - 1 - n;
       this.#placeOfRevision.set(revision, place);
@@ -105,71 +105,78 @@ export class Memory {
     return this.#placeOfIndex.get(index);
   }
 
-  key(key: string): KeyPast | undefined {
+  key(key: string): KeyRecord | undefined {
     return this.registry.keys.get(key);
   }
 
-  hear(fact: Fact): void {
-    switch (fact.type) {
+  handleEvent(event: ConsoleEvent): void {
+    switch (event.type) {
       case 'request':
-        this.#received(fact);
+        this.#onRequest(event);
         return;
       case 'entry':
-        this.#entered(fact);
+        this.#onLogEntry(event);
         return;
       case 'saved':
-        this.member(fact.by).saved.reach(fact.index, fact.at);
+        this.member(event.by).saved.reach(event.index, event.at);
         return;
       case 'committed':
-        this.member(fact.member).committed.reach(fact.index, fact.at);
+        this.member(event.member).committed.reach(event.index, event.at);
         return;
       case 'applied':
-        this.#applied(fact);
+        this.#onApplied(event);
         return;
       case 'changed':
-        this.#changed(fact);
+        this.#onChanged(event);
         return;
       case 'told':
-        this.#toldOf(fact);
+        this.#onWatchDelivery(event);
         return;
       case 'pulse':
         this.hasLog = true;
-        pulsed(this.member(fact.member), fact);
+        recordMemberStatus(this.member(event.member), event);
         return;
       case 'state':
-        this.member(fact.member).states.push(fact);
+        this.member(event.member).states.push(event);
         return;
       case 'armed':
       case 'copied':
       case 'restored':
         return;
       case 'rate':
-        this.rates.push(fact);
-        if (this.rates.length > ratesMax) this.rates.splice(0, ratesMax >> 1);
+        this.rates.push(event);
+        if (this.rates.length > maxRates) this.rates.splice(0, maxRates >> 1);
         return;
       default: {
-        const request = this.requests.get(fact.id);
-        if (request) heardOf(request, fact);
+        const request = this.requests.get(event.id);
+        if (request) applyRequestEvent(request, event);
       }
     }
   }
 
-  #received(fact: Extract<Fact, { type: 'request' }>): void {
-    const request: Request = { ...fact, passed: {}, holds: [] };
-    this.requests.set(fact.id, request);
-    if (fact.verb === 'watch') this.watches.push(request);
-    if (this.requests.size <= requestsMax) return;
-    forgetOldest(this.requests);
+  #onRequest(event: Extract<ConsoleEvent, { type: 'request' }>): void {
+    const request: RequestRecord = { ...event, passed: {}, holds: [] };
+    this.requests.set(event.id, request);
+    if (event.verb === 'watch') this.watches.push(request);
+    if (this.requests.size <= maxRequests) return;
+    evictOldestRequest(this.requests);
   }
 
-  #entered({ index, term, bytes, ids, at, member }: Extract<Fact, { type: 'entry' }>): void {
+  #onLogEntry({
+    index,
+    term,
+    bytes,
+    ids,
+    at,
+    member,
+  }: Extract<ConsoleEvent, { type: 'entry' }>): void {
     this.hasLog = true;
     this.member(member).received.reach(index, at);
     const known = this.column(this.#placeOfIndex.get(index) ?? Infinity);
     // A lagging member may report entries from before the first event. The initial key list already
     // covers those.
     if (known === undefined && index < (this.#columns[0]?.index ?? 0)) return;
-    const column = known ?? this.#add({ index, term, bytes, at });
+    const column = known ?? this.#addColumn({ index, term, bytes, at });
     if (term > column.term) {
       // A new leader overwrote the entry at this index (Raft §5.3).
       Object.assign(column, { term, bytes, at, request: undefined, revision: undefined });
@@ -182,15 +189,15 @@ export class Memory {
     }
   }
 
-  #add(made: Omit<Column, 'place'>): Column {
-    const column: Column = { ...made, place: this.nextPlace };
+  #addColumn(fields: Omit<Column, 'place'>): Column {
+    const column: Column = { ...fields, place: this.nextPlace };
     this.#columns.push(column);
     if (column.index !== undefined) this.#placeOfIndex.set(column.index, column.place);
-    if (this.#columns.length > columnsMax) this.#forgetColumns(columnsMax >> 2);
+    if (this.#columns.length > maxColumns) this.#evictColumns(maxColumns >> 2);
     return column;
   }
 
-  #forgetColumns(count: number): void {
+  #evictColumns(count: number): void {
     for (const { index, revision } of this.#columns.slice(0, count)) {
       if (index !== undefined) this.#placeOfIndex.delete(index);
       if (revision === undefined) continue;
@@ -202,7 +209,7 @@ export class Memory {
     this.#older = [];
   }
 
-  #applied({ index, revision, at, member }: Extract<Fact, { type: 'applied' }>): void {
+  #onApplied({ index, revision, at, member }: Extract<ConsoleEvent, { type: 'applied' }>): void {
     this.member(member).applied.reach(index, at);
     const column = this.column(this.#placeOfIndex.get(index) ?? Infinity);
     if (column === undefined) return;
@@ -212,23 +219,23 @@ export class Memory {
     // The entry changed no key.
     if (revision === before) return;
     column.revision = revision;
-    column.firstRevision = firstAfter(before, revision);
+    column.firstRevision = firstRevisionOfEntry(before, revision);
     for (let each = column.firstRevision; each <= revision; each++)
       this.#placeOfRevision.set(each, column.place);
   }
 
-  #changed(fact: Extract<Fact, { type: 'changed' }>): void {
-    const { revision, changes, at, id } = fact;
+  #onChanged(event: Extract<ConsoleEvent, { type: 'changed' }>): void {
+    const { revision, changes, at, id } = event;
     const known = this.revisions.get(revision);
     // Several members may report the same change, but only one knows the request that caused it.
     if (known !== undefined && known.changes.length > 0 && known.changes.length >= changes.length) {
       if (id !== undefined) this.revisions.set(revision, { ...known, id });
       return;
     }
-    this.revisions.set(revision, { ...known, ...fact });
+    this.revisions.set(revision, { ...known, ...event });
     for (const change of changes) this.registry.change(revision, change);
     if (this.hasLog || this.#placeOfRevision.has(revision)) return;
-    const column = this.#add({ revision, term: 0, bytes: 0, at, appliedAt: at });
+    const column = this.#addColumn({ revision, term: 0, bytes: 0, at, appliedAt: at });
     this.#placeOfRevision.set(revision, column.place);
     if (id === undefined) return;
     column.request = id;
@@ -236,10 +243,10 @@ export class Memory {
     if (request) request.place = column.place;
   }
 
-  #toldOf({ revision, ids, more, at }: Extract<Fact, { type: 'told' }>): void {
+  #onWatchDelivery({ revision, ids, more, at }: Extract<ConsoleEvent, { type: 'told' }>): void {
     // A watch delivery can be reported before the change itself.
-    const nothing: Revision = { revision, changes: [], more: 0, at, member: '' };
-    const known = this.revisions.get(revision) ?? nothing;
+    const placeholder: RevisionRecord = { revision, changes: [], more: 0, at, member: '' };
+    const known = this.revisions.get(revision) ?? placeholder;
     this.revisions.set(revision, known);
     known.told ??= { at, ids: new Set(), more: 0 };
     for (const id of ids) known.told.ids.add(id);

@@ -1,41 +1,41 @@
 // The state of the key browser: the filter, the scroll position and the matching rows at the
 // displayed revision.
 import { signal } from '@preact/signals';
-import type { Memory } from './event-store.js';
-import { registryList, type Listed } from '../view-model/key-list.js';
+import type { EventStore } from './event-store.js';
+import { listMatchingKeys, type KeyListItem } from '../view-model/key-list.js';
 
-const listEveryMs = 400;
+const refreshIntervalMs = 400;
 
-export class OpenRegistry {
+export class KeyBrowserState {
   /** Undefined while the key browser is closed. */
   readonly filter = signal<string | undefined>(undefined);
   /** The index of the first visible row. */
   readonly scrolled = signal(0);
   /** The row that has the keyboard cursor. */
   readonly marked = signal<string | undefined>(undefined);
-  #listed = { id: '', filter: '', at: -Infinity, list: [] as readonly Listed[] };
+  #cache = { id: '', filter: '', at: -Infinity, list: [] as readonly KeyListItem[] };
 
   /**
    * Returns the visible rows. For an unchanged filter, the list is recomputed at most every 400 ms.
    */
-  lines(memory: Memory, revision: number, rows: number): readonly Listed[] {
+  lines(eventStore: EventStore, revision: number, rows: number): readonly KeyListItem[] {
     const filter = this.filter.value ?? '';
-    const id = `${filter} ${revision} ${memory.registry.keys.size}`;
-    const isFresh = performance.now() - this.#listed.at < listEveryMs;
-    if (this.#listed.id !== id && !(isFresh && this.#listed.filter === filter)) {
-      const list = registryList(memory, revision, filter);
-      this.#listed = { id, filter, at: performance.now(), list };
+    const id = `${filter} ${revision} ${eventStore.registry.keys.size}`;
+    const isFresh = performance.now() - this.#cache.at < refreshIntervalMs;
+    if (this.#cache.id !== id && !(isFresh && this.#cache.filter === filter)) {
+      const list = listMatchingKeys(eventStore, revision, filter);
+      this.#cache = { id, filter, at: performance.now(), list };
     }
-    return this.#listed.list.slice(this.scrolled.value, this.scrolled.value + rows);
+    return this.#cache.list.slice(this.scrolled.value, this.scrolled.value + rows);
   }
 
   /** Returns the number of rows below the visible ones. */
   more(rows: number): number {
-    return Math.max(0, this.#listed.list.length - this.scrolled.value - rows);
+    return Math.max(0, this.#cache.list.length - this.scrolled.value - rows);
   }
 
   scroll(lines: number, rows: number): void {
-    const last = Math.max(0, this.#listed.list.length - rows);
+    const last = Math.max(0, this.#cache.list.length - rows);
     this.scrolled.value = Math.round(Math.max(0, Math.min(last, this.scrolled.value + lines)));
   }
 

@@ -5,7 +5,7 @@
  * Returns the index of the last item whose number is at most `limit`, or -1. The items must be
  * sorted by that number.
  */
-export function lastUpTo<T>(
+export function lastIndexAtMost<T>(
   items: readonly T[],
   limit: number,
   numberOf: (item: T) => number,
@@ -21,50 +21,50 @@ export function lastUpTo<T>(
   return low - 1;
 }
 
-interface Step {
+interface Sample {
   at: number;
   readonly value: number;
 }
 
-const atOf = (step: Step): number => step.at;
-const valueOf = (step: Step): number => step.value;
+const atOf = (sample: Sample): number => sample.at;
+const valueOf = (sample: Sample): number => sample.value;
 
-export class Steps {
-  #steps: Step[] = [];
+export class MonotonicSeries {
+  #samples: Sample[] = [];
 
   /**
    * Records a value. A repeated or lower value is ignored, except that a repeat can move the last
    * timestamp earlier.
    */
   reach(value: number, at: number): void {
-    const last = this.#steps.at(-1);
+    const last = this.#samples.at(-1);
     if (last === undefined || value > last.value) {
-      this.#steps.push({ at: Math.max(at, last?.at ?? at), value });
+      this.#samples.push({ at: Math.max(at, last?.at ?? at), value });
     } else if (value === last.value && at < last.at) {
-      last.at = Math.max(at, this.#steps.at(-2)?.at ?? at);
+      last.at = Math.max(at, this.#samples.at(-2)?.at ?? at);
     }
   }
 
   /** Returns the value at a time, or undefined before the first sample. */
   valueAt(at: number): number | undefined {
-    return this.#steps[lastUpTo(this.#steps, at, atOf)]?.value;
+    return this.#samples[lastIndexAtMost(this.#samples, at, atOf)]?.value;
   }
 
   /** Returns the time at which the series first reached or exceeded the value. */
   whenReached(value: number): number | undefined {
-    const before = lastUpTo(this.#steps, value - 1, valueOf);
-    return this.#steps[before + 1]?.at;
+    const before = lastIndexAtMost(this.#samples, value - 1, valueOf);
+    return this.#samples[before + 1]?.at;
   }
 
   get last(): number | undefined {
-    return this.#steps.at(-1)?.value;
+    return this.#samples.at(-1)?.value;
   }
 
-  forget(steps: number): void {
-    this.#steps = this.#steps.slice(steps);
+  dropOldest(count: number): void {
+    this.#samples = this.#samples.slice(count);
   }
 
   get length(): number {
-    return this.#steps.length;
+    return this.#samples.length;
   }
 }

@@ -1,19 +1,19 @@
 // The records that EventStore builds from events, for requests, columns, keys and members.
-import type { Fact, FieldChange, Gate, Station, Time } from '../../events.js';
-import { Steps } from './monotonic-series.js';
+import type { ConsoleEvent, FieldChange, Breakpoint, RequestStage, Time } from '../../events.js';
+import { MonotonicSeries } from './monotonic-series.js';
 
-type Told<Type extends Fact['type']> = Extract<Fact, { type: Type }>;
+type EventOfType<Type extends ConsoleEvent['type']> = Extract<ConsoleEvent, { type: Type }>;
 
-export interface Request extends Omit<Told<'request'>, 'type'> {
+export interface RequestRecord extends Omit<EventOfType<'request'>, 'type'> {
   user?: string;
   /** The time at which the request passed each stage. */
-  readonly passed: Partial<Record<Station, Time>>;
+  readonly passed: Partial<Record<RequestStage, Time>>;
   filled?: readonly FieldChange[];
-  asks?: Told<'asks'>;
-  readonly holds: { readonly gate: Gate; readonly from: Time; to?: Time }[];
+  asks?: EventOfType<'asks'>;
+  readonly holds: { readonly gate: Breakpoint; readonly from: Time; to?: Time }[];
   /** The position of the column that the request wrote. */
   place?: number;
-  answered?: Told<'answered'>;
+  answered?: EventOfType<'answered'>;
   endedAt?: Time;
 }
 
@@ -40,14 +40,14 @@ export interface Column {
  * The maximum number of revisions per entry. A larger gap comes from a snapshot restore and belongs
  * to no entry.
  */
-const revisionsMax = 1000;
+const maxRevisionsPerEntry = 1000;
 
 /**
  * Returns the first revision of an entry whose last is `revision`. `before` is the previous
  * revision, or 0 if unknown.
  */
-export const firstAfter = (before: number, revision: number): number =>
-  before === 0 || revision - before > revisionsMax ? revision : before + 1;
+export const firstRevisionOfEntry = (before: number, revision: number): number =>
+  before === 0 || revision - before > maxRevisionsPerEntry ? revision : before + 1;
 
 export interface KeyState {
   readonly revision: number;
@@ -57,47 +57,47 @@ export interface KeyState {
   readonly summary: string;
 }
 
-export interface KeyPast {
+export interface KeyRecord {
   readonly key: string;
   /** Sorted by revision. */
   readonly states: KeyState[];
   isThere: boolean;
 }
 
-export interface Revision extends Omit<Told<'changed'>, 'type'> {
+export interface RevisionRecord extends Omit<EventOfType<'changed'>, 'type'> {
   told?: { readonly at: Time; readonly ids: Set<string>; more: number };
 }
 
-export type Pulse = Told<'pulse'>;
-export type MemberState = Told<'state'>['state'];
+export type MemberStatus = EventOfType<'pulse'>;
+export type MemberState = EventOfType<'state'>['state'];
 
 /** A member's history. The series hold Raft log indexes. */
-export interface MemberPast {
+export interface MemberRecord {
   readonly name: string;
-  readonly received: Steps;
-  readonly saved: Steps;
-  readonly committed: Steps;
-  readonly applied: Steps;
-  readonly pulses: Pulse[];
+  readonly received: MonotonicSeries;
+  readonly saved: MonotonicSeries;
+  readonly committed: MonotonicSeries;
+  readonly applied: MonotonicSeries;
+  readonly pulses: MemberStatus[];
   readonly states: { readonly at: Time; readonly state: MemberState }[];
 }
 
-export const newMember = (name: string): MemberPast => ({
+export const newMember = (name: string): MemberRecord => ({
   name,
-  received: new Steps(),
-  saved: new Steps(),
-  committed: new Steps(),
-  applied: new Steps(),
+  received: new MonotonicSeries(),
+  saved: new MonotonicSeries(),
+  committed: new MonotonicSeries(),
+  applied: new MonotonicSeries(),
   pulses: [],
   states: [],
 });
 
-const pulsesMax = 20_000;
+const maxStatuses = 20_000;
 
-export function pulsed(member: MemberPast, pulse: Pulse): void {
+export function recordMemberStatus(member: MemberRecord, pulse: MemberStatus): void {
   const { pulses, saved, committed, applied } = member;
   pulses.push(pulse);
-  if (pulses.length > 2 * pulsesMax) pulses.splice(0, pulsesMax);
+  if (pulses.length > 2 * maxStatuses) pulses.splice(0, maxStatuses);
   // The status also covers progress from before recording began.
   saved.reach(pulse.saved, pulse.at);
   committed.reach(pulse.committed, pulse.at);

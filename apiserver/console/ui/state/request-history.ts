@@ -1,41 +1,44 @@
 // Updates a request's record from its events.
-import type { Fact } from '../../events.js';
-import type { Request } from './records.js';
+import type { ConsoleEvent } from '../../events.js';
+import type { RequestRecord } from './records.js';
 
-export function heardOf(request: Request, fact: Extract<Fact, { id: string }>): void {
-  switch (fact.type) {
+export function applyRequestEvent(
+  request: RequestRecord,
+  event: Extract<ConsoleEvent, { id: string }>,
+): void {
+  switch (event.type) {
     case 'user':
-      request.user = fact.user;
+      request.user = event.user;
       return;
     case 'passed':
-      request.passed[fact.station] = fact.at;
+      request.passed[event.station] = event.at;
       return;
     case 'filled':
-      request.filled = fact.changes;
+      request.filled = event.changes;
       return;
     case 'asks':
-      request.asks = fact;
+      request.asks = event;
       return;
     case 'held':
-      request.holds.push({ gate: fact.gate, from: fact.at });
+      request.holds.push({ gate: event.gate, from: event.at });
       return;
     case 'released': {
-      const hold = request.holds.findLast(({ gate }) => gate === fact.gate);
-      if (hold) hold.to = fact.at;
+      const hold = request.holds.findLast(({ gate }) => gate === event.gate);
+      if (hold) hold.to = event.at;
       return;
     }
     case 'answered':
-      request.answered = fact;
+      request.answered = event;
       return;
     case 'ended':
-      request.endedAt = fact.at;
+      request.endedAt = event.at;
       return;
     default:
   }
 }
 
 /** Evicts the oldest request that is not an open watch. */
-export function forgetOldest(requests: Map<string, Request>): void {
+export function evictOldestRequest(requests: Map<string, RequestRecord>): void {
   for (const [id, { verb, endedAt }] of requests) {
     if (verb === 'watch' && endedAt === undefined) continue;
     requests.delete(id);

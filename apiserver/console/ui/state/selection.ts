@@ -1,5 +1,5 @@
 // The item that the viewer has selected for inspection.
-export type Chosen =
+export type SelectedItem =
   | { readonly type: 'change'; readonly key: string; readonly revision: number }
   | { readonly type: 'key'; readonly key: string }
   | { readonly type: 'help' }

@@ -1,70 +1,79 @@
 // Fetches the details of the selected key or key prefix, and fetches them again when the selection
 // or revision changes.
 import { signal, useSignalEffect } from '@preact/signals';
-import type { Chosen } from './selection.js';
-import type { Desk } from './app-state.js';
-import type { KeyAnswer, TableAnswer } from './api-types.js';
+import type { SelectedItem } from './selection.js';
+import type { AppState } from './app-state.js';
+import type { KeyResponse, TableResponse } from './api-types.js';
 
-interface Answer {
+interface FetchedDetails {
   /** The key or key prefix. */
   readonly of: string;
-  readonly is: KeyAnswer | TableAnswer;
+  readonly is: KeyResponse | TableResponse;
 }
 
-interface Refusal {
+interface FetchError {
   readonly message: string;
   readonly oldest?: number;
 }
 
-const answer = signal<Answer | undefined>(undefined);
+const details = signal<FetchedDetails | undefined>(undefined);
 /** The error of the last fetch. For a compacted revision, it includes the oldest available one. */
-export const refusal = signal<Refusal | undefined>(undefined);
-let last = '';
+export const detailsError = signal<FetchError | undefined>(undefined);
+let latestUrl = '';
 
-async function read(of: string, path: string, query: Record<string, string>): Promise<void> {
-  const asked = `${path}?${new URLSearchParams(query).toString()}`;
-  last = asked;
-  const told = await fetch(asked).catch(() => undefined);
+async function fetchDetails(
+  of: string,
+  path: string,
+  query: Record<string, string>,
+): Promise<void> {
+  const url = `${path}?${new URLSearchParams(query).toString()}`;
+  latestUrl = url;
+  const response = await fetch(url).catch(() => undefined);
   // Safe because the server is ours.
-  const body = (await told?.json()) as (Answer['is'] & Partial<Refusal>) | undefined;
+  const body = (await response?.json()) as (FetchedDetails['is'] & Partial<FetchError>) | undefined;
   // Ignore a stale response. The viewer can step through changes faster than responses arrive.
-  if (last !== asked) return;
-  const isRead = told?.ok === true && body !== undefined;
+  if (latestUrl !== url) return;
+  const isRead = response?.ok === true && body !== undefined;
   const { message = 'The server does not answer.', oldest } = body ?? {};
-  refusal.value = isRead ? undefined : { message, ...(oldest !== undefined && { oldest }) };
-  answer.value = isRead ? { of, is: body } : undefined;
+  detailsError.value = isRead ? undefined : { message, ...(oldest !== undefined && { oldest }) };
+  details.value = isRead ? { of, is: body } : undefined;
 }
 
-function readChosen(chosen: Chosen, revision: number, at: number, reveal: boolean): void {
-  const moment = { revision: String(revision), ...(reveal && { reveal: '1' }) };
+function fetchSelection(chosen: SelectedItem, revision: number, at: number, reveal: boolean): void {
+  const params = { revision: String(revision), ...(reveal && { reveal: '1' }) };
   if (chosen.type === 'table')
-    void read(chosen.folder, 'table', { ...moment, folder: chosen.folder, at: at.toFixed(0) });
+    void fetchDetails(chosen.folder, 'table', {
+      ...params,
+      folder: chosen.folder,
+      at: at.toFixed(0),
+    });
   else if (chosen.type === 'change')
-    void read(chosen.key, 'key', { key: chosen.key, revision: String(chosen.revision) });
-  else if (chosen.type === 'key') void read(chosen.key, 'key', { ...moment, key: chosen.key });
+    void fetchDetails(chosen.key, 'key', { key: chosen.key, revision: String(chosen.revision) });
+  else if (chosen.type === 'key')
+    void fetchDetails(chosen.key, 'key', { ...params, key: chosen.key });
 }
 
-export function useAnswer(desk: Desk): void {
+export function useKeyDetails(app: AppState): void {
   useSignalEffect(() => {
-    const chosen = desk.chosen.value;
-    const revision = desk.revision.value;
-    refusal.value = undefined;
-    if (chosen) readChosen(chosen, revision, desk.picture.peek().real, false);
+    const chosen = app.chosen.value;
+    const revision = app.revision.value;
+    detailsError.value = undefined;
+    if (chosen) fetchSelection(chosen, revision, app.frame.peek().real, false);
   });
 }
 
-export function answerOf(key: string): KeyAnswer | undefined {
-  const told = answer.value;
-  return told?.of === key && 'key' in told.is ? told.is : undefined;
+export function getKeyDetails(key: string): KeyResponse | undefined {
+  const current = details.value;
+  return current?.of === key && 'key' in current.is ? current.is : undefined;
 }
 
-export function tableOf(folder: string): TableAnswer | undefined {
-  const told = answer.value;
-  return told?.of === folder && 'rows' in told.is ? told.is : undefined;
+export function getTable(folder: string): TableResponse | undefined {
+  const current = details.value;
+  return current?.of === folder && 'rows' in current.is ? current.is : undefined;
 }
 
 /** Fetches a Secret's value, which the server returns only on explicit request. */
-export function reveal(desk: Desk, key: string): void {
-  const { real } = desk.picture.peek();
-  readChosen({ type: 'key', key }, desk.revision.peek(), real, true);
+export function reveal(app: AppState, key: string): void {
+  const { real } = app.frame.peek();
+  fetchSelection({ type: 'key', key }, app.revision.peek(), real, true);
 }

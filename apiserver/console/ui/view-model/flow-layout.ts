@@ -1,17 +1,17 @@
 // The layout of the request flow view: a horizontal path from the client to the watchers, with the
 // members' logs in parallel. It uses the same units as the timeline layout.
-import type { Station } from '../../events.js';
+import type { RequestStage } from '../../events.js';
 import type { Layout } from './timeline-layout.js';
-import { clamp, mix } from '../playback/animation.js';
+import { clamp, lerp } from '../playback/animation.js';
 
-export type Stop = Station | 'gate:admission' | 'gate:transaction' | 'gate:disk';
+export type FlowStop = RequestStage | 'gate:admission' | 'gate:transaction' | 'gate:disk';
 
-export interface LineLayout {
+export interface FlowLayout {
   readonly width: number;
   readonly pad: number;
   /** The y coordinate of the path. */
   readonly y: number;
-  readonly stops: Readonly<Record<Stop, number>>;
+  readonly stops: Readonly<Record<FlowStop, number>>;
   /** The horizontal extent of the logs. */
   readonly logFrom: number;
   readonly logTo: number;
@@ -33,7 +33,7 @@ export interface LineLayout {
 /** On a phone, the view keeps this width and pans with the request. */
 const widthOnPhone = 1180;
 /** The position of each stop, as a fraction of the distance from the left edge to the logs. */
-const shares: Readonly<Record<Stop, number>> = {
+const stopFractions: Readonly<Record<FlowStop, number>> = {
   client: 0.015,
   permission: 0.2,
   'gate:admission': 0.31,
@@ -44,21 +44,21 @@ const shares: Readonly<Record<Stop, number>> = {
   'gate:disk': 0.97,
 };
 
-export function lineLayout(layout: Layout): LineLayout {
+export function computeFlowLayout(layout: Layout): FlowLayout {
   const { height, pad, isNarrow, members, bar, text, small } = layout;
   const width = isNarrow ? widthOnPhone : layout.width;
   const inner = width - 2 * pad;
   const count = members.length;
   const apart =
-    count > 3 ? 60 : isNarrow ? 92 : Math.round(mix(104, 124, clamp((height - 720) / 180)));
-  const top = isNarrow ? 250 : Math.round(mix(196, 236, clamp((height - 720) / 180)));
+    count > 3 ? 60 : isNarrow ? 92 : Math.round(lerp(104, 124, clamp((height - 720) / 180)));
+  const top = isNarrow ? 250 : Math.round(lerp(196, 236, clamp((height - 720) / 180)));
   const y = top + (apart * Math.max(2, count - 1)) / 2;
   const logFrom = pad + inner * (count === 0 ? 0.66 : 0.465);
   const logTo = pad + inner * 0.705;
   const cell = count > 3 ? 26 : 34;
   const stops = Object.fromEntries(
-    Object.entries(shares).map(([stop, share]) => [stop, pad + (logFrom - pad) * share]),
-  ) as Record<Stop, number>; // Safe because the keys are unchanged.
+    Object.entries(stopFractions).map(([stop, share]) => [stop, pad + (logFrom - pad) * share]),
+  ) as Record<FlowStop, number>; // Safe because the keys are unchanged.
   const last = y + (apart * (count - 1)) / 2;
   const tableY = Math.max(last, y + apart) + 78;
   // On a phone, the detail panel goes below the logs.

@@ -1,16 +1,16 @@
 // Computes the position of the narrated request in the request flow view.
-import type { LineLayout, Stop } from './flow-layout.js';
-import { clamp, mix } from '../playback/animation.js';
-import type { Picture } from './frame.js';
-import type { Place } from '../playback/schedule.js';
-import type { ThreadNow } from './request-position.js';
+import type { FlowLayout, FlowStop } from './flow-layout.js';
+import { clamp, lerp } from '../playback/animation.js';
+import type { Frame } from './frame.js';
+import type { MarkerLocation } from '../playback/schedule.js';
+import type { RequestPosition } from './request-position.js';
 
 export interface Point {
   readonly x: number;
   readonly y: number;
 }
 
-export interface OnLine extends Point {
+export interface FlowPosition extends Point {
   /**
    * 1 while the request is drawn as a labeled capsule, and 0 once it has shrunk into a log entry or
    * a response.
@@ -20,26 +20,30 @@ export interface OnLine extends Point {
   readonly deepest: number;
 }
 
-const isStop = (place: Place, { stops }: LineLayout): place is Stop => place in stops;
+const isStop = (place: MarkerLocation, { stops }: FlowLayout): place is FlowStop => place in stops;
 
 /**
  * The `key` location is drawn at the transaction before the write, and at the revision after it.
  */
-function pointOf(line: LineLayout, picture: Picture, place: Place, isWritten: boolean): Point {
+function pointOf(line: FlowLayout, frame: Frame, place: MarkerLocation, isWritten: boolean): Point {
   const { y, stops, next, revision, members } = line;
   if (place === 'key') return { x: isWritten ? revision : stops.transaction, y };
   if (isStop(place, line)) return { x: stops[place], y };
-  const leader = picture.members.findIndex(({ role }) => role === 'leads');
+  const leader = frame.members.findIndex(({ role }) => role === 'leads');
   return { x: next, y: members[Math.max(0, leader)] ?? y };
 }
 
-export function onLine(line: LineLayout, picture: Picture, thread: ThreadNow): OnLine {
+export function getFlowPosition(
+  line: FlowLayout,
+  frame: Frame,
+  thread: RequestPosition,
+): FlowPosition {
   const { from, to, share, been, isAnswered, isRefused } = thread;
   const wasWritten = been.has('log') || (line.members.length === 0 && isAnswered);
-  const start = pointOf(line, picture, from, wasWritten && to !== 'log');
-  const end = pointOf(line, picture, to, wasWritten);
-  const at = { x: mix(start.x, end.x, share), y: mix(start.y, end.y, share) };
-  const farthest = [...been].map((place) => pointOf(line, picture, place, false).x);
+  const start = pointOf(line, frame, from, wasWritten && to !== 'log');
+  const end = pointOf(line, frame, to, wasWritten);
+  const at = { x: lerp(start.x, end.x, share), y: lerp(start.y, end.y, share) };
+  const farthest = [...been].map((place) => pointOf(line, frame, place, false).x);
   const isSmall = to === 'log' || (wasWritten && to === 'key') || (isAnswered && !isRefused);
   return {
     ...at,

@@ -1,24 +1,24 @@
 // Computes the view model of one frame as a pure function of the events and the playback time. It
 // describes columns, keys and members, without coordinates or styles.
 import type { Time } from '../../events.js';
-import { rowsAt, type Others, type Row } from './key-rows.js';
-import type { Memory } from '../state/event-store.js';
-import { membersAt, type MemberNow } from './members.js';
+import { rowsAt, type OtherKeysRow, type TimelineRow } from './key-rows.js';
+import type { EventStore } from '../state/event-store.js';
+import { membersAt, type MemberView } from './members.js';
 import { densityAt, positionAt } from '../playback/animation.js';
-import { currentOf, type Beat, type Programme } from '../playback/schedule.js';
+import { currentOf, type CaptionCue, type Schedule } from '../playback/schedule.js';
 import type { Column } from '../state/records.js';
-import type { ColumnNow, Square, View } from './types.js';
-import { streamAt, type Stream } from './throughput.js';
-import { threadAt, type ThreadNow } from './request-position.js';
+import type { ColumnView, EntryState, View } from './types.js';
+import { throughputAt, type Throughput } from './throughput.js';
+import { requestPositionAt, type RequestPosition } from './request-position.js';
 import { watchersAt, type Watcher } from './watchers.js';
 
-export interface Death {
+export interface MemberDeath {
   readonly member: number;
   /** A position between two columns. */
   readonly place: number;
 }
 
-export interface Picture {
+export interface Frame {
   readonly shown: number;
   readonly real: Time;
   /** The column position at `now`, which is fractional while the timeline scrolls. */
@@ -28,44 +28,48 @@ export interface Picture {
   readonly step: number;
   /** The last applied revision. */
   readonly revision: number;
-  readonly columns: readonly ColumnNow[];
-  readonly rows: readonly Row[];
-  readonly others: Others;
+  readonly columns: readonly ColumnView[];
+  readonly rows: readonly TimelineRow[];
+  readonly others: OtherKeysRow;
   readonly watchers: readonly Watcher[];
   readonly watcherCount: number;
-  readonly members: readonly MemberNow[];
-  readonly deaths: readonly Death[];
-  readonly thread: ThreadNow | undefined;
+  readonly members: readonly MemberView[];
+  readonly deaths: readonly MemberDeath[];
+  readonly thread: RequestPosition | undefined;
   /** Aggregate throughput, set when there are too many requests to show individually. */
-  readonly stream: Stream | undefined;
-  readonly beat: Beat | undefined;
+  readonly stream: Throughput | undefined;
+  readonly beat: CaptionCue | undefined;
 }
 
-export interface Story {
-  readonly memory: Memory;
-  readonly programme: Programme;
+export interface PlaybackData {
+  readonly eventStore: EventStore;
+  readonly schedule: Schedule;
 }
 
 /** Above this density, columns are drawn in groups whose size is a power of two. */
-const columnsInOne = 5;
+const maxUngroupedDensity = 5;
 const stepFor = (density: number): number =>
-  2 ** Math.max(0, Math.ceil(Math.log2(density / columnsInOne)));
+  2 ** Math.max(0, Math.ceil(Math.log2(density / maxUngroupedDensity)));
 
-export function pictureAt({ memory, programme }: Story, shown: number, view: View): Picture {
-  const real = shown < programme.start ? 0 : programme.realAt(shown);
-  const position = positionAt(programme, shown);
-  const density = densityAt(programme, shown);
+export function computeFrame(
+  { eventStore, schedule }: PlaybackData,
+  shown: number,
+  view: View,
+): Frame {
+  const real = shown < schedule.start ? 0 : schedule.realAt(shown);
+  const position = positionAt(schedule, shown);
+  const density = densityAt(schedule, shown);
   const step = stepFor(density);
-  const first = Math.max(memory.firstPlace, Math.floor(position - view.columns * density));
-  const thread = threadAt(memory, programme, shown);
-  const members = membersAt(memory, real);
-  const columns = columnsAt(memory, {
+  const first = Math.max(eventStore.firstPlace, Math.floor(position - view.columns * density));
+  const thread = requestPositionAt(eventStore, schedule, shown);
+  const members = membersAt(eventStore, real);
+  const columns = columnsAt(eventStore, {
     ...{ first, position, real, step },
     own: thread?.request.place,
   });
-  const revision = revisionAt(memory, Math.ceil(position), real);
-  const rows = rowsAt(memory, programme, { shown, revision, first, view, thread, step });
-  const { watchers, count } = watchersAt(memory, {
+  const revision = revisionAt(eventStore, Math.ceil(position), real);
+  const rows = rowsAt(eventStore, schedule, { shown, revision, first, view, thread, step });
+  const { watchers, count } = watchersAt(eventStore, {
     real,
     columns,
     max: view.watchers,
@@ -86,13 +90,13 @@ export function pictureAt({ memory, programme }: Story, shown: number, view: Vie
       thread,
     },
     watcherCount: count,
-    stream: streamAt(memory, real),
-    deaths: deathsAt(memory, columns, real),
-    beat: currentOf(programme.beats, shown),
+    stream: throughputAt(eventStore, real),
+    deaths: deathsAt(eventStore, columns, real),
+    beat: currentOf(schedule.beats, shown),
   };
 }
 
-interface Span {
+interface ColumnRange {
   readonly first: number;
   readonly position: number;
   readonly real: Time;
@@ -100,14 +104,17 @@ interface Span {
   readonly step: number;
 }
 
-function columnsAt(memory: Memory, { first, position, real, own, step }: Span): ColumnNow[] {
-  const columns: ColumnNow[] = [];
+function columnsAt(
+  eventStore: EventStore,
+  { first, position, real, own, step }: ColumnRange,
+): ColumnView[] {
+  const columns: ColumnView[] = [];
   const last = Math.floor(position + 0.999);
-  const members = [...memory.members.values()];
+  const members = [...eventStore.members.values()];
   // A group is represented by its last column. Groups are aligned to multiples of `step`, so that
   // they scroll without flickering.
   for (let place = first - (first % step) + step - 1; place <= last; place += step) {
-    const column = memory.column(place);
+    const column = eventStore.column(place);
     if (column === undefined || (column.at > real && column.at > 0)) continue;
     const { index } = column;
     const isApplied = isAppliedAt(column, real);
@@ -118,13 +125,13 @@ function columnsAt(memory: Memory, { first, position, real, own, step }: Span): 
     const isCommitted = members.some(
       ({ committed }) => index !== undefined && (committed.valueAt(real) ?? 0) >= index,
     );
-    const squares = members.map(({ received, saved }): Square | undefined => {
+    const squares = members.map(({ received, saved }): EntryState | undefined => {
       // The column predates the first event, so it is in every log but its index is unknown.
       if (index === undefined) return saved.last === undefined ? undefined : 'committed';
       if ((saved.valueAt(real) ?? 0) >= index) return isCommitted ? 'committed' : 'on disk';
       return (received.valueAt(real) ?? 0) >= index ? 'sent' : undefined;
     });
-    const before = memory.column(place - 1)?.term ?? column.term;
+    const before = eventStore.column(place - 1)?.term ?? column.term;
     const beginsTerm = column.term > before;
     columns.push({ column, isApplied, isNew: place === own, beginsTerm, squares });
   }
@@ -134,11 +141,11 @@ function columnsAt(memory: Memory, { first, position, real, own, step }: Span): 
 const isAppliedAt = ({ appliedAt = Infinity, place }: Column, real: Time): boolean =>
   appliedAt <= real || (real === 0 && place < 0);
 
-function revisionAt(memory: Memory, from: number, real: Time): number {
+function revisionAt(eventStore: EventStore, from: number, real: Time): number {
   // Columns from before the first event have an order but no timestamps.
   let place = real === 0 ? from - 1 : from + 1;
-  for (; place >= memory.firstPlace; place--) {
-    const column = memory.column(place);
+  for (; place >= eventStore.firstPlace; place--) {
+    const column = eventStore.column(place);
     if (column?.revision !== undefined && (real === 0 || isAppliedAt(column, real))) {
       return column.revision;
     }
@@ -146,12 +153,16 @@ function revisionAt(memory: Memory, from: number, real: Time): number {
   return 0;
 }
 
-function deathsAt(memory: Memory, columns: readonly ColumnNow[], real: Time): Death[] {
-  const deaths: Death[] = [];
+function deathsAt(
+  eventStore: EventStore,
+  columns: readonly ColumnView[],
+  real: Time,
+): MemberDeath[] {
+  const deaths: MemberDeath[] = [];
   const [first] = columns;
   if (first === undefined) return deaths;
   const next = (columns.at(-1)?.column.place ?? 0) + 1;
-  for (const [member, { states }] of [...memory.members.values()].entries()) {
+  for (const [member, { states }] of [...eventStore.members.values()].entries()) {
     for (const { state, at } of states) {
       if (state !== 'gone' || at > real || at < first.column.at) continue;
       const after = columns.find(({ column }) => column.at > at)?.column.place ?? next;

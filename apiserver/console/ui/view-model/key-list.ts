@@ -1,9 +1,9 @@
 // Lists the keys that match a filter. If too many match, they are grouped by key prefix.
-import type { Memory } from '../state/event-store.js';
+import type { EventStore } from '../state/event-store.js';
 import { shortKey } from '../captions/format.js';
 import { stateAt } from '../state/key-history.js';
 
-export interface Listed {
+export interface KeyListItem {
   /** A key, or a key prefix with a trailing slash. */
   readonly key: string;
   /** The number of keys and their total size. `bytes` is 0 if any size is unknown. */
@@ -12,33 +12,39 @@ export interface Listed {
 }
 
 /** Above this many matches, keys are grouped by prefix. */
-const linesMax = 40;
+const maxUngroupedKeys = 40;
 
-const belongs = (key: string, filter: string): boolean =>
+const matchesFilter = (key: string, filter: string): boolean =>
   filter.endsWith('/') ? shortKey(key).startsWith(filter) : key.includes(filter);
 
-export function registryList(memory: Memory, revision: number, filter: string): readonly Listed[] {
-  const found: Listed[] = [];
-  for (const past of memory.registry.keys.values()) {
-    const last = past.states.at(-1);
-    const state = last !== undefined && last.revision <= revision ? last : stateAt(past, revision);
-    if (state?.isDeleted === false && belongs(past.key, filter))
-      found.push({ key: past.key, count: 1, bytes: state.bytes });
+export function listMatchingKeys(
+  eventStore: EventStore,
+  revision: number,
+  filter: string,
+): readonly KeyListItem[] {
+  const found: KeyListItem[] = [];
+  for (const history of eventStore.registry.keys.values()) {
+    const last = history.states.at(-1);
+    const state =
+      last !== undefined && last.revision <= revision ? last : stateAt(history, revision);
+    if (state?.isDeleted === false && matchesFilter(history.key, filter))
+      found.push({ key: history.key, count: 1, bytes: state.bytes });
   }
-  const inOrder = (list: Listed[]): Listed[] => list.sort((a, b) => (a.key < b.key ? -1 : 1));
-  if (found.length <= linesMax) return inOrder(found);
+  const sortByKey = (list: KeyListItem[]): KeyListItem[] =>
+    list.sort((a, b) => (a.key < b.key ? -1 : 1));
+  if (found.length <= maxUngroupedKeys) return sortByKey(found);
   // Group by the next path segment below the open prefix, or below the root.
   const depth = '/registry/'.length + (filter.endsWith('/') ? filter.length : 0);
-  const folders = new Map<string, Listed>();
+  const groups = new Map<string, KeyListItem>();
   for (const { key, bytes } of found) {
     const end = key.indexOf('/', depth);
-    const folder = end < 0 ? key : key.slice(0, end + 1);
-    const known = folders.get(folder);
-    folders.set(folder, {
-      key: folder,
+    const prefix = end < 0 ? key : key.slice(0, end + 1);
+    const known = groups.get(prefix);
+    groups.set(prefix, {
+      key: prefix,
       count: (known?.count ?? 0) + 1,
       bytes: bytes === 0 || known?.bytes === 0 ? 0 : (known?.bytes ?? 0) + bytes,
     });
   }
-  return inOrder([...folders.values()]);
+  return sortByKey([...groups.values()]);
 }

@@ -1,16 +1,16 @@
 // Computes the timeline's key rows for a frame. Some keys have their own row, and all others share
 // one.
 import { changesIn } from '../state/entry-revisions.js';
-import type { Memory } from '../state/event-store.js';
-import { during } from '../playback/animation.js';
-import { size } from '../captions/format.js';
+import type { EventStore } from '../state/event-store.js';
+import { easedProgress } from '../playback/animation.js';
+import { formatBytes } from '../captions/format.js';
 import type { View } from './types.js';
-import type { Listed } from './key-list.js';
-import type { Programme } from '../playback/schedule.js';
+import type { KeyListItem } from './key-list.js';
+import type { Schedule } from '../playback/schedule.js';
 import { stateAt } from '../state/key-history.js';
 import type { KeyState } from '../state/records.js';
-import { lastUpTo } from '../state/monotonic-series.js';
-import type { ThreadNow } from './request-position.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
+import type { RequestPosition } from './request-position.js';
 
 export interface Dot {
   readonly place: number;
@@ -18,7 +18,7 @@ export interface Dot {
   readonly isDeletion: boolean;
 }
 
-export interface Row {
+export interface TimelineRow {
   readonly key: string;
   /** The fraction of the full row height, which animates rows in and out. */
   readonly size: number;
@@ -28,7 +28,7 @@ export interface Row {
   readonly spans: readonly (readonly [from: number, to: number])[];
 }
 
-export interface Others {
+export interface OtherKeysRow {
   readonly count: number;
   /** The most recently changed key. */
   readonly last: string;
@@ -39,41 +39,44 @@ export interface Others {
   }[];
 }
 
-interface Moment {
+interface RowContext {
   readonly shown: number;
   readonly revision: number;
   readonly first: number;
   readonly view: View;
-  readonly thread: ThreadNow | undefined;
+  readonly thread: RequestPosition | undefined;
   readonly step: number;
 }
 
 const growSeconds = 0.7;
 
-export function rowsAt(memory: Memory, programme: Programme, moment: Moment) {
-  const { shown, revision, first, view, step } = moment;
-  const sizes = sizesAt(programme, shown, view);
-  const asked = moment.thread?.comparesFor === undefined ? '' : moment.thread.request.asks?.key;
+export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowContext) {
+  const { shown, revision, first, view, step } = context;
+  const sizes = sizesAt(schedule, shown, view);
+  const pendingKey =
+    context.thread?.comparesFor === undefined ? '' : context.thread.request.asks?.key;
   const rows = view.listed
     ? view.listed.map((listed) =>
         listed.key.endsWith('/')
-          ? folderOf(memory, listed, moment)
-          : rowOf(memory, listed.key, 1, moment),
+          ? prefixRow(eventStore, listed, context)
+          : rowOf(eventStore, listed.key, 1, context),
       )
     : [...sizes.keys()]
         .sort()
-        .map((key) => rowOf(memory, key, sizes.get(key) ?? 1, moment))
-        .filter(({ state, dots, key }) => state !== undefined || dots.length > 0 || key === asked);
+        .map((key) => rowOf(eventStore, key, sizes.get(key) ?? 1, context))
+        .filter(
+          ({ state, dots, key }) => state !== undefined || dots.length > 0 || key === pendingKey,
+        );
   const own = new Set(rows.map(({ key }) => key));
-  const there = rows.filter(({ state }) => state !== undefined).length;
-  return { rows, others: othersAt(memory, own, { revision, first, there, step }) };
+  const existingCount = rows.filter(({ state }) => state !== undefined).length;
+  return { rows, others: othersAt(eventStore, own, { revision, first, existingCount, step }) };
 }
 
-function sizesAt({ rows }: Programme, shown: number, view: View): Map<string, number> {
-  const index = lastUpTo(rows, shown, ({ from }) => from);
+function sizesAt({ rows }: Schedule, shown: number, view: View): Map<string, number> {
+  const index = lastIndexAtMost(rows, shown, ({ from }) => from);
   const now = rows[index] ?? { from: 0, keys: [] };
   const before = rows[index - 1]?.keys ?? now.keys;
-  const grown = during(shown, now.from, now.from + growSeconds);
+  const grown = easedProgress(shown, now.from, now.from + growSeconds);
   const sizes = new Map<string, number>();
   const shownKeys = now.keys.slice(0, view.rows);
   const oldKeys = before.slice(0, view.rows);
@@ -82,18 +85,23 @@ function sizesAt({ rows }: Programme, shown: number, view: View): Map<string, nu
   return sizes;
 }
 
-function rowOf(memory: Memory, key: string, size: number, { revision, first, step }: Moment): Row {
-  const past = memory.key(key);
-  if (past === undefined) return { key, size, state: undefined, dots: [], spans: [] };
+function rowOf(
+  eventStore: EventStore,
+  key: string,
+  size: number,
+  { revision, first, step }: RowContext,
+): TimelineRow {
+  const history = eventStore.key(key);
+  if (history === undefined) return { key, size, state: undefined, dots: [], spans: [] };
   const dots: Dot[] = [];
   const spans: [number, number][] = [];
   let from: number | undefined;
   // Changes beyond the left edge only determine whether the key exists there.
-  const last = lastUpTo(past.states, revision, (state) => state.revision);
+  const last = lastIndexAtMost(history.states, revision, (state) => state.revision);
   for (let index = last; index >= 0; index--) {
-    const state = past.states[index];
+    const state = history.states[index];
     if (state === undefined) break;
-    const place = memory.placeOfRevision(state.revision) ?? -Infinity;
+    const place = eventStore.placeOfRevision(state.revision) ?? -Infinity;
     if (place >= first) {
       // Skip dots that would be too close to distinguish.
       const next = dots[0]?.place ?? Infinity;
@@ -109,65 +117,69 @@ function rowOf(memory: Memory, key: string, size: number, { revision, first, ste
     from = isDeletion ? undefined : (from ?? place);
   }
   if (from !== undefined) spans.push([from, Infinity]);
-  return { key, size, state: stateAt(past, revision), dots, spans };
+  return { key, size, state: stateAt(history, revision), dots, spans };
 }
 
 /** Builds one row for a key prefix, with a dot wherever any key under it changed. */
-function folderOf(
-  memory: Memory,
-  { key, count, bytes }: Listed,
-  { revision, first, step }: Moment,
-): Row {
+function prefixRow(
+  eventStore: EventStore,
+  { key, count, bytes }: KeyListItem,
+  { revision, first, step }: RowContext,
+): TimelineRow {
   const dots: Dot[] = [];
-  const last = memory.placeOfRevision(revision) ?? first;
+  const last = eventStore.placeOfRevision(revision) ?? first;
   for (let place = first - (first % step) + step - 1; place <= last; place += step) {
-    const column = memory.column(place);
+    const column = eventStore.column(place);
     const at = column?.revision;
     if (column === undefined || at === undefined) continue;
-    const { changes } = changesIn(memory, column);
+    const { changes } = changesIn(eventStore, column);
     if (changes.some((change) => change.key.startsWith(key))) {
       dots.push({ place, revision: at, isDeletion: false });
     }
   }
-  const summary = `${count.toLocaleString('en')} ${count === 1 ? 'key' : 'keys'}${bytes === 0 ? '' : `, ${size(bytes)}`}`;
+  const summary = `${count.toLocaleString('en')} ${count === 1 ? 'key' : 'keys'}${bytes === 0 ? '' : `, ${formatBytes(bytes)}`}`;
   const state = { revision, isDeleted: false, version: 1, bytes, summary };
   return { key, size: 1, state, dots, spans: [[-Infinity, Infinity]] };
 }
 
 function othersAt(
-  memory: Memory,
+  eventStore: EventStore,
   own: ReadonlySet<string>,
   {
     revision,
     first,
-    there,
+    existingCount,
     step,
-  }: { revision: number; first: number; there: number; step: number },
-): Others {
+  }: { revision: number; first: number; existingCount: number; step: number },
+): OtherKeysRow {
   const dots: { place: number; revision: number; changes: number }[] = [];
   let lastKey = '';
-  const last = memory.placeOfRevision(revision) ?? first;
+  const last = eventStore.placeOfRevision(revision) ?? first;
   for (let place = first - (first % step) + step - 1; place <= last; place += step) {
-    const column = memory.column(place);
+    const column = eventStore.column(place);
     const at = column?.revision;
     if (column === undefined || at === undefined) continue;
-    const made = changesIn(memory, column);
-    const others = made.changes.filter(({ key }) => !own.has(key));
-    const changes = made.more + others.length;
+    const written = changesIn(eventStore, column);
+    const others = written.changes.filter(({ key }) => !own.has(key));
+    const changes = written.more + others.length;
     lastKey = others[0]?.key ?? lastKey;
     if (changes > 0) dots.push({ place, revision: at, changes: changes * step });
   }
-  return { count: Math.max(0, memory.registry.countAt(revision) - there), last: lastKey, dots };
+  return {
+    count: Math.max(0, eventStore.registry.countAt(revision) - existingCount),
+    last: lastKey,
+    dots,
+  };
 }
 
 /**
  * Picks the initial rows: the most recently changed objects of common kinds in the default
  * namespace.
  */
-export function openingRows(memory: Memory, max: number): readonly string[] {
+export function initialRows(eventStore: EventStore, max: number): readonly string[] {
   const names =
     /^\/registry\/(?:pods|deployments|configmaps|services|secrets|statefulsets|jobs)\/default\/(?!kube)/;
-  return [...memory.registry.keys.values()]
+  return [...eventStore.registry.keys.values()]
     .filter(({ key, isThere }) => isThere && names.test(key))
     .sort((a, b) => (b.states.at(-1)?.revision ?? 0) - (a.states.at(-1)?.revision ?? 0))
     .slice(0, max)

@@ -1,10 +1,10 @@
 // Computes the members' state at a point in time: role, health and time since the last heartbeat.
 import type { Time } from '../../events.js';
-import type { Memory } from '../state/event-store.js';
-import type { MemberPast, MemberState } from '../state/records.js';
-import { lastUpTo } from '../state/monotonic-series.js';
+import type { EventStore } from '../state/event-store.js';
+import type { MemberRecord, MemberState } from '../state/records.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
 
-export interface MemberNow {
+export interface MemberView {
   readonly name: string;
   readonly state: MemberState;
   readonly role: 'leads' | 'follows' | 'asks' | undefined;
@@ -17,22 +17,23 @@ export interface MemberNow {
 }
 
 /** Returns true if the member responds to its peers, even if its disk is slow. */
-export const answers = ({ state }: MemberNow): boolean => state === 'runs' || state === 'slow disk';
+export const isResponsive = ({ state }: MemberView): boolean =>
+  state === 'runs' || state === 'slow disk';
 
 /**
  * While there is a leader, a heartbeat delay below this fraction of the election timeout is
  * attributed to machine load and not shown.
  */
-export const lateShare = 0.85;
+export const lateHeartbeatFraction = 0.85;
 
-function memberAt(member: MemberPast, at: Time): MemberNow {
+function memberAt(member: MemberRecord, at: Time): MemberView {
   const { name, pulses, states, saved } = member;
-  const change = lastUpTo(states, at, (item) => item.at);
+  const change = lastIndexAtMost(states, at, (item) => item.at);
   const state = states[change]?.state ?? 'runs';
-  const last = pulses[lastUpTo(pulses, at, (item) => item.at)];
+  const last = pulses[lastIndexAtMost(pulses, at, (item) => item.at)];
   // Ignore a status that the member reported before it was restarted.
-  const gone = states.findLast((item, n) => n <= change && item.state === 'gone');
-  const pulse = state !== 'gone' && last && last.at < (gone?.at ?? 0) ? undefined : last;
+  const lastDeath = states.findLast((item, n) => n <= change && item.state === 'gone');
+  const pulse = state !== 'gone' && last && last.at < (lastDeath?.at ?? 0) ? undefined : last;
   const isSilent = pulse !== undefined && pulse.heardMs > 0 && pulse.role !== 'leads';
   const silenceMs = isSilent ? pulse.heardMs + Math.min(1000, at - pulse.at) : 0;
   return {
@@ -48,36 +49,36 @@ function memberAt(member: MemberPast, at: Time): MemberNow {
  * Returns the members with at most one leader. A partitioned leader may not know yet that it has
  * been replaced.
  */
-export function membersAt(memory: Memory, at: Time): readonly MemberNow[] {
-  const all = [...memory.members.values()].map((member) => memberAt(member, at));
-  const isLed = leaderOf(all) !== undefined;
+export function membersAt(eventStore: EventStore, at: Time): readonly MemberView[] {
+  const all = [...eventStore.members.values()].map((member) => memberAt(member, at));
+  const hasLeader = leaderOf(all) !== undefined;
   const members = all.map((member) =>
-    isLed && member.silenceMs < member.patienceMs * lateShare
+    hasLeader && member.silenceMs < member.patienceMs * lateHeartbeatFraction
       ? { ...member, silenceMs: 0 }
       : member,
   );
-  const leader = leaderOf(members)?.name ?? leaderHeard(memory, at);
+  const leader = leaderOf(members)?.name ?? reportedLeader(eventStore, at);
   return members.map((member) => {
     if (member.role === 'leads' && member.name !== leader) return { ...member, role: undefined };
     // The role of a member that sends no events is inferred from the other members' reports.
-    const isMute = memory.members.get(member.name)?.pulses.length === 0;
-    if (!isMute || leader === undefined) return member;
+    const sendsNoEvents = eventStore.members.get(member.name)?.pulses.length === 0;
+    if (!sendsNoEvents || leader === undefined) return member;
     return { ...member, role: member.name === leader ? 'leads' : 'follows' };
   });
 }
 
-function leaderHeard(memory: Memory, at: Time): string | undefined {
-  const heard = [...memory.members.values()].flatMap(
-    ({ pulses }) => pulses[lastUpTo(pulses, at, (pulse) => pulse.at)] ?? [],
+function reportedLeader(eventStore: EventStore, at: Time): string | undefined {
+  const statuses = [...eventStore.members.values()].flatMap(
+    ({ pulses }) => pulses[lastIndexAtMost(pulses, at, (pulse) => pulse.at)] ?? [],
   );
-  const { leader, member, heardMs = 0 } = heard.sort((a, b) => b.term - a.term)[0] ?? {};
-  const isMute = memory.members.get(leader ?? '')?.pulses.length === 0;
-  return leader !== member && heardMs === 0 && isMute ? leader : undefined;
+  const { leader, member, heardMs = 0 } = statuses.sort((a, b) => b.term - a.term)[0] ?? {};
+  const sendsNoEvents = eventStore.members.get(leader ?? '')?.pulses.length === 0;
+  return leader !== member && heardMs === 0 && sendsNoEvents ? leader : undefined;
 }
 
-export const leaderOf = (members: readonly MemberNow[]): MemberNow | undefined =>
+export const leaderOf = (members: readonly MemberView[]): MemberView | undefined =>
   members
-    .filter((member) => member.role === 'leads' && answers(member))
+    .filter((member) => member.role === 'leads' && isResponsive(member))
     .sort((a, b) => b.term - a.term)[0];
 
-export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
+export const quorumSize = (members: number): number => Math.floor(members / 2) + 1;

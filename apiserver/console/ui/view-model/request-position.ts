@@ -1,25 +1,30 @@
 // Computes the narrated request's state for a frame: the marker's position, the elapsed real time
 // and the outcome so far.
-import type { Gate, Time } from '../../events.js';
-import type { Memory } from '../state/event-store.js';
-import { during } from '../playback/animation.js';
-import { currentOf, type Place, type Programme, type Thread } from '../playback/schedule.js';
-import type { Request } from '../state/records.js';
-import { lastUpTo } from '../state/monotonic-series.js';
+import type { Breakpoint, Time } from '../../events.js';
+import type { EventStore } from '../state/event-store.js';
+import { easedProgress } from '../playback/animation.js';
+import {
+  currentOf,
+  type MarkerLocation,
+  type Schedule,
+  type RequestTrack,
+} from '../playback/schedule.js';
+import type { RequestRecord } from '../state/records.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
 
-export interface ThreadNow {
-  readonly thread: Thread;
-  readonly request: Request;
-  readonly from: Place;
-  readonly to: Place;
+export interface RequestPosition {
+  readonly thread: RequestTrack;
+  readonly request: RequestRecord;
+  readonly from: MarkerLocation;
+  readonly to: MarkerLocation;
   /** The marker's progress, from 0 at `from` to 1 at `to`. */
   readonly share: number;
   /** The locations visited so far. */
-  readonly been: ReadonlySet<Place>;
+  readonly been: ReadonlySet<MarkerLocation>;
   readonly ms: number;
   readonly isRefused: boolean;
   /** The breakpoint at which the request is paused. */
-  readonly gate: Gate | undefined;
+  readonly gate: Breakpoint | undefined;
   /** True once the response is on its way to the client or has arrived. */
   readonly isAnswered: boolean;
   /** The opacity, which fades to 0 after the narration ends. */
@@ -35,35 +40,37 @@ export interface ThreadNow {
 const moveSeconds = 0.55;
 const fadeSeconds = 0.6;
 
-export function threadAt(
-  memory: Memory,
-  programme: Programme,
+export function requestPositionAt(
+  eventStore: EventStore,
+  schedule: Schedule,
   shown: number,
-): ThreadNow | undefined {
-  const thread = currentOf(programme.threads, shown);
+): RequestPosition | undefined {
+  const thread = currentOf(schedule.threads, shown);
   if (thread === undefined || shown > thread.until + fadeSeconds) return undefined;
-  const request = memory.requests.get(thread.request);
+  const request = eventStore.requests.get(thread.request);
   if (request === undefined) return undefined;
   const { path } = thread;
-  const at = lastUpTo(path, shown, ({ from }) => from);
+  const at = lastIndexAtMost(path, shown, ({ from }) => from);
   const here = path[at] ?? { from: thread.from, place: 'client' as const };
   const before = path[at - 1] ?? here;
   const { answered } = request;
-  const real = programme.realAt(shown);
+  const real = schedule.realAt(shown);
   const end = answered === undefined ? real : Math.min(real, answered.at);
-  const asked = path.find(({ place }) => place === 'key')?.from;
+  const submittedAt = path.find(({ place }) => place === 'key')?.from;
   return {
     ...{ thread, request, shown, from: before.place, to: here.place },
-    share: during(shown, here.from, here.from + moveSeconds),
+    share: easedProgress(shown, here.from, here.from + moveSeconds),
     been: new Set(path.slice(0, at + 1).map(({ place }) => place)),
     ms: Math.max(0, end - request.at),
-    gate: gateAt(memory, request, real),
+    gate: breakpointAt(eventStore, request, real),
     isRefused: thread.refusedFrom !== undefined && shown >= thread.refusedFrom,
     isAnswered: at > 0 && here.place === 'client',
     presence:
-      during(shown, thread.from - 0.3, thread.from) *
-      (thread.until === Infinity ? 1 : 1 - during(shown, thread.until, thread.until + fadeSeconds)),
-    comparesFor: asked === undefined || shown < asked ? undefined : shown - asked,
+      easedProgress(shown, thread.from - 0.3, thread.from) *
+      (thread.until === Infinity
+        ? 1
+        : 1 - easedProgress(shown, thread.until, thread.until + fadeSeconds)),
+    comparesFor: submittedAt === undefined || shown < submittedAt ? undefined : shown - submittedAt,
   };
 }
 
@@ -72,12 +79,16 @@ export function threadAt(
  * released and the leader withholds acknowledgments, so the pause lasts until the entry is
  * committed.
  */
-export function gateAt(memory: Memory, request: Request, real: Time): Gate | undefined {
+export function breakpointAt(
+  eventStore: EventStore,
+  request: RequestRecord,
+  real: Time,
+): Breakpoint | undefined {
   const hold = request.holds.findLast(({ from }) => from <= real);
   if (hold === undefined || (request.answered?.at ?? Infinity) < real) return undefined;
   if (hold.gate !== 'followers') return (hold.to ?? Infinity) >= real ? hold.gate : undefined;
-  const index = memory.column(request.place ?? Infinity)?.index ?? Infinity;
-  const isCommitted = [...memory.members.values()].some(
+  const index = eventStore.column(request.place ?? Infinity)?.index ?? Infinity;
+  const isCommitted = [...eventStore.members.values()].some(
     ({ committed }) => (committed.valueAt(real) ?? 0) >= index,
   );
   return isCommitted ? undefined : hold.gate;

@@ -1,24 +1,24 @@
 // Computes the throughput and the median latency of each stage, which are shown when there are too
 // many requests to follow.
-import { stations, type Station, type Time } from '../../events.js';
-import type { Memory } from '../state/event-store.js';
-import type { Request } from '../state/records.js';
-import { lastUpTo } from '../state/monotonic-series.js';
+import { requestStages, type RequestStage, type Time } from '../../events.js';
+import type { EventStore } from '../state/event-store.js';
+import type { RequestRecord } from '../state/records.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
 
-export interface Stream {
+export interface Throughput {
   readonly perSecond: number;
   readonly writesPerSecond: number;
   /** Median latencies in milliseconds. */
-  readonly medians: Partial<Record<Station | 'answer', number>>;
+  readonly medians: Partial<Record<RequestStage | 'answer', number>>;
 }
 
 /** Servers report their rate once per second. */
 const windowMs = 2500;
-const samplesMax = 100;
+const maxSamples = 100;
 
-export function streamAt(memory: Memory, real: Time): Stream | undefined {
+export function throughputAt(eventStore: EventStore, real: Time): Throughput | undefined {
   const newest = new Map<string, { requests: number; writes: number }>();
-  for (const { at, member, requests, writes, overMs } of ratesUntil(memory, real)) {
+  for (const { at, member, requests, writes, overMs } of ratesUntil(eventStore, real)) {
     if (at < real - windowMs) continue;
     const seconds = Math.max(1, overMs / 1000);
     newest.set(member, { requests: requests / seconds, writes: writes / seconds });
@@ -29,18 +29,18 @@ export function streamAt(memory: Memory, real: Time): Stream | undefined {
   return {
     perSecond: sum('requests'),
     writesPerSecond: sum('writes'),
-    medians: mediansOf(requestsUntil(memory, real)),
+    medians: mediansOf(requestsUntil(eventStore, real)),
   };
 }
 
-function mediansOf(samples: readonly Request[]): Stream['medians'] {
-  const medians: Partial<Record<Station | 'answer', number>> = {};
-  for (const station of stations) {
+function mediansOf(samples: readonly RequestRecord[]): Throughput['medians'] {
+  const medians: Partial<Record<RequestStage | 'answer', number>> = {};
+  for (const station of requestStages) {
     const found = median(
       samples.flatMap(({ passed }) => {
         const at = passed[station];
-        const before = stations
-          .slice(0, stations.indexOf(station))
+        const before = requestStages
+          .slice(0, requestStages.indexOf(station))
           .map((earlier) => passed[earlier])
           .findLast((time) => time !== undefined);
         return at === undefined || before === undefined ? [] : [at - before];
@@ -59,17 +59,17 @@ const median = (values: readonly number[]): number | undefined =>
   [...values].sort((a, b) => a - b)[values.length >> 1];
 
 /** Returns enough recent rate events to include the latest from each member. */
-function ratesUntil({ rates, members }: Memory, at: Time): Memory['rates'] {
-  const until = lastUpTo(rates, at, (rate) => rate.at) + 1;
+function ratesUntil({ rates, members }: EventStore, at: Time): EventStore['rates'] {
+  const until = lastIndexAtMost(rates, at, (rate) => rate.at) + 1;
   return rates.slice(Math.max(0, until - 4 * members.size), until);
 }
 
 /** Returns the newest requests that had completed by that time, excluding watches. */
-function requestsUntil({ requests }: Memory, at: Time): readonly Request[] {
-  const found: Request[] = [];
+function requestsUntil({ requests }: EventStore, at: Time): readonly RequestRecord[] {
+  const found: RequestRecord[] = [];
   for (const request of [...requests.values()].slice(-2000).reverse()) {
     if ((request.answered?.at ?? Infinity) <= at && request.verb !== 'watch') found.push(request);
-    if (found.length >= samplesMax) break;
+    if (found.length >= maxSamples) break;
   }
   return found;
 }

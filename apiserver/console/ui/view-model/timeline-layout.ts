@@ -1,7 +1,7 @@
 // Computes the timeline's layout for a window size. From top to bottom, the rows are watchers, keys
 // and Raft logs. Columns are log entries, which scroll past a fixed `now` line.
-import { clamp, mix } from '../playback/animation.js';
-import type { Place } from '../playback/schedule.js';
+import { clamp, lerp } from '../playback/animation.js';
+import type { MarkerLocation } from '../playback/schedule.js';
 
 export interface Layout {
   /** The size in layout units, which are scaled to fit the window. */
@@ -21,7 +21,7 @@ export interface Layout {
   readonly more: number;
   readonly code: number;
   readonly terminal: number;
-  readonly places: Readonly<Record<Exclude<Place, 'key' | 'log'>, number>>;
+  readonly places: Readonly<Record<Exclude<MarkerLocation, 'key' | 'log'>, number>>;
   readonly watchers: readonly number[];
   readonly ruler: number;
   readonly keys: number;
@@ -33,7 +33,7 @@ export interface Layout {
   readonly bar: number;
 }
 
-export interface Window {
+export interface Viewport {
   readonly width: number;
   readonly height: number;
   readonly members: number;
@@ -43,74 +43,85 @@ export interface Window {
   readonly isOpen: boolean;
 }
 
-const heightMin = 720;
-const heightMax = 900;
-const narrowBelow = 760;
+const minHeight = 720;
+const maxHeight = 900;
+const narrowBreakpoint = 760;
 
-export const layoutFor = (window: Window): Layout =>
-  window.width < narrowBelow ? narrow(window) : wide(window);
+export const layoutFor = (window: Viewport): Layout =>
+  window.width < narrowBreakpoint ? narrowLayout(window) : wideLayout(window);
 
-function wide({ width: outer, height: outerHeight, members, isProjector, isOpen }: Window): Layout {
-  const scale = outerHeight / clamp(outerHeight, heightMin, heightMax);
+function wideLayout({
+  width: outer,
+  height: outerHeight,
+  members,
+  isProjector,
+  isOpen,
+}: Viewport): Layout {
+  const scale = outerHeight / clamp(outerHeight, minHeight, maxHeight);
   const width = outer / scale;
   const height = outerHeight / scale;
-  const tall = clamp((height - heightMin) / (heightMax - heightMin));
-  const grows = (from: number, to: number): number => Math.round(mix(from, to, tall));
-  const pad = width < 1000 ? 28 : grows(40, 52);
+  const tall = clamp((height - minHeight) / (maxHeight - minHeight));
+  const byHeight = (from: number, to: number): number => Math.round(lerp(from, to, tall));
+  const pad = width < 1000 ? 28 : byHeight(40, 52);
   const now = Math.round(width * 0.67);
-  const left = pad + (isProjector ? grows(312, 330) : grows(248, 268));
-  const station = grows(46, 58);
-  const client = grows(48, 64);
-  const bar = height - grows(60, 78);
-  const memberHeight = members > 3 ? grows(25, 32) : isProjector ? grows(33, 38) : grows(28, 34);
-  const firstMember = bar - grows(40, 56) - memberHeight * (members - 1);
-  const log = members === 0 ? bar - 20 : firstMember - grows(27, 32);
-  const gate = log - grows(26, 32);
-  const ruler = isOpen ? client + grows(80, 96) : grows(336, 424);
-  const keys = ruler + grows(isProjector ? 38 : 34, isProjector ? 44 : 40);
-  const keyHeight = isProjector ? grows(36, 42) : grows(29, 35);
+  const left = pad + (isProjector ? byHeight(312, 330) : byHeight(248, 268));
+  const stageHeight = byHeight(46, 58);
+  const client = byHeight(48, 64);
+  const bar = height - byHeight(60, 78);
+  const memberHeight =
+    members > 3 ? byHeight(25, 32) : isProjector ? byHeight(33, 38) : byHeight(28, 34);
+  const firstMember = bar - byHeight(40, 56) - memberHeight * (members - 1);
+  const log = members === 0 ? bar - 20 : firstMember - byHeight(27, 32);
+  const gate = log - byHeight(26, 32);
+  const ruler = isOpen ? client + byHeight(80, 96) : byHeight(336, 424);
+  const keys = ruler + byHeight(isProjector ? 38 : 34, isProjector ? 44 : 40);
+  const keyHeight = isProjector ? byHeight(36, 42) : byHeight(29, 35);
   return {
     ...{ width, height, scale, isNarrow: false, pad, left, now, right: now + 32 },
     column: (now - left) / 9.4,
     ...(isProjector
-      ? { text: 21, small: 19, say: grows(46, 56), more: 23, code: 18, terminal: 23 }
+      ? { text: 21, small: 19, say: byHeight(46, 56), more: 23, code: 18, terminal: 23 }
       : {
-          text: grows(15, 16),
+          text: byHeight(15, 16),
           small: 15,
-          say: grows(38, 46),
-          more: grows(17, 19),
+          say: byHeight(38, 46),
+          more: byHeight(17, 19),
           code: 15,
-          terminal: grows(19, 21),
+          terminal: byHeight(19, 21),
         }),
-    dot: grows(8, 9),
+    dot: byHeight(8, 9),
     places: {
       client,
-      permission: client + station,
-      'gate:admission': client + station * 1.5,
-      admission: client + station * 2,
-      rules: client + station * 3,
-      'gate:transaction': client + station * 3.5,
-      transaction: client + station * 4,
+      permission: client + stageHeight,
+      'gate:admission': client + stageHeight * 1.5,
+      admission: client + stageHeight * 2,
+      rules: client + stageHeight * 3,
+      'gate:transaction': client + stageHeight * 3.5,
+      transaction: client + stageHeight * 4,
       'gate:disk': gate,
     },
-    watchers: isOpen ? [] : isProjector ? [grows(292, 372)] : [grows(276, 352), grows(300, 380)],
+    watchers: isOpen
+      ? []
+      : isProjector
+        ? [byHeight(292, 372)]
+        : [byHeight(276, 352), byHeight(300, 380)],
     ...{ ruler, keys, keyHeight, log, bar },
     keyRows: Math.max(1, Math.floor((gate - 24 - keys) / keyHeight) + 1),
     members: Array.from({ length: members }, (_, n) => firstMember + memberHeight * n),
   };
 }
 
-function narrow({ width, height: outerHeight, members, isOpen }: Window): Layout {
+function narrowLayout({ width, height: outerHeight, members, isOpen }: Viewport): Layout {
   const height = Math.max(outerHeight, 640);
   const [pad, now] = [20, width - 40];
   const bar = height - 96;
   const memberHeight = 36;
   const firstMember = bar - 50 - memberHeight * (members - 1);
   const log = members === 0 ? bar - 20 : firstMember - 36;
-  const station = 28;
+  const stageHeight = 28;
   const client = isOpen ? 96 : Math.max(170, Math.min(190, log - 430));
-  const told = client + station * 5 + 18;
-  const ruler = isOpen ? 130 : told + 64;
+  const watchersY = client + stageHeight * 5 + 18;
+  const ruler = isOpen ? 130 : watchersY + 64;
   const keys = ruler + 38;
   return {
     ...{ width, height, scale: outerHeight / height, isNarrow: true, pad, left: pad, now },
@@ -118,15 +129,15 @@ function narrow({ width, height: outerHeight, members, isOpen }: Window): Layout
     ...{ say: 27, more: 15, code: 12, terminal: 13 },
     places: {
       client,
-      permission: client + station,
-      'gate:admission': client + station * 1.5,
-      admission: client + station * 2,
-      rules: client + station * 3,
-      'gate:transaction': client + station * 3.5,
-      transaction: client + station * 4,
+      permission: client + stageHeight,
+      'gate:admission': client + stageHeight * 1.5,
+      admission: client + stageHeight * 2,
+      rules: client + stageHeight * 3,
+      'gate:transaction': client + stageHeight * 3.5,
+      transaction: client + stageHeight * 4,
       'gate:disk': log - 14,
     },
-    watchers: isOpen ? [] : [told, told + 30],
+    watchers: isOpen ? [] : [watchersY, watchersY + 30],
     ...{ ruler, keys, keyHeight: 33, log, bar },
     keyRows: Math.max(1, Math.floor((log - 30 - keys) / 33) + 1),
     members: Array.from({ length: members }, (_, n) => firstMember + memberHeight * n),

@@ -1,11 +1,11 @@
 // Types shared by the view model: columns and the capacity of the viewport.
 import type { Column } from '../state/records.js';
-import type { Listed } from './key-list.js';
+import type { KeyListItem } from './key-list.js';
 
 /** The state of an entry in one member's log. */
-export type Square = 'sent' | 'on disk' | 'committed';
+export type EntryState = 'sent' | 'on disk' | 'committed';
 
-export interface ColumnNow {
+export interface ColumnView {
   readonly column: Column;
   /** True once the entry has been applied to the store. */
   readonly isApplied: boolean;
@@ -16,7 +16,7 @@ export interface ColumnNow {
   /**
    * The entry's state on each member, in member order. Undefined if that member does not have it.
    */
-  readonly squares: readonly (Square | undefined)[];
+  readonly squares: readonly (EntryState | undefined)[];
 }
 
 export interface View {
@@ -25,5 +25,5 @@ export interface View {
   readonly rows: number;
   readonly watchers: number;
   /** The key browser's visible rows, which replace the keys of recent requests. */
-  readonly listed?: readonly Listed[];
+  readonly listed?: readonly KeyListItem[];
 }

@@ -1,18 +1,18 @@
 // Strategies for MutatingWebhookConfiguration and ValidatingWebhookConfiguration.
-import { countOf, integerColumn, withNameAndAge } from '../../columns/cells.js';
+import { countCell, integerColumn, withNameAndAge } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
 import { defaults, each } from '../../validation/defaults.js';
 import {
-  against,
+  createValidator,
   all,
-  facts,
-  given,
-  inTurn,
+  objectValidator,
+  ifSet,
+  firstError,
   isRepeated,
   list,
-  optional,
-  present,
-  required,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
   struct,
   unique,
 } from '../../validation/validators.js';
@@ -20,22 +20,22 @@ import {
   between,
   dns1035Label,
   labelSelector,
-  listThat,
+  listWhere,
   oneOf,
   subdomain,
-  textThat,
+  stringWhere,
 } from '../../validation/value-validators.js';
 import { webhookExpressionErrors } from '../cel-validation.js';
 import { matchConditions } from './match-conditions.js';
 import { matchRule } from './match-rules.js';
-import { webhookClient } from './webhook-client.js';
+import { webhookClientConfig } from './webhook-client.js';
 
-const accepted = ['v1', 'v1beta1'];
-const acceptedText = accepted.join(', ');
+const acceptedReviewVersions = ['v1', 'v1beta1'];
+const acceptedVersionList = acceptedReviewVersions.join(', ');
 
-const fullName = inTurn(
+const fullyQualifiedName = firstError(
   subdomain,
-  textThat(
+  stringWhere(
     (name) => name.split('.').length >= 3,
     'should be a domain with at least three segments separated by dots',
   ),
@@ -46,31 +46,34 @@ const reviewVersions = all(
     if (isRepeated(version, at)) at.invalid('', version, 'duplicate version');
     else dns1035Label(version, at);
   }),
-  listThat(
-    (versions) => accepted.some((version) => versions.includes(version)),
-    `must include at least one of ${acceptedText}`,
+  listWhere(
+    (versions) => acceptedReviewVersions.some((version) => versions.includes(version)),
+    `must include at least one of ${acceptedVersionList}`,
   ),
 );
 
-const webhook = facts(
+const webhook = objectValidator(
   {
-    name: required(fullName),
+    name: mustBeNonEmpty(fullyQualifiedName),
     rules: list(matchRule),
-    sideEffects: present('must specify one of None, NoneOnDryRun', oneOf('None', 'NoneOnDryRun')),
-    timeoutSeconds: given(between(1, 30, 'the timeout value must be between 1 and 30 seconds')),
+    sideEffects: mustBeSet('must specify one of None, NoneOnDryRun', oneOf('None', 'NoneOnDryRun')),
+    timeoutSeconds: ifSet(between(1, 30, 'the timeout value must be between 1 and 30 seconds')),
     namespaceSelector: labelSelector,
     objectSelector: labelSelector,
-    clientConfig: struct(webhookClient),
+    clientConfig: struct(webhookClientConfig),
     matchConditions,
-    admissionReviewVersions: required(`must specify one of ${acceptedText}`, reviewVersions),
+    admissionReviewVersions: mustBeNonEmpty(
+      `must specify one of ${acceptedVersionList}`,
+      reviewVersions,
+    ),
   },
-  { name: optional(unique) },
+  { name: ifNonEmpty(unique) },
 );
 
 const webhookKind = (isMutating: boolean): Kind => ({
   categories: ['api-extensions'],
   hasGeneration: true,
-  columns: withNameAndAge(integerColumn('Webhooks', 'Number of webhooks.', countOf('webhooks'))),
+  columns: withNameAndAge(integerColumn('Webhooks', 'Number of webhooks.', countCell('webhooks'))),
 
   applyDefaults: defaults({
     webhooks: each(
@@ -88,7 +91,7 @@ const webhookKind = (isMutating: boolean): Kind => ({
       },
     ),
   }),
-  validate: against({ webhooks: list(webhook) }),
+  validate: createValidator({ webhooks: list(webhook) }),
   rules: webhookExpressionErrors,
   allowUnconditionalUpdate: false,
 });

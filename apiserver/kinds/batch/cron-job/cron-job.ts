@@ -1,34 +1,45 @@
 // Strategy for CronJob. Validates the schedule, the time zone and the Job template.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
-  boolText,
+  formatBool,
   column,
-  countOf,
+  countCell,
   integerColumn,
   podTemplateColumns,
-  selectorOf,
-  textAt,
-  textOf,
+  selectorCell,
+  scalarAt,
+  stringCell,
   withNameAndAge,
 } from '../../columns/cells.js';
-import { since } from '../../columns/duration.js';
+import { formatAge } from '../../columns/duration.js';
 import { jobSpec } from '../job/job-spec.js';
 import { jobTemplateDefaults } from '../job/job.js';
 import type { Kind } from '../../kind.js';
 import { templateWarnings } from '../../core/pod/warnings.js';
-import { always, defaults, whenEmpty } from '../../validation/defaults.js';
-import { against, facts, given, optional, struct } from '../../validation/validators.js';
-import { child, flag, optionalFlag } from '../../validation/field-accessors.js';
+import { defaultObject, defaults, whenEmpty } from '../../validation/defaults.js';
+import {
+  createValidator,
+  objectValidator,
+  ifSet,
+  ifNonEmpty,
+  struct,
+} from '../../validation/validators.js';
+import { getObject, getBool, getOptionalBool } from '../../validation/field-accessors.js';
 import { withStatus } from '../../validation/status.js';
-import { format, notNegative, refused, textThat } from '../../validation/value-validators.js';
-import { isTimeZone, scheduleProblem } from './schedule.js';
+import {
+  format,
+  notNegative,
+  alwaysInvalid,
+  stringWhere,
+} from '../../validation/value-validators.js';
+import { isTimeZone, validateSchedule } from './schedule.js';
 
 /** The controller appends `-` and ten digits to form the name of each Job. */
-const nameMax = 52;
+const maxNameLength = 52;
 
 const schedule = format((text) => {
-  const problem = scheduleProblem(text);
-  return problem === undefined ? [] : [problem];
+  const error = validateSchedule(text);
+  return error === undefined ? [] : [error];
 });
 
 const zonePart = /^[A-Za-z.\-_0-9+]{1,14}$/;
@@ -43,19 +54,19 @@ const timeZone = format((zone) => {
   return isTimeZone(zone) ? [] : [`unknown time zone ${zone}`];
 });
 
-const cronJobSpec = facts({
-  schedule: optional(schedule),
+const cronJobSpec = objectValidator({
+  schedule: ifNonEmpty(schedule),
   startingDeadlineSeconds: notNegative,
   successfulJobsHistoryLimit: notNegative,
   failedJobsHistoryLimit: notNegative,
-  timeZone: given(timeZone),
+  timeZone: ifSet(timeZone),
   jobTemplate: struct({
     spec: struct(
-      facts(
+      objectValidator(
         jobSpec,
-        { selector: given(refused('`selector` will be auto-generated')) },
+        { selector: ifSet(alwaysInvalid('`selector` will be auto-generated')) },
         (spec, at) => {
-          if (flag(spec, 'manualSelector'))
+          if (getBool(spec, 'manualSelector'))
             at.unsupported('manualSelector', true, ['nil', 'false']);
         },
       ),
@@ -63,21 +74,24 @@ const cronJobSpec = facts({
   }),
 });
 
-const createdCronJob = facts({
+const createOnlyChecks = objectValidator({
   spec: {
-    schedule: textThat(
+    schedule: stringWhere(
       (text) => !text.includes('TZ'),
       'cannot use TZ or CRON_TZ in schedule, use timeZone field instead',
     ),
   },
   metadata: {
-    name: textThat((name) => name.length <= nameMax, `must be no more than ${nameMax} characters`),
+    name: stringWhere(
+      (name) => name.length <= maxNameLength,
+      `must be no more than ${maxNameLength} characters`,
+    ),
   },
 });
 
-function lastSchedule(cronJob: JsonObject, nowMs: number): string {
-  const time = textAt(cronJob, 'status', 'lastScheduleTime');
-  return time === '' ? '<none>' : since(time, nowMs);
+function formatLastSchedule(cronJob: JsonObject, nowMs: number): string {
+  const time = scalarAt(cronJob, 'status', 'lastScheduleTime');
+  return time === '' ? '<none>' : formatAge(time, nowMs);
 }
 
 export const cronJob: Kind = {
@@ -86,23 +100,23 @@ export const cronJob: Kind = {
   hasGeneration: true,
   columns: withNameAndAge(
     column('Schedule', 'Schedule in cron format.', 'spec.schedule'),
-    column('Timezone', 'Time zone of the schedule.', textOf('spec.timeZone', '<none>')),
+    column('Timezone', 'Time zone of the schedule.', stringCell('spec.timeZone', '<none>')),
     column(
       'Suspend',
       'Whether new jobs are suspended.',
-      (item) => boolText(optionalFlag(item, 'spec', 'suspend')),
+      (item) => formatBool(getOptionalBool(item, 'spec', 'suspend')),
       { type: 'boolean' },
     ),
-    integerColumn('Active', 'Number of running jobs.', countOf('status.active')),
-    column('Last Schedule', 'Time since a job was last started.', lastSchedule),
+    integerColumn('Active', 'Number of running jobs.', countCell('status.active')),
+    column('Last Schedule', 'Time since a job was last started.', formatLastSchedule),
     ...podTemplateColumns(
       ['spec', 'jobTemplate', 'spec', 'template'],
-      selectorOf('spec.jobTemplate.spec.selector'),
+      selectorCell('spec.jobTemplate.spec.selector'),
     ),
   ),
 
   applyDefaults: defaults({
-    spec: always({
+    spec: defaultObject({
       concurrencyPolicy: whenEmpty('Allow'),
       suspend: false,
       successfulJobsHistoryLimit: 3,
@@ -111,11 +125,11 @@ export const cronJob: Kind = {
     }),
   }),
   ...withStatus(),
-  validate: against({ spec: struct(cronJobSpec) }),
-  validateCreate: against(createdCronJob),
+  validate: createValidator({ spec: struct(cronJobSpec) }),
+  validateCreate: createValidator(createOnlyChecks),
   warnings: (cron) =>
     templateWarnings(
-      child(cron, 'spec', 'jobTemplate', 'spec', 'template'),
+      getObject(cron, 'spec', 'jobTemplate', 'spec', 'template'),
       'spec.jobTemplate.spec.template',
     ),
 };

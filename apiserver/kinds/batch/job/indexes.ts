@@ -4,23 +4,26 @@
 export type Interval = readonly [first: number, last: number];
 
 /** Returns the intervals in ascending order, or an error message if the list is invalid. */
-export function intervalsOf(indexes: string, completions: number): readonly Interval[] | string {
+export function parseIndexIntervals(
+  indexes: string,
+  completions: number,
+): readonly Interval[] | string {
   const intervals: Interval[] = [];
   if (indexes === '') return intervals;
-  for (const part of indexes.split(',')) {
-    const interval = intervalOf(part, completions);
+  for (const fragment of indexes.split(',')) {
+    const interval = parseInterval(fragment, completions);
     if (typeof interval === 'string') return interval;
     const previous = intervals.at(-1)?.[1] ?? -1;
-    if (interval[0] <= previous) return disorder(previous, interval[0]);
+    if (interval[0] <= previous) return orderError(previous, interval[0]);
     intervals.push(interval);
   }
   return intervals;
 }
 
-function intervalOf(part: string, completions: number): Interval | string {
-  const limits = part.split('-');
+function parseInterval(fragment: string, completions: number): Interval | string {
+  const limits = fragment.split('-');
   if (limits.length > 2)
-    return `the fragment ${JSON.stringify(part)} violates the requirement that an index interval can have at most two parts separated by '-'`;
+    return `the fragment ${JSON.stringify(fragment)} violates the requirement that an index interval can have at most two parts separated by '-'`;
   for (const limit of limits) {
     if (!/^\d+$/.test(limit))
       return `cannot convert string to integer for index: ${JSON.stringify(limit)}`;
@@ -28,22 +31,22 @@ function intervalOf(part: string, completions: number): Interval | string {
   }
   const [first = 0, last] = limits.map(Number);
   if (last === undefined) return [first, first];
-  return first < last ? [first, last] : disorder(first, last);
+  return first < last ? [first, last] : orderError(first, last);
 }
 
-const disorder = (previous: number, current: number): string =>
+const orderError = (previous: number, current: number): string =>
   `non-increasing order, previous: ${previous}, current: ${current}`;
 
-export const countOf = (intervals: readonly Interval[]): number =>
+export const countIndexes = (intervals: readonly Interval[]): number =>
   intervals.reduce((sum, [first, last]) => sum + last - first + 1, 0);
 
 /** Returns the first index that is in both lists. Both must be in ascending order. */
-export function firstShared(
-  one: readonly Interval[],
-  other: readonly Interval[],
+export function firstCommonIndex(
+  leftIntervals: readonly Interval[],
+  rightIntervals: readonly Interval[],
 ): number | undefined {
   for (let a = 0, b = 0; ;) {
-    const [left, right] = [one[a], other[b]];
+    const [left, right] = [leftIntervals[a], rightIntervals[b]];
     if (left === undefined || right === undefined) return undefined;
     if (left[0] <= right[1] && right[0] <= left[1]) return Math.max(left[0], right[0]);
     if (left[0] < right[0]) a += 1;

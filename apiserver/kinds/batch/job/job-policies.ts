@@ -1,26 +1,26 @@
 // Validates a Job's `podFailurePolicy` (KEP-3329) and `successPolicy` (KEP-3998).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
-  type Fact,
-  facts,
-  given,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
   list,
-  required,
-  type Rule,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../../validation/validators.js';
 import {
-  asText,
-  child,
-  children,
-  integer,
+  asString,
+  getObject,
+  getObjects,
+  getInt,
   isSet,
-  optionalInteger,
-  optionalText,
-  text,
+  getOptionalInt,
+  getOptionalString,
+  getString,
 } from '../../validation/field-accessors.js';
-import { itemsMax, notNegative, oneOf, qualifiedName } from '../../validation/value-validators.js';
-import { countOf, intervalsOf } from './indexes.js';
+import { maxItems, notNegative, oneOf, qualifiedName } from '../../validation/value-validators.js';
+import { countIndexes, parseIndexIntervals } from './indexes.js';
 
 /** The parts of the Job that its policies refer to. */
 interface JobScope {
@@ -28,8 +28,8 @@ interface JobScope {
   readonly containers: ReadonlySet<string>;
 }
 
-const containerName: Fact<JobScope> = (value, at) => {
-  if (!at.scope.containers.has(asText(value)))
+const containerName: FieldValidator<JobScope> = (value, at) => {
+  if (!at.scope.containers.has(asString(value)))
     at.invalid(
       '',
       value,
@@ -37,12 +37,12 @@ const containerName: Fact<JobScope> = (value, at) => {
     );
 };
 
-const checkCodes: Rule = (codes, at) => {
+const checkExitCodes: ObjectValidator = (codes, at) => {
   const values = Array.isArray(codes['values']) ? codes['values'] : [];
   if (values.length === 0) at.invalid('values', [], 'at least one value is required');
-  at.check('values', values, itemsMax(255));
+  at.check('values', values, maxItems(255));
   at.each('values', values, (value) => {
-    if (value === 0 && text(codes, 'operator') === 'In')
+    if (value === 0 && getString(codes, 'operator') === 'In')
       at.invalid('', 0, 'must not be 0 for the In operator');
     unique(value, at);
   });
@@ -52,74 +52,76 @@ const checkCodes: Rule = (codes, at) => {
   if (!isOrdered) at.invalid('values', values, 'must be ordered');
 };
 
-const failureRule = facts<JobScope>(
+const failureRule = objectValidator<JobScope>(
   (rule, at) => {
-    if (text(rule, 'action') === 'FailIndex' && !isSet(at.scope.spec, 'backoffLimitPerIndex'))
+    if (getString(rule, 'action') === 'FailIndex' && !isSet(at.scope.spec, 'backoffLimitPerIndex'))
       at.invalid('action', 'FailIndex', 'requires the backoffLimitPerIndex to be set');
   },
   {
-    onExitCodes: facts({ containerName: given(containerName) }, checkCodes),
+    onExitCodes: objectValidator({ containerName: ifSet(containerName) }, checkExitCodes),
     onPodConditions: [
-      itemsMax(20),
+      maxItems(20),
       list({ type: qualifiedName, status: oneOf('False', 'True', 'Unknown') }),
     ],
   },
   (rule, at) => {
     const hasCodes = isSet(rule, 'onExitCodes');
-    const hasConditions = children(rule, 'onPodConditions').length > 0;
+    const hasConditions = getObjects(rule, 'onPodConditions').length > 0;
     const what = 'OnExitCodes and OnPodConditions is';
-    if (hasCodes && hasConditions) at.wrong('', `specifying both ${what} not supported`);
-    if (!hasCodes && !hasConditions) at.wrong('', `specifying one of ${what} required`);
+    if (hasCodes && hasConditions)
+      at.invalidWithoutValue('', `specifying both ${what} not supported`);
+    if (!hasCodes && !hasConditions)
+      at.invalidWithoutValue('', `specifying one of ${what} required`);
   },
 );
 
-const rulesMax = 20;
-const podFailurePolicy = facts({ rules: [itemsMax(rulesMax), list(failureRule)] });
+const maxRules = 20;
+const podFailurePolicy = objectValidator({ rules: [maxItems(maxRules), list(failureRule)] });
 
-const successRule = facts<JobScope>((rule, at) => {
-  const completions = integer(at.scope.spec, 'completions');
-  const indexes = optionalText(rule, 'succeededIndexes');
-  const count = optionalInteger(rule, 'succeededCount');
+const successRule = objectValidator<JobScope>((rule, at) => {
+  const completions = getInt(at.scope.spec, 'completions');
+  const indexes = getOptionalString(rule, 'succeededIndexes');
+  const count = getOptionalInt(rule, 'succeededCount');
   if (indexes === undefined && count === undefined)
     at.required('', 'at least one of succeededCount or succeededIndexes must be specified');
-  const intervals = indexes === undefined ? undefined : intervalsOf(indexes, completions);
+  const intervals = indexes === undefined ? undefined : parseIndexIntervals(indexes, completions);
   if (typeof intervals === 'string')
     at.invalid('succeededIndexes', indexes, `error parsing succeededIndexes: ${intervals}`);
   if (count === undefined) return;
   at.check('succeededCount', count, notNegative);
-  const refuse = (max: number, what: string): void => {
+  const reject = (max: number, what: string): void => {
     at.invalid(
       'succeededCount',
       count,
       `must be less than or equal to ${max} (the number of ${what})`,
     );
   };
-  if (count > completions) refuse(completions, 'specified completions');
-  else if (Array.isArray(intervals) && count > countOf(intervals))
-    refuse(countOf(intervals), 'indexes in the specified succeededIndexes field');
+  if (count > completions) reject(completions, 'specified completions');
+  else if (Array.isArray(intervals) && count > countIndexes(intervals))
+    reject(countIndexes(intervals), 'indexes in the specified succeededIndexes field');
 });
 
-const successPolicy = facts<JobScope>(
+const successPolicy = objectValidator<JobScope>(
   (policy, at) => {
-    if (text(at.scope.spec, 'completionMode') !== 'Indexed')
+    if (getString(at.scope.spec, 'completionMode') !== 'Indexed')
       at.invalid('', policy, 'requires indexed completion mode');
   },
   {
     rules: [
-      required('at least one rules must be specified'),
-      itemsMax(rulesMax),
+      mustBeNonEmpty('at least one rules must be specified'),
+      maxItems(maxRules),
       list(successRule),
     ],
   },
 );
 
-const policies = facts({ podFailurePolicy, successPolicy });
+const policies = objectValidator({ podFailurePolicy, successPolicy });
 
-export const checkPolicies: Rule = (spec, at) => {
-  const pod = child(spec, 'template', 'spec');
-  const containers = [...children(pod, 'containers'), ...children(pod, 'initContainers')];
+export const checkJobPolicies: ObjectValidator = (spec, at) => {
+  const pod = getObject(spec, 'template', 'spec');
+  const containers = [...getObjects(pod, 'containers'), ...getObjects(pod, 'initContainers')];
   policies(
     spec,
-    at.with({ spec, containers: new Set(containers.map((item) => text(item, 'name'))) }),
+    at.with({ spec, containers: new Set(containers.map((item) => getString(item, 'name'))) }),
   );
 };

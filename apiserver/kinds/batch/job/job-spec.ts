@@ -1,49 +1,60 @@
 // Validates a JobSpec, in a Job or in the template of a CronJob.
 import { podTemplateSpec } from '../../core/pod/template.js';
 import { dependingOn } from '../../validation/union-validators.js';
-import { facts, given, type Rule } from '../../validation/validators.js';
-import { integer, isSet, optionalInteger, text } from '../../validation/field-accessors.js';
-import { bytesMax, domainPath, notNegative, refused } from '../../validation/value-validators.js';
-import { checkPolicies } from './job-policies.js';
+import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.js';
+import { getInt, isSet, getOptionalInt, getString } from '../../validation/field-accessors.js';
+import {
+  maxBytes,
+  domainPath,
+  notNegative,
+  alwaysInvalid,
+} from '../../validation/value-validators.js';
+import { checkJobPolicies } from './job-policies.js';
 /** Indexed Jobs are limited in size, because their lists of indexes are stored in the object. */
-const indexedMax = 100_000;
+const maxIndexedCount = 100_000;
 const highCompletions = 100_000;
-const highMax = 10_000;
+const maxWithHighCompletions = 10_000;
 
-const checkIndexed: Rule = (spec, at) => {
-  const completions = optionalInteger(spec, 'completions');
-  const parallelism = integer(spec, 'parallelism');
-  const failed = optionalInteger(spec, 'maxFailedIndexes');
-  const most = 'must be less than or equal to';
+const checkIndexed: ObjectValidator = (spec, at) => {
+  const completions = getOptionalInt(spec, 'completions');
+  const parallelism = getInt(spec, 'parallelism');
+  const failed = getOptionalInt(spec, 'maxFailedIndexes');
+  const atMostMessage = 'must be less than or equal to';
   if (completions === undefined) at.required('completions', 'when completion mode is Indexed');
-  if (parallelism > indexedMax)
-    at.invalid('parallelism', parallelism, `${most} ${indexedMax} when completion mode is Indexed`);
+  if (parallelism > maxIndexedCount)
+    at.invalid(
+      'parallelism',
+      parallelism,
+      `${atMostMessage} ${maxIndexedCount} when completion mode is Indexed`,
+    );
   if (failed !== undefined && failed > (completions ?? failed))
-    at.invalid('maxFailedIndexes', failed, `${most} completions`);
-  if (failed !== undefined && failed > indexedMax)
-    at.invalid('maxFailedIndexes', failed, `${most} ${indexedMax}`);
+    at.invalid('maxFailedIndexes', failed, `${atMostMessage} completions`);
+  if (failed !== undefined && failed > maxIndexedCount)
+    at.invalid('maxFailedIndexes', failed, `${atMostMessage} ${maxIndexedCount}`);
   if ((completions ?? 0) <= highCompletions || !isSet(spec, 'backoffLimitPerIndex')) return;
-  const above = `${most} ${highMax} when completions are above ${highCompletions} and used with backoff limit per index`;
+  const highCompletionsMessage = `${atMostMessage} ${maxWithHighCompletions} when completions are above ${highCompletions} and used with backoff limit per index`;
   if (failed === undefined)
     at.required(
       'maxFailedIndexes',
       `must be specified when completions is above ${highCompletions}`,
     );
-  else if (failed > highMax) at.invalid('maxFailedIndexes', failed, above);
-  if (parallelism > highMax) at.invalid('parallelism', parallelism, above);
+  else if (failed > maxWithHighCompletions)
+    at.invalid('maxFailedIndexes', failed, highCompletionsMessage);
+  if (parallelism > maxWithHighCompletions)
+    at.invalid('parallelism', parallelism, highCompletionsMessage);
 };
 
-const onlyIndexed = given(refused('requires indexed completion mode'));
+const onlyIndexed = ifSet(alwaysInvalid('requires indexed completion mode'));
 
-const checkReplacement: Rule = (spec, at) => {
-  const policy = text(spec, 'podReplacementPolicy');
+const checkReplacement: ObjectValidator = (spec, at) => {
+  const policy = getString(spec, 'podReplacementPolicy');
   if (isSet(spec, 'podFailurePolicy') && policy !== '' && policy !== 'Failed')
     at.unsupported('podReplacementPolicy', policy, ['Failed']);
 };
 
-const checkRestartPolicy: Rule = (spec, at) => {
+const checkRestartPolicy: ObjectValidator = (spec, at) => {
   const field = 'template.spec.restartPolicy';
-  const policy = text(spec, 'template', 'spec', 'restartPolicy');
+  const policy = getString(spec, 'template', 'spec', 'restartPolicy');
   if (policy === 'Always' || policy === '')
     at.required(field, 'valid values: "OnFailure", "Never"');
   else if (policy !== 'OnFailure' && policy !== 'Never')
@@ -52,7 +63,7 @@ const checkRestartPolicy: Rule = (spec, at) => {
     at.invalid(field, policy, 'only "Never" is supported when podFailurePolicy is specified');
 };
 
-export const jobSpec = facts(
+export const jobSpec = objectValidator(
   {
     parallelism: notNegative,
     completions: notNegative,
@@ -70,8 +81,8 @@ export const jobSpec = facts(
     Indexed: checkIndexed,
     otherwise: { backoffLimitPerIndex: onlyIndexed, maxFailedIndexes: onlyIndexed },
   }),
-  { managedBy: given(domainPath, bytesMax(63)) },
-  checkPolicies,
+  { managedBy: ifSet(domainPath, maxBytes(63)) },
+  checkJobPolicies,
   checkReplacement,
   { template: podTemplateSpec },
   checkRestartPolicy,

@@ -1,54 +1,70 @@
 // Validates transitions between the old and new status of a Job. Terminal conditions, counters and
 // timestamps cannot be reverted.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import type { Rule } from '../../validation/validators.js';
+import type { ObjectValidator } from '../../validation/validators.js';
 import {
-  child,
-  children,
-  flag,
-  integer,
+  getObject,
+  getObjects,
+  getBool,
+  getInt,
   isSet,
-  optionalInteger,
-  sameMeaning,
-  text,
+  getOptionalInt,
+  semanticDeepEqual,
+  getString,
 } from '../../validation/field-accessors.js';
 
-export const statusOf = (job: JsonObject): JsonObject => child(job, 'status') ?? {};
+export const getJobStatus = (job: JsonObject): JsonObject => getObject(job, 'status') ?? {};
 
-export type Condition =
+export type JobConditionType =
   'Complete' | 'Failed' | 'FailureTarget' | 'SuccessCriteriaMet' | 'Suspended';
 
-export const holds = (status: JsonObject, type: Condition, as = 'True'): boolean =>
-  children(status, 'conditions').some((one) => text(one, 'type') === type && one['status'] === as);
+export const hasJobCondition = (
+  status: JsonObject,
+  type: JobConditionType,
+  expected = 'True',
+): boolean =>
+  getObjects(status, 'conditions').some(
+    (condition) => getString(condition, 'type') === type && condition['status'] === expected,
+  );
 
-export const checkProgress: Rule<KubeObject> = (job, at) => {
-  const [status, old] = [statusOf(job), statusOf(at.scope)];
-  const spec = child(job, 'spec');
-  const isLost = (type: Condition): boolean => holds(old, type) && !holds(status, type);
+export const checkJobStatusTransition: ObjectValidator<KubeObject> = (job, at) => {
+  const [status, old] = [getJobStatus(job), getJobStatus(at.scope)];
+  const spec = getObject(job, 'spec');
+  const wasRemoved = (type: JobConditionType): boolean =>
+    hasJobCondition(old, type) && !hasJobCondition(status, type);
   for (const type of ['Failed', 'Complete', 'FailureTarget'] as const)
-    if (isLost(type))
-      at.wrong('status.conditions', `cannot disable the terminal ${type}=True condition`);
+    if (wasRemoved(type))
+      at.invalidWithoutValue(
+        'status.conditions',
+        `cannot disable the terminal ${type}=True condition`,
+      );
   // An elastic Indexed Job can scale down, which may lower `succeeded`.
   const mayShrink =
-    text(spec, 'completionMode') === 'Indexed' &&
-    optionalInteger(spec, 'completions') === optionalInteger(spec, 'parallelism');
+    getString(spec, 'completionMode') === 'Indexed' &&
+    getOptionalInt(spec, 'completions') === getOptionalInt(spec, 'parallelism');
   for (const field of mayShrink ? ['failed'] : ['failed', 'succeeded'])
-    if (integer(status, field) < integer(old, field))
-      at.invalid(`status.${field}`, integer(status, field), `cannot decrease the ${field} counter`);
+    if (getInt(status, field) < getInt(old, field))
+      at.invalid(`status.${field}`, getInt(status, field), `cannot decrease the ${field} counter`);
   const isChanged = (field: string): boolean =>
-    isSet(old, field) && !sameMeaning(status[field], old[field]);
+    isSet(old, field) && !semanticDeepEqual(status[field], old[field]);
   if (isSet(status, 'completionTime') && isChanged('completionTime'))
     at.invalid('status.completionTime', status['completionTime'], 'field is immutable');
-  const isResumed = holds(old, 'Suspended') && holds(status, 'Suspended', 'False');
-  if (isChanged('startTime') && !flag(spec, 'suspend') && !isResumed) {
-    const why = 'field is immutable for unsuspended job once set';
-    at.invalid('status.startTime', status['startTime'] ?? null, why);
+  const isResumed =
+    hasJobCondition(old, 'Suspended') && hasJobCondition(status, 'Suspended', 'False');
+  if (isChanged('startTime') && !getBool(spec, 'suspend') && !isResumed) {
+    const detail = 'field is immutable for unsuspended job once set';
+    at.invalid('status.startTime', status['startTime'] ?? null, detail);
   }
-  if (isLost('SuccessCriteriaMet'))
-    at.wrong('status.conditions', 'cannot disable the SuccessCriteriaMet=True condition');
-  const isLate = holds(old, 'Complete') && !holds(old, 'SuccessCriteriaMet');
-  if (isLate && holds(status, 'SuccessCriteriaMet')) {
-    const why = 'cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions';
-    at.wrong('status.conditions', why);
+  if (wasRemoved('SuccessCriteriaMet'))
+    at.invalidWithoutValue(
+      'status.conditions',
+      'cannot disable the SuccessCriteriaMet=True condition',
+    );
+  const completedWithoutCriteria =
+    hasJobCondition(old, 'Complete') && !hasJobCondition(old, 'SuccessCriteriaMet');
+  if (completedWithoutCriteria && hasJobCondition(status, 'SuccessCriteriaMet')) {
+    const detail =
+      'cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions';
+    at.invalidWithoutValue('status.conditions', detail);
   }
 };

@@ -5,31 +5,36 @@
 // change made invalid, therefore does not block unrelated updates.
 import type { FieldError } from '../../../apimachinery/validation/field-error.js';
 import type { Json, JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { againstOld, type Rule } from '../../validation/validators.js';
+import { createUpdateValidator, type ObjectValidator } from '../../validation/validators.js';
 import {
-  child,
-  flag,
-  integer,
+  getObject,
+  getBool,
+  getInt,
   isSet,
-  optionalInteger,
-  sameMeaning,
-  text,
+  getOptionalInt,
+  semanticDeepEqual,
+  getString,
 } from '../../validation/field-accessors.js';
-import type { Place } from '../../validation/validation-context.js';
-import { checkCounters } from '../../validation/status.js';
-import { firstShared, intervalsOf } from './indexes.js';
-import { checkProgress, holds, statusOf, type Condition } from './job-status-transitions.js';
+import type { ValidationContext } from '../../validation/validation-context.js';
+import { statusCountersValidator } from '../../validation/status.js';
+import { firstCommonIndex, parseIndexIntervals } from './indexes.js';
+import {
+  checkJobStatusTransition,
+  hasJobCondition,
+  getJobStatus,
+  type JobConditionType,
+} from './job-status-transitions.js';
 
 const isFinished = (status: JsonObject): boolean =>
-  holds(status, 'Complete') || holds(status, 'Failed');
+  hasJobCondition(status, 'Complete') || hasJobCondition(status, 'Failed');
 
 /** Derived values that can trigger a rule, in addition to the status fields. */
-const subjects: Readonly<Record<string, (status: JsonObject) => boolean>> = {
+const derivedInputs: Readonly<Record<string, (status: JsonObject) => boolean>> = {
   isFinished,
-  isComplete: (status) => holds(status, 'Complete'),
-  isFailed: (status) => holds(status, 'Failed'),
-  isToFail: (status) => holds(status, 'FailureTarget'),
-  isToSucceed: (status) => holds(status, 'SuccessCriteriaMet'),
+  isComplete: (status) => hasJobCondition(status, 'Complete'),
+  isFailed: (status) => hasJobCondition(status, 'Failed'),
+  isToFail: (status) => hasJobCondition(status, 'FailureTarget'),
+  isToSucceed: (status) => hasJobCondition(status, 'SuccessCriteriaMet'),
 };
 
 interface StatusRule {
@@ -40,67 +45,75 @@ interface StatusRule {
    */
   readonly field: string;
   /** Returns an error message if the status violates the rule. */
-  readonly wrong: (status: JsonObject, spec: JsonObject) => string | false | undefined;
+  readonly check: (status: JsonObject, spec: JsonObject) => string | false | undefined;
 }
 
-const both = (one: Condition, other: Condition, about: readonly string[] = []): StatusRule => ({
-  about,
+const mutuallyExclusive = (
+  one: JobConditionType,
+  other: JobConditionType,
+  triggers: readonly string[] = [],
+): StatusRule => ({
+  about: triggers,
   field: 'conditions',
-  wrong: (status) =>
-    holds(status, one) &&
-    holds(status, other) &&
+  check: (status) =>
+    hasJobCondition(status, one) &&
+    hasJobCondition(status, other) &&
     `cannot set ${one}=True and ${other}=true conditions`,
 });
 
-const needs = (one: Condition, other: Condition, about: readonly string[]): StatusRule => ({
-  about,
+const requiresCondition = (
+  one: JobConditionType,
+  other: JobConditionType,
+  triggers: readonly string[],
+): StatusRule => ({
+  about: triggers,
   field: 'conditions',
-  wrong: (status) =>
-    holds(status, one) &&
-    !holds(status, other) &&
+  check: (status) =>
+    hasJobCondition(status, one) &&
+    !hasJobCondition(status, other) &&
     `cannot set ${one}=True condition without the ${other}=true condition`,
 });
 
-const noneLeft = (field: string): StatusRule => ({
+const zeroWhenFinished = (field: string): StatusRule => ({
   about: ['isFinished', field],
   field,
-  wrong: (status) =>
-    isFinished(status) && integer(status, field) > 0 && `${field}>0 is invalid for finished job`,
+  check: (status) =>
+    isFinished(status) && getInt(status, field) > 0 && `${field}>0 is invalid for finished job`,
 });
 
-const wellFormed = (field: string): StatusRule => ({
+const validIndexes = (field: string): StatusRule => ({
   about: [field],
   field,
-  wrong: (status, spec) => {
-    const intervals = intervalsIn(status, field, spec);
+  check: (status, spec) => {
+    const intervals = parseStatusIndexes(status, field, spec);
     return typeof intervals === 'string' && `error parsing ${field}: ${intervals}`;
   },
 });
 
 /** Returns undefined without `spec.completions`, because indexes cannot be range-checked then. */
-const intervalsIn = (status: JsonObject, field: string, spec: JsonObject) =>
+const parseStatusIndexes = (status: JsonObject, field: string, spec: JsonObject) =>
   isSet(spec, 'completions')
-    ? intervalsOf(text(status, field), integer(spec, 'completions'))
+    ? parseIndexIntervals(getString(status, field), getInt(spec, 'completions'))
     : undefined;
 
 /** A suspended Job with zero completions completes without starting. */
 const neverStarts = (spec: JsonObject): boolean =>
-  flag(spec, 'suspend') && optionalInteger(spec, 'completions') === 0;
+  getBool(spec, 'suspend') && getOptionalInt(spec, 'completions') === 0;
 
-const uncounted = (status: JsonObject): readonly (readonly [list: string, uids: Json[]])[] =>
+const uncountedPods = (status: JsonObject): readonly (readonly [list: string, uids: Json[]])[] =>
   ['succeeded', 'failed'].map((list) => {
-    const uids = child(status, 'uncountedTerminatedPods')?.[list];
+    const uids = getObject(status, 'uncountedTerminatedPods')?.[list];
     return [list, Array.isArray(uids) ? uids : []];
   });
 
 const rules: readonly StatusRule[] = [
-  both('Complete', 'Failed', ['isComplete', 'isFailed']),
-  both('Complete', 'FailureTarget', ['isComplete', 'isToFail']),
+  mutuallyExclusive('Complete', 'Failed', ['isComplete', 'isFailed']),
+  mutuallyExclusive('Complete', 'FailureTarget', ['isComplete', 'isToFail']),
   {
     about: ['isComplete', 'completionTime'],
     field: 'completionTime',
-    wrong: (status) => {
-      const isComplete = holds(status, 'Complete');
+    check: (status) => {
+      const isComplete = hasJobCondition(status, 'Complete');
       if (isSet(status, 'completionTime') === isComplete) return undefined;
       return isComplete
         ? 'completionTime is required for Complete jobs'
@@ -110,17 +123,17 @@ const rules: readonly StatusRule[] = [
   {
     about: ['startTime', 'completionTime'],
     field: 'completionTime',
-    wrong: (status) =>
-      Date.parse(text(status, 'completionTime')) < Date.parse(text(status, 'startTime')) &&
-      'must be equal to or after `startTime`',
+    check: (status) =>
+      Date.parse(getString(status, 'completionTime')) <
+        Date.parse(getString(status, 'startTime')) && 'must be equal to or after `startTime`',
   },
-  needs('Failed', 'FailureTarget', ['isFailed', 'failedIndexes']),
-  needs('Complete', 'SuccessCriteriaMet', ['isComplete', 'isToSucceed']),
-  noneLeft('active'),
+  requiresCondition('Failed', 'FailureTarget', ['isFailed', 'failedIndexes']),
+  requiresCondition('Complete', 'SuccessCriteriaMet', ['isComplete', 'isToSucceed']),
+  zeroWhenFinished('active'),
   {
     about: ['isFinished', 'startTime'],
     field: 'startTime',
-    wrong: (status, spec) =>
+    check: (status, spec) =>
       isFinished(status) &&
       !isSet(status, 'startTime') &&
       !neverStarts(spec) &&
@@ -129,25 +142,25 @@ const rules: readonly StatusRule[] = [
   {
     about: ['isFinished', 'uncountedTerminatedPods'],
     field: 'uncountedTerminatedPods',
-    wrong: (status) =>
+    check: (status) =>
       isFinished(status) &&
-      uncounted(status).some(([, uids]) => uids.length > 0) &&
+      uncountedPods(status).some(([, uids]) => uids.length > 0) &&
       'must be empty for finished job',
   },
-  wellFormed('completedIndexes'),
-  wellFormed('failedIndexes'),
+  validIndexes('completedIndexes'),
+  validIndexes('failedIndexes'),
   {
     about: ['completedIndexes'],
     field: 'completedIndexes',
-    wrong: (status, spec) =>
-      text(status, 'completedIndexes') !== '' &&
-      text(spec, 'completionMode') !== 'Indexed' &&
+    check: (status, spec) =>
+      getString(status, 'completedIndexes') !== '' &&
+      getString(spec, 'completionMode') !== 'Indexed' &&
       'cannot set non-empty completedIndexes when non-indexed completion mode',
   },
   {
     about: ['failedIndexes'],
     field: 'failedIndexes',
-    wrong: (status, spec) =>
+    check: (status, spec) =>
       isSet(status, 'failedIndexes') &&
       !isSet(spec, 'backoffLimitPerIndex') &&
       'cannot set non-null failedIndexes when backoffLimitPerIndex is null',
@@ -155,58 +168,63 @@ const rules: readonly StatusRule[] = [
   {
     about: ['completedIndexes', 'failedIndexes'],
     field: 'failedIndexes',
-    wrong: (status, spec) => {
-      const completed = intervalsIn(status, 'completedIndexes', spec);
-      const failed = intervalsIn(status, 'failedIndexes', spec);
+    check: (status, spec) => {
+      const completed = parseStatusIndexes(status, 'completedIndexes', spec);
+      const failed = parseStatusIndexes(status, 'failedIndexes', spec);
       if (typeof completed !== 'object' || typeof failed !== 'object') return undefined;
-      const index = firstShared(completed, failed);
+      const index = firstCommonIndex(completed, failed);
       return index !== undefined && `failedIndexes and completedIndexes overlap at index: ${index}`;
     },
   },
-  noneLeft('terminating'),
+  zeroWhenFinished('terminating'),
   {
     about: ['ready', 'active'],
     field: 'ready',
-    wrong: (status) =>
-      integer(status, 'ready') > integer(status, 'active') &&
+    check: (status) =>
+      getInt(status, 'ready') > getInt(status, 'active') &&
       'cannot set more ready pods than active',
   },
-  both('SuccessCriteriaMet', 'Failed'),
-  both('SuccessCriteriaMet', 'FailureTarget'),
+  mutuallyExclusive('SuccessCriteriaMet', 'Failed'),
+  mutuallyExclusive('SuccessCriteriaMet', 'FailureTarget'),
   {
     about: [],
     field: 'conditions',
-    wrong: (status, spec) =>
+    check: (status, spec) =>
       isSet(spec, 'successPolicy') &&
-      holds(status, 'Complete') &&
-      !holds(status, 'SuccessCriteriaMet') &&
+      hasJobCondition(status, 'Complete') &&
+      !hasJobCondition(status, 'SuccessCriteriaMet') &&
       'cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True',
   },
 ];
 
-const checkWhole: Rule<KubeObject> = (job, at) => {
-  const [status, old] = [statusOf(job), statusOf(at.scope)];
-  const isNew = (subject: string): boolean => {
-    const valueIn = subjects[subject] ?? ((one: JsonObject) => one[subject]);
-    return !sameMeaning(valueIn(status), valueIn(old));
+const checkStatusRules: ObjectValidator<KubeObject> = (job, at) => {
+  const [status, old] = [getJobStatus(job), getJobStatus(at.scope)];
+  const hasChanged = (input: string): boolean => {
+    const readInput = derivedInputs[input] ?? ((one: JsonObject) => one[input]);
+    return !semanticDeepEqual(readInput(status), readInput(old));
   };
-  for (const { about, field, wrong } of rules) {
-    if (about.length > 0 && !about.some(isNew)) continue;
-    const why = wrong(status, child(job, 'spec') ?? {});
-    if (typeof why === 'string') tell(at, status, field, why);
+  for (const { about: triggers, field, check } of rules) {
+    if (triggers.length > 0 && !triggers.some(hasChanged)) continue;
+    const detail = check(status, getObject(job, 'spec') ?? {});
+    if (typeof detail === 'string') reportError(at, status, field, detail);
   }
 };
 
-function tell(at: Place<KubeObject>, status: JsonObject, field: string, why: string): void {
+function reportError(
+  at: ValidationContext<KubeObject>,
+  status: JsonObject,
+  field: string,
+  detail: string,
+): void {
   const path = `status.${field}`;
-  if (field === 'conditions') at.wrong(path, why);
-  else if (isSet(status, field)) at.invalid(path, status[field], why);
-  else at.required(path, why);
+  if (field === 'conditions') at.invalidWithoutValue(path, detail);
+  else if (isSet(status, field)) at.invalid(path, status[field], detail);
+  else at.required(path, detail);
 }
 
-const checkUncounted: Rule<KubeObject> = (job, at) => {
+const checkUncounted: ObjectValidator<KubeObject> = (job, at) => {
   const seen = new Set<Json>();
-  for (const [list, uids] of uncounted(statusOf(job)))
+  for (const [list, uids] of uncountedPods(getJobStatus(job)))
     at.each(`status.uncountedTerminatedPods.${list}`, uids, (uid) => {
       if (uid === '') at.invalid('', uid, 'must not be empty');
       else if (seen.has(uid)) at.duplicate('', uid);
@@ -214,10 +232,14 @@ const checkUncounted: Rule<KubeObject> = (job, at) => {
     });
 };
 
-const counters = checkCounters(['active', 'succeeded', 'failed', 'ready', 'terminating']);
-const progress = againstOld(checkUncounted, checkWhole, checkProgress);
+const counters = statusCountersValidator(['active', 'succeeded', 'failed', 'ready', 'terminating']);
+const validateStatusFields = createUpdateValidator(
+  checkUncounted,
+  checkStatusRules,
+  checkJobStatusTransition,
+);
 
-export const checkJobStatus = (job: KubeObject, old: KubeObject): FieldError[] => [
+export const validateJobStatusUpdate = (job: KubeObject, old: KubeObject): FieldError[] => [
   ...counters(job, old),
-  ...progress(job, old),
+  ...validateStatusFields(job, old),
 ];

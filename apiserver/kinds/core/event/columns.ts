@@ -1,53 +1,54 @@
 // Table columns and selectable fields for Events. They accept both the core/v1 field names
 // (`involvedObject`, `message`) and the events.k8s.io/v1 names (`regarding`, `note`).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { column, objectAt, textAt, wide } from '../../columns/cells.js';
-import { since } from '../../columns/duration.js';
+import { column, objectAt, scalarAt, wide } from '../../columns/cells.js';
+import { formatAge } from '../../columns/duration.js';
 import type { Kind } from '../../kind.js';
 import type { Column } from '../../resource.js';
-import { isSet, integer } from '../../validation/field-accessors.js';
+import { isSet, getInt } from '../../validation/field-accessors.js';
 
 function firstSeen(event: JsonObject, nowMs: number): string {
-  const first = textAt(event, 'firstTimestamp') || textAt(event, 'deprecatedFirstTimestamp');
-  return since(first === '' ? textAt(event, 'eventTime') : first, nowMs);
+  const first = scalarAt(event, 'firstTimestamp') || scalarAt(event, 'deprecatedFirstTimestamp');
+  return formatAge(first === '' ? scalarAt(event, 'eventTime') : first, nowMs);
 }
 
 function lastSeen(event: JsonObject, nowMs: number): string {
-  if (isSet(event, 'series')) return since(textAt(event, 'series', 'lastObservedTime'), nowMs);
-  const last = textAt(event, 'lastTimestamp') || textAt(event, 'deprecatedLastTimestamp');
-  return last === '' ? firstSeen(event, nowMs) : since(last, nowMs);
+  if (isSet(event, 'series'))
+    return formatAge(scalarAt(event, 'series', 'lastObservedTime'), nowMs);
+  const last = scalarAt(event, 'lastTimestamp') || scalarAt(event, 'deprecatedLastTimestamp');
+  return last === '' ? firstSeen(event, nowMs) : formatAge(last, nowMs);
 }
 
-const subject = (event: JsonObject): JsonObject =>
+const involvedObject = (event: JsonObject): JsonObject =>
   objectAt(event, isSet(event, 'regarding') ? 'regarding' : 'involvedObject');
 
 function eventObject(event: JsonObject): string {
-  const kind = textAt(subject(event), 'kind').toLowerCase();
-  const name = textAt(subject(event), 'name');
+  const kind = scalarAt(involvedObject(event), 'kind').toLowerCase();
+  const name = scalarAt(involvedObject(event), 'name');
   return name === '' ? kind : `${kind}/${name}`;
 }
 
 const reporter = (event: JsonObject): string =>
-  textAt(event, 'reportingComponent') || textAt(event, 'reportingController');
+  scalarAt(event, 'reportingComponent') || scalarAt(event, 'reportingController');
 
 export const eventComponent = (event: JsonObject): string =>
-  textAt(event, 'source', 'component') ||
-  textAt(event, 'deprecatedSource', 'component') ||
+  scalarAt(event, 'source', 'component') ||
+  scalarAt(event, 'deprecatedSource', 'component') ||
   reporter(event);
 
 function eventSource(event: JsonObject): string {
   const source = objectAt(event, isSet(event, 'source') ? 'source' : 'deprecatedSource');
   const component =
-    textAt(source, 'component') ||
-    textAt(event, 'reportingComponent') ||
-    textAt(event, 'reportingController');
-  const instance = textAt(source, 'host') || textAt(event, 'reportingInstance');
+    scalarAt(source, 'component') ||
+    scalarAt(event, 'reportingComponent') ||
+    scalarAt(event, 'reportingController');
+  const instance = scalarAt(source, 'host') || scalarAt(event, 'reportingInstance');
   return instance === '' ? component : `${component}, ${instance}`;
 }
 
 function eventCount(event: JsonObject): number {
-  if (isSet(event, 'series')) return integer(event, 'series', 'count');
-  return integer(event, 'count') || integer(event, 'deprecatedCount') || 1;
+  if (isSet(event, 'series')) return getInt(event, 'series', 'count');
+  return getInt(event, 'count') || getInt(event, 'deprecatedCount') || 1;
 }
 
 export const eventColumns: readonly Column[] = [
@@ -56,11 +57,11 @@ export const eventColumns: readonly Column[] = [
   column('Reason', 'Short, machine-readable reason for the event.', 'reason'),
   column('Object', 'Object that the event is about.', eventObject),
   wide('Subobject', 'Part of the object the event is about.', (event) =>
-    textAt(subject(event), 'fieldPath'),
+    scalarAt(involvedObject(event), 'fieldPath'),
   ),
   wide('Source', 'Component that reported the event.', eventSource),
   column('Message', 'Human-readable description of the event.', (event) =>
-    (textAt(event, 'message') || textAt(event, 'note')).trim(),
+    (scalarAt(event, 'message') || scalarAt(event, 'note')).trim(),
   ),
   wide('First Seen', 'Time since the event was first seen.', firstSeen),
   wide('Count', 'How often the event was seen.', eventCount),
@@ -81,17 +82,17 @@ const referenceFields = [
  * Returns the selectable fields other than `source`. The arguments are the API group's names for
  * the involved object and reporting controller fields.
  */
-export const fieldsOf = (
-  reference: string,
-  reporterName: string,
+export const eventSelectableFields = (
+  objectField: string,
+  reporterField: string,
 ): Required<Kind>['selectableFields'] => ({
   ...Object.fromEntries(
     referenceFields.map((name) => [
-      `${reference}.${name}`,
-      (event: JsonObject) => textAt(subject(event), name),
+      `${objectField}.${name}`,
+      (event: JsonObject) => scalarAt(involvedObject(event), name),
     ]),
   ),
   reason: '',
   type: '',
-  [reporterName]: reporter,
+  [reporterField]: reporter,
 });

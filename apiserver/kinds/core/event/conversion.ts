@@ -3,7 +3,7 @@
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 
 /** Pairs of a core/v1 field name and its events.k8s.io/v1 equivalent. */
-const names: readonly (readonly [string, string])[] = [
+const fieldNames: readonly (readonly [string, string])[] = [
   ['involvedObject', 'regarding'],
   ['message', 'note'],
   ['source', 'deprecatedSource'],
@@ -13,10 +13,10 @@ const names: readonly (readonly [string, string])[] = [
   ['reportingComponent', 'reportingController'],
 ];
 
-const toNew = new Map(names);
-const toCore = new Map(names.map(([core, other]) => [other, core]));
+const toEventsApi = new Map(fieldNames);
+const toCore = new Map(fieldNames.map(([core, other]) => [other, core]));
 
-function renamed(
+function renameFields(
   object: KubeObject,
   to: ReadonlyMap<string, string>,
   apiVersion: string,
@@ -27,11 +27,11 @@ function renamed(
 }
 
 export function eventFromStored(stored: KubeObject): KubeObject {
-  const event = renamed(stored, toNew, 'events.k8s.io/v1');
+  const event = renameFields(stored, toEventsApi, 'events.k8s.io/v1');
   // core/v1 serializes these two when they are empty, and events.k8s.io/v1 does not.
   if (event['reportingController'] === '') delete event['reportingController'];
   if (event['reportingInstance'] === '') delete event['reportingInstance'];
   return event;
 }
 
-export const eventToStored = (object: KubeObject): KubeObject => renamed(object, toCore, 'v1');
+export const eventToStored = (object: KubeObject): KubeObject => renameFields(object, toCore, 'v1');

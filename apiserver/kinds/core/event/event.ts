@@ -2,86 +2,92 @@
 // ones must specify the reporting controller, action, reason and time.
 import type { Kind } from '../../kind.js';
 import {
-  against,
-  againstOld,
+  createValidator,
+  createUpdateValidator,
   all,
-  type Fact,
-  facts,
-  given,
-  optional,
-  present,
-  required,
-  shownAs,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
+  reportAs,
   skipsAbsent,
-  unchanged,
+  immutableFields,
 } from '../../validation/validators.js';
-import { isSet, text } from '../../validation/field-accessors.js';
+import { isSet, getString } from '../../validation/field-accessors.js';
 import { qualifiedName } from '../../validation/value-validators.js';
-import { eventColumns, eventComponent, fieldsOf } from './columns.js';
+import { eventColumns, eventComponent, eventSelectableFields } from './columns.js';
 import { eventFromStored, eventToStored } from './conversion.js';
 
-const charactersMax = (max: number): Fact =>
+const maxCharacters = (max: number): FieldValidator =>
   skipsAbsent((value, at) => {
     if (typeof value === 'string' && value.length > max)
       at.invalid('', '', `can have at most ${max} characters`);
   });
 
-const word = all(required(), charactersMax(128));
+const shortRequiredString = all(mustBeNonEmpty(), maxCharacters(128));
 
 /** Field names that differ between the two API groups. */
-interface Names {
+interface EventFieldNames {
   readonly object: string;
   readonly controller: string;
   readonly message: string;
 }
 
 /** An event without `eventTime` comes from a legacy client, and only its namespace is checked. */
-function eventRules({ object, controller, message }: Names): Required<Kind>['validate'] {
-  const timed = facts({
-    [controller]: [required(), qualifiedName],
-    reportingInstance: word,
-    action: word,
-    reason: word,
-    [message]: shownAs('message', charactersMax(1024)),
+function createEventValidator({
+  object,
+  controller,
+  message,
+}: EventFieldNames): Required<Kind>['validate'] {
+  const newStyleFields = objectValidator({
+    [controller]: [mustBeNonEmpty(), qualifiedName],
+    reportingInstance: shortRequiredString,
+    action: shortRequiredString,
+    reason: shortRequiredString,
+    [message]: reportAs('message', maxCharacters(1024)),
   });
-  return against((event, at) => {
-    const isTimed = isSet(event, 'eventTime');
-    const namespace = text(event, 'metadata', 'namespace');
-    const subject = text(event, object, 'namespace');
-    const fits =
-      subject === ''
-        ? namespace === 'default' || (isTimed && namespace === 'kube-system')
-        : isTimed || subject === namespace;
-    if (!fits) at.invalid('involvedObject.namespace', subject, 'does not match event.namespace');
-    if (isTimed) timed(event, at);
+  return createValidator((event, at) => {
+    const hasEventTime = isSet(event, 'eventTime');
+    const namespace = getString(event, 'metadata', 'namespace');
+    const objectNamespace = getString(event, object, 'namespace');
+    const isValidNamespace =
+      objectNamespace === ''
+        ? namespace === 'default' || (hasEventTime && namespace === 'kube-system')
+        : hasEventTime || objectNamespace === namespace;
+    if (!isValidNamespace)
+      at.invalid('involvedObject.namespace', objectNamespace, 'does not match event.namespace');
+    if (hasEventTime) newStyleFields(event, at);
   });
 }
 
-const unset: Fact = (_value, at) => {
+const mustBeUnset: FieldValidator = (_value, at) => {
   at.invalid('', '', 'needs to be unset');
 };
 
 /** Additional checks for creating an event through events.k8s.io/v1. */
-const newEvent = facts({
-  eventTime: present(),
+const newEvent = objectValidator({
+  eventTime: mustBeSet(),
   type: (type, at) => {
     if (type !== 'Normal' && type !== 'Warning')
       at.invalid('', '', `has invalid value: ${typeof type === 'string' ? type : ''}`);
   },
-  deprecatedFirstTimestamp: shownAs('firstTimestamp', given(unset)),
-  deprecatedLastTimestamp: shownAs('lastTimestamp', given(unset)),
-  deprecatedCount: shownAs('count', optional(unset)),
-  deprecatedSource: shownAs(
+  deprecatedFirstTimestamp: reportAs('firstTimestamp', ifSet(mustBeUnset)),
+  deprecatedLastTimestamp: reportAs('lastTimestamp', ifSet(mustBeUnset)),
+  deprecatedCount: reportAs('count', ifNonEmpty(mustBeUnset)),
+  deprecatedSource: reportAs(
     'source',
-    facts((source, at) => {
-      if (text(source, 'component') !== '' || text(source, 'host') !== '') unset(source, at);
+    objectValidator((source, at) => {
+      if (getString(source, 'component') !== '' || getString(source, 'host') !== '')
+        mustBeUnset(source, at);
     }),
   ),
   series: {
     count: (count, at) => {
       if (Number(count ?? 0) < 2) at.invalid('', '', 'should be at least 2');
     },
-    lastObservedTime: required(),
+    lastObservedTime: mustBeNonEmpty(),
   },
 });
 
@@ -89,11 +95,11 @@ export const event: Kind = {
   shortNames: ['ev'],
   columns: eventColumns,
   selectableFields: {
-    ...fieldsOf('involvedObject', 'reportingComponent'),
+    ...eventSelectableFields('involvedObject', 'reportingComponent'),
     source: eventComponent,
   },
 
-  validate: eventRules({
+  validate: createEventValidator({
     object: 'involvedObject',
     controller: 'reportingComponent',
     message: 'message',
@@ -102,21 +108,21 @@ export const event: Kind = {
 };
 
 /** Serves the core/v1 objects under the field names of events.k8s.io/v1. */
-export const renamedEvent: Kind = {
+export const eventsV1Event: Kind = {
   shortNames: ['ev'],
   columns: eventColumns,
-  selectableFields: fieldsOf('regarding', 'reportingController'),
+  selectableFields: eventSelectableFields('regarding', 'reportingController'),
   storedVersion: 'v1',
   conversion: { fromStored: eventFromStored, toStored: eventToStored },
 
-  validate: eventRules({
+  validate: createEventValidator({
     object: 'regarding',
     controller: 'reportingController',
     message: 'note',
   }),
-  validateCreate: against(newEvent),
-  validateUpdate: againstOld(
-    unchanged(
+  validateCreate: createValidator(newEvent),
+  validateUpdate: createUpdateValidator(
+    immutableFields(
       ['regarding', 'involvedObject'],
       'reason',
       ['note', 'message'],

@@ -1,6 +1,6 @@
 // Table cells shared by PersistentVolumes and PVCs.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { objectAt, textAt, textOr } from '../../columns/cells.js';
+import { objectAt, scalarAt, scalarOr } from '../../columns/cells.js';
 import { isSet } from '../../validation/field-accessors.js';
 
 const modeNames: readonly (readonly [mode: string, short: string])[] = [
@@ -11,22 +11,22 @@ const modeNames: readonly (readonly [mode: string, short: string])[] = [
 ];
 
 /** Abbreviates access modes, for example `RWO,RWX`. */
-export function accessModes(modes: readonly string[]): string {
+export function formatAccessModes(modes: readonly string[]): string {
   return modeNames
     .filter(([mode]) => modes.includes(mode))
     .map(([, short]) => short)
     .join(',');
 }
 
-export const phaseOf = (item: JsonObject): string =>
-  isSet(item, 'metadata', 'deletionTimestamp') ? 'Terminating' : textAt(item, 'status', 'phase');
+export const formatVolumePhase = (item: JsonObject): string =>
+  isSet(item, 'metadata', 'deletionTimestamp') ? 'Terminating' : scalarAt(item, 'status', 'phase');
 
 /** The legacy way to specify a StorageClass. It takes precedence over `spec.storageClassName`. */
-export const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
+export const storageClassAnnotation = 'volume.beta.kubernetes.io/storage-class';
 
-export const classOf = (item: JsonObject): string =>
-  textOr(
-    textAt(item, 'spec', 'storageClassName'),
+export const getStorageClassName = (item: JsonObject): string =>
+  scalarOr(
+    scalarAt(item, 'spec', 'storageClassName'),
     objectAt(item, 'metadata', 'annotations'),
-    classAnnotation,
+    storageClassAnnotation,
   );

@@ -6,52 +6,64 @@ import {
   formatQuantity,
   parseQuantity,
 } from '../../../apimachinery/quantity.js';
-import { column, textAt, textOf, textOr, wide, withNameAndAge } from '../../columns/cells.js';
+import {
+  column,
+  scalarAt,
+  stringCell,
+  scalarOr,
+  wide,
+  withNameAndAge,
+} from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
-import { difference } from '../../validation/diff.js';
-import { claimSpecDefaults } from '../pod/volume-defaults.js';
+import { formatDiff } from '../../validation/diff.js';
+import { pvcSpecDefaults } from '../pod/volume-defaults.js';
 import { defaults } from '../../validation/defaults.js';
 import {
-  against,
-  againstOld,
-  facts,
-  type Rule,
+  createValidator,
+  createUpdateValidator,
+  objectValidator,
+  type ObjectValidator,
   struct,
-  unchanged,
+  immutableFields,
 } from '../../validation/validators.js';
 import {
-  asText,
-  child,
-  ensure,
+  asString,
+  getObject,
+  getOrCreateObject,
   isSet,
-  sameAmount,
-  sameMeaning,
-  text,
-  texts,
-  withFieldsOf,
+  quantitiesEqual,
+  semanticDeepEqual,
+  getString,
+  getStrings,
+  withFieldsFrom,
 } from '../../validation/field-accessors.js';
 import {
   annotationWarnings,
-  claimAnnotations,
-  claimFractions,
+  deprecatedPvcAnnotations,
+  fractionalPvcWarnings,
 } from '../../validation/deprecation-warnings.js';
-import { isNegative, quantities, quantityOf } from '../../validation/quantities.js';
+import { isNegative, quantityEntries, asQuantity } from '../../validation/quantities.js';
 import { clearStatus, keepStatus } from '../../validation/status.js';
-import { claimSpec } from './claim-spec.js';
-import { settleSources } from './data-source.js';
-import { accessModes, classAnnotation, classOf, phaseOf } from './columns.js';
+import { pvcSpec } from './claim-spec.js';
+import { normalizeDataSources } from './data-source.js';
+import {
+  formatAccessModes,
+  storageClassAnnotation,
+  getStorageClassName,
+  formatVolumePhase,
+} from './columns.js';
 
-const nothing = parseQuantity('0');
+const zeroQuantity = parseQuantity('0');
 
-const annotatedClass = (claim: JsonObject): Json | undefined =>
-  child(claim, 'metadata', 'annotations')?.[classAnnotation];
+const annotatedClass = (pvc: JsonObject): Json | undefined =>
+  getObject(pvc, 'metadata', 'annotations')?.[storageClassAnnotation];
 
 /**
  * Returns true if the update sets `storageClassName` for the first time, to the value of the legacy
  * annotation if there is one. An empty string counts as set and means no class.
  */
-function getsClass(claim: JsonObject, old: JsonObject): boolean {
-  const name = child(claim, 'spec')?.['storageClassName'];
+function isSettingStorageClass(pvc: JsonObject, old: JsonObject): boolean {
+  const name = getObject(pvc, 'spec')?.['storageClassName'];
   if (name === undefined || isSet(old, 'spec', 'storageClassName')) return false;
   return (annotatedClass(old) ?? name) === name;
 }
@@ -60,69 +72,71 @@ function getsClass(claim: JsonObject, old: JsonObject): boolean {
  * The legacy class annotation is immutable, because quotas and the permission to expand depend on
  * it. It may only be replaced by `spec.storageClassName`.
  */
-const checkAnnotatedClass: Rule<KubeObject> = (claim, at) => {
-  const [next, old] = [annotatedClass(claim), annotatedClass(at.scope)];
-  if ((next ?? '') === (old ?? '') || (next === undefined && getsClass(claim, at.scope))) return;
-  at.invalid(`metadata.annotations.${classAnnotation}`, next ?? '', 'field is immutable');
+const checkAnnotatedClass: ObjectValidator<KubeObject> = (pvc, at) => {
+  const [next, old] = [annotatedClass(pvc), annotatedClass(at.scope)];
+  if ((next ?? '') === (old ?? '') || (next === undefined && isSettingStorageClass(pvc, at.scope)))
+    return;
+  at.invalid(`metadata.annotations.${storageClassAnnotation}`, next ?? '', 'field is immutable');
 };
 
 /** Returns the new spec with its mutable fields reset to their old values. */
-function withoutMutable(claim: JsonObject, old: JsonObject): JsonObject {
-  const spec = child(claim, 'spec');
-  const oldSpec = child(old, 'spec');
-  const mutable: string[] = text(oldSpec, 'volumeName') === '' ? ['volumeName'] : [];
-  if (getsClass(claim, old)) mutable.push('storageClassName');
-  if (text(claim, 'status', 'phase') === 'Bound') {
+function withoutMutable(pvc: JsonObject, old: JsonObject): JsonObject {
+  const spec = getObject(pvc, 'spec');
+  const oldSpec = getObject(old, 'spec');
+  const mutable: string[] = getString(oldSpec, 'volumeName') === '' ? ['volumeName'] : [];
+  if (isSettingStorageClass(pvc, old)) mutable.push('storageClassName');
+  if (getString(pvc, 'status', 'phase') === 'Bound') {
     mutable.push('resources.requests.storage', 'volumeAttributesClassName');
   }
-  return withFieldsOf(spec, oldSpec, ...mutable);
+  return withFieldsFrom(spec, oldSpec, ...mutable);
 }
 
-const volumeModeKept = unchanged(['spec.volumeMode', 'volumeMode']);
+const checkVolumeModeUnchanged = immutableFields(['spec.volumeMode', 'volumeMode']);
 
-const checkUpdate: Rule<KubeObject> = (claim, at) => {
-  const oldSpec = child(at.scope, 'spec');
-  checkAnnotatedClass(claim, at);
-  const rest = withoutMutable(claim, at.scope);
-  if (!sameMeaning(rest, oldSpec))
+const checkUpdate: ObjectValidator<KubeObject> = (pvc, at) => {
+  const oldSpec = getObject(at.scope, 'spec');
+  checkAnnotatedClass(pvc, at);
+  const rest = withoutMutable(pvc, at.scope);
+  if (!semanticDeepEqual(rest, oldSpec))
     at.forbidden(
       'spec',
-      `spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n${difference(oldSpec, rest)}`,
+      `spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n${formatDiff(oldSpec, rest)}`,
     );
-  checkSize(claim, at);
-  volumeModeKept(claim, at);
-  checkAttributesClass(claim, at);
+  checkSize(pvc, at);
+  checkVolumeModeUnchanged(pvc, at);
+  checkAttributesClass(pvc, at);
 };
 
 /** Once a VolumeAttributesClass is applied to the volume, it can be replaced but not removed. */
-const checkAttributesClass: Rule<KubeObject> = (claim, at) => {
+const checkAttributesClass: ObjectValidator<KubeObject> = (pvc, at) => {
   const name = 'volumeAttributesClassName';
-  const [next, old] = [child(claim, 'spec')?.[name], child(at.scope, 'spec')?.[name]];
+  const [next, old] = [getObject(pvc, 'spec')?.[name], getObject(at.scope, 'spec')?.[name]];
   const current = 'currentVolumeAttributesClassName';
   if (next === old || !isSet(at.scope, 'status', current)) return;
-  const what = next === undefined ? 'nil' : next === '' ? 'empty string' : undefined;
-  if (what !== undefined)
+  const description = next === undefined ? 'nil' : next === '' ? 'empty string' : undefined;
+  if (description !== undefined)
     at.forbidden(
       `spec.${name}`,
-      `update to ${what} is forbidden when status.${current} is not nil`,
+      `update to ${description} is forbidden when status.${current} is not nil`,
     );
 };
 
 /**
  * The request may shrink to recover from a failed expansion, but must exceed the current capacity.
  */
-const checkSize: Rule<KubeObject> = (claim, at) => {
-  const asked = child(claim, 'spec', 'resources', 'requests')?.['storage'];
-  const askedBefore = child(at.scope, 'spec', 'resources', 'requests')?.['storage'];
-  if (sameAmount(asked, askedBefore)) return;
-  const [after, before] = [quantityOf(asked), quantityOf(askedBefore)];
-  const has = quantityOf(child(at.scope, 'status', 'capacity')?.['storage']) ?? nothing;
-  if (after === undefined || before === undefined || has === undefined) return;
-  if (compareQuantities(after, before) < 0 && compareQuantities(after, has) <= 0)
+const checkSize: ObjectValidator<KubeObject> = (pvc, at) => {
+  const requested = getObject(pvc, 'spec', 'resources', 'requests')?.['storage'];
+  const oldRequested = getObject(at.scope, 'spec', 'resources', 'requests')?.['storage'];
+  if (quantitiesEqual(requested, oldRequested)) return;
+  const [after, before] = [asQuantity(requested), asQuantity(oldRequested)];
+  const capacity =
+    asQuantity(getObject(at.scope, 'status', 'capacity')?.['storage']) ?? zeroQuantity;
+  if (after === undefined || before === undefined || capacity === undefined) return;
+  if (compareQuantities(after, before) < 0 && compareQuantities(after, capacity) <= 0)
     at.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity');
 };
 
-const isBound = (claim: JsonObject): boolean => textAt(claim, 'spec', 'volumeName') !== '';
+const isBound = (pvc: JsonObject): boolean => scalarAt(pvc, 'spec', 'volumeName') !== '';
 
 const expansionStates = [
   'ControllerResizeInProgress',
@@ -133,21 +147,22 @@ const expansionStates = [
 ];
 
 /** The error shows the resource name even if it is the state that is invalid. */
-const checkExpansion: Rule = (status, at) => {
+const checkExpansion: ObjectValidator = (status, at) => {
   const field = 'allocatedResourceStatuses';
-  for (const [resource, state] of Object.entries(child(status, field) ?? {})) {
+  for (const [resource, state] of Object.entries(getObject(status, field) ?? {})) {
     if (at.isFull) return;
     if (resource !== 'storage' && !resource.includes('/'))
       at.unsupported(field, resource, ['storage']);
-    if (!expansionStates.includes(asText(state))) at.unsupported(field, resource, expansionStates);
+    if (!expansionStates.includes(asString(state)))
+      at.unsupported(field, resource, expansionStates);
   }
-  for (const [resource, amount] of quantities(child(status, 'allocatedResources')))
+  for (const [resource, quantity] of quantityEntries(getObject(status, 'allocatedResources')))
     if (resource !== 'storage' && !resource.includes('/'))
       at.unsupported('allocatedResources', resource, ['storage']);
-    else if (isNegative(amount))
+    else if (isNegative(quantity))
       at.invalid(
         `allocatedResources[${resource}]`,
-        formatQuantity(amount),
+        formatQuantity(quantity),
         'must be a valid resource quantity',
       );
 };
@@ -156,37 +171,37 @@ export const persistentVolumeClaim: Kind = {
   shortNames: ['pvc'],
   returnsDeletedObject: true,
   columns: withNameAndAge(
-    column('Status', 'Phase of the claim.', phaseOf),
+    column('Status', 'Phase of the claim.', formatVolumePhase),
     column('Volume', 'Volume the claim is bound to.', 'spec.volumeName'),
     column('Capacity', 'Size of the bound volume.', (item) =>
-      isBound(item) ? textOr('0', item, 'status', 'capacity', 'storage') : '',
+      isBound(item) ? scalarOr('0', item, 'status', 'capacity', 'storage') : '',
     ),
     column('Access Modes', 'How the volume may be mounted.', (item) =>
-      isBound(item) ? accessModes(texts(item, 'status', 'accessModes')) : '',
+      isBound(item) ? formatAccessModes(getStrings(item, 'status', 'accessModes')) : '',
     ),
-    column('StorageClass', 'Requested StorageClass.', classOf),
+    column('StorageClass', 'Requested StorageClass.', getStorageClassName),
     column(
       'VolumeAttributesClass',
       'Requested VolumeAttributesClass.',
-      textOf('spec.volumeAttributesClassName', '<unset>'),
+      stringCell('spec.volumeAttributesClassName', '<unset>'),
     ),
-    wide('VolumeMode', 'Filesystem or Block.', textOf('spec.volumeMode', '<unset>')),
+    wide('VolumeMode', 'Filesystem or Block.', stringCell('spec.volumeMode', '<unset>')),
   ),
 
-  applyDefaults: defaults({ spec: claimSpecDefaults }),
-  prepareForCreate: (claim) => {
-    clearStatus({ phase: 'Pending' })(claim);
-    settleSources(ensure(claim, 'spec'));
+  applyDefaults: defaults({ spec: pvcSpecDefaults }),
+  prepareForCreate: (pvc) => {
+    clearStatus({ phase: 'Pending' })(pvc);
+    normalizeDataSources(getOrCreateObject(pvc, 'spec'));
   },
-  prepareForUpdate: (claim, old) => {
-    keepStatus(claim, old);
-    settleSources(ensure(claim, 'spec'));
+  prepareForUpdate: (pvc, old) => {
+    keepStatus(pvc, old);
+    normalizeDataSources(getOrCreateObject(pvc, 'spec'));
   },
-  validate: against({ spec: struct(claimSpec) }),
-  validateUpdate: againstOld(checkUpdate),
-  validateStatusUpdate: against({ status: facts(checkExpansion) }),
-  warnings: (claim) => [
-    ...annotationWarnings(claim, claimAnnotations),
-    ...claimFractions(child(claim, 'spec'), 'spec'),
+  validate: createValidator({ spec: struct(pvcSpec) }),
+  validateUpdate: createUpdateValidator(checkUpdate),
+  validateStatusUpdate: createValidator({ status: objectValidator(checkExpansion) }),
+  warnings: (pvc) => [
+    ...annotationWarnings(pvc, deprecatedPvcAnnotations),
+    ...fractionalPvcWarnings(getObject(pvc, 'spec'), 'spec'),
   ],
 };

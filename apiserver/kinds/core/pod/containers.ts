@@ -3,36 +3,36 @@
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
-  atList,
-  type Fact,
-  facts,
-  given,
-  inTurn,
+  reportAtList,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  firstError,
   list,
-  optional,
-  required,
-  type Rule,
-  shownAs,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
+  reportAs,
   unique,
   uniqueBy,
 } from '../../validation/validators.js';
 import {
-  asText,
-  children,
-  flag,
-  integer,
+  asString,
+  getObjects,
+  getBool,
+  getInt,
   isEmpty,
-  text,
+  getString,
 } from '../../validation/field-accessors.js';
-import type { Place } from '../../validation/validation-context.js';
+import type { ValidationContext } from '../../validation/validation-context.js';
 import {
   dnsLabel,
   forbidden,
-  itemsMax,
+  maxItems,
   oneOf,
   portName,
   portNumber,
-  textThat,
+  stringWhere,
 } from '../../validation/value-validators.js';
 import { envFromSource, envVar } from './env-vars.js';
 import { lifecycle, probes } from './probes-and-hooks.js';
@@ -41,49 +41,49 @@ import { containerResources } from './resources.js';
 import { isSidecar, type PodScope } from './validation-context.js';
 import { containerSecurity } from './security-context.js';
 
-const containerPort = facts({
-  name: optional(inTurn(portName, unique)),
-  containerPort: required(portNumber),
-  hostPort: optional(portNumber),
+const containerPort = objectValidator({
+  name: ifNonEmpty(firstError(portName, unique)),
+  containerPort: mustBeNonEmpty(portNumber),
+  hostPort: ifNonEmpty(portNumber),
 });
 
-export const trimmed = textThat(
+export const noSurroundingWhitespace = stringWhere(
   (image) => image.trim() === image,
   'must not have leading or trailing whitespace',
 );
-const podImage: Fact<PodScope> = (image, at) => {
-  if (at.scope.isPod) trimmed(image, at);
+const podImage: FieldValidator<PodScope> = (image, at) => {
+  if (at.scope.isPod) noSurroundingWhitespace(image, at);
 };
 
 const resizable = ['cpu', 'memory'];
 const resizeRestarts = ['NotRequired', 'RestartContainer'];
 
-const resizePolicy = facts<PodScope>(
+const resizePolicy = objectValidator<PodScope>(
   uniqueBy('resourceName'),
-  atList((policy: JsonObject, at) => {
-    const resource = text(policy, 'resourceName');
-    const restart = text(policy, 'restartPolicy');
+  reportAtList((policy: JsonObject, at) => {
+    const resource = getString(policy, 'resourceName');
+    const restart = getString(policy, 'restartPolicy');
     if (resource === '' || restart === '') at.required();
     else if (!resizable.includes(resource)) at.unsupported('', resource, resizable);
     if (restart !== '' && !resizeRestarts.includes(restart))
       at.unsupported('', restart, resizeRestarts);
-    if (text(at.scope.spec, 'restartPolicy') === 'Never' && restart !== 'NotRequired')
+    if (getString(at.scope.spec, 'restartPolicy') === 'Never' && restart !== 'NotRequired')
       at.invalid('', restart, "must be 'NotRequired' when `restartPolicy` is 'Never'");
   }),
 );
 
 /** Container names must be unique across all three lists. */
-const ownName: Fact<PodScope> = (value, at) => {
-  const name = asText(value);
+const uniqueContainerName: FieldValidator<PodScope> = (value, at) => {
+  const name = asString(value);
   const { containerNames } = at.scope;
   if (name !== '' && containerNames.has(name)) at.duplicate('', name);
   containerNames.add(name);
 };
 
-const container = facts<PodScope>(
+const container = objectValidator<PodScope>(
   {
-    name: required(dnsLabel),
-    image: required(podImage),
+    name: mustBeNonEmpty(dnsLabel),
+    image: mustBeNonEmpty(podImage),
     ports: list(containerPort),
     env: list(envVar),
     envFrom: list(envFromSource),
@@ -94,27 +94,27 @@ const container = facts<PodScope>(
     resizePolicy: list(resizePolicy),
     securityContext: containerSecurity,
   },
-  { name: ownName },
+  { name: uniqueContainerName },
 );
 
 /** Validates a container's `restartPolicy` and the exit code rules that override it (KEP-5307). */
-const restarts = facts(
-  { restartPolicy: given(oneOf('Always', 'Never', 'OnFailure')) },
+const restartRules = objectValidator(
+  { restartPolicy: ifSet(oneOf('Always', 'Never', 'OnFailure')) },
   (container, at) => {
     if (
-      children(container, 'restartPolicyRules').length > 0 &&
-      text(container, 'restartPolicy') === ''
+      getObjects(container, 'restartPolicyRules').length > 0 &&
+      getString(container, 'restartPolicy') === ''
     )
       at.required('restartPolicy', 'must specify restartPolicy when restart rules are used');
   },
   {
     restartPolicyRules: [
-      itemsMax(20),
+      maxItems(20),
       list({
         action: oneOf('Restart', 'RestartAllContainers'),
-        exitCodes: required('must be specified', {
+        exitCodes: mustBeNonEmpty('must be specified', {
           operator: oneOf('In', 'NotIn'),
-          values: itemsMax(255),
+          values: maxItems(255),
         }),
       }),
     ],
@@ -122,13 +122,17 @@ const restarts = facts(
 );
 
 /** Rejects duplicate host ports. `usedPorts` holds `protocol/hostIP/port` keys. */
-const checkHostPorts = (container: JsonObject, taken: Set<string>, at: Place): void => {
-  at.each('ports', children(container, 'ports'), (port) => {
-    const hostPort = integer(port, 'hostPort');
+const checkHostPorts = (
+  container: JsonObject,
+  usedPorts: Set<string>,
+  at: ValidationContext,
+): void => {
+  at.each('ports', getObjects(container, 'ports'), (port) => {
+    const hostPort = getInt(port, 'hostPort');
     if (hostPort === 0) return;
-    const key = `${text(port, 'protocol')}/${text(port, 'hostIP')}/${hostPort}`;
-    if (taken.has(key)) at.duplicate('hostPort', key);
-    taken.add(key);
+    const key = `${getString(port, 'protocol')}/${getString(port, 'hostIP')}/${hostPort}`;
+    if (usedPorts.has(key)) at.duplicate('hostPort', key);
+    usedPorts.add(key);
   });
 };
 
@@ -136,26 +140,26 @@ const checkHostPorts = (container: JsonObject, taken: Set<string>, at: Place): v
  * With `hostNetwork`, `hostPort` must equal `containerPort`. A template may leave it unset, because
  * it is defaulted in the Pod.
  */
-const hostNetworkPort = facts<PodScope>((port, at) => {
-  const hostPort = integer(port, 'hostPort');
-  if (hostPort === integer(port, 'containerPort') || (!at.scope.isPod && hostPort === 0)) return;
+const hostNetworkPort = objectValidator<PodScope>((port, at) => {
+  const hostPort = getInt(port, 'hostPort');
+  if (hostPort === getInt(port, 'containerPort') || (!at.scope.isPod && hostPort === 0)) return;
   at.invalid('hostPort', hostPort, 'must match `containerPort` when `hostNetwork` is true');
 });
-const onHostNetwork = facts({ containers: list({ ports: list(hostNetworkPort) }) });
+const hostNetworkPorts = objectValidator({ containers: list({ ports: list(hostNetworkPort) }) });
 
-const running = { lifecycle, ...probes };
+const probesAndLifecycle = { lifecycle, ...probes };
 
-const initContainer = facts<PodScope>(
+const initContainer = objectValidator<PodScope>(
   container,
   // kube-apiserver always reports index 0 for these errors.
-  shownAs(0, (container: JsonObject, at) => {
+  reportAs(0, (container: JsonObject, at) => {
     checkHostPorts(container, new Set(), at);
   }),
-  restarts,
+  restartRules,
   (container, at) => {
     if (isSidecar(container)) return;
-    at.each('resizePolicy', children(container, 'resizePolicy'), (policy, at) => {
-      const restart = text(policy, 'restartPolicy');
+    at.each('resizePolicy', getObjects(container, 'resizePolicy'), (policy, at) => {
+      const restart = getString(policy, 'restartPolicy');
       if (restart === 'RestartContainer')
         at.invalid(
           'restartPolicy',
@@ -165,15 +169,15 @@ const initContainer = facts<PodScope>(
     });
   },
   dependingOn('restartPolicy', {
-    Always: running,
+    Always: probesAndLifecycle,
     otherwise: noneOf(
-      Object.keys(running),
+      Object.keys(probesAndLifecycle),
       'may not be set for init containers without restartPolicy=Always',
     ),
   }),
 );
 
-const notForEphemeral = [
+const forbiddenEphemeralFields = [
   'ports',
   'resources',
   'resizePolicy',
@@ -184,31 +188,34 @@ const notForEphemeral = [
   'startupProbe',
   'lifecycle',
 ];
-const noEphemeral = forbidden('cannot be set for an Ephemeral Container');
+const forbiddenInEphemeral = forbidden('cannot be set for an Ephemeral Container');
 
 interface EphemeralScope extends PodScope {
   /** The valid targets: the names of the regular and init containers. */
   readonly targets: ReadonlySet<Json | undefined>;
 }
 
-const ephemeralContainer = facts<EphemeralScope>(
+const ephemeralContainer = objectValidator<EphemeralScope>(
   container,
   {
-    targetContainerName: optional((name, at: Place<EphemeralScope>) => {
+    targetContainerName: ifNonEmpty((name, at: ValidationContext<EphemeralScope>) => {
       if (!at.scope.targets.has(name)) at.notFound('', name);
     }),
   },
   (container, at) => {
-    for (const field of notForEphemeral)
-      if (!isEmpty(container[field])) at.check(field, container[field], noEphemeral);
+    for (const field of forbiddenEphemeralFields)
+      if (!isEmpty(container[field])) at.check(field, container[field], forbiddenInEphemeral);
   },
   {
-    volumeMounts: list({ subPath: optional(noEphemeral), subPathExpr: optional(noEphemeral) }),
+    volumeMounts: list({
+      subPath: ifNonEmpty(forbiddenInEphemeral),
+      subPathExpr: ifNonEmpty(forbiddenInEphemeral),
+    }),
   },
 );
 
-const checkEphemeral: Rule<PodScope> = (spec, at) => {
-  const containers = children(spec, 'ephemeralContainers');
+const checkEphemeral: ObjectValidator<PodScope> = (spec, at) => {
+  const containers = getObjects(spec, 'ephemeralContainers');
   if (containers.length === 0) return;
   const targets = new Set<Json | undefined>(at.scope.containerNames);
   const inner = at.with({ ...at.scope, isPod: true, targets });
@@ -217,11 +224,13 @@ const checkEphemeral: Rule<PodScope> = (spec, at) => {
   });
 };
 
-export const containers = facts<PodScope>(
-  { containers: required(list(facts(container, running, restarts))) },
+export const containers = objectValidator<PodScope>(
+  {
+    containers: mustBeNonEmpty(list(objectValidator(container, probesAndLifecycle, restartRules))),
+  },
   {
     containers: list(
-      facts((container, at) => {
+      objectValidator((container, at) => {
         checkHostPorts(container, at.scope.hostPorts, at);
       }),
     ),
@@ -229,6 +238,6 @@ export const containers = facts<PodScope>(
   },
   checkEphemeral,
   (spec, at) => {
-    if (flag(spec, 'hostNetwork')) onHostNetwork(spec, at);
+    if (getBool(spec, 'hostNetwork')) hostNetworkPorts(spec, at);
   },
 );

@@ -2,28 +2,28 @@
 // ports) are separate, because they must not appear in a workload's template.
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import {
-  always,
+  defaultObject,
   defaults,
   each,
-  eachLong,
-  type Fill,
+  eachLarge,
+  type FieldDefaulter,
   omitEmpty,
   when,
   whenEmpty,
 } from '../../validation/defaults.js';
 import {
-  asText,
-  child,
-  children,
-  flag,
+  asString,
+  getObject,
+  getObjects,
+  getBool,
   isEmpty,
-  text,
-  textMap,
+  getString,
+  getStringMap,
 } from '../../validation/field-accessors.js';
-import { addMissing, canonicalAmounts } from '../../validation/quantities.js';
+import { addMissingResources, canonicalResourceList } from '../../validation/quantities.js';
 import { fieldRefDefaults } from './downward-api.js';
 import { defaultPullPolicy } from './image.js';
-import { fillPodLevelResources } from './pod-resources.js';
+import { defaultPodLevelResources } from './pod-resources.js';
 import { volumeDefaults } from './volume-defaults.js';
 
 const handler = {
@@ -39,13 +39,13 @@ const probe = defaults({
   grpc: defaults({ service: '' }),
 });
 
-const amounts = { limits: canonicalAmounts, requests: canonicalAmounts };
+const resourceDefaults = { limits: canonicalResourceList, requests: canonicalResourceList };
 
-const containers = eachLong({
-  imagePullPolicy: whenEmpty(({ image }) => defaultPullPolicy(asText(image))),
+const containers = eachLarge({
+  imagePullPolicy: whenEmpty(({ image }) => defaultPullPolicy(asString(image))),
   terminationMessagePath: whenEmpty('/dev/termination-log'),
   terminationMessagePolicy: whenEmpty('File'),
-  resources: always(amounts),
+  resources: defaultObject(resourceDefaults),
   ports: each({ protocol: whenEmpty('TCP') }),
   env: each({
     valueFrom: defaults(fieldRefDefaults, { fileKeyRef: defaults({ optional: false }) }),
@@ -57,7 +57,7 @@ const containers = eachLong({
   securityContext: defaults({ procMount: omitEmpty }),
 });
 
-const podSpecDefaults = always({
+const podSpecDefaults = defaultObject({
   restartPolicy: whenEmpty('Always'),
   terminationGracePeriodSeconds: 30,
   dnsPolicy: whenEmpty('ClusterFirst'),
@@ -73,8 +73,8 @@ const podSpecDefaults = always({
   initContainers: containers,
   ephemeralContainers: containers,
   volumes: each(volumeDefaults),
-  overhead: canonicalAmounts,
-  resources: defaults(amounts),
+  overhead: canonicalResourceList,
+  resources: defaults(resourceDefaults),
 });
 
 /** Defaults for the PodTemplateSpec of a workload. */
@@ -82,45 +82,49 @@ export const templateDefaults = defaults({ metadata: {}, spec: podSpecDefaults }
 
 /** Returns a copy of the template's labels, or undefined if it has none. */
 export function templateLabels(template: Json | undefined): Record<string, string> | undefined {
-  const labels = isJsonObject(template) ? textMap(template, 'metadata', 'labels') : {};
+  const labels = isJsonObject(template) ? getStringMap(template, 'metadata', 'labels') : {};
   return isEmpty(labels) ? undefined : { ...labels };
 }
 
 /** Copies the template's labels to a workload that has none. Only the oldest kinds do this. */
-export function labelAsTemplate(workload: JsonObject): void {
-  const metadata = child(workload, 'metadata');
-  const labels = templateLabels(child(workload, 'spec')?.['template']);
+export function defaultLabelsFromTemplate(workload: JsonObject): void {
+  const metadata = getObject(workload, 'metadata');
+  const labels = templateLabels(getObject(workload, 'spec')?.['template']);
   if (metadata !== undefined && labels !== undefined && isEmpty(metadata['labels']))
     metadata['labels'] = labels;
 }
 
-const askedAsLimited: Fill = (requests, { limits }) =>
-  isJsonObject(limits) ? addMissing(isJsonObject(requests) ? requests : {}, limits) : requests;
-const asksForItsLimits = each({ resources: defaults({ requests: askedAsLimited }) });
+const requestsFromLimits: FieldDefaulter = (requests, { limits }) =>
+  isJsonObject(limits)
+    ? addMissingResources(isJsonObject(requests) ? requests : {}, limits)
+    : requests;
+const containerRequestDefaults = each({ resources: defaults({ requests: requestsFromLimits }) });
 
-const onHostPorts = when(
-  (spec) => flag(spec, 'hostNetwork'),
+const hostPortDefaults = when(
+  (spec) => getBool(spec, 'hostNetwork'),
   each({ ports: each({ hostPort: whenEmpty(({ containerPort }) => containerPort ?? 0) }) }),
 );
 
 /** Replaces a negative grace period with one second. Templates keep the negative value. */
-const aSecondAtLeast: Fill = (grace) => (typeof grace === 'number' && grace < 0 ? 1 : grace);
+const fixNegativeGracePeriod: FieldDefaulter = (grace) =>
+  typeof grace === 'number' && grace < 0 ? 1 : grace;
 
 /** Keeps the legacy `podIP` in sync with `podIPs[0]`. If they differ, `podIP` takes precedence. */
 function mirrorPodIp(status: JsonObject): void {
-  const ip = text(status, 'podIP');
-  const [first] = children(status, 'podIPs');
-  if (ip !== '' && (first === undefined || text(first, 'ip') !== ip)) status['podIPs'] = [{ ip }];
-  else if (ip === '' && first !== undefined) status['podIP'] = text(first, 'ip');
+  const ip = getString(status, 'podIP');
+  const [first] = getObjects(status, 'podIPs');
+  if (ip !== '' && (first === undefined || getString(first, 'ip') !== ip))
+    status['podIPs'] = [{ ip }];
+  else if (ip === '' && first !== undefined) status['podIP'] = getString(first, 'ip');
 }
 
 export const podDefaults = defaults({
-  spec: always(
+  spec: defaultObject(
     podSpecDefaults,
-    { containers: asksForItsLimits, initContainers: asksForItsLimits },
-    fillPodLevelResources,
-    { terminationGracePeriodSeconds: aSecondAtLeast },
-    { enableServiceLinks: true, containers: onHostPorts, initContainers: onHostPorts },
+    { containers: containerRequestDefaults, initContainers: containerRequestDefaults },
+    defaultPodLevelResources,
+    { terminationGracePeriodSeconds: fixNegativeGracePeriod },
+    { enableServiceLinks: true, containers: hostPortDefaults, initContainers: hostPortDefaults },
   ),
   status: defaults(mirrorPodIp),
 });

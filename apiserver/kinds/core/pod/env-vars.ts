@@ -1,66 +1,72 @@
 // Validates a container's `env` and `envFrom` entries.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { atList, type Fact, facts, optional, required } from '../../validation/validators.js';
-import { asText, child, isSet, text } from '../../validation/field-accessors.js';
+import {
+  reportAtList,
+  type FieldValidator,
+  objectValidator,
+  ifNonEmpty,
+  mustBeNonEmpty,
+} from '../../validation/validators.js';
+import { asString, getObject, isSet, getString } from '../../validation/field-accessors.js';
 import { configMapKey, envVarName, subdomain } from '../../validation/value-validators.js';
-import { variableRefs } from './downward-api.js';
+import { envVarDownwardRefs } from './downward-api.js';
 import { localPath } from './paths.js';
 import type { PodScope } from './validation-context.js';
 
-const keySelector = facts({ name: subdomain, key: required(configMapKey) });
+const keySelector = objectValidator({ name: subdomain, key: mustBeNonEmpty(configMapKey) });
 
 /**
  * A `fileKeyRef` reads a file that an earlier container wrote, so the volume must be an emptyDir.
  */
-const emptyVolume: Fact<PodScope> = (value, at) => {
-  const volume = at.scope.volumes.get(asText(value));
+const emptyDirVolumeName: FieldValidator<PodScope> = (value, at) => {
+  const volume = at.scope.volumes.get(asString(value));
   if (volume === undefined) at.notFound('', value);
   else if (!isSet(volume, 'emptyDir'))
     at.invalid('', value, 'referenced volume must be of type emptyDir');
 };
 
 const valueSources = {
-  ...variableRefs,
+  ...envVarDownwardRefs,
   configMapKeyRef: keySelector,
   secretKeyRef: keySelector,
-  fileKeyRef: facts<PodScope>({
-    volumeName: required(emptyVolume),
-    path: required(localPath),
-    key: required(envVarName),
+  fileKeyRef: objectValidator<PodScope>({
+    volumeName: mustBeNonEmpty(emptyDirVolumeName),
+    path: mustBeNonEmpty(localPath),
+    key: mustBeNonEmpty(envVarName),
   }),
 };
 
-const countOf = (parent: JsonObject, fields: object): number =>
-  Object.keys(fields).filter((field) => child(parent, field) !== undefined).length;
+const countSetFields = (parent: JsonObject, fields: object): number =>
+  Object.keys(fields).filter((field) => getObject(parent, field) !== undefined).length;
 
-const tooMany = 'may not have more than one field specified at a time';
+const multipleSourcesMessage = 'may not have more than one field specified at a time';
 
-export const envVar = facts<PodScope>(
-  { name: required(envVarName), valueFrom: facts(valueSources) },
+export const envVar = objectValidator<PodScope>(
+  { name: mustBeNonEmpty(envVarName), valueFrom: objectValidator(valueSources) },
   (variable, at) => {
-    const source = child(variable, 'valueFrom');
+    const source = getObject(variable, 'valueFrom');
     if (source === undefined) return;
-    const count = countOf(source, valueSources);
+    const count = countSetFields(source, valueSources);
     if (count === 0)
       at.invalid(
         'valueFrom',
         '',
         'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`',
       );
-    else if (text(variable, 'value') !== '')
+    else if (getString(variable, 'value') !== '')
       at.invalid('valueFrom', '', 'may not be specified when `value` is not empty');
-    else if (count > 1) at.invalid('valueFrom', '', tooMany);
+    else if (count > 1) at.invalid('valueFrom', '', multipleSourcesMessage);
   },
 );
 
-const named = facts({ name: required(subdomain) });
-const mapSources = { configMapRef: named, secretRef: named };
+const objectReference = objectValidator({ name: mustBeNonEmpty(subdomain) });
+const mapSources = { configMapRef: objectReference, secretRef: objectReference };
 
-export const envFromSource = facts(
-  { prefix: optional(envVarName), ...mapSources },
-  atList((source: JsonObject, at) => {
-    const count = countOf(source, mapSources);
+export const envFromSource = objectValidator(
+  { prefix: ifNonEmpty(envVarName), ...mapSources },
+  reportAtList((source: JsonObject, at) => {
+    const count = countSetFields(source, mapSources);
     if (count === 0) at.invalid('', '', 'must specify one of: `configMapRef` or `secretRef`');
-    else if (count > 1) at.invalid('', '', tooMany);
+    else if (count > 1) at.invalid('', '', multipleSourcesMessage);
   }),
 );

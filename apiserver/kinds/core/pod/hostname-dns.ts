@@ -1,68 +1,82 @@
 // Validates a Pod's hostname, subdomain, host aliases and DNS configuration.
 import { isDns1123SubdomainWithUnderscore } from '../../../apimachinery/validation/names.js';
-import { type Fact, facts, given, list, optional, type Rule } from '../../validation/validators.js';
-import { asText, child, flag, isSet, text, texts } from '../../validation/field-accessors.js';
 import {
-  bytesMax,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  list,
+  ifNonEmpty,
+  type ObjectValidator,
+} from '../../validation/validators.js';
+import {
+  asString,
+  getObject,
+  getBool,
+  isSet,
+  getString,
+  getStrings,
+} from '../../validation/field-accessors.js';
+import {
+  maxBytes,
   dnsLabel,
   format,
   ip,
-  listThat,
+  listWhere,
   subdomain,
 } from '../../validation/value-validators.js';
 
-const checkOverride: Rule = (spec, at) => {
+const checkOverride: ObjectValidator = (spec, at) => {
   if (!isSet(spec, 'hostnameOverride')) return;
   for (const field of ['setHostnameAsFQDN', 'hostNetwork'])
-    if (flag(spec, field))
+    if (getBool(spec, field))
       at.forbidden('hostnameOverride', `may not be specified when ${field} is true`);
 };
 
-export const hostNames = facts(
+export const hostnameFields = objectValidator(
   {
-    hostname: optional(dnsLabel),
-    subdomain: optional(dnsLabel),
-    hostnameOverride: given(subdomain, bytesMax(64)),
+    hostname: ifNonEmpty(dnsLabel),
+    subdomain: ifNonEmpty(dnsLabel),
+    hostnameOverride: ifSet(subdomain, maxBytes(64)),
   },
   checkOverride,
   { hostAliases: list({ ip, hostnames: list(subdomain) }) },
 );
 
-const nameserversMax = 3;
-const searchesMax = 32;
-const searchTextMax = 2048;
+const maxNameservers = 3;
+const maxSearchPaths = 32;
+const maxSearchListLength = 2048;
 
-const atMostItems = (max: number, what: string): Fact =>
-  listThat((items) => items.length <= max, `must not have more than ${max} ${what}`);
+const atMostItems = (max: number, noun: string): FieldValidator =>
+  listWhere((items) => items.length <= max, `must not have more than ${max} ${noun}`);
 
 const searchDomain = format(isDns1123SubdomainWithUnderscore);
 
-const dnsConfig = facts({
-  nameservers: [atMostItems(nameserversMax, 'nameservers'), list(ip)],
+const dnsConfig = objectValidator({
+  nameservers: [atMostItems(maxNameservers, 'nameservers'), list(ip)],
   searches: [
-    atMostItems(searchesMax, 'search paths'),
-    listThat(
-      (searches) => searches.map(asText).join(' ').length <= searchTextMax,
-      `must not have more than ${searchTextMax} characters (including spaces) in the search list`,
+    atMostItems(maxSearchPaths, 'search paths'),
+    listWhere(
+      (searches) => searches.map(asString).join(' ').length <= maxSearchListLength,
+      `must not have more than ${maxSearchListLength} characters (including spaces) in the search list`,
     ),
     list((value, at) => {
-      const search = asText(value);
+      const search = asString(value);
       if (search !== '.') searchDomain(search.endsWith('.') ? search.slice(0, -1) : search, at);
     }),
   ],
   options: list(
-    facts((option, at) => {
-      if (text(option, 'name') === '') at.required('', 'must not be empty');
+    objectValidator((option, at) => {
+      if (getString(option, 'name') === '') at.required('', 'must not be empty');
     }),
   ),
 });
 
-export const checkDns: Rule = (spec, at) => {
-  const config = child(spec, 'dnsConfig');
-  const isOwn = text(spec, 'dnsPolicy') === 'None';
-  if (isOwn && config === undefined)
+export const checkDns: ObjectValidator = (spec, at) => {
+  const config = getObject(spec, 'dnsConfig');
+  const isPolicyNone = getString(spec, 'dnsPolicy') === 'None';
+  if (isPolicyNone && config === undefined)
     at.required('dnsConfig', 'must provide `dnsConfig` when `dnsPolicy` is None');
-  else if (isOwn && texts(config, 'nameservers').length === 0)
+  else if (isPolicyNone && getStrings(config, 'nameservers').length === 0)
     at.required(
       'dnsConfig.nameservers',
       'must provide at least one DNS nameserver when `dnsPolicy` is None',

@@ -10,9 +10,9 @@ const imageName = /^[\w.:/@[\]-]+$/;
 
 function pullsLatest(image: string): boolean {
   if (!imageName.test(image)) return false;
-  const at = image.indexOf('@');
-  const named = at < 0 ? image : image.slice(0, at);
-  const colon = named.lastIndexOf(':');
-  const tag = colon > named.lastIndexOf('/') ? named.slice(colon + 1) : '';
-  return tag === 'latest' || (tag === '' && at < 0);
+  const digestIndex = image.indexOf('@');
+  const nameAndTag = digestIndex < 0 ? image : image.slice(0, digestIndex);
+  const colon = nameAndTag.lastIndexOf(':');
+  const tag = colon > nameAndTag.lastIndexOf('/') ? nameAndTag.slice(colon + 1) : '';
+  return tag === 'latest' || (tag === '' && digestIndex < 0);
 }

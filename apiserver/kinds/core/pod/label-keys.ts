@@ -1,7 +1,13 @@
 // Implements `matchLabelKeys` and `mismatchLabelKeys` (KEP-3243, KEP-3633). On create, the Pod's
 // label values are merged into the selectors, so that consumers only need to read the selector.
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import { child, children, ensure, textMap, texts } from '../../validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getOrCreateObject,
+  getStringMap,
+  getStrings,
+} from '../../validation/field-accessors.js';
 
 const affinityLists = [
   'requiredDuringSchedulingIgnoredDuringExecution',
@@ -9,17 +15,17 @@ const affinityLists = [
 ];
 
 export function mergeLabelKeys(pod: JsonObject): void {
-  const spec = child(pod, 'spec');
-  const labels = textMap(pod, 'metadata', 'labels');
-  const affinity = child(spec, 'affinity');
+  const spec = getObject(pod, 'spec');
+  const labels = getStringMap(pod, 'metadata', 'labels');
+  const affinity = getObject(spec, 'affinity');
   for (const kind of ['podAffinity', 'podAntiAffinity'])
     for (const list of affinityLists)
-      for (const term of children(affinity, kind, list)) {
-        const inner = child(term, 'podAffinityTerm') ?? term;
+      for (const term of getObjects(affinity, kind, list)) {
+        const inner = getObject(term, 'podAffinityTerm') ?? term;
         addExpressions(inner, 'matchLabelKeys', 'In', labels);
         addExpressions(inner, 'mismatchLabelKeys', 'NotIn', labels);
       }
-  for (const constraint of children(spec, 'topologySpreadConstraints'))
+  for (const constraint of getObjects(spec, 'topologySpreadConstraints'))
     addExpressions(constraint, 'matchLabelKeys', 'In', labels);
 }
 
@@ -29,13 +35,13 @@ function addExpressions(
   operator: 'In' | 'NotIn',
   labels: Readonly<Record<string, string>>,
 ): void {
-  const keys = texts(term, keysField);
-  const selector = child(term, 'labelSelector');
+  const keys = getStrings(term, keysField);
+  const selector = getObject(term, 'labelSelector');
   if (keys.length === 0 || selector === undefined) return;
   const added: Json[] = keys
     .filter((key) => Object.hasOwn(labels, key))
     .map((key) => ({ key, operator, values: [labels[key] ?? ''] }));
   if (added.length === 0) return;
-  const current = ensure(term, 'labelSelector')['matchExpressions'];
+  const current = getOrCreateObject(term, 'labelSelector')['matchExpressions'];
   selector['matchExpressions'] = [...(Array.isArray(current) ? current : []), ...added];
 }

@@ -2,40 +2,43 @@
 // Pod, and they must not share a name or path.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
-  atList,
-  type Fact,
-  facts,
-  optional,
-  required,
-  type Rule,
+  reportAtList,
+  type FieldValidator,
+  objectValidator,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
 } from '../../validation/validators.js';
-import { children, flag, text, asText } from '../../validation/field-accessors.js';
-import type { Place } from '../../validation/validation-context.js';
+import { getObjects, getBool, getString, asString } from '../../validation/field-accessors.js';
+import type { ValidationContext } from '../../validation/validation-context.js';
 import { descendingPath } from './paths.js';
 import type { PodScope } from './validation-context.js';
 
-export const checkMounts: Rule<PodScope> = (container, at) => {
-  const mounts = children(container, 'volumeMounts');
-  const devices = children(container, 'volumeDevices');
-  const isPrivileged = flag(container, 'securityContext', 'privileged');
+export const checkMounts: ObjectValidator<PodScope> = (container, at) => {
+  const mounts = getObjects(container, 'volumeMounts');
+  const devices = getObjects(container, 'volumeDevices');
+  const isPrivileged = getBool(container, 'securityContext', 'privileged');
   if (mounts.length > 0) checkVolumeMounts(mounts, pathsByName(devices), isPrivileged, at);
   if (devices.length > 0) checkDevices(devices, pathsByName(mounts), at);
 };
 
 const pathsByName = (list: readonly JsonObject[]): ReadonlyMap<string, string> =>
   new Map(
-    list.map((item) => [text(item, 'name'), text(item, 'mountPath') || text(item, 'devicePath')]),
+    list.map((item) => [
+      getString(item, 'name'),
+      getString(item, 'mountPath') || getString(item, 'devicePath'),
+    ]),
   );
 
-const knownVolume: Fact<PodScope> = (name, at) => {
-  if (!at.scope.volumes.has(asText(name))) at.notFound('', name ?? '');
+const knownVolume: FieldValidator<PodScope> = (name, at) => {
+  if (!at.scope.volumes.has(asString(name))) at.notFound('', name ?? '');
 };
 
-const volumeMount = facts<PodScope>(
-  { name: [required(), knownVolume], mountPath: required() },
+const volumeMount = objectValidator<PodScope>(
+  { name: [mustBeNonEmpty(), knownVolume], mountPath: mustBeNonEmpty() },
   (mount, at) => {
-    const expression = text(mount, 'subPathExpr');
-    if (text(mount, 'subPath') !== '' && expression !== '')
+    const expression = getString(mount, 'subPathExpr');
+    if (getString(mount, 'subPath') !== '' && expression !== '')
       at.invalid('subPathExpr', expression, 'subPathExpr and subPath are mutually exclusive');
   },
 );
@@ -44,14 +47,14 @@ function checkVolumeMounts(
   mounts: readonly JsonObject[],
   devices: ReadonlyMap<string, string>,
   isPrivileged: boolean,
-  at: Place<PodScope>,
+  at: ValidationContext<PodScope>,
 ): void {
   const devicePaths = new Set(devices.values());
   const seen = new Set<string>();
   at.each('volumeMounts', mounts, (mount) => {
     volumeMount(mount, at);
-    const name = text(mount, 'name');
-    const path = text(mount, 'mountPath');
+    const name = getString(mount, 'name');
+    const path = getString(mount, 'mountPath');
     if (seen.has(path)) at.invalid('mountPath', path, 'must be unique');
     seen.add(path);
     if (devices.has(name)) at.invalid('name', name, 'must not already exist in volumeDevices');
@@ -61,23 +64,23 @@ function checkVolumeMounts(
   });
 }
 
-const subPaths = facts({
-  subPath: optional(descendingPath),
-  subPathExpr: optional(descendingPath),
+const subPaths = objectValidator({
+  subPath: ifNonEmpty(descendingPath),
+  subPathExpr: ifNonEmpty(descendingPath),
 });
 
-const checkOptions = atList(
+const checkOptions = reportAtList(
   ({ mount, isPrivileged }: { mount: JsonObject; isPrivileged: boolean }, at) => {
     subPaths(mount, at);
-    const propagation = text(mount, 'mountPropagation');
+    const propagation = getString(mount, 'mountPropagation');
     if (propagation === 'Bidirectional' && !isPrivileged)
       at.forbidden(
         'mountPropagation',
         'Bidirectional mount propagation is available only to privileged containers',
       );
-    const recursive = text(mount, 'recursiveReadOnly');
+    const recursive = getString(mount, 'recursiveReadOnly');
     if (recursive !== 'Enabled' && recursive !== 'IfPossible') return;
-    if (!flag(mount, 'readOnly'))
+    if (!getBool(mount, 'readOnly'))
       at.forbidden('recursiveReadOnly', 'may only be specified when readOnly is true');
     if (propagation !== '' && propagation !== 'None')
       at.forbidden(
@@ -90,14 +93,14 @@ const checkOptions = atList(
 function checkDevices(
   devices: readonly JsonObject[],
   mounts: ReadonlyMap<string, string>,
-  at: Place<PodScope>,
+  at: ValidationContext<PodScope>,
 ): void {
   const names = new Set<string>();
   const paths = new Set<string>();
   const mountPaths = new Set(mounts.values());
   at.each('volumeDevices', devices, (device) => {
-    const name = text(device, 'name');
-    const path = text(device, 'devicePath');
+    const name = getString(device, 'name');
+    const path = getString(device, 'devicePath');
     const volume = at.scope.volumes.get(name);
     if (name === '') at.required('name');
     if (names.has(name)) at.invalid('name', name, 'must be unique');

@@ -1,48 +1,53 @@
 // Validates a NodeSelector, as used by Pods and PersistentVolumes.
 import {
-  type Fact,
-  facts,
+  type FieldValidator,
+  objectValidator,
   list,
-  optional,
-  required,
-  type Rule,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
 } from '../../validation/validators.js';
-import { text, texts } from '../../validation/field-accessors.js';
+import { getString, getStrings } from '../../validation/field-accessors.js';
 import {
   forbidden,
   labelValue,
   qualifiedName,
   subdomain,
-  textThat,
+  stringWhere,
 } from '../../validation/value-validators.js';
 import { dependingOn } from '../../validation/union-validators.js';
 
-const noOperator = 'not a valid selector operator';
+const invalidOperatorMessage = 'not a valid selector operator';
 
-const some = { values: required("must be specified when `operator` is 'In' or 'NotIn'") };
-const none = {
-  values: optional(forbidden("may not be specified when `operator` is 'Exists' or 'DoesNotExist'")),
+const valuesRequired = {
+  values: mustBeNonEmpty("must be specified when `operator` is 'In' or 'NotIn'"),
 };
-const one: Rule = (requirement, at) => {
-  if (texts(requirement, 'values').length !== 1)
+const valuesForbidden = {
+  values: ifNonEmpty(
+    forbidden("may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
+  ),
+};
+const singleValue: ObjectValidator = (requirement, at) => {
+  if (getStrings(requirement, 'values').length !== 1)
     at.required('values', "must be specified single value when `operator` is 'Lt' or 'Gt'");
 };
 
 const checkOperator = dependingOn('operator', {
-  In: some,
-  NotIn: some,
-  Exists: none,
-  DoesNotExist: none,
-  Gt: one,
-  Lt: one,
-  otherwise: { operator: textThat(() => false, noOperator) },
+  In: valuesRequired,
+  NotIn: valuesRequired,
+  Exists: valuesForbidden,
+  DoesNotExist: valuesForbidden,
+  Gt: singleValue,
+  Lt: singleValue,
+  otherwise: { operator: stringWhere(() => false, invalidOperatorMessage) },
 });
 
-const checkFieldRequirement: Rule = (requirement, at) => {
-  const operator = text(requirement, 'operator');
-  const key = text(requirement, 'key');
-  if (operator !== 'In' && operator !== 'NotIn') at.invalid('operator', operator, noOperator);
-  else if (texts(requirement, 'values').length !== 1)
+const checkFieldRequirement: ObjectValidator = (requirement, at) => {
+  const operator = getString(requirement, 'operator');
+  const key = getString(requirement, 'key');
+  if (operator !== 'In' && operator !== 'NotIn')
+    at.invalid('operator', operator, invalidOperatorMessage);
+  else if (getStrings(requirement, 'values').length !== 1)
     at.required(
       'values',
       "must be only one value when `operator` is 'In' or 'NotIn' for node field selector",
@@ -51,17 +56,20 @@ const checkFieldRequirement: Rule = (requirement, at) => {
   else at.check('values', requirement['values'], list(subdomain));
 };
 
-const labelRequirement = facts(checkOperator, { key: qualifiedName });
+const labelRequirement = objectValidator(checkOperator, { key: qualifiedName });
 
-const termOf = (expression: Fact): Fact =>
-  facts({ matchExpressions: list(expression), matchFields: list(facts(checkFieldRequirement)) });
+const termValidator = (expression: FieldValidator): FieldValidator =>
+  objectValidator({
+    matchExpressions: list(expression),
+    matchFields: list(objectValidator(checkFieldRequirement)),
+  });
 
-export const nodeSelector = facts({
-  nodeSelectorTerms: required(
+export const nodeSelector = objectValidator({
+  nodeSelectorTerms: mustBeNonEmpty(
     'must have at least one node selector term',
-    list(termOf(facts(labelRequirement, { values: list(labelValue) }))),
+    list(termValidator(objectValidator(labelRequirement, { values: list(labelValue) }))),
   ),
 });
 
 /** A preferred term may contain invalid label values. It then never matches. */
-export const preferredTerm = termOf(labelRequirement);
+export const preferredTerm = termValidator(labelRequirement);

@@ -1,20 +1,20 @@
 // Validates paths within volumes, which must be relative and must not contain `..`.
 import { format } from '../../validation/value-validators.js';
 
-function backsteps(path: string): string[] {
+function backstepErrors(path: string): string[] {
   return path.includes('..') && path.split('/').includes('..') ? ["must not contain '..'"] : [];
 }
 
-const outside = (path: string): string[] => [
+const escapeErrors = (path: string): string[] => [
   ...(path.startsWith('/') ? ['must be a relative path'] : []),
-  ...backsteps(path),
+  ...backstepErrors(path),
 ];
 
-export const pathWithoutBacksteps = format(backsteps);
-export const descendingPath = format(outside);
+export const pathWithoutBacksteps = format(backstepErrors);
+export const descendingPath = format(escapeErrors);
 
 /** Names that start with `..` are reserved for the kubelet. */
 export const localPath = format((path) => [
-  ...outside(path),
+  ...escapeErrors(path),
   ...(path.startsWith('..') && !path.startsWith('../') ? ["must not start with '..'"] : []),
 ]);

@@ -8,133 +8,152 @@ import {
   type Quantity,
 } from '../../../apimachinery/quantity.js';
 import { noneOf } from '../../validation/union-validators.js';
-import { type Fact, facts, inTurn, type Rule } from '../../validation/validators.js';
-import { asText, child, children, isEmpty, isSet, text } from '../../validation/field-accessors.js';
-import { quantities, quantityOf } from '../../validation/quantities.js';
+import {
+  type FieldValidator,
+  objectValidator,
+  firstError,
+  type ObjectValidator,
+} from '../../validation/validators.js';
+import {
+  asString,
+  getObject,
+  getObjects,
+  isEmpty,
+  isSet,
+  getString,
+} from '../../validation/field-accessors.js';
+import { quantityEntries, asQuantity } from '../../validation/quantities.js';
 import { resourceName } from '../../validation/resource-list.js';
 import { isHugePages } from '../../validation/resource-names.js';
-import { requirements } from './resources.js';
+import { resourceRequirements } from './resources.js';
 import { isSidecar } from './validation-context.js';
 
-export type Sums = Map<string, Quantity>;
+export type ResourceTotals = Map<string, Quantity>;
 const kinds = ['requests', 'limits'] as const;
-export type Kind = (typeof kinds)[number];
+export type RequirementKind = (typeof kinds)[number];
 
 const podLevelNames = ['cpu', 'memory'];
-export const isPodLevel = (name: string): boolean =>
+export const isPodLevelResource = (name: string): boolean =>
   podLevelNames.includes(name) || isHugePages(name);
 
-export function add(sums: Sums, name: string, quantity: Quantity): void {
-  const sum = sums.get(name);
-  sums.set(name, sum === undefined ? quantity : addQuantities(sum, quantity));
+export function addToTotals(totals: ResourceTotals, name: string, quantity: Quantity): void {
+  const sum = totals.get(name);
+  totals.set(name, sum === undefined ? quantity : addQuantities(sum, quantity));
 }
 
 /** Raises each entry of `totals` to at least the corresponding quantity in `other`. */
-export function raise(sums: Sums, other: Iterable<[string, Quantity]>): void {
+export function raiseTotals(totals: ResourceTotals, other: Iterable<[string, Quantity]>): void {
   for (const [name, quantity] of other) {
-    const current = sums.get(name);
-    if (current === undefined || compareQuantities(quantity, current) > 0) sums.set(name, quantity);
+    const current = totals.get(name);
+    if (current === undefined || compareQuantities(quantity, current) > 0)
+      totals.set(name, quantity);
   }
 }
 
-type AmountsOf = (container: JsonObject, kind: Kind) => Iterable<[string, Quantity]>;
+type GetQuantities = (container: JsonObject, kind: RequirementKind) => Iterable<[string, Quantity]>;
 
-export const listOf = (container: JsonObject, kind: Kind): [string, Quantity][] =>
-  quantities(child(container, 'resources', kind));
+export const containerQuantities = (
+  container: JsonObject,
+  kind: RequirementKind,
+): [string, Quantity][] => quantityEntries(getObject(container, 'resources', kind));
 
 /**
  * Returns the peak requests or limits of a Pod's containers (KEP-753). Init containers run one at a
  * time, alongside the sidecars that started before them. `getQuantities` overrides the values in
  * each container's spec.
  */
-export function sumContainers(
+export function aggregateContainerResources(
   spec: JsonObject | undefined,
-  kind: Kind,
-  amountsOf: AmountsOf = listOf,
-): Sums {
-  const running: Sums = new Map();
+  kind: RequirementKind,
+  getQuantities: GetQuantities = containerQuantities,
+): ResourceTotals {
+  const running: ResourceTotals = new Map();
   /** The total of the sidecars that have started so far. */
-  const beside: Sums = new Map();
-  const most: Sums = new Map();
-  for (const container of children(spec, 'containers'))
-    for (const [name, amount] of amountsOf(container, kind)) add(running, name, amount);
-  for (const container of children(spec, 'initContainers'))
-    for (const [name, amount] of amountsOf(container, kind)) {
-      const others = beside.get(name);
-      const sum = others === undefined ? amount : addQuantities(amount, others);
-      raise(most, [[name, sum]]);
+  const sidecars: ResourceTotals = new Map();
+  const initPeak: ResourceTotals = new Map();
+  for (const container of getObjects(spec, 'containers'))
+    for (const [name, quantity] of getQuantities(container, kind))
+      addToTotals(running, name, quantity);
+  for (const container of getObjects(spec, 'initContainers'))
+    for (const [name, quantity] of getQuantities(container, kind)) {
+      const others = sidecars.get(name);
+      const sum = others === undefined ? quantity : addQuantities(quantity, others);
+      raiseTotals(initPeak, [[name, sum]]);
       if (!isSidecar(container)) continue;
-      beside.set(name, sum);
-      add(running, name, amount);
+      sidecars.set(name, sum);
+      addToTotals(running, name, quantity);
     }
   // A sum keeps the format of its first quantity, so the regular containers take precedence.
-  raise(running, most);
+  raiseTotals(running, initPeak);
   return running;
 }
 
 /** If the Pod has Pod-level resources, defaults the missing entries from its containers. */
-export function fillPodLevelResources(spec: JsonObject): void {
-  const resources = child(spec, 'resources');
+export function defaultPodLevelResources(spec: JsonObject): void {
+  const resources = getObject(spec, 'resources');
   if (resources === undefined || kinds.every((kind) => isEmpty(resources[kind]))) return;
-  const limits: JsonObject = { ...child(resources, 'limits') };
-  const requests: JsonObject = { ...child(resources, 'requests') };
-  const isFree = (name: string): boolean => !isSet(limits, name) && !isSet(requests, name);
-  for (const [name, sum] of sumContainers(spec, 'limits'))
-    if (isHugePages(name) && isFree(name)) limits[name] = formatQuantity(sum);
+  const limits: JsonObject = { ...getObject(resources, 'limits') };
+  const requests: JsonObject = { ...getObject(resources, 'requests') };
+  const isUnset = (name: string): boolean => !isSet(limits, name) && !isSet(requests, name);
+  for (const [name, sum] of aggregateContainerResources(spec, 'limits'))
+    if (isHugePages(name) && isUnset(name)) limits[name] = formatQuantity(sum);
   if (isEmpty(limits)) return;
 
-  const asked = sumContainers(spec, 'requests');
-  for (const name of new Set([...podLevelNames, ...Object.keys(limits).filter(isPodLevel)])) {
+  const containerRequests = aggregateContainerResources(spec, 'requests');
+  for (const name of new Set([
+    ...podLevelNames,
+    ...Object.keys(limits).filter(isPodLevelResource),
+  ])) {
     // Huge pages cannot be overcommitted, so the request defaults to the limit.
-    const sum = isHugePages(name) ? undefined : asked.get(name);
+    const sum = isHugePages(name) ? undefined : containerRequests.get(name);
     const missing = sum === undefined ? limits[name] : formatQuantity(sum);
     if (!isSet(requests, name) && missing !== undefined) requests[name] = missing;
   }
   Object.assign(resources, { limits, requests });
 }
 
-const amountOf = (container: JsonObject, kind: Kind, name: string): bigint =>
-  quantityOf(child(container, 'resources', kind)?.[name])?.nano ?? 0n;
+const getNanoValue = (container: JsonObject, kind: RequirementKind, name: string): bigint =>
+  asQuantity(getObject(container, 'resources', kind)?.[name])?.nano ?? 0n;
 
 /**
  * Returns the QoS class, which determines the eviction order under node pressure. Pod-level
  * resources, if set, are used instead of the containers'.
  */
-export function qosClassOf(spec: JsonObject): 'Guaranteed' | 'Burstable' | 'BestEffort' {
+export function computeQosClass(spec: JsonObject): 'Guaranteed' | 'Burstable' | 'BestEffort' {
   const containers = isSet(spec, 'resources')
     ? [spec]
-    : [...children(spec, 'containers'), ...children(spec, 'initContainers')];
-  const amounts = containers.flatMap((container) =>
+    : [...getObjects(spec, 'containers'), ...getObjects(spec, 'initContainers')];
+  const pairs = containers.flatMap((container) =>
     podLevelNames.map((name) => ({
-      limit: amountOf(container, 'limits', name),
-      request: amountOf(container, 'requests', name),
+      limit: getNanoValue(container, 'limits', name),
+      request: getNanoValue(container, 'requests', name),
     })),
   );
-  if (amounts.every(({ limit, request }) => limit <= 0n && request <= 0n)) return 'BestEffort';
-  const isGuaranteed = amounts.every(({ limit, request }) => limit > 0n && limit === request);
+  if (pairs.every(({ limit, request }) => limit <= 0n && request <= 0n)) return 'BestEffort';
+  const isGuaranteed = pairs.every(({ limit, request }) => limit > 0n && limit === request);
   return isGuaranteed ? 'Guaranteed' : 'Burstable';
 }
 
-const podLevelName: Fact = (value, at) => {
-  const name = asText(value);
-  if (!isPodLevel(name)) at.unsupported('', name, ['cpu', 'hugepages-', 'memory']);
+const podLevelName: FieldValidator = (value, at) => {
+  const name = asString(value);
+  if (!isPodLevelResource(name)) at.unsupported('', name, ['cpu', 'hugepages-', 'memory']);
 };
 
-const podLevelResources = facts(
+const podLevelResources = objectValidator(
   noneOf(['claims'], 'claims may not be set for Resources at pod-level'),
-  requirements(inTurn(resourceName, podLevelName)),
+  resourceRequirements(firstError(resourceName, podLevelName)),
 );
 
-export const checkPodLevelResources: Rule = (spec, at) => {
-  const resources = child(spec, 'resources');
+export const checkPodLevelResources: ObjectValidator = (spec, at) => {
+  const resources = getObject(spec, 'resources');
   if (resources === undefined) return;
-  if (text(spec, 'os', 'name') === 'windows') {
+  if (getString(spec, 'os', 'name') === 'windows') {
     at.forbidden('resources', 'may not be set for a windows pod');
     return;
   }
   at.check('resources', spec['resources'], podLevelResources);
-  for (const [name, sum] of sumContainers(spec, 'requests')) {
-    const requested = quantityOf(child(resources, 'requests')?.[name]);
+  for (const [name, sum] of aggregateContainerResources(spec, 'requests')) {
+    const requested = asQuantity(getObject(resources, 'requests')?.[name]);
     if (requested !== undefined && compareQuantities(sum, requested) > 0)
       at.invalid(
         `resources.requests[${name}]`,
@@ -142,10 +161,10 @@ export const checkPodLevelResources: Rule = (spec, at) => {
         `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`,
       );
   }
-  const limits = child(resources, 'limits');
-  for (const [index, container] of children(spec, 'containers').entries())
-    for (const [name, limit] of listOf(container, 'limits')) {
-      const podLimit = quantityOf(limits?.[name]);
+  const limits = getObject(resources, 'limits');
+  for (const [index, container] of getObjects(spec, 'containers').entries())
+    for (const [name, limit] of containerQuantities(container, 'limits')) {
+      const podLimit = asQuantity(limits?.[name]);
       if (podLimit === undefined || compareQuantities(limit, podLimit) <= 0) continue;
       at.invalid(
         `resources.containers[${index}][${name}].limits`,

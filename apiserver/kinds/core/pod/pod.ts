@@ -1,23 +1,29 @@
 // Strategy for Pod, including its initial status and the grace period of its deletion.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { textAt } from '../../columns/cells.js';
+import { scalarAt } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
 import {
-  child,
-  children,
-  optionalInteger,
-  text,
-  textMap,
+  getObject,
+  getObjects,
+  getOptionalInt,
+  getString,
+  getStringMap,
 } from '../../validation/field-accessors.js';
 import { keepStatus } from '../../validation/status.js';
 import { annotationsMatchFields, mirrorAnnotation, podAnnotations } from './annotations.js';
 import { podColumns, podRowConditions } from './columns.js';
 import { noneOf } from '../../validation/union-validators.js';
-import { against, againstOld, facts, list, struct } from '../../validation/validators.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  objectValidator,
+  list,
+  struct,
+} from '../../validation/validators.js';
 import { podDefaults } from './defaults.js';
 import { mergeLabelKeys } from './label-keys.js';
-import { qosClassOf } from './pod-resources.js';
-import { takeAppArmorProfiles } from './seccomp-apparmor.js';
+import { computeQosClass } from './pod-resources.js';
+import { applyAppArmorAnnotations } from './seccomp-apparmor.js';
 import type { PodIdentity } from './validation-context.js';
 import type { StrategyContext } from '../../resource.js';
 import { podSpec } from './spec.js';
@@ -25,11 +31,11 @@ import { checkPodStatus, preparePodStatus } from './status.js';
 import { checkAnnotationsUpdate, checkPodUpdate } from './update.js';
 import { podWarnings } from './warnings.js';
 
-const withoutAccount = facts({
+const noTokenProjections = objectValidator({
   volumes: list({
     projected: {
       sources: list(
-        facts(
+        objectValidator(
           noneOf(
             ['serviceAccountToken'],
             'must not be specified when serviceAccountName is not set',
@@ -44,27 +50,28 @@ const withoutAccount = facts({
  * Validates a Pod's annotations and spec. Also applies to the ephemeralcontainers and resize
  * subresources.
  */
-const podFacts = facts(podAnnotations('metadata.annotations'), (pod, at) => {
-  const identity: PodIdentity = { isPod: true, name: text(pod, 'metadata', 'name') };
+const podFields = objectValidator(podAnnotations('metadata.annotations'), (pod, at) => {
+  const identity: PodIdentity = { isPod: true, name: getString(pod, 'metadata', 'name') };
   at.with(identity).check('spec', pod['spec'], struct(podSpec));
-  if (text(pod, 'spec', 'serviceAccountName') === '') at.check('spec', pod['spec'], withoutAccount);
-  const isStatic = Object.hasOwn(textMap(pod, 'metadata', 'annotations'), mirrorAnnotation);
-  if (isStatic && children(pod, 'spec', 'resourceClaims').length > 0)
+  if (getString(pod, 'spec', 'serviceAccountName') === '')
+    at.check('spec', pod['spec'], noTokenProjections);
+  const isStatic = Object.hasOwn(getStringMap(pod, 'metadata', 'annotations'), mirrorAnnotation);
+  if (isStatic && getObjects(pod, 'spec', 'resourceClaims').length > 0)
     at.forbidden('[]', 'static pods do not support resource claims');
 });
 
-const createdPod = facts((pod, at) => {
-  const spec = child(pod, 'spec');
-  if (children(spec, 'ephemeralContainers').length > 0)
+const createOnlyChecks = objectValidator((pod, at) => {
+  const spec = getObject(pod, 'spec');
+  if (getObjects(spec, 'ephemeralContainers').length > 0)
     at.forbidden('spec.ephemeralContainers', 'cannot be set on create');
-  if (text(spec, 'nodeName') !== '' && children(spec, 'schedulingGates').length > 0)
+  if (getString(spec, 'nodeName') !== '' && getObjects(spec, 'schedulingGates').length > 0)
     at.forbidden('spec.nodeName', 'cannot be set until all schedulingGates have been cleared');
 }, annotationsMatchFields);
 
 function prepareForCreate(pod: KubeObject, { now, warn }: StrategyContext): void {
-  const spec = child(pod, 'spec') ?? {};
-  const status: JsonObject = { phase: 'Pending', qosClass: qosClassOf(spec) };
-  if (children(spec, 'schedulingGates').length > 0)
+  const spec = getObject(pod, 'spec') ?? {};
+  const status: JsonObject = { phase: 'Pending', qosClass: computeQosClass(spec) };
+  if (getObjects(spec, 'schedulingGates').length > 0)
     status['conditions'] = [
       {
         type: 'PodScheduled',
@@ -78,23 +85,23 @@ function prepareForCreate(pod: KubeObject, { now, warn }: StrategyContext): void
   pod['status'] = status;
   pod.metadata.generation = 1;
   mergeLabelKeys(pod);
-  takeAppArmorProfiles(pod, warn);
+  applyAppArmorAnnotations(pod, warn);
 }
 
 /**
  * Returns the grace period of a deletion. It is 0 for an unscheduled or finished Pod, because no
  * kubelet has containers to stop.
  */
-function podGraceSeconds(pod: KubeObject, asked: number | undefined): number {
-  const spec = child(pod, 'spec');
-  const phase = text(pod, 'status', 'phase');
-  if (text(spec, 'nodeName') === '' || phase === 'Failed' || phase === 'Succeeded') return 0;
-  const seconds = asked ?? optionalInteger(spec, 'terminationGracePeriodSeconds') ?? 0;
-  return seconds < 0 ? 1 : Math.min(seconds, graceMaxSeconds);
+function podGraceSeconds(pod: KubeObject, requestedSeconds: number | undefined): number {
+  const spec = getObject(pod, 'spec');
+  const phase = getString(pod, 'status', 'phase');
+  if (getString(spec, 'nodeName') === '' || phase === 'Failed' || phase === 'Succeeded') return 0;
+  const seconds = requestedSeconds ?? getOptionalInt(spec, 'terminationGracePeriodSeconds') ?? 0;
+  return seconds < 0 ? 1 : Math.min(seconds, maxGraceSeconds);
 }
 
 /** Go's maximum duration (292 years). Clients cannot parse a timestamp with a five-digit year. */
-const graceMaxSeconds = 9_223_372_036;
+const maxGraceSeconds = 9_223_372_036;
 
 export const pod: Kind = {
   shortNames: ['po'],
@@ -112,7 +119,7 @@ export const pod: Kind = {
     'status.phase': '',
     'status.nominatedNodeName': '',
     'status.podIP': (item) =>
-      textAt(children(item, 'status', 'podIPs')[0], 'ip') || textAt(item, 'status', 'podIP'),
+      scalarAt(getObjects(item, 'status', 'podIPs')[0], 'ip') || scalarAt(item, 'status', 'podIP'),
     // kube-apiserver accepts this field selector but never populates it.
     'status.podIPs': () => '',
   },
@@ -120,11 +127,11 @@ export const pod: Kind = {
   applyDefaults: podDefaults,
   prepareForCreate,
   prepareForUpdate: keepStatus,
-  validate: against(podFacts),
-  validateCreate: against(createdPod),
-  validateUpdate: againstOld(checkAnnotationsUpdate, checkPodUpdate),
+  validate: createValidator(podFields),
+  validateCreate: createValidator(createOnlyChecks),
+  validateUpdate: createUpdateValidator(checkAnnotationsUpdate, checkPodUpdate),
   prepareForStatusUpdate: preparePodStatus,
-  validateStatusUpdate: againstOld(checkAnnotationsUpdate, checkPodStatus),
+  validateStatusUpdate: createUpdateValidator(checkAnnotationsUpdate, checkPodStatus),
   warnings: podWarnings,
   graceSeconds: podGraceSeconds,
 };

@@ -3,7 +3,12 @@
 import { forbiddenField, type FieldError } from '../../../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import type { Kind } from '../../kind.js';
-import { child, children, flag, optionalFlag } from '../../validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getBool,
+  getOptionalBool,
+} from '../../validation/field-accessors.js';
 
 type Path = readonly [string, ...string[]];
 
@@ -34,14 +39,15 @@ export function forbidPrivileged(resourceName: string, kind: Kind): Kind {
 const hostProcess = ['securityContext', 'windowsOptions', 'hostProcess'] as const;
 
 function findPrivileged(object: KubeObject, path: Path): FieldError[] {
-  const spec = child(object, ...path);
+  const spec = getObject(object, ...path);
   const specField = path.join('.');
   const errors: FieldError[] = [];
   let hasHostProcess = false;
   for (const list of ['containers', 'initContainers', 'ephemeralContainers']) {
-    for (const [index, container] of children(spec, list).entries()) {
-      hasHostProcess ||= optionalFlag(container, ...hostProcess) ?? flag(spec, ...hostProcess);
-      if (!flag(container, 'securityContext', 'privileged')) continue;
+    for (const [index, container] of getObjects(spec, list).entries()) {
+      hasHostProcess ||=
+        getOptionalBool(container, ...hostProcess) ?? getBool(spec, ...hostProcess);
+      if (!getBool(container, 'securityContext', 'privileged')) continue;
       const field = `${specField}.${list}[${index}].securityContext.privileged`;
       errors.push(forbiddenField(field, 'disallowed by cluster policy'));
     }

@@ -2,80 +2,90 @@
 import { invalid } from '../../../apimachinery/validation/field-error.js';
 import { isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
 import {
-  above,
-  type Fact,
-  facts,
-  given,
+  reportAbove,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
   list,
-  optional,
-  required,
-  type Rule,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
 } from '../../validation/validators.js';
-import { asText, child, children, isSet, text } from '../../validation/field-accessors.js';
-import type { Place } from '../../validation/validation-context.js';
+import {
+  asString,
+  getObject,
+  getObjects,
+  isSet,
+  getString,
+} from '../../validation/field-accessors.js';
+import type { ValidationContext } from '../../validation/validation-context.js';
 import { signerName } from '../../validation/signer-name.js';
 import {
   atLeast,
   atMost,
   format,
   labelSelector,
-  refused,
+  alwaysInvalid,
 } from '../../validation/value-validators.js';
 import { localPath } from './paths.js';
 import { downwardFile, fileMode, keyToPath } from './volume-files.js';
 
-interface Directory {
+interface ProjectionScope {
   /** The field path of the volume, on which path conflicts are reported. */
   readonly volume: string;
   readonly taken: Set<string>;
 }
 
-function takePath(path: string, shown: string, { errors, scope }: Place<Directory>): void {
+function reservePath(
+  path: string,
+  reportedValue: string,
+  { errors, scope }: ValidationContext<ProjectionScope>,
+): void {
   if (path === '') return;
   if (scope.taken.has(path))
-    errors.push(invalid(scope.volume, shown, 'conflicting duplicate paths'));
+    errors.push(invalid(scope.volume, reportedValue, 'conflicting duplicate paths'));
   scope.taken.add(path);
 }
 
-const ownPath: Fact<Directory> = (value, at) => {
-  const path = asText(value);
-  takePath(path, path, at);
+const uniquePath: FieldValidator<ProjectionScope> = (value, at) => {
+  const path = asString(value);
+  reservePath(path, path, at);
 };
 
 /** Validates a Secret or ConfigMap projection. */
-const keyedFiles = facts<Directory>({ name: required() }, (source, at) => {
-  at.each('items', children(source, 'items'), (item) => {
+const keyedFiles = objectValidator<ProjectionScope>({ name: mustBeNonEmpty() }, (source, at) => {
+  at.each('items', getObjects(source, 'items'), (item) => {
     keyToPath(item, at);
-    takePath(text(item, 'path'), text(source, 'name'), at);
+    reservePath(getString(item, 'path'), getString(source, 'name'), at);
   });
 });
 
-const tokenSecondsMin = 600;
-const tokenSecondsMax = 2 ** 32;
+const minTokenSeconds = 600;
+const maxTokenSeconds = 2 ** 32;
 
-const serviceAccountToken = facts(
+const serviceAccountToken = objectValidator(
   {
     expirationSeconds: [
-      atLeast(tokenSecondsMin, 'may not specify a duration less than 10 minutes'),
-      atMost(tokenSecondsMax, 'may not specify a duration larger than 2^32 seconds'),
+      atLeast(minTokenSeconds, 'may not specify a duration less than 10 minutes'),
+      atMost(maxTokenSeconds, 'may not specify a duration larger than 2^32 seconds'),
     ],
   },
-  above(3, facts({ path: required(localPath) })),
+  reportAbove(3, objectValidator({ path: mustBeNonEmpty(localPath) })),
 );
 
-const namedBundle = facts({
-  name: required(
+const namedBundle = objectValidator({
+  name: mustBeNonEmpty(
     'must be a valid object name',
     format((name) => (name.includes(':') ? [] : isDns1123Subdomain(name))),
   ),
-  labelSelector: given(refused('labelSelector must be unset if name is specified')),
+  labelSelector: ifSet(alwaysInvalid('labelSelector must be unset if name is specified')),
 });
-const signedBundle = facts({
-  signerName: [required('must be a valid signer name'), signerName],
+const signedBundle = objectValidator({
+  signerName: [mustBeNonEmpty('must be a valid signer name'), signerName],
   labelSelector,
 });
 
-const checkBundle: Rule = (bundle, at) => {
+const checkBundle: ObjectValidator = (bundle, at) => {
   const isNamed = isSet(bundle, 'name');
   const isSigned = isSet(bundle, 'signerName');
   if (isNamed && isSigned) at.invalid('', bundle, 'only one of name and signerName may be used');
@@ -84,13 +94,13 @@ const checkBundle: Rule = (bundle, at) => {
   else at.required('', 'either name or signerName must be specified');
 };
 
-const certificateFile = optional(localPath, ownPath);
+const certificateFile = ifNonEmpty(localPath, uniquePath);
 
-const podCertificate = facts<Directory>(
+const podCertificate = objectValidator<ProjectionScope>(
   { signerName },
   (certificate, at) => {
     const fields = ['credentialBundlePath', 'keyPath', 'certificateChainPath'];
-    if (fields.every((field) => text(certificate, field) === ''))
+    if (fields.every((field) => getString(certificate, field) === ''))
       at.required(
         '',
         'specify at least one of `keyPath`, `certificateChainPath`, or `credentialBundlePath`',
@@ -106,20 +116,24 @@ const podCertificate = facts<Directory>(
 const sources = {
   secret: keyedFiles,
   configMap: keyedFiles,
-  downwardAPI: facts<Directory>({ items: list(above(2, facts(downwardFile, { path: ownPath }))) }),
+  downwardAPI: objectValidator<ProjectionScope>({
+    items: list(reportAbove(2, objectValidator(downwardFile, { path: uniquePath }))),
+  }),
   serviceAccountToken,
-  clusterTrustBundle: facts<Directory>(checkBundle, { path: [required(), localPath, ownPath] }),
+  clusterTrustBundle: objectValidator<ProjectionScope>(checkBundle, {
+    path: [mustBeNonEmpty(), localPath, uniquePath],
+  }),
   podCertificate,
 };
 
-const projection = facts<Directory>(sources, (source, at) => {
-  const kinds = Object.keys(sources).filter((kind) => child(source, kind) !== undefined);
+const projection = objectValidator<ProjectionScope>(sources, (source, at) => {
+  const kinds = Object.keys(sources).filter((kind) => getObject(source, kind) !== undefined);
   if (kinds.length > 1) at.forbidden('', 'may not specify more than 1 volume type per source');
 });
 
 const projections = list(projection);
 
-export const projectedVolume = facts({ defaultMode: fileMode }, (volume, at) => {
+export const projectedVolume = objectValidator({ defaultMode: fileMode }, (volume, at) => {
   const directory = { volume: at.path(), taken: new Set<string>() };
   at.with(directory).check('sources', volume['sources'], projections);
 });

@@ -1,42 +1,44 @@
 // Enumerates the objects that a Pod references in its namespace. A kubelet needs exactly these to
 // run the Pod.
-import { child, children, isSet, text } from '../../validation/field-accessors.js';
+import { getObject, getObjects, isSet, getString } from '../../validation/field-accessors.js';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
 } from '../../../apimachinery/kube-object.js';
 
-export type ReferredPlural =
+export type PodReferenceResource =
   'configmaps' | 'persistentvolumeclaims' | 'resourceclaims' | 'secrets' | 'serviceaccounts';
 
 /** A callback avoids allocating per reference, because a Pod can have thousands. */
-export type TellReference = (plural: ReferredPlural, name: string) => void;
+export type PodReferenceVisitor = (plural: PodReferenceResource, name: string) => void;
 
 /** Calls `visit` for each reference. The same object may be visited more than once. */
-export function referencesOf(pod: KubeObject, tell: TellReference): void {
-  const add: TellReference = (plural, name) => {
-    if (name !== '') tell(plural, name);
+export function visitPodReferences(pod: KubeObject, visit: PodReferenceVisitor): void {
+  const add: PodReferenceVisitor = (plural, name) => {
+    if (name !== '') visit(plural, name);
   };
-  const spec = child(pod, 'spec');
-  add('serviceaccounts', text(spec, 'serviceAccountName'));
-  for (const secret of children(spec, 'imagePullSecrets')) add('secrets', text(secret, 'name'));
+  const spec = getObject(pod, 'spec');
+  add('serviceaccounts', getString(spec, 'serviceAccountName'));
+  for (const secret of getObjects(spec, 'imagePullSecrets'))
+    add('secrets', getString(secret, 'name'));
   for (const list of ['initContainers', 'containers', 'ephemeralContainers'])
-    for (const container of children(spec, list)) ofEnvironment(container, add);
-  for (const volume of children(spec, 'volumes')) ofVolume(volume, pod.metadata.name ?? '', add);
-  ofClaims(spec, child(pod, 'status'), add);
+    for (const container of getObjects(spec, list)) visitEnvReferences(container, add);
+  for (const volume of getObjects(spec, 'volumes'))
+    visitVolumeReferences(volume, pod.metadata.name ?? '', add);
+  visitResourceClaims(spec, getObject(pod, 'status'), add);
 }
 
-function ofEnvironment(container: JsonObject, add: TellReference): void {
-  for (const source of children(container, 'envFrom')) {
-    add('secrets', text(source, 'secretRef', 'name'));
-    add('configmaps', text(source, 'configMapRef', 'name'));
+function visitEnvReferences(container: JsonObject, add: PodReferenceVisitor): void {
+  for (const source of getObjects(container, 'envFrom')) {
+    add('secrets', getString(source, 'secretRef', 'name'));
+    add('configmaps', getString(source, 'configMapRef', 'name'));
   }
-  for (const variable of children(container, 'env')) {
-    const from = child(variable, 'valueFrom');
+  for (const variable of getObjects(container, 'env')) {
+    const from = getObject(variable, 'valueFrom');
     if (from === undefined) continue;
-    add('secrets', text(from, 'secretKeyRef', 'name'));
-    add('configmaps', text(from, 'configMapKeyRef', 'name'));
+    add('secrets', getString(from, 'secretKeyRef', 'name'));
+    add('configmaps', getString(from, 'configMapKeyRef', 'name'));
   }
 }
 
@@ -46,37 +48,44 @@ function ofEnvironment(container: JsonObject, add: TellReference): void {
  */
 const secretFields = [['secretName'], ['secretRef', 'name'], ['nodePublishSecretRef', 'name']];
 
-function ofVolume(volume: JsonObject, pod: string, add: TellReference): void {
+function visitVolumeReferences(
+  volume: JsonObject,
+  podName: string,
+  add: PodReferenceVisitor,
+): void {
   for (const source of Object.values(volume)) {
     if (!isJsonObject(source)) continue;
-    for (const [field = '', ...below] of secretFields)
-      add('secrets', text(source, field, ...below));
+    for (const [field = '', ...rest] of secretFields)
+      add('secrets', getString(source, field, ...rest));
   }
-  for (const source of children(volume, 'projected', 'sources')) {
-    add('secrets', text(source, 'secret', 'name'));
-    add('configmaps', text(source, 'configMap', 'name'));
+  for (const source of getObjects(volume, 'projected', 'sources')) {
+    add('secrets', getString(source, 'secret', 'name'));
+    add('configmaps', getString(source, 'configMap', 'name'));
   }
-  add('configmaps', text(volume, 'configMap', 'name'));
-  add('persistentvolumeclaims', text(volume, 'persistentVolumeClaim', 'claimName'));
-  if (isJsonObject(volume['ephemeral'])) add('persistentvolumeclaims', ephemeralClaim(volume, pod));
+  add('configmaps', getString(volume, 'configMap', 'name'));
+  add('persistentvolumeclaims', getString(volume, 'persistentVolumeClaim', 'claimName'));
+  if (isJsonObject(volume['ephemeral']))
+    add('persistentvolumeclaims', ephemeralPvcName(volume, podName));
 }
 
 /** Returns the name of the PVC that is created for a generic ephemeral volume. */
-export const ephemeralClaim = (volume: JsonObject, pod: string): string =>
-  `${pod}-${text(volume, 'name')}`;
+export const ephemeralPvcName = (volume: JsonObject, podName: string): string =>
+  `${podName}-${getString(volume, 'name')}`;
 
 /** The names of ResourceClaims that were generated from a template are in the Pod's status. */
-function ofClaims(
+function visitResourceClaims(
   spec: JsonObject | undefined,
   status: JsonObject | undefined,
-  add: TellReference,
+  add: PodReferenceVisitor,
 ): void {
-  const made = new Set<string>();
-  for (const claim of children(spec, 'resourceClaims'))
-    if (isSet(claim, 'resourceClaimName')) add('resourceclaims', text(claim, 'resourceClaimName'));
-    else made.add(text(claim, 'name'));
+  const templated = new Set<string>();
+  for (const claim of getObjects(spec, 'resourceClaims'))
+    if (isSet(claim, 'resourceClaimName'))
+      add('resourceclaims', getString(claim, 'resourceClaimName'));
+    else templated.add(getString(claim, 'name'));
   // Only entries that the spec declares count, so that a status update cannot add other claims.
-  for (const claim of children(status, 'resourceClaimStatuses'))
-    if (made.has(text(claim, 'name'))) add('resourceclaims', text(claim, 'resourceClaimName'));
-  add('resourceclaims', text(status, 'extendedResourceClaimStatus', 'resourceClaimName'));
+  for (const claim of getObjects(status, 'resourceClaimStatuses'))
+    if (templated.has(getString(claim, 'name')))
+      add('resourceclaims', getString(claim, 'resourceClaimName'));
+  add('resourceclaims', getString(status, 'extendedResourceClaimStatus', 'resourceClaimName'));
 }

@@ -1,33 +1,39 @@
 // Validates ResourceRequirements: requests must not exceed limits, and claims must be declared by
 // the Pod. Resource names and quantities are validated in resource-list.ts.
-import { violationsMax } from '../../../apimachinery/validation/field-error.js';
+import { maxFieldErrors } from '../../../apimachinery/validation/field-error.js';
 import { isJsonObject } from '../../../apimachinery/kube-object.js';
 import { compareQuantities, formatQuantity } from '../../../apimachinery/quantity.js';
-import { type Fact, facts, type Rule } from '../../validation/validators.js';
-import { child, children, text } from '../../validation/field-accessors.js';
-import { quantities, quantityOf } from '../../validation/quantities.js';
+import {
+  type FieldValidator,
+  objectValidator,
+  type ObjectValidator,
+} from '../../validation/validators.js';
+import { getObject, getObjects, getString } from '../../validation/field-accessors.js';
+import { quantityEntries, asQuantity } from '../../validation/quantities.js';
 import { containerResourceName, resourceList } from '../../validation/resource-list.js';
 import { allowsOvercommit, isHugePages } from '../../validation/resource-names.js';
 import { dnsLabel } from '../../validation/value-validators.js';
 
 /** `validateName` checks each resource name. */
-export const requirements = (validateName: Fact): Fact =>
-  facts(
+export const resourceRequirements = (validateName: FieldValidator): FieldValidator =>
+  objectValidator(
     { limits: resourceList(validateName), requests: resourceList(validateName) },
     checkWithinLimits,
     (resources, at) => {
-      const has = (isOne: (name: string) => boolean): boolean =>
-        ['limits', 'requests'].some((key) => Object.keys(child(resources, key) ?? {}).some(isOne));
+      const has = (predicate: (name: string) => boolean): boolean =>
+        ['limits', 'requests'].some((key) =>
+          Object.keys(getObject(resources, key) ?? {}).some(predicate),
+        );
       if (has(isHugePages) && !has((name) => name === 'cpu' || name === 'memory'))
         at.forbidden('', 'HugePages require cpu or memory');
     },
   );
 
-const checkWithinLimits: Rule = (resources, at) => {
-  const limits = child(resources, 'limits');
-  for (const [name, request] of quantities(child(resources, 'requests'))) {
+const checkWithinLimits: ObjectValidator = (resources, at) => {
+  const limits = getObject(resources, 'limits');
+  for (const [name, request] of quantityEntries(getObject(resources, 'requests'))) {
     if (at.isFull) return;
-    const limit = quantityOf(limits?.[name]);
+    const limit = asQuantity(limits?.[name]);
     const mayOvercommit = allowsOvercommit(name);
     if (limit !== undefined) {
       const order = compareQuantities(request, limit);
@@ -44,42 +50,45 @@ const checkWithinLimits: Rule = (resources, at) => {
 };
 
 /** The names in the Pod's `spec.resourceClaims`. */
-interface Claims {
+interface ResourceClaimScope {
   readonly claims: ReadonlySet<string>;
 }
 
-const checkClaims: Rule<Claims> = (resources, at) => {
-  const { claims: known } = at.scope;
+const checkClaims: ObjectValidator<ResourceClaimScope> = (resources, at) => {
+  const { claims: declared } = at.scope;
   const seen = new Set<string>();
   /** Claims that have been referenced with a specific request. */
-  const partly = new Set<string>();
-  at.each('claims', children(resources, 'claims'), (claim) => {
-    const name = text(claim, 'name');
-    const request = text(claim, 'request');
+  const withRequest = new Set<string>();
+  at.each('claims', getObjects(resources, 'claims'), (claim) => {
+    const name = getString(claim, 'name');
+    const request = getString(claim, 'request');
     if (name === '') {
       at.required();
       return;
     }
     if (request !== '') at.check('request', claim['request'], dnsLabel);
     const key = request === '' ? name : `${name}/${request}`;
-    const overlaps = seen.has(name) || seen.has(key) || (request === '' && partly.has(name));
+    const overlaps = seen.has(name) || seen.has(key) || (request === '' && withRequest.has(name));
     if (overlaps) at.duplicate('', seen.has(name) ? name : key);
     seen.add(key);
-    if (request !== '') partly.add(name);
-    if (known.has(name) || at.errors.length >= violationsMax) return;
-    const names = known.size === 0 ? ' which is empty' : `: ${[...known].sort().join(', ')}`;
-    const why = `must be one of the names in pod.spec.resourceClaims${names}`;
-    at.notFound('', name, why);
+    if (request !== '') withRequest.add(name);
+    if (declared.has(name) || at.errors.length >= maxFieldErrors) return;
+    const names = declared.size === 0 ? ' which is empty' : `: ${[...declared].sort().join(', ')}`;
+    const detail = `must be one of the names in pod.spec.resourceClaims${names}`;
+    at.notFound('', name, detail);
   });
 };
 
-const containerRequirements = requirements(containerResourceName);
+const containerRequirements = resourceRequirements(containerResourceName);
 
-export const containerResources = facts<Claims>(containerRequirements, (resources, at) => {
-  if (resources['claims'] !== undefined) checkClaims(resources, at);
-});
+export const containerResources = objectValidator<ResourceClaimScope>(
+  containerRequirements,
+  (resources, at) => {
+    if (resources['claims'] !== undefined) checkClaims(resources, at);
+  },
+);
 
 /** Validates a ResourceList, such as `overhead`, like the limits of a container. */
-export const resourceLimits: Fact = (value, at) => {
+export const resourceLimits: FieldValidator = (value, at) => {
   if (isJsonObject(value)) containerRequirements({ limits: value }, at);
 };

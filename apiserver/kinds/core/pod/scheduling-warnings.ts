@@ -2,105 +2,128 @@
 // constraints, host aliases, DNS configuration and image pull secrets.
 import { formatIp, parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { child, children, isSet, text, texts } from '../../validation/field-accessors.js';
-import { renamedKeys, whyRenamed } from '../../validation/deprecation-warnings.js';
-import { warningsMax } from './port-warnings.js';
+import {
+  getObject,
+  getObjects,
+  isSet,
+  getString,
+  getStrings,
+} from '../../validation/field-accessors.js';
+import {
+  nodeSelectorTermWarnings,
+  nodeLabelDeprecation,
+} from '../../validation/deprecation-warnings.js';
+import { maxWarnings } from './port-warnings.js';
 
-const needed = 'requiredDuringSchedulingIgnoredDuringExecution';
-const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
+const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';
+const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
 
 /** `path` is the field path of the Pod spec. */
-export function placementWarnings(spec: JsonObject, path: string): string[] {
-  const secrets = children(spec, 'imagePullSecrets');
-  const affinity = child(spec, 'affinity') ?? {};
+export function schedulingWarnings(spec: JsonObject, path: string): string[] {
+  const secrets = getObjects(spec, 'imagePullSecrets');
+  const affinity = getObject(spec, 'affinity') ?? {};
   return [
-    ...nodeWarnings(affinity, `${path}.affinity.nodeAffinity`),
+    ...nodeAffinityWarnings(affinity, `${path}.affinity.nodeAffinity`),
     ...spreadWarnings(spec, `${path}.topologySpreadConstraints`),
-    ...repeated(children(spec, 'hostAliases'), 'ip', `${path}.hostAliases`),
-    ...repeated(secrets, 'name', `${path}.imagePullSecrets`),
+    ...duplicateWarnings(getObjects(spec, 'hostAliases'), 'ip', `${path}.hostAliases`),
+    ...duplicateWarnings(secrets, 'name', `${path}.imagePullSecrets`),
     ...firstWarnings(secrets, (secret, index) =>
-      text(secret, 'name') === ''
+      getString(secret, 'name') === ''
         ? `${path}.imagePullSecrets[${index}].name: invalid empty name ""`
         : undefined,
     ),
     ...['podAffinity', 'podAntiAffinity'].flatMap((kind) =>
-      neighbourWarnings(child(affinity, kind), `${path}.affinity.${kind}`),
+      podAffinityWarnings(getObject(affinity, kind), `${path}.affinity.${kind}`),
     ),
-    ...longForms(
-      texts(spec, 'dnsConfig', 'nameservers'),
-      (at) => `dnsConfig.nameservers[${at}]`,
+    ...nonCanonicalIpWarnings(
+      getStrings(spec, 'dnsConfig', 'nameservers'),
+      (index) => `dnsConfig.nameservers[${index}]`,
       path,
     ),
-    ...longForms(
-      children(spec, 'hostAliases')
-        .slice(0, addressesMax)
-        .map((alias) => text(alias, 'ip')),
-      (at) => `hostAliases[${at}].ip`,
+    ...nonCanonicalIpWarnings(
+      getObjects(spec, 'hostAliases')
+        .slice(0, maxAddresses)
+        .map((alias) => getString(alias, 'ip')),
+      (index) => `hostAliases[${index}].ip`,
       path,
     ),
   ];
 }
 
 /** Only this many addresses of a list are checked. */
-const addressesMax = 1000;
+const maxAddresses = 1000;
 
-const longForms = (
+const nonCanonicalIpWarnings = (
   ips: readonly string[],
-  nameOf: (index: number) => string,
+  fieldAt: (index: number) => string,
   path: string,
 ): readonly string[] =>
-  ips.slice(0, addressesMax).flatMap((ip, index) => longForm(ip, `${path}.${nameOf(index)}`));
+  ips
+    .slice(0, maxAddresses)
+    .flatMap((ip, index) => nonCanonicalIpWarning(ip, `${path}.${fieldAt(index)}`));
 
-function longForm(ip: string, path: string): string[] {
+function nonCanonicalIpWarning(ip: string, path: string): string[] {
   const address = ip.includes(':') ? parseIp(ip) : undefined;
-  const short = address === undefined ? ip : formatIp(address);
-  return short === ip
+  const canonical = address === undefined ? ip : formatIp(address);
+  return canonical === ip
     ? []
     : [
-        `${path}: IPv6 address ${JSON.stringify(ip)} should be in RFC 5952 canonical format (${JSON.stringify(short)})`,
+        `${path}: IPv6 address ${JSON.stringify(ip)} should be in RFC 5952 canonical format (${JSON.stringify(canonical)})`,
       ];
 }
 
-function nodeWarnings(affinity: JsonObject, path: string): string[] {
-  const terms = children(affinity, 'nodeAffinity', needed, 'nodeSelectorTerms');
-  const wishes = children(affinity, 'nodeAffinity', preferred);
+function nodeAffinityWarnings(affinity: JsonObject, path: string): string[] {
+  const terms = getObjects(affinity, 'nodeAffinity', requiredField, 'nodeSelectorTerms');
+  const preferences = getObjects(affinity, 'nodeAffinity', preferredField);
   return [
-    ...terms.flatMap((term, at) => renamedKeys(term, `${path}.${needed}.nodeSelectorTerms[${at}]`)),
-    ...wishes.flatMap((wish, at) =>
-      renamedKeys(child(wish, 'preference'), `${path}.${preferred}[${at}].preference`),
+    ...terms.flatMap((term, index) =>
+      nodeSelectorTermWarnings(term, `${path}.${requiredField}.nodeSelectorTerms[${index}]`),
+    ),
+    ...preferences.flatMap((preference, index) =>
+      nodeSelectorTermWarnings(
+        getObject(preference, 'preference'),
+        `${path}.${preferredField}[${index}].preference`,
+      ),
     ),
   ];
 }
 
 const spreadWarnings = (spec: JsonObject, path: string): string[] =>
-  children(spec, 'topologySpreadConstraints').flatMap((constraint, index) => {
-    const at = `${path}[${index}]`;
-    const key = text(constraint, 'topologyKey');
-    const why = whyRenamed(key);
+  getObjects(spec, 'topologySpreadConstraints').flatMap((constraint, index) => {
+    const itemPath = `${path}[${index}]`;
+    const key = getString(constraint, 'topologyKey');
+    const deprecation = nodeLabelDeprecation(key);
     return [
-      ...(why === undefined ? [] : [`${at}.topologyKey: ${key} is ${why}`]),
-      ...matchesNone(constraint, at),
+      ...(deprecation === undefined ? [] : [`${itemPath}.topologyKey: ${key} is ${deprecation}`]),
+      ...nullSelectorWarning(constraint, itemPath),
     ];
   });
 
-const neighbourWarnings = (affinity: JsonObject | undefined, path: string): string[] => [
-  ...children(affinity, needed).flatMap((term, at) =>
-    matchesNone(term, `${path}.${needed}[${at}]`),
+const podAffinityWarnings = (affinity: JsonObject | undefined, path: string): string[] => [
+  ...getObjects(affinity, requiredField).flatMap((term, index) =>
+    nullSelectorWarning(term, `${path}.${requiredField}[${index}]`),
   ),
-  ...children(affinity, preferred).flatMap((wish, at) =>
-    matchesNone(child(wish, 'podAffinityTerm'), `${path}.${preferred}[${at}].podAffinityTerm`),
+  ...getObjects(affinity, preferredField).flatMap((preference, index) =>
+    nullSelectorWarning(
+      getObject(preference, 'podAffinityTerm'),
+      `${path}.${preferredField}[${index}].podAffinityTerm`,
+    ),
   ),
 ];
 
-const matchesNone = (term: JsonObject | undefined, path: string): string[] =>
+const nullSelectorWarning = (term: JsonObject | undefined, path: string): string[] =>
   isSet(term, 'labelSelector')
     ? []
     : [`${path}.labelSelector: a null labelSelector results in matching no pod`];
 
-function repeated(items: readonly JsonObject[], key: string, path: string): readonly string[] {
+function duplicateWarnings(
+  items: readonly JsonObject[],
+  key: string,
+  path: string,
+): readonly string[] {
   const seen = new Set<string>();
   return firstWarnings(items, (item, index) => {
-    const value = text(item, key);
+    const value = getString(item, key);
     if (seen.has(value))
       return `${path}[${index}].${key}: duplicate ${key} ${JSON.stringify(value)}`;
     seen.add(value);
@@ -114,12 +137,12 @@ function repeated(items: readonly JsonObject[], key: string, path: string): read
  */
 function firstWarnings(
   items: readonly JsonObject[],
-  warningOf: (item: JsonObject, index: number) => string | undefined,
+  getWarning: (item: JsonObject, index: number) => string | undefined,
 ): readonly string[] {
   const warnings: string[] = [];
   for (const [index, item] of items.entries()) {
-    const warning = warningOf(item, index);
-    if (warning !== undefined && warnings.push(warning) >= warningsMax) break;
+    const warning = getWarning(item, index);
+    if (warning !== undefined && warnings.push(warning) >= maxWarnings) break;
   }
   return warnings;
 }

@@ -3,17 +3,24 @@
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isLabelValue } from '../../../apimachinery/validation/names.js';
 import {
-  atList,
-  facts,
-  given,
+  reportAtList,
+  objectValidator,
+  ifSet,
   list,
-  required,
-  type Rule,
-  shownAs,
+  mustBeNonEmpty,
+  type ObjectValidator,
+  reportAs,
   struct,
   uniqueBy,
 } from '../../validation/validators.js';
-import { child, children, isSet, text, textMap, texts } from '../../validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  isSet,
+  getString,
+  getStringMap,
+  getStrings,
+} from '../../validation/field-accessors.js';
 import {
   atLeast,
   between,
@@ -27,10 +34,10 @@ const keys = list(qualifiedName);
 
 /** Label keys are merged into `labelSelector`, so the selector must be set. */
 const labelKeys =
-  (field: string): Rule =>
+  (field: string): ObjectValidator =>
   (term, at) => {
-    if (texts(term, field).length === 0) return;
-    if (child(term, 'labelSelector') !== undefined) at.check(field, term[field], keys);
+    if (getStrings(term, field).length === 0) return;
+    if (getObject(term, 'labelSelector') !== undefined) at.check(field, term[field], keys);
     else at.forbidden(field, 'must not be specified when labelSelector is not set');
   };
 
@@ -38,18 +45,18 @@ const labelKeys =
  * Rejects a key that is in both `matchLabelKeys` and the selector. `mergeLabelKeys` adds each key
  * to the selector once, so only a second occurrence came from the user.
  */
-const keyOnce =
-  (shownAt: string): Rule =>
+const keysNotInSelector =
+  (path: string): ObjectValidator =>
   (term, at) => {
-    const indexes = firstIndexes(texts(term, 'matchLabelKeys'));
+    const indexes = firstIndexes(getStrings(term, 'matchLabelKeys'));
     if (indexes.size === 0) return;
-    const selector = child(term, 'labelSelector');
-    const seen = new Set(Object.keys(textMap(selector, 'matchLabels')));
-    for (const expression of children(selector, 'matchExpressions')) {
-      const key = text(expression, 'key');
+    const selector = getObject(term, 'labelSelector');
+    const seen = new Set(Object.keys(getStringMap(selector, 'matchLabels')));
+    for (const expression of getObjects(selector, 'matchExpressions')) {
+      const key = getString(expression, 'key');
       const index = indexes.get(key);
       if (index !== undefined && seen.has(key))
-        at.invalid(`${shownAt}[${index}]`, key, 'exists in both matchLabelKeys and labelSelector');
+        at.invalid(`${path}[${index}]`, key, 'exists in both matchLabelKeys and labelSelector');
       seen.add(key);
     }
   };
@@ -60,10 +67,10 @@ function firstIndexes(keys: readonly string[]): ReadonlyMap<string, number> {
   return indexes;
 }
 
-const keyInOneList: Rule = (term, at) => {
-  const mismatched = new Set(texts(term, 'mismatchLabelKeys'));
+const checkDisjointLabelKeys: ObjectValidator = (term, at) => {
+  const mismatched = new Set(getStrings(term, 'mismatchLabelKeys'));
   if (mismatched.size === 0) return;
-  for (const [index, key] of texts(term, 'matchLabelKeys').entries())
+  for (const [index, key] of getStrings(term, 'matchLabelKeys').entries())
     if (mismatched.has(key))
       at.invalid(
         `matchLabelKeys[${index}]`,
@@ -72,42 +79,42 @@ const keyInOneList: Rule = (term, at) => {
       );
 };
 
-const podAffinityTerm = facts(
+const podAffinityTerm = objectValidator(
   {
     labelSelector,
     namespaceSelector: labelSelector,
-    namespaces: shownAs('namespace', list(atList(dnsLabel))),
+    namespaces: reportAs('namespace', list(reportAtList(dnsLabel))),
   },
   labelKeys('matchLabelKeys'),
   labelKeys('mismatchLabelKeys'),
-  keyInOneList,
-  keyOnce(''),
-  { topologyKey: [required('can not be empty'), qualifiedName] },
+  checkDisjointLabelKeys,
+  keysNotInSelector(''),
+  { topologyKey: [mustBeNonEmpty('can not be empty'), qualifiedName] },
 );
 
 const weight = between(1, 100, 'must be in the range 1-100');
-const needed = 'requiredDuringSchedulingIgnoredDuringExecution';
-const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
+const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';
+const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
 
-const podAffinity = facts({
-  [needed]: list(podAffinityTerm),
-  [preferred]: list({ weight, podAffinityTerm: struct(podAffinityTerm) }),
+const podAffinity = objectValidator({
+  [requiredField]: list(podAffinityTerm),
+  [preferredField]: list({ weight, podAffinityTerm: struct(podAffinityTerm) }),
 });
 
-export const affinity = facts({
+export const affinity = objectValidator({
   nodeAffinity: {
-    [needed]: nodeSelector,
-    [preferred]: list({ weight, preference: preferredTerm }),
+    [requiredField]: nodeSelector,
+    [preferredField]: list({ weight, preference: preferredTerm }),
   },
   podAffinity,
   podAntiAffinity: podAffinity,
 });
 
-export const toleration = facts((toleration, at) => {
-  const key = text(toleration, 'key');
-  const operator = text(toleration, 'operator');
-  const effect = text(toleration, 'effect');
-  const value = text(toleration, 'value');
+export const toleration = objectValidator((toleration, at) => {
+  const key = getString(toleration, 'key');
+  const operator = getString(toleration, 'operator');
+  const effect = getString(toleration, 'effect');
+  const value = getString(toleration, 'value');
   if (key !== '') at.check('key', toleration['key'], qualifiedName);
   else if (operator !== 'Exists')
     at.invalid(
@@ -118,8 +125,8 @@ export const toleration = facts((toleration, at) => {
   if (isSet(toleration, 'tolerationSeconds') && effect !== 'NoExecute')
     at.invalid('effect', effect, "effect must be 'NoExecute' when `tolerationSeconds` is set");
   if (operator === 'Equal' || operator === '') {
-    const problems = isLabelValue(value);
-    if (problems.length > 0) at.invalid('operator', value, problems.join(';'));
+    const errors = isLabelValue(value);
+    if (errors.length > 0) at.invalid('operator', value, errors.join(';'));
   } else if (operator === 'Exists' && value !== '')
     at.invalid('operator', value, "value must be empty when `operator` is 'Exists'");
   // `Lt` and `Gt` require a feature gate that is disabled.
@@ -130,11 +137,14 @@ export const toleration = facts((toleration, at) => {
 
 const positive = atLeast(1, 'must be greater than zero');
 
-const spreadDomain = facts({ maxSkew: positive, topologyKey: required('can not be empty') });
-const spreadRest = facts(
-  { minDomains: given(positive) },
+const spreadDomain = objectValidator({
+  maxSkew: positive,
+  topologyKey: mustBeNonEmpty('can not be empty'),
+});
+const spreadOptions = objectValidator(
+  { minDomains: ifSet(positive) },
   (constraint, at) => {
-    const action = text(constraint, 'whenUnsatisfiable');
+    const action = getString(constraint, 'whenUnsatisfiable');
     if (isSet(constraint, 'minDomains') && action !== 'DoNotSchedule')
       at.invalid(
         'minDomains',
@@ -143,7 +153,7 @@ const spreadRest = facts(
       );
   },
   labelKeys('matchLabelKeys'),
-  keyOnce('matchLabelKeys'),
+  keysNotInSelector('matchLabelKeys'),
   { labelSelector },
 );
 
@@ -151,23 +161,23 @@ const spreadRest = facts(
  * Among constraints with the same `topologyKey` and `whenUnsatisfiable`, all but the last are
  * reported as duplicates.
  */
-export const checkSpread: Rule = (spec, at) => {
-  const constraints = children(spec, 'topologySpreadConstraints');
+export const checkTopologySpread: ObjectValidator = (spec, at) => {
+  const constraints = getObjects(spec, 'topologySpreadConstraints');
   if (constraints.length === 0) return;
-  const domainOf = (constraint: JsonObject): string =>
-    ['topologyKey', 'whenUnsatisfiable'].map((field) => text(constraint, field)).join(', ');
-  const last = new Map(constraints.map((constraint, index) => [domainOf(constraint), index]));
+  const constraintKey = (constraint: JsonObject): string =>
+    ['topologyKey', 'whenUnsatisfiable'].map((field) => getString(constraint, field)).join(', ');
+  const last = new Map(constraints.map((constraint, index) => [constraintKey(constraint), index]));
   at.each('topologySpreadConstraints', constraints, (constraint, _at, index) => {
-    const domain = domainOf(constraint);
+    const domain = constraintKey(constraint);
     spreadDomain(constraint, at);
     if (last.get(domain) !== index) at.duplicate('{topologyKey, whenUnsatisfiable}', `{${domain}}`);
-    spreadRest(constraint, at);
+    spreadOptions(constraint, at);
   });
 };
 
-export const gates = {
+export const gateFields = {
   schedulingGates: list(
-    facts((gate, at) => {
+    objectValidator((gate, at) => {
       qualifiedName(gate['name'], at);
     }, uniqueBy('name')),
   ),

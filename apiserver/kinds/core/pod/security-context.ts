@@ -2,83 +2,83 @@
 // sysctls, and conflicting or OS-specific fields.
 import { noneOf } from '../../validation/union-validators.js';
 import {
-  type Fact,
-  facts,
-  given,
-  inTurn,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  firstError,
   list,
-  optional,
-  present,
-  required,
-  type Rule,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../../validation/validators.js';
 import {
-  asText,
-  flag,
+  asString,
+  getBool,
   isSet,
-  optionalFlag,
-  text,
-  texts,
+  getOptionalBool,
+  getString,
+  getStrings,
 } from '../../validation/field-accessors.js';
 import {
   between,
-  bytesMax,
+  maxBytes,
   forbidden,
   oneOf,
-  textThat,
+  stringWhere,
 } from '../../validation/value-validators.js';
 import { descendingPath } from './paths.js';
 import { allContainers, type PodScope } from './validation-context.js';
 import { windowsOptions } from './windows.js';
 
-const id = between(0, 2 ** 31 - 1);
+const userOrGroupId = between(0, 2 ** 31 - 1);
 
-const seccompProfile = facts(
-  { type: required('type is required when seccompProfile is set') },
+const seccompProfile = objectValidator(
+  { type: mustBeNonEmpty('type is required when seccompProfile is set') },
   (profile, at) => {
-    if (text(profile, 'type') === 'Localhost') localSeccomp(profile, at);
+    if (getString(profile, 'type') === 'Localhost') localSeccomp(profile, at);
     else if (isSet(profile, 'localhostProfile'))
       at.invalid('localhostProfile', profile, 'can only be set when seccomp type is Localhost');
   },
 );
-const localSeccomp = facts({
-  localhostProfile: present('must be set when seccomp type is Localhost', descendingPath),
+const localSeccomp = objectValidator({
+  localhostProfile: mustBeSet('must be set when seccomp type is Localhost', descendingPath),
 });
 
-const appArmorProfile = facts(
-  { type: required('type is required when appArmorProfile is set') },
+const appArmorProfile = objectValidator(
+  { type: mustBeNonEmpty('type is required when appArmorProfile is set') },
   (profile, at) => {
-    const type = text(profile, 'type');
+    const type = getString(profile, 'type');
     const local = profile['localhostProfile'];
     if (type === 'Localhost') localAppArmor(profile, at);
     else if (type !== '' && isSet(profile, 'localhostProfile'))
       at.invalid('localhostProfile', local, 'can only be set when AppArmor type is Localhost');
   },
 );
-const noProfile = 'must be set when AppArmor type is Localhost';
-const localAppArmor = facts({
+const missingProfileMessage = 'must be set when AppArmor type is Localhost';
+const localAppArmor = objectValidator({
   localhostProfile: [
-    present(
-      noProfile,
-      inTurn(
-        textThat((path) => path.trim() === path, 'must not be padded with whitespace'),
-        required(noProfile),
+    mustBeSet(
+      missingProfileMessage,
+      firstError(
+        stringWhere((path) => path.trim() === path, 'must not be padded with whitespace'),
+        mustBeNonEmpty(missingProfileMessage),
       ),
     ),
-    bytesMax(4095),
+    maxBytes(4095),
   ],
 });
 
 const profiles = { seccompProfile, windowsOptions, appArmorProfile };
 
-const sysctlMax = 253;
+const maxSysctlLength = 253;
 const sysctlPattern = '^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$';
 const sysctlName = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
 
-const sysctl = textThat(
-  (name) => name.length <= sysctlMax && sysctlName.test(name),
-  `must have at most ${sysctlMax} characters and match regex ${sysctlPattern}`,
+const sysctl = stringWhere(
+  (name) => name.length <= maxSysctlLength && sysctlName.test(name),
+  `must have at most ${maxSysctlLength} characters and match regex ${sysctlPattern}`,
 );
 
 /**
@@ -90,79 +90,79 @@ const hostSysctls = [
   ['hostIPC', ['kernel.shm', 'kernel.msg', 'fs.mqueue.']],
 ] as const;
 
-const notOfHost: Fact<PodScope> = (value, at) => {
-  const name = asText(value).replaceAll('/', '.');
+const notHostSysctl: FieldValidator<PodScope> = (value, at) => {
+  const name = asString(value).replaceAll('/', '.');
   for (const [field, prefixes] of hostSysctls) {
-    const isHosts =
+    const affectsHost =
       prefixes.some((prefix) => name.startsWith(prefix)) ||
       (field === 'hostIPC' && name === 'kernel.sem');
-    if (isHosts && flag(at.scope.spec, field))
+    if (affectsHost && getBool(at.scope.spec, field))
       at.invalid('', value, `may not be specified when '${field}' is true`);
   }
 };
 
-const podContext = facts<PodScope>({
-  fsGroup: id,
-  runAsUser: id,
-  runAsGroup: id,
-  supplementalGroups: list(id),
+const podContext = objectValidator<PodScope>({
+  fsGroup: userOrGroupId,
+  runAsUser: userOrGroupId,
+  runAsGroup: userOrGroupId,
+  supplementalGroups: list(userOrGroupId),
   // kube-apiserver accepts `MountOption` only with the SELinuxMount feature gate.
-  seLinuxChangePolicy: given(oneOf('Recursive')),
-  sysctls: list({ name: [required(inTurn(sysctl, unique)), notOfHost] }),
+  seLinuxChangePolicy: ifSet(oneOf('Recursive')),
+  sysctls: list({ name: [mustBeNonEmpty(firstError(sysctl, unique)), notHostSysctl] }),
   ...profiles,
 });
 
-const onlyHostUsers = 'when `hostUsers` is false';
+const userNamespaceMessage = 'when `hostUsers` is false';
 /** Block devices are owned by host users, so they cannot be used in a user namespace. */
-const withoutDevices = facts(
-  allContainers(facts({ volumeDevices: optional(forbidden(onlyHostUsers)) })),
+const noVolumeDevices = objectValidator(
+  allContainers(objectValidator({ volumeDevices: ifNonEmpty(forbidden(userNamespaceMessage)) })),
 );
 
 /** Maps each host namespace field to its spelling in kube-apiserver's errors. */
 const hostNamespaces = { hostNetwork: 'hostNetwork', hostPID: 'HostPID', hostIPC: 'HostIPC' };
 
-export const podSecurity = facts<PodScope>(
+export const podSecurity = objectValidator<PodScope>(
   (spec, at) => {
-    if (flag(spec, 'shareProcessNamespace') && flag(spec, 'hostPID'))
+    if (getBool(spec, 'shareProcessNamespace') && getBool(spec, 'hostPID'))
       at.invalid(
         'securityContext.shareProcessNamespace',
         true,
         'ShareProcessNamespace and HostPID cannot both be enabled',
       );
-    if (optionalFlag(spec, 'hostUsers') !== false) return;
-    for (const [field, shown] of Object.entries(hostNamespaces))
-      if (flag(spec, field)) at.forbidden(shown, onlyHostUsers);
+    if (getOptionalBool(spec, 'hostUsers') !== false) return;
+    for (const [field, reportedName] of Object.entries(hostNamespaces))
+      if (getBool(spec, field)) at.forbidden(reportedName, userNamespaceMessage);
   },
   (spec, at) => {
-    if (optionalFlag(spec, 'hostUsers') === false) withoutDevices(spec, at);
+    if (getOptionalBool(spec, 'hostUsers') === false) noVolumeDevices(spec, at);
   },
   { securityContext: podContext },
 );
 
-const checkEscalation: Rule = (context, at) => {
-  if (optionalFlag(context, 'allowPrivilegeEscalation') !== false) return;
+const checkEscalation: ObjectValidator = (context, at) => {
+  if (getOptionalBool(context, 'allowPrivilegeEscalation') !== false) return;
   const conflict = 'cannot set `allowPrivilegeEscalation` to false and';
-  if (flag(context, 'privileged')) at.invalid('', context, `${conflict} \`privileged\` to true`);
-  if (texts(context, 'capabilities', 'add').includes('CAP_SYS_ADMIN'))
+  if (getBool(context, 'privileged')) at.invalid('', context, `${conflict} \`privileged\` to true`);
+  if (getStrings(context, 'capabilities', 'add').includes('CAP_SYS_ADMIN'))
     at.invalid('', context, `${conflict} \`capabilities.Add\` CAP_SYS_ADMIN`);
 };
 
-const procMount: Fact<PodScope> = (value, at) => {
-  if (value === 'Unmasked' && optionalFlag(at.scope.spec, 'hostUsers') !== false)
+const procMount: FieldValidator<PodScope> = (value, at) => {
+  if (value === 'Unmasked' && getOptionalBool(at.scope.spec, 'hostUsers') !== false)
     at.invalid('', value, '`hostUsers` must be false to use `Unmasked`');
 };
 
-export const containerSecurity = facts<PodScope>(
-  { runAsUser: id, runAsGroup: id, procMount, ...profiles },
+export const containerSecurity = objectValidator<PodScope>(
+  { runAsUser: userOrGroupId, runAsGroup: userOrGroupId, procMount, ...profiles },
   checkEscalation,
 );
 
 const notOnWindows = 'cannot be set for a windows pod';
 
-const windowsPod = facts(
+const windowsPod = objectValidator(
   noneOf(['hostUsers', 'hostPID', 'hostIPC', 'shareProcessNamespace'], notOnWindows),
   {
-    securityContext: facts(
+    securityContext: objectValidator(
       noneOf(
         [
           'appArmorProfile',
@@ -181,8 +181,8 @@ const windowsPod = facts(
       ),
     ),
     ...allContainers(
-      facts({
-        securityContext: facts(
+      objectValidator({
+        securityContext: objectValidator(
           noneOf(
             [
               'appArmorProfile',
@@ -205,15 +205,21 @@ const windowsPod = facts(
 );
 
 const linuxContext = {
-  securityContext: facts(
+  securityContext: objectValidator(
     noneOf(['windowsOptions'], 'windows options cannot be set for a linux pod'),
   ),
 };
-const linuxPod = facts({ ...linuxContext, ...allContainers(facts(linuxContext)) });
+const linuxPod = objectValidator({
+  ...linuxContext,
+  ...allContainers(objectValidator(linuxContext)),
+});
 
 /** Forbids fields that do not apply to the Pod's `os.name`. */
-export const operatingSystem = facts({ os: { name: required('cannot be empty') } }, (spec, at) => {
-  const name = text(spec, 'os', 'name');
-  if (name === 'windows') windowsPod(spec, at);
-  else if (name === 'linux') linuxPod(spec, at);
-});
+export const osSpecificFields = objectValidator(
+  { os: { name: mustBeNonEmpty('cannot be empty') } },
+  (spec, at) => {
+    const name = getString(spec, 'os', 'name');
+    if (name === 'windows') windowsPod(spec, at);
+    else if (name === 'linux') linuxPod(spec, at);
+  },
+);

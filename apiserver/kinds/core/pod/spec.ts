@@ -1,69 +1,69 @@
 // Validates a PodSpec, in a Pod or in a template.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
-  facts,
-  given,
-  inTurn,
+  objectValidator,
+  ifSet,
+  firstError,
   list,
-  optional,
-  present,
-  required,
-  type Rule,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../../validation/validators.js';
-import { children, isSet, text } from '../../validation/field-accessors.js';
+import { getObjects, isSet, getString } from '../../validation/field-accessors.js';
 import { between, dnsLabel, labels, subdomain } from '../../validation/value-validators.js';
 import { containers } from './containers.js';
-import { checkDns, hostNames } from './hostname-dns.js';
+import { checkDns, hostnameFields } from './hostname-dns.js';
 import { checkPodLevelResources } from './pod-resources.js';
 import { resourceLimits } from './resources.js';
-import { affinity, checkSpread, gates, toleration } from './scheduling.js';
-import type { NamedContainer, PodIdentity, PodScope } from './validation-context.js';
-import { operatingSystem, podSecurity } from './security-context.js';
+import { affinity, checkTopologySpread, gateFields, toleration } from './scheduling.js';
+import type { ContainerWithPath, PodIdentity, PodScope } from './validation-context.js';
+import { osSpecificFields, podSecurity } from './security-context.js';
 import { checkVolumes } from './volumes.js';
 import { checkHostProcess } from './windows.js';
 
 const claimSources = ['resourceClaimName', 'resourceClaimTemplateName'];
 
-const resourceClaim = facts(
-  { name: required(inTurn(unique, dnsLabel)) },
+const resourceClaim = objectValidator(
+  { name: mustBeNonEmpty(firstError(unique, dnsLabel)) },
   (claim, at) => {
     const count = claimSources.filter((field) => isSet(claim, field)).length;
     const names = claimSources.map((field) => `\`${field}\``);
     if (count > 1) at.invalid('', claim, `at most one of ${names.join(' or ')} may be specified`);
     if (count === 0) at.invalid('', claim, `must specify one of: ${names.join(', ')}`);
   },
-  { resourceClaimName: given(subdomain), resourceClaimTemplateName: given(subdomain) },
+  { resourceClaimName: ifSet(subdomain), resourceClaimTemplateName: ifSet(subdomain) },
 );
 const resourceClaims = list(resourceClaim);
 
 /** Runs after volumes and resource claims are validated, because these fields refer to them. */
-const rest = facts<PodScope>(
+const remainingFields = objectValidator<PodScope>(
   containers,
   checkPodLevelResources,
   { nodeSelector: labels },
   podSecurity,
   { affinity },
   checkDns,
-  gates,
-  checkSpread,
+  gateFields,
+  checkTopologySpread,
   checkHostProcess,
   {
-    serviceAccountName: optional(subdomain),
-    nodeName: optional(subdomain),
-    priorityClassName: optional(subdomain),
-    runtimeClassName: optional(subdomain),
-    activeDeadlineSeconds: given(between(1, 2 ** 31 - 1)),
+    serviceAccountName: ifNonEmpty(subdomain),
+    nodeName: ifNonEmpty(subdomain),
+    priorityClassName: ifNonEmpty(subdomain),
+    runtimeClassName: ifNonEmpty(subdomain),
+    activeDeadlineSeconds: ifSet(between(1, 2 ** 31 - 1)),
   },
-  hostNames,
+  hostnameFields,
   { tolerations: list(toleration), overhead: resourceLimits },
-  operatingSystem,
+  osSpecificFields,
 );
 
-const namesOf = (items: readonly JsonObject[]): ReadonlySet<string> =>
-  new Set(items.map((item) => text(item, 'name')).filter((name) => name !== ''));
+const collectNames = (items: readonly JsonObject[]): ReadonlySet<string> =>
+  new Set(items.map((item) => getString(item, 'name')).filter((name) => name !== ''));
 
-const checkParts: Rule<PodIdentity> = (spec, at) => {
+const checkSpecFields: ObjectValidator<PodIdentity> = (spec, at) => {
   const volumes = checkVolumes(spec, at);
   at.check('resourceClaims', spec['resourceClaims'], resourceClaims);
   const scope: PodScope = {
@@ -71,24 +71,27 @@ const checkParts: Rule<PodIdentity> = (spec, at) => {
     name: at.scope.name,
     spec,
     volumes,
-    claims: namesOf(children(spec, 'resourceClaims')),
+    claims: collectNames(getObjects(spec, 'resourceClaims')),
     containerNames: new Set(),
     hostPorts: new Set(),
   };
-  rest(spec, at.with(scope));
+  remainingFields(spec, at.with(scope));
 };
 
-export const podSpec = facts({ terminationGracePeriodSeconds: present() }, checkParts);
+export const podSpec = objectValidator(
+  { terminationGracePeriodSeconds: mustBeSet() },
+  checkSpecFields,
+);
 
 const containerLists = ['initContainers', 'containers', 'ephemeralContainers'];
 
 /** Lists all containers of the Pod spec at `path`, with their field paths. */
-export function namedContainers(spec: JsonObject, path: string): NamedContainer[] {
-  const named: NamedContainer[] = [];
+export function containersWithPaths(spec: JsonObject, path: string): ContainerWithPath[] {
+  const result: ContainerWithPath[] = [];
   for (const list of containerLists) {
-    children(spec, list).forEach((container, index) => {
-      named.push({ container, path: `${path}.${list}[${index}]` });
+    getObjects(spec, list).forEach((container, index) => {
+      result.push({ container, path: `${path}.${list}[${index}]` });
     });
   }
-  return named;
+  return result;
 }

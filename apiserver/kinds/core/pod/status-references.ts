@@ -2,43 +2,52 @@
 // reported user IDs are in range.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import {
-  type Fact,
-  facts,
-  given,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
   isRepeated,
   list,
-  required,
-  type Rule,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../../validation/validators.js';
-import { asText, child, children, isSet, text } from '../../validation/field-accessors.js';
+import {
+  asString,
+  getObject,
+  getObjects,
+  isSet,
+  getString,
+} from '../../validation/field-accessors.js';
 import {
   between,
-  bytesMax,
+  maxBytes,
   dnsLabel,
   oneOf,
   subdomain,
-  textThat,
+  stringWhere,
 } from '../../validation/value-validators.js';
 
-const claimOf = (names: ReadonlySet<string>): Fact =>
-  facts({
+const claimStatusValidator = (names: ReadonlySet<string>): FieldValidator =>
+  objectValidator({
     name: [
-      textThat(
+      stringWhere(
         (name) => names.has(name),
         'must match the name of an entry in `spec.resourceClaims`',
       ),
       unique,
     ],
-    resourceClaimName: given(subdomain),
+    resourceClaimName: ifSet(subdomain),
   });
 
 type Containers = ReadonlyMap<string, JsonObject>;
 
 /** Validates a mapping from a container's extended resource to a request of the ResourceClaim. */
-const mappingOf = (containers: Containers): Fact =>
-  facts((mapping, at) => {
-    const [name, resource] = [text(mapping, 'containerName'), text(mapping, 'resourceName')];
+const requestMappingValidator = (containers: Containers): FieldValidator =>
+  objectValidator((mapping, at) => {
+    const [name, resource] = [
+      getString(mapping, 'containerName'),
+      getString(mapping, 'resourceName'),
+    ];
     const container = containers.get(name);
     if (container === undefined)
       at.invalid(
@@ -53,65 +62,69 @@ const mappingOf = (containers: Containers): Fact =>
         'must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests',
       );
     at.check('requestName', mapping['requestName'], dnsLabel);
-    if (isRepeated(`${name}\n${resource}\n${text(mapping, 'requestName')}`, at))
+    if (isRepeated(`${name}\n${resource}\n${getString(mapping, 'requestName')}`, at))
       for (const field of ['containerName', 'resourceName', 'requestName'])
-        at.duplicate(field, text(mapping, field));
+        at.duplicate(field, getString(mapping, field));
   });
 
 const id = between(0, 2 ** 31 - 1);
-const user = facts({ linux: { uid: id, gid: id, supplementalGroups: list(id) } });
+const user = objectValidator({ linux: { uid: id, gid: id, supplementalGroups: list(id) } });
 
 const health = list({
   health: oneOf('Healthy', 'Unhealthy', 'Unknown'),
-  message: given(required('must be non-empty if specified', bytesMax(1024))),
+  message: ifSet(mustBeNonEmpty('must be non-empty if specified', maxBytes(1024))),
   resourceID: unique,
 });
 
 /** `name` is either `claim:<name>/<request>` or the name of a requested resource. */
-function isAskedFor(container: JsonObject, name: string): boolean {
+function isRequested(container: JsonObject, name: string): boolean {
   if (!name.startsWith('claim:')) return isSet(container, 'resources', 'requests', name);
-  return children(container, 'resources', 'claims').some((claim) => {
-    const request = text(claim, 'request');
-    return name === `claim:${text(claim, 'name')}${request === '' ? '' : `/${request}`}`;
+  return getObjects(container, 'resources', 'claims').some((claim) => {
+    const request = getString(claim, 'request');
+    return name === `claim:${getString(claim, 'name')}${request === '' ? '' : `/${request}`}`;
   });
 }
 
-const statusOf = (containers: Containers): Fact =>
-  facts({ user }, (status, at) => {
-    const container = containers.get(text(status, 'name'));
-    at.each('allocatedResourcesStatus', children(status, 'allocatedResourcesStatus'), (one, at) => {
-      const name = text(one, 'name');
-      if (container !== undefined && !isAskedFor(container, name))
-        at.invalid(
-          'name',
-          name,
-          name.startsWith('claim:')
-            ? "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
-            : "must match one of the container's resource requests",
-        );
-      at.check('resources', one['resources'], health);
-    });
+const containerStatusValidator = (containers: Containers): FieldValidator =>
+  objectValidator({ user }, (status, at) => {
+    const container = containers.get(getString(status, 'name'));
+    at.each(
+      'allocatedResourcesStatus',
+      getObjects(status, 'allocatedResourcesStatus'),
+      (resourceStatus, at) => {
+        const name = getString(resourceStatus, 'name');
+        if (container !== undefined && !isRequested(container, name))
+          at.invalid(
+            'name',
+            name,
+            name.startsWith('claim:')
+              ? "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
+              : "must match one of the container's resource requests",
+          );
+        at.check('resources', resourceStatus['resources'], health);
+      },
+    );
   });
 
-const named = (containers: readonly JsonObject[]): Containers =>
-  new Map(containers.map((container) => [text(container, 'name'), container]));
+const indexByName = (containers: readonly JsonObject[]): Containers =>
+  new Map(containers.map((container) => [getString(container, 'name'), container]));
 
-export const checkStatusParts: Rule<KubeObject> = (pod, at) => {
-  const [spec, status] = [child(pod, 'spec'), child(pod, 'status') ?? {}];
-  const [main, first] = [children(spec, 'containers'), children(spec, 'initContainers')];
-  const claims = children(spec, 'resourceClaims').map(({ name }) => asText(name));
-  const parts: Record<string, Fact> = {
-    resourceClaimStatuses: list(claimOf(new Set(claims))),
-    extendedResourceClaimStatus: facts({
-      requestMappings: required(
+export const checkStatusReferences: ObjectValidator<KubeObject> = (pod, at) => {
+  const [spec, status] = [getObject(pod, 'spec'), getObject(pod, 'status') ?? {}];
+  const [regular, init] = [getObjects(spec, 'containers'), getObjects(spec, 'initContainers')];
+  const claims = getObjects(spec, 'resourceClaims').map(({ name }) => asString(name));
+  const validators: Record<string, FieldValidator> = {
+    resourceClaimStatuses: list(claimStatusValidator(new Set(claims))),
+    extendedResourceClaimStatus: objectValidator({
+      requestMappings: mustBeNonEmpty(
         'at least one request mapping is required',
-        list(mappingOf(named([...first, ...main]))),
+        list(requestMappingValidator(indexByName([...init, ...regular]))),
       ),
-      resourceClaimName: required(subdomain),
+      resourceClaimName: mustBeNonEmpty(subdomain),
     }),
-    containerStatuses: list(statusOf(named(main))),
-    initContainerStatuses: list(statusOf(named(first))),
+    containerStatuses: list(containerStatusValidator(indexByName(regular))),
+    initContainerStatuses: list(containerStatusValidator(indexByName(init))),
   };
-  for (const [field, fact] of Object.entries(parts))
-    if (isSet(status, field)) at.check(`status.${field}`, status[field], fact);
+  for (const [field, validator] of Object.entries(validators))
+    if (isSet(status, field)) at.check(`status.${field}`, status[field], validator);
 };

@@ -1,43 +1,56 @@
 // Prepares and validates updates to a Pod's status.
 import { parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { all, facts, isRepeated, list, type Rule, unchanged } from '../../validation/validators.js';
-import { child, children, ensure, integer, text } from '../../validation/field-accessors.js';
-import { checkStatusParts } from './status-references.js';
+import {
+  all,
+  objectValidator,
+  isRepeated,
+  list,
+  type ObjectValidator,
+  immutableFields,
+} from '../../validation/validators.js';
+import {
+  getObject,
+  getObjects,
+  getOrCreateObject,
+  getInt,
+  getString,
+} from '../../validation/field-accessors.js';
+import { checkStatusReferences } from './status-references.js';
 import { atLeast, ip, qualifiedName, subdomain } from '../../validation/value-validators.js';
 
 const systemConditions = new Set(['PodScheduled', 'Ready', 'Initialized']);
 
 /** Preserves `qosClass` and `observedGeneration` if the update omits them, as older kubelets do. */
 export function preparePodStatus(pod: KubeObject, old: KubeObject): void {
-  const status = ensure(pod, 'status');
-  const before = child(old, 'status');
-  if (text(status, 'qosClass') === '') carry('qosClass', status, before);
+  const status = getOrCreateObject(pod, 'status');
+  const before = getObject(old, 'status');
+  if (getString(status, 'qosClass') === '') copyIfSet('qosClass', status, before);
   keepObservedGeneration(status, before);
   // If several conditions have the same type, the first one is used.
-  const known = new Map(
-    children(before, 'conditions')
+  const oldConditions = new Map(
+    getObjects(before, 'conditions')
       .toReversed()
-      .map((condition) => [text(condition, 'type'), condition]),
+      .map((condition) => [getString(condition, 'type'), condition]),
   );
-  for (const condition of children(status, 'conditions'))
-    keepObservedGeneration(condition, known.get(text(condition, 'type')));
+  for (const condition of getObjects(status, 'conditions'))
+    keepObservedGeneration(condition, oldConditions.get(getString(condition, 'type')));
 }
 
 function keepObservedGeneration(next: JsonObject, old: JsonObject | undefined): void {
-  if (integer(next, 'observedGeneration') === 0) carry('observedGeneration', next, old);
+  if (getInt(next, 'observedGeneration') === 0) copyIfSet('observedGeneration', next, old);
 }
 
-function carry(key: string, next: JsonObject, old: JsonObject | undefined): void {
+function copyIfSet(key: string, next: JsonObject, old: JsonObject | undefined): void {
   const value = old?.[key];
   if (value !== undefined) next[key] = value;
 }
 
 /** These errors use kube-apiserver's path, `metadata.conditions[i].Type`. */
-const conditionTypes = facts({
+const conditionTypes = objectValidator({
   conditions: list(
-    facts((condition, at) => {
-      if (!systemConditions.has(text(condition, 'type')))
+    objectValidator((condition, at) => {
+      if (!systemConditions.has(getString(condition, 'type')))
         at.check('Type', condition['type'], qualifiedName);
     }),
   ),
@@ -46,13 +59,13 @@ const conditionTypes = facts({
 /** Validates `podIPs` and `hostIPs`, which may have one address per IP family. */
 const addresses = all(
   list(
-    facts((item, at) => {
+    objectValidator((item, at) => {
       ip(item['ip'], at);
-      if (isRepeated(item['ip'], at)) at.duplicate('', { ip: text(item, 'ip') });
+      if (isRepeated(item['ip'], at)) at.duplicate('', { ip: getString(item, 'ip') });
     }),
   ),
   (value, at) => {
-    const ips = children({ value: value ?? null }, 'value').map((item) => text(item, 'ip'));
+    const ips = getObjects({ value: value ?? null }, 'value').map((item) => getString(item, 'ip'));
     const families = new Set(ips.map((address) => parseIp(address)?.family));
     if (families.size < ips.length)
       at.invalid(
@@ -64,61 +77,65 @@ const addresses = all(
 );
 
 const generation = atLeast(0, 'must be a non-negative integer');
-const qosClassKept = unchanged('status.qosClass');
+const checkQosClassUnchanged = immutableFields('status.qosClass');
 
-export const checkPodStatus: Rule<KubeObject> = (pod, at) => {
-  const status = child(pod, 'status') ?? {};
-  const before = child(at.scope, 'status') ?? {};
+export const checkPodStatus: ObjectValidator<KubeObject> = (pod, at) => {
+  const status = getObject(pod, 'status') ?? {};
+  const before = getObject(at.scope, 'status') ?? {};
   at.check('metadata', status, conditionTypes);
-  const nominated = text(status, 'nominatedNodeName');
-  const isAnew = nominated !== '' && nominated !== text(before, 'nominatedNodeName');
-  if (isAnew) at.check('status.nominatedNodeName', nominated, subdomain);
-  if (isAnew && text(at.scope, 'spec', 'nodeName') !== '')
+  const nominated = getString(status, 'nominatedNodeName');
+  const isNewlyNominated = nominated !== '' && nominated !== getString(before, 'nominatedNodeName');
+  if (isNewlyNominated) at.check('status.nominatedNodeName', nominated, subdomain);
+  if (isNewlyNominated && getString(at.scope, 'spec', 'nodeName') !== '')
     at.forbidden(
       'status.nominatedNodeName',
       'may not be set on pods that are already bound to a node',
     );
-  qosClassKept(pod, at);
+  checkQosClassUnchanged(pod, at);
   at.check('status', status, checkTransitions);
   at.check('status.observedGeneration', status['observedGeneration'], generation);
-  checkStatusParts(pod, at);
+  checkStatusReferences(pod, at);
   at.check('status.podIPs', status['podIPs'], addresses);
   at.check('status.hostIPs', status['hostIPs'], addresses);
-  const [first] = children(status, 'hostIPs');
-  if (first !== undefined && text(first, 'ip') !== text(status, 'hostIP'))
-    at.invalid('status.hostIPs[0].ip', text(first, 'ip'), 'must be equal to `hostIP`');
+  const [first] = getObjects(status, 'hostIPs');
+  if (first !== undefined && getString(first, 'ip') !== getString(status, 'hostIP'))
+    at.invalid('status.hostIPs[0].ip', getString(first, 'ip'), 'must be equal to `hostIP`');
 };
 
 /**
  * A terminated container must stay terminated, unless it is a sidecar or the Pod's restart policy
  * restarts it.
  */
-const checkTransitions: Rule<KubeObject> = (status, at) => {
-  const spec = child(at.scope, 'spec');
-  const policy = text(spec, 'restartPolicy');
+const checkTransitions: ObjectValidator<KubeObject> = (status, at) => {
+  const spec = getObject(at.scope, 'spec');
+  const policy = getString(spec, 'restartPolicy');
   const sidecars = new Set(
-    children(spec, 'initContainers')
-      .filter((container) => text(container, 'restartPolicy') === 'Always')
-      .map((container) => text(container, 'name')),
+    getObjects(spec, 'initContainers')
+      .filter((container) => getString(container, 'restartPolicy') === 'Always')
+      .map((container) => getString(container, 'name')),
   );
   const lists = {
     containerStatuses: policy,
     initContainerStatuses: policy,
     ephemeralContainerStatuses: 'Never',
   };
-  for (const [list, restarts] of Object.entries(lists)) {
-    if (restarts === 'Always') continue;
-    const going = new Set(
-      children(status, list)
-        .filter((one) => child(one, 'state', 'terminated') === undefined)
-        .map((one) => text(one, 'name')),
+  for (const [list, restartPolicy] of Object.entries(lists)) {
+    if (restartPolicy === 'Always') continue;
+    const notTerminated = new Set(
+      getObjects(status, list)
+        .filter(
+          (containerStatus) => getObject(containerStatus, 'state', 'terminated') === undefined,
+        )
+        .map((containerStatus) => getString(containerStatus, 'name')),
     );
-    at.each(list, children(at.scope, 'status', list), (old) => {
-      const ended = child(old, 'state', 'terminated');
-      const name = text(old, 'name');
-      if (ended === undefined || (list === 'initContainerStatuses' && sidecars.has(name))) return;
-      if (integer(ended, 'exitCode') !== 0 && restarts === 'OnFailure') return;
-      if (going.has(name)) at.forbidden('state', 'may not be transitioned to non-terminated state');
+    at.each(list, getObjects(at.scope, 'status', list), (old) => {
+      const terminated = getObject(old, 'state', 'terminated');
+      const name = getString(old, 'name');
+      if (terminated === undefined || (list === 'initContainerStatuses' && sidecars.has(name)))
+        return;
+      if (getInt(terminated, 'exitCode') !== 0 && restartPolicy === 'OnFailure') return;
+      if (notTerminated.has(name))
+        at.forbidden('state', 'may not be transitioned to non-terminated state');
     });
   }
 };

@@ -1,11 +1,11 @@
 // Validates the PodTemplateSpec of a workload.
 import {
-  above,
-  type Fact,
-  facts,
-  given,
-  optional,
-  present,
+  reportAbove,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  ifNonEmpty,
+  mustBeSet,
   struct,
 } from '../../validation/validators.js';
 import { annotations, forbidden, labels, oneOf } from '../../validation/value-validators.js';
@@ -13,24 +13,24 @@ import { annotationsMatchFields, podAnnotations } from './annotations.js';
 import type { PodIdentity } from './validation-context.js';
 import { podSpec } from './spec.js';
 
-const anonymous: PodIdentity = { isPod: false, name: '' };
+const templateIdentity: PodIdentity = { isPod: false, name: '' };
 
 /** kube-apiserver reports errors in labels and annotations without the `metadata` path segment. */
-const templateMeta = facts(
-  { metadata: above(1, facts({ labels, annotations })) },
+const templateMeta = objectValidator(
+  { metadata: reportAbove(1, objectValidator({ labels, annotations })) },
   podAnnotations('annotations'),
 );
 
-export const podTemplateSpec = present(
-  facts(
+export const podTemplateSpec = mustBeSet(
+  objectValidator(
     templateMeta,
     (template, at) => {
-      at.with(anonymous).check('spec', template['spec'], struct(podSpec));
+      at.with(templateIdentity).check('spec', template['spec'], struct(podSpec));
     },
     annotationsMatchFields,
     {
       spec: {
-        ephemeralContainers: optional(
+        ephemeralContainers: ifNonEmpty(
           forbidden('ephemeral containers not allowed in pod template'),
         ),
       },
@@ -39,10 +39,10 @@ export const podTemplateSpec = present(
 );
 
 /** Validates the template of a controller whose Pods run indefinitely. */
-export const alwaysRestarts = (kind: string): Fact =>
+export const longRunningTemplate = (kind: string): FieldValidator =>
   struct({
     spec: struct({
       restartPolicy: oneOf('Always'),
-      activeDeadlineSeconds: given(forbidden(`activeDeadlineSeconds in ${kind} is not Supported`)),
+      activeDeadlineSeconds: ifSet(forbidden(`activeDeadlineSeconds in ${kind} is not Supported`)),
     }),
   });

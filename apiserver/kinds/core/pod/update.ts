@@ -8,32 +8,38 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../../apimachinery/kube-object.js';
-import { difference, type Free } from '../../validation/diff.js';
-import { facts, given, list, required, type Rule } from '../../validation/validators.js';
+import { formatDiff, type DiffIgnore } from '../../validation/diff.js';
 import {
-  child,
-  children,
-  integer,
+  objectValidator,
+  ifSet,
+  list,
+  mustBeNonEmpty,
+  type ObjectValidator,
+} from '../../validation/validators.js';
+import {
+  getObject,
+  getObjects,
+  getInt,
   isSet,
-  optionalInteger,
-  sameMeaning,
-  text,
-  textMap,
+  getOptionalInt,
+  semanticDeepEqual,
+  getString,
+  getStringMap,
 } from '../../validation/field-accessors.js';
-import { inSteps } from '../../validation/short-circuit.js';
+import { shortCircuit } from '../../validation/short-circuit.js';
 import { between } from '../../validation/value-validators.js';
 import { appArmorPrefix, mirrorAnnotation } from './annotations.js';
-import { trimmed } from './containers.js';
+import { noSurroundingWhitespace } from './containers.js';
 import { toleration } from './scheduling.js';
 
-const always = (): boolean => true;
+const ignore = (): boolean => true;
 
-const free: Free = {
-  containers: { image: always },
-  initContainers: { image: always },
-  activeDeadlineSeconds: always,
-  tolerations: always,
-  schedulingGates: always,
+const mutableFields: DiffIgnore = {
+  containers: { image: ignore },
+  initContainers: { image: ignore },
+  activeDeadlineSeconds: ignore,
+  tolerations: ignore,
+  schedulingGates: ignore,
   // Negative values used to be accepted and mean 1.
   terminationGracePeriodSeconds: (before, after) => Number(before) < 0 && after === 1,
 };
@@ -41,36 +47,36 @@ const free: Free = {
  * The scheduler ignores a Pod until its last scheduling gate is removed, so more fields may change
  * until then (KEP-3838).
  */
-const freeWhileGated: Free = {
-  ...free,
-  nodeSelector: always,
-  affinity: { nodeAffinity: always },
+const mutableWhileGated: DiffIgnore = {
+  ...mutableFields,
+  nodeSelector: ignore,
+  affinity: { nodeAffinity: ignore },
 };
 
-const refusal =
+const immutableSpecMessage =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
 
 /** Validates the new spec. The old spec is the scope. */
-type SpecRule = Rule<JsonObject>;
+type SpecValidator = ObjectValidator<JsonObject>;
 
-const isGated = (spec: JsonObject): boolean => children(spec, 'schedulingGates').length > 0;
+const isGated = (spec: JsonObject): boolean => getObjects(spec, 'schedulingGates').length > 0;
 
 const sameCount =
-  (field: string): SpecRule =>
+  (field: string): SpecValidator =>
   (spec, at) => {
-    if (children(spec, field).length !== children(at.scope, field).length)
+    if (getObjects(spec, field).length !== getObjects(at.scope, field).length)
       at.forbidden(field, 'pod updates may not add or remove containers');
   };
 
-const images = facts({ image: required(trimmed) });
+const images = objectValidator({ image: mustBeNonEmpty(noSurroundingWhitespace) });
 
 const deadline = 'activeDeadlineSeconds';
-const comesCloser: SpecRule = (spec, at) => {
-  const before = optionalInteger(at.scope, deadline);
-  if (before !== undefined && integer(spec, deadline) > before)
+const checkDeadlineNotIncreased: SpecValidator = (spec, at) => {
+  const before = getOptionalInt(at.scope, deadline);
+  if (before !== undefined && getInt(spec, deadline) > before)
     at.invalid(deadline, spec[deadline], 'must be less than or equal to previous value');
 };
-const staysSet: SpecRule = (spec, at) => {
+const checkDeadlineNotRemoved: SpecValidator = (spec, at) => {
   if (isSet(at.scope, deadline) && !isSet(spec, deadline))
     at.invalid(deadline, null, 'must not update from a positive integer to nil value');
 };
@@ -79,16 +85,20 @@ const staysSet: SpecRule = (spec, at) => {
  * Returns a key that covers every field except `tolerationSeconds`. The length prefixes keep the
  * concatenation unambiguous. It must be cheap, because a list can have half a million tolerations.
  */
-function tolerated(item: JsonObject): string {
-  const [key, operator, value] = [text(item, 'key'), text(item, 'operator'), text(item, 'value')];
-  return `${key.length} ${operator.length} ${value.length} ${key}${operator}${value}${text(item, 'effect')}`;
+function tolerationKey(item: JsonObject): string {
+  const [key, operator, value] = [
+    getString(item, 'key'),
+    getString(item, 'operator'),
+    getString(item, 'value'),
+  ];
+  return `${key.length} ${operator.length} ${value.length} ${key}${operator}${value}${getString(item, 'effect')}`;
 }
 
 const tolerations = list(toleration);
 
-const keepsTolerations: SpecRule = (spec, at) => {
-  const kept = new Set(children(spec, 'tolerations').map(tolerated));
-  if (!children(at.scope, 'tolerations').every((item) => kept.has(tolerated(item))))
+const checkTolerationsRetained: SpecValidator = (spec, at) => {
+  const current = new Set(getObjects(spec, 'tolerations').map(tolerationKey));
+  if (!getObjects(at.scope, 'tolerations').every((item) => current.has(tolerationKey(item))))
     at.forbidden(
       'tolerations',
       'existing toleration can not be modified except its tolerationSeconds',
@@ -96,18 +106,20 @@ const keepsTolerations: SpecRule = (spec, at) => {
   else at.check('tolerations', spec['tolerations'], tolerations);
 };
 
-const gatesOnlyGo: SpecRule = (spec, at) => {
-  const before = new Set(children(at.scope, 'schedulingGates').map((gate) => text(gate, 'name')));
-  at.each('schedulingGates', children(spec, 'schedulingGates'), (gate) => {
-    const name = text(gate, 'name');
+const checkNoGateAdded: SpecValidator = (spec, at) => {
+  const before = new Set(
+    getObjects(at.scope, 'schedulingGates').map((gate) => getString(gate, 'name')),
+  );
+  at.each('schedulingGates', getObjects(spec, 'schedulingGates'), (gate) => {
+    const name = getString(gate, 'name');
     if (!before.has(name))
       at.forbidden('name', `only deletion is allowed, but found new scheduling gate '${name}'`);
   });
 };
 
-const selectorOnlyGrows: SpecRule = (spec, at) => {
-  const next = textMap(spec, 'nodeSelector');
-  const before = Object.entries(textMap(at.scope, 'nodeSelector'));
+const checkNodeSelectorAdditive: SpecValidator = (spec, at) => {
+  const next = getStringMap(spec, 'nodeSelector');
+  const before = Object.entries(getStringMap(at.scope, 'nodeSelector'));
   if (isGated(at.scope) && before.some(([key, value]) => ownValue(next, key) !== value))
     at.invalid(
       'nodeSelector',
@@ -116,29 +128,32 @@ const selectorOnlyGrows: SpecRule = (spec, at) => {
     );
 };
 
-const needed = ['nodeAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'] as const;
-const termsOf = (spec: JsonObject): readonly JsonObject[] =>
-  children(spec, 'affinity', ...needed, 'nodeSelectorTerms');
+const requiredAffinityPath = [
+  'nodeAffinity',
+  'requiredDuringSchedulingIgnoredDuringExecution',
+] as const;
+const getRequiredTerms = (spec: JsonObject): readonly JsonObject[] =>
+  getObjects(spec, 'affinity', ...requiredAffinityPath, 'nodeSelectorTerms');
 
 /**
  * Terms are ORed and their requirements are ANDed, so adding requirements can only match fewer
  * nodes.
  */
-const termsOnlyNarrow: SpecRule = (spec, at) => {
-  const before = termsOf(at.scope);
+const checkAffinityNarrowed: SpecValidator = (spec, at) => {
+  const before = getRequiredTerms(at.scope);
   if (before.length === 0 || !isGated(at.scope)) return;
-  const next = termsOf(spec);
-  const field = `affinity.${needed.join('.')}.nodeSelectorTerms`;
+  const next = getRequiredTerms(spec);
+  const field = `affinity.${requiredAffinityPath.join('.')}.nodeSelectorTerms`;
   if (next.length !== before.length)
     at.invalid(
       field,
-      next.length === 0 ? null : next.map(shownTerm),
+      next.length === 0 ? null : next.map(toGoTerm),
       'no additions/deletions to non-empty NodeSelectorTerms list are allowed',
     );
   else
     at.each(field, next, (term, _at, index) => {
       if (!isNarrower(term, before[index] ?? {}))
-        at.invalid('', shownTerm(term), 'only additions are allowed (no mutations or deletions)');
+        at.invalid('', toGoTerm(term), 'only additions are allowed (no mutations or deletions)');
     });
 };
 
@@ -146,20 +161,22 @@ const requirementLists = ['matchExpressions', 'matchFields'] as const;
 
 /** An empty term matches no nodes, so adding requirements to it would widen it. */
 const isNarrower = (term: JsonObject, before: JsonObject): boolean =>
-  requirementLists.some((field) => children(before, field).length > 0)
+  requirementLists.some((field) => getObjects(before, field).length > 0)
     ? requirementLists.every((field) => {
-        const kept = children(term, field);
-        return children(before, field).every((item, index) => sameMeaning(item, kept[index]));
+        const current = getObjects(term, field);
+        return getObjects(before, field).every((item, index) =>
+          semanticDeepEqual(item, current[index]),
+        );
       })
-    : sameMeaning(term, before);
+    : semanticDeepEqual(term, before);
 
 /** Formats a term as kube-apiserver's errors do: with Go field names and including unset fields. */
-const shownTerm = (term: JsonObject): JsonObject => ({
-  MatchExpressions: shownRequirements(term['matchExpressions']),
-  MatchFields: shownRequirements(term['matchFields']),
+const toGoTerm = (term: JsonObject): JsonObject => ({
+  MatchExpressions: toGoRequirements(term['matchExpressions']),
+  MatchFields: toGoRequirements(term['matchFields']),
 });
 
-const shownRequirements = (value: Json | undefined): Json =>
+const toGoRequirements = (value: Json | undefined): Json =>
   !Array.isArray(value)
     ? null
     : value.filter(isJsonObject).map((item) => ({
@@ -168,45 +185,45 @@ const shownRequirements = (value: Json | undefined): Json =>
         Values: item['values'] ?? null,
       }));
 
-const nothingElse: SpecRule = (spec, at) => {
-  const lines = difference(at.scope, spec, isGated(at.scope) ? freeWhileGated : free);
-  if (lines !== '') at.forbidden('', `${refusal}\n${lines}`);
+const checkNoOtherChanges: SpecValidator = (spec, at) => {
+  const diff = formatDiff(at.scope, spec, isGated(at.scope) ? mutableWhileGated : mutableFields);
+  if (diff !== '') at.forbidden('', `${immutableSpecMessage}\n${diff}`);
 };
 
-const checkSpec = inSteps<JsonObject>(
-  { rule: sameCount('containers'), isDecisive: true },
-  { rule: sameCount('initContainers'), isDecisive: true },
-  { rule: facts({ containers: list(images), initContainers: list(images) }) },
-  { rule: facts({ [deadline]: given(between(0, 2_147_483_647)) }), isDecisive: true },
-  { rule: comesCloser, isDecisive: true },
-  { rule: staysSet },
-  { rule: keepsTolerations },
-  { rule: gatesOnlyGo },
-  { rule: selectorOnlyGrows },
-  { rule: termsOnlyNarrow },
-  { rule: nothingElse },
+const checkSpec = shortCircuit<JsonObject>(
+  { rule: sameCount('containers'), stopsOnError: true },
+  { rule: sameCount('initContainers'), stopsOnError: true },
+  { rule: objectValidator({ containers: list(images), initContainers: list(images) }) },
+  { rule: objectValidator({ [deadline]: ifSet(between(0, 2_147_483_647)) }), stopsOnError: true },
+  { rule: checkDeadlineNotIncreased, stopsOnError: true },
+  { rule: checkDeadlineNotRemoved },
+  { rule: checkTolerationsRetained },
+  { rule: checkNoGateAdded },
+  { rule: checkNodeSelectorAdditive },
+  { rule: checkAffinityNarrowed },
+  { rule: checkNoOtherChanges },
 );
 
 /** Validates changes to the spec. Metadata is validated generically for all kinds. */
-export const checkPodUpdate: Rule<KubeObject> = (pod, at) => {
-  at.with(child(at.scope, 'spec') ?? {}).check('spec', child(pod, 'spec') ?? {}, checkSpec);
+export const checkPodUpdate: ObjectValidator<KubeObject> = (pod, at) => {
+  at.with(getObject(at.scope, 'spec') ?? {}).check('spec', getObject(pod, 'spec') ?? {}, checkSpec);
 };
 
 /** These annotations are immutable, because the kubelet reads them only once. */
-const fixedAnnotations = [
+const immutableAnnotations = [
   { what: 'AppArmor annotations', has: (key: string) => key.startsWith(appArmorPrefix) },
   { what: 'mirror pod annotation', has: (key: string) => key === mirrorAnnotation },
 ];
 
 /** Applies to every update of a Pod, including status updates. */
-export const checkAnnotationsUpdate: Rule<KubeObject> = (pod, at) => {
-  const before = textMap(at.scope, 'metadata', 'annotations');
-  const next = textMap(pod, 'metadata', 'annotations');
+export const checkAnnotationsUpdate: ObjectValidator<KubeObject> = (pod, at) => {
+  const before = getStringMap(at.scope, 'metadata', 'annotations');
+  const next = getStringMap(pod, 'metadata', 'annotations');
   for (const key of new Set([...Object.keys(before), ...Object.keys(next)])) {
-    const fixed = fixedAnnotations.find(({ has }) => has(key));
+    const match = immutableAnnotations.find(({ has }) => has(key));
     const old = ownValue(before, key);
-    if (fixed === undefined || old === ownValue(next, key)) continue;
+    if (match === undefined || old === ownValue(next, key)) continue;
     const change = old === undefined ? 'add' : 'remove or update';
-    at.forbidden(`metadata.annotations[${key}]`, `may not ${change} ${fixed.what}`);
+    at.forbidden(`metadata.annotations[${key}]`, `may not ${change} ${match.what}`);
   }
 };

@@ -1,6 +1,6 @@
 // Context that the validators of a Pod spec share.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { type Fact, type Fields, list } from '../../validation/validators.js';
+import { type FieldValidator, type ValidatorTable, list } from '../../validation/validators.js';
 
 export interface PodIdentity {
   /** False for a Pod template. Some checks apply only to Pods. */
@@ -22,7 +22,7 @@ export interface PodScope extends PodIdentity {
 }
 
 /** Returns a field table that applies a validator to every container of a Pod spec. */
-export const allContainers = <Scope>(container: Fact<Scope>): Fields<Scope> => ({
+export const allContainers = <Scope>(container: FieldValidator<Scope>): ValidatorTable<Scope> => ({
   containers: list(container),
   initContainers: list(container),
   ephemeralContainers: list(container),
@@ -32,7 +32,7 @@ export const allContainers = <Scope>(container: Fact<Scope>): Fields<Scope> => (
 export const isSidecar = (container: JsonObject): boolean =>
   container['restartPolicy'] === 'Always';
 
-export interface NamedContainer {
+export interface ContainerWithPath {
   readonly container: JsonObject;
   /** The container's field path, such as `spec.containers[0]`. */
   readonly path: string;

@@ -1,7 +1,7 @@
 // Defaults for a Pod's volumes. A volume without a source becomes an emptyDir.
-import { always, defaults, each, when, whenEmpty } from '../../validation/defaults.js';
-import { asText } from '../../validation/field-accessors.js';
-import { canonical, canonicalAmounts } from '../../validation/quantities.js';
+import { defaultObject, defaults, each, when, whenEmpty } from '../../validation/defaults.js';
+import { asString } from '../../validation/field-accessors.js';
+import { canonicalQuantity, canonicalResourceList } from '../../validation/quantities.js';
 import { fieldRefDefaults } from './downward-api.js';
 import { defaultPullPolicy } from './image.js';
 
@@ -24,9 +24,9 @@ export const volumeSourceDefaults = defaults({
 });
 
 /** Defaults for a PersistentVolumeClaimSpec, in a PVC or in a template. */
-export const claimSpecDefaults = always({
+export const pvcSpecDefaults = defaultObject({
   volumeMode: 'Filesystem',
-  resources: defaults({ requests: canonicalAmounts, limits: canonicalAmounts }),
+  resources: defaults({ requests: canonicalResourceList, limits: canonicalResourceList }),
 });
 
 /** The file mode 0644, in decimal. */
@@ -48,12 +48,12 @@ export const volumeDefaults = defaults(
       }),
     }),
     image: defaults({
-      pullPolicy: whenEmpty(({ reference }) => defaultPullPolicy(asText(reference))),
+      pullPolicy: whenEmpty(({ reference }) => defaultPullPolicy(asString(reference))),
     }),
     ephemeral: defaults({
-      volumeClaimTemplate: defaults({ metadata: {}, spec: claimSpecDefaults }),
+      volumeClaimTemplate: defaults({ metadata: {}, spec: pvcSpecDefaults }),
     }),
   },
-  { emptyDir: defaults({ sizeLimit: canonical }) },
+  { emptyDir: defaults({ sizeLimit: canonicalQuantity }) },
   volumeSourceDefaults,
 );

@@ -1,22 +1,22 @@
 // Validates the items of Secret, ConfigMap and downward API volumes.
-import { facts, given, required } from '../../validation/validators.js';
+import { objectValidator, ifSet, mustBeNonEmpty } from '../../validation/validators.js';
 import { isSet } from '../../validation/field-accessors.js';
 import { between } from '../../validation/value-validators.js';
-import { fileRefs } from './downward-api.js';
+import { volumeDownwardRefs } from './downward-api.js';
 import { localPath } from './paths.js';
 
-export const fileMode = given(
+export const fileMode = ifSet(
   between(0, 0o777, 'must be a number between 0 and 0777 (octal), both inclusive'),
 );
 
-export const keyToPath = facts({
-  key: required(),
-  path: [required(), localPath],
+export const keyToPath = objectValidator({
+  key: mustBeNonEmpty(),
+  path: [mustBeNonEmpty(), localPath],
   mode: fileMode,
 });
 
-export const downwardFile = facts(
-  { path: [required(), localPath], fieldRef: fileRefs.fieldRef },
+export const downwardFile = objectValidator(
+  { path: [mustBeNonEmpty(), localPath], fieldRef: volumeDownwardRefs.fieldRef },
   (file, at) => {
     const isField = isSet(file, 'fieldRef');
     const isResource = isSet(file, 'resourceFieldRef');
@@ -27,7 +27,7 @@ export const downwardFile = facts(
         'fieldRef and resourceFieldRef can not be specified simultaneously',
       );
     else if (isResource)
-      at.check('resourceFieldRef', file['resourceFieldRef'], fileRefs.resourceFieldRef);
+      at.check('resourceFieldRef', file['resourceFieldRef'], volumeDownwardRefs.resourceFieldRef);
     else if (!isField) at.required('', 'one of fieldRef and resourceFieldRef is required');
   },
   { mode: fileMode },

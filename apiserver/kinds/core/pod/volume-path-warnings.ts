@@ -1,10 +1,16 @@
 // Warns about overlapping paths in a volume: two files with the same path, or a file whose path is
 // a parent directory of another.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { child, children, isEmpty, isSet, text } from '../../validation/field-accessors.js';
-import { warningsMax } from './port-warnings.js';
+import {
+  getObject,
+  getObjects,
+  isEmpty,
+  isSet,
+  getString,
+} from '../../validation/field-accessors.js';
+import { maxWarnings } from './port-warnings.js';
 
-interface File {
+interface VolumeFile {
   readonly path: string;
   /** Empty unless the volume is projected. */
   readonly source: string;
@@ -14,67 +20,67 @@ interface File {
  * The comparison budget per Pod. The check is quadratic, and a volume can have tens of thousands of
  * files.
  */
-const comparisonsMax = 100_000;
+const maxComparisons = 100_000;
 /** The cost of visiting a volume, in comparisons. */
-const comparisonsOfVolume = 20;
+const costPerVolume = 20;
 
 /** Comparing this many characters of two paths costs as much as one comparison. */
-const charactersOfComparison = 10;
+const charactersPerComparison = 10;
 
-const sourcesMax = 100;
-const withFiles = new Set(['configMap', 'secret', 'downwardAPI', 'projected']);
+const maxSources = 100;
+const fileSourceFields = new Set(['configMap', 'secret', 'downwardAPI', 'projected']);
 
 /** Returns the warnings for all volumes of a Pod spec. */
-export function overlappingFiles(spec: JsonObject): string[] {
+export function overlappingPathWarnings(spec: JsonObject): string[] {
   const warnings: string[] = [];
-  const left = { comparisons: comparisonsMax };
-  for (const volume of children(spec, 'volumes')) {
-    if (!Object.keys(volume).some((field) => withFiles.has(field))) continue;
-    left.comparisons -= comparisonsOfVolume;
-    const name = JSON.stringify(text(volume, 'name'));
-    const tell = (what: string, files: readonly File[]): void => {
-      for (const overlap of overlaps(files, left))
-        warnings.push(`volume ${name} (${what}): overlapping paths: ${overlap}`);
+  const budget = { comparisons: maxComparisons };
+  for (const volume of getObjects(spec, 'volumes')) {
+    if (!Object.keys(volume).some((field) => fileSourceFields.has(field))) continue;
+    budget.comparisons -= costPerVolume;
+    const name = JSON.stringify(getString(volume, 'name'));
+    const report = (description: string, files: readonly VolumeFile[]): void => {
+      for (const overlap of findOverlaps(files, budget))
+        warnings.push(`volume ${name} (${description}): overlapping paths: ${overlap}`);
     };
-    for (const [field, what] of plainSources) {
-      const source = child(volume, field);
-      if (source !== undefined) tell(what(source), itemsOf(source, ''));
+    for (const [field, describe] of plainSources) {
+      const source = getObject(volume, field);
+      if (source !== undefined) report(describe(source), itemFiles(source, ''));
     }
-    const sources = children(volume, 'projected', 'sources').slice(0, sourcesMax);
+    const sources = getObjects(volume, 'projected', 'sources').slice(0, maxSources);
     for (const source of sources)
       if (isEmpty(source)) warnings.push(`volume ${name} (Projected) has no sources provided`);
-    tell('Projected', filesOf(sources));
-    if (warnings.length >= warningsMax || left.comparisons <= 0) break;
+    report('Projected', collectProjectedFiles(sources));
+    if (warnings.length >= maxWarnings || budget.comparisons <= 0) break;
   }
   return warnings;
 }
 
-type Named = (source: JsonObject) => string;
-const named =
-  (kind: string, field: string): Named =>
+type DescribeSource = (source: JsonObject) => string;
+const describeByName =
+  (kind: string, field: string): DescribeSource =>
   (source) =>
-    `${kind} ${JSON.stringify(text(source, field))}`;
-const configMap = named('ConfigMap', 'name');
-const downwardApi: Named = () => 'DownwardAPI';
+    `${kind} ${JSON.stringify(getString(source, field))}`;
+const configMap = describeByName('ConfigMap', 'name');
+const downwardApi: DescribeSource = () => 'DownwardAPI';
 
-const plainSources: readonly (readonly [field: string, what: Named])[] = [
+const plainSources: readonly (readonly [field: string, what: DescribeSource])[] = [
   ['configMap', configMap],
-  ['secret', named('Secret', 'secretName')],
+  ['secret', describeByName('Secret', 'secretName')],
   ['downwardAPI', downwardApi],
 ];
 
-const projectedItems: readonly (readonly [field: string, what: Named])[] = [
+const projectedItems: readonly (readonly [field: string, what: DescribeSource])[] = [
   ['configMap', configMap],
-  ['secret', named('Secret', 'name')],
+  ['secret', describeByName('Secret', 'name')],
   ['downwardAPI', downwardApi],
 ];
 
 /** More files than this would exceed the comparison budget anyway. */
-const filesMax = 1000;
-const itemsOf = (source: JsonObject, shown: string): readonly File[] =>
-  children(source, 'items')
-    .slice(0, filesMax)
-    .map((item) => ({ path: text(item, 'path'), source: shown }));
+const maxFiles = 1000;
+const itemFiles = (source: JsonObject, description: string): readonly VolumeFile[] =>
+  getObjects(source, 'items')
+    .slice(0, maxFiles)
+    .map((item) => ({ path: getString(item, 'path'), source: description }));
 
 const certificateFiles = [
   ['certificateChainPath', 'PodCertificate chain'],
@@ -82,57 +88,61 @@ const certificateFiles = [
   ['credentialBundlePath', 'PodCertificate credential bundle'],
 ] as const;
 
-function filesOf(sources: readonly JsonObject[]): readonly File[] {
-  const files: File[] = [];
+function collectProjectedFiles(sources: readonly JsonObject[]): readonly VolumeFile[] {
+  const files: VolumeFile[] = [];
   for (const source of sources) {
     files.push(...projectedFiles(source));
-    if (files.length >= filesMax) break;
+    if (files.length >= maxFiles) break;
   }
   return files;
 }
 
-function projectedFiles(projection: JsonObject): readonly File[] {
-  for (const [field, what] of projectedItems) {
-    const source = child(projection, field);
-    if (source !== undefined) return itemsOf(source, what(source));
+function projectedFiles(projection: JsonObject): readonly VolumeFile[] {
+  for (const [field, describe] of projectedItems) {
+    const source = getObject(projection, field);
+    if (source !== undefined) return itemFiles(source, describe(source));
   }
-  const token = child(projection, 'serviceAccountToken');
-  if (token !== undefined) return [{ path: text(token, 'path'), source: 'ServiceAccountToken' }];
-  const bundle = child(projection, 'clusterTrustBundle');
+  const token = getObject(projection, 'serviceAccountToken');
+  if (token !== undefined)
+    return [{ path: getString(token, 'path'), source: 'ServiceAccountToken' }];
+  const bundle = getObject(projection, 'clusterTrustBundle');
   if (bundle !== undefined) {
-    const name = text(bundle, isSet(bundle, 'name') ? 'name' : 'signerName');
+    const name = getString(bundle, isSet(bundle, 'name') ? 'name' : 'signerName');
     const source = `ClusterTrustBundle ${JSON.stringify(name)}`;
-    return [{ path: text(bundle, 'path'), source }];
+    return [{ path: getString(bundle, 'path'), source }];
   }
-  const certificate = child(projection, 'podCertificate');
+  const certificate = getObject(projection, 'podCertificate');
   return certificateFiles
-    .map(([field, source]) => ({ path: text(certificate, field), source }))
+    .map(([field, source]) => ({ path: getString(certificate, field), source }))
     .filter(({ path }) => path !== '');
 }
 
-function overlaps(all: readonly File[], left: { comparisons: number }): readonly string[] {
+function findOverlaps(
+  all: readonly VolumeFile[],
+  budget: { comparisons: number },
+): readonly string[] {
   const files = all
-    .map(({ path, source }) => ({ folder: `${withoutEnd(path)}/`, source }))
-    .filter(({ folder }) => folder !== '/');
+    .map(({ path, source }) => ({ prefix: `${trimTrailingSlashes(path)}/`, source }))
+    .filter(({ prefix }) => prefix !== '/');
   const found: string[] = [];
   for (const [index, file] of files.entries())
     for (const other of files.slice(0, index)) {
-      if (left.comparisons <= 0 || found.length >= warningsMax) return found;
-      left.comparisons--;
-      const isLonger = file.folder.length > other.folder.length;
-      const [long, short] = isLonger ? [file.folder, other.folder] : [other.folder, file.folder];
+      if (budget.comparisons <= 0 || found.length >= maxWarnings) return found;
+      budget.comparisons--;
+      const isLonger = file.prefix.length > other.prefix.length;
+      const [long, short] = isLonger ? [file.prefix, other.prefix] : [other.prefix, file.prefix];
       if (long.charAt(short.length - 1) !== '/') continue;
-      left.comparisons -= Math.floor(short.length / charactersOfComparison);
-      if (long.startsWith(short)) found.push(`${shown(file)} with ${shown(other)}`);
+      budget.comparisons -= Math.floor(short.length / charactersPerComparison);
+      if (long.startsWith(short)) found.push(`${formatFile(file)} with ${formatFile(other)}`);
     }
   return found;
 }
 
-function withoutEnd(path: string): string {
+function trimTrailingSlashes(path: string): string {
   let end = path.length;
   while (path.charAt(end - 1) === '/') end--;
   return path.slice(0, end);
 }
 
-const shown = ({ folder, source }: { folder: string; source: string }): string =>
-  JSON.stringify(folder.slice(0, -1)) + (source === '' ? '' : ` (${source})`);
+const formatFile = ({ prefix, source }: { prefix: string; source: string }): string =>
+  JSON.stringify(prefix.slice(0, -1)) + (source === '' ? '' : ` (${source})`);

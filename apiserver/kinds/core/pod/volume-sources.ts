@@ -2,24 +2,30 @@
 // field paths match kube-apiserver.
 import { goPattern } from '../../../schema/regex/re2.js';
 import {
-  type Fact,
-  facts,
-  given,
-  optional,
-  present,
-  required,
-  type Rule,
-  shownAs,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
+  type ObjectValidator,
+  reportAs,
 } from '../../validation/validators.js';
-import { flag, isSet, text, textMap, texts } from '../../validation/field-accessors.js';
-import { between, dnsLabel, format, textThat } from '../../validation/value-validators.js';
+import {
+  getBool,
+  isSet,
+  getString,
+  getStringMap,
+  getStrings,
+} from '../../validation/field-accessors.js';
+import { between, dnsLabel, format, stringWhere } from '../../validation/value-validators.js';
 import { pathWithoutBacksteps } from './paths.js';
 
 /** Error messages for the union of volume sources. */
-export const oneVolumeType = {
+export const volumeSourceMessages = {
   none: 'must specify a volume type',
   more: 'may not specify more than 1 volume type',
-  refusedAs: { cephfs: 'cephFS', downwardAPI: 'downwarAPI' },
+  reportedAs: { cephfs: 'cephFS', downwardAPI: 'downwarAPI' },
 };
 
 const partition = between(0, 255, 'must be between 1 and 255, inclusive');
@@ -35,23 +41,23 @@ const initiators: Readonly<Record<string, (value: string) => boolean>> = {
 };
 
 const initiator = format((value) => {
-  const isShaped = initiators[value.slice(0, 3)];
-  if (isShaped === undefined) return ['must be valid format starting with iqn, eui, or naa'];
-  return isShaped(value) ? [] : ['must be valid format'];
+  const isValid = initiators[value.slice(0, 3)];
+  if (isValid === undefined) return ['must be valid format starting with iqn, eui, or naa'];
+  return isValid(value) ? [] : ['must be valid format'];
 });
 
-const iscsi = facts(
-  { targetPortal: required(), iqn: required(initiator), lun },
+const iscsi = objectValidator(
+  { targetPortal: mustBeNonEmpty(), iqn: mustBeNonEmpty(initiator), lun },
   (source, at) => {
-    const usesSecret = flag(source, 'chapAuthDiscovery') || flag(source, 'chapAuthSession');
+    const usesSecret = getBool(source, 'chapAuthDiscovery') || getBool(source, 'chapAuthSession');
     if (usesSecret && !isSet(source, 'secretRef')) at.required('secretRef');
   },
-  { initiatorName: given(shownAs('initiatorname', initiator)) },
+  { initiatorName: ifSet(reportAs('initiatorname', initiator)) },
 );
 
-const checkFibreChannel: Rule = (source, at) => {
-  const targets = texts(source, 'targetWWNs');
-  const ids = texts(source, 'wwids');
+const checkFibreChannel: ObjectValidator = (source, at) => {
+  const targets = getStrings(source, 'targetWWNs');
+  const ids = getStrings(source, 'wwids');
   if (targets.length === 0 && ids.length === 0)
     at.required('targetWWNs', 'must specify either targetWWNs or wwids, but not both');
   if (targets.length > 0 && ids.length > 0)
@@ -62,22 +68,24 @@ const checkFibreChannel: Rule = (source, at) => {
     );
   if (targets.length > 0) targetLun(source, at);
 };
-const targetLun = facts({ lun: present('lun is required if targetWWNs is specified', lun) });
+const targetLun = objectValidator({
+  lun: mustBeSet('lun is required if targetWWNs is specified', lun),
+});
 
-const checkDataset: Rule = (source, at) => {
-  const name = text(source, 'datasetName');
-  const uuid = text(source, 'datasetUUID');
+const checkDataset: ObjectValidator = (source, at) => {
+  const name = getString(source, 'datasetName');
+  const uuid = getString(source, 'datasetUUID');
   if (name === '' && uuid === '') at.required('', 'one of datasetName and datasetUUID is required');
   if (name !== '' && uuid !== '')
     at.invalid('', 'resource', 'datasetName and datasetUUID can not be specified simultaneously');
   if (name.includes('/')) at.invalid('datasetName', name, "must not contain '/'");
 };
 
-const checkRegistry: Rule = (source, at) => {
+const checkRegistry: ObjectValidator = (source, at) => {
   const pairs = 'must be a host:port pair or multiple pairs separated by commas';
-  const registry = text(source, 'registry');
+  const registry = getString(source, 'registry');
   if (registry === '') at.required('registry', pairs);
-  else if (text(source, 'tenant').length >= 65)
+  else if (getString(source, 'tenant').length >= 65)
     at.required('tenant', 'must be a UUID and may not exceed a length of 64 characters');
   else
     for (const pair of registry.split(',')) {
@@ -86,8 +94,8 @@ const checkRegistry: Rule = (source, at) => {
     }
 };
 
-const checkFlexOptions: Rule = (source, at) => {
-  for (const key of Object.keys(textMap(source, 'options'))) {
+const checkFlexOptions: ObjectValidator = (source, at) => {
+  for (const key of Object.keys(getStringMap(source, 'options'))) {
     const namespace = `.${(key.split('/', 1)[0] ?? '').toLowerCase()}`;
     if (namespace.endsWith('.kubernetes.io') || namespace.endsWith('.k8s.io'))
       at.invalid(`options[${key}]`, key, 'kubernetes.io and k8s.io namespaces are reserved');
@@ -108,44 +116,55 @@ const azureDisks = {
   ],
 } as const;
 
-const checkAzureUri: Rule = (source, at) => {
+const checkAzureUri: ObjectValidator = (source, at) => {
   if (!isSet(source, 'kind')) return;
-  const uri = text(source, 'diskURI');
-  const [start, form] = azureDisks[text(source, 'kind') === 'Managed' ? 'managed' : 'blob'];
-  if (!uri.startsWith(start)) at.unsupported('diskURI', uri, [form]);
+  const uri = getString(source, 'diskURI');
+  const [prefix, uriFormat] =
+    azureDisks[getString(source, 'kind') === 'Managed' ? 'managed' : 'blob'];
+  if (!uri.startsWith(prefix)) at.unsupported('diskURI', uri, [uriFormat]);
 };
 
-const monitors = required();
-const absolutePath = textThat((path) => path.startsWith('/'), 'must be an absolute path');
+const monitors = mustBeNonEmpty();
+const absolutePath = stringWhere((path) => path.startsWith('/'), 'must be an absolute path');
 
 /** Sources whose secret reference, if they have one, has no namespace or is not validated. */
 export const sharedSources = {
-  hostPath: facts({ path: required(pathWithoutBacksteps) }),
-  gcePersistentDisk: shownAs('persistentDisk', facts({ pdName: required(), partition })),
-  awsElasticBlockStore: facts({ volumeID: required(), partition }),
-  nfs: facts({ server: required(), path: [required(), absolutePath] }),
+  hostPath: objectValidator({ path: mustBeNonEmpty(pathWithoutBacksteps) }),
+  gcePersistentDisk: reportAs(
+    'persistentDisk',
+    objectValidator({ pdName: mustBeNonEmpty(), partition }),
+  ),
+  awsElasticBlockStore: objectValidator({ volumeID: mustBeNonEmpty(), partition }),
+  nfs: objectValidator({ server: mustBeNonEmpty(), path: [mustBeNonEmpty(), absolutePath] }),
   iscsi,
-  glusterfs: facts({ endpoints: required(), path: required() }),
-  flocker: facts(checkDataset),
-  rbd: facts({ monitors, image: required() }),
-  cephfs: facts({ monitors }),
-  quobyte: facts(checkRegistry, { volume: required() }),
-  fc: facts(checkFibreChannel),
-  flexVolume: facts({ driver: required() }, checkFlexOptions),
-  azureFile: facts({ secretName: required(), shareName: required() }),
-  vsphereVolume: facts({ volumePath: required() }),
-  photonPersistentDisk: facts({ pdID: required() }),
-  portworxVolume: facts({ volumeID: required() }),
-  azureDisk: facts({ diskName: required(), diskURI: required() }, checkAzureUri),
-  scaleIO: facts({ gateway: required(), system: required(), volumeName: required() }),
+  glusterfs: objectValidator({ endpoints: mustBeNonEmpty(), path: mustBeNonEmpty() }),
+  flocker: objectValidator(checkDataset),
+  rbd: objectValidator({ monitors, image: mustBeNonEmpty() }),
+  cephfs: objectValidator({ monitors }),
+  quobyte: objectValidator(checkRegistry, { volume: mustBeNonEmpty() }),
+  fc: objectValidator(checkFibreChannel),
+  flexVolume: objectValidator({ driver: mustBeNonEmpty() }, checkFlexOptions),
+  azureFile: objectValidator({ secretName: mustBeNonEmpty(), shareName: mustBeNonEmpty() }),
+  vsphereVolume: objectValidator({ volumePath: mustBeNonEmpty() }),
+  photonPersistentDisk: objectValidator({ pdID: mustBeNonEmpty() }),
+  portworxVolume: objectValidator({ volumeID: mustBeNonEmpty() }),
+  azureDisk: objectValidator(
+    { diskName: mustBeNonEmpty(), diskURI: mustBeNonEmpty() },
+    checkAzureUri,
+  ),
+  scaleIO: objectValidator({
+    gateway: mustBeNonEmpty(),
+    system: mustBeNonEmpty(),
+    volumeName: mustBeNonEmpty(),
+  }),
 };
 
 /** Sources whose secret reference is local in a Pod but has a namespace in a PersistentVolume. */
-export const sourcesWithSecret = (secretRef: Fact) => ({
-  cinder: facts({ volumeID: required(), secretRef }),
-  storageos: facts({
-    volumeName: required(dnsLabel),
-    volumeNamespace: optional(dnsLabel),
+export const sourcesWithSecret = (secretRef: FieldValidator) => ({
+  cinder: objectValidator({ volumeID: mustBeNonEmpty(), secretRef }),
+  storageos: objectValidator({
+    volumeName: mustBeNonEmpty(dnsLabel),
+    volumeNamespace: ifNonEmpty(dnsLabel),
     secretRef,
   }),
 });

@@ -1,47 +1,61 @@
 // Validates a Pod's volumes. Each needs a unique name and exactly one source.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
-import { claimTemplate } from '../persistent-volume-claim/claim-spec.js';
-import { oneField } from '../../validation/union-validators.js';
-import { above, facts, list, optional, present, required } from '../../validation/validators.js';
-import { child, children, isSet, text } from '../../validation/field-accessors.js';
-import type { Place } from '../../validation/validation-context.js';
-import { isNegative, quantityOf } from '../../validation/quantities.js';
+import { pvcTemplate } from '../persistent-volume-claim/claim-spec.js';
+import { exactlyOneOf } from '../../validation/union-validators.js';
+import {
+  reportAbove,
+  objectValidator,
+  list,
+  ifNonEmpty,
+  mustBeSet,
+  mustBeNonEmpty,
+} from '../../validation/validators.js';
+import { getObject, getObjects, isSet, getString } from '../../validation/field-accessors.js';
+import type { ValidationContext } from '../../validation/validation-context.js';
+import { isNegative, asQuantity } from '../../validation/quantities.js';
 import { csiDriverName, dnsLabel, subdomain } from '../../validation/value-validators.js';
 import { descendingPath } from './paths.js';
 import { projectedVolume } from './projected-volumes.js';
 import type { PodIdentity } from './validation-context.js';
 import { downwardFile, fileMode, keyToPath } from './volume-files.js';
-import { oneVolumeType, sharedSources as shared, sourcesWithSecret } from './volume-sources.js';
+import {
+  volumeSourceMessages,
+  sharedSources as shared,
+  sourcesWithSecret,
+} from './volume-sources.js';
 
 const files = { defaultMode: fileMode, items: list(keyToPath) };
-const { cinder, storageos } = sourcesWithSecret(facts({ name: required() }));
+const { cinder, storageos } = sourcesWithSecret(objectValidator({ name: mustBeNonEmpty() }));
 
 /** Listed in the order in which kube-apiserver checks them. */
 const sources = {
-  emptyDir: facts((source, at) => {
-    const limit = quantityOf(source['sizeLimit']);
+  emptyDir: objectValidator((source, at) => {
+    const limit = asQuantity(source['sizeLimit']);
     if (limit !== undefined && isNegative(limit))
       at.forbidden('sizeLimit', 'SizeLimit field must be a valid resource quantity');
   }),
   hostPath: shared.hostPath,
-  gitRepo: facts({ repository: required(), directory: descendingPath }),
+  gitRepo: objectValidator({ repository: mustBeNonEmpty(), directory: descendingPath }),
   gcePersistentDisk: shared.gcePersistentDisk,
   awsElasticBlockStore: shared.awsElasticBlockStore,
-  secret: facts({ secretName: required(), ...files }),
+  secret: objectValidator({ secretName: mustBeNonEmpty(), ...files }),
   nfs: shared.nfs,
   iscsi: shared.iscsi,
   glusterfs: shared.glusterfs,
   flocker: shared.flocker,
-  persistentVolumeClaim: facts({ claimName: required() }),
+  persistentVolumeClaim: objectValidator({ claimName: mustBeNonEmpty() }),
   rbd: shared.rbd,
   cinder,
   cephfs: shared.cephfs,
   quobyte: shared.quobyte,
-  downwardAPI: facts({ defaultMode: fileMode, items: list(above(2, downwardFile)) }),
+  downwardAPI: objectValidator({
+    defaultMode: fileMode,
+    items: list(reportAbove(2, downwardFile)),
+  }),
   fc: shared.fc,
   flexVolume: shared.flexVolume,
-  configMap: facts({ name: required(), ...files }),
+  configMap: objectValidator({ name: mustBeNonEmpty(), ...files }),
   azureFile: shared.azureFile,
   vsphereVolume: shared.vsphereVolume,
   photonPersistentDisk: shared.photonPersistentDisk,
@@ -50,62 +64,65 @@ const sources = {
   storageos,
   projected: projectedVolume,
   scaleIO: shared.scaleIO,
-  csi: facts({
+  csi: objectValidator({
     driver: csiDriverName,
     nodePublishSecretRef: [
-      facts({ name: required() }),
-      above(1, facts({ name: optional(subdomain) })),
+      objectValidator({ name: mustBeNonEmpty() }),
+      reportAbove(1, objectValidator({ name: ifNonEmpty(subdomain) })),
     ],
   }),
-  ephemeral: facts({ volumeClaimTemplate: present(claimTemplate) }),
-  image: facts(),
+  ephemeral: objectValidator({ volumeClaimTemplate: mustBeSet(pvcTemplate) }),
+  image: objectValidator(),
 };
 
-const iscsiTextMax = 64;
+const maxIscsiTargetLength = 64;
 
-const volume = facts<PodIdentity>(
-  oneField(sources, oneVolumeType),
+const volume = objectValidator<PodIdentity>(
+  exactlyOneOf(sources, volumeSourceMessages),
   (volume, at) => {
-    const name = text(volume, 'name');
-    const iscsi = child(volume, 'iscsi');
-    const target = `${name}:${text(iscsi, 'targetPortal')}`;
-    if (isSet(iscsi, 'initiatorName') && target.length > iscsiTextMax)
+    const name = getString(volume, 'name');
+    const iscsi = getObject(volume, 'iscsi');
+    const target = `${name}:${getString(iscsi, 'targetPortal')}`;
+    if (isSet(iscsi, 'initiatorName') && target.length > maxIscsiTargetLength)
       at.invalid(
         'name',
         name,
         'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.',
       );
-    const claim = `${at.scope.name}-${name}`;
+    const pvcName = `${at.scope.name}-${name}`;
     if (isSet(volume, 'ephemeral') && at.scope.name !== '' && name !== '')
-      for (const why of isDns1123Subdomain(claim))
-        at.invalid('name', name, `PVC name ${JSON.stringify(claim)}: ${why}`);
+      for (const detail of isDns1123Subdomain(pvcName))
+        at.invalid('name', name, `PVC name ${JSON.stringify(pvcName)}: ${detail}`);
     if (at.scope.isPod) at.check('image', volume['image'], podImage);
   },
-  { name: required(dnsLabel) },
+  { name: mustBeNonEmpty(dnsLabel) },
 );
-const podImage = facts({ reference: required() });
+const podImage = objectValidator({ reference: mustBeNonEmpty() });
 
 /** Validates the volumes and returns the valid ones, which mounts may refer to. */
-export function checkVolumes(spec: JsonObject, at: Place<PodIdentity>): Map<string, JsonObject> {
+export function checkVolumes(
+  spec: JsonObject,
+  at: ValidationContext<PodIdentity>,
+): Map<string, JsonObject> {
   const usable = new Map<string, JsonObject>();
-  const volumes = children(spec, 'volumes');
-  const pod = at.scope.name;
-  const created = new Set(
+  const volumes = getObjects(spec, 'volumes');
+  const podName = at.scope.name;
+  const ephemeralPvcNames = new Set(
     volumes
-      .filter((volume) => pod !== '' && isSet(volume, 'ephemeral'))
-      .map((volume) => `${pod}-${text(volume, 'name')}`),
+      .filter((volume) => podName !== '' && isSet(volume, 'ephemeral'))
+      .map((volume) => `${podName}-${getString(volume, 'name')}`),
   );
   at.each('volumes', volumes, (item) => {
-    const name = text(item, 'name');
+    const name = getString(item, 'name');
     const before = at.errors.length;
     volume(item, at);
     if (usable.has(name)) at.duplicate('name', name);
     if (at.errors.length === before) usable.set(name, item);
-    const claim = text(item, 'persistentVolumeClaim', 'claimName');
-    if (created.has(claim))
+    const pvcName = getString(item, 'persistentVolumeClaim', 'claimName');
+    if (ephemeralPvcNames.has(pvcName))
       at.invalid(
         'persistentVolumeClaim.claimName',
-        claim,
+        pvcName,
         'must not reference a PVC that gets created for an ephemeral volume',
       );
   });

@@ -3,40 +3,40 @@
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { isDns1123Label } from '../../../apimachinery/validation/names.js';
 import {
-  child,
-  children,
-  integer,
+  getObject,
+  getObjects,
+  getInt,
   isSet,
-  text,
-  textMap,
+  getString,
+  getStringMap,
 } from '../../validation/field-accessors.js';
 import {
   annotationWarnings,
-  fractionsOf,
-  fractionWarnings,
-  podAnnotations,
+  fractionalByteWarnings,
+  fractionalResourceWarnings,
+  deprecatedPodAnnotations,
   podVolumeWarnings,
-  whyRenamed,
+  nodeLabelDeprecation,
 } from '../../validation/deprecation-warnings.js';
-import { overlappingFiles } from './volume-path-warnings.js';
-import { placementWarnings } from './scheduling-warnings.js';
-import { portWarnings, warningsMax } from './port-warnings.js';
+import { overlappingPathWarnings } from './volume-path-warnings.js';
+import { schedulingWarnings } from './scheduling-warnings.js';
+import { portWarnings, maxWarnings } from './port-warnings.js';
 import { profileWarnings } from './seccomp-apparmor.js';
-import { namedContainers } from './spec.js';
+import { containersWithPaths } from './spec.js';
 
 export function podWarnings(pod: KubeObject, old: KubeObject | undefined): string[] {
   if (old !== undefined) return [];
   const warnings: string[] = [];
-  const problems = isDns1123Label(pod.metadata.name ?? '');
-  if (problems.length > 0)
+  const errors = isDns1123Label(pod.metadata.name ?? '');
+  if (errors.length > 0)
     warnings.push(
-      `metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [${problems.join(' ')}]`,
+      `metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [${errors.join(' ')}]`,
     );
   return [
     ...warnings,
-    ...annotationWarnings(pod, podAnnotations),
+    ...annotationWarnings(pod, deprecatedPodAnnotations),
     ...profileWarnings(pod),
-    ...specWarnings(child(pod, 'spec') ?? {}, 'spec'),
+    ...specWarnings(getObject(pod, 'spec') ?? {}, 'spec'),
   ];
 }
 
@@ -47,56 +47,59 @@ export function podWarnings(pod: KubeObject, old: KubeObject | undefined): strin
 export const workloadWarnings = (workload: KubeObject, old: KubeObject | undefined): string[] =>
   old !== undefined && workload.metadata.generation === old.metadata.generation
     ? []
-    : templateWarnings(child(workload, 'spec', 'template'), 'spec.template');
+    : templateWarnings(getObject(workload, 'spec', 'template'), 'spec.template');
 
 /** Warns about the Pod template at `path`. */
 export function templateWarnings(template: JsonObject | undefined, path: string): string[] {
   return template === undefined
     ? []
     : [
-        ...annotationWarnings(template, podAnnotations, `${path}.`),
+        ...annotationWarnings(template, deprecatedPodAnnotations, `${path}.`),
         ...profileWarnings(template, `${path}.`),
-        ...specWarnings(child(template, 'spec') ?? {}, `${path}.spec`),
+        ...specWarnings(getObject(template, 'spec') ?? {}, `${path}.spec`),
       ];
 }
 
-const countedInBytes = ['memory', 'ephemeral-storage'];
+const byteResources = ['memory', 'ephemeral-storage'];
 
 function specWarnings(spec: JsonObject, path: string): string[] {
   const warnings: string[] = [];
-  for (const key of Object.keys(textMap(spec, 'nodeSelector'))) {
-    const why = whyRenamed(key);
-    if (why !== undefined) warnings.push(`${path}.nodeSelector[${key}]: ${why}`);
+  for (const key of Object.keys(getStringMap(spec, 'nodeSelector'))) {
+    const deprecation = nodeLabelDeprecation(key);
+    if (deprecation !== undefined) warnings.push(`${path}.nodeSelector[${key}]: ${deprecation}`);
   }
   warnings.push(
-    ...podVolumeWarnings(spec, path, warningsMax),
-    ...overlappingFiles(spec),
-    ...fractionsOf(child(spec, 'overhead'), `${path}.overhead`, countedInBytes),
+    ...podVolumeWarnings(spec, path, maxWarnings),
+    ...overlappingPathWarnings(spec),
+    ...fractionalByteWarnings(getObject(spec, 'overhead'), `${path}.overhead`, byteResources),
   );
-  const grace = integer(spec, 'terminationGracePeriodSeconds');
+  const grace = getInt(spec, 'terminationGracePeriodSeconds');
   if (grace < 0)
     warnings.push(
       `${path}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`,
     );
-  const containers = namedContainers(spec, path);
-  for (const { container, path: at } of containers) {
-    const resources = child(container, 'resources');
-    warnings.push(...fractionWarnings(resources, `${at}.resources`, countedInBytes));
-    warnDuplicates(container, at, warnings);
+  const containers = containersWithPaths(spec, path);
+  for (const { container, path: containerPath } of containers) {
+    const resources = getObject(container, 'resources');
+    warnings.push(
+      ...fractionalResourceWarnings(resources, `${containerPath}.resources`, byteResources),
+    );
+    warnDuplicates(container, containerPath, warnings);
   }
-  return [...warnings, ...placementWarnings(spec, path), ...portWarnings(containers)].slice(
+  return [...warnings, ...schedulingWarnings(spec, path), ...portWarnings(containers)].slice(
     0,
-    warningsMax,
+    maxWarnings,
   );
 }
 
 function warnDuplicates(container: JsonObject, path: string, warnings: string[]): void {
   const names = new Set<string>();
-  children(container, 'env').forEach((variable, index) => {
-    const name = text(variable, 'name');
+  getObjects(container, 'env').forEach((variable, index) => {
+    const name = getString(variable, 'name');
     // A value such as `PATH=$(PATH):/more` extends the earlier definition instead of hiding it.
-    const keeps = !isSet(variable, 'valueFrom') && addsTo(text(variable, 'value'), `$(${name})`);
-    if (names.has(name) && !keeps)
+    const extendsEarlier =
+      !isSet(variable, 'valueFrom') && extendsVariable(getString(variable, 'value'), `$(${name})`);
+    if (names.has(name) && !extendsEarlier)
       warnings.push(
         `${path}.env[${index}]: hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`,
       );
@@ -104,5 +107,5 @@ function warnDuplicates(container: JsonObject, path: string, warnings: string[])
   });
 }
 
-const addsTo = (value: string, before: string): boolean =>
-  value !== before && value.includes(before);
+const extendsVariable = (value: string, reference: string): boolean =>
+  value !== reference && value.includes(reference);

@@ -6,24 +6,24 @@ import { formatIp, parseIp } from '../../../apimachinery/ip.js';
 import { internalError } from '../../../apimachinery/api-error.js';
 import { type FieldError, invalid } from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import type { AllocationContext, Claim } from '../../resource.js';
-import { children, integer, text, texts } from '../../validation/field-accessors.js';
-import { addressManager, offeredRanges, type OfferedRange } from './cidrs.js';
-import { completeFamilies, type Families } from './ip-families.js';
+import type { AllocationContext, Allocation } from '../../resource.js';
+import { getObjects, getInt, getString, getStrings } from '../../validation/field-accessors.js';
+import { ipAllocatorName, listAllocatableRanges, type AllocatableRange } from './cidrs.js';
+import { initIpFamilies, type ClusterIpFamilies } from './ip-families.js';
 import { FreePorts, type AddressRange, type PortRange } from './allocator-ranges.js';
 import * as shape from './type-predicates.js';
 
 /** Allocation key prefixes are relative to the registry root. */
-export const addressPrefix = '/ipaddresses/';
-export const portPrefix = '/ranges/servicenodeports/';
+export const ipAddressKeyPrefix = '/ipaddresses/';
+export const nodePortKeyPrefix = '/ranges/servicenodeports/';
 
-export interface ServiceRanges extends Families {
+export interface ServiceRanges extends ClusterIpFamilies {
   readonly addresses: readonly AddressRange[];
   readonly ports: PortRange;
 }
 
-const alreadyTaken = 'provided IP is already allocated';
-const portTaken = 'provided port is already allocated';
+const ipTakenMessage = 'provided IP is already allocated';
+const portTakenMessage = 'provided port is already allocated';
 
 export async function allocateService(
   service: KubeObject,
@@ -31,14 +31,14 @@ export async function allocateService(
   context: AllocationContext,
   ranges: ServiceRanges,
 ): Promise<FieldError[]> {
-  const spec = shape.specOf(service);
-  const oldSpec = old === undefined ? undefined : shape.specOf(old);
+  const spec = shape.getServiceSpec(service);
+  const oldSpec = old === undefined ? undefined : shape.getServiceSpec(old);
   if (!shape.isExternalName(spec)) {
-    const errors = completeFamilies(spec, oldSpec, ranges);
+    const errors = initIpFamilies(spec, oldSpec, ranges);
     if (errors.length > 0) return errors;
     if (!shape.isHeadless(spec)) {
-      const found = await allocateAddresses(spec, oldSpec, context, ranges);
-      if (found.length > 0) return found;
+      const addressErrors = await allocateAddresses(spec, oldSpec, context, ranges);
+      if (addressErrors.length > 0) return addressErrors;
     }
   }
   return allocatePorts(spec, oldSpec, context, ranges.ports);
@@ -50,21 +50,24 @@ async function allocateAddresses(
   context: AllocationContext,
   ranges: ServiceRanges,
 ): Promise<FieldError[]> {
-  const families = texts(spec, 'ipFamilies');
-  const addresses = [...texts(spec, 'clusterIPs')];
-  const owned = new Set(old === undefined ? [] : texts(old, 'clusterIPs').map(canonical));
-  if (families.every((_family, index) => owned.has(canonical(addresses[index] ?? '')))) return [];
-  const taken = await context.claimed(addressPrefix);
-  const offered = await offeredRanges(context, ranges.addresses);
+  const families = getStrings(spec, 'ipFamilies');
+  const addresses = [...getStrings(spec, 'clusterIPs')];
+  const owned = new Set(old === undefined ? [] : getStrings(old, 'clusterIPs').map(canonicalizeIp));
+  if (families.every((_family, index) => owned.has(canonicalizeIp(addresses[index] ?? ''))))
+    return [];
+  const taken = await context.listAllocated(ipAddressKeyPrefix);
+  const available = await listAllocatableRanges(context, ranges.addresses);
   for (const [index, family] of families.entries()) {
     if (!ranges.families.some((served) => served === family)) continue;
-    const wanted = addresses[index] ?? '';
-    if (wanted === '') {
-      addresses[index] = pickAddress(offered, family, taken, context.random);
-    } else if (!owned.has(canonical(wanted))) {
-      const why = whyNot(wanted, offered, taken);
-      if (why !== undefined)
-        return [invalid('spec.clusterIPs', addresses, `failed to allocate IP ${wanted}: ${why}`)];
+    const requested = addresses[index] ?? '';
+    if (requested === '') {
+      addresses[index] = pickAddress(available, family, taken, context.random);
+    } else if (!owned.has(canonicalizeIp(requested))) {
+      const error = reserveAddress(requested, available, taken);
+      if (error !== undefined)
+        return [
+          invalid('spec.clusterIPs', addresses, `failed to allocate IP ${requested}: ${error}`),
+        ];
     }
   }
   spec['clusterIPs'] = addresses;
@@ -73,12 +76,12 @@ async function allocateAddresses(
 }
 
 function pickAddress(
-  offered: readonly OfferedRange[],
+  available: readonly AllocatableRange[],
   family: string,
   taken: ReadonlySet<string>,
   random: () => number,
 ): string {
-  for (const { range, use } of offered) {
+  for (const { range, use } of available) {
     const picked = range.family === family ? range.pick(taken, random) : undefined;
     if (picked === undefined) continue;
     use();
@@ -87,19 +90,19 @@ function pickAddress(
   throw internalError('failed to allocate a serviceIP: range is full');
 }
 
-function whyNot(
+function reserveAddress(
   address: string,
-  offered: readonly OfferedRange[],
+  available: readonly AllocatableRange[],
   taken: ReadonlySet<string>,
 ): string | undefined {
-  const found = offered.find(({ range }) => range.includes(address));
-  if (found === undefined) return 'the provided network does not match the current range';
-  if (taken.has(canonical(address))) return alreadyTaken;
-  found.use();
+  const match = available.find(({ range }) => range.includes(address));
+  if (match === undefined) return 'the provided network does not match the current range';
+  if (taken.has(canonicalizeIp(address))) return ipTakenMessage;
+  match.use();
   return undefined;
 }
 
-function canonical(address: string): string {
+function canonicalizeIp(address: string): string {
   const parsed = parseIp(address);
   return parsed === undefined ? address : formatIp(parsed);
 }
@@ -110,21 +113,25 @@ async function allocatePorts(
   context: AllocationContext,
   range: PortRange,
 ): Promise<FieldError[]> {
-  const usesNodePorts = text(spec, 'type') === 'NodePort' || shape.isLoadBalancer(spec);
+  const usesNodePorts = getString(spec, 'type') === 'NodePort' || shape.isLoadBalancer(spec);
   const needsHealth = shape.hasHealthCheckPort(spec);
   if (!usesNodePorts && !needsHealth) return [];
   // The health check port is tracked separately, because it must differ from the Service's other
   // node ports.
-  const owned = new Set(old === undefined ? [] : shape.nodePortsOf(old));
-  const health = integer(old, 'healthCheckNodePort');
-  const wantsNew =
+  const owned = new Set(old === undefined ? [] : shape.getNodePorts(old));
+  const health = getInt(old, 'healthCheckNodePort');
+  const needsNewPort =
     (shape.allocatesNodePorts(spec) &&
-      children(spec, 'ports').some((port) => integer(port, 'nodePort') === 0)) ||
-    (needsHealth && integer(spec, 'healthCheckNodePort') === 0);
-  const keepsHealth = !needsHealth || integer(spec, 'healthCheckNodePort') === health;
-  if (!wantsNew && keepsHealth && shape.nodePortsOf(spec).every((port) => owned.has(port)))
+      getObjects(spec, 'ports').some((port) => getInt(port, 'nodePort') === 0)) ||
+    (needsHealth && getInt(spec, 'healthCheckNodePort') === 0);
+  const isHealthPortUnchanged = !needsHealth || getInt(spec, 'healthCheckNodePort') === health;
+  if (
+    !needsNewPort &&
+    isHealthPortUnchanged &&
+    shape.getNodePorts(spec).every((port) => owned.has(port))
+  )
     return [];
-  const taken = new Set(await context.claimed(portPrefix));
+  const taken = new Set(await context.listAllocated(nodePortKeyPrefix));
   const pool = new PortPool(range, taken, context.random);
   const errors = usesNodePorts ? allocateNodePorts(spec, owned, pool) : [];
   if (errors.length === 0 && needsHealth) allocateHealthPort(spec, health, pool);
@@ -149,7 +156,7 @@ class PortPool {
   reserve(port: number): string | undefined {
     if (!this.#range.includes(port))
       return `provided port is not in the valid range. The range of valid ports is ${this.#range.text}`;
-    if (this.#taken.has(String(port))) return portTaken;
+    if (this.#taken.has(String(port))) return portTakenMessage;
     this.#taken.add(String(port));
     return undefined;
   }
@@ -166,45 +173,48 @@ function allocateNodePorts(
   owned: ReadonlySet<number>,
   pool: PortPool,
 ): FieldError[] {
-  const ports = children(spec, 'ports');
+  const ports = getObjects(spec, 'ports');
   const allocates = shape.allocatesNodePorts(spec);
   /** Service ports with the same number share a node port across protocols. */
   const byNumber = new Map<number, number>();
   const reserved = new Set<number>();
   for (const [index, port] of ports.entries()) {
-    const wanted = integer(port, 'nodePort');
-    if (wanted === 0 || reserved.has(wanted)) continue;
-    const why = owned.has(wanted) ? undefined : pool.reserve(wanted);
-    if (why !== undefined) return [invalid(`spec.ports[${index}].nodePort`, wanted, why)];
-    reserved.add(wanted);
-    byNumber.set(integer(port, 'port'), wanted);
+    const requested = getInt(port, 'nodePort');
+    if (requested === 0 || reserved.has(requested)) continue;
+    const error = owned.has(requested) ? undefined : pool.reserve(requested);
+    if (error !== undefined) return [invalid(`spec.ports[${index}].nodePort`, requested, error)];
+    reserved.add(requested);
+    byNumber.set(getInt(port, 'port'), requested);
   }
   if (!allocates) return [];
   const protocols = new Set(
     ports
-      .filter((port) => integer(port, 'nodePort') !== 0)
-      .map((port) => `${text(port, 'protocol')}/${integer(port, 'nodePort')}`),
+      .filter((port) => getInt(port, 'nodePort') !== 0)
+      .map((port) => `${getString(port, 'protocol')}/${getInt(port, 'nodePort')}`),
   );
   for (const port of ports) {
-    if (integer(port, 'nodePort') !== 0) continue;
-    const shared = byNumber.get(integer(port, 'port'));
-    const isFree = shared !== undefined && !protocols.has(`${text(port, 'protocol')}/${shared}`);
+    if (getInt(port, 'nodePort') !== 0) continue;
+    const shared = byNumber.get(getInt(port, 'port'));
+    const isFree =
+      shared !== undefined && !protocols.has(`${getString(port, 'protocol')}/${shared}`);
     const picked = isFree ? shared : pool.next();
     if (picked === undefined) throw internalError('failed to allocate a nodePort: range is full');
     port['nodePort'] = picked;
-    protocols.add(`${text(port, 'protocol')}/${picked}`);
-    byNumber.set(integer(port, 'port'), picked);
+    protocols.add(`${getString(port, 'protocol')}/${picked}`);
+    byNumber.set(getInt(port, 'port'), picked);
   }
   return [];
 }
 
 function allocateHealthPort(spec: JsonObject, owned: number, pool: PortPool): void {
-  const wanted = integer(spec, 'healthCheckNodePort');
-  if (wanted !== 0) {
-    if (wanted === owned) return;
-    const why = pool.reserve(wanted);
-    if (why !== undefined)
-      throw internalError(`failed to allocate requested HealthCheck NodePort ${wanted}: ${why}`);
+  const requested = getInt(spec, 'healthCheckNodePort');
+  if (requested !== 0) {
+    if (requested === owned) return;
+    const error = pool.reserve(requested);
+    if (error !== undefined)
+      throw internalError(
+        `failed to allocate requested HealthCheck NodePort ${requested}: ${error}`,
+      );
     return;
   }
   const picked = pool.next();
@@ -213,23 +223,23 @@ function allocateHealthPort(spec: JsonObject, owned: number, pool: PortPool): vo
   spec['healthCheckNodePort'] = picked;
 }
 
-export function claimsOf(service: KubeObject): Claim[] {
-  const spec = shape.specOf(service);
+export function serviceAllocations(service: KubeObject): Allocation[] {
+  const spec = shape.getServiceSpec(service);
   const addresses =
-    shape.isExternalName(spec) || shape.isHeadless(spec) ? [] : texts(spec, 'clusterIPs');
+    shape.isExternalName(spec) || shape.isHeadless(spec) ? [] : getStrings(spec, 'clusterIPs');
   return [
     ...addresses
       .filter((address) => parseIp(address) !== undefined)
-      .map((address) => addressClaim(service, address, [...addresses])),
-    ...portClaims(service, spec),
+      .map((address) => addressAllocation(service, address, [...addresses])),
+    ...portAllocations(service, spec),
   ];
 }
 
-function addressClaim(service: KubeObject, address: string, all: string[]): Claim {
-  const name = canonical(address);
+function addressAllocation(service: KubeObject, address: string, all: string[]): Allocation {
+  const name = canonicalizeIp(address);
   const { namespace = '', name: serviceName = '', uid = '', creationTimestamp } = service.metadata;
   return {
-    key: addressPrefix + name,
+    key: ipAddressKeyPrefix + name,
     value: {
       apiVersion: 'networking.k8s.io/v1',
       kind: 'IPAddress',
@@ -238,30 +248,30 @@ function addressClaim(service: KubeObject, address: string, all: string[]): Clai
         uid: derivedUid(`${uid}/${name}`),
         ...(creationTimestamp === undefined ? {} : { creationTimestamp }),
         labels: {
-          'ipaddress.kubernetes.io/ip-family': shape.familyOf(name),
-          'ipaddress.kubernetes.io/managed-by': addressManager,
+          'ipaddress.kubernetes.io/ip-family': shape.getIpFamily(name),
+          'ipaddress.kubernetes.io/managed-by': ipAllocatorName,
         },
       },
       spec: { parentRef: { group: '', resource: 'services', namespace, name: serviceName } },
     },
-    taken: invalid('spec.clusterIPs', all, `failed to allocate IP ${address}: ${alreadyTaken}`),
+    taken: invalid('spec.clusterIPs', all, `failed to allocate IP ${address}: ${ipTakenMessage}`),
   };
 }
 
 /** If several ports share a node port, a conflict is reported on the first of them. */
-function portClaims(service: KubeObject, spec: JsonObject): Claim[] {
+function portAllocations(service: KubeObject, spec: JsonObject): Allocation[] {
   const { namespace = '', name = '', uid = '' } = service.metadata;
   const fields = new Map<number, string>();
   const add = (port: number, field: string): void => {
     if (port !== 0 && !fields.has(port)) fields.set(port, field);
   };
-  for (const [index, port] of children(spec, 'ports').entries())
-    add(integer(port, 'nodePort'), `spec.ports[${index}].nodePort`);
-  add(integer(spec, 'healthCheckNodePort'), 'spec.healthCheckNodePort');
+  for (const [index, port] of getObjects(spec, 'ports').entries())
+    add(getInt(port, 'nodePort'), `spec.ports[${index}].nodePort`);
+  add(getInt(spec, 'healthCheckNodePort'), 'spec.healthCheckNodePort');
   return Array.from(fields, ([port, field]) => ({
-    key: portPrefix + String(port),
+    key: nodePortKeyPrefix + String(port),
     value: { service: { namespace, name, uid } },
-    taken: invalid(field, port, portTaken),
+    taken: invalid(field, port, portTakenMessage),
   }));
 }
 

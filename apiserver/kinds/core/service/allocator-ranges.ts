@@ -84,10 +84,10 @@ export class PortRange {
    */
   pick(free: FreePorts, random: () => number): number | undefined {
     const reserved = reservedSize(this.last - this.first + 1, 16, 128, 32);
-    const border = this.first + reserved;
+    const upperBandStart = this.first + reserved;
     return (
-      pickBetween(free, border, this.last, random) ??
-      pickBetween(free, this.first, border - 1, random)
+      pickBetween(free, upperBandStart, this.last, random) ??
+      pickBetween(free, this.first, upperBandStart - 1, random)
     );
   }
 }
@@ -122,15 +122,16 @@ export class FreePorts {
   /** Returns the first free port at or above `port`, which may be outside the range. */
   from(port: number): number {
     const passed: number[] = [];
-    let at = port;
+    let current = port;
     for (;;) {
-      const next = this.#jumps.get(at) ?? (this.#taken.has(String(at)) ? at + 1 : undefined);
+      const next =
+        this.#jumps.get(current) ?? (this.#taken.has(String(current)) ? current + 1 : undefined);
       if (next === undefined) break;
-      passed.push(at);
-      at = next;
+      passed.push(current);
+      current = next;
     }
-    for (const each of passed) this.#jumps.set(each, at);
-    return at;
+    for (const each of passed) this.#jumps.set(each, current);
+    return current;
   }
 }
 
@@ -143,7 +144,7 @@ function reservedSize(size: number, min: number, max: number, fraction = 16): nu
 }
 
 /** Enough steps to find a free address among as many taken ones as fit in memory. */
-const stepsMax = 2 ** 24;
+const maxScanSteps = 2 ** 24;
 
 function scan(
   first: bigint,
@@ -154,7 +155,7 @@ function scan(
   const size = last - first + 1n;
   if (size <= 0n) return undefined;
   const start = BigInt(Math.floor(random() * clamp(size)));
-  for (let step = 0n; step < size && step < BigInt(stepsMax); step++) {
+  for (let step = 0n; step < size && step < BigInt(maxScanSteps); step++) {
     const value = first + ((start + step) % size);
     if (isFree(value)) return value;
   }

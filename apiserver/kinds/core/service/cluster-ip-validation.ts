@@ -2,36 +2,36 @@
 // be updated. ip-families.ts checks them against the cluster's configured ranges.
 import { parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { list, type Rule, unique } from '../../validation/validators.js';
-import { text, texts } from '../../validation/field-accessors.js';
-import { Place } from '../../validation/validation-context.js';
+import { list, type ObjectValidator, unique } from '../../validation/validators.js';
+import { getString, getStrings } from '../../validation/field-accessors.js';
+import { ValidationContext } from '../../validation/validation-context.js';
 import { ip } from '../../validation/value-validators.js';
-import { checkPolicy } from './ip-families.js';
+import { checkIpFamilyPolicy } from './ip-families.js';
 import * as shape from './type-predicates.js';
 
-const addressesMax = 2;
-const each = { address: list(ip), family: list(unique) };
+const maxClusterIps = 2;
+const listValidators = { address: list(ip), family: list(unique) };
 
-export const checkAddressFields: Rule = (spec, at) => {
-  checkFirst(spec, at);
-  at.check('ipFamilies', spec['ipFamilies'], each.family);
-  const addresses = [...texts(spec, 'clusterIPs')];
-  const say = (why: string): void => {
-    at.invalid('clusterIPs', addresses, why);
+export const checkClusterIpFields: ObjectValidator = (spec, at) => {
+  checkPrimaryClusterIp(spec, at);
+  at.check('ipFamilies', spec['ipFamilies'], listValidators.family);
+  const addresses = [...getStrings(spec, 'clusterIPs')];
+  const reject = (detail: string): void => {
+    at.invalid('clusterIPs', addresses, detail);
   };
   if (addresses[0] === 'None') {
-    if (addresses.length > 1) say(`'None' must be the first and only value`);
+    if (addresses.length > 1) reject(`'None' must be the first and only value`);
     return;
   }
-  at.check('clusterIPs', addresses, each.address);
-  if (addresses.length > addressesMax) say(`may only hold up to ${addressesMax} values`);
-  const areAll = addresses.every((address) => parseIp(address) !== undefined);
-  if (areAll && addresses.length > 1 && new Set(addresses.map(shape.familyOf)).size === 1)
-    say('may specify no more than one IP for each IP family');
-  for (const [index, family] of texts(spec, 'ipFamilies').entries()) {
+  at.check('clusterIPs', addresses, listValidators.address);
+  if (addresses.length > maxClusterIps) reject(`may only hold up to ${maxClusterIps} values`);
+  const areAllValid = addresses.every((address) => parseIp(address) !== undefined);
+  if (areAllValid && addresses.length > 1 && new Set(addresses.map(shape.getIpFamily)).size === 1)
+    reject('may specify no more than one IP for each IP family');
+  for (const [index, family] of getStrings(spec, 'ipFamilies').entries()) {
     const address = addresses[index];
     if (address === undefined || parseIp(address) === undefined) continue;
-    if (shape.familyOf(address) !== family)
+    if (shape.getIpFamily(address) !== family)
       at.invalid(
         `clusterIPs[${index}]`,
         address,
@@ -41,9 +41,9 @@ export const checkAddressFields: Rule = (spec, at) => {
 };
 
 /** `clusterIP` must mirror `clusterIPs[0]`, for clients that predate dual-stack. */
-function checkFirst(spec: JsonObject, at: Place): void {
-  const address = text(spec, 'clusterIP');
-  const addresses = [...texts(spec, 'clusterIPs')];
+function checkPrimaryClusterIp(spec: JsonObject, at: ValidationContext): void {
+  const address = getString(spec, 'clusterIP');
+  const addresses = [...getStrings(spec, 'clusterIPs')];
   if (address === '' && addresses.length > 0)
     at.invalid('clusterIPs', addresses, 'must be empty when `clusterIP` is not specified');
   if (address === '') return;
@@ -56,36 +56,37 @@ function checkFirst(spec: JsonObject, at: Place): void {
  * Skipped if the new values are invalid in themselves or conflict with `ipFamilyPolicy`, so that
  * only those errors are reported.
  */
-export const checkAddressesUpdate: Rule<KubeObject> = (service, at) => {
-  const spec = shape.specOf(service);
-  const old = shape.specOf(at.scope);
+export const checkClusterIpUpdate: ObjectValidator<KubeObject> = (service, at) => {
+  const spec = shape.getServiceSpec(service);
+  const old = shape.getServiceSpec(at.scope);
   if (shape.isExternalName(spec) || shape.isExternalName(old)) return;
-  const place = new Place(undefined);
-  checkAddressFields(spec, place);
-  checkPolicy(spec, old, place);
-  if (place.errors.length > 0) return;
+  const scratch = new ValidationContext(undefined);
+  checkClusterIpFields(spec, scratch);
+  checkIpFamilyPolicy(spec, old, scratch);
+  if (scratch.errors.length > 0) return;
   const isHeadless = shape.isHeadless(spec);
   const wasHeadless = shape.isHeadless(old);
-  const addresses = [...texts(spec, 'clusterIPs')];
+  const addresses = [...getStrings(spec, 'clusterIPs')];
   if (!isHeadless || !wasHeadless)
-    for (const index of changedAt(addresses, texts(old, 'clusterIPs')))
-      at.invalid(`spec.clusterIPs[${index}]`, addresses, fixed);
+    for (const index of changedIndexes(addresses, getStrings(old, 'clusterIPs')))
+      at.invalid(`spec.clusterIPs[${index}]`, addresses, immutableMessage);
   if (isHeadless || wasHeadless) return;
-  const given = texts(spec, 'ipFamilies');
-  const families = given.length === 0 ? addresses.map(shape.familyOf) : [...given];
-  const before = texts(old, 'ipFamilies');
+  const specified = getStrings(spec, 'ipFamilies');
+  const families = specified.length === 0 ? addresses.map(shape.getIpFamily) : [...specified];
+  const before = getStrings(old, 'ipFamilies');
   // If the number of families changed, kube-apiserver shows the addresses instead.
-  const shown = families.length === before.length ? families : addresses;
-  if (changedAt(families, before).length > 0) at.invalid('spec.ipFamilies[0]', shown, fixed);
+  const reportedValue = families.length === before.length ? families : addresses;
+  if (changedIndexes(families, before).length > 0)
+    at.invalid('spec.ipFamilies[0]', reportedValue, immutableMessage);
 };
 
-const fixed = 'may not change once set';
+const immutableMessage = 'may not change once set';
 
 /**
  * Returns the indexes that changed. If the lengths differ, only the first entry is compared,
  * because the secondary one may be added or removed.
  */
-function changedAt(values: readonly string[], before: readonly string[]): number[] {
+function changedIndexes(values: readonly string[], before: readonly string[]): number[] {
   const compared = values.length === before.length ? values : values.slice(0, 1);
   return [...compared.keys()].filter((index) => values[index] !== before[index]);
 }

@@ -1,14 +1,23 @@
 // Defaults for Services. Values that depend on the old object are set in prepare.ts.
-import { always, defaults, each, omitEmpty, when, whenEmpty } from '../../validation/defaults.js';
-import { text } from '../../validation/field-accessors.js';
+import {
+  defaultObject,
+  defaults,
+  each,
+  omitEmpty,
+  when,
+  whenEmpty,
+} from '../../validation/defaults.js';
+import { getString } from '../../validation/field-accessors.js';
 import * as shape from './type-predicates.js';
 
 const affinitySeconds = 10_800;
 
-const affinityDefaults = always({ clientIP: always({ timeoutSeconds: affinitySeconds }) });
+const affinityDefaults = defaultObject({
+  clientIP: defaultObject({ timeoutSeconds: affinitySeconds }),
+});
 
 export const serviceDefaults = defaults({
-  spec: always({
+  spec: defaultObject({
     sessionAffinity: whenEmpty('None'),
     sessionAffinityConfig: (config, { sessionAffinity }) => {
       if (sessionAffinity === 'None') return undefined;
@@ -20,13 +29,13 @@ export const serviceDefaults = defaults({
       targetPort: whenEmpty(({ port }) => port ?? 0),
       nodePort: omitEmpty,
     }),
-    externalTrafficPolicy: when(shape.isReachableFromOutside, whenEmpty('Cluster')),
-    internalTrafficPolicy: when(shape.hasAddresses, 'Cluster'),
+    externalTrafficPolicy: when(shape.isExternallyAccessible, whenEmpty('Cluster')),
+    internalTrafficPolicy: when(shape.needsClusterIp, 'Cluster'),
     allocateLoadBalancerNodePorts: when(shape.isLoadBalancer, true),
   }),
   status: defaults({
     loadBalancer: defaults({
-      ingress: each({ ipMode: when((ingress) => text(ingress, 'ip') !== '', 'VIP') }),
+      ingress: each({ ipMode: when((ingress) => getString(ingress, 'ip') !== '', 'VIP') }),
     }),
   }),
 });

@@ -2,15 +2,22 @@
 // Ingress.
 import { parseIp } from '../../../apimachinery/ip.js';
 import { noneOf } from '../../validation/union-validators.js';
-import { type Fact, facts, given, list, optional, type Rule } from '../../validation/validators.js';
 import {
-  asText,
-  child,
+  type FieldValidator,
+  objectValidator,
+  ifSet,
+  list,
+  ifNonEmpty,
+  type ObjectValidator,
+} from '../../validation/validators.js';
+import {
+  asString,
+  getObject,
   isEmpty,
   isSet,
-  text,
-  textMap,
-  texts,
+  getString,
+  getStringMap,
+  getStrings,
 } from '../../validation/field-accessors.js';
 import {
   ip,
@@ -18,22 +25,22 @@ import {
   cidr,
   qualifiedName,
   subdomain,
-  textThat,
+  stringWhere,
 } from '../../validation/value-validators.js';
 import * as shape from './type-predicates.js';
 
 const onlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
 
-const sourceRange: Fact = (value, at) => {
-  cidr(asText(value).trim(), at);
+const sourceRange: FieldValidator = (value, at) => {
+  cidr(asString(value).trim(), at);
 };
 
 /** Validates the source ranges, from the field or from the legacy annotation. */
-export const checkSourceRanges: Rule = (service, at) => {
+export const checkSourceRanges: ObjectValidator = (service, at) => {
   const key = 'service.beta.kubernetes.io/load-balancer-source-ranges';
-  const spec = shape.specOf(service);
-  const ranges = texts(spec, 'loadBalancerSourceRanges');
-  const annotation = textMap(service, 'metadata', 'annotations')[key];
+  const spec = shape.getServiceSpec(service);
+  const ranges = getStrings(spec, 'loadBalancerSourceRanges');
+  const annotation = getStringMap(service, 'metadata', 'annotations')[key];
   if (ranges.length === 0 && annotation === undefined) return;
   const field =
     ranges.length > 0 ? 'spec.LoadBalancerSourceRanges' : `metadata.annotations[${key}]`;
@@ -43,35 +50,38 @@ export const checkSourceRanges: Rule = (service, at) => {
     for (const range of annotation?.split(',') ?? []) at.check(field, range, sourceRange);
 };
 
-const balanced = facts({ loadBalancerClass: given(qualifiedName) });
-const unbalanced = noneOf(['allocateLoadBalancerNodePorts', 'loadBalancerClass'], onlyLoadBalancer);
+const loadBalancerFields = objectValidator({ loadBalancerClass: ifSet(qualifiedName) });
+const noLoadBalancerFields = noneOf(
+  ['allocateLoadBalancerNodePorts', 'loadBalancerClass'],
+  onlyLoadBalancer,
+);
 
-export const checkLoadBalancer: Rule = (spec, at) => {
-  (shape.isLoadBalancer(spec) ? balanced : unbalanced)(spec, at);
+export const checkLoadBalancer: ObjectValidator = (spec, at) => {
+  (shape.isLoadBalancer(spec) ? loadBalancerFields : noLoadBalancerFields)(spec, at);
 };
 
-export const notIp = textThat(
+export const notIp = stringWhere(
   (host) => parseIp(host) === undefined,
   'must be a DNS name, not an IP address',
 );
 
 /** Validates one entry of `status.loadBalancer.ingress` in a Service or Ingress. */
-export const loadBalancerIngress = facts({
-  ip: optional(ip),
-  hostname: optional(subdomain, notIp),
+export const loadBalancerIngress = objectValidator({
+  ip: ifNonEmpty(ip),
+  hostname: ifNonEmpty(subdomain, notIp),
 });
 
 const serviceIngress = list(
-  facts(loadBalancerIngress, { ipMode: given(oneOf('Proxy', 'VIP')) }, (ingress, at) => {
-    if (isSet(ingress, 'ipMode') && text(ingress, 'ip') === '')
+  objectValidator(loadBalancerIngress, { ipMode: ifSet(oneOf('Proxy', 'VIP')) }, (ingress, at) => {
+    if (isSet(ingress, 'ipMode') && getString(ingress, 'ip') === '')
       at.forbidden('ipMode', 'may not be specified when `ip` is not set');
   }),
 );
 
-export const checkServiceStatus: Rule = (service, at) => {
-  const ingress = child(service, 'status', 'loadBalancer')?.['ingress'];
+export const checkServiceStatus: ObjectValidator = (service, at) => {
+  const ingress = getObject(service, 'status', 'loadBalancer')?.['ingress'];
   const field = 'status.loadBalancer.ingress';
-  if (isEmpty(ingress) || shape.isLoadBalancer(shape.specOf(service)))
+  if (isEmpty(ingress) || shape.isLoadBalancer(shape.getServiceSpec(service)))
     at.check(field, ingress, serviceIngress);
   else at.forbidden(field, "may only be used when `spec.type` is 'LoadBalancer'");
 };

@@ -1,34 +1,38 @@
 // Validates the ports of a Service, which must have unique names, numbers and node ports.
 import {
-  facts,
-  given,
-  optional,
-  required,
-  type Rule,
+  objectValidator,
+  ifSet,
+  ifNonEmpty,
+  mustBeNonEmpty,
+  type ObjectValidator,
   unique,
 } from '../../validation/validators.js';
-import { children, integer, text } from '../../validation/field-accessors.js';
+import { getObjects, getInt, getString } from '../../validation/field-accessors.js';
 import { dnsLabel, port, portNumber, qualifiedName } from '../../validation/value-validators.js';
-const portFields = facts({ port: portNumber, targetPort: port, appProtocol: given(qualifiedName) });
+const portFields = objectValidator({
+  port: portNumber,
+  targetPort: port,
+  appProtocol: ifSet(qualifiedName),
+});
 
-export const checkPorts: Rule = (spec, at) => {
-  const ports = children(spec, 'ports');
+export const checkPorts: ObjectValidator = (spec, at) => {
+  const ports = getObjects(spec, 'ports');
   const numbers = new Set<string>();
   const nodePorts = new Set<string>();
-  const isClusterIp = text(spec, 'type') === 'ClusterIP';
-  const name = ports.length > 1 ? neededName : ownName;
+  const isClusterIp = getString(spec, 'type') === 'ClusterIP';
+  const name = ports.length > 1 ? requiredPortName : optionalPortName;
   at.each('ports', ports, (item) => {
     at.check('name', item['name'], name);
     portFields(item, at);
-    const protocol = text(item, 'protocol');
-    const nodePort = integer(item, 'nodePort');
+    const protocol = getString(item, 'protocol');
+    const nodePort = getInt(item, 'nodePort');
     if (nodePort !== 0) {
       if (isClusterIp) at.forbidden('nodePort', "may not be used when `type` is 'ClusterIP'");
       const key = `${protocol}/${nodePort}`;
       if (nodePorts.has(key)) at.duplicate('nodePort', nodePort);
       nodePorts.add(key);
     }
-    const number = integer(item, 'port');
+    const number = getInt(item, 'port');
     const key = `${protocol}/${number}`;
     if (numbers.has(key)) at.duplicate('', { port: number, protocol });
     numbers.add(key);
@@ -36,5 +40,5 @@ export const checkPorts: Rule = (spec, at) => {
 };
 
 /** The name is optional only if the Service has a single port. */
-const neededName = required(dnsLabel, unique);
-const ownName = optional(dnsLabel, unique);
+const requiredPortName = mustBeNonEmpty(dnsLabel, unique);
+const optionalPortName = ifNonEmpty(dnsLabel, unique);

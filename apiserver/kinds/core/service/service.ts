@@ -1,7 +1,7 @@
 // Creates the Service strategy for the configured cluster IP and node port ranges.
 import type { Kind } from '../../kind.js';
-import { against, againstOld } from '../../validation/validators.js';
-import { allocateService, claimsOf, type ServiceRanges } from './allocation.js';
+import { createValidator, createUpdateValidator } from '../../validation/validators.js';
+import { allocateService, serviceAllocations, type ServiceRanges } from './allocation.js';
 import { serviceColumns } from './columns.js';
 import { serviceDefaults } from './defaults.js';
 import { checkServiceStatus } from './load-balancer.js';
@@ -10,13 +10,13 @@ import { AddressRange, PortRange } from './allocator-ranges.js';
 import { checkServiceUpdate, service } from './validation.js';
 import { serviceWarnings } from './warnings.js';
 
-export interface ServiceConfig {
+export interface ServiceKindOptions {
   /** One or two CIDRs of different IP families. The first determines the default family. */
   readonly serviceIpRanges: readonly string[];
   readonly nodePortRange: readonly [first: number, last: number];
 }
 
-export function createService(config: ServiceConfig): Kind {
+export function createServiceKind(config: ServiceKindOptions): Kind {
   const addresses = config.serviceIpRanges.map((range) => new AddressRange(range));
   const ranges: ServiceRanges = {
     addresses,
@@ -35,10 +35,10 @@ export function createService(config: ServiceConfig): Kind {
     prepareForCreate: prepareServiceCreate,
     prepareForUpdate: prepareServiceUpdate,
     allocate: (service, old, context) => allocateService(service, old, context, ranges),
-    claims: claimsOf,
-    validate: against(service),
-    validateUpdate: againstOld(checkServiceUpdate),
-    validateStatusUpdate: against(checkServiceStatus),
+    claims: serviceAllocations,
+    validate: createValidator(service),
+    validateUpdate: createUpdateValidator(checkServiceUpdate),
+    validateStatusUpdate: createValidator(checkServiceStatus),
     allowCreateOnUpdate: true,
     warnings: serviceWarnings,
   };

@@ -1,10 +1,10 @@
 // Rejects unspecified, loopback and link-local addresses, which must not receive Service traffic.
 import assert from 'node:assert/strict';
 import { cidrRange, parseCidr, parseIp } from '../../../apimachinery/ip.js';
-import type { Fact } from '../../validation/validators.js';
-import { asText } from '../../validation/field-accessors.js';
+import type { FieldValidator } from '../../validation/validators.js';
+import { asString } from '../../validation/field-accessors.js';
 
-const special = [
+const specialRanges = [
   ['127.0.0.0/8', '::1/128', 'may not be in the loopback range (127.0.0.0/8, ::1/128)'],
   ['169.254.0.0/16', 'fe80::/10', 'may not be in the link-local range (169.254.0.0/16, fe80::/10)'],
   [
@@ -12,21 +12,21 @@ const special = [
     'ff02::/16',
     'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)',
   ],
-].map(([v4 = '', v6 = '', message = '']) => ({ 4: rangeOf(v4), 6: rangeOf(v6), message }));
+].map(([v4 = '', v6 = '', message = '']) => ({ 4: parseRange(v4), 6: parseRange(v6), message }));
 
 /** Ranges are parsed once at startup, because an Endpoints object can have 50,000 addresses. */
-function rangeOf(text: string): { readonly first: bigint; readonly last: bigint } {
+function parseRange(text: string): { readonly first: bigint; readonly last: bigint } {
   const cidr = parseCidr(text);
   assert.ok(cidr, text);
   return cidrRange(cidr);
 }
 
 /** Validates an address of an Endpoints object or EndpointSlice, or an external IP. */
-export const notSpecial: Fact = (value, at) => {
-  const address = asText(value);
+export const nonSpecialIp: FieldValidator = (value, at) => {
+  const address = asString(value);
   const parsed = parseIp(address);
   if (parsed === undefined) return;
   if (parsed.value === 0n) at.invalid('', address, `may not be unspecified (${address})`);
-  for (const { message, [parsed.family]: range } of special)
+  for (const { message, [parsed.family]: range } of specialRanges)
     if (parsed.value >= range.first && parsed.value <= range.last) at.invalid('', address, message);
 };

@@ -2,22 +2,22 @@
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
-  facts,
-  given,
-  inTurn,
+  objectValidator,
+  ifSet,
+  firstError,
   list,
-  present,
-  required,
-  type Rule,
+  mustBeSet,
+  mustBeNonEmpty,
+  type ObjectValidator,
   struct,
 } from '../../validation/validators.js';
 import {
-  asText,
-  integer,
+  asString,
+  getInt,
   isEmpty,
-  optionalText,
-  text,
-  textMap,
+  getOptionalString,
+  getString,
+  getStringMap,
 } from '../../validation/field-accessors.js';
 import {
   between,
@@ -27,16 +27,16 @@ import {
   portNumber,
   subdomain,
 } from '../../validation/value-validators.js';
-import { checkAddressesUpdate, checkAddressFields } from './cluster-ip-validation.js';
+import { checkClusterIpUpdate, checkClusterIpFields } from './cluster-ip-validation.js';
 import { checkLoadBalancer, checkSourceRanges } from './load-balancer.js';
 import { checkPorts } from './ports.js';
 import * as shape from './type-predicates.js';
-import { notSpecial } from './special-addresses.js';
+import { nonSpecialIp } from './special-addresses.js';
 const modeKey = 'service.kubernetes.io/topology-mode';
 const hintsKey = 'service.kubernetes.io/topology-aware-hints';
 
-const checkTopology: Rule = (service, at) => {
-  const { [modeKey]: mode, [hintsKey]: hints } = textMap(service, 'metadata', 'annotations');
+const checkTopology: ObjectValidator = (service, at) => {
+  const { [modeKey]: mode, [hintsKey]: hints } = getStringMap(service, 'metadata', 'annotations');
   if (mode !== undefined && hints !== undefined && mode !== hints)
     at.invalid(
       `metadata.annotations[${modeKey}]`,
@@ -45,21 +45,21 @@ const checkTopology: Rule = (service, at) => {
     );
 };
 
-const externalName = facts(
+const externalName = objectValidator(
   (spec, at) => {
     for (const field of ['clusterIPs', 'ipFamilies', 'ipFamilyPolicy'])
       if (!isEmpty(spec[field])) at.forbidden(field, 'may not be set for ExternalName services');
   },
   {
     externalName: (value, at) => {
-      dnsName(asText(value).replace(/\.$/, ''), at);
+      dnsName(asString(value).replace(/\.$/, ''), at);
     },
   },
 );
-const dnsName = required(subdomain);
+const dnsName = mustBeNonEmpty(subdomain);
 
-const checkType: Rule = (spec, at) => {
-  const type = text(spec, 'type');
+const checkType: ObjectValidator = (spec, at) => {
+  const type = getString(spec, 'type');
   const isHeadless = shape.isHeadless(spec);
   if (isEmpty(spec['ports']) && !isHeadless && type !== 'ExternalName') at.required('ports');
   if ((type === 'LoadBalancer' || type === 'NodePort') && isHeadless)
@@ -67,35 +67,35 @@ const checkType: Rule = (spec, at) => {
   if (type === 'ExternalName') externalName(spec, at);
 };
 
-const affinitySecondsMax = 86_400;
-const whenSticky = 'when session affinity type is ClientIP';
+const maxAffinitySeconds = 86_400;
+const clientIpAffinityMessage = 'when session affinity type is ClientIP';
 
-const stickySessions = {
-  sessionAffinityConfig: present(whenSticky, {
-    clientIP: present(whenSticky, {
-      timeoutSeconds: present(
-        whenSticky,
+const clientIpAffinityFields = {
+  sessionAffinityConfig: mustBeSet(clientIpAffinityMessage, {
+    clientIP: mustBeSet(clientIpAffinityMessage, {
+      timeoutSeconds: mustBeSet(
+        clientIpAffinityMessage,
         between(
           1,
-          affinitySecondsMax,
-          `must be greater than 0 and less than ${affinitySecondsMax}`,
+          maxAffinitySeconds,
+          `must be greater than 0 and less than ${maxAffinitySeconds}`,
         ),
       ),
     }),
   }),
 };
 
-const externalIp = inTurn(ip, notSpecial);
+const externalIp = firstError(ip, nonSpecialIp);
 
-const checkTraffic: Rule = (spec, at) => {
-  const external = text(spec, 'externalTrafficPolicy');
-  if (external !== '' && !shape.isReachableFromOutside(spec))
+const checkTraffic: ObjectValidator = (spec, at) => {
+  const external = getString(spec, 'externalTrafficPolicy');
+  if (external !== '' && !shape.isExternallyAccessible(spec))
     at.invalid(
       'externalTrafficPolicy',
       external,
       'may only be set for externally-accessible services',
     );
-  const port = integer(spec, 'healthCheckNodePort');
+  const port = getInt(spec, 'healthCheckNodePort');
   // An unset port is allocated later, so it is never required here.
   if (port === 0) return;
   if (shape.hasHealthCheckPort(spec)) at.check('healthCheckNodePort', port, portNumber);
@@ -107,35 +107,43 @@ const checkTraffic: Rule = (spec, at) => {
     );
 };
 
-const serviceSpec = facts(
+const serviceSpec = objectValidator(
   checkType,
   checkPorts,
   { selector: labels },
   dependingOn('sessionAffinity', {
-    ClientIP: stickySessions,
+    ClientIP: clientIpAffinityFields,
     otherwise: noneOf(['sessionAffinityConfig'], 'must not be set when session affinity is None'),
   }),
-  checkAddressFields,
+  checkClusterIpFields,
   { externalIPs: list(externalIp) },
 );
 
-export const service = facts(checkTopology, { spec: struct(serviceSpec) }, checkSourceRanges, {
-  spec: struct(
-    facts(checkLoadBalancer, checkTraffic, {
-      trafficDistribution: given(oneOf('PreferClose', 'PreferSameZone', 'PreferSameNode')),
-    }),
-  ),
-});
+export const service = objectValidator(
+  checkTopology,
+  { spec: struct(serviceSpec) },
+  checkSourceRanges,
+  {
+    spec: struct(
+      objectValidator(checkLoadBalancer, checkTraffic, {
+        trafficDistribution: ifSet(oneOf('PreferClose', 'PreferSameZone', 'PreferSameNode')),
+      }),
+    ),
+  },
+);
 
-export const checkServiceUpdate: Rule<KubeObject> = (service, at) => {
-  checkAddressesUpdate(service, at);
-  const spec = shape.specOf(service);
-  const old = shape.specOf(at.scope);
-  const balancerClass = optionalText(spec, 'loadBalancerClass');
-  const areBalanced = shape.isLoadBalancer(spec) && shape.isLoadBalancer(old);
-  if (areBalanced && balancerClass !== optionalText(old, 'loadBalancerClass'))
+export const checkServiceUpdate: ObjectValidator<KubeObject> = (service, at) => {
+  checkClusterIpUpdate(service, at);
+  const spec = shape.getServiceSpec(service);
+  const old = shape.getServiceSpec(at.scope);
+  const balancerClass = getOptionalString(spec, 'loadBalancerClass');
+  const areBothLoadBalancers = shape.isLoadBalancer(spec) && shape.isLoadBalancer(old);
+  if (areBothLoadBalancers && balancerClass !== getOptionalString(old, 'loadBalancerClass'))
     at.invalid('spec.loadBalancerClass', balancerClass ?? null, 'may not change once set');
-  const areChecked = shape.hasHealthCheckPort(spec) && shape.hasHealthCheckPort(old);
-  if (areChecked && integer(spec, 'healthCheckNodePort') !== integer(old, 'healthCheckNodePort'))
+  const bothHaveHealthPort = shape.hasHealthCheckPort(spec) && shape.hasHealthCheckPort(old);
+  if (
+    bothHaveHealthPort &&
+    getInt(spec, 'healthCheckNodePort') !== getInt(old, 'healthCheckNodePort')
+  )
     at.forbidden('spec.healthCheckNodePort', 'field is immutable');
 };

@@ -1,17 +1,17 @@
 // The state and helpers shared by custom resource value validation: errors, work budget and paths.
 import {
   invalid,
-  violationsMax,
+  maxFieldErrors,
   type FieldError,
 } from '../../../apimachinery/validation/field-error.js';
 import type { Json } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import type { MatchSteps } from '../../regex/re2.js';
+import type { MatchBudget } from '../../regex/re2.js';
 
 /** One validation pass. Each junctor branch collects its own errors, and all share the budget. */
 export interface Walk {
   readonly errors: FieldError[];
-  readonly steps: MatchSteps;
+  readonly steps: MatchBudget;
   /**
    * In a branch, every visit is charged to the budget, because a value is revisited once per
    * branch.
@@ -27,46 +27,47 @@ export interface Walk {
 
 /** Returns true once the error limit is reached or the budget is exhausted. */
 export const isOver = ({ errors, steps }: Walk): boolean =>
-  errors.length >= violationsMax || steps.left < 0;
+  errors.length >= maxFieldErrors || steps.left < 0;
 
 /**
  * The cost of a value, of a field lookup, and of one in a large object, which has poor locality.
  */
-const stepsOfValue = 30;
-const stepsOfMember = 10;
-const stepsOfOneOfMany = 100;
-const manyMembers = 1_000;
-const stepsOfCharacter = 3;
+const stepsPerValue = 30;
+const stepsPerField = 10;
+const stepsPerLargeMapField = 100;
+const largeMapSize = 1_000;
+const stepsPerCharacter = 3;
 /**
  * Formats other than `byte` cost extra per character, except for short strings such as addresses.
  */
-const stepsOfFormatted = 60;
+const stepsPerFormatCharacter = 60;
 const shortText = 64;
 
-export function payForValue({ isBranch, steps }: Walk): void {
-  if (isBranch) steps.left -= stepsOfValue;
+export function chargeValue({ isBranch, steps }: Walk): void {
+  if (isBranch) steps.left -= stepsPerValue;
 }
 
-export function payForText({ isBranch, steps }: Walk, length: number, format = 'byte'): void {
+export function chargeString({ isBranch, steps }: Walk, length: number, format = 'byte'): void {
   if (!isBranch) return;
-  steps.left -= length * stepsOfCharacter;
-  if (format !== 'byte' && length > shortText) steps.left -= length * stepsOfFormatted;
+  steps.left -= length * stepsPerCharacter;
+  if (format !== 'byte' && length > shortText) steps.left -= length * stepsPerFormatCharacter;
 }
 
-export function payForMembers({ isBranch, steps }: Walk, count: number): void {
-  if (isBranch) steps.left -= count * (count < manyMembers ? stepsOfMember : stepsOfOneOfMany);
+export function chargeFields({ isBranch, steps }: Walk, count: number): void {
+  if (isBranch)
+    steps.left -= count * (count < largeMapSize ? stepsPerField : stepsPerLargeMapField);
 }
 
-export const misfit = (path: string, value: Json, detail: string): FieldError => ({
-  ...wrong(path, value, detail),
+export const typeInvalid = (path: string, value: Json, detail: string): FieldError => ({
+  ...invalidValue(path, value, detail),
   reason: 'FieldValueTypeInvalid',
 });
 
-export const wrong = (path: string, value: Json, detail: string): FieldError =>
+export const invalidValue = (path: string, value: Json, detail: string): FieldError =>
   invalid(path === '' ? '<nil>' : path, value, detail);
 
 /** Junctor errors have no field, and give the path only in their message. */
-export const general = (detail: string): FieldError => invalid('<nil>', '', detail);
+export const pathlessError = (detail: string): FieldError => invalid('<nil>', '', detail);
 
 export const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
 

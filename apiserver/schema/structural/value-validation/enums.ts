@@ -1,6 +1,9 @@
 // Indexes each schema's `enum` as a set, because 20,000 items may each be checked against 20,000
 // values.
-import { showSupported, showValue } from '../../../apimachinery/validation/field-error.js';
+import {
+  formatSupportedValues,
+  formatBadValue,
+} from '../../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
 import { identityOf } from '../../unique-items.js';
@@ -17,13 +20,13 @@ const known = new WeakMap<readonly unknown[], EnumValues>();
 export function enumOf(node: SchemaNode): EnumValues | undefined {
   const allowed = node.enum as readonly Json[] | undefined; // Safe because a schema is JSON.
   if (allowed === undefined || allowed.length === 0) return undefined;
-  const made = known.get(allowed) ?? readEnum(allowed);
-  known.set(allowed, made);
-  return made;
+  const values = known.get(allowed) ?? readEnum(allowed);
+  known.set(allowed, values);
+  return values;
 }
 
 function readEnum(allowed: readonly Json[]): EnumValues {
-  const texts = new Set(allowed.filter((value) => typeof value === 'string'));
+  const strings = new Set(allowed.filter((value) => typeof value === 'string'));
   const others = new Set(
     allowed.filter((value) => typeof value !== 'string').map((value) => identityOf(value)),
   );
@@ -31,11 +34,11 @@ function readEnum(allowed: readonly Json[]): EnumValues {
   return {
     has: (value) =>
       typeof value === 'string'
-        ? texts.has(value)
-        : roomLeft(value, longest) >= 0 && others.has(identityOf(value)),
+        ? strings.has(value)
+        : remainingLength(value, longest) >= 0 && others.has(identityOf(value)),
     get shown() {
-      const shown = allowed.map((one) => (typeof one === 'string' ? one : showValue(one)));
-      Object.defineProperty(this, 'shown', { value: showSupported(shown) });
+      const shown = allowed.map((one) => (typeof one === 'string' ? one : formatBadValue(one)));
+      Object.defineProperty(this, 'shown', { value: formatSupportedValues(shown) });
       return this.shown;
     },
   };
@@ -45,19 +48,19 @@ function readEnum(allowed: readonly Json[]): EnumValues {
  * Subtracts a lower bound of the value's size from `characters`, stopping early below 0. This
  * rejects a huge value without serializing it.
  */
-function roomLeft(value: Json | undefined, characters: number): number {
+function remainingLength(value: Json | undefined, characters: number): number {
   if (value === undefined) return characters;
   if (typeof value === 'string') return characters - value.length;
   let left = characters - 1;
   if (Array.isArray(value))
     for (const item of value) {
       if (left < 0) break;
-      left = roomLeft(item, left);
+      left = remainingLength(item, left);
     }
   else if (isJsonObject(value))
     for (const key of Object.keys(value)) {
       if (left < 0) break;
-      left = roomLeft(value[key], left - key.length);
+      left = remainingLength(value[key], left - key.length);
     }
   return left;
 }

@@ -4,26 +4,29 @@ import { quote } from '../../../apimachinery/api-error.js';
 import type { FieldError } from '../../../apimachinery/validation/field-error.js';
 import type { Json } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { general, isOver, type Walk } from './context.js';
+import { pathlessError, isOver, type Walk } from './context.js';
 
 /** Branches and their errors are charged, because a schema may have thousands for each item. */
-const stepsOfBranch = 60;
-const stepsOfError = 150;
+const stepsPerBranch = 60;
+const stepsPerError = 150;
 
 function walkBranch(value: Json, node: SchemaNode, path: string, { steps, check }: Walk): Walk {
   const branch: Walk = { errors: [], steps, isBranch: true, checks: 0, changed: 0, check };
   check(value, node, path, branch);
-  steps.left -= stepsOfBranch + stepsOfError * branch.errors.length;
+  steps.left -= stepsPerBranch + stepsPerError * branch.errors.length;
   return branch;
 }
 
-export function checkCombinations(value: Json, node: SchemaNode, path: string, walk: Walk): void {
+export function checkJunctors(value: Json, node: SchemaNode, path: string, walk: Walk): void {
   const { errors } = walk;
   const anyOf = branches(node, 'anyOf');
   if (anyOf.length > 0) {
     const { valid, best } = tryBranches(value, anyOf, path, walk, 1);
     if (valid === 0) {
-      errors.push(general(`${quote(path)} must validate at least one schema (anyOf)`), ...best);
+      errors.push(
+        pathlessError(`${quote(path)} must validate at least one schema (anyOf)`),
+        ...best,
+      );
     }
   }
   const oneOf = branches(node, 'oneOf');
@@ -32,7 +35,7 @@ export function checkCombinations(value: Json, node: SchemaNode, path: string, w
     const found = valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`;
     if (valid !== 1) {
       const why = `must validate one and only one schema (oneOf). ${found}`;
-      errors.push(general(`${quote(path)} ${why}`), ...(valid === 0 ? best : []));
+      errors.push(pathlessError(`${quote(path)} ${why}`), ...(valid === 0 ? best : []));
     }
   }
   const allOf = branches(node, 'allOf');
@@ -47,12 +50,12 @@ export function checkCombinations(value: Json, node: SchemaNode, path: string, w
     }
     const none = failed === allOf.length ? '. None validated' : '';
     if (failed > 0)
-      errors.push(general(`${quote(path)} must validate all the schemas (allOf)${none}`));
+      errors.push(pathlessError(`${quote(path)} must validate all the schemas (allOf)${none}`));
   }
   // Safe because the schema was decoded as JSONSchemaProps.
   const not = node['not'] as SchemaNode | undefined;
   if (not !== undefined && walkBranch(value, not, path, walk).errors.length === 0)
-    errors.push(general(`${quote(path)} must not validate the schema (not)`));
+    errors.push(pathlessError(`${quote(path)} must not validate the schema (not)`));
 }
 
 const noBranches: readonly SchemaNode[] = [];

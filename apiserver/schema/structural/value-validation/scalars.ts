@@ -1,7 +1,7 @@
 // Validates the strings, numbers and enums of a custom resource against its schema.
 import { quote } from '../../../apimachinery/api-error.js';
 import {
-  showValue,
+  formatBadValue,
   tooLong,
   type FieldError,
 } from '../../../apimachinery/validation/field-error.js';
@@ -9,21 +9,23 @@ import type { Json } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
 import { enumOf } from './enums.js';
 import { formatCheck } from './formats.js';
-import { general, misfit, payForText, wrong, type Walk } from './context.js';
-import { goPattern, PatternError, type MatchSteps } from '../../regex/re2.js';
+import { pathlessError, typeInvalid, chargeString, invalidValue, type Walk } from './context.js';
+import { goPattern, PatternError, type MatchBudget } from '../../regex/re2.js';
 
-export function checkText(value: string, node: SchemaNode, path: string, walk: Walk): void {
+export function checkString(value: string, node: SchemaNode, path: string, walk: Walk): void {
   const { errors } = walk;
-  payForText(walk, value.length, node.format);
-  const problem = textProblem(value, node, path, walk);
+  chargeString(walk, value.length, node.format);
+  const problem = stringError(value, node, path, walk);
   if (problem !== undefined) errors.push(problem);
   const { format } = node;
   if (format === undefined || formatCheck(format)?.(value) !== false) return;
-  errors.push(misfit(path, value, `${path} in body must be of type ${format}: ${quote(value)}`));
+  errors.push(
+    typeInvalid(path, value, `${path} in body must be of type ${format}: ${quote(value)}`),
+  );
 }
 
 /** Returns the first violation of maxLength, minLength or pattern. */
-function textProblem(
+function stringError(
   value: string,
   node: SchemaNode,
   path: string,
@@ -33,18 +35,18 @@ function textProblem(
   if (typeof maxLength === 'number' && value.length > maxLength && runes(value) > maxLength)
     return tooLong(path === '' ? '<nil>' : path, maxLength);
   if (typeof minLength === 'number' && value.length < 2 * minLength && runes(value) < minLength)
-    return wrong(path, value, `${path} in body should be at least ${minLength} chars long`);
+    return invalidValue(path, value, `${path} in body should be at least ${minLength} chars long`);
   if (typeof pattern !== 'string' || pattern === '') return undefined;
   const expected = mismatch(value, pattern, steps);
   return expected === undefined
     ? undefined
-    : wrong(path, value, `${path} in body should match '${expected}'`);
+    : invalidValue(path, value, `${path} in body should match '${expected}'`);
 }
 
 /**
  * Returns the pattern if it does not match. CRDs from older builds may have patterns Go rejects.
  */
-function mismatch(value: string, pattern: string, steps: MatchSteps): string | undefined {
+function mismatch(value: string, pattern: string, steps: MatchBudget): string | undefined {
   try {
     return goPattern(pattern).matches(value, steps) === false ? pattern : undefined;
   } catch (error) {
@@ -66,22 +68,24 @@ export function checkNumber(
   { errors }: Walk,
 ): void {
   const { maximum, minimum, multipleOf, type, format } = node;
-  const say = (what: string): void => {
-    errors.push(wrong(path, value, `${path} in body ${what}`));
+  const report = (what: string): void => {
+    errors.push(invalidValue(path, value, `${path} in body ${what}`));
   };
   if (type === 'integer' && format === 'int32' && fits(value, 64) && !fits(value, 32))
-    errors.push(general(`Checked value must be of type integer with format int32 in ${path}`));
+    errors.push(
+      pathlessError(`Checked value must be of type integer with format int32 in ${path}`),
+    );
   if (isNumber(multipleOf) && !isMultiple(value, multipleOf))
-    say(`should be a multiple of ${multipleOf}`);
+    report(`should be a multiple of ${multipleOf}`);
   if (isNumber(maximum)) {
     const isStrict = node['exclusiveMaximum'] === true;
     if (isStrict ? value >= maximum : value > maximum)
-      say(`should be less than ${isStrict ? '' : 'or equal to '}${maximum}`);
+      report(`should be less than ${isStrict ? '' : 'or equal to '}${maximum}`);
   }
   if (isNumber(minimum)) {
     const isStrict = node['exclusiveMinimum'] === true;
     if (isStrict ? value <= minimum : value < minimum)
-      say(`should be greater than ${isStrict ? '' : 'or equal to '}${minimum}`);
+      report(`should be greater than ${isStrict ? '' : 'or equal to '}${minimum}`);
   }
 }
 
@@ -103,6 +107,6 @@ export function checkEnum(value: Json, node: SchemaNode, path: string, { errors 
   errors.push({
     reason: 'FieldValueNotSupported',
     field: path,
-    message: `Unsupported value: ${showValue(value)}: supported values: ${allowed.shown}`,
+    message: `Unsupported value: ${formatBadValue(value)}: supported values: ${allowed.shown}`,
   });
 }

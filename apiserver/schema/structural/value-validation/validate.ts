@@ -4,26 +4,26 @@ import { quote } from '../../../apimachinery/api-error.js';
 import {
   required,
   tooMany,
-  violationsMax,
+  maxFieldErrors,
   type FieldError,
 } from '../../../apimachinery/validation/field-error.js';
 import { equalJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { checkCombinations } from './junctors.js';
+import { checkJunctors } from './junctors.js';
 import { formatCheck } from './formats.js';
-import { checkEnum, checkNumber, checkText } from './scalars.js';
+import { checkEnum, checkNumber, checkString } from './scalars.js';
 import {
-  general,
+  pathlessError,
   isOver,
   join,
-  misfit,
-  payForMembers,
-  payForValue,
-  wrong,
+  typeInvalid,
+  chargeFields,
+  chargeValue,
+  invalidValue,
   type Walk,
 } from './context.js';
-import { MatchSteps } from '../../regex/re2.js';
+import { MatchBudget } from '../../regex/re2.js';
 import { isUnchanged, itemsByKeys } from '../list-map-keys.js';
 
 /**
@@ -36,12 +36,12 @@ export function checkValue(
   node: SchemaNode,
   path = '',
   old?: Json,
-  steps = new MatchSteps(),
+  steps = new MatchBudget(),
 ): FieldError[] {
   const errors: FieldError[] = [];
   const walk: Walk = { errors, steps, isBranch: false, checks: 0, changed: 0, check };
   check(value, node, path, walk, old);
-  if (steps.left < 0) errors.push(general(outOfSteps));
+  if (steps.left < 0) errors.push(pathlessError(outOfSteps));
   return errors;
 }
 
@@ -60,21 +60,21 @@ function check(value: Json, node: SchemaNode, path: string, walk: Walk, old?: Js
 }
 
 function checkChanged(value: Json, node: SchemaNode, path: string, walk: Walk, old?: Json): void {
-  payForValue(walk);
-  walk.checks += checksOf(value, node);
+  chargeValue(walk);
+  walk.checks += countChecks(value, node);
   checkType(value, node, path, walk);
   if (value === null) return;
-  checkCombinations(value, node, path, walk);
-  if (typeof value === 'string') checkText(value, node, path, walk);
+  checkJunctors(value, node, path, walk);
+  if (typeof value === 'string') checkString(value, node, path, walk);
   else if (typeof value === 'number' || typeof value === 'bigint')
     checkNumber(value, node, path, walk);
   else if (Array.isArray(value)) checkItems(value, node, path, walk, old);
   checkEnum(value, node, path, walk);
-  if (isJsonObject(value)) checkMembers(value, node, path, walk, old);
+  if (isJsonObject(value)) checkProperties(value, node, path, walk, old);
 }
 
 /** Counts checks as upstream's validator does. */
-function checksOf(value: Json, { type, format }: SchemaNode): number {
+function countChecks(value: Json, { type, format }: SchemaNode): number {
   if (value === null) return 0;
   const ofType = type === undefined && format === undefined ? 0 : 1;
   const ofFormat = typeof value === 'string' && format !== undefined && formatCheck(format) ? 1 : 0;
@@ -85,10 +85,10 @@ function checksOf(value: Json, { type, format }: SchemaNode): number {
 function checkType(value: Json, node: SchemaNode, path: string, { errors }: Walk): void {
   const types = typesOf(node);
   if (types.length === 0 || (value === null && node['nullable'] === true)) return;
-  const found = typeWord(value);
+  const found = jsonType(value);
   if (types.includes(found) || (found === 'integer' && types.includes('number'))) return;
   errors.push(
-    misfit(path, found, `${path} in body must be of type ${types.join(',')}: ${quote(found)}`),
+    typeInvalid(path, found, `${path} in body must be of type ${types.join(',')}: ${quote(found)}`),
   );
 }
 
@@ -99,7 +99,7 @@ function typesOf(node: SchemaNode): readonly string[] {
   return node.type === undefined ? [] : [node.type];
 }
 
-function typeWord(value: Json): string {
+function jsonType(value: Json): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'array';
   if (typeof value === 'number')
@@ -127,15 +127,17 @@ function checkItems(
       check(item, items, `${path}[${index}]`, walk, before?.(item));
     }
   if (typeof minItems === 'number' && list.length < minItems)
-    errors.push(wrong(path, list.length, `${path} in body should have at least ${minItems} items`));
+    errors.push(
+      invalidValue(path, list.length, `${path} in body should have at least ${minItems} items`),
+    );
   if (typeof maxItems === 'number' && list.length > maxItems)
     errors.push(tooMany(path, list.length, maxItems));
 }
 
 /** These fields depend on the requested version, so they are never ratcheted. */
-const isOfVersion: ReadonlySet<string> = new Set(['apiVersion', 'kind']);
+const typeMetaFields: ReadonlySet<string> = new Set(['apiVersion', 'kind']);
 
-function checkMembers(
+function checkProperties(
   object: JsonObject,
   node: SchemaNode,
   path: string,
@@ -145,13 +147,13 @@ function checkMembers(
   const { errors } = walk;
   const before = isJsonObject(old) ? old : {};
   const hadBefore = (key: string): boolean =>
-    Object.hasOwn(before, key) && !(path === '' && isOfVersion.has(key));
+    Object.hasOwn(before, key) && !(path === '' && typeMetaFields.has(key));
   const { additionalProperties, minProperties, maxProperties, properties } = node;
   const keys = Object.keys(object);
-  payForMembers(walk, keys.length);
+  chargeFields(walk, keys.length);
   if (typeof minProperties === 'number' && keys.length < minProperties) {
     const what = `should have at least ${minProperties} properties`;
-    errors.push(wrong(path, keys.length, `${path} in body ${what}`));
+    errors.push(invalidValue(path, keys.length, `${path} in body ${what}`));
     return;
   }
   if (typeof maxProperties === 'number' && keys.length > maxProperties) {
@@ -168,6 +170,6 @@ function checkMembers(
       check(value, child, name, walk, hadBefore(key) ? before[key] : undefined);
   }
   for (const key of node.required ?? [])
-    if (!Object.hasOwn(object, key) && errors.push(required(join(path, key))) >= violationsMax)
+    if (!Object.hasOwn(object, key) && errors.push(required(join(path, key))) >= maxFieldErrors)
       return;
 }

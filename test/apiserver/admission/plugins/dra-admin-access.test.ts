@@ -14,7 +14,7 @@ const claim = (...requests: object[]) => ({
   ...{ apiVersion, kind: 'ResourceClaim', metadata },
   spec: { devices: { requests } },
 });
-const refusedAt = (field: string) => ({
+const invalidAt = (field: string) => ({
   code: 422,
   message: expect.stringContaining(
     `${field}.adminAccess: Forbidden: admin access to devices requires the \`resource.kubernetes.io/admin-access: true\` label on the containing namespace`,
@@ -23,16 +23,20 @@ const refusedAt = (field: string) => ({
 
 it('allows adminAccess only in a namespace with the admin-access label', async () => {
   const admin = cluster.client();
-  const asking = claim(request('a'), request('b', { adminAccess: true }));
-  const template = { ...asking, kind: 'ResourceClaimTemplate', spec: { spec: asking.spec } };
-  for (const object of [asking, template])
-    await expect(admin.create(object)).rejects.toMatchObject(refusedAt('spec.devices.requests[1]'));
+  const adminClaim = claim(request('a'), request('b', { adminAccess: true }));
+  const template = {
+    ...adminClaim,
+    kind: 'ResourceClaimTemplate',
+    spec: { spec: adminClaim.spec },
+  };
+  for (const object of [adminClaim, template])
+    await expect(admin.create(object)).rejects.toMatchObject(invalidAt('spec.devices.requests[1]'));
   const plain = await admin.create(claim(request('a')));
   const device = { request: 'a', driver: 'example.com', pool: 'p', device: 'd', adminAccess: true };
-  const given = { status: { allocation: { devices: { results: [device] } } } };
+  const allocated = { status: { allocation: { devices: { results: [device] } } } };
   const status = admin.subresource(plain, 'status');
-  await expect(status.patch(given)).rejects.toMatchObject(
-    refusedAt('status.allocation.devices.results[0]'),
+  await expect(status.patch(allocated)).rejects.toMatchObject(
+    invalidAt('status.allocation.devices.results[0]'),
   );
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } };
   const label = (value: string | null) =>
@@ -40,7 +44,7 @@ it('allows adminAccess only in a namespace with the admin-access label', async (
       metadata: { labels: { 'resource.kubernetes.io/admin-access': value } },
     });
   await label('true');
-  expect(await status.patch(given)).toBeDefined();
+  expect(await status.patch(allocated)).toBeDefined();
   expect(await admin.create(template)).toBeDefined();
   // An existing allocation stays valid after the label is removed.
   await label(null);
@@ -55,13 +59,13 @@ it('does not grant adminAccess through a spec update or a status sent to the mai
   const plain = await admin.create({ ...claim(request('a')), status: { allocation } });
   expect(plain['status']).toEqual({});
   expect((await admin.patch(plain, { status: { allocation } }))['status']).toEqual({});
-  const asking = claim(request('a', { adminAccess: true }));
+  const adminClaim = claim(request('a', { adminAccess: true }));
   const immutable = { code: 422, message: expect.stringMatching(/spec: .*: field is immutable$/) };
-  await expect(admin.patch(plain, { spec: asking.spec })).rejects.toMatchObject(immutable);
+  await expect(admin.patch(plain, { spec: adminClaim.spec })).rejects.toMatchObject(immutable);
   const kind = 'ResourceClaimTemplate';
   const spec = { spec: plain['spec'] };
   const template = await admin.create({ apiVersion, kind, metadata, spec });
-  await expect(admin.patch(template, { spec: { spec: asking.spec } })).rejects.toMatchObject(
+  await expect(admin.patch(template, { spec: { spec: adminClaim.spec } })).rejects.toMatchObject(
     immutable,
   );
 });
@@ -69,7 +73,7 @@ it('does not grant adminAccess through a spec update or a status sent to the mai
 it('keeps the allocation of a ResourceClaim while it is reserved', async () => {
   const admin = cluster.client();
   const status = admin.subresource(await admin.create(claim(request('a'))), 'status');
-  const given = (device: string, name = 'a') => ({
+  const allocated = (device: string, name = 'a') => ({
     allocation: { devices: { results: [{ request: name, driver: 'x.y', pool: 'p', device }] } },
   });
   const reservedFor = [{ resource: 'pods', name: 'x', uid: '1' }];
@@ -80,9 +84,9 @@ it('keeps the allocation of a ResourceClaim while it is reserved', async () => {
     });
   const unused = 'status.reservedFor: Forbidden: may not be specified when `allocated` is not set';
   await refused({ reservedFor }, unused);
-  await refused(given('d', 'b'), 'must be the name of a request in the claim');
-  await status.patch({ status: { ...given('d'), reservedFor } });
-  await refused(given('e'), 'status.allocation: Invalid value');
+  await refused(allocated('d', 'b'), 'must be the name of a request in the claim');
+  await status.patch({ status: { ...allocated('d'), reservedFor } });
+  await refused(allocated('e'), 'status.allocation: Invalid value');
   await refused({ allocation: null }, unused);
   await status.patch({ status: { allocation: null, reservedFor: null } });
 });
@@ -91,7 +95,7 @@ it('drops the status of a device when it is deallocated', async () => {
   const admin = cluster.client();
   const status = admin.subresource(await admin.create(claim(request('a'))), 'status');
   const device = (name: string) => ({ driver: 'x.y', pool: 'p', device: name });
-  const given = (...names: string[]) => ({
+  const allocated = (...names: string[]) => ({
     allocation: { devices: { results: names.map((name) => ({ request: 'a', ...device(name) })) } },
   });
   const devices = [device('d')];
@@ -102,8 +106,10 @@ it('drops the status of a device when it is deallocated', async () => {
     ),
   };
   await expect(status.patch({ status: { devices } })).rejects.toMatchObject(refused);
-  await status.patch({ status: { ...given('d', 'e'), devices } });
+  await status.patch({ status: { ...allocated('d', 'e'), devices } });
   const free = await status.patch({ status: { allocation: null } });
   expect(free['status']).toEqual({});
-  await expect(status.patch({ status: { ...given('e'), devices } })).rejects.toMatchObject(refused);
+  await expect(status.patch({ status: { ...allocated('e'), devices } })).rejects.toMatchObject(
+    refused,
+  );
 });

@@ -21,7 +21,7 @@ const pod = (...containers: object[]) => ({
   metadata: { name: 'p' },
   spec: { containers },
 });
-const claim = (storage: string) => ({
+const pvc = (storage: string) => ({
   apiVersion: 'v1',
   kind: 'PersistentVolumeClaim',
   metadata: { name: 'p' },
@@ -87,7 +87,7 @@ it.each<[object, object, string | undefined]>([
   [{ type: 'Pod', max: { memory: '1Gi' } }, pod(container({}, { memory: '1Gi' })), undefined],
   [
     { type: 'PersistentVolumeClaim', min: { storage: '1Gi' } },
-    claim('1Mi'),
+    pvc('1Mi'),
     'minimum storage usage per PersistentVolumeClaim is 1Gi, but request is 1Mi',
   ],
   // A PVC has no limits, so the ratio does not apply.
@@ -97,7 +97,7 @@ it.each<[object, object, string | undefined]>([
       min: { storage: '1Gi' },
       maxLimitRequestRatio: { storage: '2' },
     },
-    claim('1Gi'),
+    pvc('1Gi'),
     undefined,
   ],
   [
@@ -105,14 +105,14 @@ it.each<[object, object, string | undefined]>([
     pod(container({}, { memory: '1G' }), { ...container({}, { memory: '1Gi' }), name: 'other' }),
     'maximum memory usage per Pod is 1Gi, but limit is 2073741824',
   ],
-])('enforces the limit %j', async (limit, object, refused) => {
+])('enforces the limit %j', async (limit, object, expectedError) => {
   const client = cluster.client();
   await client.create(range(limit));
   const made = client.create(object);
-  if (refused === undefined) await made;
+  if (expectedError === undefined) await made;
   else
     await expect(made).rejects.toMatchObject({
       code: 403,
-      message: expect.stringMatching(new RegExp(`^\\w+ "p" is forbidden: ${refused}$`)),
+      message: expect.stringMatching(new RegExp(`^\\w+ "p" is forbidden: ${expectedError}$`)),
     });
 });

@@ -17,7 +17,7 @@ async function allow(name: string, ...rules: object[]): Promise<void> {
   await admin.create({ ...bindings, metadata: { name }, roleRef, subjects: [eve] });
 }
 
-const refusedField = (field: string, why: string) => ({
+const forbiddenField = (field: string, why: string) => ({
   code: 422,
   reason: 'Invalid',
   message: expect.stringContaining(
@@ -59,21 +59,21 @@ it.each(['Validating', 'Mutating'])(
     );
     const client = cluster.client('eve');
     const all = 'must have "get" permission on all objects of the referenced paramKind';
-    const secrets = refusedField('spec.paramKind', `${all} (kind=Secret, apiVersion=v1)`);
+    const secrets = forbiddenField('spec.paramKind', `${all} (kind=Secret, apiVersion=v1)`);
     await expect(client.create(policy('Secret'))).rejects.toMatchObject(secrets);
     await client.create(policy('ConfigMap'));
     const toSecrets = { spec: { paramKind: { kind: 'Secret' } } };
     await expect(client.patch(policy('Secret'), toSecrets)).rejects.toMatchObject(secrets);
     await cluster.client().patch(policy('Secret'), toSecrets);
     const named = binding({ name: 'a', namespace: 'kube-system' });
-    const refused = (verb: string) =>
-      refusedField(
+    const paramRefError = (verb: string) =>
+      forbiddenField(
         'spec.paramRef',
         `does not have "${verb}" permission on the object referenced by paramRef`,
       );
-    await expect(client.create(named)).rejects.toMatchObject(refused('get'));
+    await expect(client.create(named)).rejects.toMatchObject(paramRefError('get'));
     const chosen = binding({ selector: { matchLabels: { a: 'b' } } });
-    await expect(client.create(chosen)).rejects.toMatchObject(refused('list'));
+    await expect(client.create(chosen)).rejects.toMatchObject(paramRefError('list'));
     // An unchanged paramKind is not checked again. For a named param, permission to read that one
     // object is sufficient.
     const labels = { metadata: { labels: { a: 'b' } } };

@@ -20,7 +20,7 @@ const allocation = {
 const devices = [{ ...device, data: { a: 1 } }];
 
 /** Grants the rules in addition to `patch` on resourceclaims/status. */
-const give = async (user: string, ...rules: object[]): Promise<void> => {
+const grant = async (user: string, ...rules: object[]): Promise<void> => {
   const admin = cluster.client();
   const about = { apiVersion: `${rbac}/v1`, metadata: { name: user.replaceAll(':', '.') } };
   const apiGroups = ['resource.k8s.io'];
@@ -37,19 +37,19 @@ const give = async (user: string, ...rules: object[]): Promise<void> => {
 };
 const write = (user: string, status: object) =>
   cluster.client(user).subresource(claim, 'status').patch({ status });
-const refused = (why: string) => ({ code: 422, message: expect.stringContaining(why) });
+const invalid = (why: string) => ({ code: 422, message: expect.stringContaining(why) });
 
 it('changing status.allocation requires permission on resourceclaims/binding', async () => {
   await cluster.client().create(claim);
-  await give('anna');
-  await give('otto', { resources: ['resourceclaims/binding'], verbs: ['patch'] });
+  await grant('anna');
+  await grant('otto', { resources: ['resourceclaims/binding'], verbs: ['patch'] });
   await expect(write('anna', { allocation })).rejects.toMatchObject(
-    refused(
+    invalid(
       'status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="patch" permission: resourceclaims.resource.k8s.io is forbidden: User "anna" cannot patch resource "resourceclaims/binding" in API group "resource.k8s.io" at the cluster scope',
     ),
   );
   await write('otto', { allocation });
-  await expect(write('otto', { devices })).rejects.toMatchObject(refused('status.devices'));
+  await expect(write('otto', { devices })).rejects.toMatchObject(invalid('status.devices'));
 });
 
 it('changing status.devices requires permission on the driver, for its node or any node', async () => {
@@ -58,16 +58,16 @@ it('changing status.devices requires permission on the driver, for its node or a
   await admin.subresource(claim, 'status').patch({ status: { allocation } });
   const driver = { resources: ['resourceclaims/driver'] };
   const account = 'system:serviceaccount:default:driver';
-  await give('anna', { ...driver, verbs: ['arbitrary-node:patch'], resourceNames: ['other'] });
-  await give('otto', { ...driver, verbs: ['arbitrary-node:patch'], resourceNames: ['x.y'] });
-  await give(account, { ...driver, verbs: ['associated-node:patch'], resourceNames: ['x.y'] });
+  await grant('anna', { ...driver, verbs: ['arbitrary-node:patch'], resourceNames: ['other'] });
+  await grant('otto', { ...driver, verbs: ['arbitrary-node:patch'], resourceNames: ['x.y'] });
+  await grant(account, { ...driver, verbs: ['associated-node:patch'], resourceNames: ['x.y'] });
   await expect(write('anna', { devices })).rejects.toMatchObject(
-    refused(
+    invalid(
       'status.devices: Forbidden: changing status.devices requires resource="resourceclaims/driver", verb="[arbitrary-node:patch]" permission: resourceclaims.resource.k8s.io "x.y" is forbidden: User "anna" cannot arbitrary-node:patch resource "resourceclaims/driver" in API group "resource.k8s.io" in the namespace "default"',
     ),
   );
   await write('otto', { devices });
-  await expect(write('anna', { devices: null })).rejects.toMatchObject(refused('status.devices'));
+  await expect(write('anna', { devices: null })).rejects.toMatchObject(invalid('status.devices'));
   const api = await ApiClient.fromKubeconfig(cluster.url, cluster.kubeconfigPath);
   const writeAt = async (node: string): Promise<unknown> => {
     const headers = {
@@ -78,7 +78,7 @@ it('changing status.devices requires permission on the driver, for its node or a
     const path = '/apis/resource.k8s.io/v1/namespaces/default/resourceclaims/a/status';
     return (await api.send('PATCH', path, { status: { devices: null } }, { headers })).json;
   };
-  expect(await writeAt('n2')).toMatchObject(refused('verb="[arbitrary-node:patch]"'));
+  expect(await writeAt('n2')).toMatchObject(invalid('verb="[arbitrary-node:patch]"'));
   expect(await writeAt('n1')).toMatchObject({ kind: 'ResourceClaim' });
   api.close();
 });

@@ -1,18 +1,18 @@
 // Tests the ServiceAccount admission plugin: defaulting, token volumes and validation.
 import { beforeAll, afterAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type KubeObject } from '../../../../apiserver/index.js';
-import { turnsUntil } from '../../rest/turns.js';
+import { countLoopIterationsUntil } from '../../rest/turns.js';
 
 let cluster: Cluster;
 beforeAll(async () => {
   cluster = await startCluster();
   const accounts = { yes: true, no: false, unsaid: undefined };
   for (const [name, automountServiceAccountToken] of Object.entries(accounts))
-    await cluster.client().create({ ...account(name), automountServiceAccountToken });
+    await cluster.client().create({ ...serviceAccount(name), automountServiceAccountToken });
 });
 afterAll(() => cluster.stop());
 
-const account = (name: string) => ({
+const serviceAccount = (name: string) => ({
   apiVersion: 'v1',
   kind: 'ServiceAccount',
   metadata: { name },
@@ -31,7 +31,7 @@ interface PodSpec {
   readonly imagePullSecrets?: object[];
 }
 
-const folder = '/var/run/secrets/kubernetes.io/serviceaccount';
+const tokenMountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 let pods = 0;
 async function create(spec: object = {}, metadata: object = {}): Promise<PodSpec> {
   const pod = {
@@ -69,7 +69,7 @@ describe('a Pod', () => {
         ],
       },
     });
-    const mount = { name: volume?.name, mountPath: folder, readOnly: true };
+    const mount = { name: volume?.name, mountPath: tokenMountPath, readOnly: true };
     for (const { volumeMounts } of [...spec.containers, ...(spec.initContainers ?? [])])
       expect(volumeMounts).toEqual([mount]);
   });
@@ -93,7 +93,7 @@ describe('a Pod', () => {
   });
 
   it('keeps its own mount at the token path', async () => {
-    const own = { name: 'own', mountPath: folder };
+    const own = { name: 'own', mountPath: tokenMountPath };
     const containers = [{ name: 'c', image: 'i', volumeMounts: [own] }];
     const volumes = [{ name: 'own', emptyDir: {} }];
     const spec = await create({ containers, volumes });
@@ -103,7 +103,7 @@ describe('a Pod', () => {
 
   it('inherits the imagePullSecrets of its ServiceAccount unless it has its own', async () => {
     const imagePullSecrets = [{ name: 'registry' }];
-    await cluster.client().create({ ...account('puller'), imagePullSecrets });
+    await cluster.client().create({ ...serviceAccount('puller'), imagePullSecrets });
     const serviceAccountName = 'puller';
     expect((await create({ serviceAccountName })).imagePullSecrets).toEqual(imagePullSecrets);
     const own = [{ name: 'own' }];
@@ -129,18 +129,20 @@ describe('a Pod', () => {
     const mounted = {
       name: 'a',
       image: 'i',
-      volumeMounts: [{ name: volumes[0]?.name, mountPath: folder }],
+      volumeMounts: [{ name: volumes[0]?.name, mountPath: tokenMountPath }],
     };
     const spec = await create({ containers: [mounted, { name: 'b', image: 'i' }], volumes });
     expect(spec.volumes).toEqual(volumes);
-    const mount = { name: 'kube-api-access-own', mountPath: folder, readOnly: true };
+    const mount = { name: 'kube-api-access-own', mountPath: tokenMountPath, readOnly: true };
     expect(spec.containers[1]?.volumeMounts).toEqual([mount]);
   });
 
   it('may use only the Secrets of its ServiceAccount under enforce-mountable-secrets', async () => {
     const annotations = { 'kubernetes.io/enforce-mountable-secrets': 'true' };
     const metadata = { name: 'strict', annotations };
-    await cluster.client().create({ ...account('strict'), metadata, secrets: [{ name: 'own' }] });
+    await cluster
+      .client()
+      .create({ ...serviceAccount('strict'), metadata, secrets: [{ name: 'own' }] });
     const using = (name: string) => ({
       ...{ name: 'c', image: 'i' },
       env: [{ name: 'E', valueFrom: { secretKeyRef: { name, key: 'k' } } }],
@@ -221,7 +223,7 @@ it('Pod admission waits briefly for the default ServiceAccount, but not for othe
     await expect(pod('other', { serviceAccountName: 'other' })).rejects.toThrow(
       'error looking up service account default/other: serviceaccount "other" not found',
     );
-    await client.create(account('default'));
+    await client.create(serviceAccount('default'));
     expect(await early).toMatchObject({ spec: { serviceAccountName: 'default' } });
   } finally {
     await bare.stop();
@@ -256,9 +258,11 @@ describe('a mirror Pod', () => {
 
 it('yields to the event loop when a ServiceAccount has thousands of imagePullSecrets', async () => {
   const imagePullSecrets = Array.from({ length: 10_000 }, (_, index) => ({ name: `s${index}` }));
-  await cluster.client().create({ ...account('rich'), imagePullSecrets });
-  const turnsOf = (serviceAccountName: string): Promise<number> =>
-    turnsUntil(Promise.all(Array.from({ length: 10 }, () => create({ serviceAccountName }))));
-  const small = await turnsOf('yes');
-  expect((await turnsOf('rich')) - small).toBeGreaterThanOrEqual(50);
+  await cluster.client().create({ ...serviceAccount('rich'), imagePullSecrets });
+  const countLoopIterations = (serviceAccountName: string): Promise<number> =>
+    countLoopIterationsUntil(
+      Promise.all(Array.from({ length: 10 }, () => create({ serviceAccountName }))),
+    );
+  const small = await countLoopIterations('yes');
+  expect((await countLoopIterations('rich')) - small).toBeGreaterThanOrEqual(50);
 });

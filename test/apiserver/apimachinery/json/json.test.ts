@@ -115,14 +115,14 @@ describe('parseJson', () => {
 
   it('rejects nesting beyond the limit, regardless of input length', () => {
     expect(messageOf('['.repeat(2_000_000))).toBe('exceeded max depth');
-    expect(() => parseJson('[[1]]', { depthMax: 1 })).toThrow('exceeded max depth');
-    expect(parseJson('[[1]]', { depthMax: 2 })).toEqual([[1]]);
+    expect(() => parseJson('[[1]]', { maxDepth: 1 })).toThrow('exceeded max depth');
+    expect(parseJson('[[1]]', { maxDepth: 2 })).toEqual([[1]]);
   });
 
   it('limits nesting depth, not bracket count, and ignores brackets in strings', () => {
     const many = `{"a\\"[":[${Array.from({ length: 5_000 }, () => '{"[":"]]\\\\"}').join(',')}]}`;
     const deep = (levels: number): string => `[${many},${'['.repeat(levels)}${']'.repeat(levels)}]`;
-    expect(stringifyJson(parseJson(many, { depthMax: 3 }))).toBe(many);
+    expect(stringifyJson(parseJson(many, { maxDepth: 3 }))).toBe(many);
     expect(messageOf(deep(999))).toBe('no error');
     expect(messageOf(deep(1_000))).toBe('exceeded max depth');
   });

@@ -56,8 +56,8 @@ describe('names', () => {
     ['-a', false],
     ['EXAMPLE.com/a', false],
     [`a/${'b'.repeat(64)}`, false],
-  ])('checks whether %p is a qualified name', (text, isFine) => {
-    expect(isQualifiedName(text).length === 0).toBe(isFine);
+  ])('checks whether %p is a qualified name', (text, isValid) => {
+    expect(isQualifiedName(text).length === 0).toBe(isValid);
   });
 
   it('checks the other kinds of names', () => {

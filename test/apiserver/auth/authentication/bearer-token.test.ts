@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
-import { AccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import { signingKey } from '../../../../apiserver/auth/authentication/service-account/keys.js';
-import { newKey } from '../../../../apiserver/pki/certificates.js';
+import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
+import { parseSigningKey } from '../../../../apiserver/auth/authentication/service-account/keys.js';
+import { generatePrivateKey } from '../../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../../runtime/clock.js';
 import {
   parseTokenFile,
-  StaticTokens,
+  StaticTokenAuthenticator,
 } from '../../../../apiserver/auth/authentication/bearer-token.js';
 
 describe('a token file', () => {
@@ -31,7 +31,7 @@ describe('a token file', () => {
   });
 
   it('authenticates only the tokens that it lists', () => {
-    const tokens = new StaticTokens(parseTokenFile('secret,anna,1\n'));
+    const tokens = new StaticTokenAuthenticator(parseTokenFile('secret,anna,1\n'));
     expect(tokens.authenticateToken('secret')?.name).toBe('anna');
     expect(tokens.authenticateToken('secre')).toBeUndefined();
     expect(tokens.authenticateToken('')).toBeUndefined();
@@ -39,11 +39,16 @@ describe('a token file', () => {
 });
 
 it('yields to the event loop between long unauthenticated tokens', async () => {
-  const rules = { issuers: ['here'], audiences: ['here'], extendsExpiration: false, secondsMax: 0 };
-  const accounts = new AccountTokens(rules, systemClock);
-  const signing = signingKey(newKey());
+  const rules = {
+    issuers: ['here'],
+    audiences: ['here'],
+    extendsExpiration: false,
+    maxExpirationSeconds: 0,
+  };
+  const tokens = new ServiceAccountTokens(rules, systemClock);
+  const signing = parseSigningKey(generatePrivateKey());
   const nothing = () => undefined;
-  accounts.open(
+  tokens.open(
     () => ({ signing, all: [signing] }),
     nothing,
     () => Promise.resolve(),
@@ -51,12 +56,12 @@ it('yields to the event loop between long unauthenticated tokens', async () => {
   const claims = Buffer.from(JSON.stringify({ iss: 'elsewhere', filler: 'x'.repeat(40_000) }));
   const token = `a.${claims.toString('base64url')}.b`;
   let left = 20;
-  const answers = Array.from({ length: left }, async () => {
-    expect(await accounts.authenticate(token)).toBeUndefined();
+  const attempts = Array.from({ length: left }, async () => {
+    expect(await tokens.authenticate(token)).toBeUndefined();
     left--;
   });
-  let turns = 0;
-  for (; left > 0; turns++) await setImmediate();
-  await Promise.all(answers);
-  expect(turns).toBeGreaterThanOrEqual(answers.length - 1);
+  let iterations = 0;
+  for (; left > 0; iterations++) await setImmediate();
+  await Promise.all(attempts);
+  expect(iterations).toBeGreaterThanOrEqual(attempts.length - 1);
 });

@@ -1,24 +1,24 @@
 // Tests authentication with bootstrap tokens, and their expiry.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { BootstrapTokens } from '../../../../apiserver/auth/authentication/bootstrap-token.js';
-import { lookupIn } from '../../../../apiserver/admission/listers.js';
+import { BootstrapTokenAuthenticator } from '../../../../apiserver/auth/authentication/bootstrap-token.js';
+import { createEntryGetter } from '../../../../apiserver/admission/listers.js';
 import { startControllers } from '../../../../apiserver/controllers/registry.js';
-import { Desk } from '../../../support/rest-fixture.js';
+import { RestFixture } from '../../../support/rest-fixture.js';
 
-let desk: Desk;
-let tokens: BootstrapTokens;
+let fixture: RestFixture;
+let tokens: BootstrapTokenAuthenticator;
 beforeEach(async () => {
-  desk = await new Desk().open();
-  await desk.create({ resource: 'namespaces', body: { metadata: { name: 'kube-system' } } });
-  tokens = new BootstrapTokens(desk.clock);
-  const look = lookupIn(desk.deps.catalog, desk.deps.caches);
-  tokens.open((plural, path) => look({ group: '', version: 'v1', plural }, path));
+  fixture = await new RestFixture().open();
+  await fixture.create({ resource: 'namespaces', body: { metadata: { name: 'kube-system' } } });
+  tokens = new BootstrapTokenAuthenticator(fixture.clock);
+  const lookup = createEntryGetter(fixture.deps.catalog, fixture.deps.caches);
+  tokens.open((plural, path) => lookup({ group: '', version: 'v1', plural }, path));
 });
-afterEach(() => desk.close());
+afterEach(() => fixture.close());
 
 const secrets = { resource: 'secrets', namespace: 'kube-system' };
-const give = (id: string, data: object = {}) =>
-  desk.create({
+const createToken = (id: string, data: object = {}) =>
+  fixture.create({
     ...secrets,
     body: {
       metadata: { name: `bootstrap-token-${id}` },
@@ -35,7 +35,7 @@ const userOf = (id: string, secret = '0123456789abcdef') =>
   tokens.authenticateToken(`${id}.${secret}`);
 
 it('authenticates a bootstrap token with its extra groups', async () => {
-  await give('aaaaaa', { 'auth-extra-groups': 'system:bootstrappers:workers' });
+  await createToken('aaaaaa', { 'auth-extra-groups': 'system:bootstrappers:workers' });
   expect(await userOf('aaaaaa')).toEqual({
     name: 'system:bootstrap:aaaaaa',
     uid: '',
@@ -45,9 +45,9 @@ it('authenticates a bootstrap token with its extra groups', async () => {
 });
 
 it('rejects a wrong secret, a disabled usage, invalid groups and an unknown token ID', async () => {
-  await give('aaaaaa');
-  await give('bbbbbb', { 'usage-bootstrap-authentication': 'false' });
-  await give('cccccc', { 'auth-extra-groups': 'system:masters' });
+  await createToken('aaaaaa');
+  await createToken('bbbbbb', { 'usage-bootstrap-authentication': 'false' });
+  await createToken('cccccc', { 'auth-extra-groups': 'system:masters' });
   const tries = [
     userOf('aaaaaa', '0123456789abcdee'),
     ...['bbbbbb', 'cccccc', 'dddddd', 'a'].map((id) => userOf(id)),
@@ -56,15 +56,15 @@ it('rejects a wrong secret, a disabled usage, invalid groups and an unknown toke
 });
 
 it('rejects an expired token and deletes its Secret', async () => {
-  await startControllers({ rest: desk.deps, signal: desk.signal });
-  const expiration = new Date(desk.clock.now() + 60_000).toISOString().replace(/\.\d+/, '');
-  await give('aaaaaa', { expiration });
-  await give('bbbbbb');
+  await startControllers({ rest: fixture.deps, signal: fixture.signal });
+  const expiration = new Date(fixture.clock.now() + 60_000).toISOString().replace(/\.\d+/, '');
+  await createToken('aaaaaa', { expiration });
+  await createToken('bbbbbb');
   expect(await userOf('aaaaaa')).toBeDefined();
   for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
-  desk.clock.advance(60_000);
+  fixture.clock.advance(60_000);
   expect(await userOf('aaaaaa')).toBeUndefined();
-  while ((await desk.list(secrets)).names.length > 1)
+  while ((await fixture.list(secrets)).names.length > 1)
     await new Promise((resolve) => setImmediate(resolve));
-  expect((await desk.list(secrets)).names).toEqual(['bootstrap-token-bbbbbb']);
+  expect((await fixture.list(secrets)).names).toEqual(['bootstrap-token-bbbbbb']);
 });

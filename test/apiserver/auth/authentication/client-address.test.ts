@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { networkOf } from '../../../../apiserver/auth/authentication/client-address.js';
+import { clientNetwork } from '../../../../apiserver/auth/authentication/client-address.js';
 
 it.each([
   ['192.0.2.7', '192.0.2.7'],
@@ -11,5 +11,5 @@ it.each([
   ['::1', '0:0:0:0'],
   ['', ''],
 ])('maps the address %s to the client network %s', (address, network) => {
-  expect(networkOf(address)).toBe(network);
+  expect(clientNetwork(address)).toBe(network);
 });

@@ -1,21 +1,23 @@
 // Tests the groups that a user name implies.
 import { expect, it } from '@jest/globals';
 import {
-  authenticated,
-  serviceAccountOf,
+  withAuthenticatedGroup,
+  parseServiceAccountUsername,
   withImpliedGroups,
 } from '../../../../apiserver/auth/authentication/implied-groups.js';
 
 it('parses a user name as a ServiceAccount only if the ServiceAccount name is valid', () => {
-  const of = (name: string) => serviceAccountOf(`system:serviceaccount:team:${name}`);
+  const of = (name: string) => parseServiceAccountUsername(`system:serviceaccount:team:${name}`);
   expect(of('robot')).toEqual({ namespace: 'team', name: 'robot' });
   for (const name of ['*', '..', 'a b', 'a/token']) expect(of(name)).toBeUndefined();
 });
 
 it('adds system:authenticated unless the user is anonymous or in system:unauthenticated', () => {
-  expect(authenticated('ada', ['dev'])).toEqual(['dev', 'system:authenticated']);
-  expect(authenticated('system:anonymous', [])).toEqual([]);
-  expect(authenticated('ada', ['system:unauthenticated'])).toEqual(['system:unauthenticated']);
+  expect(withAuthenticatedGroup('ada', ['dev'])).toEqual(['dev', 'system:authenticated']);
+  expect(withAuthenticatedGroup('system:anonymous', [])).toEqual([]);
+  expect(withAuthenticatedGroup('ada', ['system:unauthenticated'])).toEqual([
+    'system:unauthenticated',
+  ]);
 });
 
 it('deduplicates repeated groups', () => {

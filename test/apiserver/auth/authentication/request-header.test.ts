@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../../apiserver/index.js';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   type KeyPair,
 } from '../../../../apiserver/pki/certificates.js';
@@ -19,27 +19,27 @@ import { createIntermediate } from '../../../support/intermediate-authority.js';
 const hourMs = 3_600_000;
 const nowMs = systemTimeMs();
 const validity = { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + hourMs };
-const authority = createAuthority('proxies', validity);
+const proxyAuthority = createCa('proxies', validity);
 const proxy = (commonName: string): KeyPair => {
   const subject = { commonName, organizations: ['system:masters'] };
-  return createClientCertificate(authority, 'proxies', subject, validity);
+  return createClientCertificate(proxyAuthority, 'proxies', subject, validity);
 };
 
-let folder = '';
+let dir = '';
 let cluster: Cluster;
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-proxy-'));
-  const requestheaderClientCaFile = join(folder, 'ca.crt');
-  await writeFile(requestheaderClientCaFile, authority.certificate);
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-proxy-'));
+  const requestheaderClientCaFile = join(dir, 'ca.crt');
+  await writeFile(requestheaderClientCaFile, proxyAuthority.certificate);
   const requestheaderAllowedNames = ['front'];
   cluster = await startCluster({ requestheaderClientCaFile, requestheaderAllowedNames });
 });
 afterAll(async () => {
   await cluster.stop();
-  await rm(folder, { recursive: true });
+  await rm(dir, { recursive: true });
 });
 
-interface Who {
+interface Identity {
   readonly code: number | undefined;
   readonly user: unknown;
 }
@@ -48,13 +48,13 @@ async function whoIs(
   credentials: object,
   headers: Readonly<Record<string, string | string[]>> = {},
   { url } = cluster,
-): Promise<Who> {
+): Promise<Identity> {
   const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
   const options = { method: 'POST', rejectUnauthorized: false, agent: false, ...credentials };
   const sent = { 'content-type': 'application/json', ...headers };
   return new Promise((resolve, reject) => {
-    const asking = request(`${url}${path}`, { ...options, headers: sent });
-    asking.once('error', reject).once('response', (response) => {
+    const outgoing = request(`${url}${path}`, { ...options, headers: sent });
+    outgoing.once('error', reject).once('response', (response) => {
       let text = '';
       response.on('data', (chunk: Buffer) => (text += chunk.toString()));
       response.once('end', () => {
@@ -62,7 +62,7 @@ async function whoIs(
         resolve({ code: response.statusCode, user: status.userInfo });
       });
     });
-    asking.end('{"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"}');
+    outgoing.end('{"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"}');
   });
 }
 
@@ -89,12 +89,12 @@ it('accepts non-ASCII user names and system:anonymous from a proxy', async () =>
   // Node.js sends the headers in the encoding of the body, which is UTF-8.
   const named = await whoIs(tls(proxy('front')), { 'X-Remote-User': 'jürgen' });
   expect(named.user).toMatchObject({ username: 'jürgen' });
-  const nobody = {
+  const anonymous = {
     'X-Remote-User': 'system:anonymous',
     'X-Remote-Group': 'system:unauthenticated',
   };
   // Only authenticated users may create a SelfSubjectReview.
-  expect((await whoIs(tls(proxy('front')), nobody)).code).toBe(403);
+  expect((await whoIs(tls(proxy('front')), anonymous)).code).toBe(403);
 });
 
 it('rejects a proxy certificate without user headers or with a name that is not allowed', async () => {
@@ -109,14 +109,14 @@ it('ignores X-Remote headers from clients that are not proxies', async () => {
 });
 
 it('requires allowed names if users and proxies share a CA', async () => {
-  const file = join(folder, 'ca.crt');
+  const file = join(dir, 'ca.crt');
   await expect(
     startCluster({ requestheaderClientCaFile: file, clientCaFile: file }),
   ).rejects.toThrow('this CA also signs user certificates');
 });
 
 it('treats only the allowed names as proxies if users and proxies share a CA', async () => {
-  const file = join(folder, 'ca.crt');
+  const file = join(dir, 'ca.crt');
   const requestheaderAllowedNames = ['front'];
   const shared = await start({
     ...{ clientCaFile: file, requestheaderClientCaFile: file, requestheaderAllowedNames },
@@ -132,36 +132,37 @@ it('treats only the allowed names as proxies if users and proxies share a CA', a
 });
 
 it('does not treat a user of an intermediate CA as a proxy, even on a resumed TLS session', async () => {
-  const root = { ...createAuthority('users', validity), commonName: 'users' };
+  const root = { ...createCa('users', validity), commonName: 'users' };
   const team = createIntermediate('team', root, validity);
   const user = createClientCertificate(team, 'team', { commonName: 'eve' }, validity);
-  const clientCaFile = join(folder, 'users.crt');
+  const clientCaFile = join(dir, 'users.crt');
   await writeFile(clientCaFile, root.certificate);
-  const requestheaderClientCaFile = join(folder, 'ca.crt');
+  const requestheaderClientCaFile = join(dir, 'ca.crt');
   const open = await start({ clientCaFile, requestheaderClientCaFile });
   // The agent caches TLS sessions.
   const agent = new Agent();
-  const shown = { cert: user.certificate + team.certificate, key: user.key, agent };
+  const credentials = { cert: user.certificate + team.certificate, key: user.key, agent };
   const masters = { 'X-Remote-User': 'root', 'X-Remote-Group': 'system:masters' };
   const seen = { code: 201, user: expect.objectContaining({ username: 'eve' }) as unknown };
-  for (let times = 0; times < 3; times++) expect(await whoIs(shown, masters, open)).toEqual(seen);
+  for (let times = 0; times < 3; times++)
+    expect(await whoIs(credentials, masters, open)).toEqual(seen);
 });
 
 it('does not take a user for a proxy when the user presents a forged CA', async () => {
-  const users = createAuthority('users', validity);
+  const users = createCa('users', validity);
   const user = createClientCertificate(users, 'users', { commonName: 'eve' }, validity);
   const forged = createIntermediate('users', { ...users, commonName: 'elsewhere' }, validity);
-  const clientCaFile = join(folder, 'users.crt');
+  const clientCaFile = join(dir, 'users.crt');
   await writeFile(clientCaFile, users.certificate);
-  const open = await start({ clientCaFile, requestheaderClientCaFile: join(folder, 'ca.crt') });
-  const shown = { cert: user.certificate + forged.certificate, key: user.key };
+  const open = await start({ clientCaFile, requestheaderClientCaFile: join(dir, 'ca.crt') });
+  const credentials = { cert: user.certificate + forged.certificate, key: user.key };
   const masters = { 'X-Remote-User': 'root', 'X-Remote-Group': 'system:masters' };
-  expect((await whoIs(shown, masters, open)).user).toMatchObject({ username: 'eve' });
+  expect((await whoIs(credentials, masters, open)).user).toMatchObject({ username: 'eve' });
 });
 
 async function startTrusting(userCa, proxyCa) {
-  const clientCaFile = join(folder, 'user-bundle.crt');
-  const requestheaderClientCaFile = join(folder, 'proxy-bundle.crt');
+  const clientCaFile = join(dir, 'user-bundle.crt');
+  const requestheaderClientCaFile = join(dir, 'proxy-bundle.crt');
   await writeFile(clientCaFile, userCa);
   await writeFile(requestheaderClientCaFile, proxyCa ?? '');
   const server = await start({ clientCaFile, ...(proxyCa && { requestheaderClientCaFile }) });
@@ -189,7 +190,7 @@ it.each([
 
 it('trusts a client certificate that is in the bundle, but nothing that it has signed', async () => {
   const { cert, key } = hierarchy.clientOf(hierarchy.team);
-  const identify = await startTrusting(cert, authority.certificate);
+  const identify = await startTrusting(cert, proxyAuthority.certificate);
   expect(await identify(cert, key)).toBe('bob');
   const signed = hierarchy.clientOf({ certificate: cert, key, commonName: 'bob' }, 'eve');
   expect(await identify(signed.chain, signed.key)).toBe(401);

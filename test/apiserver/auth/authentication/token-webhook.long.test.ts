@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { TokenWebhook } from '../../../../apiserver/auth/authentication/token-webhook.js';
+import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.js';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../../../apiserver/pki/certificates.js';
-import { laterTurn } from '../../../../runtime/scheduler/yield.js';
+import { yieldToEventLoop } from '../../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../../../apiserver/webhook-client/webhook-client.js';
 import { systemClock } from '../../../../store/index.js';
 import { TestServer } from '../../../support/running-server.js';
@@ -27,21 +27,21 @@ interface Review {
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 
-let folder: string;
+let dir: string;
 let webhook: Server;
 let server: TestServer;
-interface Asked {
+interface ReceivedReview {
   readonly review: Review;
   readonly headers: IncomingHttpHeaders;
   readonly path: string | undefined;
   /** The common name of the client certificate. */
   readonly caller: unknown;
 }
-const asked: Asked[] = [];
+const received: ReceivedReview[] = [];
 /** Callbacks that each send one delayed response. */
 const held: (() => void)[] = [];
 
-const answers: Readonly<Record<string, object>> = {
+const statusByToken: Readonly<Record<string, object>> = {
   known: {
     authenticated: true,
     user: { username: 'jane', uid: '7', groups: ['dev'], extra: { scope: ['read'] } },
@@ -55,11 +55,11 @@ const answers: Readonly<Record<string, object>> = {
 };
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-webhook-'));
-  const authority = createAuthority('webhook-ca', valid);
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-webhook-'));
+  const webhookCa = createCa('webhook-ca', valid);
   const hosts = ['127.0.0.1'];
-  const own = createServerCertificate(authority, 'webhook-ca', 'webhook', hosts, valid);
-  const tls = { cert: own.certificate, key: own.key, ca: authority.certificate };
+  const own = createServerCertificate(webhookCa, 'webhook-ca', 'webhook', hosts, valid);
+  const tls = { cert: own.certificate, key: own.key, ca: webhookCa.certificate };
   webhook = createServer({ ...tls, requestCert: true }, (request, response) => {
     const { socket } = request;
     const caller = socket instanceof TLSSocket && socket.getPeerCertificate().subject.CN;
@@ -68,26 +68,26 @@ beforeAll(async () => {
     request.on('end', () => {
       // Safe because the API server sends only TokenReviews.
       const review = JSON.parse(Buffer.concat(chunks).toString()) as Review;
-      asked.push({ review, headers: request.headers, path: request.url, caller });
+      received.push({ review, headers: request.headers, path: request.url, caller });
       const { token } = review.spec;
-      if (token === 'broken' && asked.length === 1) response.statusCode = 500;
+      if (token === 'broken' && received.length === 1) response.statusCode = 500;
       response.setHeader('Content-Type', 'application/json');
-      const answer = (): void => {
-        response.end(JSON.stringify({ ...review, status: answers[token] ?? {} }));
+      const respond = (): void => {
+        response.end(JSON.stringify({ ...review, status: statusByToken[token] ?? {} }));
       };
-      if (token.startsWith('held')) held.push(answer);
-      else answer();
+      if (token.startsWith('held')) held.push(respond);
+      else respond();
     });
   });
   await new Promise<void>((resolve) => webhook.listen(0, '127.0.0.1', resolve));
   // Safe because the server is listening on a TCP port.
   const { port } = webhook.address() as AddressInfo;
-  await writeFile(join(folder, 'ca.pem'), authority.certificate);
+  await writeFile(join(dir, 'ca.pem'), webhookCa.certificate);
   const subject = { commonName: 'apiserver' };
-  const shown = createClientCertificate(authority, 'webhook-ca', subject, valid);
-  await writeFile(join(folder, 'own.crt'), shown.certificate);
-  const key = Buffer.from(shown.key).toString('base64');
-  const kubeconfig = join(folder, 'webhook.yaml');
+  const clientCertificate = createClientCertificate(webhookCa, 'webhook-ca', subject, valid);
+  await writeFile(join(dir, 'own.crt'), clientCertificate.certificate);
+  const key = Buffer.from(clientCertificate.key).toString('base64');
+  const kubeconfig = join(dir, 'webhook.yaml');
   await writeFile(
     kubeconfig,
     `apiVersion: v1
@@ -109,13 +109,13 @@ users:
   ]);
 });
 beforeEach(() => {
-  asked.length = 0;
+  received.length = 0;
 });
 afterAll(async () => {
   await server.stop();
   webhook.closeAllConnections();
   webhook.close();
-  await rm(folder, { recursive: true });
+  await rm(dir, { recursive: true });
 });
 
 const reviewed = async (token: string): Promise<unknown> => {
@@ -127,7 +127,7 @@ describe('a token that no local authenticator recognizes', () => {
   it('is sent to the webhook once and authenticates the user in the response', async () => {
     const headers = { authorization: 'Bearer known' };
     const ask = { asAdmin: false, headers };
-    const codes = Array.from({ length: 5 }, async () => (await server.ask('/api', ask)).code);
+    const codes = Array.from({ length: 5 }, async () => (await server.request('/api', ask)).code);
     expect(await Promise.all(codes)).toEqual([200, 200, 200, 200, 200]);
     expect(await reviewed('known')).toEqual({
       authenticated: true,
@@ -138,8 +138,8 @@ describe('a token that no local authenticator recognizes', () => {
       },
       audiences: ['api'],
     });
-    expect(asked).toHaveLength(1);
-    expect(asked[0]).toMatchObject({
+    expect(received).toHaveLength(1);
+    expect(received[0]).toMatchObject({
       ...{ path: '/authenticate', caller: 'apiserver' },
       headers: { authorization: 'Bearer own' },
       review: {
@@ -151,15 +151,15 @@ describe('a token that no local authenticator recognizes', () => {
   });
 
   it('is rejected if it is unknown, expired or for another audience, and the result is cached', async () => {
-    const nobody = { user: {}, error: 'invalid bearer token' };
-    expect(await reviewed('elsewhere')).toEqual(nobody);
-    expect(await reviewed('unknown')).toEqual(nobody);
-    expect(await reviewed('unknown')).toEqual(nobody);
+    const unauthenticated = { user: {}, error: 'invalid bearer token' };
+    expect(await reviewed('elsewhere')).toEqual(unauthenticated);
+    expect(await reviewed('unknown')).toEqual(unauthenticated);
+    expect(await reviewed('unknown')).toEqual(unauthenticated);
     expect(await reviewed('stale')).toEqual({
       user: {},
       error: '[invalid bearer token, this one is over]',
     });
-    expect(asked).toHaveLength(3);
+    expect(received).toHaveLength(3);
   });
 
   it('is rejected on a malformed response, and gains no group if it is system:unauthenticated', async () => {
@@ -176,40 +176,40 @@ describe('a token that no local authenticator recognizes', () => {
     expect(await reviewed('known')).toMatchObject({ authenticated: true });
     const strange = Array.from({ length: 60 }, (_, at) => `${at}${'x'.repeat(60_000)}`);
     await Promise.all(strange.map(reviewed));
-    asked.length = 0;
+    received.length = 0;
     expect(await reviewed('known')).toMatchObject({ authenticated: true });
-    expect(asked).toHaveLength(0);
+    expect(received).toHaveLength(0);
   });
 
   it('is sent again after a webhook failure', async () => {
     expect(await reviewed('broken')).toMatchObject({ user: { username: 'jane' } });
-    expect(asked).toHaveLength(2);
+    expect(received).toHaveLength(2);
   });
 });
 
 it('does not queue a token behind a flood of tokens from other connections', async () => {
-  const codeFor = async (token: string, agent = server.nobody): Promise<number> => {
+  const codeFor = async (token: string, agent = server.anonymous): Promise<number> => {
     const headers = { authorization: `Bearer ${token}` };
-    return (await server.ask('/api', { agent, headers })).code;
+    return (await server.request('/api', { agent, headers })).code;
   };
   const own = new Agent({ keepAlive: true, ca: server.authority });
-  await server.ask('/livez', { agent: own });
+  await server.request('/livez', { agent: own });
   const many = Array.from({ length: 120 }, (_, at) => `held${at}`);
   // Opens all connections in advance.
-  await Promise.all(many.map(() => server.ask('/livez', { asAdmin: false })));
+  await Promise.all(many.map(() => server.request('/livez', { asAdmin: false })));
   const strangers = many.map((token) => codeFor(token));
-  while (asked.length < 64) await turn();
+  while (received.length < 64) await turn();
   const codes: number[] = [];
   const isAnswered = (count: number): boolean => codes.length >= count;
   const late = codeFor('late', own).then((code) => codes.push(code));
-  let given = 0;
-  for (; !isAnswered(1); given++) {
-    const before = asked.length;
+  let released = 0;
+  for (; !isAnswered(1); released++) {
+    const before = received.length;
     held.shift()?.();
-    while (asked.length === before && !isAnswered(1)) await turn();
+    while (received.length === before && !isAnswered(1)) await turn();
   }
   expect(codes).toEqual([200]);
-  expect(given).toBeLessThan(40);
+  expect(released).toBeLessThan(40);
   await late;
   for (const stranger of strangers) void stranger.then((code) => codes.push(code));
   while (!isAnswered(1 + strangers.length)) {
@@ -227,20 +227,20 @@ it('does not queue a TokenReview behind a flood of reviews from another user', a
       { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } },
       { 'Impersonate-User': user, 'Impersonate-Group': 'system:masters' },
     );
-  const places = Array.from({ length: 200 }, (_, at) => at);
+  const indexes = Array.from({ length: 200 }, (_, at) => at);
   // Opens all connections in advance.
-  await Promise.all([...places, 0].map(() => server.ask('/livez')));
+  await Promise.all([...indexes, 0].map(() => server.request('/livez')));
   const answered: string[] = [];
   const ask = async (user: string, token: string): Promise<void> => {
     await reviewAs(user, token);
     answered.push(user);
   };
-  const many = places.map((at) => ask('otto', `held by otto ${at}`));
+  const many = indexes.map((at) => ask('otto', `held by otto ${at}`));
   while (held.length < 64) await turn();
   const few = ask('anna', 'late for anna');
   // After this round trip, the second user's request has reached the server too.
-  await server.ask('/livez');
-  while (answered.length <= places.length) {
+  await server.request('/livez');
+  while (answered.length <= indexes.length) {
     held.shift()?.();
     await turn();
   }
@@ -254,26 +254,28 @@ it('rejects token reviews beyond the queue limit while the webhook hangs', async
   // Safe because the server is listening on a TCP port.
   const { port } = silent.address() as AddressInfo;
   const end = new AbortController();
-  const judge = new TokenWebhook({
+  const authenticator = new WebhookTokenAuthenticator({
     place: {
       ...{ url: `https://127.0.0.1:${port}`, address: { host: '127.0.0.1', port } },
-      ...{ names: ['127.0.0.1'], authorities: undefined, isTrusted: true },
+      ...{ names: ['127.0.0.1'], caBundle: undefined, skipsVerification: true },
     },
-    ...{ client: new WebhookClient(laterTurn), version: 'v1', audiences: ['api'] },
-    ...{ rememberedMs: 1_000, clock: systemClock, signal: end.signal },
+    ...{ client: new WebhookClient(yieldToEventLoop), version: 'v1', audiences: ['api'] },
+    ...{ cacheTtlMs: 1_000, clock: systemClock, signal: end.signal },
   });
   setMaxListeners(0, end.signal);
-  const verdicts = Array.from({ length: 1_001 }, (_, at) => judge.authenticate(`${at}`, ['api']));
-  expect(await verdicts.at(-1)).toMatchObject({
+  const results = Array.from({ length: 1_001 }, (_, at) =>
+    authenticator.authenticate(`${at}`, ['api']),
+  );
+  expect(await results.at(-1)).toMatchObject({
     why: expect.stringContaining('too many token reviews'),
   });
   end.abort();
-  await Promise.all(verdicts);
+  await Promise.all(results);
   silent.close();
 });
 
 it('fails startup if the webhook kubeconfig is invalid', async () => {
-  const path = join(folder, 'faulty.yaml');
+  const path = join(dir, 'faulty.yaml');
   const messageFor = async (text: string): Promise<string> => {
     await writeFile(path, text);
     const flag = `--authentication-token-webhook-config-file=${path}`;

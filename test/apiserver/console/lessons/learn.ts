@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, delimiter, join } from 'node:path';
-import type { Fact } from '../../../../apiserver/console/events.js';
+import type { ConsoleEvent } from '../../../../apiserver/console/events.js';
 import { findProgram } from '../../../support/kubectl.js';
 import { program } from '../../../support/program.js';
 
-export class Learn {
+export class LearnProcess {
   readonly #process: ChildProcess;
   readonly #home: string;
   /** The export and alias lines that the command prints. */
@@ -17,7 +17,7 @@ export class Learn {
   readonly #events: AbortController;
   readonly #kubectl: string;
   #terminals: ChildProcess[] = [];
-  #hear: (fact: Fact) => void = () => undefined;
+  #listener: (fact: ConsoleEvent) => void = () => undefined;
   /** The timestamp of the latest event. */
   latest = 0;
 
@@ -33,27 +33,27 @@ export class Learn {
     this.#events = events;
   }
 
-  static async start(): Promise<Learn> {
+  static async start(): Promise<LearnProcess> {
     const home = await mkdtemp(join(tmpdir(), 'frontdesk-lessons-'));
     const running = spawn(process.execPath, [program, 'learn'], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     // The command prints everything in one write once the cluster is ready.
     // Safe because a pipe without an encoding emits Buffers.
-    const [said] = (await once(running.stdout, 'data')) as [Buffer];
-    const text = said.toString();
+    const [stdoutChunk] = (await once(running.stdout, 'data')) as [Buffer];
+    const text = stdoutChunk.toString();
     const [link = ''] = /http:\S+token=\S+/.exec(text) ?? [];
     const lines = text.split('\n').filter((line) => /^ {2}(?:export|alias) /.test(line));
     const places = { home, lines: lines.join('\n'), kubectl: await findProgram('kubectl') };
     const events = new AbortController();
-    const learn = new Learn(running, places, events);
+    const learn = new LearnProcess(running, places, events);
     await learn.#listen(link);
     return learn;
   }
 
   /** Sets the event listener, replacing the previous one. */
-  onFact(hear: (fact: Fact) => void): void {
-    this.#hear = hear;
+  onEvent(listener: (fact: ConsoleEvent) => void): void {
+    this.#listener = listener;
   }
 
   /**
@@ -77,7 +77,7 @@ export class Learn {
 
   async stop(): Promise<void> {
     this.#events.abort();
-    for (const { pid = 0 } of this.#terminals) endGroup(pid);
+    for (const { pid = 0 } of this.#terminals) killProcessGroup(pid);
     const ended = once(this.#process, 'close');
     this.#process.kill('SIGTERM');
     await ended;
@@ -103,9 +103,9 @@ export class Learn {
         const [name, data = ''] = event.split('\ndata: ');
         if (name !== 'event: facts') continue;
         // Safe because the server sends this type.
-        for (const fact of JSON.parse(data) as Fact[]) {
+        for (const fact of JSON.parse(data) as ConsoleEvent[]) {
           this.latest = Math.max(this.latest, fact.at);
-          this.#hear(fact);
+          this.#listener(fact);
         }
       }
     }
@@ -113,7 +113,7 @@ export class Learn {
 }
 
 /** Terminates a shell's process group, which includes its background processes. */
-function endGroup(pid: number): void {
+function killProcessGroup(pid: number): void {
   try {
     process.kill(-pid, 'SIGTERM');
   } catch {

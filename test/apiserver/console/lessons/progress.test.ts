@@ -1,11 +1,11 @@
 // Tests how console events complete the steps of a lesson.
 import { describe, expect, it } from '@jest/globals';
-import type { Lesson, Wanted } from '../../../../apiserver/console/lessons/lesson.js';
-import { Progress } from '../../../../apiserver/console/lessons/progress.js';
-import { Witness } from '../../../../apiserver/console/lessons/action-detector.js';
-import type { Fact } from '../../../../apiserver/console/events.js';
+import type { Lesson, ActionMatcher } from '../../../../apiserver/console/lessons/lesson.js';
+import { LessonProgress } from '../../../../apiserver/console/lessons/progress.js';
+import { ActionDetector } from '../../../../apiserver/console/lessons/action-detector.js';
+import type { ConsoleEvent } from '../../../../apiserver/console/events.js';
 
-const lessonOf = (...wanted: readonly Wanted[]): Lesson => ({
+const lessonOf = (...wanted: readonly ActionMatcher[]): Lesson => ({
   title: 'One',
   minutes: 1,
   about: '',
@@ -13,14 +13,15 @@ const lessonOf = (...wanted: readonly Wanted[]): Lesson => ({
 });
 
 /** Returns the number of steps that the events complete. */
-function doneAfter(lesson: Lesson, facts: readonly Fact[], since = 0): number {
-  const [witness, progress] = [new Witness(), Progress.begin(lesson, since)];
-  for (const fact of facts) for (const deed of witness.hear(fact)) progress.hear(deed);
+function countCompletedSteps(lesson: Lesson, facts: readonly ConsoleEvent[], since = 0): number {
+  const [detector, progress] = [new ActionDetector(), LessonProgress.begin(lesson, since)];
+  for (const fact of facts)
+    for (const action of detector.handleEvent(fact)) progress.handleAction(action);
   return progress.place.step;
 }
 
 const member = 'member-1';
-const put = (at: number, key: string, version = 1): Fact => ({
+const put = (at: number, key: string, version = 1): ConsoleEvent => ({
   ...{ type: 'changed', at, member, revision: at, more: 0 },
   changes: [{ key, type: 'put', bytes: 10, version, summary: '' }],
 });
@@ -29,24 +30,24 @@ describe('a lesson step', () => {
   const lesson = lessonOf({ type: 'put', plural: 'pods', version: 1 });
 
   it('is completed by the expected change, regardless of the object name', () => {
-    expect(doneAfter(lesson, [put(1, '/registry/pods/default/any')])).toBe(1);
-    expect(doneAfter(lesson, [put(1, '/registry/secrets/default/any')])).toBe(0);
-    expect(doneAfter(lesson, [put(1, '/registry/pods/default/any', 2)])).toBe(0);
+    expect(countCompletedSteps(lesson, [put(1, '/registry/pods/default/any')])).toBe(1);
+    expect(countCompletedSteps(lesson, [put(1, '/registry/secrets/default/any')])).toBe(0);
+    expect(countCompletedSteps(lesson, [put(1, '/registry/pods/default/any', 2)])).toBe(0);
   });
 
   it('is not completed by earlier or replayed events', () => {
-    expect(doneAfter(lesson, [put(5, '/registry/pods/default/any')], 5)).toBe(0);
+    expect(countCompletedSteps(lesson, [put(5, '/registry/pods/default/any')], 5)).toBe(0);
     const twice = lessonOf(...lesson.steps.map(({ until }) => until), { type: 'put' });
-    const told = put(1, '/registry/pods/default/any');
-    expect(doneAfter(twice, [told, told])).toBe(1);
-    expect(doneAfter(twice, [told, put(2, '/registry/pods/default/any', 2)])).toBe(2);
+    const putEvent = put(1, '/registry/pods/default/any');
+    expect(countCompletedSteps(twice, [putEvent, putEvent])).toBe(1);
+    expect(countCompletedSteps(twice, [putEvent, put(2, '/registry/pods/default/any', 2)])).toBe(2);
   });
 
   it('can be skipped, and earlier events do not count toward the next step', () => {
-    const progress = Progress.begin(lessonOf({ type: 'copied' }, { type: 'restored' }), 0);
+    const progress = LessonProgress.begin(lessonOf({ type: 'copied' }, { type: 'restored' }), 0);
     progress.skip(5);
-    expect(progress.hear({ type: 'restored', at: 5 })).toBe(false);
-    expect(progress.hear({ type: 'restored', at: 6 })).toBe(true);
+    expect(progress.handleAction({ type: 'restored', at: 5 })).toBe(false);
+    expect(progress.handleAction({ type: 'restored', at: 6 })).toBe(true);
     expect(progress.place).toEqual({ step: 2, skipped: [0], since: 6 });
     expect(progress.isOver).toBe(true);
   });
@@ -54,32 +55,32 @@ describe('a lesson step', () => {
   it('can require an action several times', () => {
     const three = lessonOf({ type: 'put', times: 3 });
     const writes = [1, 2, 3].map((at) => put(at, `/registry/pods/default/${at}`));
-    expect(doneAfter(three, writes.slice(1))).toBe(0);
-    expect(doneAfter(three, writes)).toBe(1);
+    expect(countCompletedSteps(three, writes.slice(1))).toBe(0);
+    expect(countCompletedSteps(three, writes)).toBe(1);
   });
 });
 
 it('counts two responses for a watch that fails in its stream', () => {
   const watch = { method: 'GET', path: '/api/v1/pods?watch=1', agent: 'curl/8', verb: 'watch' };
   const about = { plural: 'pods', namespace: '', name: '' };
-  const facts: readonly Fact[] = [
+  const facts: readonly ConsoleEvent[] = [
     { type: 'request', at: 1, member, id: 'a', ...watch, ...about },
     { type: 'answered', at: 2, member, id: 'a', code: 200 },
     { type: 'answered', at: 3, member, id: 'a', code: 410 },
   ];
   const lesson = lessonOf({ type: 'answered', code: 200 }, { type: 'answered', code: 410 });
-  expect(doneAfter(lesson, facts)).toBe(2);
+  expect(countCompletedSteps(lesson, facts)).toBe(2);
 });
 
 it('matches a stopped member by the role that it last had', () => {
   const pulse = { leader: member, term: 2, saved: 1, committed: 1, applied: 1, revision: 1 };
-  const facts: readonly Fact[] = [
+  const facts: readonly ConsoleEvent[] = [
     { type: 'pulse', at: 1, member, role: 'leads', heardMs: 0, patienceMs: 0, ...pulse },
     { type: 'state', at: 2, member: 'member-2', state: 'gone' },
     { type: 'state', at: 3, member, state: 'gone' },
   ];
   const leader = lessonOf({ type: 'member', state: 'gone', led: true });
-  expect(doneAfter(leader, facts.slice(0, 2))).toBe(0);
-  expect(doneAfter(leader, facts)).toBe(1);
-  expect(doneAfter(lessonOf({ type: 'member', away: 2 }), facts)).toBe(1);
+  expect(countCompletedSteps(leader, facts.slice(0, 2))).toBe(0);
+  expect(countCompletedSteps(leader, facts)).toBe(1);
+  expect(countCompletedSteps(lessonOf({ type: 'member', away: 2 }), facts)).toBe(1);
 });

@@ -3,32 +3,32 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Lesson } from '../../../../apiserver/console/lessons/lesson.js';
 import { lessons } from '../../../../apiserver/console/lessons/lessons.js';
-import { Progress } from '../../../../apiserver/console/lessons/progress.js';
-import { Witness } from '../../../../apiserver/console/lessons/action-detector.js';
-import { Learn } from './learn.js';
+import { LessonProgress } from '../../../../apiserver/console/lessons/progress.js';
+import { ActionDetector } from '../../../../apiserver/console/lessons/action-detector.js';
+import { LearnProcess } from './learn.js';
 
-const startMaxMs = 60_000;
-const lessonMaxMs = 60_000;
+const startTimeoutMs = 60_000;
+const lessonTimeoutMs = 60_000;
 
-let learn: Learn;
+let learn: LearnProcess;
 beforeAll(async () => {
-  learn = await Learn.start();
-}, startMaxMs);
+  learn = await LearnProcess.start();
+}, startTimeoutMs);
 afterAll(() => learn.stop());
 
-const witness = new Witness();
+const detector = new ActionDetector();
 
 it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
   '%s',
-  (_, lesson) => walk(lesson),
-  lessonMaxMs,
+  (_, lesson) => runLesson(lesson),
+  lessonTimeoutMs,
 );
 
-async function walk(lesson: Lesson): Promise<void> {
-  const progress = Progress.begin(lesson, learn.latest);
+async function runLesson(lesson: Lesson): Promise<void> {
+  const progress = LessonProgress.begin(lesson, learn.latest);
   let moved = (): void => undefined;
-  learn.onFact((fact) => {
-    for (const deed of witness.hear(fact)) if (progress.hear(deed)) moved();
+  learn.onEvent((fact) => {
+    for (const action of detector.handleEvent(fact)) if (progress.handleAction(action)) moved();
   });
   for (const [n, { command }] of lesson.steps.entries()) {
     expect({ command, step: progress.place.step }).toEqual({ command, step: n });

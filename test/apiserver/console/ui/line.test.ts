@@ -1,24 +1,24 @@
 // Tests the position of the selected request in the request flow view, from arrival to response.
 import { describe, expect, test } from '@jest/globals';
-import { Director } from '../../../../apiserver/console/ui/playback/scheduler.js';
+import { PlaybackScheduler } from '../../../../apiserver/console/ui/playback/scheduler.js';
 import { layoutFor } from '../../../../apiserver/console/ui/view-model/timeline-layout.js';
-import { onLine } from '../../../../apiserver/console/ui/view-model/flow-position.js';
-import { lineLayout } from '../../../../apiserver/console/ui/view-model/flow-layout.js';
-import { Memory } from '../../../../apiserver/console/ui/state/event-store.js';
-import { pictureAt } from '../../../../apiserver/console/ui/view-model/frame.js';
-import { wholeStory } from './scripted-story.js';
+import { getFlowPosition } from '../../../../apiserver/console/ui/view-model/flow-position.js';
+import { computeFlowLayout } from '../../../../apiserver/console/ui/view-model/flow-layout.js';
+import { EventStore } from '../../../../apiserver/console/ui/state/event-store.js';
+import { computeFrame } from '../../../../apiserver/console/ui/view-model/frame.js';
+import { buildFullScenario } from './scripted-story.js';
 
-const director = new Director(new Memory());
-const { facts } = wholeStory();
-director.hear(facts);
-director.settle((facts.at(-1)?.at ?? 0) + 5000);
+const director = new PlaybackScheduler(new EventStore());
+const { facts } = buildFullScenario();
+director.handleEvents(facts);
+director.scheduleUpTo((facts.at(-1)?.at ?? 0) + 5000);
 const window = { width: 1280, height: 720, members: 3, isProjector: false, isOpen: false };
-const line = lineLayout(layoutFor(window));
-const [first] = director.programme.threads;
+const line = computeFlowLayout(layoutFor(window));
+const [first] = director.schedule.threads;
 
 function at(shown: number) {
-  const picture = pictureAt(director, shown, { columns: 9, rows: 4, watchers: 2 });
-  return picture.thread && onLine(line, picture, picture.thread);
+  const picture = computeFrame(director, shown, { columns: 9, rows: 4, watchers: 2 });
+  return picture.thread && getFlowPosition(line, picture, picture.thread);
 }
 
 describe('request flow layout', () => {
@@ -46,7 +46,7 @@ describe('request flow layout', () => {
         [390, 844],
       ] as const) {
         const layout = layoutFor({ ...window, width, height, members });
-        const { members: ys, commandY, evidence } = lineLayout(layout);
+        const { members: ys, commandY, evidence } = computeFlowLayout(layout);
         expect(ys).toHaveLength(members);
         expect(Math.max(0, ...ys)).toBeLessThan(layout.bar - 20);
         expect(commandY).toBeLessThan(evidence.top);

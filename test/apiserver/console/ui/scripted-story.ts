@@ -1,11 +1,15 @@
 // A scripted sequence of console events from three members: ada creates a Deployment, a controller
 // updates its status, ben's update conflicts, and the leader fails and rejoins. Used to test the
 // UI, and to view it without a server.
-import type { Fact, FieldChange, KeyChange } from '../../../../apiserver/console/events.js';
+import type { ConsoleEvent, FieldChange, KeyChange } from '../../../../apiserver/console/events.js';
 
-export const beginning = 1_790_000_000_000;
+export const scenarioStartMs = 1_790_000_000_000;
 const names = ['member-1', 'member-2', 'member-3'] as const;
-type Said = Fact extends infer Each ? (Each extends Fact ? Omit<Each, 'at'> : never) : never;
+type UntimedEvent = ConsoleEvent extends infer Each
+  ? Each extends ConsoleEvent
+    ? Omit<Each, 'at'>
+    : never
+  : never;
 
 export interface Write {
   readonly who: string;
@@ -22,11 +26,11 @@ export interface Write {
 
 const kubectl = 'kubectl/v1.36.0 (linux/amd64) kubernetes/1a2b3c4';
 
-export class Script {
-  readonly facts: Fact[] = [];
+export class EventScript {
+  readonly facts: ConsoleEvent[] = [];
   readonly #versions = new Map<string, number>();
   readonly #alive = new Set<string>(names);
-  #at = beginning;
+  #at = scenarioStartMs;
   #id = 0;
   #index = 8;
   #revision = 1;
@@ -39,9 +43,9 @@ export class Script {
     return this;
   }
 
-  say(afterMs: number, said: Said): void {
+  emit(afterMs: number, untimed: UntimedEvent): void {
     this.#at += afterMs;
-    this.facts.push({ ...said, at: this.#at });
+    this.facts.push({ ...untimed, at: this.#at });
   }
 
   pulses(): void {
@@ -56,7 +60,7 @@ export class Script {
     const [leader, term, revision] = [this.#leader, this.#term, this.#revision];
     const logs = { saved: index, committed: index, applied: index };
     const patienceMs = member === names[0] ? 700 : 910;
-    this.say(0.05, {
+    this.emit(0.05, {
       type: 'pulse',
       member,
       role,
@@ -74,7 +78,7 @@ export class Script {
     this.#watches.push(id);
     const path = `/apis/apps/v1/${plural}?watch=true`;
     const about = { method: 'GET', path, agent, verb: 'watch', plural, namespace: '', name: '' };
-    this.say(1, { type: 'request', member: names[0], id, ...about });
+    this.emit(1, { type: 'request', member: names[0], id, ...about });
   }
 
   /** Emits an internal write, which has a log entry but no request. */
@@ -91,30 +95,37 @@ export class Script {
       return { ...change, version, type: 'put' as const, bytes: 2500 };
     });
     const [revision, member] = [this.#revision, names[0]];
-    this.say(0.2, { type: 'changed', member, revision, changes: made, more: 0, ...(id && { id }) });
+    this.emit(0.2, {
+      type: 'changed',
+      member,
+      revision,
+      changes: made,
+      more: 0,
+      ...(id && { id }),
+    });
   }
 
   entry(ids: readonly string[], then: () => void, writes = true): void {
     const index = ++this.#index;
     const [leader, term] = [this.#leader, this.#term];
     const others = [...this.#alive].filter((name) => name !== leader);
-    this.say(0.3, { type: 'entry', member: leader, index, term, bytes: 2600, ids });
+    this.emit(0.3, { type: 'entry', member: leader, index, term, bytes: 2600, ids });
     for (const member of others)
-      this.say(0.4, { type: 'entry', member, index, term, bytes: 2600, ids: [] });
-    this.say(0.9, { type: 'saved', member: leader, index, by: leader });
+      this.emit(0.4, { type: 'entry', member, index, term, bytes: 2600, ids: [] });
+    this.emit(0.9, { type: 'saved', member: leader, index, by: leader });
     for (const [n, by] of others.entries()) {
-      this.say(n === 0 ? 1.8 : 1.7, { type: 'saved', member: leader, index, by });
+      this.emit(n === 0 ? 1.8 : 1.7, { type: 'saved', member: leader, index, by });
       if (n === 0) {
-        this.say(0.05, { type: 'committed', member: leader, index });
+        this.emit(0.05, { type: 'committed', member: leader, index });
         if (writes) this.#revision++;
         const revision = writes ? { revision: this.#revision } : {};
-        this.say(0.3, { type: 'applied', member: leader, index, ...revision });
+        this.emit(0.3, { type: 'applied', member: leader, index, ...revision });
         then();
       }
     }
     for (const member of others) {
-      this.say(0.1, { type: 'committed', member, index });
-      this.say(0.1, {
+      this.emit(0.1, { type: 'committed', member, index });
+      this.emit(0.1, {
         type: 'applied',
         member,
         index,
@@ -138,20 +149,20 @@ export class Script {
       name,
     };
     const member = names[0];
-    this.say(1, { type: 'request', member, id, ...about });
-    this.say(0.4, { type: 'user', member, id, user: who });
-    this.say(0.8, { type: 'passed', member, id, station: 'permission' });
-    this.say(1.7, { type: 'passed', member, id, station: 'admission' });
-    this.say(1.1, { type: 'passed', member, id, station: 'rules' });
+    this.emit(1, { type: 'request', member, id, ...about });
+    this.emit(0.4, { type: 'user', member, id, user: who });
+    this.emit(0.8, { type: 'passed', member, id, station: 'permission' });
+    this.emit(1.7, { type: 'passed', member, id, station: 'admission' });
+    this.emit(1.1, { type: 'passed', member, id, station: 'rules' });
     return id;
   }
 
-  ask(id: string, { plural, name, filled = [] }: Write): void {
+  requestTxn(id: string, { plural, name, filled = [] }: Write): void {
     const key = `/registry/${plural}/default/${name}`;
     const member = names[0];
     const expected = this.#versions.has(key) ? this.#revision : 0;
-    if (filled.length > 0) this.say(0.4, { type: 'filled', member, id, changes: filled });
-    this.say(0.2, {
+    if (filled.length > 0) this.emit(0.4, { type: 'filled', member, id, changes: filled });
+    this.emit(0.2, {
       type: 'asks',
       member,
       id,
@@ -169,10 +180,10 @@ export class Script {
       this.#changes([{ key: `/registry/${plural}/default/${name}`, summary }], id);
       const ids = plural === 'deployments' ? this.#watches : [];
       if (ids.length > 0)
-        this.say(0.5, { type: 'told', member, revision: this.#revision, ids, more: 0 });
-      this.say(0.6, { type: 'answered', member, id, code: verb === 'create' ? 201 : 200 });
+        this.emit(0.5, { type: 'told', member, revision: this.#revision, ids, more: 0 });
+      this.emit(0.6, { type: 'answered', member, id, code: verb === 'create' ? 201 : 200 });
     });
-    this.say(0.3, { type: 'ended', member, id });
+    this.emit(0.3, { type: 'ended', member, id });
   }
 
   read({ agent, plural, name }: Write, code = 200): void {
@@ -180,15 +191,15 @@ export class Script {
     const member = names[0];
     const path = `/apis/apps/v1/namespaces/default/${plural}/${name}`;
     const about = { method: 'GET', path, agent, verb: 'get', plural, namespace: 'default', name };
-    this.say(1, { type: 'request', member, id, ...about });
-    this.say(0.4, { type: 'user', member, id, user: 'ada' });
-    this.say(0.8, { type: 'answered', member, id, code });
-    this.say(0.2, { type: 'ended', member, id });
+    this.emit(1, { type: 'request', member, id, ...about });
+    this.emit(0.4, { type: 'user', member, id, user: 'ada' });
+    this.emit(0.8, { type: 'answered', member, id, code });
+    this.emit(0.2, { type: 'ended', member, id });
   }
 
   write(write: Write): void {
     const id = this.begin(write);
-    this.ask(id, write);
+    this.requestTxn(id, write);
     this.finish(id, write);
   }
 
@@ -197,13 +208,13 @@ export class Script {
     const message =
       'Operation cannot be fulfilled on deployments.apps "web": the object has been modified; ' +
       'please apply your changes to the latest version and try again';
-    this.say(0.4, { type: 'answered', member: names[0], id, code: 409, message, expected });
-    this.say(0.2, { type: 'ended', member: names[0], id });
+    this.emit(0.4, { type: 'answered', member: names[0], id, code: 409, message, expected });
+    this.emit(0.2, { type: 'ended', member: names[0], id });
   }
 
   kill(): void {
     this.#alive.delete(this.#leader);
-    this.say(0, { type: 'state', member: this.#leader, state: 'gone' });
+    this.emit(0, { type: 'state', member: this.#leader, state: 'gone' });
   }
 
   /** Emits status events without heartbeats from the leader for the given time. */
@@ -223,16 +234,16 @@ export class Script {
     this.entry([], () => undefined, false);
   }
 
-  back(member: string): void {
+  rejoin(member: string): void {
     const missed = this.#index;
-    this.say(0, { type: 'state', member, state: 'starts' });
-    this.say(900, { type: 'state', member, state: 'runs' });
+    this.emit(0, { type: 'state', member, state: 'starts' });
+    this.emit(900, { type: 'state', member, state: 'runs' });
     this.#alive.add(member);
     for (let index = missed - 3; index <= missed; index++) {
       const { term } = { term: this.#term };
-      this.say(3, { type: 'entry', member, index, term, bytes: 900, ids: [] });
-      this.say(2, { type: 'saved', member, index, by: member });
-      this.say(0.5, { type: 'applied', member, index });
+      this.emit(3, { type: 'entry', member, index, term, bytes: 900, ids: [] });
+      this.emit(2, { type: 'saved', member, index, by: member });
+      this.emit(0.5, { type: 'applied', member, index });
     }
     this.pulses();
   }
@@ -294,8 +305,8 @@ const simple = (plural: string, name: string, summary: string): Write => ({
  * Builds the full scenario: bootstrap, a few objects, a Deployment, a conflict, and a leader
  * failure and recovery.
  */
-export function wholeStory(): Script {
-  const script = new Script();
+export function buildFullScenario(): EventScript {
+  const script = new EventScript();
   script.pulses();
   const own = (count: number, name: string): void => {
     const keys = Array.from({ length: count }, (_, n) => `/registry/${name}/${name}-${n}`);
@@ -318,13 +329,13 @@ export function wholeStory(): Script {
   script.wait(30_000).kill();
   script.silence(500);
   const waiting = script.begin(newer);
-  script.ask(waiting, newer);
+  script.requestTxn(waiting, newer);
   script.silence(700);
   script.elect();
   script.finish(waiting, newer);
   script.wait(1500).own({ key: '/registry/endpoints/endpoints-0', summary: '' });
   script.wait(900).own({ key: '/registry/endpointslices/default/kubernetes', summary: '' });
-  script.wait(20_000).back('member-2');
+  script.wait(20_000).rejoin('member-2');
   script.wait(5000);
   return script;
 }

@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import {
-  whileLeading,
+  runWhileLeader,
   type Leadership,
 } from '../../../../apiserver/controllers/framework/leader-election.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
-class Office implements Leadership {
+class FakeLeadership implements Leadership {
   isLeader = false;
   readonly #listeners = new Set<() => void>();
 
@@ -20,8 +20,8 @@ class Office implements Leadership {
   }
 }
 
-function duty(fails: readonly string[] = []) {
-  const office = new Office();
+function setUpLeaderTask(fails: readonly string[] = []) {
+  const office = new FakeLeadership();
   const clock = new SteppedClock(0);
   const lifetime = new AbortController();
   const terms: AbortSignal[] = [];
@@ -33,21 +33,21 @@ function duty(fails: readonly string[] = []) {
     return why === undefined ? Promise.resolve() : Promise.reject(new Error(why));
   };
   const run = (): Promise<void> =>
-    whileLeading({
+    runWhileLeader({
       leadership: office,
       clock,
       signal: lifetime.signal,
       start,
-      failed: (error) => failures.push(String(error)),
+      onError: (error) => failures.push(String(error)),
     });
   return { office, clock, lifetime, terms, failures, run };
 }
 
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const nextTick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe('a leader-only task', () => {
   it('starts and stops with each term and never runs twice concurrently', async () => {
-    const { office, terms, run } = duty();
+    const { office, terms, run } = setUpLeaderTask();
     await run();
     expect(terms).toHaveLength(0);
     office.set(true);
@@ -59,14 +59,14 @@ describe('a leader-only task', () => {
   });
 
   it('is retried after a failed start while the term lasts', async () => {
-    const { office, clock, terms, failures, run } = duty(['no quorum', 'no quorum']);
+    const { office, clock, terms, failures, run } = setUpLeaderTask(['no quorum', 'no quorum']);
     office.set(true);
     await run();
     expect([terms.map((term) => term.aborted), failures]).toEqual([[true], ['Error: no quorum']]);
     clock.advance(1000);
-    await turn();
+    await nextTick();
     clock.advance(1000);
-    await turn();
+    await nextTick();
     expect(terms.map((term) => term.aborted)).toEqual([true, true, false]);
     office.set(false);
     clock.advance(5000);
@@ -74,7 +74,7 @@ describe('a leader-only task', () => {
   });
 
   it('stops when the server shuts down', async () => {
-    const { office, lifetime, terms, run } = duty();
+    const { office, lifetime, terms, run } = setUpLeaderTask();
     office.set(true);
     await run();
     lifetime.abort();

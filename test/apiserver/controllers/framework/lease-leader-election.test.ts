@@ -2,7 +2,7 @@
 // takes over, and a leader steps down before its lease can expire.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import {
-  leadByLease,
+  startLeaseElection,
   type LeaseLeadership,
 } from '../../../../apiserver/controllers/framework/lease-leader-election.js';
 import { StoreError, type KeyValueStore } from '../../../../store/index.js';
@@ -14,13 +14,13 @@ const key = '/registry/leader';
 let clock: SteppedClock;
 let store: KeyValueStore;
 let stops: AbortController[];
-let isCut: boolean;
+let isPartitioned: boolean;
 
 beforeEach(() => {
   clock = new SteppedClock(1_700_000_000_000);
   store = openInMemoryStore(clock);
   stops = [];
-  isCut = false;
+  isPartitioned = false;
 });
 
 afterEach(async () => {
@@ -33,7 +33,7 @@ const settle = async (): Promise<void> => {
 };
 
 /** Advances the clock in small steps, because timers schedule further timers. */
-const pass = async (ms: number): Promise<void> => {
+const advance = async (ms: number): Promise<void> => {
   for (let passed = 0; passed < ms; passed += 500) {
     clock.advance(500);
     await settle();
@@ -48,7 +48,7 @@ interface Server {
 const start = (identity: string, over: KeyValueStore = store): Server => {
   const stop = new AbortController();
   stops.push(stop);
-  const leadership = leadByLease({ store: over, clock, key, identity, signal: stop.signal });
+  const leadership = startLeaseElection({ store: over, clock, key, identity, signal: stop.signal });
   return { leadership, stop };
 };
 
@@ -58,18 +58,18 @@ const holder = async (): Promise<string | undefined> => {
 };
 
 /** Wraps the store so that its requests time out while `isPartitioned` is set. */
-const overLink = (): KeyValueStore => {
-  const guard = <T>(ask: () => Promise<T>): Promise<T> =>
-    isCut ? Promise.reject(new StoreError('timeout')) : ask();
+const partitionableStore = (): KeyValueStore => {
+  const unlessPartitioned = <T>(operation: () => Promise<T>): Promise<T> =>
+    isPartitioned ? Promise.reject(new StoreError('timeout')) : operation();
   return {
-    range: (query) => guard(() => store.range(query)),
-    txn: (txn) => guard(() => store.txn(txn)),
+    range: (query) => unlessPartitioned(() => store.range(query)),
+    txn: (txn) => unlessPartitioned(() => store.txn(txn)),
     watch: (query, signal) => store.watch(query, signal),
-    compact: (revision) => guard(() => store.compact(revision)),
-    grantLease: (ttl, id) => guard(() => store.grantLease(ttl, id)),
-    keepLeaseAlive: (id) => guard(() => store.keepLeaseAlive(id)),
-    revokeLease: (id) => guard(() => store.revokeLease(id)),
-    status: () => guard(() => store.status()),
+    compact: (revision) => unlessPartitioned(() => store.compact(revision)),
+    grantLease: (ttl, id) => unlessPartitioned(() => store.grantLease(ttl, id)),
+    keepLeaseAlive: (id) => unlessPartitioned(() => store.keepLeaseAlive(id)),
+    revokeLease: (id) => unlessPartitioned(() => store.revokeLease(id)),
+    status: () => unlessPartitioned(() => store.status()),
     close: () => Promise.resolve(),
   };
 };
@@ -79,7 +79,7 @@ it('elects one of two servers and keeps it as leader', async () => {
   await settle();
   expect([one, two].filter(({ leadership }) => leadership.isLeader)).toHaveLength(1);
   const first = await holder();
-  await pass(120_000);
+  await advance(120_000);
   expect([one, two].filter(({ leadership }) => leadership.isLeader)).toHaveLength(1);
   expect(await holder()).toBe(first);
 });
@@ -92,51 +92,51 @@ it('hands over at once when the leader resigns', async () => {
   expect([one.leadership.isLeader, two.leadership.isLeader]).toEqual([true, false]);
   one.stop.abort();
   await one.leadership.resign();
-  await pass(1_500);
+  await advance(1_500);
   expect([one.leadership.isLeader, two.leadership.isLeader]).toEqual([false, true]);
   expect(await holder()).toBe('two');
 });
 
 it('notifies listeners of each leadership change', async () => {
   const one = start('one');
-  const told: boolean[] = [];
-  one.leadership.onChange(() => told.push(one.leadership.isLeader));
+  const changes: boolean[] = [];
+  one.leadership.onChange(() => changes.push(one.leadership.isLeader));
   await settle();
   one.stop.abort();
   await one.leadership.resign();
-  expect(told).toEqual([true, false]);
+  expect(changes).toEqual([true, false]);
 });
 
 it('steps down before its lease can expire and another server takes over', async () => {
-  const one = start('one', overLink());
+  const one = start('one', partitionableStore());
   await settle();
   const two = start('two');
   await settle();
-  isCut = true;
+  isPartitioned = true;
   let lostAt: number | undefined;
   let wonAt: number | undefined;
   for (let passed = 0; passed < 40_000 && wonAt === undefined; passed += 500) {
-    await pass(500);
+    await advance(500);
     if (!one.leadership.isLeader) lostAt ??= passed;
     if (two.leadership.isLeader) wonAt = passed;
   }
   expect(lostAt).toBeLessThan(wonAt ?? 0);
-  isCut = false;
-  await pass(30_000);
+  isPartitioned = false;
+  await advance(30_000);
   expect([one.leadership.isLeader, two.leadership.isLeader]).toEqual([false, true]);
 });
 
 it('steps down and campaigns again when its key is deleted', async () => {
   const one = start('one');
   await settle();
-  const told: boolean[] = [];
-  one.leadership.onChange(() => told.push(one.leadership.isLeader));
+  const changes: boolean[] = [];
+  one.leadership.onChange(() => changes.push(one.leadership.isLeader));
   await store.txn({
     compare: [],
     success: [{ type: 'delete', key: new TextEncoder().encode(key) }],
     failure: [],
   });
-  await pass(3_000);
-  expect(told).toEqual([false, true]);
+  await advance(3_000);
+  expect(changes).toEqual([false, true]);
   expect(await holder()).toBe('one');
 });

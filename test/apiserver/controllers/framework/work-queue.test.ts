@@ -6,8 +6,9 @@ import { SteppedClock } from '../../../support/stepped-clock.js';
 
 it('reports a persistently failing item once, with its key', async () => {
   const clock = new SteppedClock(0);
-  const told: unknown[] = [];
-  const report: ControllerContext['report'] = (error, about) => told.push([about, String(error)]);
+  const reported: unknown[] = [];
+  const report: ControllerContext['report'] = (error, about) =>
+    reported.push([about, String(error)]);
   const { signal } = new AbortController();
   let tries = 0;
   const work = (): Promise<void> => {
@@ -19,7 +20,7 @@ it('reports a persistently failing item once, with its key', async () => {
     await new Promise(setImmediate);
     clock.advance(30_000);
   }
-  expect(told).toEqual([['secrets/team/kept', 'Error: not yet']]);
+  expect(reported).toEqual([['secrets/team/kept', 'Error: not yet']]);
 });
 
 it('schedules one retry no matter how often a failing item is added', async () => {
@@ -36,6 +37,6 @@ it('schedules one retry no matter how often a failing item is added', async () =
     while (tries < changes || !queue.isIdle) await new Promise(setImmediate);
   }
   clock.advance(60_000);
-  for (let turns = 0; turns < 50; turns++) await new Promise(setImmediate);
+  for (let iterations = 0; iterations < 50; iterations++) await new Promise(setImmediate);
   expect(tries).toBe(21);
 });

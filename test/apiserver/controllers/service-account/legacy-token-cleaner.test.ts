@@ -14,10 +14,10 @@ const secret = (name: string) => ({
 });
 
 it('invalidates, then deletes an unused token; keeps used, mounted and manually created ones', async () => {
-  let laterMs = 0;
+  let offsetMs = 0;
   const cluster = await start({
     clock: {
-      now: () => systemClock.now() + laterMs,
+      now: () => systemClock.now() + offsetMs,
       monotonic: () => systemClock.monotonic(),
       after: (ms, task) => systemClock.after(ms === dayMs ? 20 : ms, task),
     },
@@ -38,20 +38,20 @@ it('invalidates, then deletes an unused token; keeps used, mounted and manually 
   });
   const labelsOf = async (name: string): Promise<KubeObject['metadata']['labels']> =>
     (await admin.get(secret(name))).metadata.labels;
-  const until = async (isSo: () => Promise<boolean>): Promise<void> => {
-    while (!(await isSo())) await new Promise((resolve) => setImmediate(resolve));
+  const until = async (predicate: () => Promise<boolean>): Promise<void> => {
+    while (!(await predicate())) await new Promise((resolve) => setImmediate(resolve));
   };
   const dayOf = (ms: number): string => new Date(systemClock.now() + ms).toISOString().slice(0, 10);
 
   const lastUsed = { 'kubernetes.io/legacy-token-last-used': dayOf(300 * dayMs) };
   await admin.patch(secret('used'), { metadata: { labels: lastUsed } });
-  laterMs = 400 * dayMs;
-  const invalidSince = { 'kubernetes.io/legacy-token-invalid-since': dayOf(laterMs) };
+  offsetMs = 400 * dayMs;
+  const invalidSince = { 'kubernetes.io/legacy-token-invalid-since': dayOf(offsetMs) };
   await until(async () => (await labelsOf('forgotten')) !== undefined);
   expect(await labelsOf('forgotten')).toEqual(invalidSince);
   const stillUsed = { 'kubernetes.io/legacy-token-last-used': dayOf(700 * dayMs) };
   await admin.patch(secret('used'), { metadata: { labels: stillUsed } });
-  laterMs = 800 * dayMs;
+  offsetMs = 800 * dayMs;
   await until(() =>
     labelsOf('forgotten').then(
       () => false,

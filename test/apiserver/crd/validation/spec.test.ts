@@ -1,25 +1,25 @@
 // Tests the validation of CRD specs.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { checkSpec, schemaWarnings } from '../../../../apiserver/crd/validation/spec.js';
+import { validateCrdSpec, schemaWarnings } from '../../../../apiserver/crd/validation/spec.js';
 import { customResourceDefinition } from '../../../../apiserver/crd/crd-strategy.js';
-import { definition, specOf, type VersionSketch } from '../../controllers/definitions.js';
+import { crd, specOf, type CrdVersionOptions } from '../../controllers/definitions.js';
 
 /** Applies the defaults, as the server does before validation. */
-function completed(body: JsonObject): KubeObject {
+function defaulted(body: JsonObject): KubeObject {
   const object = structuredClone(body) as KubeObject; // Safe because this is a complete CRD.
   customResourceDefinition.applyDefaults?.(object);
   return object;
 }
 
 const problems = (body: JsonObject): string[] =>
-  checkSpec(completed(body)).map(({ field, message }) => `${field}: ${message}`);
+  validateCrdSpec(defaulted(body)).map(({ field, message }) => `${field}: ${message}`);
 
-const ofSchema = (schema: JsonObject, version: VersionSketch = {}): string[] =>
-  problems(definition([{ schema, ...version }]));
+const schemaErrors = (schema: JsonObject, version: CrdVersionOptions = {}): string[] =>
+  problems(crd([{ schema, ...version }]));
 
-const ofSpec = (properties: JsonObject, more: JsonObject = {}): string[] =>
-  ofSchema(specOf(properties, more)).map((line) =>
+const specErrors = (properties: JsonObject, more: JsonObject = {}): string[] =>
+  schemaErrors(specOf(properties, more)).map((line) =>
     line.replace('spec.validation.openAPIV3Schema.properties[spec].', '~'),
   );
 
@@ -31,13 +31,13 @@ const embedded = (metadata: JsonObject): JsonObject => ({
 
 describe('CRD validation', () => {
   it('accepts a valid CRD', () => {
-    expect(problems(definition())).toEqual([]);
+    expect(problems(crd())).toEqual([]);
   });
 
   it('rejects invalid names, group and scope', () => {
     expect(
       problems(
-        definition(
+        crd(
           [{}],
           { kind: 'a_b', listKind: 'a_b', shortNames: ['A'] },
           { group: 'nodot', scope: 'x' },
@@ -57,7 +57,7 @@ describe('CRD validation', () => {
   });
 
   it('requires unique version names and exactly one storage version', () => {
-    const twice = problems(definition([{}, { storage: true }])).map((line) =>
+    const twice = problems(crd([{}, { storage: true }])).map((line) =>
       line.replace(/\[\{.*\}\]/, '…'),
     );
     expect(twice).toEqual([
@@ -69,14 +69,14 @@ describe('CRD validation', () => {
   it('reports schema errors at the same field paths as kube-apiserver', () => {
     const bad = { properties: { a: {} } };
     const rule = 'type: Required value: must not be empty for specified object fields';
-    expect(ofSchema(bad)).toEqual([`spec.validation.openAPIV3Schema.properties[a].${rule}`]);
-    expect(problems(definition([{ schema: bad }, { name: 'v2' }]))).toEqual([
+    expect(schemaErrors(bad)).toEqual([`spec.validation.openAPIV3Schema.properties[a].${rule}`]);
+    expect(problems(crd([{ schema: bad }, { name: 'v2' }]))).toEqual([
       `spec.versions[0].schema.openAPIV3Schema.properties[a].${rule}`,
     ]);
   });
 
   it('requires a schema in every version', () => {
-    const body = definition();
+    const body = crd();
     // Safe because the helper builds an array of objects.
     const [version] = body.spec['versions'] as JsonObject[];
     delete version!['schema'];
@@ -163,7 +163,7 @@ describe('CRD validation', () => {
       '~properties[a].x-kubernetes-validations[0].fieldPath: Invalid value: ".b\\n": must not contain line breaks',
     ],
   ])('rejects the property %j', (properties: JsonObject, problem) => {
-    expect(ofSpec(properties)).toContain(problem);
+    expect(specErrors(properties)).toContain(problem);
   });
 
   it.each<[string, JsonObject, string]>([
@@ -178,17 +178,20 @@ describe('CRD validation', () => {
       { type: 'integer', default: 5 },
       'metadata: Invalid value: {"finalizers":5}: json: cannot unmarshal number into Go struct field ObjectMeta.finalizers of type []string',
     ],
-  ])('rejects an invalid default for metadata.%s of an embedded resource', (member, node, why) => {
-    const a = embedded({ type: 'object', properties: { [member]: node } });
-    const shown = JSON.stringify(node['default']);
-    expect(ofSpec({ a })).toEqual([
-      `~properties[a].properties[metadata].properties[${member}].default: Invalid value: ${shown}: must result in valid metadata: ${why}`,
-    ]);
-  });
+  ])(
+    'rejects an invalid default for metadata.%s of an embedded resource',
+    (property, node, why) => {
+      const a = embedded({ type: 'object', properties: { [property]: node } });
+      const defaultJson = JSON.stringify(node['default']);
+      expect(specErrors({ a })).toEqual([
+        `~properties[a].properties[metadata].properties[${property}].default: Invalid value: ${defaultJson}: must result in valid metadata: ${why}`,
+      ]);
+    },
+  );
 
   it('allows unknown fields in the default metadata of an embedded resource', () => {
     const metadata = { type: 'object', default: { name: 'Bar', unknown: 'unknown' } };
-    expect(ofSpec({ a: embedded(metadata) })).toEqual([]);
+    expect(specErrors({ a: embedded(metadata) })).toEqual([]);
   });
 
   it('requires list map keys to be required or defaulted properties', () => {
@@ -198,7 +201,7 @@ describe('CRD validation', () => {
       'x-kubernetes-list-map-keys': ['a', 'b'],
       items: { type: 'object', properties: { a: { type: 'string' } } },
     };
-    expect(ofSpec({ list })).toEqual([
+    expect(specErrors({ list })).toEqual([
       '~properties[list].items.properties[a].default: Required value: this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property',
       '~properties[list].x-kubernetes-list-map-keys: Invalid value: ["a","b"]: entries must all be names of item properties',
     ]);
@@ -211,12 +214,12 @@ describe('CRD validation', () => {
       pattern: '^x',
     };
     const also = { 'x-kubernetes-int-or-string': true, allOf: [{ anyOf: port.anyOf }] };
-    expect(ofSpec({ port, also })).toEqual([]);
+    expect(specErrors({ port, also })).toEqual([]);
   });
 
   it('allows constraints on metadata only for name and generateName', () => {
     expect(
-      ofSchema({
+      schemaErrors({
         properties: { metadata: { type: 'object', properties: { labels: { type: 'object' } } } },
       }),
     ).toEqual([
@@ -224,13 +227,13 @@ describe('CRD validation', () => {
     ]);
     const name = { type: 'string', maxLength: 5 };
     expect(
-      ofSchema({ properties: { metadata: { type: 'object', properties: { name } } } }),
+      schemaErrors({ properties: { metadata: { type: 'object', properties: { name } } } }),
     ).toEqual([]);
   });
 
   it('rejects invalid printer columns, subresources and selectable fields', () => {
     expect(
-      ofSchema(specOf({ a: { type: 'object' } }), {
+      schemaErrors(specOf({ a: { type: 'object' } }), {
         additionalPrinterColumns: [{ name: 'A', type: 'text', jsonPath: 'spec' }],
         subresources: { scale: { specReplicasPath: '.status.a', statusReplicasPath: '' } },
         selectableFields: [{ jsonPath: '.spec.a' }, { jsonPath: '.spec.b' }],
@@ -247,9 +250,7 @@ describe('CRD validation', () => {
 
   it('rejects an invalid conversion webhook', () => {
     const webhook = { conversionReviewVersions: ['v7'], clientConfig: { url: 'http://x/?a=b' } };
-    expect(
-      problems(definition([{}], {}, { conversion: { strategy: 'Webhook', webhook } })),
-    ).toEqual([
+    expect(problems(crd([{}], {}, { conversion: { strategy: 'Webhook', webhook } }))).toEqual([
       `spec.conversion.webhookClientConfig.url: Invalid value: "http": 'https' is the only allowed URL scheme; desired format: https://host[/path]`,
       'spec.conversion.webhookClientConfig.url: Invalid value: "a=b": query parameters are not permitted in the URL',
       'spec.conversion.conversionReviewVersions: Invalid value: ["v7"]: must include at least one of v1, v1beta1',
@@ -261,24 +262,23 @@ describe('CRD validation', () => {
       a: { type: 'string', format: 'foo' },
       b: { type: 'string', format: 'date' },
     });
-    expect(schemaWarnings(completed(definition([{ schema }])))).toEqual([
-      'unrecognized format "foo"',
-    ]);
+    expect(schemaWarnings(defaulted(crd([{ schema }])))).toEqual(['unrecognized format "foo"']);
   });
 
   it('requires the api-approved annotation in a protected group', () => {
-    const object = completed(definition([{}], {}, { group: 'x.k8s.io' }));
+    const object = defaulted(crd([{}], {}, { group: 'x.k8s.io' }));
     const found = (): string[] =>
       (customResourceDefinition.validateCreate?.(object) ?? []).map(
         ({ field, message }) => `${field}: ${message}`,
       );
     const field = 'metadata.annotations[api-approved.kubernetes.io]';
-    const demand = 'protected groups must have approval annotation "api-approved.kubernetes.io"';
+    const requirement =
+      'protected groups must have approval annotation "api-approved.kubernetes.io"';
     const see = 'see https://github.com/kubernetes/enhancements/pull/1111';
-    expect(found()).toEqual([`${field}: Required value: ${demand}, ${see}`]);
+    expect(found()).toEqual([`${field}: Required value: ${requirement}, ${see}`]);
     object.metadata.annotations = { 'api-approved.kubernetes.io': 'yes' };
     expect(found()).toEqual([
-      `${field}: Invalid value: "yes": ${demand} with either a URL or a reason starting with "unapproved", ${see}`,
+      `${field}: Invalid value: "yes": ${requirement} with either a URL or a reason starting with "unapproved", ${see}`,
     ]);
     object.metadata.annotations = { 'api-approved.kubernetes.io': 'https://github.com/x/y/pull/1' };
     expect(found()).toEqual([]);

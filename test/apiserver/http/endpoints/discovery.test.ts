@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
 import { Discovery } from '../../../../apiserver/http/endpoints/discovery.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { Catalog } from '../../../../apiserver/kinds/resource-registry.js';
+import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
 import { kinds } from '../../../support/kinds.js';
 
 interface Entry {
@@ -20,11 +20,11 @@ interface Aggregated {
   }[];
 }
 
-const catalog = (): Catalog => new Catalog(builtInResources(kinds));
+const catalog = (): ResourceRegistry => new ResourceRegistry(builtInResources(kinds));
 const aggregatedAccept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
 
 function page(path: string, discovery = new Discovery(catalog(), '127.0.0.1:6443')): string {
-  const reply = discovery.answer(path, {});
+  const reply = discovery.serve(path, {});
   if (reply === undefined) throw new Error(`no page ${path}`);
   return Buffer.from(reply.body).toString();
 }
@@ -87,29 +87,29 @@ describe('discovery', () => {
     expect(json('/apis/apps')).toMatchObject({ kind: 'APIGroup', apiVersion: 'v1', name: 'apps' });
     const discovery = new Discovery(catalog(), 'x');
     for (const path of ['/apis/nope', '/apis/apps/v2', '/api/v2', '/apis/apps/v1/x', '/apis//v1'])
-      expect(discovery.answer(path, {})).toBeUndefined();
+      expect(discovery.serve(path, {})).toBeUndefined();
   });
 
   it('serves YAML on request', () => {
     const discovery = new Discovery(catalog(), 'x');
     for (const path of ['/api', '/api/v1', '/apis', '/apis/apps', '/apis/apps/v1']) {
-      const reply = discovery.answer(path, { accept: 'application/yaml' });
+      const reply = discovery.serve(path, { accept: 'application/yaml' });
       expect(reply?.contentType).toBe('application/yaml');
       expect(load(Buffer.from(reply!.body).toString())).toEqual(JSON.parse(page(path, discovery)));
     }
   });
 
   it('lists /status of a custom resource before /scale, and those of built-in ones by name', () => {
-    const rows = catalog();
-    const like = rows.find('apps', 'v1', 'deployments')!;
+    const resources = catalog();
+    const like = resources.find('apps', 'v1', 'deployments')!;
     const { scale, status } = like.subresources;
     const group = 'example.com';
     const subresources = { status: status!, scale: scale! };
-    rows.put([{ ...like, group, plural: 'widgets', isCustom: true, subresources }]);
-    const discovery = new Discovery(rows, 'x');
+    resources.put([{ ...like, group, plural: 'widgets', isCustom: true, subresources }]);
+    const discovery = new Discovery(resources, 'x');
     expect(page('/apis/example.com/v1', discovery)).toMatch(/widgets\/status.*widgets\/scale/);
     expect(page('/apis/apps/v1', discovery)).toMatch(/deployments\/scale.*deployments\/status/);
-    const { body } = discovery.answer('/apis', { accept: aggregatedAccept })!;
+    const { body } = discovery.serve('/apis', { accept: aggregatedAccept })!;
     const { items } = JSON.parse(Buffer.from(body).toString()) as Aggregated;
     const widgets = items.find(({ metadata }) => metadata.name === group)!.versions[0]!.resources;
     expect(widgets[0]!.subresources).toMatchObject([
@@ -128,7 +128,7 @@ describe('discovery', () => {
 
   it('serves aggregated discovery when the client prefers it, with the matching content type', () => {
     const discovery = new Discovery(catalog(), 'x');
-    const reply = discovery.answer('/apis', {
+    const reply = discovery.serve('/apis', {
       accept: `${aggregatedAccept};profile=nopeer,${aggregatedAccept},application/json`,
     });
     expect(reply?.contentType).toBe(aggregatedAccept);
@@ -151,32 +151,32 @@ describe('discovery', () => {
   it('falls back to v2beta1 or plain JSON, whichever the client names first', () => {
     const discovery = new Discovery(catalog(), 'x');
     const beta = aggregatedAccept.replace('v=v2', 'v=v2beta1');
-    expect(discovery.answer('/api', { accept: beta })?.contentType).toBe(beta);
-    const plain = discovery.answer('/api', { accept: `application/json,${aggregatedAccept}` });
+    expect(discovery.serve('/api', { accept: beta })?.contentType).toBe(beta);
+    const plain = discovery.serve('/api', { accept: `application/json,${aggregatedAccept}` });
     expect(plain?.contentType).toBe('application/json');
   });
 
   it('returns 304 when the ETag of the aggregated document matches', () => {
     const discovery = new Discovery(catalog(), 'x');
-    const first = discovery.answer('/apis', { accept: aggregatedAccept });
+    const first = discovery.serve('/apis', { accept: aggregatedAccept });
     const tag = first?.headers?.['ETag'];
     expect(tag).toMatch(/^"[0-9A-F]{128}"$/);
-    const again = discovery.answer('/apis', { accept: aggregatedAccept, ifNoneMatch: tag });
+    const again = discovery.serve('/apis', { accept: aggregatedAccept, ifNoneMatch: tag });
     expect(again).toMatchObject({ code: 304 });
     expect(again?.body).toHaveLength(0);
   });
 
   it('reflects added and removed resources', () => {
-    const rows = catalog();
-    const discovery = new Discovery(rows, 'x');
-    const like = rows.find('apps', 'v1', 'deployments')!;
-    expect(discovery.answer('/apis/example.com/v1', {})).toBeUndefined();
-    rows.put([
+    const resources = catalog();
+    const discovery = new Discovery(resources, 'x');
+    const like = resources.find('apps', 'v1', 'deployments')!;
+    expect(discovery.serve('/apis/example.com/v1', {})).toBeUndefined();
+    resources.put([
       { ...like, group: 'example.com', plural: 'widgets', kind: 'Widget', isCustom: true },
     ]);
     expect(page('/apis/example.com/v1', discovery)).toContain('"name":"widgets"');
     expect(page('/apis', discovery)).toContain('example.com');
-    rows.remove('example.com', 'widgets');
-    expect(discovery.answer('/apis/example.com/v1', {})).toBeUndefined();
+    resources.remove('example.com', 'widgets');
+    expect(discovery.serve('/apis/example.com/v1', {})).toBeUndefined();
   });
 });

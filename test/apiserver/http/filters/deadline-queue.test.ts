@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { DeadlineQueue } from '../../../../apiserver/http/filters/deadline-queue.js';
-import { Slots } from '../../../../apiserver/http/filters/slot-array.js';
+import { SlotArray } from '../../../../apiserver/http/filters/slot-array.js';
 import type { Clock } from '../../../../store/index.js';
 
 /** A manually advanced clock that fires timers in time order. */
-class HandClock implements Clock {
+class FakeClock implements Clock {
   #nowMs = 0;
   #timers: { atMs: number; task: () => void }[] = [];
 
@@ -42,7 +42,7 @@ class HandClock implements Clock {
 
 describe('DeadlineQueue', () => {
   it('expires each deadline at its own time, with one timer for all', () => {
-    const clock = new HandClock();
+    const clock = new FakeClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
     for (const [atMs, name] of [
@@ -62,7 +62,7 @@ describe('DeadlineQueue', () => {
   });
 
   it('skips cancelled deadlines, and ignores late or repeated cancellation', () => {
-    const clock = new HandClock();
+    const clock = new FakeClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
     const cancelFirst = queue.add(clock, () => expired.push('first'));
@@ -79,7 +79,7 @@ describe('DeadlineQueue', () => {
   });
 
   it('skips a deadline cancelled by an expiry callback and still expires later ones', () => {
-    const clock = new HandClock();
+    const clock = new FakeClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
     queue.add(clock, () => {
@@ -93,7 +93,7 @@ describe('DeadlineQueue', () => {
   });
 
   it('expires existing deadlines on time when a callback adds a new one', () => {
-    const clock = new HandClock();
+    const clock = new FakeClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
     const again = (): void => {
@@ -110,7 +110,7 @@ describe('DeadlineQueue', () => {
 
 describe('Slots', () => {
   it('reuses free slots and tracks its size', () => {
-    const slots = new Slots<{ name: string }>();
+    const slots = new SlotArray<{ name: string }>();
     const first = slots.add({ name: 'a' });
     slots.add({ name: 'b' });
     slots.delete(first);

@@ -1,15 +1,15 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { expect, it } from '@jest/globals';
-import { Call } from '../../../../apiserver/http/request-context.js';
+import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { setDeadline } from '../../../../apiserver/http/filters/deadline.js';
 import { statusReply } from '../../../../apiserver/http/filters/error-to-status.js';
 import { unauthorized } from '../../../../apiserver/apimachinery/api-error.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
-function limitedCall(clock: SteppedClock): Call {
+function limitedCall(clock: SteppedClock): RequestContext {
   const request = new IncomingMessage(new Socket());
-  const call = new Call(request, new ServerResponse(request), clock);
+  const call = new RequestContext(request, new ServerResponse(request), clock);
   void setDeadline(1000)(call);
   return call;
 }
@@ -17,7 +17,7 @@ function limitedCall(clock: SteppedClock): Call {
 it('a request that already has a response is not aborted at its deadline', () => {
   const clock = new SteppedClock(0);
   const call = limitedCall(clock);
-  call.answer(statusReply(call, unauthorized()));
+  call.setReply(statusReply(call, unauthorized()));
   clock.advance(2000);
   expect([call.code, call.signal.aborted]).toEqual([401, false]);
 });
@@ -26,6 +26,6 @@ it('a request that times out is aborted with 504, and a later response is ignore
   const clock = new SteppedClock(0);
   const call = limitedCall(clock);
   clock.advance(2000);
-  call.answer(statusReply(call, unauthorized()));
+  call.setReply(statusReply(call, unauthorized()));
   expect([call.code, call.signal.aborted]).toEqual([504, true]);
 });

@@ -1,13 +1,13 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { expect, it } from '@jest/globals';
-import { Call } from '../../../../apiserver/http/request-context.js';
+import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { failureReply } from '../../../../apiserver/http/filters/error-to-status.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
 it('an abort caused by a client disconnect maps to 504 and is not logged', () => {
   const request = new IncomingMessage(new Socket());
-  const call = new Call(request, new ServerResponse(request), new SteppedClock(0));
+  const call = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
   const logged: unknown[] = [];
   const codeOf = (error: unknown): number =>
     failureReply(call, error, (_message, failure) => logged.push(failure)).code;

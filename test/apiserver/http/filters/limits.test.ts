@@ -77,14 +77,14 @@ describe('malformed input', () => {
         // A successful watch would never finish.
         fc.pre(!path.includes('watch') || method !== 'GET');
         const hasBody = method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS';
-        const answer = await server.ask(`${path}?${search}`, {
+        const response = await server.request(`${path}?${search}`, {
           method,
           // Node sets no Content-Length for DELETE, so the body would be parsed as the next
           // request.
           headers: { 'Content-Type': type, ...(hasBody && { 'Content-Length': `${body.length}` }) },
           ...(hasBody && { body }),
         });
-        expect(answer.code).toBeLessThan(500);
+        expect(response.code).toBeLessThan(500);
       }),
       { numRuns: 400 },
     );
@@ -100,19 +100,19 @@ describe('malformed input', () => {
     }
     const tls = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
     await once(tls, 'secureConnect');
-    expect(await said(tls, 'NONSENSE\r\n\r\n')).toContain('400 Bad Request');
-    expect((await server.ask('/healthz')).code).toBe(200);
+    expect(await exchange(tls, 'NONSENSE\r\n\r\n')).toContain('400 Bad Request');
+    expect((await server.request('/healthz')).code).toBe(200);
   });
 
   it('with oversized headers is rejected', async () => {
     const tls = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
     await once(tls, 'secureConnect');
-    const answer = await said(tls, `GET / HTTP/1.1\r\nHost: a\r\nx: ${'y'.repeat(100_000)}`);
-    expect(answer).not.toContain('200');
-    expect((await server.ask('/healthz')).code).toBe(200);
+    const response = await exchange(tls, `GET / HTTP/1.1\r\nHost: a\r\nx: ${'y'.repeat(100_000)}`);
+    expect(response).not.toContain('200');
+    expect((await server.request('/healthz')).code).toBe(200);
   });
 
-  const said = async (socket: TLSSocket, text: string): Promise<string> => {
+  const exchange = async (socket: TLSSocket, text: string): Promise<string> => {
     const chunks: string[] = [];
     socket.on('data', (chunk: Buffer) => chunks.push(chunk.toString()));
     socket.on('error', () => undefined);
@@ -140,16 +140,24 @@ describe('limits', () => {
     const slow = request(limited.options(configmaps, { ...options, asAdmin: false }));
     slow.on('error', () => undefined);
     slow.flushHeaders();
-    let answer = await limited.ask(configmaps, { ...options, asAdmin: false, body: '0123456789' });
-    while (answer.code !== 429) {
-      answer = await limited.ask(configmaps, { ...options, asAdmin: false, body: '0123456789' });
+    let response = await limited.request(configmaps, {
+      ...options,
+      asAdmin: false,
+      body: '0123456789',
+    });
+    while (response.code !== 429) {
+      response = await limited.request(configmaps, {
+        ...options,
+        asAdmin: false,
+        body: '0123456789',
+      });
     }
-    expect(answer.headers['retry-after']).toBe('1');
-    expect(answer.json).toMatchObject({
+    expect(response.headers['retry-after']).toBe('1');
+    expect(response.json).toMatchObject({
       reason: 'TooManyRequests',
       details: { retryAfterSeconds: 1 },
     });
-    expect((await limited.ask(configmaps, { method: 'POST', body: '{}' })).code).not.toBe(429);
+    expect((await limited.request(configmaps, { method: 'POST', body: '{}' })).code).not.toBe(429);
     slow.destroy();
     await limited.stop();
   });
@@ -174,22 +182,22 @@ describe('limits', () => {
     };
     const configurations = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
     const configuration = JSON.stringify({ metadata: { name: 'a' }, webhooks: [webhook] });
-    await limited.ask(configurations, { method: 'POST', body: configuration });
+    await limited.request(configurations, { method: 'POST', body: configuration });
     const write = (path: string) =>
-      limited.ask(path, {
+      limited.request(path, {
         method: 'POST',
         headers: { Authorization: 'Bearer secret' },
         asAdmin: false,
         body: '{"metadata":{"name":"a"}}',
       });
-    const asked = new Promise<void>((resolve) => {
-      hook.answer = () => {
+    const webhookCalled = new Promise<void>((resolve) => {
+      hook.respond = () => {
         resolve();
         return undefined;
       };
     });
     const waiting = write(configmaps);
-    await asked;
+    await webhookCalled;
     expect((await write('/api/v1/namespaces/default/secrets')).code).toBe(201);
     await hook.close();
     expect((await waiting).code).toBe(500);

@@ -2,72 +2,83 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { beforeEach, expect, it } from '@jest/globals';
-import { Fairness } from '../../../../apiserver/http/flow-control/controller.js';
-import { defaultFlowControl } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
-import { Call } from '../../../../apiserver/http/request-context.js';
-import { takeSeat } from '../../../../apiserver/http/filters/priority-and-fairness.js';
+import { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
+import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
+import { RequestContext } from '../../../../apiserver/http/request-context.js';
+import { priorityAndFairness } from '../../../../apiserver/http/filters/priority-and-fairness.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 import { RequestMetrics } from '../../../../apiserver/http/filters/request-metrics.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
-let fairness: Fairness;
+let fairness: FlowController;
 let metrics: RequestMetrics;
 beforeEach(() => {
   metrics = new RequestMetrics();
-  fairness = new Fairness({
-    ...{ readingMax: 1, writingMax: 1, isFair: false, standing: [], away: () => 0 },
-    known: { objects: () => 0, watchers: () => 0 },
+  fairness = new FlowController({
+    ...{
+      maxReadOnlyInFlight: 1,
+      maxMutatingInFlight: 1,
+      isApfEnabled: false,
+      bootstrap: [],
+      pendingExternalCalls: () => 0,
+    },
+    workStats: { objects: () => 0, watchers: () => 0 },
   });
 });
 
-const ask = (clock = new SteppedClock(0), name = 'anna'): Call => {
+const newRequest = (clock = new SteppedClock(0), name = 'anna'): RequestContext => {
   const request = new IncomingMessage(new Socket());
   request.url = '/version';
-  const call = new Call(request, new ServerResponse(request), clock);
+  const call = new RequestContext(request, new ServerResponse(request), clock);
   call.user = { name, uid: '', groups: ['system:authenticated'], extra: {} };
   return call;
 };
 
 it('does not leak a seat when the client disconnects during authentication', () => {
-  const call = ask();
+  const call = newRequest();
   call.response.emit('close');
-  void takeSeat(fairness, metrics, 1000)(call);
+  void priorityAndFairness(fairness, metrics, 1000)(call);
   call.endWork();
   expect(metrics.inFlight).toEqual({ readOnly: 0, mutating: 0 });
-  expect(fairness.open).toEqual([]);
+  expect(fairness.tickets).toEqual([]);
 });
 
 it('holds the seat of a disconnected client until its handler finishes', () => {
-  const call = ask();
-  void takeSeat(fairness, metrics, 1000)(call);
+  const call = newRequest();
+  void priorityAndFairness(fairness, metrics, 1000)(call);
   call.response.emit('close');
   expect(metrics.inFlight.readOnly).toBe(1);
-  expect(fairness.open).toHaveLength(1);
+  expect(fairness.tickets).toHaveLength(1);
   call.endWork();
   expect(metrics.inFlight.readOnly).toBe(0);
-  expect(fairness.open).toEqual([]);
+  expect(fairness.tickets).toEqual([]);
 });
 
 it('seats a queued request once slow clients have held their seats for a second', async () => {
-  fairness = new Fairness({
-    ...{ readingMax: 400, writingMax: 200, isFair: true, away: () => 0 },
-    standing: defaultFlowControl(''),
+  fairness = new FlowController({
+    ...{
+      maxReadOnlyInFlight: 400,
+      maxMutatingInFlight: 200,
+      isApfEnabled: true,
+      pendingExternalCalls: () => 0,
+    },
+    bootstrap: bootstrapFlowControlObjects(''),
     // Make each list take several seats, because a one-seat request would be dispatched anyway.
-    known: { objects: () => 300, watchers: () => 0 },
+    workStats: { objects: () => 300, watchers: () => 0 },
   });
   const clock = new SteppedClock(0);
-  const takes = takeSeat(fairness, metrics, 60_000);
-  const enter = async (call: Call): Promise<void> => {
+  const filter = priorityAndFairness(fairness, metrics, 60_000);
+  const enter = async (call: RequestContext): Promise<void> => {
     call.info = parseRequestInfo('GET', '/api/v1/pods', '');
-    await takes(call);
+    await filter(call);
   };
-  const greedy = Array.from({ length: 300 }, () => ask(clock, 'greedy'));
+  const greedy = Array.from({ length: 300 }, () => newRequest(clock, 'greedy'));
   for (const call of greedy) enter(call).catch(() => undefined);
-  const polite = [ask(clock, 'polite'), ask(clock, 'polite')];
+  const polite = [newRequest(clock, 'polite'), newRequest(clock, 'polite')];
   const seats = polite.map(enter);
   expect(polite.map(({ ticket }) => ticket?.state)).toEqual(['waiting', 'waiting']);
   clock.advance(500);
-  for (const call of greedy) call.arrives?.(() => call.response.emit('close'));
+  for (const call of greedy) call.beginClientWait?.(() => call.response.emit('close'));
   for (const call of greedy) call.endWork();
   clock.advance(1_500);
   expect(polite.map(({ ticket }) => ticket?.state)).toEqual(['running', 'running']);

@@ -1,27 +1,27 @@
 // Tests APF request classification, seat allocation and dispatch order.
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { defaultFlowControl } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
+import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
 import {
-  Fairness,
-  type FairnessParts,
+  FlowController,
+  type FlowControllerDeps,
 } from '../../../../apiserver/http/flow-control/controller.js';
 import { dealHand } from '../../../../apiserver/http/flow-control/shuffle-sharding.js';
 import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
-import { Desk } from '../../../support/rest-fixture.js';
+import { RestFixture } from '../../../support/rest-fixture.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 
-const standing = defaultFlowControl('');
+const defaultObjects = bootstrapFlowControlObjects('');
 let stored: number;
 let away: number;
-const open = (parts: Partial<FairnessParts> = {}): Fairness =>
-  new Fairness({
-    readingMax: 400,
-    writingMax: 200,
-    isFair: true,
-    standing,
-    away: () => away,
-    known: { objects: (_info, max) => Math.min(stored, max), watchers: () => 0 },
-    ...parts,
+const open = (overrides: Partial<FlowControllerDeps> = {}): FlowController =>
+  new FlowController({
+    maxReadOnlyInFlight: 400,
+    maxMutatingInFlight: 200,
+    isApfEnabled: true,
+    bootstrap: defaultObjects,
+    pendingExternalCalls: () => away,
+    workStats: { objects: (_info, max) => Math.min(stored, max), watchers: () => 0 },
+    ...overrides,
   });
 
 beforeEach(() => {
@@ -30,7 +30,7 @@ beforeEach(() => {
 });
 
 const pods = '/api/v1/namespaces/default/pods';
-const asked = (
+const requestBy = (
   name: string,
   path = `${pods}/a`,
   groups: readonly string[] = [],
@@ -41,7 +41,7 @@ const asked = (
   search: '',
   bodyBytes: 0,
 });
-const placeOf = ({ flow, level }: Ticket): string => `${flow.schema.name} > ${level.name}`;
+const classification = ({ flow, level }: Ticket): string => `${flow.schema.name} > ${level.name}`;
 
 describe('classifies a request into FlowSchema > priority level', () => {
   const nodes = ['system:nodes'];
@@ -49,18 +49,18 @@ describe('classifies a request into FlowSchema > priority level', () => {
   const accounts = ['system:serviceaccounts'];
   const lease = '/apis/coordination.k8s.io/v1/namespaces/default/leases/a';
   it.each([
-    ['exempt > exempt', asked('root', pods, ['system:masters'])],
-    ['probes > exempt', asked('anna', '/readyz')],
-    ['probes > exempt', asked('anna', '/readyz/ping')],
-    ['global-default > global-default', asked('anna', '/version')],
-    ['global-default > global-default', asked('anna')],
-    ['system-leader-election > leader-election', asked(account, lease, accounts)],
-    ['kube-system-service-accounts > workload-high', asked(account, pods, accounts)],
-    ['service-accounts > workload-low', asked('system:serviceaccount:a:x', pods, accounts)],
-    ['system-node-high > node-high', asked('system:node:a', '/api/v1/nodes/a/status', nodes)],
-    ['system-nodes > system', asked('system:node:a', pods, nodes)],
-  ])('%s', (place, request) => {
-    expect(placeOf(open().enter(request, 0))).toBe(place);
+    ['exempt > exempt', requestBy('root', pods, ['system:masters'])],
+    ['probes > exempt', requestBy('anna', '/readyz')],
+    ['probes > exempt', requestBy('anna', '/readyz/ping')],
+    ['global-default > global-default', requestBy('anna', '/version')],
+    ['global-default > global-default', requestBy('anna')],
+    ['system-leader-election > leader-election', requestBy(account, lease, accounts)],
+    ['kube-system-service-accounts > workload-high', requestBy(account, pods, accounts)],
+    ['service-accounts > workload-low', requestBy('system:serviceaccount:a:x', pods, accounts)],
+    ['system-node-high > node-high', requestBy('system:node:a', '/api/v1/nodes/a/status', nodes)],
+    ['system-nodes > system', requestBy('system:node:a', pods, nodes)],
+  ])('%s', (expected, request) => {
+    expect(classification(open().enter(request, 0))).toBe(expected);
   });
 });
 
@@ -83,8 +83,8 @@ it('computes the same seat limits as kube-apiserver', () => {
 });
 
 describe('a flow with many requests', () => {
-  const lists = (fairness: Fairness, count: number): Ticket[] =>
-    Array.from({ length: count }, () => fairness.enter(asked('greedy', pods), 0));
+  const lists = (fairness: FlowController, count: number): Ticket[] =>
+    Array.from({ length: count }, () => fairness.enter(requestBy('greedy', pods), 0));
 
   it('is queued and then rejected, while another flow is served', () => {
     stored = 10_000;
@@ -92,14 +92,14 @@ describe('a flow with many requests', () => {
     const states = lists(fairness, 500).map(({ state }) => state);
     expect(states.filter((state) => state === 'waiting')).toHaveLength(300);
     expect(states.at(-1)).toBe('over');
-    expect(fairness.enter(asked('polite'), 0).state).toBe('running');
+    expect(fairness.enter(requestBy('polite'), 0).state).toBe('running');
   });
 
   it('yields the next free seat to another flow', () => {
     stored = 10_000;
     const fairness = open();
     const tickets = lists(fairness, 300);
-    const other = fairness.enter(asked('polite', pods), 1);
+    const other = fairness.enter(requestBy('polite', pods), 1);
     expect(other.state).toBe('waiting');
     // After these requests finish, the greedy flow has used more seat time.
     for (const ticket of tickets.filter(({ state }) => state === 'running').slice(0, 2))
@@ -111,8 +111,9 @@ describe('a flow with many requests', () => {
     stored = 10_000;
     const fairness = open();
     const [first] = lists(fairness, 300);
-    for (let at = 0; at < 900; at += 3) fairness.leave(fairness.enter(asked('busy'), at), at + 3);
-    const other = fairness.enter(asked('busy', pods), 1_000);
+    for (let at = 0; at < 900; at += 3)
+      fairness.leave(fairness.enter(requestBy('busy'), at), at + 3);
+    const other = fairness.enter(requestBy('busy', pods), 1_000);
     expect(other.state).toBe('waiting');
     fairness.leave(first!, 1_000); // Safe because the list is not empty.
     expect(other.state).toBe('running');
@@ -121,11 +122,12 @@ describe('a flow with many requests', () => {
   it('returns the seats that its priority level borrowed', () => {
     const fairness = open();
     const own = ['system:serviceaccounts'];
-    const ask = (at: number) => fairness.enter(asked('system:serviceaccount:a:x', pods, own), at);
-    const greedy = Array.from({ length: 600 }, () => fairness.enter(asked('greedy'), 0));
+    const enterAsServiceAccount = (at: number) =>
+      fairness.enter(requestBy('system:serviceaccount:a:x', pods, own), at);
+    const greedy = Array.from({ length: 600 }, () => fairness.enter(requestBy('greedy'), 0));
     const running = greedy.filter(({ state }) => state === 'running');
     expect(running.length).toBeGreaterThan(49);
-    const others = Array.from({ length: 100 }, () => ask(1));
+    const others = Array.from({ length: 100 }, () => enterAsServiceAccount(1));
     const waiting = others.filter(({ state }) => state === 'waiting');
     expect(waiting.length).toBeGreaterThan(0);
     for (const ticket of running.slice(0, waiting.length)) fairness.leave(ticket, 2);
@@ -134,7 +136,7 @@ describe('a flow with many requests', () => {
 });
 
 it('a deleted priority level reserves no seats, even with a request still running', async () => {
-  const desk = await new Desk().open();
+  const fixture = await new RestFixture().open();
   const group = 'flowcontrol.apiserver.k8s.io';
   const levels = { group, resource: 'prioritylevelconfigurations' };
   const limited = { nominalConcurrencyShares: 10_000, limitResponse: { type: 'Reject' } };
@@ -145,40 +147,44 @@ it('a deleted priority level reserves no seats, even with a request still runnin
     priorityLevelConfiguration: { name: 'wide' },
     rules: [{ subjects, resourceRules }],
   };
-  await desk.create({ ...levels, body: wide });
-  for (const body of standing.filter(({ kind }) => kind === 'PriorityLevelConfiguration'))
-    await desk.create({ ...levels, body });
-  await desk.create({ group, resource: 'flowschemas', body: { metadata: { name: 'otto' }, spec } });
+  await fixture.create({ ...levels, body: wide });
+  for (const body of defaultObjects.filter(({ kind }) => kind === 'PriorityLevelConfiguration'))
+    await fixture.create({ ...levels, body });
+  await fixture.create({
+    group,
+    resource: 'flowschemas',
+    body: { metadata: { name: 'otto' }, spec },
+  });
   const fairness = open();
-  const { catalog, caches } = desk.deps;
-  fairness.follow({ catalog, caches, signal: desk.signal });
-  const levelOfNext = async (wanted: string): Promise<Ticket> => {
+  const { catalog, caches } = fixture.deps;
+  fairness.watchConfig({ catalog, caches, signal: fixture.signal });
+  const levelOfNext = async (levelName: string): Promise<Ticket> => {
     for (;;) {
-      const ticket = fairness.enter(asked('otto'), 0);
-      if (ticket.level.name === wanted) return ticket;
+      const ticket = fairness.enter(requestBy('otto'), 0);
+      if (ticket.level.name === levelName) return ticket;
       fairness.leave(ticket, 0);
       await new Promise((resolve) => setImmediate(resolve));
     }
   };
   await levelOfNext('wide');
-  await desk.handle('delete', { ...levels, name: 'wide' });
+  await fixture.handle('delete', { ...levels, name: 'wide' });
   await levelOfNext('catch-all');
-  const others = Array.from({ length: 200 }, () => fairness.enter(asked('anna'), 0));
+  const others = Array.from({ length: 200 }, () => fairness.enter(requestBy('anna'), 0));
   expect(others.filter(({ state }) => state === 'running')).toHaveLength(200);
-  await desk.close();
+  await fixture.close();
 });
 
 it('a request that waits for a webhook lends its seat to others', () => {
-  const fairness = open({ readingMax: 1, writingMax: 1, isFair: false });
-  const write = () => fairness.enter(asked('anna', pods, [], 'POST'), 0).state;
+  const fairness = open({ maxReadOnlyInFlight: 1, maxMutatingInFlight: 1, isApfEnabled: false });
+  const write = () => fairness.enter(requestBy('anna', pods, [], 'POST'), 0).state;
   expect([write(), write()]).toEqual(['running', 'over']);
   away = 1;
   expect(write()).toBe('running');
 });
 
 it('without APF, concurrent bodies of unknown length are not rejected', () => {
-  const fairness = open({ isFair: false });
-  const request = { ...asked('anna', pods, [], 'POST'), bodyBytes: undefined };
+  const fairness = open({ isApfEnabled: false });
+  const request = { ...requestBy('anna', pods, [], 'POST'), bodyBytes: undefined };
   const states = Array.from({ length: 200 }, () => fairness.enter(request, 0).state);
   expect(new Set(states)).toEqual(new Set(['running']));
 });

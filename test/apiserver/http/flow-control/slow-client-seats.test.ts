@@ -1,36 +1,41 @@
 // Tests the eviction of slow uploads when other requests are waiting for seats.
 import { beforeEach, expect, it } from '@jest/globals';
-import { defaultFlowControl } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
-import { arrivingMs } from '../../../../apiserver/http/flow-control/slow-client-seats.js';
-import { Fairness } from '../../../../apiserver/http/flow-control/controller.js';
+import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
+import { slowClientThresholdMs } from '../../../../apiserver/http/flow-control/slow-client-seats.js';
+import { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
 import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 
 const pods = '/api/v1/namespaces/default/pods';
-let fairness: Fairness;
-let refused: Ticket[];
+let fairness: FlowController;
+let evicted: Ticket[];
 
 beforeEach(() => {
-  refused = [];
-  fairness = new Fairness({
-    ...{ readingMax: 400, writingMax: 200, isFair: true, away: () => 0 },
-    standing: defaultFlowControl(''),
-    known: { objects: (_info, max) => Math.min(1_000, max), watchers: () => 0 },
+  evicted = [];
+  fairness = new FlowController({
+    ...{
+      maxReadOnlyInFlight: 400,
+      maxMutatingInFlight: 200,
+      isApfEnabled: true,
+      pendingExternalCalls: () => 0,
+    },
+    bootstrap: bootstrapFlowControlObjects(''),
+    workStats: { objects: (_info, max) => Math.min(1_000, max), watchers: () => 0 },
   });
 });
 
 const enter = (name: string, method: string, bodyBytes: number, atMs: number): Ticket => {
   const user = { name, uid: '', groups: ['system:authenticated'], extra: {} };
-  const asked = { user, info: parseRequestInfo(method, pods, ''), search: '', bodyBytes };
-  return fairness.enter(asked, atMs);
+  const request = { user, info: parseRequestInfo(method, pods, ''), search: '', bodyBytes };
+  return fairness.enter(request, atMs);
 };
 
 /** Starts an upload whose body never arrives. */
 function upload(name: string, atMs = 0): Ticket {
   const ticket = enter(name, 'POST', 3_000_000, atMs);
   if (ticket.state === 'running')
-    fairness.arrivals.add(ticket, atMs, () => {
-      refused.push(ticket);
+    fairness.slowClients.add(ticket, atMs, () => {
+      evicted.push(ticket);
       fairness.leave(ticket, atMs);
     });
   return ticket;
@@ -39,11 +44,11 @@ function upload(name: string, atMs = 0): Ticket {
 it('evicts slow uploads after one second, and only as many as needed', () => {
   for (let count = 0; count < 100; count++) upload('greedy');
   const list = enter('polite', 'GET', 0, 1);
-  fairness.arrivals.makeRoomFor(list, arrivingMs - 1);
+  fairness.slowClients.evictFor(list, slowClientThresholdMs - 1);
   expect(list.state).toBe('waiting');
-  fairness.arrivals.makeRoomFor(list, arrivingMs);
+  fairness.slowClients.evictFor(list, slowClientThresholdMs);
   expect(list.state).toBe('running');
-  expect(refused).toHaveLength(1);
+  expect(evicted).toHaveLength(1);
 });
 
 it('spares the oldest upload of each client, so that a slow link still makes progress', () => {
@@ -51,8 +56,8 @@ it('spares the oldest upload of each client, so that a slow link still makes pro
   for (let count = 0; count < 100; count++) enter('busy', 'GET', 0, 0);
   const list = enter('polite', 'GET', 0, 1);
   expect(list.state).toBe('waiting');
-  for (const times of [1, 2]) fairness.arrivals.makeRoomFor(list, times * arrivingMs);
-  expect(refused).toEqual([second]);
+  for (const times of [1, 2]) fairness.slowClients.evictFor(list, times * slowClientThresholdMs);
+  expect(evicted).toEqual([second]);
 });
 
 it('evicts only for a request at the head of its queue', () => {
@@ -60,14 +65,14 @@ it('evicts only for a request at the head of its queue', () => {
   const lists = Array.from({ length: 20 }, () => enter('polite', 'GET', 0, 1));
   const behind = lists.filter((list) => list.queue?.waiting[0] !== list);
   expect(behind.length).toBeGreaterThan(10);
-  for (const list of behind) fairness.arrivals.makeRoomFor(list, arrivingMs);
-  expect(refused).toEqual([]);
+  for (const list of behind) fairness.slowClients.evictFor(list, slowClientThresholdMs);
+  expect(evicted).toEqual([]);
 });
 
 it('does not evict for the same client or for one that holds as many seats', () => {
   for (let count = 0; count < 50; count++) for (const name of ['anna', 'otto']) upload(name);
   const more = enter('anna', 'GET', 0, 1);
   expect(more.state).toBe('waiting');
-  fairness.arrivals.makeRoomFor(more, 10 * arrivingMs);
-  expect(refused).toEqual([]);
+  fairness.slowClients.evictFor(more, 10 * slowClientThresholdMs);
+  expect(evicted).toEqual([]);
 });

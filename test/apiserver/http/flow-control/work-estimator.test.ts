@@ -1,6 +1,6 @@
 // Tests the APF work estimator, which computes seats before a request is decoded.
 import { expect, it } from '@jest/globals';
-import { seatsOf } from '../../../../apiserver/http/flow-control/work-estimator.js';
+import { estimateSeats } from '../../../../apiserver/http/flow-control/work-estimator.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 
 it.each([
@@ -16,7 +16,7 @@ it.each([
 ])('a list of thousands of objects with ?%s takes %i seats', (search, seats) => {
   const info = parseRequestInfo('GET', '/api/v1/pods', search);
   const known = { objects: (_: object, max: number) => Math.min(5000, max), watchers: () => 0 };
-  expect(seatsOf({ info, search, bodyBytes: 0 }, 100, known)).toBe(seats);
+  expect(estimateSeats({ info, search, bodyBytes: 0 }, 100, known)).toBe(seats);
 });
 
 it.each([
@@ -28,5 +28,5 @@ it.each([
 ])('a write that sends %s bytes takes %i seats', (bodyBytes, seats) => {
   const info = parseRequestInfo('POST', '/api/v1/namespaces/a/pods', '');
   const known = { objects: () => 0, watchers: () => 0 };
-  expect(seatsOf({ info, search: '', bodyBytes }, 100, known)).toBe(seats);
+  expect(estimateSeats({ info, search: '', bodyBytes }, 100, known)).toBe(seats);
 });

@@ -10,7 +10,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 const lines = async (start: string): Promise<string[]> =>
-  (await server.ask('/metrics')).text.split('\n').filter((line) => line.startsWith(start));
+  (await server.request('/metrics')).text.split('\n').filter((line) => line.startsWith(start));
 
 it('counts requests by status code and times them across codes', async () => {
   await server.post(configmaps, configmap('a'));
@@ -34,11 +34,11 @@ it('has no duplicate series', async () => {
 });
 
 it('does not add a series for each unknown path', async () => {
-  await server.ask('/apis/none/v1/things');
+  await server.request('/apis/none/v1/things');
   const before = (await lines('apiserver_request')).length;
   await Promise.all(
     Array.from({ length: 50 }, (_, i) =>
-      server.ask(`/apis/g${i}/v1/namespaces/n/x"${i}`, { asAdmin: i % 2 === 0 }),
+      server.request(`/apis/g${i}/v1/namespaces/n/x"${i}`, { asAdmin: i % 2 === 0 }),
     ),
   );
   // The anonymous requests add one series, because they have a different status code.

@@ -2,14 +2,14 @@
 import { expect, it } from '@jest/globals';
 import {
   render,
-  type Rendered,
-  type RenderParts,
+  type RenderTarget,
+  type RenderDeps,
 } from '../../../../apiserver/http/response/render.js';
-import type { Call } from '../../../../apiserver/http/request-context.js';
+import type { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import { kinds } from '../../../support/kinds.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
-import { turnsUntil } from '../../rest/turns.js';
+import { countLoopIterationsUntil } from '../../rest/turns.js';
 
 it('each Table of large objects takes its own event-loop iteration', async () => {
   const [resource] = builtInResources(kinds).filter(({ plural }) => plural === 'configmaps');
@@ -24,14 +24,14 @@ it('each Table of large objects takes its own event-loop iteration', async () =>
   const media = { format: 'json', as: 'Table', version: 'v1', pretty: false };
   const tables = Array.from({ length: 20 }, () =>
     render(
-      call as unknown as Call, // Safe because render uses only these fields.
+      call as unknown as RequestContext, // Safe because render uses only these fields.
       { type: 'list', page },
       // Safe because ConfigMaps are a built-in resource.
-      { resource, subresource: undefined, media } as Rendered,
-      {} as RenderParts, // Safe because only watches and protobuf use these dependencies.
+      { resource, subresource: undefined, media } as RenderTarget,
+      {} as RenderDeps, // Safe because only watches and protobuf use these dependencies.
     ),
   );
   expect(
-    await turnsUntil(Promise.all(tables.map((table) => Promise.resolve(table)))),
+    await countLoopIterationsUntil(Promise.all(tables.map((table) => Promise.resolve(table)))),
   ).toBeGreaterThanOrEqual(20);
 });

@@ -21,8 +21,8 @@ interface Table {
 const nowMs = Date.parse('2026-01-01T00:10:00Z');
 const options: TableOptions = { version: 'v1', includeObject: 'Metadata', nowMs };
 const pods = builtInResources(kinds).find(({ plural }) => plural === 'pods')!;
-const rowNamed = (plural: string): Resource =>
-  builtInResources(kinds).find((row) => row.plural === plural)!;
+const resourceNamed = (plural: string): Resource =>
+  builtInResources(kinds).find((resource) => resource.plural === plural)!;
 
 const bytes = (object: JsonObject): { bytes: Uint8Array } => ({
   bytes: Buffer.from(JSON.stringify(object)),
@@ -94,7 +94,7 @@ describe('Table', () => {
     });
     const names = (...objects: JsonObject[]): unknown[] => {
       const page = { revision: 1, entries: objects.map(bytes) };
-      const { rows } = read(tableOfList(rowNamed('flowschemas'), page, options));
+      const { rows } = read(tableOfList(resourceNamed('flowschemas'), page, options));
       return rows.map(({ cells }) => cells[0]);
     };
     const [last, first, second] = [flowSchema('a', 900), flowSchema('b', 1), flowSchema('c', 1)];
@@ -164,7 +164,10 @@ describe('Table', () => {
   it('shows a scale in its own columns', () => {
     const scale = { metadata: { name: 'web' }, spec: { replicas: 3 }, status: { replicas: 2 } };
     const table = read(
-      tableOfObject(rowNamed('deployments'), bytes(scale), { ...options, subresource: 'scale' }),
+      tableOfObject(resourceNamed('deployments'), bytes(scale), {
+        ...options,
+        subresource: 'scale',
+      }),
     );
     expect(table.rows[0]?.cells).toEqual(['web', 3, 2, '<unknown>']);
   });

@@ -1,15 +1,15 @@
 // Tests waiting for a response stream to drain or close.
 import { Writable } from 'node:stream';
 import { expect, it } from '@jest/globals';
-import { drained } from '../../../../apiserver/http/response/wait-for-drain.js';
+import { waitForDrain } from '../../../../apiserver/http/response/wait-for-drain.js';
 
 it('resolves when the client disconnects with an error', async () => {
   const response = new Writable({ write: () => undefined });
   response.on('error', () => undefined);
   response.write('nobody reads this');
-  const over = drained(response);
+  const waiting = waitForDrain(response);
   response.destroy(new Error('read ECONNRESET'));
-  await expect(over).resolves.toBeUndefined();
+  await expect(waiting).resolves.toBeUndefined();
   expect(response.listenerCount('close')).toBe(0);
 });
 
@@ -22,8 +22,8 @@ it('resolves when the stream drains', async () => {
     },
   });
   response.write('some');
-  const over = drained(response);
+  const waiting = waitForDrain(response);
   take();
-  await expect(over).resolves.toBeUndefined();
+  await expect(waiting).resolves.toBeUndefined();
   expect(response.listenerCount('drain')).toBe(0);
 });

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { connect, type AddressInfo } from 'node:net';
 import { expect, it } from '@jest/globals';
 import { writeReply } from '../../../../apiserver/http/response/write-response.js';
-import type { Call } from '../../../../apiserver/http/request-context.js';
+import type { RequestContext } from '../../../../apiserver/http/request-context.js';
 import type { OutputLimits } from '../../../../apiserver/http/response/watch-stream.js';
 
 it('writes a large body in chunks and waits for the client', async () => {
@@ -13,13 +13,13 @@ it('writes a large body in chunks and waits for the client', async () => {
   // Safe because the server listens on TCP.
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
   client.pause().write('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
-  const asked = await once(server, 'request');
+  const eventArgs = await once(server, 'request');
   // Safe because the request event has these arguments.
-  const [request, response] = asked as [IncomingMessage, ServerResponse];
+  const [request, response] = eventArgs as [IncomingMessage, ServerResponse];
   const call = { request, response, auditId: '', ticket: undefined, warnings: [] };
   const body = new Uint8Array(64 * 1024 * 1024);
   const written = writeReply(
-    call as unknown as Call, // Safe because only these fields are used.
+    call as unknown as RequestContext, // Safe because only these fields are used.
     { type: 'bytes', code: 200, contentType: 'text/plain', body },
     {} as OutputLimits, // Safe because the limits apply only to watches.
   );

@@ -7,7 +7,7 @@ import {
   indentParts,
 } from '../../../../apiserver/http/response/json-body.js';
 import { listBody } from '../../../../apiserver/http/response/list-body.js';
-import { yamlList, yamlOf } from '../../../../apiserver/http/response/yaml-body.js';
+import { yamlList, jsonToYaml } from '../../../../apiserver/http/response/yaml-body.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { ListPage } from '../../../../apiserver/storage/cache/watch-cache-types.js';
@@ -15,10 +15,10 @@ import { decodeBody } from '../../../../apiserver/schema/decode.js';
 
 const bytes = (value: JsonObject): Uint8Array => Buffer.from(JSON.stringify(value));
 const throughYaml = (value: JsonObject): JsonObject =>
-  decodeBody(yamlOf(bytes(value)), 'application/yaml').value;
+  decodeBody(jsonToYaml(bytes(value)), 'application/yaml').value;
 
 /** Excludes surrogates, because the request decoder replaces unpaired ones. */
-const isWhole = (code: number): boolean => code < 0xd800 || code > 0xdfff;
+const isScalarValue = (code: number): boolean => code < 0xd800 || code > 0xdfff;
 
 describe('YAML', () => {
   // Blocks with control characters, Unicode spaces and line breaks, private use, BOMs and
@@ -27,7 +27,7 @@ describe('YAML', () => {
 
   it('round-trips special characters in values and keys', () => {
     for (const from of blocks) {
-      const codes = Array.from({ length: 0x100 }, (_, index) => from + index).filter(isWhole);
+      const codes = Array.from({ length: 0x100 }, (_, index) => from + index).filter(isScalarValue);
       const texts = codes.map((code) => String.fromCharCode(code));
       const value = {
         alone: texts,
@@ -76,23 +76,23 @@ describe('YAML', () => {
 });
 
 describe('a long list', () => {
-  const chunkMax = 300_000;
+  const maxChunkBytes = 300_000;
   const entries = Array.from({ length: 2_000 }, (_, index) => ({
     bytes: bytes({ kind: 'A', metadata: { name: `a-${index}` }, data: { text: 'é'.repeat(200) } }),
   }));
-  const form = { kind: 'AList', apiVersion: 'v1', itemStart: '{"kind":"A"'.length };
+  const listFormat = { kind: 'AList', apiVersion: 'v1', itemStart: '{"kind":"A"'.length };
 
   it.each([0, 1, 2_000])(
     'of %i items is streamed in chunks as YAML and as indented JSON',
     (count) => {
       // Safe because listBody reads only the bytes of each entry.
       const page = { entries: entries.slice(0, count), revision: 7 } as unknown as ListPage;
-      const json = Buffer.concat([...listBody(form, page).chunks]);
-      const yaml = [...yamlList(listBody(form, page).chunks, 'items')];
-      expect(Buffer.concat(yaml).equals(yamlOf(json))).toBe(true);
-      const indented = [...indentChunks(listBody(form, page).chunks)];
+      const json = Buffer.concat([...listBody(listFormat, page).chunks]);
+      const yaml = [...yamlList(listBody(listFormat, page).chunks, 'items')];
+      expect(Buffer.concat(yaml).equals(jsonToYaml(json))).toBe(true);
+      const indented = [...indentChunks(listBody(listFormat, page).chunks)];
       expect(Buffer.concat(indented).equals(indentBytes(json))).toBe(true);
-      for (const chunk of [...yaml, ...indented]) expect(chunk.length).toBeLessThan(chunkMax);
+      for (const chunk of [...yaml, ...indented]) expect(chunk.length).toBeLessThan(maxChunkBytes);
     },
   );
 

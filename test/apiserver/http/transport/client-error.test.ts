@@ -3,7 +3,7 @@
 import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { expect, it } from '@jest/globals';
-import { refuseBrokenRequest } from '../../../../apiserver/http/transport/client-error.js';
+import { handleClientError } from '../../../../apiserver/http/transport/client-error.js';
 import { ManualClock } from '../../../store/state/manual-clock.js';
 
 it.each([
@@ -11,7 +11,7 @@ it.each([
   ['ERR_HTTP_REQUEST_TIMEOUT', 'HTTP/1.1 408 Request Timeout'],
   // On a busy machine, the client could mistake a response for the reply to its next request.
   ['ERR_TLS_HANDSHAKE_TIMEOUT', ''],
-])('after %s: %s', (code, answer) => {
+])('after %s: %s', (code, statusLine) => {
   let written = '';
   const socket = new Duplex({
     read: () => undefined,
@@ -20,19 +20,14 @@ it.each([
       done();
     },
   });
-  refuseBrokenRequest(
-    Object.assign(new Error(code), { code }),
-    socket,
-    new ManualClock(),
-    undefined,
-  );
-  expect(written.split('\r\n')[0]).toBe(answer);
-  expect(socket.destroyed).toBe(answer === '');
+  handleClientError(Object.assign(new Error(code), { code }), socket, new ManualClock(), undefined);
+  expect(written.split('\r\n')[0]).toBe(statusLine);
+  expect(socket.destroyed).toBe(statusLine === '');
 });
 
 it('closes a connection that was never used without a response', () => {
   const socket = new Socket();
   const timeout = Object.assign(new Error('timeout'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' });
-  refuseBrokenRequest(timeout, socket, new ManualClock(), undefined);
+  handleClientError(timeout, socket, new ManualClock(), undefined);
   expect([socket.destroyed, socket.writableEnded]).toEqual([true, false]);
 });

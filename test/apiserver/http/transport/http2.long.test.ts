@@ -28,12 +28,12 @@ const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
 /** Encodes an HTTP/2 frame (RFC 9113 §4.1). */
 function frame(type: number, flags: number, stream: number, payload = Buffer.alloc(0)): Buffer {
-  const head = Buffer.alloc(9);
-  head.writeUIntBE(payload.length, 0, 3);
-  head[3] = type;
-  head[4] = flags;
-  head.writeUInt32BE(stream, 5);
-  return Buffer.concat([head, payload]);
+  const header = Buffer.alloc(9);
+  header.writeUIntBE(payload.length, 0, 3);
+  header[3] = type;
+  header[4] = flags;
+  header.writeUInt32BE(stream, 5);
+  return Buffer.concat([header, payload]);
 }
 
 /** Waits for the close event. events.once would reject on the error that precedes it. */
@@ -46,39 +46,39 @@ describe('over HTTP/2', () => {
   it('an object is created, read, changed, watched and deleted', async () => {
     const path = `${configmaps}/verbs`;
     expect((await client.post(configmaps, configmap('verbs', { v: '1' }))).code).toBe(201);
-    const read = await client.ask(path);
-    expect(read.text).toBe((await server.ask(path)).text);
-    const patched = await client.ask(path, {
+    const read = await client.request(path);
+    expect(read.text).toBe((await server.request(path)).text);
+    const patched = await client.request(path, {
       method: 'PATCH',
       headers: { 'content-type': 'application/merge-patch+json' },
       body: '{"data":{"v":"2"}}',
     });
     expect(patched.json['data']).toEqual({ v: '2' });
     const changed = JSON.stringify(configmap('verbs', { v: '3' }));
-    expect((await client.ask(path, { method: 'PUT', body: changed })).code).toBe(200);
-    expect((await client.ask(path, { method: 'HEAD' })).text).toBe('');
-    expect((await client.ask(path, { method: 'DELETE' })).code).toBe(200);
-    expect((await client.ask(path)).json).toMatchObject({ kind: 'Status', code: 404 });
+    expect((await client.request(path, { method: 'PUT', body: changed })).code).toBe(200);
+    expect((await client.request(path, { method: 'HEAD' })).text).toBe('');
+    expect((await client.request(path, { method: 'DELETE' })).code).toBe(200);
+    expect((await client.request(path)).json).toMatchObject({ kind: 'Status', code: 404 });
   });
 
   it('non-resource paths are served', async () => {
     for (const path of ['/healthz', '/version', '/metrics', '/openapi/v3', '/apis/apps/v1']) {
-      expect((await client.ask(path)).code).toBe(200);
+      expect((await client.request(path)).code).toBe(200);
     }
-    expect((await client.ask('/')).json['paths']).toContain('/metrics');
+    expect((await client.request('/')).json['paths']).toContain('/metrics');
   });
 
   it('client certificates and impersonation headers work', async () => {
-    const nobody = await Http2Client.connect(server, false);
-    expect((await nobody.ask(configmaps)).code).toBe(403);
-    nobody.close();
+    const anonymous = await Http2Client.connect(server, false);
+    expect((await anonymous.request(configmaps)).code).toBe(403);
+    anonymous.close();
     const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
-    const answer = await client.ask('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
+    const response = await client.request('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
       method: 'POST',
       headers: { 'impersonate-user': 'anna', 'impersonate-group': ['a', 'b'] },
       body: JSON.stringify(review),
     });
-    expect(answer.json['status']).toMatchObject({
+    expect(response.json['status']).toMatchObject({
       userInfo: { username: 'anna', groups: ['a', 'b', 'system:authenticated'] },
     });
   });
@@ -88,38 +88,38 @@ describe('over HTTP/2', () => {
     const names = Array.from({ length: 200 }, (_, i) => `long-${i}`);
     await Promise.all(names.map((name) => client.post(configmaps, configmap(name, { text }))));
     // Pin the revision, because controllers keep writing and a list includes its resourceVersion.
-    const { metadata } = (await server.ask(configmaps)).json as {
+    const { metadata } = (await server.request(configmaps)).json as {
       metadata: { resourceVersion: string };
     }; // Safe because the response is a list.
     const then = `${configmaps}?resourceVersionMatch=Exact&resourceVersion=${metadata.resourceVersion}`;
-    const over1 = await server.ask(then);
-    expect((await client.ask(then)).body.equals(over1.body)).toBe(true);
-    const gzip = await client.ask(then, { headers: { 'accept-encoding': 'gzip' } });
+    const over1 = await server.request(then);
+    expect((await client.request(then)).body.equals(over1.body)).toBe(true);
+    const gzip = await client.request(then, { headers: { 'accept-encoding': 'gzip' } });
     expect(gunzipSync(gzip.body).equals(over1.body)).toBe(true);
     const headers = { accept: 'application/vnd.kubernetes.protobuf' };
-    const protobuf = await server.ask(then, { headers });
-    expect((await client.ask(then, { headers })).body.equals(protobuf.body)).toBe(true);
+    const protobuf = await server.request(then, { headers });
+    expect((await client.request(then, { headers })).body.equals(protobuf.body)).toBe(true);
   });
 
   it('an oversized body is rejected during the upload', async () => {
-    const answer = await client.ask(configmaps, {
+    const response = await client.request(configmaps, {
       method: 'POST',
       body: Buffer.alloc(4 * 1024 * 1024, ' '),
     });
-    expect(answer.code).toBe(413);
-    expect((await client.ask('/healthz')).code).toBe(200);
+    expect(response.code).toBe(413);
+    expect((await client.request('/healthz')).code).toBe(200);
   });
 
   it('a stalled body times out without affecting other streams', async () => {
     const slow = client.session.request({ ':path': configmaps, ':method': 'POST' });
     slow.write('{');
-    expect((await client.ask('/healthz')).code).toBe(200);
+    expect((await client.request('/healthz')).code).toBe(200);
     // Safe because the response event emits the headers.
     const [headers] = (await once(slow, 'response')) as [Record<string, unknown>];
     expect(headers[':status']).toBe(504);
     slow.resume();
     await once(slow, 'close');
-    expect((await client.ask('/healthz')).code).toBe(200);
+    expect((await client.request('/healthz')).code).toBe(200);
   });
 
   it('hundreds of watches share a connection', async () => {
@@ -143,7 +143,7 @@ describe('an HTTP/2 client', () => {
     const unread = client.begin(configmaps);
     unread.on('error', () => undefined);
     await once(unread, 'close');
-    expect((await client.ask('/healthz')).code).toBe(200);
+    expect((await client.request('/healthz')).code).toBe(200);
   });
 
   it('that does not read a watch loses only that stream', async () => {
@@ -152,20 +152,20 @@ describe('an HTTP/2 client', () => {
     const [unread, read] = [1, 2].map(() => client.begin(`${configmaps}?watch=true&${field}`));
     assert(unread && read);
     unread.on('error', () => undefined);
-    const isLost = closed(unread);
+    const streamClosed = closed(unread);
     const lines = readLines(read, (text) => text.includes('4444'));
     for (let i = 0; i < 5; i++) {
       const body = JSON.stringify(configmap('grows', { text: String(i).repeat(900_000) }));
-      await client.ask(`${configmaps}/grows`, { method: 'PUT', body });
+      await client.request(`${configmaps}/grows`, { method: 'PUT', body });
     }
-    await Promise.all([lines, isLost]);
+    await Promise.all([lines, streamClosed]);
     expect(unread.rstCode).toBe(constants.NGHTTP2_CANCEL);
     read.destroy();
   });
 
   it('that rapidly resets streams loses its connection, and others are unaffected', async () => {
     const hostile = await Http2Client.connect(server);
-    const isGone = closed(hostile.session);
+    const connectionClosed = closed(hostile.session);
     // nghttp2 allows a burst of 1,000 resets, then 33 per second.
     for (let i = 0; i < 30 && !hostile.session.destroyed; i++) {
       const streams = Array.from({ length: 100 }, () => hostile.begin(configmaps));
@@ -174,15 +174,15 @@ describe('an HTTP/2 client', () => {
       for (const stream of streams) stream.close(constants.NGHTTP2_CANCEL);
       await nextTurn();
     }
-    await isGone;
-    expect((await client.ask('/healthz')).code).toBe(200);
+    await connectionClosed;
+    expect((await client.request('/healthz')).code).toBe(200);
   });
 
   it('that sends too many headers loses that request', async () => {
     const headers = Object.fromEntries(Array.from({ length: 2_100 }, (_, i) => [`h${i}`, '']));
     const thrown = await once(client.begin('/healthz', { headers }), 'error');
     expect(String(thrown[0])).toContain('ENHANCE_YOUR_CALM');
-    expect((await client.ask('/healthz')).code).toBe(200);
+    expect((await client.request('/healthz')).code).toBe(200);
   });
 
   it.each([
@@ -198,7 +198,7 @@ describe('an HTTP/2 client', () => {
     });
     await once(socket, 'secureConnect');
     socket.on('error', () => undefined);
-    const isGone = closed(socket);
+    const connectionClosed = closed(socket);
     socket.write(Buffer.concat([preface, frame(4, 0, 0), first]));
     const many = Buffer.concat(Array.from({ length: 20_000 }, () => part));
     for (let i = 0; i < 50 && !socket.destroyed; i++) {
@@ -206,7 +206,7 @@ describe('an HTTP/2 client', () => {
       await nextTurn();
     }
     socket.resume();
-    await isGone;
+    await connectionClosed;
   });
 });
 
@@ -216,10 +216,10 @@ describe('server shutdown', () => {
     const last = await Http2Client.connect(stopping);
     const watch = last.begin(`${configmaps}?watch=true`);
     await once(watch, 'response');
-    const goodbye = once(last.session, 'goaway');
+    const goaway = once(last.session, 'goaway');
     const ended = readLines(watch, () => false);
     await stopping.stop();
-    expect((await goodbye)[0]).toBe(0);
+    expect((await goaway)[0]).toBe(0);
     await ended;
     expect(watch.rstCode).toBe(0);
   });

@@ -16,7 +16,7 @@ const upgrade = {
   'Sec-WebSocket-Key': 'dGhlIHNhbXBsZSBub25jZQ==',
 };
 
-function ask(
+function sendRequest(
   cluster: Cluster,
   path: string,
   { body, ...options }: RequestOptions & { readonly body?: string } = {},
@@ -42,7 +42,7 @@ const masked = (opcode: number, text: string): Uint8Array =>
 
 it('sends each event as one message', async () => {
   const cluster = await start();
-  const [response, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [
+  const [response, socket] = (await once(sendRequest(cluster, watchPath), 'upgrade')) as [
     IncomingMessage,
     Duplex,
   ]; // Safe because the upgrade event has these arguments.
@@ -65,8 +65,8 @@ it('sends each event as one message', async () => {
   expect(pong.toString('latin1')).toBe('\x8a\x06there?');
 
   socket.write(masked(8, ''));
-  const [goodbye] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
-  expect(goodbye).toEqual(Buffer.of(0x88, 2, 0x03, 0xe8));
+  const [closeFrame] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
+  expect(closeFrame).toEqual(Buffer.of(0x88, 2, 0x03, 0xe8));
   await once(socket, 'end');
 });
 
@@ -107,7 +107,7 @@ it('sends a long event as one fragmented message', async () => {
   const object = { ...configMap('a'), data: { text: 'x'.repeat(300_000) } };
   await cluster.client().create(object);
   // Safe because the upgrade event has these arguments.
-  const [, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [unknown, Duplex];
+  const [, socket] = (await once(sendRequest(cluster, watchPath), 'upgrade')) as [unknown, Duplex];
   const frames = await framesOf(socket);
   expect(frames.map(({ first }) => first)).toEqual([0x01, ...frames.slice(2).map(() => 0), 0x80]);
   const event = Buffer.concat(frames.map(({ payload }) => payload)).toString();
@@ -117,12 +117,12 @@ it('sends a long event as one fragmented message', async () => {
 it('responds only to the last ping of a burst', async () => {
   const cluster = await start();
   // Safe because the upgrade event has these arguments.
-  const [, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [unknown, Duplex];
+  const [, socket] = (await once(sendRequest(cluster, watchPath), 'upgrade')) as [unknown, Duplex];
   const pings = Array.from({ length: 100 }, (_, i) => masked(9, String(i)));
   socket.write(Buffer.concat([...pings, masked(8, '')]));
-  const heard: Buffer[] = [];
-  for await (const bytes of socket as AsyncIterable<Buffer>) heard.push(bytes);
-  expect(Buffer.concat(heard).toString('latin1')).toBe('\x8a\x0299\x88\x02\x03\xe8');
+  const received: Buffer[] = [];
+  for await (const bytes of socket as AsyncIterable<Buffer>) received.push(bytes);
+  expect(Buffer.concat(received).toString('latin1')).toBe('\x8a\x0299\x88\x02\x03\xe8');
 });
 
 it('accepts a bearer token in Sec-WebSocket-Protocol', async () => {
@@ -143,7 +143,7 @@ it('accepts a bearer token in Sec-WebSocket-Protocol', async () => {
     `base64url.bearer.authorization.k8s.io.${Buffer.from(token).toString('base64url')}`;
   const offering = (protocols: string) => {
     const headers = { ...upgrade, 'Sec-WebSocket-Protocol': protocols };
-    return ask(cluster, watchPath, { cert: undefined, key: undefined, headers });
+    return sendRequest(cluster, watchPath, { cert: undefined, key: undefined, headers });
   };
   const [response, socket] = (await once(
     offering(`${named(status.token)}, k8s.io`),
@@ -153,9 +153,9 @@ it('accepts a bearer token in Sec-WebSocket-Protocol', async () => {
   socket.destroy();
   for (const protocols of [named(status.token), `${named('guessed')}, k8s.io`]) {
     // Safe because the response event emits an IncomingMessage.
-    const [refused] = (await once(offering(protocols), 'response')) as [IncomingMessage];
-    refused.destroy();
-    expect(refused.statusCode).toBe(401);
+    const [rejected] = (await once(offering(protocols), 'response')) as [IncomingMessage];
+    rejected.destroy();
+    expect(rejected.statusCode).toBe(401);
   }
 });
 
@@ -169,8 +169,8 @@ it('sends the 101 response before replying to early frames', async () => {
   );
   const request = [`GET ${watchPath} HTTP/1.1`, ...head, '', ''].join('\r\n');
   socket.write(Buffer.concat([Buffer.from(request), masked(9, 'there?')]));
-  const [answer] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
-  expect(answer.toString('latin1')).toMatch(/^HTTP\/1\.1 101 /);
+  const [firstChunk] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
+  expect(firstChunk.toString('latin1')).toMatch(/^HTTP\/1\.1 101 /);
   socket.destroy();
 });
 
@@ -178,12 +178,14 @@ it('responds in plain HTTP to forbidden, cross-origin and non-WebSocket upgrade 
   const cluster = await start();
   const codeOf = async (path: string, options: RequestOptions): Promise<number | undefined> => {
     // Safe because the response event emits an IncomingMessage.
-    const [response] = (await once(ask(cluster, path, options), 'response')) as [IncomingMessage];
+    const [response] = (await once(sendRequest(cluster, path, options), 'response')) as [
+      IncomingMessage,
+    ];
     response.destroy();
     return response.statusCode;
   };
-  const stranger = credentialsOf(await cluster.addUser({ name: 'bob' }));
-  expect(await codeOf(watchPath, stranger)).toBe(403);
+  const unprivileged = credentialsOf(await cluster.addUser({ name: 'bob' }));
+  expect(await codeOf(watchPath, unprivileged)).toBe(403);
   // A cross-origin page could read a WebSocket, but not a plain HTTP response.
   for (const Origin of ['https://evil.example', cluster.url.replace('https:', 'http:')])
     expect(await codeOf(watchPath, { headers: { ...upgrade, Origin } })).toBe(200);
@@ -193,7 +195,7 @@ it('responds in plain HTTP to forbidden, cross-origin and non-WebSocket upgrade 
   expect(await codeOf(exec, { method: 'POST', headers })).toBe(404);
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   for (const name of ['a', 'b']) {
-    const sent = ask(cluster, '/api/v1/namespaces/default/configmaps', {
+    const sent = sendRequest(cluster, '/api/v1/namespaces/default/configmaps', {
       ...{ method: 'POST', agent, headers: { ...headers, 'Content-Type': 'application/json' } },
       body: JSON.stringify(configMap(name)),
     });

@@ -7,7 +7,7 @@ import { kinds } from '../../../support/kinds.js';
 import { created, objectOf } from '../support.js';
 
 const sets = builtInResources(kinds).find(({ kind }) => kind === 'ReplicaSet')?.strategy ?? {};
-const madeBy = (kind: string): KubeObject => {
+const replicaSetOwnedBy = (kind: string): KubeObject => {
   const container: JsonObject = {
     ...{ name: 'a', image: 'i:1', lifecycle: { stopSignal: 'SIGUSR1' } },
     resources: { requests: { cpu: '62500u', memory: '1024Mi' } },
@@ -26,7 +26,7 @@ const path = 'spec.template.spec.containers.0';
 const claimPath = 'spec.template.spec.volumes.0.ephemeral.volumeClaimTemplate.spec';
 
 it('a ReplicaSet owned by a Deployment keeps unrounded quantities and disabled fields', () => {
-  const set = madeBy('Deployment');
+  const set = replicaSetOwnedBy('Deployment');
   expect(set).toHaveProperty(`${path}.resources.requests`, { cpu: '62500u', memory: '1Gi' });
   expect(set).toHaveProperty(`${path}.lifecycle`, { stopSignal: 'SIGUSR1' });
   expect(set).toHaveProperty(claimPath, {
@@ -37,7 +37,7 @@ it('a ReplicaSet owned by a Deployment keeps unrounded quantities and disabled f
 });
 
 it('any other ReplicaSet has its quantities rounded and disabled fields dropped', () => {
-  const set = madeBy('Other');
+  const set = replicaSetOwnedBy('Other');
   expect(set).toHaveProperty(`${path}.resources.requests`, { cpu: '63m', memory: '1Gi' });
   expect(set).not.toHaveProperty(`${path}.lifecycle`);
 });

@@ -116,10 +116,10 @@ describe('pod columns', () => {
   });
 
   it('say Terminating for a pod that is being deleted, unless it has ended or its node is lost', () => {
-    const going = { deletionTimestamp: created };
-    expect(pod({}, {}, going)[1]).toBe('Terminating');
-    expect(pod({ phase: 'Failed' }, {}, going)[1]).toBe('Failed');
-    expect(pod({ reason: 'NodeLost' }, {}, going)[1]).toBe('Unknown');
+    const terminating = { deletionTimestamp: created };
+    expect(pod({}, {}, terminating)[1]).toBe('Terminating');
+    expect(pod({ phase: 'Failed' }, {}, terminating)[1]).toBe('Failed');
+    expect(pod({ reason: 'NodeLost' }, {}, terminating)[1]).toBe('Unknown');
   });
 
   it('show gates, IPs and the Pod-level reason', () => {

@@ -31,14 +31,14 @@ const claim = objectOf('ResourceClaim', 'c', {
   },
 });
 
-const complaints = (path: string, value: Json): string[] => {
+const statusErrors = (path: string, value: Json): string[] => {
   const next = cloneJson(claim);
   set(next, path, value);
   return lines(claims.validateStatusUpdate?.(next, objectOf('ResourceClaim', 'c')) ?? []);
 };
 
 it('accepts a status as schedulers and drivers write it', () => {
-  expect(complaints('status.devices.0.data', { b: 2 })).toEqual([]);
+  expect(statusErrors('status.devices.0.data', { b: 2 })).toEqual([]);
 });
 
 const result = 'allocation.devices.results.0';
@@ -60,5 +60,5 @@ it.each<[path: string, value: Json, error: string]>([
   [`${first}.networkData.interfaceName`, 'a'.repeat(257), 'may not be more than 256 bytes'],
   ['devices', [device, device], 'Duplicate value: "x.y/a/b/d"'],
 ])('rejects %s: %j', (path, value, error) => {
-  expect(complaints(`status.${path}`, value).join('\n')).toContain(error);
+  expect(statusErrors(`status.${path}`, value).join('\n')).toContain(error);
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.js';
-import { configMap, containers, deployment, failureOf, Script } from '../script.js';
+import { configMap, containers, deployment, catchApiError, Script } from '../script.js';
 
 describe('applying a configuration', () => {
   it('creates the object and owns its leaves', () => {
@@ -56,7 +56,7 @@ describe('applying a configuration', () => {
 
   it('returns a conflict that names each field owned by another manager', () => {
     const script = new Script().create('kubectl-client-side-apply', deployment({ replicas: 1 }));
-    const error = failureOf(() => script.apply('me', deployment({ replicas: 2 })));
+    const error = catchApiError(() => script.apply('me', deployment({ replicas: 2 })));
     expect(error.toStatus()).toEqual({
       kind: 'Status',
       apiVersion: 'v1',
@@ -88,7 +88,7 @@ describe('applying a configuration', () => {
       ...deployment({ replicas: 2, ...containers({ name: 'nginx', image: '2' }) }),
       status: { replicas: 3 },
     };
-    const error = failureOf(() => script.apply('me', applied));
+    const error = catchApiError(() => script.apply('me', applied));
     expect(error.message).toBe(
       [
         'Apply failed with 3 conflicts: conflicts with "s" with subresource "status" using apps/v1:',
@@ -142,7 +142,7 @@ describe('applying a configuration', () => {
   it('assigns the fields of an untracked object to before-first-apply', () => {
     const script = new Script();
     script.live = { ...configMap({ x: '1' }), metadata: { name: 'c', uid: 'u' } };
-    expect(failureOf(() => script.apply('a', configMap({ x: '2' }))).message).toContain(
+    expect(catchApiError(() => script.apply('a', configMap({ x: '2' }))).message).toContain(
       'conflict with "before-first-apply" using v1: .data.x',
     );
     script.apply('a', configMap({ x: '1' }));
@@ -150,7 +150,7 @@ describe('applying a configuration', () => {
   });
 
   it('rejects fields the type does not have, and managedFields', () => {
-    const unknown = failureOf(() => new Script().apply('a', deployment({ foo: 1 })));
+    const unknown = catchApiError(() => new Script().apply('a', deployment({ foo: 1 })));
     expect(unknown).toMatchObject({
       code: 500,
       message:
@@ -159,18 +159,18 @@ describe('applying a configuration', () => {
     // Safe because the test needs an unvalidated value.
     const name = { toString: 'x' } as unknown as string;
     const nameless = { ...deployment({}), metadata: { name } };
-    expect(failureOf(() => new Script().apply('a', nameless)).message).toMatch(
+    expect(catchApiError(() => new Script().apply('a', nameless)).message).toMatch(
       /^failed to create typed patch object \(\/; apps\/v1, Kind=Deployment\): \.metadata\.name: /,
     );
     const carrying = { ...configMap({}), metadata: { name: 'c', managedFields: [] } };
-    expect(failureOf(() => new Script().apply('a', carrying))).toMatchObject({
+    expect(catchApiError(() => new Script().apply('a', carrying))).toMatchObject({
       code: 400,
       message: 'metadata.managedFields must be nil',
     });
   });
 
   it('rejects items that share a key', () => {
-    const error = failureOf(() =>
+    const error = catchApiError(() =>
       new Script().apply('a', deployment(containers({ name: 'a' }, { name: 'a' }))),
     );
     expect(error.message).toContain(
@@ -178,7 +178,7 @@ describe('applying a configuration', () => {
     );
     // A missing name has Go's zero value, so one unnamed container is left to validation.
     new Script().apply('a', deployment(containers({ image: 'a' })));
-    const nameless = failureOf(() =>
+    const nameless = catchApiError(() =>
       new Script().apply('a', deployment(containers({ image: 'a' }, { image: 'b' }))),
     );
     expect(nameless.message).toContain('duplicate entries for key [name=""]');
@@ -262,14 +262,14 @@ describe('migration from client-side apply', () => {
     );
     object.metadata.annotations = { [lastAppliedAnnotation]: text };
     const script = new Script().create('kubectl-client-side-apply', object);
-    expect(failureOf(() => script.apply('kubectl', configMap({ x: '2' }))).code).toBe(409);
+    expect(catchApiError(() => script.apply('kubectl', configMap({ x: '2' }))).code).toBe(409);
   });
 
   it('still conflicts for other managers, and for "kubectl" on fields changed since', () => {
     const script = new Script().create('kubectl-client-side-apply', annotated({ x: '1' }));
-    expect(failureOf(() => script.apply('other', configMap({ x: '2' }))).code).toBe(409);
+    expect(catchApiError(() => script.apply('other', configMap({ x: '2' }))).code).toBe(409);
     script.update('edit', (object) => Object.assign(object, { data: { x: '3' } }));
-    expect(failureOf(() => script.apply('kubectl', configMap({ x: '2' }))).message).toContain(
+    expect(catchApiError(() => script.apply('kubectl', configMap({ x: '2' }))).message).toContain(
       '"edit"',
     );
   });

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
 import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
 import {
-  compareMember,
+  compareField,
   compareValues,
   type Comparison,
 } from '../../../../apiserver/patch/managed-fields/compare-values.js';
@@ -12,7 +12,7 @@ import { displayPath } from '../../../../apiserver/patch/managed-fields/path-ele
 import { customType, podType } from '../kubernetes-types.js';
 
 /** Formats a comparison with `+` for added, `~` for modified and `-` for removed paths. */
-const told = ({ added, modified, removed }: Comparison): string =>
+const formatComparison = ({ added, modified, removed }: Comparison): string =>
   [...signed('+', added), ...signed('~', modified), ...signed('-', removed)].join(' ');
 
 const signed = (sign: string, fields: FieldSet): string[] =>
@@ -39,7 +39,7 @@ type Case = readonly [before: Json | undefined, after: Json | undefined, expecte
 function check(type: Type, cases: readonly Case[]): void {
   it.each(cases)('%j → %j: %s', (before, after, expected) => {
     const [old, current] = [before, after].map((f) => (f === undefined ? {} : { f }));
-    expect(told(compareValues(type, old ?? {}, current ?? {}))).toBe(expected);
+    expect(formatComparison(compareValues(type, old ?? {}, current ?? {}))).toBe(expected);
   });
 }
 
@@ -103,12 +103,14 @@ describe('fields that Go always serializes', () => {
       '+.spec.containers[name="a"] +.spec.containers[name="a"].name',
     ],
   ])('%j adds: %s', (object, expected) => {
-    expect(told(compareValues(podType, {}, object))).toBe(expected);
-    expect(told(compareValues(podType, object, {}))).toBe(expected.replaceAll('+', '-'));
+    expect(formatComparison(compareValues(podType, {}, object))).toBe(expected);
+    expect(formatComparison(compareValues(podType, object, {}))).toBe(
+      expected.replaceAll('+', '-'),
+    );
   });
 });
 
 it('compares two values under a given path element', () => {
-  expect(told(compareMember('f:it', anything, 1, 2))).toBe('~.it');
-  expect(told(compareMember('f:it', anything, {}, { x: 1 }))).toBe('+.it.x');
+  expect(formatComparison(compareField('f:it', anything, 1, 2))).toBe('~.it');
+  expect(formatComparison(compareField('f:it', anything, {}, { x: 1 }))).toBe('+.it.x');
 });

@@ -9,12 +9,12 @@ import type {
   KubeObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { Type } from '../../../../apiserver/apimachinery/compiled-type.js';
-import { fieldsOfNew } from '../../../../apiserver/patch/managed-fields/field-set-cache.js';
+import { getCreatedFields } from '../../../../apiserver/patch/managed-fields/field-set-cache.js';
 import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.js';
-import { ownable } from '../../../../apiserver/patch/managed-fields/ownership.js';
+import { stripUnownedFields } from '../../../../apiserver/patch/managed-fields/ownership.js';
 import { collectGarbage } from '../../../support/garbage.js';
 import { customType, podType } from '../kubernetes-types.js';
-import { atOnce } from '../script.js';
+import { runToCompletion } from '../script.js';
 
 const scalars = fc.constantFrom<Json>('a', 'b', 1, true, null);
 const { any } = fc.letrec<{ any: Json }>((tie) => ({
@@ -46,9 +46,11 @@ const types: readonly (readonly [string, Type])[] = [
 
 it.each(types)('the cached field set of %s equals the computed one', (_, type) => {
   const fieldsOf = (object: KubeObject): string =>
-    JSON.stringify(atOnce(fieldsOfNew({ live: undefined, type, manager: '', now: '' }, object)));
+    JSON.stringify(
+      runToCompletion(getCreatedFields({ live: undefined, type, manager: '', now: '' }, object)),
+    );
   const expected = (object: JsonObject): string =>
-    JSON.stringify(ownable(atOnce(newFields(type, object))));
+    JSON.stringify(stripUnownedFields(runToCompletion(newFields(type, object))));
   fc.assert(
     fc.property(
       any,
@@ -69,8 +71,8 @@ it.each(types)('the cached field set of %s equals the computed one', (_, type) =
 
 it('does not retain large strings from a request', async () => {
   const fieldsOf = (metadata: JsonObject, spec: JsonObject): unknown =>
-    atOnce(
-      fieldsOfNew(
+    runToCompletion(
+      getCreatedFields(
         { live: undefined, type: podType, manager: '', now: '' },
         { apiVersion: 'v1', kind: 'Pod', metadata, spec },
       ),

@@ -4,23 +4,23 @@ import {
   describeSet,
   difference,
   equalSets,
-  has,
+  hasPath,
   insertPath,
   intersection,
   isEmpty,
   recursiveDifference,
   restrict,
-  setOfFields,
+  fieldSetFromPaths,
   union,
   type FieldSet,
-  type GrowingSet,
+  type MutableFieldSet,
   type Path,
 } from '../../../../apiserver/patch/managed-fields/field-set.js';
 import {
   keyElement,
   valueElement,
 } from '../../../../apiserver/patch/managed-fields/path-element.js';
-import { readFieldSet, toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
+import { parseFieldsV1, toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
 
 const element = fc.oneof(
   fc.constantFrom('a', 'b', 'c').map((name) => `f:${name}`),
@@ -30,7 +30,7 @@ const element = fc.oneof(
 );
 const paths = fc.array(fc.array(element, { minLength: 1, maxLength: 4 }), { maxLength: 12 });
 const setOf = (all: readonly Path[]): FieldSet => {
-  const set: GrowingSet = {};
+  const set: MutableFieldSet = {};
   for (const path of all) insertPath(set, path);
   return set;
 };
@@ -43,7 +43,7 @@ describe('a field set', () => {
         const set = setOf(inside);
         const texts = new Set(inside.map((path) => path.join('/')));
         for (const path of [...inside, ...others])
-          expect(has(set, path)).toBe(texts.has(path.join('/')));
+          expect(hasPath(set, path)).toBe(texts.has(path.join('/')));
       }),
     );
   });
@@ -52,8 +52,8 @@ describe('a field set', () => {
     fc.assert(
       fc.property(sets, (set) => {
         const wire = toFieldsV1(set);
-        expect(equalSets(readFieldSet(wire), set)).toBe(true);
-        expect(JSON.stringify(toFieldsV1(readFieldSet(wire)))).toBe(JSON.stringify(wire));
+        expect(equalSets(parseFieldsV1(wire), set)).toBe(true);
+        expect(JSON.stringify(toFieldsV1(parseFieldsV1(wire)))).toBe(JSON.stringify(wire));
       }),
     );
   });
@@ -62,9 +62,9 @@ describe('a field set', () => {
     fc.assert(
       fc.property(sets, sets, paths, (a, b, probes) => {
         for (const path of probes) {
-          expect(has(union(a, b), path)).toBe(has(a, path) || has(b, path));
-          expect(has(intersection(a, b), path)).toBe(has(a, path) && has(b, path));
-          expect(has(difference(a, b), path)).toBe(has(a, path) && !has(b, path));
+          expect(hasPath(union(a, b), path)).toBe(hasPath(a, path) || hasPath(b, path));
+          expect(hasPath(intersection(a, b), path)).toBe(hasPath(a, path) && hasPath(b, path));
+          expect(hasPath(difference(a, b), path)).toBe(hasPath(a, path) && !hasPath(b, path));
         }
         expect(equalSets(union(a, b), union(b, a))).toBe(true);
         expect(equalSets(union(difference(a, b), intersection(a, b)), a)).toBe(true);
@@ -74,11 +74,11 @@ describe('a field set', () => {
   });
 
   it('includes descendants in recursiveDifference and restrict', () => {
-    const set = setOfFields(['spec.a', 'spec.b.c', 'status.d']);
-    expect(describeSet(recursiveDifference(set, setOfFields(['spec.b', 'status'])))).toBe(
+    const set = fieldSetFromPaths(['spec.a', 'spec.b.c', 'status.d']);
+    expect(describeSet(recursiveDifference(set, fieldSetFromPaths(['spec.b', 'status'])))).toBe(
       '.spec.a',
     );
-    expect(describeSet(restrict(set, setOfFields(['status'])))).toBe('.status.d');
+    expect(describeSet(restrict(set, fieldSetFromPaths(['status'])))).toBe('.status.d');
   });
 
   it('serializes elements in the order and format of kube-apiserver', () => {
@@ -97,9 +97,9 @@ describe('a field set', () => {
   });
 
   it('normalizes keys, skips unknown element types and rejects malformed input', () => {
-    const read = readFieldSet({ 'k:{ "b": 1, "a": 2 }': {}, 'x:future': {} });
+    const read = parseFieldsV1({ 'k:{ "b": 1, "a": 2 }': {}, 'x:future': {} });
     expect(describeSet(read)).toBe('[a=2,b=1]');
     for (const bad of [{ f: {} }, { 'k:nonsense': {} }, { 'i:x': {} }, { 'f:a': 'b' }, 'text'])
-      expect(() => readFieldSet(bad)).toThrow();
+      expect(() => parseFieldsV1(bad)).toThrow();
   });
 });

@@ -19,6 +19,8 @@ it.each<[string, string, object, object]>([
     { 'f:attacher': {}, 'f:nodeName': {}, 'f:source': { 'f:persistentVolumeName': {} } },
   ],
 ])('%s %s', async (apiVersion, kind, spec, fields) => {
-  const made = await cluster.client().create({ apiVersion, kind, metadata: { name: 'a' }, spec });
-  expect(made.metadata.managedFields?.[0]?.fieldsV1).toEqual({ 'f:spec': fields });
+  const created = await cluster
+    .client()
+    .create({ apiVersion, kind, metadata: { name: 'a' }, spec });
+  expect(created.metadata.managedFields?.[0]?.fieldsV1).toEqual({ 'f:spec': fields });
 });

@@ -9,9 +9,9 @@ import type {
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
 import { podType } from '../kubernetes-types.js';
-import { configMap, deployment, failureOf, Script } from '../script.js';
+import { configMap, deployment, catchApiError, Script } from '../script.js';
 import {
-  compareInSteps,
+  compareIncrementally,
   compareValues,
 } from '../../../../apiserver/patch/managed-fields/compare-values.js';
 import { childElements } from '../../../../apiserver/patch/managed-fields/field-set.js';
@@ -19,11 +19,11 @@ import { recordUpdate } from '../../../../apiserver/patch/managed-fields/update.
 import { toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
 
 const count = 20_000;
-const members = (value: string, length = count): Record<string, string> =>
+const makeFields = (value: string, length = count): Record<string, string> =>
   Object.fromEntries(Array.from({ length }, (_, index) => [`key-${index}`, value]));
 
 /** Nests `value` under `depth` fields named `d`. */
-function buried(value: Json, depth: number): JsonObject {
+function nest(value: Json, depth: number): JsonObject {
   let outer: JsonObject = { d: value };
   for (let level = 1; level < depth; level++) outer = { d: outer };
   return outer;
@@ -32,23 +32,23 @@ function buried(value: Json, depth: number): JsonObject {
 describe('ownership of an object with 20,000 fields', () => {
   it('moves to the manager that changes all of them', () => {
     const script = new Script()
-      .create('a', configMap(members('1')))
-      .update('b', (object) => Object.assign(object, { data: members('2') }));
+      .create('a', configMap(makeFields('1')))
+      .update('b', (object) => Object.assign(object, { data: makeFields('2') }));
     expect(script.owners()['a Update']).toEqual(['.data']);
     expect(script.owners()['b Update']).toHaveLength(count);
   });
 
   it('costs no more for deeply nested fields', () => {
-    const before = buried(members('1'), 900);
-    const { modified } = compareValues(anything, before, buried(members('2'), 900));
+    const before = nest(makeFields('1'), 900);
+    const { modified } = compareValues(anything, before, nest(makeFields('2'), 900));
     let node = modified;
     for (let level = 0; level < 900; level++) node = node['f:d'] ?? {};
     expect(childElements(node)).toHaveLength(count);
   });
 
   it('reports the first 1,000 conflicts and the total count', () => {
-    const script = new Script().create('a', configMap(members('1')));
-    const error = failureOf(() => script.apply('b', configMap(members('2'))));
+    const script = new Script().create('a', configMap(makeFields('1')));
+    const error = catchApiError(() => script.apply('b', configMap(makeFields('2'))));
     expect(error.details?.causes).toHaveLength(1_000);
     expect(error.message).toMatch(
       /^Apply failed with 20000 conflicts: conflicts with "a" using v1:\n- /,
@@ -97,20 +97,20 @@ describe('a comparison of long maps and lists', () => {
   const ports = (from: number): Json =>
     Array.from({ length: 1_500 }, (_, at) => ({ containerPort: from + at, name: `${at}` }));
   const pod = (from: number, odd: JsonObject): JsonObject => ({
-    metadata: { labels: { ...members(`${from}`, 1_500), [`only-${from}`]: '' } },
+    metadata: { labels: { ...makeFields(`${from}`, 1_500), [`only-${from}`]: '' } },
     spec: { containers: [{ name: 'a', ports: ports(from) }, odd] },
   });
 
   it('gives the same result incrementally as synchronously', () => {
-    const before = pod(1, { name: 'b', resources: { limits: members('1', 2_000) } });
-    const after = pod(500, { name: 'b', resources: { limits: members('2', 3_000) } });
+    const before = pod(1, { name: 'b', resources: { limits: makeFields('1', 2_000) } });
+    const after = pod(500, { name: 'b', resources: { limits: makeFields('2', 3_000) } });
     for (const [type, one, other] of [
       [podType, before, after],
       [podType, after, before],
-      [anything, members('1', 2_000), members('2', 1_500)],
-      [anything, { a: members('1', 2_000) }, { a: 1 }],
+      [anything, makeFields('1', 2_000), makeFields('2', 1_500)],
+      [anything, { a: makeFields('1', 2_000) }, { a: 1 }],
     ] as const) {
-      const steps = compareInSteps(type, one, other);
+      const steps = compareIncrementally(type, one, other);
       let count = 0;
       let step = steps.next();
       for (; step.done !== true; step = steps.next()) count++;
@@ -123,7 +123,7 @@ describe('a comparison of long maps and lists', () => {
 });
 
 it('reports the first 1,000 errors for a configuration with 20,000 undeclared fields', () => {
-  const error = failureOf(() => new Script().apply('a', deployment(members('1'))));
+  const error = catchApiError(() => new Script().apply('a', deployment(makeFields('1'))));
   expect(error.message.split('\n')).toHaveLength(1_001);
   expect(error.message).toContain('.spec.key-0: field not declared in schema');
 });
@@ -131,7 +131,7 @@ it('reports the first 1,000 errors for a configuration with 20,000 undeclared fi
 describe('an object with thousands of managers', () => {
   const managersCount = 8_000;
   const entries = (operation: 'Apply' | 'Update'): ManagedFieldsEntry[] =>
-    Object.keys(members('', managersCount)).map((name) => ({
+    Object.keys(makeFields('', managersCount)).map((name) => ({
       manager: name,
       operation,
       apiVersion: 'v1',
@@ -139,10 +139,12 @@ describe('an object with thousands of managers', () => {
       fieldsV1: { 'f:data': { [`f:${name}`]: {} } },
     }));
   const managed = (operation: 'Apply' | 'Update'): Script =>
-    new Script().create('a', configMap(members('1', managersCount))).update('a', ({ metadata }) => {
-      metadata.managedFields = entries(operation);
-      metadata.labels = { x: 'y' };
-    });
+    new Script()
+      .create('a', configMap(makeFields('1', managersCount)))
+      .update('a', ({ metadata }) => {
+        metadata.managedFields = entries(operation);
+        metadata.labels = { x: 'y' };
+      });
 
   it('keeps at most ten Update managers', () => {
     const owners = managed('Update').owners();

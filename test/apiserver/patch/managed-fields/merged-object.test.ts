@@ -8,7 +8,7 @@ import type {
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
 import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
 import {
-  mergeInSteps,
+  mergeIncrementally,
   mergeValues,
 } from '../../../../apiserver/patch/managed-fields/merge-values.js';
 import { customType, podType } from '../kubernetes-types.js';
@@ -61,7 +61,7 @@ describe('a merged list', () => {
         ],
       },
     });
-    const steps = mergeInSteps(podType, ports('a'), ports('a'));
+    const steps = mergeIncrementally(podType, ports('a'), ports('a'));
     let count = 1;
     while (steps.next().done !== true) count++;
     expect(count).toBeGreaterThan(60);
@@ -169,11 +169,11 @@ it('apply keeps an unowned empty list that is the only field', () => {
 });
 
 it('applies and prunes fields nested 900 levels deep', () => {
-  const buried = (value: JsonObject): KubeObject => {
+  const nest = (value: JsonObject): KubeObject => {
     let outer = value;
     for (let level = 0; level < 900; level++) outer = { d: outer };
     return custom(outer);
   };
-  const script = new Script().apply('a', buried({ x: 1, y: 2 })).apply('a', buried({ y: 2 }));
-  expect(script.spec).toEqual(buried({ y: 2 })['spec']);
+  const script = new Script().apply('a', nest({ x: 1, y: 2 })).apply('a', nest({ y: 2 }));
+  expect(script.spec).toEqual(nest({ y: 2 })['spec']);
 });

@@ -25,7 +25,7 @@ describe('ownership across /scale', () => {
   });
 
   it('transfers only replicas to the manager that scaled, without a timestamp', () => {
-    const scaler = {
+    const hpaEntry = {
       manager: 'hpa',
       operation: 'Apply' as const,
       apiVersion: 'autoscaling/v1',
@@ -33,13 +33,13 @@ describe('ownership across /scale', () => {
       fieldsV1: { 'f:spec': { 'f:replicas': {} } },
       subresource: 'scale',
     };
-    const scale = [{ ...scaler, time: '2026-01-01T00:00:09Z' }];
+    const scale = [{ ...hpaEntry, time: '2026-01-01T00:00:09Z' }];
     const merged = parentManagedFields(parentEntries(), scale, {
       replicasPath,
       apiVersion: 'apps/v1',
     });
     expect(merged).toEqual([
-      { ...scaler, apiVersion: 'apps/v1' },
+      { ...hpaEntry, apiVersion: 'apps/v1' },
       expect.objectContaining({ manager: 'a', fieldsV1: { 'f:spec': { 'f:paused': {} } } }),
     ]);
   });

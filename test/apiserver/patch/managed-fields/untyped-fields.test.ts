@@ -12,11 +12,11 @@ const custom = (spec: Json): KubeObject => ({
   metadata: { name: 'r', namespace: 'd' },
   spec,
 });
-const keeping: SchemaNode = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+const preserving: SchemaNode = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 const schemas: readonly [string, SchemaNode][] = [
   ['no schema at all', {}],
-  ['a root that preserves unknown fields', keeping],
-  ['a spec that preserves them', { type: 'object', properties: { spec: keeping } }],
+  ['a root that preserves unknown fields', preserving],
+  ['a spec that preserves them', { type: 'object', properties: { spec: preserving } }],
   ['a spec without properties', { type: 'object', properties: { spec: { type: 'object' } } }],
 ];
 
@@ -38,7 +38,7 @@ describe('an untyped list of objects', () => {
       example: [{}],
     };
     const schema = { openAPIV3Schema: { type: 'object', properties: { route } } };
-    const definition: KubeObject = {
+    const crd: KubeObject = {
       apiVersion: 'apiextensions.k8s.io/v1',
       kind: 'CustomResourceDefinition',
       metadata: { name: 'routers.example.com' },
@@ -46,8 +46,8 @@ describe('an untyped list of objects', () => {
     };
     const type =
       'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition';
-    const script = new Script().apply('helm', definition, { type: typeNamed(type) });
-    expect(script.spec).toEqual(definition['spec']);
+    const script = new Script().apply('helm', crd, { type: typeNamed(type) });
+    expect(script.spec).toEqual(crd['spec']);
   });
 });
 

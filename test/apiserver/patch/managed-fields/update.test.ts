@@ -2,9 +2,9 @@
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
-import { keepTimesWhenUnchanged } from '../../../../apiserver/patch/managed-fields/apply.js';
+import { restoreTimestampsIfNoOp } from '../../../../apiserver/patch/managed-fields/apply.js';
 import { customType } from '../kubernetes-types.js';
-import { configMap, containers, deployment, failureOf, Script } from '../script.js';
+import { configMap, containers, deployment, catchApiError, Script } from '../script.js';
 
 describe('a write other than apply', () => {
   it('owns the fields that a create sets, except non-pointer structs', () => {
@@ -135,10 +135,10 @@ describe('a write other than apply', () => {
     if (live === undefined) throw new Error('not created');
     const updated = structuredClone(live);
     for (const entry of updated.metadata.managedFields ?? []) entry.time = '2030-01-01T00:00:00Z';
-    expect(keepTimesWhenUnchanged(live, updated)).toBe(true);
+    expect(restoreTimestampsIfNoOp(live, updated)).toBe(true);
     expect(updated).toEqual(live);
     updated['data'] = { x: '2' };
-    expect(keepTimesWhenUnchanged(live, updated)).toBe(false);
+    expect(restoreTimestampsIfNoOp(live, updated)).toBe(false);
   });
 });
 
@@ -234,7 +234,7 @@ describe('a custom resource', () => {
   });
 
   it('rejects unknown fields by name', () => {
-    const error = failureOf(() =>
+    const error = catchApiError(() =>
       new Script().apply('a', widget({}, { unknownField: 1 }), { type }),
     );
     expect(error.message).toContain('.unknownField: field not declared in schema');

@@ -44,7 +44,7 @@ const body = (apiVersion: string, kind: string, fields: readonly Field[]): Uint8
     ]),
   ]);
 
-const refusal = (bytes: Uint8Array): unknown => {
+const getDecodeError = (bytes: Uint8Array): unknown => {
   try {
     decoder.decode(bytes);
   } catch (error) {
@@ -122,7 +122,7 @@ describe('a protobuf body', () => {
       [41, 'name'],
       [42, 'map'],
     ];
-    const definition = decoder.decode(
+    const crd = decoder.decode(
       body('apiextensions.k8s.io/v1', 'CustomResourceDefinition', [
         [
           2,
@@ -138,7 +138,7 @@ describe('a protobuf body', () => {
         ],
       ]),
     );
-    expect(definition).toHaveProperty('spec.versions.0.schema.openAPIV3Schema', {
+    expect(crd).toHaveProperty('spec.versions.0.schema.openAPIV3Schema', {
       $ref: '#/definitions/x',
       maxLength: 0,
       'x-kubernetes-int-or-string': true,
@@ -290,8 +290,8 @@ describe('a protobuf body', () => {
       body('v1', 'Pod', [[1, [[1, 'name']]]]).slice(0, -3),
       body('v1', '__proto__', []),
     ]) {
-      expect(refusal(bytes)).toBeInstanceOf(ApiError);
-      expect(refusal(bytes)).toMatchObject({ code: 400 });
+      expect(getDecodeError(bytes)).toBeInstanceOf(ApiError);
+      expect(getDecodeError(bytes)).toMatchObject({ code: 400 });
     }
   });
 
@@ -312,7 +312,7 @@ describe('a protobuf body', () => {
             [2, bytes],
           ]),
         ]);
-        const failure = refusal(whole);
+        const failure = getDecodeError(whole);
         if (failure !== undefined) expect(failure).toMatchObject({ code: 400 });
       }),
       { numRuns: 2000 },
@@ -323,6 +323,6 @@ describe('a protobuf body', () => {
     let schema: Uint8Array = encode([[1, 'x']]);
     for (let i = 0; i < 500; i++) schema = encode([[2, schema]]);
     const crd = body('apiextensions.k8s.io/v1', 'CustomResourceDefinition', [[2, schema]]);
-    expect(refusal(crd) ?? { code: 400 }).toMatchObject({ code: 400 });
+    expect(getDecodeError(crd) ?? { code: 400 }).toMatchObject({ code: 400 });
   });
 });

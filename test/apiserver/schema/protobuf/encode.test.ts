@@ -29,7 +29,7 @@ function inSteps(object: JsonObject): Encoded | undefined {
   }
 }
 
-function thereAndBack(object: JsonObject): JsonObject {
+function roundTrip(object: JsonObject): JsonObject {
   const encoded = encodeObject(object);
   if (encoded === undefined) throw new Error('no protobuf');
   expect(inSteps(object)).toEqual(encoded);
@@ -113,7 +113,7 @@ describe('an object with every field of its schema set', () => {
         apiVersion: apiVersionOf(group, version),
         kind,
       };
-      return !equalJson(thereAndBack(object), object);
+      return !equalJson(roundTrip(object), object);
     });
     expect(
       broken.map(({ group, version, kind }: GroupVersionKind) => [group, version, kind]),
@@ -130,15 +130,15 @@ describe('an object in protobuf', () => {
       template: { spec: { volumes: [{ name: 'v', emptyDir: {} }] } },
     };
     const deployment = { apiVersion: 'apps/v1', kind: 'Deployment', spec };
-    expect(thereAndBack(deployment)).toEqual(deployment);
+    expect(roundTrip(deployment)).toEqual(deployment);
     const data = { a: '', __proto__: null };
     const config = { apiVersion: 'v1', kind: 'ConfigMap', data, binaryData: {} };
-    expect(thereAndBack(config)).toEqual({ apiVersion: 'v1', kind: 'ConfigMap', data: { a: '' } });
+    expect(roundTrip(config)).toEqual({ apiVersion: 'v1', kind: 'ConfigMap', data: { a: '' } });
   });
 
   it('omits unknown fields', () => {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a', colour: 'red' }, mood: 1 };
-    expect(thereAndBack(pod)).toEqual({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } });
+    expect(roundTrip(pod)).toEqual({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } });
   });
 
   it('is unavailable for a custom resource', () => {

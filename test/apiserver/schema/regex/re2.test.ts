@@ -6,7 +6,7 @@ import { RE2JS } from 're2js';
 import {
   GoPattern,
   goPattern,
-  MatchSteps,
+  MatchBudget,
   PatternCache,
   PatternError,
 } from '../../../../apiserver/schema/regex/re2.js';
@@ -79,7 +79,7 @@ describe("Go's regular expressions", () => {
 
 describe('a hostile pattern', () => {
   it('takes steps linear, not exponential, in the input length', () => {
-    const steps = new MatchSteps();
+    const steps = new MatchBudget();
     const before = steps.left;
     expect(goPattern('^(([a-z0-9]+)-?)+$').matches(`${'a'.repeat(10_000)}!`, steps)).toBe(false);
     expect(before - steps.left).toBeLessThan(50_000);
@@ -114,10 +114,10 @@ describe('a hostile pattern', () => {
 describe('compiled patterns', () => {
   it('are held in an LRU cache with a byte limit', () => {
     const cache = new PatternCache(3_000_000);
-    const kept = cache.get('kept');
+    const cached = cache.get('kept');
     for (let index = 0; index < 500; index++) {
       cache.get(`^[a-z]{100}${index}$`).matches('a'.repeat(90));
-      expect(cache.get('kept')).toBe(kept);
+      expect(cache.get('kept')).toBe(cached);
       expect(cache.sizeBytes).toBeLessThanOrEqual(3_000_000);
     }
   });

@@ -2,8 +2,12 @@
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Past } from '../../../../apiserver/server/time-travel/historical-api-cache.js';
-import { Call, type Handler, type Reply } from '../../../../apiserver/http/request-context.js';
+import { HistoricalApiCache } from '../../../../apiserver/server/time-travel/historical-api-cache.js';
+import {
+  RequestContext,
+  type Handler,
+  type Reply,
+} from '../../../../apiserver/http/request-context.js';
 import type { KeyValueStore } from '../../../../store/index.js';
 import { openInMemoryStore } from '../../../support/in-memory-store.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
@@ -11,13 +15,13 @@ import { SteppedClock } from '../../../support/stepped-clock.js';
 const reply: Reply = { type: 'bytes', code: 200, contentType: '', body: new Uint8Array() };
 
 /** The minimal subset of ServerResponse that these tests need. */
-class Answer extends EventEmitter {
+class FakeResponse extends EventEmitter {
   readonly destroyed = false;
 }
 
 let store: KeyValueStore;
 let clock: SteppedClock;
-let past: Past;
+let cache: HistoricalApiCache;
 /** The revisions whose API is open. */
 let open: Set<number>;
 /** Opening a revision blocks on this promise. */
@@ -27,15 +31,15 @@ const begin = (
   revision: number,
   groups: readonly string[] = [],
 ): { replied: Promise<Reply>; end: () => void } => {
-  const answer = new Answer();
+  const response = new FakeResponse();
   // Safe because no other fields are read.
   const request = { url: '/', headers: {} } as unknown as IncomingMessage;
   // Safe because no other members are used.
-  const call = new Call(request, answer as unknown as ServerResponse, clock);
+  const call = new RequestContext(request, response as unknown as ServerResponse, clock);
   call.user = { ...call.user, groups };
-  return { replied: past.handle(call, revision), end: () => answer.emit('close') };
+  return { replied: cache.handle(call, revision), end: () => response.emit('close') };
 };
-const ask = async (revision: number): Promise<void> => {
+const requestRevision = async (revision: number): Promise<void> => {
   const { replied, end } = begin(revision);
   await replied.finally(end);
 };
@@ -48,7 +52,7 @@ beforeEach(async () => {
   const key = Uint8Array.of(1);
   for (let revision = 2; revision <= 20; revision++)
     await store.txn({ compare: [], success: [{ type: 'put', key, value: key }], failure: [] });
-  past = new Past({
+  cache = new HistoricalApiCache({
     store,
     clock,
     lifetime: new AbortController(),
@@ -64,14 +68,14 @@ afterEach(() => store.close());
 
 describe('the historical API cache', () => {
   it('keeps the three most recently used revisions', async () => {
-    for (const revision of [2, 3, 4, 2, 5]) await ask(revision);
+    for (const revision of [2, 3, 4, 2, 5]) await requestRevision(revision);
     expect([...open].sort()).toEqual([2, 4, 5]);
   });
 
   it('evicts a revision that is unused for five minutes', async () => {
-    await ask(2);
+    await requestRevision(2);
     clock.advance(4 * 60_000);
-    await ask(3);
+    await requestRevision(3);
     clock.advance(2 * 60_000);
     expect([...open]).toEqual([3]);
   });
@@ -80,7 +84,7 @@ describe('the historical API cache', () => {
     const { replied } = begin(2);
     await replied;
     clock.advance(3_600_000);
-    for (const revision of [3, 4, 5]) await ask(revision);
+    for (const revision of [3, 4, 5]) await requestRevision(revision);
     expect([...open].sort()).toEqual([2, 4, 5]);
   });
 
@@ -103,11 +107,11 @@ describe('the historical API cache', () => {
     clock.advance(500);
     go();
     await replied;
-    await expect(ask(3)).rejects.toMatchObject({ code: 429 });
-    await ask(2);
+    await expect(requestRevision(3)).rejects.toMatchObject({ code: 429 });
+    await requestRevision(2);
     await begin(4, ['system:masters']).replied;
     clock.advance(2_000);
-    await ask(3);
+    await requestRevision(3);
   });
 
   it('keeps at most six revisions open even if their clients never finish', async () => {
@@ -116,17 +120,17 @@ describe('the historical API cache', () => {
       const [state] = await Promise.allSettled([begin(revision).replied]);
       states.push(state.status);
     }
-    const [served, refused] = ['fulfilled', 'rejected'];
-    expect(states).toEqual([...Array<string>(6).fill(served), ...Array<string>(3).fill(refused)]);
+    const [served, rejected] = ['fulfilled', 'rejected'];
+    expect(states).toEqual([...Array<string>(6).fill(served), ...Array<string>(3).fill(rejected)]);
   });
 
   it('names the available range for a compacted or future revision', async () => {
     await store.compact(10);
-    await expect(ask(9)).rejects.toMatchObject({
+    await expect(requestRevision(9)).rejects.toMatchObject({
       code: 410,
       message: 'revision 9 has been compacted: the oldest available revision is 10',
     });
-    await expect(ask(21)).rejects.toMatchObject({
+    await expect(requestRevision(21)).rejects.toMatchObject({
       code: 400,
       message: 'revision 21 is in the future: the current revision is 20',
     });

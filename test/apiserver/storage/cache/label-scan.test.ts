@@ -2,11 +2,11 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { scanLabels } from '../../../../apiserver/storage/cache/label-scan.js';
 
-const head = '{"metadata":{';
+const prefix = '{"metadata":{';
 const scan = (metadata: object): Record<string, string> | undefined =>
   scanLabels(
     Buffer.from(JSON.stringify({ metadata, spec: { labels: { no: 'no' } } })),
-    head.length,
+    prefix.length,
   );
 
 describe('labels scanned from serialized bytes', () => {
@@ -33,7 +33,7 @@ describe('labels scanned from serialized bytes', () => {
   });
 
   it('are left to the parser if the JSON is not compact or is truncated', () => {
-    expect(scanLabels(Buffer.from('{"metadata":{ "labels":{}}}'), head.length)).toBe(undefined);
-    expect(scanLabels(Buffer.from('{"metadata":{"labels"'), head.length)).toBe(undefined);
+    expect(scanLabels(Buffer.from('{"metadata":{ "labels":{}}}'), prefix.length)).toBe(undefined);
+    expect(scanLabels(Buffer.from('{"metadata":{"labels"'), prefix.length)).toBe(undefined);
   });
 });

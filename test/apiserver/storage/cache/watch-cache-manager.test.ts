@@ -29,7 +29,7 @@ const services: CachedResource = {
 const everything: ListQuery = { version: { type: 'fresh' }, limit: 0, continueToken: '' };
 
 /** Wraps a store so that its watch can be interrupted, like a lost connection to a remote store. */
-class CuttableStore {
+class InterruptibleStore {
   cut = new AbortController();
   readonly store: KeyValueStore;
 
@@ -52,22 +52,22 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
   'the watch cache over the %s layout',
   (layout) => {
     const clock = new SteppedClock(0);
-    let line: CuttableStore;
+    let connection: InterruptibleStore;
     let stop: AbortController;
     let caches: WatchCaches;
     beforeEach(async () => {
-      line = new CuttableStore(openInMemoryStore(clock));
+      connection = new InterruptibleStore(openInMemoryStore(clock));
       stop = new AbortController();
-      caches = new WatchCaches(line.store, new KeyLayout(layout), clock);
+      caches = new WatchCaches(connection.store, new KeyLayout(layout), clock);
       await caches.start(stop.signal);
     });
     afterEach(async () => {
       stop.abort();
-      await line.store.close();
+      await connection.store.close();
     });
 
     const put = async (name: string): Promise<void> => {
-      const place = {
+      const target = {
         key: caches.layout.key(services, 'default', name),
         codec: codecFor(services),
         group: '',
@@ -80,9 +80,13 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
         kind: 'Service',
         metadata: { name, namespace: 'default' },
       };
-      await new ObjectStore(line.store, caches).create(place, () => ({ object, guards: [] }), {
-        dryRun: false,
-      });
+      await new ObjectStore(connection.store, caches).create(
+        target,
+        () => ({ object, guards: [] }),
+        {
+          dryRun: false,
+        },
+      );
     };
     const names = async (): Promise<string[]> => {
       const { entries } = await listPage(caches.for(services), everything);
@@ -108,7 +112,7 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       };
       const [affected, other] = [await watch('shop'), await watch('default')];
       const key = caches.layout.key(services, 'shop', 'bad');
-      const { revision } = await line.store.txn({
+      const { revision } = await connection.store.txn({
         compare: [],
         success: [{ type: 'put', key: Buffer.from(key), value: Buffer.from('k8s\0junk') }],
         failure: [],
@@ -139,8 +143,8 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
           { bookmarks: false },
         );
       open({ send: (events) => seen.push(...events) > 0, end: () => (ended += 1) });
-      const broken = line.cut;
-      line.cut = new AbortController();
+      const broken = connection.cut;
+      connection.cut = new AbortController();
       broken.abort();
       while (ended === 0) await new Promise((done) => setImmediate(done));
       await put('b');
@@ -155,8 +159,8 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
     it('drops its contents when a read shows that the store was restored', async () => {
       for (const name of ['a', 'b', 'c']) await put(name);
       expect(await names()).toEqual(['a', 'b', 'c']);
-      const replaced = line.inner;
-      line.inner = openInMemoryStore(clock);
+      const replaced = connection.inner;
+      connection.inner = openInMemoryStore(clock);
       await put('d');
       expect(await Promise.all([names(), names()])).toEqual([['d'], ['d']]);
       await put('e');
@@ -166,13 +170,13 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
 
     it('replays events from the store that its own history has evicted', async () => {
       const small = new WatchCaches(
-        line.store,
+        connection.store,
         caches.layout,
         clock,
         {},
         {
-          historyCountMax: 2,
-          historyBytesMax: 1 << 20,
+          maxHistoryCount: 2,
+          maxHistoryBytes: 1 << 20,
         },
       );
       await small.start(stop.signal);

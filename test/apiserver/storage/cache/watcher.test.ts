@@ -38,12 +38,12 @@ const fromState: WatchStart = { type: 'state', version: { type: 'fresh' }, endBo
 class SlowClient implements WatchSink {
   readonly lines: string[] = [];
   isEnded = false;
-  #room: number;
-  readonly #taken: number;
+  #capacity: number;
+  readonly #batchSize: number;
   #read = (): void => undefined;
 
-  constructor(taken: number) {
-    this.#taken = this.#room = taken;
+  constructor(batchSize: number) {
+    this.#batchSize = this.#capacity = batchSize;
   }
 
   send(events: readonly WatchFrameEvent[]): boolean {
@@ -52,8 +52,8 @@ class SlowClient implements WatchSink {
       const { metadata } = JSON.parse(text) as { metadata: Record<string, string> };
       this.lines.push(`${type} ${metadata['name'] ?? ''} ${metadata['resourceVersion'] ?? ''}`);
     }
-    this.#room -= 1;
-    return this.#room > 0;
+    this.#capacity -= 1;
+    return this.#capacity > 0;
   }
 
   drained(): Promise<void> {
@@ -61,7 +61,7 @@ class SlowClient implements WatchSink {
   }
 
   read(): void {
-    this.#room = this.#taken;
+    this.#capacity = this.#batchSize;
     this.#read();
   }
 
@@ -77,7 +77,7 @@ describe('a watch', () => {
   beforeEach(async () => {
     const clock = new SteppedClock(0);
     store = openInMemoryStore(clock);
-    const limits = { historyCountMax: 5, historyBytesMax: 1 << 20 };
+    const limits = { maxHistoryCount: 5, maxHistoryBytes: 1 << 20 };
     caches = new WatchCaches(store, new KeyLayout(), clock, {}, limits);
     stop = new AbortController();
     await caches.start(stop.signal);
@@ -102,10 +102,10 @@ describe('a watch', () => {
     });
     return (await store.txn({ compare: [], success: ops, failure: [] })).revision;
   };
-  let looks = 0;
+  let selectorCalls = 0;
   const open = async (sink: WatchSink, start: WatchStart, on?: string): Promise<() => void> => {
     const isOn = (entry: CacheEntry): boolean => {
-      looks += 1;
+      selectorCalls += 1;
       return entry.labels['on'] === on;
     };
     const selects = on === undefined ? undefined : isOn;
@@ -113,34 +113,37 @@ describe('a watch', () => {
     return begin(sink);
   };
 
-  it.each([1, 2, 3])('misses no event if its client accepts %i sends at a time', async (taken) => {
-    await put(['a', 'b', 'c'], 'yes');
-    const clients = new Map<string, { slow: SlowClient; quick: SlowClient }>();
-    const join = async (name: string, start: WatchStart, on?: string): Promise<void> => {
-      const pair = { slow: new SlowClient(taken), quick: new SlowClient(Infinity) };
-      await Promise.all([open(pair.slow, start, on), open(pair.quick, start, on)]);
-      clients.set(name, pair);
-    };
-    await join('state', fromState);
-    await join('selected state', fromState, 'yes');
-    for (let round = 0; round < 60; round++) {
-      const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].slice(0, 1 + (round % 7));
-      const revision = await put(names, round % 3 === 0 ? 'no' : 'yes');
-      if (round === 10) await join('now', { type: 'now' });
-      if (round === 20) await join('past', { type: 'after', revision: revision - 15 }, 'yes');
-      await turn();
-      if (round % 4 === 0) for (const { slow } of clients.values()) slow.read();
-    }
-    for (const [name, { slow, quick }] of clients) {
-      await caches.reached((await store.status()).revision);
-      while (slow.lines.length < quick.lines.length) {
-        slow.read();
+  it.each([1, 2, 3])(
+    'misses no event if its client accepts %i sends at a time',
+    async (batchSize) => {
+      await put(['a', 'b', 'c'], 'yes');
+      const clients = new Map<string, { slow: SlowClient; quick: SlowClient }>();
+      const join = async (name: string, start: WatchStart, on?: string): Promise<void> => {
+        const pair = { slow: new SlowClient(batchSize), quick: new SlowClient(Infinity) };
+        await Promise.all([open(pair.slow, start, on), open(pair.quick, start, on)]);
+        clients.set(name, pair);
+      };
+      await join('state', fromState);
+      await join('selected state', fromState, 'yes');
+      for (let round = 0; round < 60; round++) {
+        const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].slice(0, 1 + (round % 7));
+        const revision = await put(names, round % 3 === 0 ? 'no' : 'yes');
+        if (round === 10) await join('now', { type: 'now' });
+        if (round === 20) await join('past', { type: 'after', revision: revision - 15 }, 'yes');
         await turn();
+        if (round % 4 === 0) for (const { slow } of clients.values()) slow.read();
       }
-      expect([name, slow.lines]).toEqual([name, quick.lines]);
-      expect(quick.lines.length).toBeGreaterThan(60);
-    }
-  });
+      for (const [name, { slow, quick }] of clients) {
+        await caches.reached((await store.status()).revision);
+        while (slow.lines.length < quick.lines.length) {
+          slow.read();
+          await turn();
+        }
+        expect([name, slow.lines]).toEqual([name, quick.lines]);
+        expect(quick.lines.length).toBeGreaterThan(60);
+      }
+    },
+  );
 
   it('retains no objects for a client that does not read', async () => {
     const silent = new SlowClient(1);
@@ -164,9 +167,9 @@ describe('a watch', () => {
         'yes',
       );
     const client = new SlowClient(Infinity);
-    looks = 0;
+    selectorCalls = 0;
     await open(client, fromState, 'yes');
-    expect(looks).toBeLessThan(1_000);
+    expect(selectorCalls).toBeLessThan(1_000);
     const revision = await put(['last'], 'yes');
     while (client.lines.length < 3_001) await turn();
     expect(client.lines.at(-1)).toBe(`ADDED last ${revision}`);
@@ -175,19 +178,23 @@ describe('a watch', () => {
   it('among thousands is notified over several event-loop iterations', async () => {
     const clients = Array.from({ length: 2_000 }, () => new SlowClient(Infinity));
     await Promise.all(clients.map((client) => open(client, { type: 'now' })));
-    const told = (): number => clients.reduce((sum, { lines }) => sum + lines.length, 0);
+    const deliveredCount = (): number => clients.reduce((sum, { lines }) => sum + lines.length, 0);
     const expected: string[] = [];
-    let mostInTurn = 0;
+    let maxPerIteration = 0;
     for (let round = 0; round < 4; round++) {
       const revision = await put(['a', 'b', 'c'], 'yes');
       const type = round === 0 ? 'ADDED' : 'MODIFIED';
       expected.push(...['a', 'b', 'c'].map((name) => `${type} ${name} ${revision}`));
-      for (let before = told(); before < clients.length * expected.length; before = told()) {
+      for (
+        let before = deliveredCount();
+        before < clients.length * expected.length;
+        before = deliveredCount()
+      ) {
         await turn();
-        mostInTurn = Math.max(mostInTurn, told() - before);
+        maxPerIteration = Math.max(maxPerIteration, deliveredCount() - before);
       }
     }
-    expect(mostInTurn).toBeLessThan(1_500);
+    expect(maxPerIteration).toBeLessThan(1_500);
     for (const { lines } of clients) expect(lines).toEqual(expected);
   });
 
@@ -195,14 +202,14 @@ describe('a watch', () => {
     const clients = Array.from({ length: 200 }, () => new SlowClient(Infinity));
     await Promise.all(clients.map((client) => open(client, { type: 'now' }, 'yes')));
     const many = Array.from({ length: 3_000 }, (_, index) => [`label-${index}`, ''] as const);
-    looks = 0;
-    let mostInTurn = 0;
+    selectorCalls = 0;
+    let maxPerIteration = 0;
     const revision = await put(['a'], 'yes', '', Object.fromEntries(many));
-    for (let before = 0; clients.some(({ lines }) => lines.length === 0); before = looks) {
+    for (let before = 0; clients.some(({ lines }) => lines.length === 0); before = selectorCalls) {
       await turn();
-      mostInTurn = Math.max(mostInTurn, looks - before);
+      maxPerIteration = Math.max(maxPerIteration, selectorCalls - before);
     }
-    expect(mostInTurn).toBeLessThan(100);
+    expect(maxPerIteration).toBeLessThan(100);
     for (const { lines } of clients) expect(lines).toEqual([`ADDED a ${revision}`]);
   });
 });

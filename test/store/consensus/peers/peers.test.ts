@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import {
-  createAuthority,
+  createCa,
   createClientCertificate,
   createServerCertificate,
 } from '../../../../apiserver/pki/certificates.js';
@@ -22,7 +22,7 @@ afterEach(async () => {
   open = [];
 });
 
-interface Heard {
+interface Received {
   readonly messages: Message[];
   readonly chunks: string[];
   readonly events: string[];
@@ -32,8 +32,8 @@ const start = async (
   identity: { clusterId: bigint; memberId: bigint },
   options: Partial<PeersOptions> = {},
   handlers: Partial<TransportHandlers> = {},
-): Promise<{ peers: Peers; heard: Heard; url: string }> => {
-  const heard: Heard = { messages: [], chunks: [], events: [] };
+): Promise<{ peers: Peers; heard: Received; url: string }> => {
+  const heard: Received = { messages: [], chunks: [], events: [] };
   const peers = new Peers({
     listenUrls: [`${options.listenTls ? 'https' : 'http'}://127.0.0.1:0`],
     clock: systemClock,
@@ -46,7 +46,7 @@ const start = async (
     snapshot: async (_message, chunks) => {
       for await (const chunk of chunks) heard.chunks.push(Buffer.from(chunk).toString());
     },
-    ask: () => Promise.resolve({ type: 'none' }),
+    handleRequest: () => Promise.resolve({ type: 'none' }),
     unreachable: (member) => heard.events.push(`unreachable ${member.toString()}`),
     removed: () => heard.events.push('removed'),
     isEmpty: () => false,
@@ -98,15 +98,15 @@ describe('the peer transport', () => {
     await until(() => one.peers.activeSince(2n) !== undefined);
     await until(() => two.heard.messages.length === 1);
     expect(await one.peers.forward(2n, Buffer.from('batch'), 1)).toBe('accepted');
-    expect(await one.peers.ask(2n, { type: 'lease-ids' }, 5_000)).toEqual({ type: 'none' });
+    expect(await one.peers.request(2n, { type: 'lease-ids' }, 5_000)).toEqual({ type: 'none' });
     await one.peers.sendSnapshot(snapshot, chunksOf('a', 'b'));
     expect(two.heard.chunks).toEqual(['a', 'b']);
   });
 
   it('reports a snapshot failure on either side', async () => {
     const one = await start({ clusterId: 5n, memberId: 1n });
-    const refusing = { snapshot: () => Promise.reject(new Error('no room')) };
-    const two = await start({ clusterId: 5n, memberId: 2n }, {}, refusing);
+    const rejecting = { snapshot: () => Promise.reject(new Error('no room')) };
+    const two = await start({ clusterId: 5n, memberId: 2n }, {}, rejecting);
     one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
     await expect(one.peers.sendSnapshot(snapshot, chunksOf('a'))).rejects.toThrow(/no room/);
 
@@ -228,29 +228,27 @@ describe('the peer transport', () => {
       notBeforeMs: Date.parse('2020-01-01T00:00:00Z'),
       notAfterMs: Date.parse('2200-01-01T00:00:00Z'),
     };
-    const authority = createAuthority('peers', validity);
-    const ca = Buffer.from(authority.certificate);
+    const issuer = createCa('peers', validity);
+    const ca = Buffer.from(issuer.certificate);
     const pem = ({ certificate, key }: { certificate: string; key: string }) => ({
       cert: Buffer.from(certificate),
       key: Buffer.from(key),
       ca,
     });
-    const server = pem(createServerCertificate(authority, 'peers', 'two', ['127.0.0.1'], validity));
-    const client = pem(
-      createClientCertificate(authority, 'peers', { commonName: 'one' }, validity),
-    );
+    const server = pem(createServerCertificate(issuer, 'peers', 'two', ['127.0.0.1'], validity));
+    const client = pem(createClientCertificate(issuer, 'peers', { commonName: 'one' }, validity));
     const listenTls = { ...server, trustedCa: ca, clientCertAuth: true };
     const two = await start({ clusterId: 5n, memberId: 2n }, { listenTls });
     const one = await start({ clusterId: 5n, memberId: 1n }, { tls: client });
     one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
-    expect(await one.peers.ask(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
-    const strangers = createAuthority('strangers', validity);
+    expect(await one.peers.request(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
+    const strangers = createCa('strangers', validity);
     const stranger = pem(
       createClientCertificate(strangers, 'strangers', { commonName: 'three' }, validity),
     );
     const three = await start({ clusterId: 5n, memberId: 3n }, { tls: stranger });
     three.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
-    await expect(three.peers.ask(2n, { type: 'lease-ids' }, 8_000)).rejects.toMatchObject({
+    await expect(three.peers.request(2n, { type: 'lease-ids' }, 8_000)).rejects.toMatchObject({
       code: 'timeout',
     });
     const refusal = ({ subject }: X509Certificate): string | undefined =>
@@ -260,10 +258,10 @@ describe('the peer transport', () => {
       { listenTls: { ...listenTls, refusal }, tls: { ...client, refusal } },
     );
     one.peers.setPeers([{ id: 4n, urls: [four.url] }], []);
-    expect(await one.peers.ask(4n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
+    expect(await one.peers.request(4n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
     // Each side verifies the other's certificate.
     four.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
-    await expect(four.peers.ask(2n, { type: 'lease-ids' }, 2_000)).rejects.toMatchObject({
+    await expect(four.peers.request(2n, { type: 'lease-ids' }, 2_000)).rejects.toMatchObject({
       code: 'timeout',
     });
   });
@@ -275,16 +273,16 @@ describe('the peer transport', () => {
     const two = await start({ clusterId: 5n, memberId: 2n }, { listenTls });
     const one = await start({ clusterId: 5n, memberId: 1n }, { tls: pem(clientOf(team)) });
     one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
-    expect(await one.peers.ask(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
+    expect(await one.peers.request(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
   });
 
   it('connects over Unix sockets', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'frontdesk-peers-'));
-    const listenUrls = [`unix://${folder}/two:1`];
+    const dir = await mkdtemp(join(tmpdir(), 'frontdesk-peers-'));
+    const listenUrls = [`unix://${dir}/two:1`];
     const two = await start({ clusterId: 5n, memberId: 2n }, { listenUrls });
     const one = await start({ clusterId: 5n, memberId: 1n });
     one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
-    expect(await one.peers.ask(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
-    await rm(folder, { recursive: true, force: true });
+    expect(await one.peers.request(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
+    await rm(dir, { recursive: true, force: true });
   });
 });

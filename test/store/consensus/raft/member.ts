@@ -56,13 +56,13 @@ export class MemoryDisk implements StableLog {
     return this.at(index).term;
   }
 
-  entries(from: number, to: number, bytesMax: number): readonly Entry[] {
+  entries(from: number, to: number, maxBytes: number): readonly Entry[] {
     const entries: Entry[] = [];
     let bytes = 0;
     for (let index = from; index < to; index++) {
       const entry = this.at(index);
       bytes += entry.data.length + 32;
-      if (bytes > bytesMax && entries.length > 0) break;
+      if (bytes > maxBytes && entries.length > 0) break;
       entries.push(entry);
     }
     return entries;
@@ -114,12 +114,12 @@ export class MemoryDisk implements StableLog {
 }
 
 /** A message and, for a snapshot, the state that it carries. */
-export interface Parcel {
+export interface Packet {
   readonly message: Message;
   readonly checkpoint?: Checkpoint;
 }
 
-export interface ReadAnswer {
+export interface ReadOutcome {
   readonly id: bigint;
   /** Undefined if the read was dropped. */
   readonly index: number | undefined;
@@ -129,18 +129,18 @@ export type Settings = Pick<
   RaftConfig,
   | 'electionTicks'
   | 'heartbeatTicks'
-  | 'appendBytesMax'
-  | 'inflightMessagesMax'
-  | 'uncommittedBytesMax'
+  | 'maxAppendBytes'
+  | 'maxInflightMessages'
+  | 'maxUncommittedBytes'
   | 'random'
 >;
 
-export const usualSettings: Settings = {
+export const defaultSettings: Settings = {
   electionTicks: 10,
   heartbeatTicks: 2,
-  appendBytesMax: 4096,
-  inflightMessagesMax: 4,
-  uncommittedBytesMax: 1 << 16,
+  maxAppendBytes: 4096,
+  maxInflightMessages: 4,
+  maxUncommittedBytes: 1 << 16,
   random: () => 0.5,
 };
 
@@ -148,7 +148,7 @@ export class Member {
   readonly raft: Raft;
   readonly disk: MemoryDisk;
   state: Entry[];
-  readonly reads: ReadAnswer[] = [];
+  readonly reads: ReadOutcome[] = [];
   /** The Readies whose save has not finished, oldest first. */
   readonly unsaved: Ready[] = [];
   onReady: (ready: Ready) => void = () => undefined;
@@ -176,28 +176,28 @@ export class Member {
     return this.applied.index;
   }
 
-  receive({ message, checkpoint }: Parcel): void {
+  receive({ message, checkpoint }: Packet): void {
     if (checkpoint) this.received.set(checkpoint.mark.index, checkpoint);
     this.raft.step(message);
   }
 
   /** Processes every available Ready and returns the messages that can be sent immediately. */
-  collect(): Parcel[] {
-    const leaving: Parcel[] = [];
+  collect(): Packet[] {
+    const outgoing: Packet[] = [];
     for (let ready = this.raft.takeReady(); ready; ready = this.raft.takeReady()) {
       this.onReady(ready);
-      leaving.push(...ready.send.map((message) => this.pack(message)));
+      outgoing.push(...ready.send.map((message) => this.pack(message)));
       for (const entry of ready.apply) this.apply(entry);
       this.reads.push(...ready.reads);
       for (const id of ready.droppedReads) this.reads.push({ id, index: undefined });
       if (ready.save ?? this.unsaved.length > 0) this.unsaved.push(ready);
-      else leaving.push(...ready.sendAfterSave.map((message) => this.pack(message)));
+      else outgoing.push(...ready.sendAfterSave.map((message) => this.pack(message)));
     }
-    return leaving;
+    return outgoing;
   }
 
   /** Completes the oldest save and returns the messages that were waiting for it. */
-  finishSave(): Parcel[] {
+  finishSave(): Packet[] {
     const ready = this.unsaved.shift();
     if (!ready) return [];
     if (ready.save) this.disk.write(ready.save, this.received);
@@ -223,7 +223,7 @@ export class Member {
     this.applied = { index: entry.index, term: entry.term };
   }
 
-  private pack(message: Message): Parcel {
+  private pack(message: Message): Packet {
     if (message.type !== 'snapshot') return { message };
     return { message, checkpoint: this.disk.checkpoint };
   }

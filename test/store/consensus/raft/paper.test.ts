@@ -3,7 +3,7 @@
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
-import { Member, MemoryDisk, usualSettings } from './member.js';
+import { Member, MemoryDisk, defaultSettings } from './member.js';
 import { seededRandom } from './simulation.js';
 import type { MessageBody } from '../../../../store/consensus/raft/core.js';
 import type { Entry, Message } from '../../../../store/consensus/raft/message.js';
@@ -16,8 +16,8 @@ let member: Member;
 let sent: Message[];
 
 function settle(): void {
-  const take = (parcels: readonly { message: Message }[]): void => {
-    sent.push(...parcels.map(({ message }) => message));
+  const take = (packets: readonly { message: Message }[]): void => {
+    sent.push(...packets.map(({ message }) => message));
   };
   take(member.collect());
   while (member.unsaved.length > 0) {
@@ -32,7 +32,7 @@ function receive(from: bigint, term: number, body: MessageBody): void {
   settle();
 }
 
-function start(settings = usualSettings, disk = new MemoryDisk(membership)): void {
+function start(settings = defaultSettings, disk = new MemoryDisk(membership)): void {
   member = new Member(1n, disk, settings);
   sent = [];
   settle();
@@ -96,7 +96,7 @@ describe('§5.2 leader election', () => {
   it('a leader sends heartbeats to all others', () => {
     lead();
     sent = [];
-    for (let i = 0; i < usualSettings.heartbeatTicks; i++) member.raft.tick();
+    for (let i = 0; i < defaultSettings.heartbeatTicks; i++) member.raft.tick();
     settle();
     expect(sent.map(({ type, to }) => [type, to])).toEqual([
       ['heartbeat', 2n],
@@ -117,7 +117,7 @@ describe('§5.2 leader election', () => {
 
   it.each([1, 2, 3, 4, 5])('a candidate needs a majority of %i voters', (count) => {
     const ids = Array.from({ length: count }, (_, i) => BigInt(i + 1));
-    start(usualSettings, new MemoryDisk({ voters: ids, learners: [] }));
+    start(defaultSettings, new MemoryDisk({ voters: ids, learners: [] }));
     member.raft.campaign();
     settle();
     for (const id of ids.slice(1)) receive(id, 2, { type: 'pre-vote-reply', ...granted });
@@ -133,7 +133,7 @@ describe('§5.2 leader election', () => {
   it('a member votes once per term, first come first served, even across a restart', () => {
     receive(2n, 2, vote([1, 1]));
     expect(sent[0]).toMatchObject({ type: 'vote-reply', granted: true });
-    start(usualSettings, member.disk);
+    start(defaultSettings, member.disk);
     receive(3n, 2, vote([1, 1]));
     expect(sent[0]).toMatchObject({ type: 'vote-reply', granted: false });
     receive(2n, 2, vote([1, 1]));
@@ -158,7 +158,7 @@ describe('§5.2 leader election', () => {
     const random = seededRandom(1);
     const seen = new Set<number>();
     for (let run = 0; run < 500; run++) {
-      start({ ...usualSettings, random });
+      start({ ...defaultSettings, random });
       let ticks = 0;
       for (; member.raft.role === 'follower'; ticks++) member.raft.tick();
       seen.add(ticks);
@@ -233,14 +233,14 @@ describe('§5.4 safety', () => {
     ['a longer log of a lower term', [1, 9], false],
   ] as const)('§5.4.1 a candidate with %s', (_what, [term, index], isGranted) => {
     receive(2n, 2, append([1, 1], [entry(2, 2), entry(3, 2)]));
-    start(usualSettings, member.disk);
+    start(defaultSettings, member.disk);
     receive(3n, 4, vote([term, index]));
     expect(sent[0]).toMatchObject({ type: 'vote-reply', granted: isGranted });
   });
 
   it('§5.4.2 an entry of an earlier term commits only with one of the current term', () => {
     receive(3n, 1, append([1, 1], [entry(2, 1)]));
-    start(usualSettings, member.disk);
+    start(defaultSettings, member.disk);
     lead();
     accept(2n, 2);
     expect(member.raft.commit).toBe(1);
@@ -300,7 +300,7 @@ describe('dissertation', () => {
     const data = encodeConfChange(change);
     const conf: Entry = { index: 2, term: 2, type: 'conf-change', data };
     receive(2n, 2, append([1, 1], [conf], 2));
-    const restarted = new Member(1n, member.disk, usualSettings);
+    const restarted = new Member(1n, member.disk, defaultSettings);
     restarted.raft.campaign();
     expect(restarted.raft.role).toBe('follower');
     restarted.collect();
@@ -334,18 +334,18 @@ describe('dissertation', () => {
   it('the term is at least that of the last entry after a torn save', () => {
     const disk = new MemoryDisk(membership);
     disk.tear({ entries: [entry(2, 5)] }, 1);
-    start(usualSettings, disk);
+    start(defaultSettings, disk);
     expect(member.raft.term).toBe(5);
   });
 
   it('thousands of proposals are batched into one save and one append', () => {
-    start({ ...usualSettings, appendBytesMax: 1 << 20, uncommittedBytesMax: 1 << 24 });
+    start({ ...defaultSettings, maxAppendBytes: 1 << 20, maxUncommittedBytes: 1 << 24 });
     lead();
     accept(2n, 2);
     sent = [];
     for (let i = 0; i < 5000; i++) member.raft.propose(payload);
-    const leaving = member.collect().map(({ message }) => message);
-    expect(leaving.filter(({ to }) => to === 2n)).toHaveLength(1);
+    const outgoing = member.collect().map(({ message }) => message);
+    expect(outgoing.filter(({ to }) => to === 2n)).toHaveLength(1);
     expect(member.unsaved.map(({ save }) => save?.entries.length)).toEqual([5000]);
   });
 });

@@ -2,7 +2,7 @@
 // lost, late and duplicated messages. The transcripts and safety.test.ts cover whole clusters.
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { Member, MemoryDisk, usualSettings } from './member.js';
+import { Member, MemoryDisk, defaultSettings } from './member.js';
 import type { MessageBody } from '../../../../store/consensus/raft/core.js';
 import type { Entry, Message } from '../../../../store/consensus/raft/message.js';
 
@@ -17,8 +17,8 @@ let leader: Member;
 let sent: Message[];
 
 function settle(): void {
-  const take = (parcels: readonly { message: Message }[]): void => {
-    sent.push(...parcels.map(({ message }) => message).filter(({ to }) => to === 2n));
+  const take = (packets: readonly { message: Message }[]): void => {
+    sent.push(...packets.map(({ message }) => message).filter(({ to }) => to === 2n));
   };
   take(leader.collect());
   while (leader.unsaved.length > 0) {
@@ -27,21 +27,21 @@ function settle(): void {
   }
 }
 
-function hear(body: MessageBody, from = 2n): void {
+function receiveFrom(body: MessageBody, from = 2n): void {
   leader.receive({ message: { from, to: 1n, term, ...body } });
   settle();
 }
 
 function accept(index: number, from = 2n): void {
-  hear({ type: 'append-reply', index, rejected: false, hintIndex: 0, hintTerm: 0 }, from);
+  receiveFrom({ type: 'append-reply', index, rejected: false, hintIndex: 0, hintTerm: 0 }, from);
 }
 
-function refuse(index: number, hintTerm: number, hintIndex: number): void {
-  hear({ type: 'append-reply', index, rejected: true, hintIndex, hintTerm });
+function reject(index: number, hintTerm: number, hintIndex: number): void {
+  receiveFrom({ type: 'append-reply', index, rejected: true, hintIndex, hintTerm });
 }
 
-function answerHeartbeat(): void {
-  hear({ type: 'heartbeat-reply', readContext: 0n });
+function ackHeartbeat(): void {
+  receiveFrom({ type: 'heartbeat-reply', readContext: 0n });
 }
 
 function tick(times = 1): void {
@@ -57,7 +57,7 @@ function propose(times = 1): void {
 }
 
 /** Returns and clears `sent`, formatting appends as "prevTerm/prevIndex +entries". */
-function looked(): string[] {
+function takeSent(): string[] {
   const lines = sent.map((message) =>
     message.type === 'append'
       ? `${String(message.prevTerm)}/${String(message.prevIndex)} +${String(message.entries.length)}`
@@ -71,7 +71,7 @@ function looked(): string[] {
  * Makes member 1 the leader of term 9. From index 2, its log has entries of the given terms,
  * followed by its own first entry.
  */
-function lead(terms: readonly number[], settings = usualSettings): void {
+function lead(terms: readonly number[], settings = defaultSettings): void {
   const disk = new MemoryDisk(membership);
   const entries: Entry[] = terms.map((of, i) => ({
     index: i + 2,
@@ -86,8 +86,8 @@ function lead(terms: readonly number[], settings = usualSettings): void {
   leader.raft.campaign();
   settle();
   const granted = { granted: true, commit: 1, commitTerm: 1 };
-  hear({ type: 'pre-vote-reply', ...granted });
-  hear({ type: 'vote-reply', ...granted });
+  receiveFrom({ type: 'pre-vote-reply', ...granted });
+  receiveFrom({ type: 'vote-reply', ...granted });
   expect(leader.raft.role).toBe('leader');
   sent = sent.filter(({ type }) => type === 'append');
 }
@@ -95,35 +95,35 @@ function lead(terms: readonly number[], settings = usualSettings): void {
 describe('probing for the match index', () => {
   it('takes one probe per conflicting term, regardless of the number of entries', () => {
     lead([...Array<number>(3000).fill(3), ...Array<number>(3000).fill(5)]);
-    expect(looked()).toEqual(['5/6001 +1']);
+    expect(takeSent()).toEqual(['5/6001 +1']);
     // Member 2 has 2000 entries of term 3, then 2000 of term 4 that no other member has.
-    refuse(6001, 4, 4001);
-    expect(looked()).toEqual(['3/3001 +124']);
-    refuse(3001, 3, 2001);
-    expect(looked()).toEqual(['3/2001 +124']);
+    reject(6001, 4, 4001);
+    expect(takeSent()).toEqual(['3/3001 +124']);
+    reject(3001, 3, 2001);
+    expect(takeSent()).toEqual(['3/2001 +124']);
   });
 
   it('never goes below the known match index', () => {
     lead([3, 3, 3]);
     accept(5);
     propose(2);
-    looked();
-    refuse(6, 1, 1);
-    expect(looked()).toEqual(['9/5 +2']);
+    takeSent();
+    reject(6, 1, 1);
+    expect(takeSent()).toEqual(['9/5 +2']);
   });
 
   it('ignores stale rejections', () => {
     lead([3, 3, 3]);
-    looked();
-    refuse(4, 3, 3);
-    expect(looked()).toEqual(['3/3 +2']);
-    refuse(4, 3, 3);
-    refuse(4, 3, 2);
+    takeSent();
+    reject(4, 3, 3);
+    expect(takeSent()).toEqual(['3/3 +2']);
+    reject(4, 3, 3);
+    reject(4, 3, 2);
     accept(5);
-    refuse(3, 3, 2);
-    expect(looked()).toEqual(['9/5 +0']);
+    reject(3, 3, 2);
+    expect(takeSent()).toEqual(['9/5 +0']);
     propose();
-    expect(looked()).toEqual(['9/5 +1']);
+    expect(takeSent()).toEqual(['9/5 +1']);
   });
 });
 
@@ -132,25 +132,25 @@ describe('lost appends', () => {
     lead([]);
     accept(2);
     accept(2, 3n);
-    looked();
+    takeSent();
   });
 
   it('are resent after a heartbeat response, without a new proposal', () => {
     propose(2);
-    expect(looked()).toEqual(['9/2 +1', '9/3 +1']);
+    expect(takeSent()).toEqual(['9/2 +1', '9/3 +1']);
     tick(2);
-    answerHeartbeat();
-    expect(looked()).toEqual(['heartbeat', '9/4 +0']);
-    refuse(4, 9, 2);
-    expect(looked()).toEqual(['9/2 +2']);
+    ackHeartbeat();
+    expect(takeSent()).toEqual(['heartbeat', '9/4 +0']);
+    reject(4, 9, 2);
+    expect(takeSent()).toEqual(['9/2 +2']);
   });
 
   it('are probed for at most once per tick, because the follower may just be slow', () => {
     propose();
     tick(2);
-    looked();
-    for (let i = 0; i < 100; i++) answerHeartbeat();
-    expect(looked()).toEqual(['9/3 +0']);
+    takeSent();
+    for (let i = 0; i < 100; i++) ackHeartbeat();
+    expect(takeSent()).toEqual(['9/3 +0']);
   });
 
   it('cost at most the inflight window plus heartbeats while a follower is unresponsive', () => {
@@ -159,9 +159,9 @@ describe('lost appends', () => {
       accept(3 + i, 3n);
       tick();
     }
-    const lines = looked();
+    const lines = takeSent();
     expect(lines.filter((line) => line === 'heartbeat')).toHaveLength(25);
-    expect(lines.length - 25).toBeLessThanOrEqual(usualSettings.inflightMessagesMax);
+    expect(lines.length - 25).toBeLessThanOrEqual(defaultSettings.maxInflightMessages);
   });
 
   it('switch the follower to probing when it is reported unreachable', () => {
@@ -170,9 +170,9 @@ describe('lost appends', () => {
       leader.raft.reportUnreachable(2n);
       propose();
     }
-    expect(looked()).toEqual(['9/2 +1', '9/3 +1']);
+    expect(takeSent()).toEqual(['9/2 +1', '9/3 +1']);
     accept(4);
-    expect(looked()).toEqual(['9/4 +4']);
+    expect(takeSent()).toEqual(['9/4 +4']);
   });
 });
 
@@ -182,7 +182,7 @@ describe('the commit index', () => {
     accept(2);
     accept(2, 3n);
     propose();
-    looked();
+    takeSent();
     accept(3, 3n);
     expect(sent).toMatchObject([{ type: 'append', entries: [], commit: 3 }]);
   });
@@ -213,56 +213,56 @@ describe('a follower that needs compacted entries', () => {
     accept(5, 3n);
     leader.saveCheckpoint();
     leader.disk.compact(4);
-    looked();
-    refuse(4, 1, 1);
+    takeSent();
+    reject(4, 1, 1);
   });
 
   it('is sent a snapshot, and no appends until the outcome is reported', () => {
-    expect(looked()).toEqual(['snapshot']);
+    expect(takeSent()).toEqual(['snapshot']);
     propose(2);
-    refuse(4, 1, 1);
+    reject(4, 1, 1);
     tick(2);
-    answerHeartbeat();
-    expect(looked()).toEqual(['heartbeat']);
+    ackHeartbeat();
+    expect(takeSent()).toEqual(['heartbeat']);
   });
 
   it('is sent the following entries once the snapshot has arrived', () => {
     propose();
-    looked();
+    takeSent();
     leader.raft.reportSnapshot(2n);
     settle();
     accept(5);
-    expect(looked()).toEqual(['9/5 +1']);
+    expect(takeSent()).toEqual(['9/5 +1']);
   });
 
   it('is probed if its response to the snapshot was lost', () => {
     propose();
-    looked();
+    takeSent();
     leader.raft.reportSnapshot(2n);
-    answerHeartbeat();
-    expect(looked()).toEqual(['9/5 +0']);
+    ackHeartbeat();
+    expect(takeSent()).toEqual(['9/5 +0']);
     accept(5);
-    expect(looked()).toEqual(['9/5 +1']);
+    expect(takeSent()).toEqual(['9/5 +1']);
   });
 
   it('resumes replication immediately if it caught up without the snapshot', () => {
     propose();
-    looked();
+    takeSent();
     accept(3);
-    expect(looked()).toEqual([]);
+    expect(takeSent()).toEqual([]);
     accept(4);
-    expect(looked()).toEqual(['3/4 +2']);
+    expect(takeSent()).toEqual(['3/4 +2']);
   });
 
   it('is probed before it is sent another snapshot', () => {
-    looked();
+    takeSent();
     leader.raft.reportSnapshot(2n);
     settle();
-    expect(looked()).toEqual([]);
-    answerHeartbeat();
-    expect(looked()).toEqual(['9/5 +0']);
-    refuse(5, 1, 1);
-    expect(looked()).toEqual(['snapshot']);
+    expect(takeSent()).toEqual([]);
+    ackHeartbeat();
+    expect(takeSent()).toEqual(['9/5 +0']);
+    reject(5, 1, 1);
+    expect(takeSent()).toEqual(['snapshot']);
   });
 });
 
@@ -270,9 +270,9 @@ describe('CheckQuorum', () => {
   it('counts only the followers that responded since the previous check', () => {
     lead([]);
     accept(2);
-    tick(usualSettings.electionTicks);
+    tick(defaultSettings.electionTicks);
     expect(leader.raft.role).toBe('leader');
-    tick(usualSettings.electionTicks - 1);
+    tick(defaultSettings.electionTicks - 1);
     expect(leader.raft.role).toBe('leader');
     tick();
     expect(leader.raft.role).toBe('follower');
@@ -281,7 +281,7 @@ describe('CheckQuorum', () => {
 
 describe('a follower', () => {
   it("hints at the last entry that can match the leader's log", () => {
-    const follower = new Member(2n, new MemoryDisk(membership), usualSettings);
+    const follower = new Member(2n, new MemoryDisk(membership), defaultSettings);
     const receive = (of: number, body: Omit<Append, 'from' | 'to' | 'term'>): Message[] => {
       follower.receive({ message: { from: 1n, to: 2n, term: of, ...body } });
       return [...follower.collect(), ...follower.finishSave()].map(({ message }) => message);
@@ -295,8 +295,8 @@ describe('a follower', () => {
     }));
     receive(6, { type: 'append', prevIndex: 1, prevTerm: 1, entries, commit: 1 });
     const hint = (prevTerm: number, prevIndex: number): unknown => {
-      const question = { type: 'append', prevIndex, prevTerm, entries: [], commit: 1 } as const;
-      return receive(6, question)[0];
+      const probe = { type: 'append', prevIndex, prevTerm, entries: [], commit: 1 } as const;
+      return receive(6, probe)[0];
     };
     expect(hint(6, 20)).toMatchObject({ rejected: true, hintTerm: 6, hintIndex: 7 });
     expect(hint(5, 20)).toMatchObject({ rejected: true, hintTerm: 4, hintIndex: 5 });

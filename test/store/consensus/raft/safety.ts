@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { entryText } from './transcript-text.js';
 import type { Entry, MemberId, Ready } from '../../../../store/consensus/raft/message.js';
-import type { Member, ReadAnswer } from './member.js';
+import type { Member, ReadOutcome } from './member.js';
 
 /** The index of the initial membership. */
 const startIndex = 1;
@@ -41,12 +41,12 @@ export class SafetyChecker {
     this.checkAppendOnly(member);
   }
 
-  readAsked(id: bigint): void {
+  onReadRequested(id: bigint): void {
     this.readFloors.set(id, this.lastCommitted);
   }
 
   /** Checks that the read index covers every entry applied anywhere when the read was requested. */
-  readAnswered({ id, index }: ReadAnswer): void {
+  onReadCompleted({ id, index }: ReadOutcome): void {
     const floor = this.readFloors.get(id);
     assert(floor !== undefined, 'a read is answered once');
     this.readFloors.delete(id);

@@ -2,12 +2,12 @@
 // and reordered, links are cut, saves are delayed, and members crash (losing unsaved data or
 // tearing a save) and restart. A run is deterministic for its seed.
 
-import { Member, MemoryDisk, usualSettings } from './member.js';
+import { Member, MemoryDisk, defaultSettings } from './member.js';
 import { SafetyChecker } from './safety.js';
 import type { ConfChange, MemberId } from '../../../../store/consensus/raft/message.js';
-import type { Parcel } from './member.js';
+import type { Packet } from './member.js';
 
-const poolMax = 200;
+const maxPoolSize = 200;
 const changeTypes = ['add-voter', 'add-learner', 'remove'] as const;
 
 export function seededRandom(seed: number): () => number {
@@ -35,7 +35,7 @@ export class Simulation {
   private readonly disks = new Map<MemberId, MemoryDisk>();
   private readonly random: () => number;
   private readonly scenario: Scenario;
-  private pool: Parcel[] = [];
+  private pool: Packet[] = [];
   private cutOff = new Set<MemberId>();
   private counter = 0;
 
@@ -68,7 +68,7 @@ export class Simulation {
         this.settle(member);
       }
       for (let hops = 0; this.pool.length > 0 && hops < 50; hops++)
-        for (const parcel of this.pool.splice(0)) this.arrive(parcel);
+        for (const packet of this.pool.splice(0)) this.arrive(packet);
       if (target === 0 && round >= 100 && this.propose()) target = this.checker.lastCommitted + 1;
       if (target > 0 && this.isAgreedOn(target)) return this.checker.committed.length;
     }
@@ -130,33 +130,33 @@ export class Simulation {
 
   private transmit(): void {
     const at = Math.floor(this.random() * Math.min(this.pool.length, 12));
-    const parcel = this.pool[at];
-    if (!parcel) return;
+    const packet = this.pool[at];
+    if (!packet) return;
     const dice = this.random();
     if (dice > 0.1) this.pool.splice(at, 1); // Otherwise it is delivered again later.
-    if (dice > 0.94) this.lose(parcel);
-    else this.arrive(parcel);
+    if (dice > 0.94) this.lose(packet);
+    else this.arrive(packet);
   }
 
-  private arrive(parcel: Parcel): void {
-    const { message } = parcel;
+  private arrive(packet: Packet): void {
+    const { message } = packet;
     const target = this.members.get(message.to);
     if (!target || this.cutOff.has(message.to) !== this.cutOff.has(message.from)) {
-      this.lose(parcel);
+      this.lose(packet);
       return;
     }
-    target.receive(parcel);
+    target.receive(packet);
     this.collect(target);
-    if (message.type === 'snapshot') this.report(parcel);
+    if (message.type === 'snapshot') this.report(packet);
   }
 
-  private lose(parcel: Parcel): void {
-    if (parcel.message.type === 'snapshot') this.report(parcel);
+  private lose(packet: Packet): void {
+    if (packet.message.type === 'snapshot') this.report(packet);
     else if (this.random() < 0.3)
-      this.members.get(parcel.message.from)?.raft.reportUnreachable(parcel.message.to);
+      this.members.get(packet.message.from)?.raft.reportUnreachable(packet.message.to);
   }
 
-  private report({ message }: Parcel): void {
+  private report({ message }: Packet): void {
     this.members.get(message.from)?.raft.reportSnapshot(message.to);
   }
 
@@ -172,7 +172,7 @@ export class Simulation {
   private read(): void {
     this.withMember(({ raft }) => {
       this.counter++;
-      this.checker.readAsked(BigInt(this.counter));
+      this.checker.onReadRequested(BigInt(this.counter));
       raft.requestRead(BigInt(this.counter));
     });
   }
@@ -221,7 +221,7 @@ export class Simulation {
 
   private start(id: MemberId): void {
     const random = this.random;
-    const member = new Member(id, this.disks.get(id)!, { ...usualSettings, random });
+    const member = new Member(id, this.disks.get(id)!, { ...defaultSettings, random });
     member.onReady = (ready) => {
       this.checker.readyTaken(member, ready);
     };
@@ -243,12 +243,12 @@ export class Simulation {
 
   private collect(member: Member): void {
     this.send(member.collect());
-    for (const answer of member.reads.splice(0)) this.checker.readAnswered(answer);
+    for (const outcome of member.reads.splice(0)) this.checker.onReadCompleted(outcome);
   }
 
-  private send(parcels: readonly Parcel[]): void {
-    this.pool.push(...parcels);
-    while (this.pool.length > poolMax) this.lose(this.pool.shift()!);
+  private send(packets: readonly Packet[]): void {
+    this.pool.push(...packets);
+    while (this.pool.length > maxPoolSize) this.lose(this.pool.shift()!);
   }
 
   private pickLeader(): Member | undefined {

@@ -20,9 +20,9 @@
 //   status, log 1, progress 1, pool
 
 import { membershipText, entryText, messageText, readyLines } from './transcript-text.js';
-import { Member, MemoryDisk, usualSettings } from './member.js';
+import { Member, MemoryDisk, defaultSettings } from './member.js';
 import type { ConfChange, MemberId } from '../../../../store/consensus/raft/message.js';
-import type { Parcel, Settings } from './member.js';
+import type { Packet, Settings } from './member.js';
 
 export interface Block {
   readonly lines: readonly string[];
@@ -67,35 +67,35 @@ class TranscriptCluster {
   private readonly disks = new Map<MemberId, MemoryDisk>();
   private readonly held = new Set<MemberId>();
   private readonly cuts = new Set<string>();
-  private pool: Parcel[] = [];
-  private settings: Settings = usualSettings;
+  private pool: Packet[] = [];
+  private settings: Settings = defaultSettings;
   private output: string[] = [];
 
   run(line: string): string[] {
-    const [command = '', ...words] = line.split(/\s+/);
+    const [command = '', ...args] = line.split(/\s+/);
     this.output = [];
-    if (!this.control(command, words) && !this.input(command, words) && !this.show(command, words))
+    if (!this.control(command, args) && !this.input(command, args) && !this.show(command, args))
       throw new Error(`unknown command: ${line}`);
     return this.output;
   }
 
-  private control(command: string, words: readonly string[]): boolean {
-    const id = BigInt(/^\d+$/.test(words[0] ?? '') ? (words[0] ?? 0) : 0);
+  private control(command: string, args: readonly string[]): boolean {
+    const id = BigInt(/^\d+$/.test(args[0] ?? '') ? (args[0] ?? 0) : 0);
     switch (command) {
       case 'members':
-        this.create(words);
+        this.create(args);
         return true;
       case 'join':
         this.start(id, new MemoryDisk());
         return true;
       case 'deliver':
-        this.deliverOnce((parcel) => words.length === 0 || words.includes(direction(parcel)));
+        this.deliverOnce((packet) => args.length === 0 || args.includes(direction(packet)));
         return true;
       case 'stabilize':
-        this.stabilize(words.map(BigInt));
+        this.stabilize(args.map(BigInt));
         return true;
       case 'cut':
-        for (const word of words) this.cuts.add(word);
+        for (const arg of args) this.cuts.add(arg);
         return true;
       case 'mend':
         this.cuts.clear();
@@ -130,15 +130,15 @@ class TranscriptCluster {
     }
   }
 
-  private input(command: string, words: readonly string[]): boolean {
-    const [first = '', second = '', third = ''] = words;
+  private input(command: string, args: readonly string[]): boolean {
+    const [first = '', second = '', third = ''] = args;
     if (!/^\d+$/.test(first)) return false;
     const id = BigInt(first);
     const { raft } = this.member(id);
-    const again = (times: string, step: () => void): void => {
+    const repeat = (times: string, step: () => void): void => {
       for (let i = 0; i < Number(times === '' ? 1 : times); i++) step();
     };
-    const say = (outcome: string): void => {
+    const report = (outcome: string): void => {
       if (outcome !== 'accepted') this.output.push(`${first}: ${outcome}`);
     };
     switch (command) {
@@ -146,26 +146,26 @@ class TranscriptCluster {
         raft.campaign();
         break;
       case 'tick':
-        again(second, () => {
+        repeat(second, () => {
           raft.tick();
           this.settle(id);
         });
         break;
       case 'propose':
-        again(third, () => {
-          say(raft.propose(new TextEncoder().encode(second)));
+        repeat(third, () => {
+          report(raft.propose(new TextEncoder().encode(second)));
         });
         break;
       case 'propose-bytes':
-        again(third, () => {
-          say(raft.propose(new Uint8Array(Number(second))));
+        repeat(third, () => {
+          report(raft.propose(new Uint8Array(Number(second))));
         });
         break;
       case 'read':
         raft.requestRead(BigInt(second));
         break;
       case 'conf':
-        say(raft.proposeConfChange(confChange(second, third)));
+        report(raft.proposeConfChange(confChange(second, third)));
         break;
       case 'transfer':
         raft.transferLeader(BigInt(second));
@@ -211,17 +211,19 @@ class TranscriptCluster {
     }
   }
 
-  private create(words: readonly string[]): void {
+  private create(args: readonly string[]): void {
     const option = (name: string): string | undefined =>
-      words.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1);
-    const count = Number(words[0]);
+      args.find((arg) => arg.startsWith(`${name}=`))?.slice(name.length + 1);
+    const count = Number(args[0]);
     const learners = (option('learners')?.split(',') ?? []).map(BigInt);
     const voters = Array.from({ length: count - learners.length }, (_, i) => BigInt(i + 1));
     this.settings = {
-      ...usualSettings,
-      inflightMessagesMax: Number(option('window') ?? usualSettings.inflightMessagesMax),
-      appendBytesMax: Number(option('append-bytes') ?? usualSettings.appendBytesMax),
-      uncommittedBytesMax: Number(option('uncommitted-bytes') ?? usualSettings.uncommittedBytesMax),
+      ...defaultSettings,
+      maxInflightMessages: Number(option('window') ?? defaultSettings.maxInflightMessages),
+      maxAppendBytes: Number(option('append-bytes') ?? defaultSettings.maxAppendBytes),
+      maxUncommittedBytes: Number(
+        option('uncommitted-bytes') ?? defaultSettings.maxUncommittedBytes,
+      ),
     };
     for (const id of [...voters, ...learners]) this.start(id, new MemoryDisk({ voters, learners }));
   }
@@ -263,21 +265,21 @@ class TranscriptCluster {
       this.pool.push(...member.finishSave(), ...member.collect());
   }
 
-  private isCut({ message: { from, to } }: Parcel): boolean {
-    return [`${String(from)}->${String(to)}`, String(from), String(to)].some((word) =>
-      this.cuts.has(word),
+  private isCut({ message: { from, to } }: Packet): boolean {
+    return [`${String(from)}->${String(to)}`, String(from), String(to)].some((arg) =>
+      this.cuts.has(arg),
     );
   }
 
-  private deliverOnce(isWanted: (parcel: Parcel) => boolean): void {
-    const due = this.pool.filter(isWanted);
-    this.pool = this.pool.filter((parcel) => !isWanted(parcel));
-    for (const parcel of due) {
-      const { message } = parcel;
+  private deliverOnce(isSelected: (packet: Packet) => boolean): void {
+    const due = this.pool.filter(isSelected);
+    this.pool = this.pool.filter((packet) => !isSelected(packet));
+    for (const packet of due) {
+      const { message } = packet;
       const target = this.members.get(message.to);
-      const isLost = target === undefined || this.isCut(parcel);
+      const isLost = target === undefined || this.isCut(packet);
       if (isLost) this.output.push(`lost ${messageText(message)}`);
-      else target.receive(parcel);
+      else target.receive(packet);
       if (message.type === 'snapshot') {
         this.members.get(message.from)?.raft.reportSnapshot(message.to);
         if (this.members.has(message.from)) this.settle(message.from);
@@ -287,16 +289,16 @@ class TranscriptCluster {
   }
 
   private stabilize(only: readonly MemberId[]): void {
-    const isWanted = ({ message }: Parcel): boolean =>
+    const isSelected = ({ message }: Packet): boolean =>
       only.length === 0 || (only.includes(message.from) && only.includes(message.to));
-    for (let round = 0; this.pool.some(isWanted); round++) {
+    for (let round = 0; this.pool.some(isSelected); round++) {
       if (round > 1000) throw new Error('does not stabilize');
-      this.deliverOnce(isWanted);
+      this.deliverOnce(isSelected);
     }
   }
 }
 
-function direction({ message }: Parcel): string {
+function direction({ message }: Packet): string {
   return `${String(message.from)}->${String(message.to)}`;
 }
 

@@ -6,12 +6,12 @@ import { describe, expect, it } from '@jest/globals';
 import { runTranscript } from './transcript.js';
 
 // The build does not copy the transcripts, so read them from the source tree.
-const folder = new URL('../../../../../test/store/consensus/raft/transcripts/', import.meta.url);
+const dir = new URL('../../../../../test/store/consensus/raft/transcripts/', import.meta.url);
 
 describe('Raft transcripts', () => {
-  const names = readdirSync(folder).filter((name) => name.endsWith('.txt'));
+  const names = readdirSync(dir).filter((name) => name.endsWith('.txt'));
   it.each(names)('%s', (name) => {
-    const file = new URL(name, folder);
+    const file = new URL(name, dir);
     const text = readFileSync(file, 'utf8');
     const actual = runTranscript(text);
     if (process.env['UPDATE'] === '1') writeFileSync(file, actual);

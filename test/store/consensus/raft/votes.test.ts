@@ -3,7 +3,7 @@
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
-import { Member, MemoryDisk, usualSettings } from './member.js';
+import { Member, MemoryDisk, defaultSettings } from './member.js';
 import type { MessageBody } from '../../../../store/consensus/raft/core.js';
 import type { Entry, Membership, Message } from '../../../../store/consensus/raft/message.js';
 
@@ -16,12 +16,12 @@ let member: Member;
 /** Delivers a message to member 1, completes its saves and returns the messages that it sends. */
 function receive(from: bigint, term: number, body: MessageBody): Message[] {
   member.receive({ message: { from, to: 1n, term, ...body } });
-  const leaving = member.collect();
-  while (member.unsaved.length > 0) leaving.push(...member.finishSave(), ...member.collect());
-  return leaving.map(({ message }) => message);
+  const outgoing = member.collect();
+  while (member.unsaved.length > 0) outgoing.push(...member.finishSave(), ...member.collect());
+  return outgoing.map(({ message }) => message);
 }
 
-function ask(type: 'vote' | 'pre-vote', known = unknown): MessageBody {
+function voteRequest(type: 'vote' | 'pre-vote', known = unknown): MessageBody {
   return { type, lastTerm: 4, lastIndex: 3, transfer: false, ...known };
 }
 
@@ -29,7 +29,7 @@ function ask(type: 'vote' | 'pre-vote', known = unknown): MessageBody {
 function start(entries: readonly Entry[], members = membership): void {
   const disk = new MemoryDisk(members);
   disk.write({ entries, hardState: { term: ownTerm, vote: 0n, commit: 1 } }, new Map());
-  member = new Member(1n, disk, usualSettings);
+  member = new Member(1n, disk, defaultSettings);
 }
 
 function entry(index: number): Entry {
@@ -42,21 +42,23 @@ beforeEach(() => {
 
 describe('a pre-vote', () => {
   it('is granted with the proposed term and changes no state', () => {
-    expect(receive(2n, 9, ask('pre-vote'))).toMatchObject([{ granted: true, term: 9 }]);
-    expect(receive(3n, 9, ask('pre-vote'))).toMatchObject([{ granted: true, term: 9 }]);
+    expect(receive(2n, 9, voteRequest('pre-vote'))).toMatchObject([{ granted: true, term: 9 }]);
+    expect(receive(3n, 9, voteRequest('pre-vote'))).toMatchObject([{ granted: true, term: 9 }]);
     expect([member.raft.term, member.disk.hardState.vote]).toEqual([ownTerm, 0n]);
   });
 
   it("is rejected with the voter's term, so that a lagging member learns it", () => {
-    const behind = { ...ask('pre-vote'), lastIndex: 2 } as MessageBody;
+    const behind = { ...voteRequest('pre-vote'), lastIndex: 2 } as MessageBody;
     expect(receive(2n, 9, behind)).toMatchObject([{ granted: false, term: ownTerm }]);
-    expect(receive(2n, 3, ask('pre-vote'))).toMatchObject([{ granted: false, term: ownTerm }]);
+    expect(receive(2n, 3, voteRequest('pre-vote'))).toMatchObject([
+      { granted: false, term: ownTerm },
+    ]);
   });
 
   it('is rejected for a term in which the member voted for another candidate', () => {
-    receive(2n, 6, ask('vote'));
-    expect(receive(3n, 6, ask('pre-vote'))).toMatchObject([{ granted: false, term: 6 }]);
-    expect(receive(2n, 6, ask('pre-vote'))).toMatchObject([{ granted: true, term: 6 }]);
+    receive(2n, 6, voteRequest('vote'));
+    expect(receive(3n, 6, voteRequest('pre-vote'))).toMatchObject([{ granted: false, term: 6 }]);
+    expect(receive(2n, 6, voteRequest('pre-vote'))).toMatchObject([{ granted: true, term: 6 }]);
   });
 
   it("response advances the candidate's term only if it is a rejection", () => {
@@ -79,7 +81,7 @@ describe('a message with a stale term', () => {
   });
 
   it('of any other kind is ignored', () => {
-    expect(receive(2n, 4, ask('vote'))).toEqual([]);
+    expect(receive(2n, 4, voteRequest('vote'))).toEqual([]);
     expect(receive(2n, 4, { type: 'timeout-now' })).toEqual([]);
     expect(member.raft.role).toBe('follower');
   });
@@ -88,25 +90,27 @@ describe('a message with a stale term', () => {
 describe('a vote', () => {
   it('is granted by a learner, which may have been promoted without knowing it', () => {
     start([entry(2), entry(3)], { voters: [2n, 3n], learners: [1n] });
-    expect(receive(2n, 6, ask('vote'))).toMatchObject([{ type: 'vote-reply', granted: true }]);
+    expect(receive(2n, 6, voteRequest('vote'))).toMatchObject([
+      { type: 'vote-reply', granted: true },
+    ]);
   });
 
   it('request is ignored until the leader has been silent for an election timeout', () => {
     receive(2n, ownTerm, { type: 'heartbeat', commit: 1, readContext: 0n });
-    for (let i = 1; i < usualSettings.electionTicks; i++) member.raft.tick();
-    expect(receive(3n, 6, ask('vote'))).toEqual([]);
-    expect(receive(3n, 6, ask('pre-vote'))).toEqual([]);
+    for (let i = 1; i < defaultSettings.electionTicks; i++) member.raft.tick();
+    expect(receive(3n, 6, voteRequest('vote'))).toEqual([]);
+    expect(receive(3n, 6, voteRequest('pre-vote'))).toEqual([]);
     member.raft.tick();
-    expect(receive(3n, 6, ask('vote'))).toMatchObject([{ granted: true, term: 6 }]);
+    expect(receive(3n, 6, voteRequest('vote'))).toMatchObject([{ granted: true, term: 6 }]);
   });
 });
 
 describe('the commit index in vote messages', () => {
   it('is adopted and echoed only if the local entry has the same term', () => {
-    expect(receive(2n, 6, ask('pre-vote', { commit: 3, commitTerm: 3 }))).toMatchObject([
+    expect(receive(2n, 6, voteRequest('pre-vote', { commit: 3, commitTerm: 3 }))).toMatchObject([
       { commit: 1, commitTerm: 1 },
     ]);
-    expect(receive(2n, 6, ask('pre-vote', { commit: 3, commitTerm: 4 }))).toMatchObject([
+    expect(receive(2n, 6, voteRequest('pre-vote', { commit: 3, commitTerm: 4 }))).toMatchObject([
       { commit: 3, commitTerm: 4 },
     ]);
   });
@@ -117,7 +121,7 @@ describe('the commit index in vote messages', () => {
     start([entry(2), { ...entry(3), type: 'conf-change', data }]);
     member.raft.campaign();
     expect(member.raft.role).toBe('pre-candidate');
-    receive(2n, 6, ask('pre-vote', { commit: 3, commitTerm: 4 }));
+    receive(2n, 6, voteRequest('pre-vote', { commit: 3, commitTerm: 4 }));
     expect(member.raft.role).toBe('follower');
     expect(member.raft.membership.voters).toEqual([1n, 2n, 3n, 4n]);
   });

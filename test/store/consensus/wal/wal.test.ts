@@ -5,11 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Entry, SnapshotMark } from '../../../../store/consensus/raft/message.js';
 import { nodeDisk } from '../../../../store/consensus/wal/disk.js';
-import { encodeFrame, LogCorruption, openSeed } from '../../../../store/consensus/wal/frame.js';
-import { RaftLog, type RaftLogOptions } from '../../../../store/consensus/wal/wal.js';
+import {
+  encodeFrame,
+  WalCorruptionError,
+  defaultSeed,
+} from '../../../../store/consensus/wal/frame.js';
+import { Wal, type WalOptions } from '../../../../store/consensus/wal/wal.js';
 
 const start: SnapshotMark = { index: 0, term: 0, membership: { voters: [7n], learners: [] } };
-const options: RaftLogOptions = {
+const options: WalOptions = {
   identity: { clusterId: 1n, memberId: 7n },
   start,
   segmentBytes: 4096,
@@ -22,7 +26,7 @@ const entry = (index: number, term: number, text = `entry ${index}`): Entry => (
   data: Buffer.from(text),
 });
 
-const contents = (log: RaftLog): string[] =>
+const contents = (log: Wal): string[] =>
   log.lastIndex < log.firstIndex
     ? []
     : log
@@ -30,17 +34,17 @@ const contents = (log: RaftLog): string[] =>
         .map((e) => `${e.index}/${e.term} ${Buffer.from(e.data).toString()}`);
 
 describe('RaftLog', () => {
-  let folder: string;
+  let dir: string;
   beforeEach(() => {
-    folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-wal-'));
+    dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-wal-'));
   });
   afterEach(() => {
-    fs.rmSync(folder, { recursive: true, force: true });
+    fs.rmSync(dir, { recursive: true, force: true });
   });
 
-  const open = (): RaftLog => new RaftLog(nodeDisk(folder), options);
-  const files = (): string[] => fs.readdirSync(folder).sort();
-  const lastFile = (): string => join(folder, files().at(-1) ?? '');
+  const open = (): Wal => new Wal(nodeDisk(dir), options);
+  const files = (): string[] => fs.readdirSync(dir).sort();
+  const lastFile = (): string => join(dir, files().at(-1) ?? '');
 
   it('recovers saved entries and hard state after a restart', async () => {
     const log = open();
@@ -99,10 +103,10 @@ describe('RaftLog', () => {
     await log.save({ entries: [entry(1, 1)] });
     const { size } = fs.statSync(lastFile());
     // A payload that imitates valid, aligned frames following the torn write.
-    const imitation = encodeFrame(4, [], openSeed);
-    const headBytes = 6;
+    const imitation = encodeFrame(4, [], defaultSeed);
+    const headerBytes = 6;
     const data = Buffer.concat([
-      Buffer.alloc(16 - headBytes),
+      Buffer.alloc(16 - headerBytes),
       ...Array<Buffer>(150).fill(imitation),
     ]);
     await log.save({ entries: [{ ...entry(2, 1), data }] });
@@ -121,7 +125,7 @@ describe('RaftLog', () => {
     await log.save({ entries: [entry(1, 1)] });
     log.close();
     const other = { ...options, identity: { clusterId: 1n, memberId: 8n } };
-    const again = new RaftLog(nodeDisk(folder), other);
+    const again = new Wal(nodeDisk(dir), other);
     expect(again.identity).toEqual(options.identity);
     again.close();
   });
@@ -147,7 +151,7 @@ describe('RaftLog', () => {
   it('keeps replaced entries until the snapshot record is durable, even across a rollover', async () => {
     const log = open();
     for (let i = 1; i <= 10; i++) await log.save({ entries: [entry(i, 1)] });
-    const kept = files().map((name) => [name, fs.readFileSync(join(folder, name))] as const);
+    const originals = files().map((name) => [name, fs.readFileSync(join(dir, name))] as const);
     const membership = { voters: [7n], learners: [] };
     // Too large for the current segment, so the snapshot record goes to a new one.
     await log.save({
@@ -156,7 +160,7 @@ describe('RaftLog', () => {
       entries: [entry(6, 3, 'z'.repeat(4000))],
     });
     log.close();
-    expect(kept.map(([name]) => join(folder, name))).not.toContain(lastFile());
+    expect(originals.map(([name]) => join(dir, name))).not.toContain(lastFile());
     const whole = open();
     expect([whole.snapshot().index, whole.lastIndex, whole.term(6)]).toEqual([5, 6, 3]);
     whole.close();
@@ -164,7 +168,7 @@ describe('RaftLog', () => {
     const bytes = fs.readFileSync(lastFile());
     bytes.fill(0, 16 + Math.ceil(bytes.readUInt32LE(0) / 16) * 16);
     fs.writeFileSync(lastFile(), bytes);
-    for (const [name, old] of kept) fs.writeFileSync(join(folder, name), old);
+    for (const [name, old] of originals) fs.writeFileSync(join(dir, name), old);
     const cut = open();
     expect([cut.snapshot().index, cut.lastIndex, cut.hardState.commit]).toEqual([0, 10, 0]);
     cut.close();
@@ -204,7 +208,7 @@ describe('RaftLog', () => {
       const damaged = Buffer.from(whole);
       damaged[at] = (whole[at] ?? 0) ^ 0x40;
       fs.writeFileSync(lastFile(), damaged);
-      expect(open).toThrow(LogCorruption);
+      expect(open).toThrow(WalCorruptionError);
       expect(open).toThrow(new RegExp(`${files().at(-1) ?? ''} is corrupt at offset \\d+`));
     }
   });
@@ -224,8 +228,8 @@ describe('RaftLog', () => {
     const log = open();
     for (let i = 1; i <= 30; i++) await log.save({ entries: [entry(i, 1, 'x'.repeat(500))] });
     log.close();
-    fs.rmSync(join(folder, files()[1] ?? ''));
-    expect(open).toThrow(LogCorruption);
+    fs.rmSync(join(dir, files()[1] ?? ''));
+    expect(open).toThrow(WalCorruptionError);
   });
 
   it('matches a model under random appends, overwrites, compactions and restarts', async () => {
@@ -240,7 +244,7 @@ describe('RaftLog', () => {
     );
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
-        fs.rmSync(folder, { recursive: true, force: true });
+        fs.rmSync(dir, { recursive: true, force: true });
         let log = open();
         let model: Entry[] = [];
         let floor = 0;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { AutoCompaction } from '../../../../store/member/leader/auto-compaction.js';
-import { parseRowKey } from '../../../../store/state/mvcc/revision.js';
-import { memoryTables, type Tables } from '../../../../store/backend/backend.js';
+import { parseRevisionKey } from '../../../../store/state/mvcc/revision.js';
+import { memoryBackend, type Backend } from '../../../../store/backend/backend.js';
 import { deleteOp, plainRange, putOp } from '../../../contracts/operations.js';
 import {
   apply,
@@ -14,16 +14,16 @@ import {
 } from '../machines.js';
 import { ManualClock } from '../manual-clock.js';
 
-const revisionsIn = (tables: Tables): string[] =>
+const revisionsIn = (tables: Backend): string[] =>
   [...tables.scan('key')].map(({ key }) => {
-    const { main, sub, tombstone } = parseRowKey(key);
+    const { main, sub, tombstone } = parseRevisionKey(key);
     return `${main}.${sub}${tombstone ? 't' : ''}`;
   });
 
 describe('compaction', () => {
   it('removes exactly the key versions that no retained revision needs', async () => {
     const clock = new ManualClock();
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const machine = openMachine(tables, { clock });
     apply(machine, command(putOp('old', '1'))); // 2: superseded at 6
     apply(machine, command(putOp('gone', '1'))); // 3: deleted at 4
@@ -41,7 +41,7 @@ describe('compaction', () => {
 
   it('keeps a tombstone at the compacted revision until the next compaction', async () => {
     const clock = new ManualClock();
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const machine = openMachine(tables, { clock });
     apply(machine, command(putOp('a', '1')), command(deleteOp('a')), command(putOp('b', '1')));
     apply(machine, { type: 'compact', revision: 3 });
@@ -57,7 +57,7 @@ describe('compaction', () => {
 
   it("runs in small, paced batches, even within one key's history", async () => {
     const clock = new ManualClock();
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const pace = { keysPerBatch: 3, rowsPerBatch: 10, pauseMs: 10 };
     const machine = openMachine(tables, { clock, compaction: pace });
     for (let i = 0; i < 95; i++) apply(machine, command(putOp('much', `${i}`)));
@@ -76,7 +76,7 @@ describe('compaction', () => {
 
   it('accepts another compaction while one is running', async () => {
     const clock = new ManualClock();
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const machine = openMachine(tables, {
       clock,
       compaction: { keysPerBatch: 1, rowsPerBatch: 1, pauseMs: 10 },
@@ -93,7 +93,7 @@ describe('compaction', () => {
 
   it('resumes after a crash at any commit without the revision regressing (#17780)', async () => {
     const clock = new ManualClock();
-    const { tables, commits } = recordCommits(memoryTables());
+    const { tables, commits } = recordCommits(memoryBackend());
     const pace = { keysPerBatch: 1, rowsPerBatch: 2, pauseMs: 100 };
     const machine = openMachine(tables, { clock, compaction: pace });
     for (let i = 0; i < 12; i++) apply(machine, command(putOp(`k${i % 4}`, `${i}`)));
@@ -116,7 +116,7 @@ describe('compaction', () => {
     );
     expect(firstCommitWithAll).toBeGreaterThanOrEqual(0);
     for (let cut = firstCommitWithAll + 1; cut <= commits.length; cut++) {
-      const rest = memoryTables();
+      const rest = memoryBackend();
       for (const writes of commits.slice(0, cut)) await rest.commit(writes);
       const clockAgain = new ManualClock();
       const again = openMachine(rest, { clock: clockAgain, compaction: pace });
@@ -150,7 +150,7 @@ describe('compaction', () => {
 
   it('preserves HashKV at this and earlier compaction revisions', async () => {
     const clock = new ManualClock();
-    const machine = openMachine(memoryTables(), { clock });
+    const machine = openMachine(memoryBackend(), { clock });
     for (let i = 0; i < 20; i++) apply(machine, command(putOp(`k${i % 3}`, `${i}`)));
     apply(machine, command(deleteOp('k1')));
     const before = [await machine.reader.hashKv(8), await machine.reader.hashKv(22)];
@@ -170,7 +170,7 @@ describe('compaction', () => {
   });
 
   it('resolves waiters when the store closes first', async () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     apply(machine, command(putOp('a', '1')), { type: 'compact', revision: 2 });
     const done = machine.compactionDone();
     await machine.close();
@@ -186,7 +186,7 @@ describe('AutoCompaction', () => {
     expect(policy.checkEveryMs).toBe(5 * minute);
     expect(policy.check(0, 100)).toBeUndefined();
     expect(policy.check(5 * minute, 250)).toBe(150);
-    policy.compacted(5 * minute, 150);
+    policy.onCompacted(5 * minute, 150);
     expect(policy.check(10 * minute, 250)).toBeUndefined();
     expect(policy.check(15 * minute, 251)).toBe(151);
   });
@@ -199,7 +199,7 @@ describe('AutoCompaction', () => {
       const revision = policy.check(at * minute, 100 + at);
       if (revision === undefined) continue;
       compactions.push(`${at}: ${revision}`);
-      policy.compacted(at * minute, revision);
+      policy.onCompacted(at * minute, revision);
     }
     expect(compactions).toEqual(['10: 100', '20: 110', '30: 120']);
   });
@@ -211,7 +211,7 @@ describe('AutoCompaction', () => {
       const revision = policy.check(at * minute, at + 1);
       if (revision === undefined) continue;
       compactions.push(`${at}: ${revision}`);
-      policy.compacted(at * minute, revision);
+      policy.onCompacted(at * minute, revision);
     }
     expect(compactions).toEqual(['180: 1', '240: 61', '300: 121']);
   });
@@ -221,7 +221,7 @@ describe('AutoCompaction', () => {
     for (let at = 0; at < 10; at++) policy.check(at * minute, 50);
     expect(policy.check(10 * minute, 50)).toBe(50);
     expect(policy.check(11 * minute, 50)).toBe(50);
-    policy.compacted(11 * minute, 50);
+    policy.onCompacted(11 * minute, 50);
     for (let at = 12; at < 40; at++) expect(policy.check(at * minute, 50)).toBeUndefined();
   });
 });

@@ -1,18 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { IntervalIndex } from '../../../../store/state/watch/interval-tree.js';
-import { inRange, keyText, textRange } from '../../../../store/backend/sorted-map.js';
-import { memoryTables } from '../../../../store/backend/backend.js';
+import { IntervalTree } from '../../../../store/state/watch/interval-tree.js';
+import { inRange, keyToString, toStringRange } from '../../../../store/backend/sorted-map.js';
+import { memoryBackend } from '../../../../store/backend/backend.js';
 import { all, bytes, deleteOp, plainBatch, putOp } from '../../../contracts/operations.js';
 import { collectGarbage } from '../../../support/garbage.js';
 import { apply, command, openMachine, withLmdb } from '../machines.js';
 import { ManualClock } from '../manual-clock.js';
 
-const small = { queueBatchesMax: 3, queueBytesMax: 1e6, maxWatchers: 10 };
+const small = { maxQueueBatches: 3, maxQueueBytes: 1e6, maxWatchers: 10 };
 
 function openSmall(clock = new ManualClock()) {
-  const recent = { revisionsMax: 4, bytesMax: 1e6 };
-  return { clock, machine: openMachine(memoryTables(), { clock, recent, watchers: small }) };
+  const recent = { maxRevisions: 4, maxBytes: 1e6 };
+  return { clock, machine: openMachine(memoryBackend(), { clock, recent, watchers: small }) };
 }
 
 describe('a slow watcher', () => {
@@ -57,7 +57,7 @@ describe('a slow watcher', () => {
 
 describe('a watch with previous values', () => {
   it('yields while reading a large revision and delivers it in one batch', async () => {
-    const machine = openMachine(memoryTables());
+    const machine = openMachine(memoryBackend());
     const keys = Array.from({ length: 3_000 }, (_, index) => `k${index}`);
     for (const value of ['old', 'new'])
       apply(machine, command(...keys.map((key) => putOp(key, value))));
@@ -71,7 +71,7 @@ describe('a watch with previous values', () => {
 
   it('does not retain the previous values in memory', async () => {
     await withLmdb(async (open) => {
-      const machine = openMachine(await open(), { recent: { revisionsMax: 5, bytesMax: 1e6 } });
+      const machine = openMachine(await open(), { recent: { maxRevisions: 5, maxBytes: 1e6 } });
       apply(machine, command(putOp('k', 'v'.repeat(1_000))));
       for (let i = 0; i < 5; i++) apply(machine, command(putOp('other')));
       await machine.flush();
@@ -118,7 +118,7 @@ describe('a watch from history', () => {
   });
 
   it('finds history that was written before the process started', async () => {
-    const tables = memoryTables();
+    const tables = memoryBackend();
     const machine = openMachine(tables);
     for (let i = 0; i < 5; i++) apply(machine, command(putOp('a', `${i}`), putOp('b', `${i}`)));
     await machine.flush();
@@ -140,28 +140,28 @@ describe('a watch from history', () => {
 describe('IntervalIndex', () => {
   it('matches a linear scan under random additions and removals', () => {
     const key = fc.constantFrom('', 'a', 'aa', 'ab', 'b', 'c', '\xff', '\0').map(bytes);
-    const range = fc.tuple(key, key).map(([start, end]) => textRange(start, end));
+    const range = fc.tuple(key, key).map(([start, end]) => toStringRange(start, end));
     const change = fc.record({ range, isRemoval: fc.boolean(), at: fc.nat() });
     fc.assert(
       fc.property(
         fc.array(change, { maxLength: 30 }),
         fc.array(key, { maxLength: 6 }),
         (changes, keys) => {
-          const index = new IntervalIndex<number>();
-          let kept: { item: number; range: ReturnType<typeof textRange> }[] = [];
+          const index = new IntervalTree<number>();
+          let live: { item: number; range: ReturnType<typeof toStringRange> }[] = [];
           for (const [item, { range: of, isRemoval, at }] of changes.entries()) {
-            const victim = kept[at % Math.max(1, kept.length)];
+            const victim = live[at % Math.max(1, live.length)];
             if (isRemoval && victim) {
               index.remove(victim.range, victim.item);
-              kept = kept.filter((other) => other !== victim);
+              live = live.filter((other) => other !== victim);
             } else {
               index.add(of, item);
-              kept.push({ item, range: of });
+              live.push({ item, range: of });
             }
             for (const each of keys) {
               const found: number[] = [];
-              index.forKey(keyText(each), (hit) => found.push(hit));
-              const expected = kept.filter((other) => inRange(other.range, keyText(each)));
+              index.forKey(keyToString(each), (hit) => found.push(hit));
+              const expected = live.filter((other) => inRange(other.range, keyToString(each)));
               expect(found.sort((a, b) => a - b)).toEqual(expected.map((other) => other.item));
             }
           }

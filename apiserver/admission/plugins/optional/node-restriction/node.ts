@@ -1,13 +1,13 @@
 // NodeRestriction rules for Nodes. A kubelet may create and update its own Node, except for the
 // fields that steer which Pods are scheduled there.
-import { isSet, sameMeaning, valueAt } from '../../../../kinds/validation/field-accessors.js';
+import { isSet, semanticDeepEqual, valueAt } from '../../../../kinds/validation/field-accessors.js';
 import { quote } from '../../../../apimachinery/api-error.js';
-import type { Asked } from './types.js';
+import type { NodeRuleContext } from './types.js';
 
 type Labels = Readonly<Record<string, string>>;
 
 /** The labels in Kubernetes' reserved domains that a kubelet may set. */
-const ownLabels = new Set([
+const kubeletLabels = new Set([
   'kubernetes.io/hostname',
   'topology.kubernetes.io/zone',
   'topology.kubernetes.io/region',
@@ -21,55 +21,59 @@ const ownLabels = new Set([
   'beta.kubernetes.io/arch',
 ]);
 
-export function checkNode({ request, node, no }: Asked): void {
+export function checkNode({ request, node, deny }: NodeRuleContext): void {
   const { operation, name, object, oldObject } = request;
-  const who = `node ${quote(node)}`;
-  const given = name || (object?.metadata.name ?? '');
-  if (given !== node) throw no(`${who} is not allowed to modify node ${quote(given)}`);
+  const subject = `node ${quote(node)}`;
+  const targetName = name || (object?.metadata.name ?? '');
+  if (targetName !== node)
+    throw deny(`${subject} is not allowed to modify node ${quote(targetName)}`);
   if (object === undefined) return;
   const isNew = operation === 'CREATE';
   const [source, before] = [object, oldObject].map((each) =>
     valueAt(each, ['spec', 'configSource']),
   );
-  if (isSet(object, 'spec', 'configSource') && !sameMeaning(source, before))
-    throw no(
+  if (isSet(object, 'spec', 'configSource') && !semanticDeepEqual(source, before))
+    throw deny(
       isNew
-        ? `${who} is not allowed to create pods with a non-nil configSource`
-        : `${who} is not allowed to update configSource to a new non-nil configSource`,
+        ? `${subject} is not allowed to create pods with a non-nil configSource`
+        : `${subject} is not allowed to update configSource to a new non-nil configSource`,
     );
   if (!isNew) {
     for (const path of [
       ['spec', 'taints'],
       ['metadata', 'ownerReferences'],
     ])
-      if (!sameMeaning(valueAt(object, path), valueAt(oldObject, path)))
-        throw no(`${who} is not allowed to modify ${path[1] ?? ''}`);
+      if (!semanticDeepEqual(valueAt(object, path), valueAt(oldObject, path)))
+        throw deny(`${subject} is not allowed to modify ${path[1] ?? ''}`);
   }
-  const labels = foreignLabels(object.metadata.labels ?? {}, oldObject?.metadata.labels ?? {});
+  const labels = forbiddenLabelChanges(
+    object.metadata.labels ?? {},
+    oldObject?.metadata.labels ?? {},
+  );
   if (labels.length === 0) return;
   const list = labels.join(', ');
-  throw no(
+  throw deny(
     isNew
-      ? `${who} is not allowed to set the following labels: ${list}`
+      ? `${subject} is not allowed to set the following labels: ${list}`
       : `is not allowed to modify labels: ${list}`,
   );
 }
 
 /** Returns the changed labels that a kubelet may not modify. */
-const foreignLabels = (now: Labels, before: Labels): readonly string[] =>
+const forbiddenLabelChanges = (now: Labels, before: Labels): readonly string[] =>
   [...new Set([...Object.keys(now), ...Object.keys(before)])]
-    .filter((key) => now[key] !== before[key] && isForeign(key))
+    .filter((key) => now[key] !== before[key] && isForbiddenLabel(key))
     .sort();
 
 /**
  * The `node-restriction.kubernetes.io` domain is reserved for administrators. In the other
  * Kubernetes domains, a kubelet may set only a few labels.
  */
-function isForeign(key: string): boolean {
+function isForbiddenLabel(key: string): boolean {
   const domain = key.includes('/') ? key.slice(0, key.indexOf('/')) : '';
   const isIn = (...domains: readonly string[]): boolean =>
     domains.some((each) => domain === each || domain.endsWith(`.${each}`));
   if (isIn('node-restriction.kubernetes.io')) return true;
   if (!isIn('kubernetes.io', 'k8s.io')) return false;
-  return !ownLabels.has(key) && !isIn('kubelet.kubernetes.io', 'node.kubernetes.io');
+  return !kubeletLabels.has(key) && !isIn('kubelet.kubernetes.io', 'node.kubernetes.io');
 }

@@ -1,43 +1,49 @@
 // NodeRestriction rules for Pods. A kubelet may create mirror Pods that reference no API objects,
 // and may update the status of, delete and evict the Pods bound to it.
-import { isMirror, mirrorAnnotation } from '../../../../kinds/core/pod/annotations.js';
-import { referencesOf } from '../../../../kinds/core/pod/references.js';
-import { children, isSet, sameMeaning, text, valueAt } from '../../../../kinds/validation/field-accessors.js';
+import { isMirrorPod, mirrorAnnotation } from '../../../../kinds/core/pod/annotations.js';
+import { visitPodReferences } from '../../../../kinds/core/pod/references.js';
+import {
+  getObjects,
+  isSet,
+  semanticDeepEqual,
+  getString,
+  valueAt,
+} from '../../../../kinds/validation/field-accessors.js';
 import { quote } from '../../../../apimachinery/api-error.js';
 import { ownValue } from '../../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';
-import { unchanged } from '../../../../storage/preconditions.js';
+import { requireUnchanged } from '../../../../storage/preconditions.js';
 import type { Operation } from '../../../chain.js';
-import { found, type Rule } from './types.js';
+import { getEntryOrThrow, type NodeRule } from './types.js';
 
-export const checkPod: Rule = (asked) => {
-  const { request, node, no } = asked;
+export const checkPod: NodeRule = (context) => {
+  const { request, node, deny } = context;
   const { subresource = '', operation } = request;
   const allowed = ownValue(rules, subresource);
   if (allowed === undefined)
-    throw no(
+    throw deny(
       `unexpected pod subresource ${quote(subresource)}, only 'status' and 'eviction' are allowed`,
     );
   const rule = allowed[operation];
-  if (rule !== undefined) return rule(asked);
+  if (rule !== undefined) return rule(context);
   const unexpected = `unexpected operation ${quote(operation)}`;
-  throw no(
+  throw deny(
     subresource === ''
       ? `${unexpected}, node ${quote(node)} can only create and delete mirror pods`
       : unexpected,
   );
 };
 
-const isOn = (pod: KubeObject | undefined, node: string): boolean =>
-  text(pod, 'spec', 'nodeName') === node;
+const isBoundTo = (pod: KubeObject | undefined, node: string): boolean =>
+  getString(pod, 'spec', 'nodeName') === node;
 
-const checkDeletion: Rule = ({ request, node, no }) => {
-  if (!isOn(request.oldObject, node))
-    throw no(`node ${quote(node)} can only delete pods with spec.nodeName set to itself`);
+const checkDeletion: NodeRule = ({ request, node, deny }) => {
+  if (!isBoundTo(request.oldObject, node))
+    throw deny(`node ${quote(node)} can only delete pods with spec.nodeName set to itself`);
 };
 
 /** The fields that a kubelet may not change through pods/status, with the error text for each. */
-const foreign = [
+const forbiddenStatusFields = [
   { path: ['metadata', 'labels'], why: 'update labels through pod status' },
   { path: ['status', 'resourceClaimStatuses'], why: 'update resource claim statues' },
   {
@@ -46,73 +52,80 @@ const foreign = [
   },
 ] as const;
 
-const checkStatus: Rule = ({ request: { object, oldObject }, node, no }) => {
-  const who = `node ${quote(node)}`;
-  if (!isOn(oldObject, node))
-    throw no(`${who} can only update pod status for pods with spec.nodeName set to itself`);
-  for (const { path, why } of foreign) {
+const checkStatus: NodeRule = ({ request: { object, oldObject }, node, deny }) => {
+  const subject = `node ${quote(node)}`;
+  if (!isBoundTo(oldObject, node))
+    throw deny(`${subject} can only update pod status for pods with spec.nodeName set to itself`);
+  for (const { path, why: message } of forbiddenStatusFields) {
     const [now, before] = [object, oldObject].map((pod) => valueAt(pod, path));
-    if (!sameMeaning(now, before)) throw no(`${who} cannot ${why}`);
+    if (!semanticDeepEqual(now, before)) throw deny(`${subject} cannot ${message}`);
   }
 };
 
-const checkEviction: Rule = async (asked) => {
-  const { request, node, no } = asked;
-  const entry = await found(asked, 'pods', `${request.namespace ?? ''}/${request.name}`);
-  if (!isOn(entry.read(), node))
-    throw no(`node ${node} can only evict pods with spec.nodeName set to itself`);
-  request.guards.push(unchanged(entry));
+const checkEviction: NodeRule = async (context) => {
+  const { request, node, deny } = context;
+  const entry = await getEntryOrThrow(
+    context,
+    'pods',
+    `${request.namespace ?? ''}/${request.name}`,
+  );
+  if (!isBoundTo(entry.read(), node))
+    throw deny(`node ${node} can only evict pods with spec.nodeName set to itself`);
+  request.guards.push(requireUnchanged(entry));
 };
 
-const checkMirror: Rule = async (asked) => {
-  const { request, node, no } = asked;
+const checkMirrorPod: NodeRule = async (context) => {
+  const { request, node, deny } = context;
   const { object: pod } = request;
   if (pod === undefined) return;
-  const why = strangeness(pod, node);
-  if (why !== undefined) throw no(why);
-  const entry = await found(asked, 'nodes', node);
+  const message = validateMirrorPod(pod, node);
+  if (message !== undefined) throw deny(message);
+  const entry = await getEntryOrThrow(context, 'nodes', node);
   const { uid = '' } = entry.read().metadata;
-  const given = pod.metadata.ownerReferences?.[0]?.uid ?? '';
-  if (given !== uid) throw no(`node ${node} UID mismatch: expected ${given} got ${uid}`);
-  request.guards.push(unchanged(entry));
-  const needed = needOf(pod);
-  if (needed !== undefined)
-    throw no(`node ${quote(node)} can not create pods that reference ${needed}`);
+  const ownerUid = pod.metadata.ownerReferences?.[0]?.uid ?? '';
+  if (ownerUid !== uid) throw deny(`node ${node} UID mismatch: expected ${ownerUid} got ${uid}`);
+  request.guards.push(requireUnchanged(entry));
+  const reference = findApiReference(pod);
+  if (reference !== undefined)
+    throw deny(`node ${quote(node)} can not create pods that reference ${reference}`);
 };
 
-const rules: Readonly<Record<string, Partial<Record<Operation, Rule>>>> = {
-  '': { CREATE: checkMirror, DELETE: checkDeletion },
+const rules: Readonly<Record<string, Partial<Record<Operation, NodeRule>>>> = {
+  '': { CREATE: checkMirrorPod, DELETE: checkDeletion },
   status: { UPDATE: checkStatus },
   eviction: { CREATE: checkEviction },
 };
 
 /** Returns an error message if the Pod is not a valid mirror Pod for this node. */
-function strangeness(pod: KubeObject, node: string): string | undefined {
-  const who = `node ${quote(node)}`;
+function validateMirrorPod(pod: KubeObject, node: string): string | undefined {
+  const subject = `node ${quote(node)}`;
   const { ownerReferences: owners = [] } = pod.metadata;
   const [owner] = owners;
   const isOwner = owner?.apiVersion === 'v1' && owner.kind === 'Node' && owner.name === node;
-  const mustHold: readonly (readonly [boolean, string])[] = [
+  const checks: readonly (readonly [boolean, string])[] = [
     [
-      isMirror(pod),
-      `pod does not have ${quote(mirrorAnnotation)} annotation, ${who} can only create mirror pods`,
+      isMirrorPod(pod),
+      `pod does not have ${quote(mirrorAnnotation)} annotation, ${subject} can only create mirror pods`,
     ],
-    [isOn(pod, node), `${who} can only create pods with spec.nodeName set to itself`],
-    [owners.length < 2, `${who} can only create pods with a single owner reference set to itself`],
-    [isOwner, `${who} can only create pods with an owner reference set to itself`],
+    [isBoundTo(pod, node), `${subject} can only create pods with spec.nodeName set to itself`],
+    [
+      owners.length < 2,
+      `${subject} can only create pods with a single owner reference set to itself`,
+    ],
+    [isOwner, `${subject} can only create pods with an owner reference set to itself`],
     [
       owner?.controller === true,
-      `${who} can only create pods with a controller owner reference set to itself`,
+      `${subject} can only create pods with a controller owner reference set to itself`,
     ],
     [
       owner?.blockOwnerDeletion !== true,
-      `${who} must not set blockOwnerDeletion on an owner reference`,
+      `${subject} must not set blockOwnerDeletion on an owner reference`,
     ],
   ];
-  return mustHold.find(([holds]) => !holds)?.[1];
+  return checks.find(([holds]) => !holds)?.[1];
 }
 
-const volumeNeeds: Readonly<Record<string, string>> = {
+const volumeReferences: Readonly<Record<string, string>> = {
   csi: 'csidrivers (via CSI volumes)',
   glusterfs: 'endpoints (via glusterFS volumes)',
   persistentVolumeClaim: 'persistentvolumeclaims',
@@ -121,7 +134,7 @@ const volumeNeeds: Readonly<Record<string, string>> = {
   secret: 'secrets (via secret volumes)',
   azureFile: 'secrets (via azureFile volumes)',
 };
-const projectedNeeds: Readonly<Record<string, string>> = {
+const projectedReferences: Readonly<Record<string, string>> = {
   serviceAccountToken: 'serviceaccounts (via projected volumes)',
   clusterTrustBundle: 'clustertrustbundles',
   podCertificate: 'podcertificates',
@@ -130,23 +143,24 @@ const projectedNeeds: Readonly<Record<string, string>> = {
 };
 
 /** Describes the first API object that the Pod references, if any. */
-function needOf(pod: KubeObject): string | undefined {
+function findApiReference(pod: KubeObject): string | undefined {
   const named = new Set<string>();
-  referencesOf(pod, (plural) => named.add(plural));
-  if (children(pod, 'spec', 'resourceClaims').length > 0) named.add('resourceclaims');
+  visitPodReferences(pod, (plural) => named.add(plural));
+  if (getObjects(pod, 'spec', 'resourceClaims').length > 0) named.add('resourceclaims');
   const first = ['serviceaccounts', 'secrets', 'configmaps', 'resourceclaims'].find((plural) =>
     named.has(plural),
   );
   if (first !== undefined) return first;
-  for (const volume of children(pod, 'spec', 'volumes')) {
-    const parts: readonly (readonly [JsonObject, Readonly<Record<string, string>>])[] = [
-      [volume, volumeNeeds],
-      ...children(volume, 'projected', 'sources').map(
-        (source) => [source, projectedNeeds] as const,
+  for (const volume of getObjects(pod, 'spec', 'volumes')) {
+    const candidates: readonly (readonly [JsonObject, Readonly<Record<string, string>>])[] = [
+      [volume, volumeReferences],
+      ...getObjects(volume, 'projected', 'sources').map(
+        (source) => [source, projectedReferences] as const,
       ),
     ];
-    for (const [part, needs] of parts)
-      for (const [source, need] of Object.entries(needs)) if (isSet(part, source)) return need;
+    for (const [holder, references] of candidates)
+      for (const [source, description] of Object.entries(references))
+        if (isSet(holder, source)) return description;
   }
   return undefined;
 }

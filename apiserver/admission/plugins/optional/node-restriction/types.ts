@@ -3,35 +3,35 @@ import type { Authorizer } from '../../../../auth/authorization/authorizer.js';
 import { notFound, type ApiError } from '../../../../apimachinery/api-error.js';
 import type { StoredEntry } from '../../../../storage/cache/entry.js';
 import type { AdmissionRequest } from '../../../chain.js';
-import type { Lookup } from '../../../listers.js';
+import type { EntryGetter } from '../../../listers.js';
 
-export interface NodeParts {
-  readonly look: Lookup;
+export interface NodeRestrictionDeps {
+  readonly getEntry: EntryGetter;
   readonly authorizer: Authorizer;
 }
 
-export interface Asked extends NodeParts {
+export interface NodeRuleContext extends NodeRestrictionDeps {
   readonly request: AdmissionRequest;
   /** The name of the requesting node. */
   readonly node: string;
   /** Builds the Forbidden error for this request. */
-  readonly no: (why: string) => ApiError;
+  readonly deny: (message: string) => ApiError;
 }
 
 /** Throws to reject the request. */
-export type Rule = (asked: Asked) => Promise<void> | void;
+export type NodeRule = (context: NodeRuleContext) => Promise<void> | void;
 
 /**
  * Gets an object by `namespace/name` or `name`. The NotFound error uses the singular, as
  * kube-apiserver's listers do: `pod "a" not found`.
  */
-export async function found(
-  { look }: Pick<NodeParts, 'look'>,
+export async function getEntryOrThrow(
+  { getEntry }: Pick<NodeRestrictionDeps, 'getEntry'>,
   plural: string,
   path: string,
   group = '',
 ): Promise<StoredEntry> {
-  const entry = await look({ group, version: 'v1', plural }, path);
+  const entry = await getEntry({ group, version: 'v1', plural }, path);
   if (entry !== undefined) return entry;
   throw notFound({ group, plural: plural.replace(/s$/, '') }, path.slice(path.indexOf('/') + 1));
 }

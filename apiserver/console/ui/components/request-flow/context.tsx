@@ -1,9 +1,9 @@
 // The shared props of the request flow view's components.
-import type { Drawn } from '../timeline/context.js';
-import type { OnLine } from '../../view-model/flow-position.js';
-import type { LineLayout } from '../../view-model/flow-layout.js';
+import type { TimelineContext } from '../timeline/context.js';
+import type { FlowPosition } from '../../view-model/flow-position.js';
+import type { FlowLayout } from '../../view-model/flow-layout.js';
 
-export interface OnRail extends Drawn {
-  readonly line: LineLayout;
-  readonly at: OnLine | undefined;
+export interface FlowContext extends TimelineContext {
+  readonly line: FlowLayout;
+  readonly at: FlowPosition | undefined;
 }

@@ -1,21 +1,21 @@
 // The table below the request flow view, which lists the affected keys with their revision, version
 // and size.
-import type { Row } from '../../view-model/key-rows.js';
-import type { OnRail } from './context.js';
-import { fittedKey } from '../truncate-text.js';
-import { shortKey, size } from '../../captions/format.js';
+import type { TimelineRow } from '../../view-model/key-rows.js';
+import type { FlowContext } from './context.js';
+import { truncateKey } from '../truncate-text.js';
+import { shortKey, formatBytes } from '../../captions/format.js';
 
 const rowHeight = 26;
 const titles = ['revision', 'changes', 'size'] as const;
 /** The column spacing, in multiples of the font size. */
-const apart = 6.2;
+const columnSpacing = 6.2;
 
-export function Keys(all: OnRail) {
-  const { line, picture, layout } = all;
+export function FlowKeyTable(all: FlowContext) {
+  const { line, frame, layout } = all;
   const { x, y, rows } = line.table;
   if (layout.isNarrow || rows < 2) return null;
   const right = line.width - line.pad;
-  const count = picture.others.count + picture.rows.length;
+  const count = frame.others.count + frame.rows.length;
   return (
     <g>
       <text class="strong" x={x} y={y} font-size={line.text}>
@@ -26,7 +26,7 @@ export function Keys(all: OnRail) {
         <text
           key={title}
           class="muted"
-          x={right - (2 - n) * apart * line.text}
+          x={right - (2 - n) * columnSpacing * line.text}
           y={y}
           font-size={line.small}
           text-anchor="end"
@@ -34,27 +34,39 @@ export function Keys(all: OnRail) {
           {title}
         </text>
       ))}
-      {picture.rows.slice(0, rows - 1).map((row, n) => (
-        <KeyLine key={row.key} {...all} row={row} y={y + rowHeight * (n + 1)} />
+      {frame.rows.slice(0, rows - 1).map((row, n) => (
+        <KeyTableRow key={row.key} {...all} row={row} y={y + rowHeight * (n + 1)} />
       ))}
     </g>
   );
 }
 
-function KeyLine({ desk, line, picture, row, y }: OnRail & { readonly row: Row; y: number }) {
+function KeyTableRow({
+  app,
+  line,
+  frame,
+  row,
+  y,
+}: FlowContext & { readonly row: TimelineRow; y: number }) {
   const { key, state } = row;
   const { text, width, pad, table } = line;
   const right = width - pad;
-  const { thread, revision } = picture;
+  const { thread, revision } = frame;
   const isOwn = key === thread?.request.asks?.key && thread.been.has('log');
   const tone = isOwn && state?.revision === revision ? 'go' : '';
-  const [folders, name] = fittedKey(shortKey(key), right - 3.2 * apart * text - table.x, text);
-  const cells = state ? [String(state.revision), String(state.version), size(state.bytes)] : [];
+  const [folders, name] = truncateKey(
+    shortKey(key),
+    right - 3.2 * columnSpacing * text - table.x,
+    text,
+  );
+  const cells = state
+    ? [String(state.revision), String(state.version), formatBytes(state.bytes)]
+    : [];
   return (
     <g
       class={`pick ${state ? '' : 'faint'}`}
       onClick={() => {
-        desk.choose({ type: 'key', key });
+        app.choose({ type: 'key', key });
       }}
     >
       <text x={table.x} y={y} font-size={text}>
@@ -65,7 +77,7 @@ function KeyLine({ desk, line, picture, row, y }: OnRail & { readonly row: Row; 
         <text
           key={n}
           class={tone}
-          x={right - (2 - n) * apart * text}
+          x={right - (2 - n) * columnSpacing * text}
           y={y}
           font-size={text}
           text-anchor="end"

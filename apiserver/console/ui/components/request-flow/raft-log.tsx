@@ -1,37 +1,37 @@
 // The members' Raft logs in the request flow view: one cell per entry, the next free slot, and the
 // quorum indicator.
-import type { OnRail } from './context.js';
-import type { MemberNow } from '../../view-model/members.js';
-import { majorityOf } from '../../view-model/members.js';
-import { during } from '../../playback/animation.js';
-import { stateOf } from '../timeline/raft-log.js';
-import type { ColumnNow, Square } from '../../view-model/types.js';
+import type { FlowContext } from './context.js';
+import type { MemberView } from '../../view-model/members.js';
+import { quorumSize } from '../../view-model/members.js';
+import { easedProgress } from '../../playback/animation.js';
+import { memberStatusLabel } from '../timeline/raft-log.js';
+import type { ColumnView, EntryState } from '../../view-model/types.js';
 
-const cellTones: Readonly<Record<Square, string>> = {
+const cellTones: Readonly<Record<EntryState, string>> = {
   sent: 'sent',
   'on disk': 'disk',
   committed: 'won',
 };
 
-export function Logs(all: OnRail) {
-  const { layout, line, picture } = all;
+export function FlowRaftLogs(all: FlowContext) {
+  const { layout, line, frame } = all;
   if (layout.members.length === 0) return null;
-  const own = picture.columns.find(({ isNew }) => isNew);
+  const own = frame.columns.find(({ isNew }) => isNew);
   const squares = own?.squares ?? [];
   // A breakpoint is withholding the followers' acknowledgments from the leader.
-  const isDeaf = picture.thread?.gate === 'followers';
+  const areRepliesParked = frame.thread?.gate === 'followers';
   const disks = squares.filter((square) => square !== undefined && square !== 'sent').length;
-  const saved = isDeaf ? Math.min(1, disks) : disks;
-  const isEnough = saved >= majorityOf(picture.members.length) && squares.includes('committed');
-  const presence = picture.thread?.presence ?? 0;
-  const half = 12 + 9 * picture.members.length;
+  const saved = areRepliesParked ? Math.min(1, disks) : disks;
+  const hasQuorum = saved >= quorumSize(frame.members.length) && squares.includes('committed');
+  const presence = frame.thread?.presence ?? 0;
+  const half = 12 + 9 * frame.members.length;
   return (
     <g>
-      {picture.members.map((member, n) => (
+      {frame.members.map((member, n) => (
         <Track key={member.name} {...all} member={member} n={n} own={own} />
       ))}
       <line class="way" x1={line.quorum} x2={line.revision} y1={line.y} y2={line.y} />
-      {isEnough && (
+      {hasQuorum && (
         <line
           class="way go"
           x1={line.quorum}
@@ -49,58 +49,58 @@ export function Logs(all: OnRail) {
         height={2 * half}
         rx={12}
       />
-      {picture.members.map(({ name }, n) => (
+      {frame.members.map(({ name }, n) => (
         <circle
           key={name}
           class={n < saved && presence > 0.2 ? 'fill-go' : 'lamp'}
           cx={line.quorum}
-          cy={line.y + (n - (picture.members.length - 1) / 2) * 18}
+          cy={line.y + (n - (frame.members.length - 1) / 2) * 18}
           r={5}
         />
       ))}
       {own && presence > 0.2 && (
         <text
-          class={isEnough ? 'go strong' : 'muted'}
+          class={hasQuorum ? 'go strong' : 'muted'}
           x={line.quorum}
           y={line.y + half + 18}
           font-size={line.text}
           text-anchor="middle"
         >
-          {`${saved} of ${picture.members.length}`}
+          {`${saved} of ${frame.members.length}`}
         </text>
       )}
     </g>
   );
 }
 
-type TrackProps = OnRail & { member: MemberNow; n: number; own: ColumnNow | undefined };
+type TrackProps = FlowContext & { member: MemberView; n: number; own: ColumnView | undefined };
 
 function Track(all: TrackProps) {
-  const { line, picture, member, n, own } = all;
+  const { line, frame, member, n, own } = all;
   const y = line.members[n] ?? line.y;
-  const [does, tone] = stateOf(member);
+  const [status, tone] = memberStatusLabel(member);
   const isDead = tone === 'no';
   const square = own?.squares[n];
-  const isHeard = picture.thread?.gate !== 'followers' || member.role === 'leads';
-  const isCounted = isHeard && (square === 'committed' || square === 'on disk');
+  const isAcknowledged = frame.thread?.gate !== 'followers' || member.role === 'leads';
+  const isCounted = isAcknowledged && (square === 'committed' || square === 'on disk');
   const end = `M${line.logTo} ${y}C${line.logTo + 34} ${y} ${line.quorum - 30} ${line.y} ${line.quorum} ${line.y}`;
   const size = line.cell;
   return (
     <g>
       <line class={`way ${isDead ? 'dead' : ''}`} x1={line.logFrom} x2={line.logTo} y1={y} y2={y} />
       <path class={`way ${isDead ? 'dead' : ''}`} d={end} />
-      {isCounted && <path class="way go" d={end} opacity={picture.thread?.presence ?? 0} />}
+      {isCounted && <path class="way go" d={end} opacity={frame.thread?.presence ?? 0} />}
       <text
         class="pick"
         x={line.logFrom + 6}
         y={y - size / 2 - 17}
         font-size={line.text + 1}
         onClick={() => {
-          all.desk.choose({ type: 'member', name: member.name });
+          all.app.choose({ type: 'member', name: member.name });
         }}
       >
         <tspan class="strong">{member.name}</tspan>
-        <tspan class={tone}>{` ${does}`}</tspan>
+        <tspan class={tone}>{` ${status}`}</tspan>
         {member.term > 0 && !isDead && <tspan class="muted">{` term ${member.term}`}</tspan>}
       </text>
       <Cells {...all} y={y} />
@@ -119,19 +119,19 @@ function Track(all: TrackProps) {
 }
 
 /** Renders one log's entries, which scroll left with the timeline position. */
-function Cells({ line, picture, n, y }: TrackProps & { readonly y: number }) {
+function Cells({ line, frame, n, y }: TrackProps & { readonly y: number }) {
   const size = line.cell;
-  const shift = picture.position;
+  const shift = frame.position;
   return (
     <>
-      {picture.columns.map(({ column, squares, isNew }) => {
+      {frame.columns.map(({ column, squares, isNew }) => {
         const square = squares[n];
         const x = line.next - (shift - column.place) * line.apart;
         if (square === undefined || x < line.logFrom) return null;
-        const isFresh = isNew && (picture.thread?.presence ?? 0) > 0.2;
+        const isFresh = isNew && (frame.thread?.presence ?? 0) > 0.2;
         const look = isFresh || square !== 'committed' ? cellTones[square] : '';
         return (
-          <g key={column.place} opacity={during(x, line.logFrom, line.logFrom + size)}>
+          <g key={column.place} opacity={easedProgress(x, line.logFrom, line.logFrom + size)}>
             <rect
               class={`cell ${look}`}
               x={x - size / 2}

@@ -1,22 +1,22 @@
 // The request flow view. It shows one request from left to right: through the API server, into the
 // Raft logs, past the quorum and on to the watchers. It renders the same frame as the timeline.
-import { stations, type Station } from '../../../events.js';
-import { commandOf } from '../../captions/kubectl-commands.js';
-import type { Desk } from '../../state/app-state.js';
-import { drawn } from '../timeline/context.js';
-import { gateButton, gatesNow } from '../breakpoints.js';
-import { onLine, type OnLine } from '../../view-model/flow-position.js';
-import { lineLayout, type Stop } from '../../view-model/flow-layout.js';
-import { Ending } from './result.js';
-import { Logs } from './raft-log.js';
-import type { OnRail } from './context.js';
-import { fitted, widthOf } from '../truncate-text.js';
+import { requestStages, type RequestStage } from '../../../events.js';
+import { formatCommand } from '../../captions/kubectl-commands.js';
+import type { AppState } from '../../state/app-state.js';
+import { createTimelineContext } from '../timeline/context.js';
+import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
+import { getFlowPosition, type FlowPosition } from '../../view-model/flow-position.js';
+import { computeFlowLayout, type FlowStop } from '../../view-model/flow-layout.js';
+import { FlowResult } from './result.js';
+import { FlowRaftLogs } from './raft-log.js';
+import type { FlowContext } from './context.js';
+import { truncateToWidth, widthOf } from '../truncate-text.js';
 import { clamp } from '../../playback/animation.js';
-import { duration, nameOf } from '../../captions/format.js';
-import { widthOfStream } from '../timeline/breakpoints.js';
-import type { ThreadNow } from '../../view-model/request-position.js';
+import { formatDuration, nameOf } from '../../captions/format.js';
+import { throughputStrokeWidth } from '../timeline/breakpoints.js';
+import type { RequestPosition } from '../../view-model/request-position.js';
 
-const titles: Readonly<Record<Station, string>> = {
+const titles: Readonly<Record<RequestStage, string>> = {
   client: '',
   permission: 'permission',
   admission: 'defaults',
@@ -24,13 +24,13 @@ const titles: Readonly<Record<Station, string>> = {
   transaction: 'transaction',
 };
 
-export function Line({ desk }: { readonly desk: Desk }) {
-  const all = drawn(desk);
-  const { layout, picture } = all;
-  const line = lineLayout(layout);
-  const { thread } = picture;
-  const at = thread && onLine(line, picture, thread);
-  const rail: OnRail = { ...all, line, at };
+export function RequestFlow({ app }: { readonly app: AppState }) {
+  const all = createTimelineContext(app);
+  const { layout, frame } = all;
+  const line = computeFlowLayout(layout);
+  const { thread } = frame;
+  const at = thread && getFlowPosition(line, frame, thread);
+  const flowContext: FlowContext = { ...all, line, at };
   const { width, height } = layout;
   // On a narrow screen, pan to keep the request visible.
   const pan = clamp(width * 0.45 - (at?.x ?? 0), Math.min(0, width - line.width), 0);
@@ -39,18 +39,18 @@ export function Line({ desk }: { readonly desk: Desk }) {
     <svg id="score" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="One request">
       <g transform={`translate(${pan})`}>
         <line class="way" x1={line.stops.client} x2={end} y1={line.y} y2={line.y} />
-        {picture.stream && (
+        {frame.stream && (
           <line
             class="stream"
             x1={line.stops.client}
             x2={end}
             y1={line.y}
             y2={line.y}
-            stroke-width={widthOfStream(picture.stream)}
+            stroke-width={throughputStrokeWidth(frame.stream)}
           />
         )}
-        <Logs {...rail} />
-        <Ending {...rail} />
+        <FlowRaftLogs {...flowContext} />
+        <FlowResult {...flowContext} />
         {thread && at && (
           <line
             class={`way ${thread.isRefused ? 'no' : 'go'}`}
@@ -61,23 +61,23 @@ export function Line({ desk }: { readonly desk: Desk }) {
             opacity={thread.presence}
           />
         )}
-        {stations.map((station) => (
-          <StationOnRail key={station} {...rail} station={station} />
+        {requestStages.map((station) => (
+          <FlowStage key={station} {...flowContext} station={station} />
         ))}
-        <GatesOnRail {...rail} />
-        {thread && at && <Capsule {...rail} thread={thread} at={at} />}
+        <FlowBreakpoints {...flowContext} />
+        {thread && at && <Capsule {...flowContext} thread={thread} at={at} />}
       </g>
-      <Command {...rail} />
+      <Command {...flowContext} />
     </svg>
   );
 }
 
-function Command({ desk, layout, line, picture }: OnRail) {
-  const { thread } = picture;
+function Command({ app, layout, line, frame }: FlowContext) {
+  const { thread } = frame;
   const request = thread?.request;
   const { pad, width, isNarrow, terminal } = layout;
-  const room = (isNarrow ? width : line.logFrom - 20) - pad;
-  const text = request ? `$ ${commandOf(request)}` : '$ ▏';
+  const maxWidth = (isNarrow ? width : line.logFrom - 20) - pad;
+  const text = request ? `$ ${formatCommand(request)}` : '$ ▏';
   return (
     <text
       class="mono pick"
@@ -85,10 +85,10 @@ function Command({ desk, layout, line, picture }: OnRail) {
       y={line.commandY}
       font-size={terminal - 1}
       onClick={() => {
-        if (request) desk.choose({ type: 'request', id: request.id });
+        if (request) app.choose({ type: 'request', id: request.id });
       }}
     >
-      {fitted(text, room, (terminal - 1) * 1.14)}
+      {truncateToWidth(text, maxWidth, (terminal - 1) * 1.14)}
     </text>
   );
 }
@@ -97,19 +97,28 @@ function Command({ desk, layout, line, picture }: OnRail) {
  * Returns the milliseconds that the request spent in a stage, measured from the end of the previous
  * stage.
  */
-function timeAt({ request, been }: ThreadNow, station: Station, real: number): number | undefined {
+function stageDurationMs(
+  { request, been }: RequestPosition,
+  station: RequestStage,
+  real: number,
+): number | undefined {
   const { passed, asks } = request;
   const left = station === 'transaction' ? asks?.at : passed[station];
   if (left === undefined || left > real || !been.has(station)) return undefined;
-  const before = stations
-    .slice(0, stations.indexOf(station))
+  const before = requestStages
+    .slice(0, requestStages.indexOf(station))
     .map((earlier) => passed[earlier])
     .findLast((at) => at !== undefined && at <= left);
   return left - (before ?? request.at);
 }
 
-function StationOnRail({ desk, line, picture, station }: OnRail & { readonly station: Station }) {
-  const { thread } = picture;
+function FlowStage({
+  app,
+  line,
+  frame,
+  station,
+}: FlowContext & { readonly station: RequestStage }) {
+  const { thread } = frame;
   const [x, y] = [line.stops[station], line.y];
   const isReached = thread?.been.has(station) === true;
   const isHere =
@@ -117,13 +126,13 @@ function StationOnRail({ desk, line, picture, station }: OnRail & { readonly sta
     (thread.to === station ||
       (station === 'transaction' && thread.to === 'key' && !thread.been.has('log')));
   const tone = !isReached ? 'rest' : thread.isRefused ? 'no' : 'go';
-  const ms = thread && timeAt(thread, station, picture.real);
+  const ms = thread && stageDurationMs(thread, station, frame.real);
   return (
     <g
       class={thread ? 'pick' : ''}
       text-anchor="middle"
       onClick={() => {
-        if (thread) desk.choose({ type: 'request', id: thread.request.id });
+        if (thread) app.choose({ type: 'request', id: thread.request.id });
       }}
     >
       <circle class={`halt ${tone}`} cx={x} cy={y} r={8} />
@@ -132,26 +141,26 @@ function StationOnRail({ desk, line, picture, station }: OnRail & { readonly sta
       </text>
       {ms !== undefined && (
         <text class="muted" x={x} y={y + 32} font-size={line.small}>
-          {duration(ms)}
+          {formatDuration(ms)}
         </text>
       )}
     </g>
   );
 }
 
-function GatesOnRail(all: OnRail) {
-  const { desk, line, picture } = all;
-  const isQuiet = picture.thread === undefined;
+function FlowBreakpoints(all: FlowContext) {
+  const { app, line, frame } = all;
+  const isQuiet = frame.thread === undefined;
   return (
     <>
-      {gatesNow(all).map((gate) => {
+      {getBreakpointStates(all).map((gate) => {
         const isLast = gate.gate === 'followers';
         // Safe because the other breakpoints are stops.
-        const x = isLast ? line.logTo + 16 : line.stops[`gate:${gate.gate}` as Stop];
+        const x = isLast ? line.logTo + 16 : line.stops[`gate:${gate.gate}` as FlowStop];
         const ys = isLast ? line.members : [line.y];
         const top = Math.min(...ys);
         return (
-          <g key={gate.gate} {...gateButton(desk, gate)}>
+          <g key={gate.gate} {...breakpointButtonProps(app, gate)}>
             <rect
               class="nothing"
               x={x - 14}
@@ -182,10 +191,15 @@ function GatesOnRail(all: OnRail) {
 
 const capsuleHeight = 32;
 
-function Capsule({ line, picture, thread, at }: OnRail & { thread: ThreadNow; at: OnLine }) {
+function Capsule({
+  line,
+  frame,
+  thread,
+  at,
+}: FlowContext & { thread: RequestPosition; at: FlowPosition }) {
   const isWaiting = thread.gate !== undefined || thread.to === 'gate:disk';
-  const name = fitted(nameOf(thread.request) || thread.request.plural, 96, line.text, 600);
-  const label = isWaiting ? `${name} ${duration(thread.ms)}` : name;
+  const name = truncateToWidth(nameOf(thread.request) || thread.request.plural, 96, line.text, 600);
+  const label = isWaiting ? `${name} ${formatDuration(thread.ms)}` : name;
   const full = widthOf(label, 200, line.text) + 26;
   const width = 16 + (full - 16) * at.isCapsule;
   const height = 16 + (capsuleHeight - 16) * at.isCapsule;
@@ -194,7 +208,7 @@ function Capsule({ line, picture, thread, at }: OnRail & { thread: ThreadNow; at
   const before = isWaiting && at.isCapsule > 0.9 ? at.x - width / 2 - 8 : at.x;
   const x = Math.max(before, line.pad + width / 2);
   const isEntry =
-    picture.columns.some(({ isNew }) => isNew) && thread.to === 'log' && thread.share > 0.9;
+    frame.columns.some(({ isNew }) => isNew) && thread.to === 'log' && thread.share > 0.9;
   if (isEntry) return null;
   return (
     <g class="bead" opacity={thread.presence}>

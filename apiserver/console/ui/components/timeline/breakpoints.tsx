@@ -1,12 +1,12 @@
 // The breakpoints and the throughput indicator on the timeline's `now` line.
-import type { Drawn } from './context.js';
-import { gateButton, gatesNow } from '../breakpoints.js';
-import type { Stream } from '../../view-model/throughput.js';
+import type { TimelineContext } from './context.js';
+import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
+import type { Throughput } from '../../view-model/throughput.js';
 
 /** Draws a high request rate as a single line whose width reflects the rate. */
-export function Flow({ layout, picture }: Drawn) {
+export function ThroughputIndicator({ layout, frame }: TimelineContext) {
   const { now, places, log, text } = layout;
-  const { stream } = picture;
+  const { stream } = frame;
   if (stream === undefined) return null;
   return (
     <g>
@@ -16,7 +16,7 @@ export function Flow({ layout, picture }: Drawn) {
         x2={now}
         y1={places.client}
         y2={log + 12}
-        stroke-width={widthOfStream(stream)}
+        stroke-width={throughputStrokeWidth(stream)}
       />
       <text
         class="halo strong go"
@@ -31,28 +31,28 @@ export function Flow({ layout, picture }: Drawn) {
   );
 }
 
-export const widthOfStream = ({ perSecond }: Stream): number =>
+export const throughputStrokeWidth = ({ perSecond }: Throughput): number =>
   Math.min(28, 2 + 2 * Math.log2(1 + perSecond / 10));
 
 /**
  * Draws each breakpoint as a barrier that is open or closed. The disk breakpoint also closes while
  * there is no leader.
  */
-export function Gates(all: Drawn) {
-  const { desk, layout, picture } = all;
+export function TimelineBreakpoints(all: TimelineContext) {
+  const { app, layout, frame } = all;
   const { now, text, isNarrow, places, members } = layout;
-  if (isNarrow || desk.filter.value !== undefined) return null;
+  if (isNarrow || app.filter.value !== undefined) return null;
   // There is no space for breakpoint labels while the stages show notes.
-  const isQuiet = picture.stream === undefined && (picture.thread?.presence ?? 0) < 0.3;
+  const isQuiet = frame.stream === undefined && (frame.thread?.presence ?? 0) < 0.3;
   return (
     <g>
-      {gatesNow(all).map((gate) => {
+      {getBreakpointStates(all).map((gate) => {
         const isLast = gate.gate === 'followers';
         // Safe because the others have positions.
         const y = isLast ? (members.at(-1) ?? 0) + 20 : places[`gate:${gate.gate}` as 'gate:disk'];
         const gap = gate.isShut ? 0 : 8;
         return (
-          <g key={gate.gate} {...gateButton(desk, gate)}>
+          <g key={gate.gate} {...breakpointButtonProps(app, gate)}>
             <rect class="nothing" x={now - 24} y={y - 11} width={150} height={22} />
             <line x1={now - 15} x2={now - gap} y1={y} y2={y} />
             <line x1={now + gap} x2={now + 15} y1={y} y2={y} />

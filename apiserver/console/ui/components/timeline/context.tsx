@@ -1,40 +1,40 @@
 // The shared props of the timeline's components: the frame, the layout and the column geometry.
-import type { Desk } from '../../state/app-state.js';
+import type { AppState } from '../../state/app-state.js';
 import type { Layout } from '../../view-model/timeline-layout.js';
 import { clamp } from '../../playback/animation.js';
-import type { Picture } from '../../view-model/frame.js';
+import type { Frame } from '../../view-model/frame.js';
 
-export interface Drawn {
-  readonly desk: Desk;
+export interface TimelineContext {
+  readonly app: AppState;
   readonly layout: Layout;
-  readonly picture: Picture;
+  readonly frame: Frame;
   /** Returns the x coordinate of a column. */
   readonly x: (place: number) => number;
   /** Returns a column's opacity. Columns fade out at the left edge and are hidden beyond `now`. */
   readonly fade: (place: number) => number;
 }
 
-export function drawn(desk: Desk): Drawn {
-  const layout = desk.layout.value;
-  const picture = desk.picture.value;
-  const width = layout.column / picture.density;
-  const x = (place: number): number => layout.now - (picture.position - place) * width;
+export function createTimelineContext(app: AppState): TimelineContext {
+  const layout = app.layout.value;
+  const frame = app.frame.value;
+  const width = layout.column / frame.density;
+  const x = (place: number): number => layout.now - (frame.position - place) * width;
   const fade = (place: number): number =>
     clamp((x(place) - layout.left + 14) / 22) * clamp((layout.now + 14 - x(place)) / 12);
-  return { desk, layout, picture, x, fade };
+  return { app, layout, frame, x, fade };
 }
 
 export const bottomOf = ({ members, log }: Layout): number => (members.at(-1) ?? log) + 16;
 
 /** Returns how many columns share one label (1, 2, 5, 10, ...), so that labels do not overlap. */
-export function labelEvery({ layout, picture }: Drawn): number {
-  const room = String(picture.revision).length * 10 + 16;
-  const needed = room / (layout.column / picture.density);
+export function labelInterval({ layout, frame }: TimelineContext): number {
+  const labelWidth = String(frame.revision).length * 10 + 16;
+  const needed = labelWidth / (layout.column / frame.density);
   return [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000].find((each) => each >= needed) ?? 5000;
 }
 
 /** Returns the revision that a rejected write conflicted with. */
-export function conflictOf({ thread, rows }: Picture): number | undefined {
+export function conflictingRevision({ thread, rows }: Frame): number | undefined {
   if (thread?.request.answered?.code !== 409) return undefined;
   const { name, plural } = thread.request;
   return rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))?.state

@@ -1,41 +1,41 @@
 // The timeline's key rows, with one dot per change. All other keys share one row, which opens the
 // key browser.
-import type { Desk } from '../../state/app-state.js';
-import type { Dot, Row } from '../../view-model/key-rows.js';
-import { fitted, fittedKey } from '../truncate-text.js';
+import type { AppState } from '../../state/app-state.js';
+import type { Dot, TimelineRow } from '../../view-model/key-rows.js';
+import { truncateToWidth, truncateKey } from '../truncate-text.js';
 import { shortKey } from '../../captions/format.js';
-import { conflictOf, type Drawn } from './context.js';
+import { conflictingRevision, type TimelineContext } from './context.js';
 
 /** Returns a row's y coordinate by summing the rows above it, whose heights are animated. */
-export function rowY({ layout, picture }: Drawn, key: string | undefined): number {
+export function rowY({ layout, frame }: TimelineContext, key: string | undefined): number {
   let y = layout.keys;
-  for (const row of picture.rows) {
+  for (const row of frame.rows) {
     if (row.key === key) return y;
     y += layout.keyHeight * row.size;
   }
   return y;
 }
 
-export function Keys(all: Drawn) {
-  const { picture } = all;
+export function TimelineKeys(all: TimelineContext) {
+  const { frame } = all;
   return (
     <g>
-      {picture.rows.map((row) => (
+      {frame.rows.map((row) => (
         <KeyRow key={row.key} {...all} row={row} y={rowY(all, row.key)} />
       ))}
-      {all.desk.filter.value === undefined && <Others {...all} y={rowY(all, undefined)} />}
+      {all.app.filter.value === undefined && <OtherKeys {...all} y={rowY(all, undefined)} />}
     </g>
   );
 }
 
-type RowProps = Drawn & { readonly row: Row; readonly y: number };
+type RowProps = TimelineContext & { readonly row: TimelineRow; readonly y: number };
 
 function KeyRow(all: RowProps) {
-  const { desk, layout, x, row, y } = all;
+  const { app, layout, x, row, y } = all;
   const { left, now, right, pad, text, isNarrow, width } = layout;
   const { key, state, spans, size } = row;
-  const isMarked = desk.registry.marked.value === key;
-  const [folders, name] = fittedKey(shortKey(key), isNarrow ? width - 80 : left - pad - 14, text);
+  const isMarked = app.registry.marked.value === key;
+  const [prefix, name] = truncateKey(shortKey(key), isNarrow ? width - 80 : left - pad - 14, text);
   return (
     <g opacity={size}>
       <line class="rail" x1={left} x2={now} y1={y} y2={y} />
@@ -55,17 +55,17 @@ function KeyRow(all: RowProps) {
         y={isNarrow ? y - 15 : y}
         font-size={isNarrow ? text - 1 : text}
         onClick={() => {
-          desk.openKey(key);
+          app.openKey(key);
         }}
       >
         {isMarked && <tspan class="go">{'› '}</tspan>}
-        <tspan class="muted">{folders}</tspan>
+        <tspan class="muted">{prefix}</tspan>
         <tspan class={isMarked ? 'strong go' : 'strong'}>{name}</tspan>
       </text>
       <Dots {...all} />
       {!isNarrow && state !== undefined && (
         <text class="muted" x={right} y={y} font-size={text}>
-          {fitted(state.summary, width - right - pad, text)}
+          {truncateToWidth(state.summary, width - right - pad, text)}
         </text>
       )}
     </g>
@@ -75,24 +75,24 @@ function KeyRow(all: RowProps) {
 const freshSeconds = 2.5;
 
 /** Returns true if the change is recent enough to be highlighted. */
-function isFresh({ director: { memory, programme }, shown }: Desk, place: number): boolean {
-  if (place < memory.nextPlace - 200) return false;
-  const at = memory.column(place)?.appliedAt;
-  const since = at === undefined || at === 0 ? Infinity : shown.value - programme.shownAt(at);
+function isFresh({ scheduler: { eventStore, schedule }, shown }: AppState, place: number): boolean {
+  if (place < eventStore.nextPlace - 200) return false;
+  const at = eventStore.column(place)?.appliedAt;
+  const since = at === undefined || at === 0 ? Infinity : shown.value - schedule.shownAt(at);
   return since >= 0 && since < freshSeconds;
 }
 
-function Dots({ desk, layout, picture, x, fade, row, y }: RowProps) {
+function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
   const { key, dots } = row;
-  const conflict = picture.thread?.isRefused === true ? conflictOf(picture) : undefined;
-  const own = picture.thread?.request.place;
-  const chosen = desk.chosen.value;
+  const conflict = frame.thread?.isRefused === true ? conflictingRevision(frame) : undefined;
+  const own = frame.thread?.request.place;
+  const chosen = app.chosen.value;
   const isChosen = (revision: number): boolean =>
     chosen?.type === 'change' && chosen.key === key && chosen.revision === revision;
   const toneOf = ({ place, revision, isDeletion }: Dot): string => {
     if (isDeletion) return 'gone';
     if (revision === conflict) return 'fill-no';
-    return place === own || isFresh(desk, place) ? 'fill-go' : 'fill-ink';
+    return place === own || isFresh(app, place) ? 'fill-go' : 'fill-ink';
   };
   return (
     <>
@@ -105,7 +105,7 @@ function Dots({ desk, layout, picture, x, fade, row, y }: RowProps) {
           r={dot.place === own ? layout.dot + 1 : layout.dot}
           opacity={fade(dot.place)}
           onClick={() => {
-            desk.openKey(key, dot.revision);
+            app.openKey(key, dot.revision);
           }}
         >
           <title>{`revision ${dot.revision}${dot.isDeletion ? ', deleted' : ''}`}</title>
@@ -118,11 +118,11 @@ function Dots({ desk, layout, picture, x, fade, row, y }: RowProps) {
 const radiusOf = (changes: number, max: number): number =>
   4.5 + Math.min(max - 4.5, Math.log2(changes) * 1.1);
 
-function Others({ desk, layout, picture, x, fade, y }: Drawn & { y: number }) {
+function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: number }) {
   const { left, now, pad, text, isNarrow, right, width } = layout;
-  const { count, dots, last } = picture.others;
+  const { count, dots, last } = frame.others;
   const open = (): void => {
-    desk.open('');
+    app.open('');
   };
   return (
     <g>
@@ -130,13 +130,13 @@ function Others({ desk, layout, picture, x, fade, y }: Drawn & { y: number }) {
       {dots.map(({ place, revision, changes }) => (
         <circle
           key={place}
-          class={`dot ${isFresh(desk, place) ? 'fill-go' : 'fill-ink'}`}
+          class={`dot ${isFresh(app, place) ? 'fill-go' : 'fill-ink'}`}
           cx={x(place)}
           cy={y}
           r={radiusOf(changes, isNarrow ? 7 : 12.5)}
           opacity={fade(place)}
           onClick={() => {
-            desk.choose({ type: 'column', place });
+            app.choose({ type: 'column', place });
           }}
         >
           <title>{`revision ${revision}: ${changes} of these keys`}</title>
@@ -149,11 +149,11 @@ function Others({ desk, layout, picture, x, fade, y }: Drawn & { y: number }) {
         font-size={isNarrow ? text - 1 : text}
         onClick={open}
       >
-        {`${count.toLocaleString('en')} ${picture.rows.length > 0 ? 'other ' : ''}${count === 1 ? 'key' : 'keys'}`}
+        {`${count.toLocaleString('en')} ${frame.rows.length > 0 ? 'other ' : ''}${count === 1 ? 'key' : 'keys'}`}
       </text>
       {!isNarrow && (
         <text class="muted" x={right} y={y} font-size={text}>
-          {fitted(shortKey(last), width - right - pad, text)}
+          {truncateToWidth(shortKey(last), width - right - pad, text)}
         </text>
       )}
     </g>

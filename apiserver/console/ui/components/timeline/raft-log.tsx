@@ -1,25 +1,25 @@
 // The timeline's Raft logs, with one row per member and one square per entry. A square is dashed
 // when received, outlined when persisted and filled when committed.
-import { fitted } from '../truncate-text.js';
-import type { MemberNow } from '../../view-model/members.js';
-import type { Square } from '../../view-model/types.js';
-import type { Drawn } from './context.js';
+import { truncateToWidth } from '../truncate-text.js';
+import type { MemberView } from '../../view-model/members.js';
+import type { EntryState } from '../../view-model/types.js';
+import type { TimelineContext } from './context.js';
 
-const squareMax = 15;
-const looks: Readonly<Record<Square, string>> = {
+const maxSquareSize = 15;
+const squareClasses: Readonly<Record<EntryState, string>> = {
   sent: 'sent',
   'on disk': 'disk',
   committed: 'won',
 };
 
-export function Log(all: Drawn) {
-  const { layout, picture, x } = all;
+export function TimelineRaftLogs(all: TimelineContext) {
+  const { layout, frame, x } = all;
   return (
     <g>
-      {picture.members.map((member, n) => (
+      {frame.members.map((member, n) => (
         <Member key={member.name} {...all} member={member} n={n} />
       ))}
-      {picture.deaths.map(({ member, place }) => (
+      {frame.deaths.map(({ member, place }) => (
         <path
           key={`${member} ${place}`}
           class="cross"
@@ -32,23 +32,23 @@ export function Log(all: Drawn) {
 }
 
 function Member({
-  desk,
+  app,
   layout,
-  picture,
+  frame,
   x,
   fade,
   member,
   n,
-}: Drawn & { member: MemberNow; n: number }) {
+}: TimelineContext & { member: MemberView; n: number }) {
   const { left, now, pad, text, isNarrow } = layout;
   const y = layout.members[n];
   if (y === undefined) return null;
   const size = Math.min(
-    isNarrow ? squareMax - 3 : squareMax,
-    ((layout.column * picture.step) / picture.density) * 0.7,
+    isNarrow ? maxSquareSize - 3 : maxSquareSize,
+    ((layout.column * frame.step) / frame.density) * 0.7,
   );
-  const [does, tone] = stateOf(member);
-  const room = left - pad - 14 - does.length * text * 0.56;
+  const [status, tone] = memberStatusLabel(member);
+  const maxWidth = left - pad - 14 - status.length * text * 0.56;
   return (
     <g>
       <line class="rail" x1={left} x2={now} y1={y} y2={y} />
@@ -58,22 +58,22 @@ function Member({
         y={isNarrow ? y - 16 : y}
         font-size={isNarrow ? text - 1 : text}
         onClick={() => {
-          desk.choose({ type: 'member', name: member.name });
+          app.choose({ type: 'member', name: member.name });
         }}
       >
         <tspan class="strong">
-          {isNarrow ? member.name : fitted(member.name, room, text, 600)}
+          {isNarrow ? member.name : truncateToWidth(member.name, maxWidth, text, 600)}
         </tspan>
-        <tspan class={tone}>{`\u2002${does}`}</tspan>
+        <tspan class={tone}>{`\u2002${status}`}</tspan>
       </text>
-      {picture.columns.map(({ column, squares, isNew }) => {
+      {frame.columns.map(({ column, squares, isNew }) => {
         const square = squares[n];
         if (square === undefined) return null;
-        const isFresh = isNew && (picture.thread?.presence ?? 0) > 0.2;
+        const isFresh = isNew && (frame.thread?.presence ?? 0) > 0.2;
         return (
           <rect
             key={column.place}
-            class={`cell ${isFresh || square !== 'committed' ? looks[square] : ''}`}
+            class={`cell ${isFresh || square !== 'committed' ? squareClasses[square] : ''}`}
             x={x(column.place) - size / 2}
             y={y - size / 2}
             width={size}
@@ -87,11 +87,11 @@ function Member({
   );
 }
 
-export function stateOf({ state, role }: MemberNow): readonly [string, string] {
+export function memberStatusLabel({ state, role }: MemberView): readonly [string, string] {
   if (state !== 'runs' && state !== 'slow disk') return [state, 'no'];
-  const does = role === 'asks' ? 'asks for votes' : (role ?? '');
+  const status = role === 'asks' ? 'asks for votes' : (role ?? '');
   return [
-    state === 'slow disk' ? `${does}, slow disk` : does,
+    state === 'slow disk' ? `${status}, slow disk` : status,
     role === 'leads' ? 'strong' : 'muted',
   ];
 }

@@ -1,54 +1,53 @@
 // Draws the narrated request on the timeline as a marker that moves down through the stages to the
 // log and back up, labeled with the elapsed real time.
-import { stations, type Station } from '../../../events.js';
-import { fitted } from '../truncate-text.js';
-import { clamp, during, mix } from '../../playback/animation.js';
-import { duration } from '../../captions/format.js';
-import type { Place } from '../../playback/schedule.js';
-import type { Drawn } from './context.js';
+import { requestStages, type RequestStage } from '../../../events.js';
+import { truncateToWidth } from '../truncate-text.js';
+import { clamp, easedProgress, lerp } from '../../playback/animation.js';
+import { formatDuration } from '../../captions/format.js';
+import type { MarkerLocation } from '../../playback/schedule.js';
+import type { TimelineContext } from './context.js';
 import { rowY } from './keys.js';
-import { noteOf, titleOf } from '../../captions/stage-labels.js';
-import { Flow, Gates } from './breakpoints.js';
-import type { ThreadNow } from '../../view-model/request-position.js';
+import { stageNote, stageTitle } from '../../captions/stage-labels.js';
+import { ThroughputIndicator, TimelineBreakpoints } from './breakpoints.js';
+import type { RequestPosition } from '../../view-model/request-position.js';
 
-export function Request(all: Drawn) {
-  const { thread } = all.picture;
+export function TimelineRequest(all: TimelineContext) {
+  const { thread } = all.frame;
   return (
     <g>
-      <Flow {...all} />
-      {thread && <Thread {...all} thread={thread} />}
-      {stations.map((station) => (
-        <Stop key={station} {...all} station={station} />
+      <ThroughputIndicator {...all} />
+      {thread && <RequestPath {...all} thread={thread} />}
+      {requestStages.map((station) => (
+        <StageLabel key={station} {...all} station={station} />
       ))}
-      <Gates {...all} />
+      <TimelineBreakpoints {...all} />
     </g>
   );
 }
 
-function placeY(all: Drawn, place: Place): number {
-  const { layout, picture } = all;
+function placeY(all: TimelineContext, place: MarkerLocation): number {
+  const { layout, frame } = all;
   if (place === 'key') return rowY(all, keyOf(all));
   if (place !== 'log') return layout.places[place];
-  const leader = picture.members.findIndex(({ role }) => role === 'leads');
+  const leader = frame.members.findIndex(({ role }) => role === 'leads');
   return layout.members[Math.max(0, leader)] ?? layout.log;
 }
 
-function keyOf({ picture }: Drawn): string | undefined {
-  const request = picture.thread?.request;
+function keyOf({ frame }: TimelineContext): string | undefined {
+  const request = frame.thread?.request;
   if (request === undefined) return undefined;
   if (request.asks) return request.asks.key;
   const { plural, name } = request;
-  return picture.rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))
-    ?.key;
+  return frame.rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))?.key;
 }
 
-const beadY = (all: Drawn, { from, to, share }: ThreadNow): number =>
-  mix(placeY(all, from), placeY(all, to), share);
+const markerY = (all: TimelineContext, { from, to, share }: RequestPosition): number =>
+  lerp(placeY(all, from), placeY(all, to), share);
 
-function Thread(all: Drawn & { thread: ThreadNow }) {
-  const { layout, picture, thread, x } = all;
+function RequestPath(all: TimelineContext & { thread: RequestPosition }) {
+  const { layout, frame, thread, x } = all;
   const { now, places, left } = layout;
-  const y = beadY(all, thread);
+  const y = markerY(all, thread);
   const deepest = Math.max(y, ...[...thread.been].map((place) => placeY(all, place)));
   const tone = thread.isRefused ? 'no' : 'go';
   const isBack = deepest > y + 1;
@@ -56,16 +55,16 @@ function Thread(all: Drawn & { thread: ThreadNow }) {
   const keyAt = rowY(all, key);
   const compares = thread.comparesFor;
   // The revision comparison is drawn as a beam that reaches back to the key's previous change.
-  const met = picture.rows
+  const previousChange = frame.rows
     .find((row) => row.key === key)
     ?.dots.findLast(({ place }) => place !== thread.request.place);
-  const meets = met ? Math.max(left, x(met.place) + layout.dot) : left;
+  const beamEndX = previousChange ? Math.max(left, x(previousChange.place) + layout.dot) : left;
   // The beam fades as the marker leaves the key.
-  const looks = thread.to === 'key' ? 1 : thread.from === 'key' ? 1 - thread.share : 0;
-  const isLooking =
+  const beamOpacity = thread.to === 'key' ? 1 : thread.from === 'key' ? 1 - thread.share : 0;
+  const isComparing =
     compares !== undefined &&
-    (thread.isRefused ? thread.request.answered?.code === 409 : looks > 0 && !isApplied(all));
-  const isPencil =
+    (thread.isRefused ? thread.request.answered?.code === 409 : beamOpacity > 0 && !isApplied(all));
+  const isTentative =
     compares !== undefined &&
     thread.to !== 'key' &&
     !thread.isRefused &&
@@ -73,14 +72,14 @@ function Thread(all: Drawn & { thread: ThreadNow }) {
     !isApplied(all);
   return (
     <g opacity={thread.presence}>
-      {isLooking && (
+      {isComparing && (
         <line
           class={`beam ${tone}`}
-          x1={mix(now, meets, during(compares, 0, 0.8))}
+          x1={lerp(now, beamEndX, easedProgress(compares, 0, 0.8))}
           x2={now}
           y1={keyAt}
           y2={keyAt}
-          opacity={thread.isRefused ? 1 : looks}
+          opacity={thread.isRefused ? 1 : beamOpacity}
         />
       )}
       <line class={`thread ${tone}`} x1={now} x2={now} y1={places.client} y2={y} />
@@ -93,24 +92,24 @@ function Thread(all: Drawn & { thread: ThreadNow }) {
           y2={deepest}
         />
       )}
-      {isPencil && <circle class="pencil" cx={now} cy={keyAt} r={layout.dot + 1} />}
+      {isTentative && <circle class="pencil" cx={now} cy={keyAt} r={layout.dot + 1} />}
     </g>
   );
 }
 
-const isApplied = ({ picture }: Drawn): boolean =>
-  picture.columns.some(({ isNew, isApplied: counts }) => isNew && counts);
+const isApplied = ({ frame }: TimelineContext): boolean =>
+  frame.columns.some(({ isNew, isApplied: counts }) => isNew && counts);
 
-export function Bead(all: Drawn) {
-  const { layout, picture } = all;
-  const { thread } = picture;
+export function RequestMarker(all: TimelineContext) {
+  const { layout, frame } = all;
+  const { thread } = frame;
   if (thread === undefined) return null;
-  const y = beadY(all, thread);
+  const y = markerY(all, thread);
   const tone = thread.isRefused ? 'no' : 'go';
   const { now, text, isNarrow, watchers, ruler } = layout;
   const isWaiting = thread.gate !== undefined || thread.to === 'gate:disk';
   // Hide the elapsed time among the rows, where it would cover earlier changes.
-  const room = clamp(((watchers[0] ?? ruler) - 18 - y) / 10);
+  const labelOpacity = clamp(((watchers[0] ?? ruler) - 18 - y) / 10);
   return (
     <g opacity={thread.presence} class="bead">
       <circle class={`fill-${tone}`} cx={now} cy={y} r={layout.dot + 1} />
@@ -121,55 +120,55 @@ export function Bead(all: Drawn) {
           y={y}
           font-size={text}
           text-anchor="end"
-          opacity={isWaiting ? 1 : room}
+          opacity={isWaiting ? 1 : labelOpacity}
         >
-          {duration(thread.ms)}
+          {formatDuration(thread.ms)}
         </text>
       )}
-      {!isNarrow && <Enough {...all} counts={picture.members.length} />}
+      {!isNarrow && <QuorumCount {...all} memberCount={frame.members.length} />}
     </g>
   );
 }
 
 /** Shows how many members have persisted the narrated request's entry. */
-function Enough({ layout, picture, counts }: Drawn & { counts: number }) {
-  const column = picture.columns.find(({ isNew }) => isNew);
-  if (column === undefined || counts < 2) return null;
+function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberCount: number }) {
+  const column = frame.columns.find(({ isNew }) => isNew);
+  if (column === undefined || memberCount < 2) return null;
   const disks = column.squares.filter((square) => square !== undefined && square !== 'sent').length;
   if (disks === 0) return null;
-  const isEnough = column.squares.includes('committed');
+  const hasQuorum = column.squares.includes('committed');
   return (
     <text
-      class={isEnough ? 'go strong' : 'muted'}
+      class={hasQuorum ? 'go strong' : 'muted'}
       x={layout.right}
       y={layout.log - 2}
       font-size={layout.text + 3}
     >
-      {`${disks} of ${counts} disks${isEnough ? ': enough' : ''}`}
+      {`${disks} of ${memberCount} disks${hasQuorum ? ': enough' : ''}`}
     </text>
   );
 }
 
-function Stop(all: Drawn & { station: Station }) {
-  const { layout, picture, station, desk } = all;
+function StageLabel(all: TimelineContext & { station: RequestStage }) {
+  const { layout, frame, station, app } = all;
   const { now, right, isNarrow, text, small, pad, width, places } = layout;
-  const { thread } = picture;
+  const { thread } = frame;
   const y = places[station];
   const isReached = thread?.been.has(station) === true && thread.presence > 0.3;
   const tone = thread?.isRefused === true ? 'no' : thread?.isAnswered === true ? 'ink' : 'go';
-  const isAnswer = station === 'client' && thread?.isAnswered === true;
-  const title = thread && isReached ? titleOf(station, thread) : titleOf(station);
+  const isResponse = station === 'client' && thread?.isAnswered === true;
+  const title = thread && isReached ? stageTitle(station, thread) : stageTitle(station);
   // In projector mode, only one note fits at a time.
-  const isTold = !desk.isProjector.value || thread?.to === station || isAnswer;
-  const median = picture.stream?.medians[station === 'client' ? 'answer' : station];
-  const flows = median === undefined ? '' : `half of them within ${duration(median)}`;
-  const note = thread && isReached ? (isTold ? noteOf(station, thread) : '') : flows;
-  const noteTone = isAnswer ? (thread.isRefused ? 'no strong' : 'go strong') : 'muted';
+  const showsNote = !app.isProjector.value || thread?.to === station || isResponse;
+  const median = frame.stream?.medians[station === 'client' ? 'answer' : station];
+  const medianNote = median === undefined ? '' : `half of them within ${formatDuration(median)}`;
+  const note = thread && isReached ? (showsNote ? stageNote(station, thread) : '') : medianNote;
+  const noteTone = isResponse ? (thread.isRefused ? 'no strong' : 'go strong') : 'muted';
   const choose = (): void => {
     if (!thread) return;
-    desk.isFollowing.value = true;
+    app.isFlowView.value = true;
   };
-  if (desk.filter.value !== undefined) return null;
+  if (app.filter.value !== undefined) return null;
   return (
     <g class={thread ? 'pick' : ''} onClick={choose}>
       <circle class={isReached ? `fill-${tone}` : 'stop'} cx={now} cy={y} r={4} />
@@ -181,7 +180,7 @@ function Stop(all: Drawn & { station: Station }) {
           font-size={text}
           text-anchor="end"
         >
-          {station === 'client' && note !== '' ? fitted(note, now - 40, text, 600) : title}
+          {station === 'client' && note !== '' ? truncateToWidth(note, now - 40, text, 600) : title}
         </text>
       ) : (
         <>
@@ -191,11 +190,11 @@ function Stop(all: Drawn & { station: Station }) {
             y={note === '' ? y : y - 10}
             font-size={isReached ? text + 1 : text}
           >
-            {fitted(title, width - right - pad, text + 1, 600)}
+            {truncateToWidth(title, width - right - pad, text + 1, 600)}
           </text>
           {note !== '' && (
             <text class={noteTone} x={right} y={y + 10} font-size={small}>
-              {fitted(note, width - right - pad, small, 500)}
+              {truncateToWidth(note, width - right - pad, small, 500)}
             </text>
           )}
         </>

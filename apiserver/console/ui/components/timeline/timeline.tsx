@@ -1,16 +1,22 @@
 // Renders the timeline as SVG. Columns are log entries, and rows are watchers, keys and Raft logs.
 // It has no animations of its own: every frame is drawn from the view model and the layout.
-import type { Desk } from '../../state/app-state.js';
-import { bottomOf, conflictOf, drawn, labelEvery, type Drawn } from './context.js';
-import { Keys } from './keys.js';
-import { Log } from './raft-log.js';
-import { Bead, Request } from './request.js';
-import { Watchers } from './watchers.js';
-import type { ColumnNow } from '../../view-model/types.js';
+import type { AppState } from '../../state/app-state.js';
+import {
+  bottomOf,
+  conflictingRevision,
+  createTimelineContext,
+  labelInterval,
+  type TimelineContext,
+} from './context.js';
+import { TimelineKeys } from './keys.js';
+import { TimelineRaftLogs } from './raft-log.js';
+import { RequestMarker, TimelineRequest } from './request.js';
+import { TimelineWatchers } from './watchers.js';
+import type { ColumnView } from '../../view-model/types.js';
 
-export function Score({ desk }: { readonly desk: Desk }) {
-  const all = drawn(desk);
-  const { layout, picture } = all;
+export function Timeline({ app }: { readonly app: AppState }) {
+  const all = createTimelineContext(app);
+  const { layout, frame } = all;
   const { width, height, now, places, watchers, ruler, pad } = layout;
   const top = (watchers[0] ?? ruler) - 14;
   return (
@@ -18,7 +24,7 @@ export function Score({ desk }: { readonly desk: Desk }) {
       id="score"
       viewBox={`0 0 ${width} ${height}`}
       role="group"
-      aria-label={`Registry at revision ${picture.revision}`}
+      aria-label={`Registry at revision ${frame.revision}`}
     >
       <rect
         class="grab"
@@ -29,24 +35,24 @@ export function Score({ desk }: { readonly desk: Desk }) {
       />
       <line class="rail" x1={now} x2={now} y1={places.client} y2={bottomOf(layout)} />
       <Columns {...all} />
-      <Watchers {...all} />
-      <Keys {...all} />
-      <Log {...all} />
-      <Request {...all} />
-      <Numbers {...all} />
-      <Bead {...all} />
+      <TimelineWatchers {...all} />
+      <TimelineKeys {...all} />
+      <TimelineRaftLogs {...all} />
+      <TimelineRequest {...all} />
+      <ColumnLabels {...all} />
+      <RequestMarker {...all} />
     </svg>
   );
 }
 
-function Columns(all: Drawn) {
-  const { desk, layout, picture, x, fade } = all;
+function Columns(all: TimelineContext) {
+  const { app, layout, frame, x, fade } = all;
   const { ruler, left, log, pad, text, small, isNarrow, members } = layout;
   return (
     <g>
       {!isNarrow && (
         <>
-          {desk.filter.value === undefined && (
+          {app.filter.value === undefined && (
             <>
               <text class="muted" x={pad} y={ruler} font-size={text}>
                 /registry/
@@ -68,9 +74,9 @@ function Columns(all: Drawn) {
           )}
         </>
       )}
-      {picture.columns.map((shown) => {
+      {frame.columns.map((shown) => {
         const { column, isNew, isApplied } = shown;
-        if (isNew && picture.thread && picture.thread.presence > 0.05 && !isApplied) return null;
+        if (isNew && frame.thread && frame.thread.presence > 0.05 && !isApplied) return null;
         return (
           <line
             key={column.place}
@@ -88,34 +94,42 @@ function Columns(all: Drawn) {
 }
 
 /** The column labels. They are drawn last, so that they cover the lines. */
-function Numbers(all: Drawn) {
-  const { step, columns } = all.picture;
-  const every = labelEvery(all);
-  const hasLabel = ({ column: { place }, isNew }: ColumnNow): boolean =>
+function ColumnLabels(all: TimelineContext) {
+  const { step, columns } = all.frame;
+  const every = labelInterval(all);
+  const hasLabel = ({ column: { place }, isNew }: ColumnView): boolean =>
     isNew || (step > 1 ? (place + 1) % every < step : place % every === 0);
   return (
     <g>
       {columns.filter(hasLabel).map((shown) => (
-        <Ruler key={shown.column.place} {...all} shown={shown} />
+        <ColumnLabel key={shown.column.place} {...all} shown={shown} />
       ))}
     </g>
   );
 }
 
 /** Labels a column with its revision above the keys and its log index above the logs. */
-function Ruler({ desk, layout, picture, x, fade, shown }: Drawn & { readonly shown: ColumnNow }) {
+function ColumnLabel({
+  app,
+  layout,
+  frame,
+  x,
+  fade,
+  shown,
+}: TimelineContext & { readonly shown: ColumnView }) {
   const { column, isNew, isApplied, beginsTerm } = shown;
   const { ruler, log, text, small } = layout;
   const at = x(column.place);
-  const isPast = picture.real === 0;
-  const isLast = isPast && column.revision === picture.revision;
-  const isConflict = picture.thread?.isRefused === true && column.revision === conflictOf(picture);
+  const isPast = frame.real === 0;
+  const isLast = isPast && column.revision === frame.revision;
+  const isConflict =
+    frame.thread?.isRefused === true && column.revision === conflictingRevision(frame);
   const tone = isConflict ? 'no' : isNew && isApplied ? 'go' : '';
   const choose = (): void => {
-    desk.choose({ type: 'column', place: column.place });
+    app.choose({ type: 'column', place: column.place });
   };
   const { revision, firstRevision = revision } = column;
-  const isShared = firstRevision !== revision && picture.density === 1;
+  const isShared = firstRevision !== revision && frame.density === 1;
   const label = isShared
     ? `${firstRevision ?? ''}–${revision ?? ''}`
     : (revision ?? (beginsTerm ? `term ${column.term}` : ''));

@@ -1,7 +1,7 @@
 // Tests the mapping from JWT claims to a user. Error messages match kube-apiserver.
 import { describe, expect, it } from '@jest/globals';
-import { rulesOf } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
-import { userOfClaims } from '../../../../../apiserver/auth/authentication/oidc/claims-to-user.js';
+import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
+import { claimsToUser } from '../../../../../apiserver/auth/authentication/oidc/claims-to-user.js';
 import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 
 const username = { claim: 'sub', prefix: 'x:' };
@@ -10,14 +10,14 @@ const username = { claim: 'sub', prefix: 'x:' };
  * Maps claims to a user. `mappings` extends claimMappings, and `more` extends the JWT authenticator
  * entry.
  */
-async function made(claims: JsonObject, mappings: JsonObject = {}, more: JsonObject = {}) {
+async function mapClaims(claims: JsonObject, mappings: JsonObject = {}, more: JsonObject = {}) {
   const issuer = { url: 'https://a', audiences: ['a'] };
   const entry = { issuer, claimMappings: { username, ...mappings }, ...more };
-  const [rules] = rulesOf({ jwt: [entry] }, []).jwt;
-  return userOfClaims(claims, rules!); // Safe because there is one entry.
+  const [rules] = compileAuthenticationConfiguration({ jwt: [entry] }, []).jwt;
+  return claimsToUser(claims, rules!); // Safe because there is one entry.
 }
 
-const asMail = { username: { claim: 'email', prefix: '' } };
+const emailMapping = { username: { claim: 'email', prefix: '' } };
 const byExpression = (name: string) => ({ [name]: { expression: 'claims.v' } });
 
 describe('the mapped user', () => {
@@ -27,7 +27,7 @@ describe('the mapped user', () => {
       { key: 'z.example.com/a', valueExpression: '["b", "", "c"]' },
       { key: 'a.example.com/none', valueExpression: 'null' },
     ];
-    expect(await made({ sub: 'jane', roles: ['a'], jti: '7' }, { groups, extra })).toEqual({
+    expect(await mapClaims({ sub: 'jane', roles: ['a'], jti: '7' }, { groups, extra })).toEqual({
       ...{ name: 'x:jane', uid: '', groups: ['a', 'system:authenticated'] },
       extra: {
         'authentication.kubernetes.io/credential-id': ['JTI=7'],
@@ -40,7 +40,7 @@ describe('the mapped user', () => {
     const extra = [{ key: 'a.example.com/b__dot__c', valueExpression: '"d"' }];
     const expression = 'user.groups == [] && user.extra["a.example.com/b__dot__c"] == ["d"]';
     const rules = { userValidationRules: [{ expression }] };
-    expect(await made({ sub: 'jane' }, { extra }, rules)).toMatchObject({ name: 'x:jane' });
+    expect(await mapClaims({ sub: 'jane' }, { extra }, rules)).toMatchObject({ name: 'x:jane' });
   });
 });
 
@@ -53,11 +53,11 @@ describe('claim mapping fails', () => {
       {},
       'parse username claims "sub": json: cannot unmarshal number into Go value of type string',
     ],
-    [{ email: 'a@b', email_verified: false }, asMail, 'email not verified'],
-    [{ email: 'a@b', email_verified: null }, asMail, 'email not verified'],
+    [{ email: 'a@b', email_verified: false }, emailMapping, 'email not verified'],
+    [{ email: 'a@b', email_verified: null }, emailMapping, 'email not verified'],
     [
       { email: 'a@b', email_verified: 'true' },
-      asMail,
+      emailMapping,
       "parse 'email_verified' claim: json: cannot unmarshal string into Go value of type bool",
     ],
     [{ v: '' }, byExpression('username'), 'empty username via CEL expression is not allowed'],
@@ -88,7 +88,7 @@ describe('claim mapping fails', () => {
       "error evaluating uid claim expression: expression 'claims.v' resulted in error: no such key: v",
     ],
   ])('for the claims %j with the mappings %j', async (claims, mappings, why) => {
-    await expect(made(claims, mappings)).rejects.toMatchObject({ message: `oidc: ${why}` });
+    await expect(mapClaims(claims, mappings)).rejects.toMatchObject({ message: `oidc: ${why}` });
   });
 
   it.each<[JsonObject, string]>([
@@ -112,7 +112,7 @@ describe('claim mapping fails', () => {
       userValidationRules: [{ expression: 'user.uid != ""' }],
     };
     const sub = 'jane';
-    await expect(made({ sub, ...claims }, {}, rules)).rejects.toMatchObject({
+    await expect(mapClaims({ sub, ...claims }, {}, rules)).rejects.toMatchObject({
       message: `oidc: ${why}`,
     });
   });

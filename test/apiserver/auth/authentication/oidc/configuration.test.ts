@@ -1,15 +1,15 @@
 // Tests the validation of AuthenticationConfiguration. The expected messages were recorded from
 // kube-apiserver 1.34 with the same files.
 import { describe, expect, it } from '@jest/globals';
-import { parseConfiguration } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
-import { rulesOf } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
+import { parseAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
+import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
 
-const head = 'apiVersion: apiserver.config.k8s.io/v1beta1\nkind: AuthenticationConfiguration\n';
+const header = 'apiVersion: apiserver.config.k8s.io/v1beta1\nkind: AuthenticationConfiguration\n';
 const ownIssuer = 'https://kubernetes.default.svc';
 
-function faultOf(text: string): string {
+function validationError(text: string): string {
   try {
-    rulesOf(parseConfiguration(text), [ownIssuer]);
+    compileAuthenticationConfiguration(parseAuthenticationConfiguration(text), [ownIssuer]);
   } catch (error) {
     return error instanceof Error ? error.message : '';
   }
@@ -21,7 +21,7 @@ describe('a file that cannot be decoded', () => {
     ['', 'empty config data'],
     ['kind: AuthenticationConfiguration\njwt: []\n', "Object 'apiVersion' is missing"],
     [
-      `${head}jwt:
+      `${header}jwt:
 - issuer: {url: https://a, audiences: [a, b], foo: 1}
   claimMappings: {username: {claim: sub}}
   claimMappings: {username: {claim: sub}}
@@ -29,17 +29,17 @@ describe('a file that cannot be decoded', () => {
       'strict decoding error: yaml: unmarshal errors:\n  line 6: key "claimMappings" already set in map, unknown field "jwt[0].issuer.foo"',
     ],
     [
-      `${head}jwt: [{issuer: {url: 5}}]`,
+      `${header}jwt: [{issuer: {url: 5}}]`,
       'json: cannot unmarshal number into field jwt[0].issuer.url of type string',
     ],
   ])('is rejected: %j', (text, why) => {
-    expect(faultOf(text)).toBe(why);
+    expect(validationError(text)).toBe(why);
   });
 });
 
 it('reports all validation errors together', () => {
   expect(
-    faultOf(`${head}jwt:
+    validationError(`${header}jwt:
 - issuer: {url: https://a, audiences: [a, b]}
   claimMappings: {username: {claim: sub}, extra: [{key: foo, valueExpression: "claims."}, {key: k8s.io/a, valueExpression: "claims.a"}]}
   claimValidationRules: [{expression: "claims.a"}, {expression: "claims.b + 'x'"}, {}]
@@ -53,7 +53,7 @@ it('reports all validation errors together', () => {
  | ....^]`,
   );
   expect(
-    faultOf(`${head}anonymous: {enabled: true, conditions: [{path: /x}]}
+    validationError(`${header}anonymous: {enabled: true, conditions: [{path: /x}]}
 jwt:
 - issuer: {url: https://b, audiences: [a], certificateAuthority: zz, discoveryURL: "http://u:p@a/x?a=1#b"}
   claimMappings: {username: {expression: "claims.email", prefix: ''}, uid: {claim: a, expression: b}}
@@ -65,7 +65,7 @@ jwt:
 
 describe('an issuer', () => {
   const withIssuer = (issuer: string, username = '{claim: sub, prefix: ""}'): string =>
-    `${head}jwt:\n- issuer: ${issuer}\n  claimMappings: {username: ${username}}\n`;
+    `${header}jwt:\n- issuer: ${issuer}\n  claimMappings: {username: ${username}}\n`;
 
   it.each([
     [withIssuer('{url: http://a, audiences: [a]}'), 'URL scheme must be https'],
@@ -101,13 +101,13 @@ describe('an issuer', () => {
       'jwt[1].issuer.url: Duplicate value: "https://a"',
     ],
   ])('is rejected: %s', (text, why) => {
-    expect(faultOf(text)).toContain(why);
+    expect(validationError(text)).toContain(why);
   });
 
   it('can iterate over a claim only through dyn()', () => {
     const over = (list: string): string => {
       const username = `{expression: "${list}.filter(x, x != 'a').join()"}`;
-      return faultOf(withIssuer('{url: https://a, audiences: [a]}', username));
+      return validationError(withIssuer('{url: https://a, audiences: [a]}', username));
     };
     expect(over('claims.a')).toContain("expression of type 'any' cannot be range");
     expect(over('dyn(claims.a)')).toBe('');
@@ -115,15 +115,15 @@ describe('an issuer', () => {
 
   it('can use the email claim as the username if the expression checks email_verified', () => {
     const name = 'claims.email_verified ? claims.email : claims.sub';
-    expect(faultOf(withIssuer('{url: https://a, audiences: [a]}', `{expression: "${name}"}`))).toBe(
-      '',
-    );
+    expect(
+      validationError(withIssuer('{url: https://a, audiences: [a]}', `{expression: "${name}"}`)),
+    ).toBe('');
   });
 });
 
 it('reports only the Duplicate error for a duplicated entry', () => {
   expect(
-    faultOf(`${head}jwt:
+    validationError(`${header}jwt:
 - issuer: {url: https://a, audiences: [a]}
   claimMappings: {username: {claim: sub, prefix: ''}, extra: [{key: a.b/c, valueExpression: claims.a}, {key: a.b/c, valueExpression: "claims."}]}
   claimValidationRules: [{claim: a}, {claim: a}, {expression: "5"}, {expression: "5"}]
@@ -137,10 +137,10 @@ it('reports only the Duplicate error for a duplicated entry', () => {
 it('reports only the count if there are more than 64 issuers', () => {
   const jwt = Array.from({ length: 65 }, () => '{}').join(', ');
   const anonymous = 'anonymous: {conditions: [{path: /x}]}\n';
-  expect(faultOf(`${head}${anonymous}jwt: [${jwt}]`)).toBe(
+  expect(validationError(`${header}${anonymous}jwt: [${jwt}]`)).toBe(
     'invalid authentication configuration: jwt: Too many: 65: must have at most 64 items',
   );
-  expect(faultOf(head + anonymous)).toBe(
+  expect(validationError(header + anonymous)).toBe(
     'invalid authentication configuration: anonymous.conditions: Invalid value: [{"Path":"/x"}]: enabled should be set to true when conditions are defined',
   );
 });

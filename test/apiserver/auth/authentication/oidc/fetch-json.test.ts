@@ -16,16 +16,16 @@ it('times out on an unresponsive issuer even if garbage collection runs meanwhil
   issuer.isSilent = true;
   const agent = new Agent({ ca: issuer.authority });
   const fetching = fetchJson(issuer.url, agent, new AbortController().signal, 500);
-  const over = new AbortController();
-  const refused = expect(fetching).rejects.toThrow('aborted');
-  void refused.finally(() => {
-    over.abort();
+  const finished = new AbortController();
+  const rejection = expect(fetching).rejects.toThrow('aborted');
+  void rejection.finally(() => {
+    finished.abort();
   });
-  while (!over.signal.aborted) {
+  while (!finished.signal.aborted) {
     collect();
     await nextTurn();
   }
-  await refused;
+  await rejection;
   await issuer.stop();
 });
 

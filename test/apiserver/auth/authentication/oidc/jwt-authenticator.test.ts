@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { configurationOfOptions } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
-import { Issuers } from '../../../../../apiserver/auth/authentication/oidc/jwt-authenticator.js';
-import { rulesOf } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
-import { followFile } from '../../../../../apiserver/server/auth/authentication-config-reloader.js';
+import { configurationFromOidcFlags } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
+import { JwtAuthenticator } from '../../../../../apiserver/auth/authentication/oidc/jwt-authenticator.js';
+import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
+import { watchAuthenticationConfig } from '../../../../../apiserver/server/auth/authentication-config-reloader.js';
 import { parseFlags } from '../../../../../apiserver/flags/config.js';
 import { issuerKey, TestIssuer } from '../../../../support/issuer.js';
 import { SteppedClock } from '../../../../support/stepped-clock.js';
@@ -26,108 +26,110 @@ const options = {
 let issuer: TestIssuer;
 let clock: SteppedClock;
 let end: AbortController;
-let told: unknown[];
+let errors: unknown[];
 
 beforeEach(async () => {
   issuer = await TestIssuer.start();
   clock = new SteppedClock(systemClock.now());
   end = new AbortController();
-  told = [];
+  errors = [];
 });
 afterEach(async () => {
   end.abort();
   await issuer.stop();
 });
 
-function open(ca = issuer.authority): Issuers {
-  const configuration = configurationOfOptions({ ...options, issuerUrl: issuer.url }, ca);
-  return new Issuers(rulesOf(configuration, []).jwt, {
+function open(ca = issuer.authority): JwtAuthenticator {
+  const configuration = configurationFromOidcFlags({ ...options, issuerUrl: issuer.url }, ca);
+  return new JwtAuthenticator(compileAuthenticationConfiguration(configuration, []).jwt, {
     clock,
     signal: end.signal,
-    tell: (_issuer, error) => told.push(error),
+    onError: (_issuer, error) => errors.push(error),
     algorithms: ['RS256'],
     audiences: api,
   });
 }
 
 /** Polls the predicate once per event-loop iteration until it is true. */
-async function until(isSo: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await isSo())) await nextTurn();
+async function until(predicate: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await predicate())) await nextTurn();
 }
 
-const isTaken = async (issuers: Issuers, token: string): Promise<boolean> =>
+const authenticates = async (issuers: JwtAuthenticator, token: string): Promise<boolean> =>
   (await issuers.authenticate(token, api))?.type === 'user';
 
 describe('an issuer', () => {
   it('that is unavailable is retried every ten seconds and reported once', async () => {
-    issuer.isAway = true;
+    issuer.isUnavailable = true;
     const issuers = open();
-    void issuers.find();
-    await until(() => told.length > 0);
+    void issuers.initialize();
+    await until(() => errors.length > 0);
     expect(await issuers.authenticate(await issuer.token(), api)).toEqual({
       type: 'refused',
       why: 'oidc: authenticator not initialized',
     });
     clock.advance(10_000);
-    await until(() => issuer.asked.length === 2);
-    issuer.isAway = false;
+    await until(() => issuer.requestedPaths.length === 2);
+    issuer.isUnavailable = false;
     await until(() => {
       clock.advance(10_000);
-      return issuers.areFound;
+      return issuers.isInitialized;
     });
-    expect(await isTaken(issuers, await issuer.token())).toBe(true);
-    expect(told).toHaveLength(1);
+    expect(await authenticates(issuers, await issuer.token())).toBe(true);
+    expect(errors).toHaveLength(1);
   });
 
   it('that responds with a protocol upgrade is retried', async () => {
     issuer.switchesProtocol = true;
     const issuers = open();
-    void issuers.find();
-    await until(() => told.length > 0);
+    void issuers.initialize();
+    await until(() => errors.length > 0);
     issuer.switchesProtocol = false;
     await until(() => {
       clock.advance(10_000);
-      return issuers.areFound;
+      return issuers.isInitialized;
     });
-    expect(await isTaken(issuers, await issuer.token())).toBe(true);
+    expect(await authenticates(issuers, await issuer.token())).toBe(true);
   });
 
   it('can rotate its keys, and the old key is rejected after the JWKS is fetched again', async () => {
     const issuers = open();
-    await issuers.find();
+    await issuers.initialize();
     const [before] = issuer.keys;
     issuer.keys = [await issuerKey('second')];
-    expect(await isTaken(issuers, await issuer.token())).toBe(false);
+    expect(await authenticates(issuers, await issuer.token())).toBe(false);
     // Safe because the issuer starts with one key.
-    expect(await isTaken(issuers, await issuer.token({}, { key: before! }))).toBe(true);
+    expect(await authenticates(issuers, await issuer.token({}, { key: before! }))).toBe(true);
     clock.advance(10_000);
-    expect(await isTaken(issuers, await issuer.token())).toBe(true);
+    expect(await authenticates(issuers, await issuer.token())).toBe(true);
     // Safe because the issuer starts with one key.
-    expect(await isTaken(issuers, await issuer.token({ jti: '2' }, { key: before! }))).toBe(false);
+    expect(await authenticates(issuers, await issuer.token({ jti: '2' }, { key: before! }))).toBe(
+      false,
+    );
   });
 
   it('that becomes unavailable still has its tokens verified with the cached keys', async () => {
     const issuers = open();
-    await issuers.find();
-    issuer.isAway = true;
+    await issuers.initialize();
+    issuer.isUnavailable = true;
     clock.advance(30 * 60_000);
     const exp = clock.now() / 1000 + 60;
-    expect(await isTaken(issuers, await issuer.token({ exp }))).toBe(true);
-    await until(() => told.length > 0);
-    expect(await isTaken(issuers, await issuer.token({ exp, jti: '2' }))).toBe(true);
+    expect(await authenticates(issuers, await issuer.token({ exp }))).toBe(true);
+    await until(() => errors.length > 0);
+    expect(await authenticates(issuers, await issuer.token({ exp, jti: '2' }))).toBe(true);
   });
 
   it('has its JWKS refreshed while idle, so a withdrawn key is rejected', async () => {
     const issuers = open();
-    await issuers.find();
+    await issuers.initialize();
     const [before] = issuer.keys;
     issuer.keys = [await issuerKey('second')];
     clock.advance(10 * 60_000);
-    await until(() => issuer.asked.length === 3);
+    await until(() => issuer.requestedPaths.length === 3);
     const exp = clock.now() / 1000 + 60;
-    expect(await isTaken(issuers, await issuer.token({ exp }))).toBe(true);
+    expect(await authenticates(issuers, await issuer.token({ exp }))).toBe(true);
     // Safe because the issuer starts with one key.
-    expect(await isTaken(issuers, await issuer.token({ exp }, { key: before! }))).toBe(false);
+    expect(await authenticates(issuers, await issuer.token({ exp }, { key: before! }))).toBe(false);
   });
 
   it.each([
@@ -141,46 +143,47 @@ describe('an issuer', () => {
   ])('whose key has %j: a token is accepted: %s', async (fields, isAccepted) => {
     issuer.keys = issuer.keys.map((key) => ({ ...key, jwk: { ...key.jwk, ...fields } }));
     const issuers = open();
-    await issuers.find();
-    expect(await isTaken(issuers, await issuer.token())).toBe(isAccepted);
+    await issuers.initialize();
+    expect(await authenticates(issuers, await issuer.token())).toBe(isAccepted);
   });
 
   it('may put an empty kid in its tokens', async () => {
     const issuers = open();
-    await issuers.find();
-    expect(await isTaken(issuers, await issuer.token({}, { kid: '' }))).toBe(true);
+    await issuers.initialize();
+    expect(await authenticates(issuers, await issuer.token({}, { kid: '' }))).toBe(true);
     const key = await issuerKey('unpublished');
-    expect(await isTaken(issuers, await issuer.token({}, { kid: '', key }))).toBe(false);
+    expect(await authenticates(issuers, await issuer.token({}, { kid: '', key }))).toBe(false);
   });
 
   it('may be trusted by its own serving certificate', async () => {
     const issuers = open(issuer.certificate);
-    await issuers.find();
-    expect(await isTaken(issuers, await issuer.token())).toBe(true);
+    await issuers.initialize();
+    expect(await authenticates(issuers, await issuer.token())).toBe(true);
   });
 
   it('may encode time claims as strings', async () => {
     const issuers = open();
-    await issuers.find();
-    const isTakenWith = async (exp: string) => isTaken(issuers, await issuer.token({ exp }));
-    expect(await isTakenWith(String(clock.now() / 1000 + 60))).toBe(true);
-    expect(await isTakenWith(String(clock.now() / 1000 - 60))).toBe(false);
-    expect(await isTakenWith('tomorrow')).toBe(false);
+    await issuers.initialize();
+    const authenticatesWithExp = async (exp: string) =>
+      authenticates(issuers, await issuer.token({ exp }));
+    expect(await authenticatesWithExp(String(clock.now() / 1000 + 60))).toBe(true);
+    expect(await authenticatesWithExp(String(clock.now() / 1000 - 60))).toBe(false);
+    expect(await authenticatesWithExp('tomorrow')).toBe(false);
   });
 
   it('does not have a token cached beyond its expiry', async () => {
     const issuers = open();
-    await issuers.find();
+    await issuers.initialize();
     const token = await issuer.token({ exp: clock.now() / 1000 + 5 });
-    expect(await isTaken(issuers, token)).toBe(true);
+    expect(await authenticates(issuers, token)).toBe(true);
     clock.advance(6_000);
-    expect(await isTaken(issuers, token)).toBe(false);
+    expect(await authenticates(issuers, token)).toBe(false);
   });
 });
 
 it('reloads a changed configuration only if it is valid', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'frontdesk-issuers-'));
-  const file = join(folder, 'authentication.yaml');
+  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-issuers-'));
+  const file = join(dir, 'authentication.yaml');
   const write = async (prefix: string, more = ''): Promise<void> => {
     await writeFile(
       `${file}.new`,
@@ -197,34 +200,34 @@ ${more}`,
     await rename(`${file}.new`, file);
   };
   await write("''");
-  const followed = await followFile(parseFlags(['--api-audiences=api']), file, {
+  const authenticator = await watchAuthenticationConfig(parseFlags(['--api-audiences=api']), file, {
     clock,
     lifetime: end,
-    log: (_message, _fields, error) => error !== undefined && told.push(error),
+    log: (_message, _fields, error) => error !== undefined && errors.push(error),
   });
   const nameNow = async (): Promise<string | undefined> => {
-    const verdict = await followed.authenticate(
+    const result = await authenticator.authenticate(
       await issuer.token({ exp: clock.now() / 1000 + 60 }),
       api,
     );
-    return verdict?.type === 'user' ? verdict.user.name : undefined;
+    return result?.type === 'user' ? result.user.name : undefined;
   };
   const after = (result: 'success' | 'failure', times: number): Promise<void> =>
     until(() => {
       clock.advance(1_000);
-      const lines = followed.reloads.families().flatMap((family) => family.lines);
+      const lines = authenticator.reloads.families().flatMap((family) => family.lines);
       return lines.some(({ labels, value }) => labels['status'] === result && value === times);
     });
   await until(async () => (await nameNow()) === 'jane');
   await write('new-', 'jwts: []');
   await after('failure', 1);
-  expect(String(told[0])).toContain('strict decoding error: unknown field "jwts"');
+  expect(String(errors[0])).toContain('strict decoding error: unknown field "jwts"');
   expect(await nameNow()).toBe('jane');
   await write('new-', 'anonymous: { enabled: true }');
   await after('failure', 2);
-  expect(String(told[1])).toContain('anonymous: Forbidden: changed from initial configuration');
+  expect(String(errors[1])).toContain('anonymous: Forbidden: changed from initial configuration');
   await write('new-');
   await after('success', 1);
   expect(await nameNow()).toBe('new-jane');
-  await rm(folder, { recursive: true });
+  await rm(dir, { recursive: true });
 });

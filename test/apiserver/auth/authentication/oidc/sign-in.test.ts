@@ -20,9 +20,13 @@ interface Review {
  * start before OIDC discovery completes.
  */
 async function review(server: TestServer, token: string): Promise<Review> {
-  const asked = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
+  const tokenReview = {
+    apiVersion: 'authentication.k8s.io/v1',
+    kind: 'TokenReview',
+    spec: { token },
+  };
   for (;;) {
-    const { json } = await server.post('/apis/authentication.k8s.io/v1/tokenreviews', asked);
+    const { json } = await server.post('/apis/authentication.k8s.io/v1/tokenreviews', tokenReview);
     const { status } = json as { status: Review }; // Safe because the response is a TokenReview.
     if (status.error?.includes('not initialized') !== true) return status;
   }
@@ -30,26 +34,26 @@ async function review(server: TestServer, token: string): Promise<Review> {
 
 const codeWith = async (server: TestServer, token: string, path = '/api'): Promise<number> => {
   const headers = { authorization: `Bearer ${token}` };
-  return (await server.ask(path, { asAdmin: false, headers })).code;
+  return (await server.request(path, { asAdmin: false, headers })).code;
 };
 
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
-let folder: string;
+let dir: string;
 let issuer: TestIssuer;
 const running: TestServer[] = [];
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-issuer-'));
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-issuer-'));
   issuer = await TestIssuer.start();
-  await writeFile(join(folder, 'ca.pem'), issuer.authority);
+  await writeFile(join(dir, 'ca.pem'), issuer.authority);
 });
 afterEach(async () => {
   await Promise.all(running.splice(0).map((server) => server.stop()));
 });
 afterAll(async () => {
   await issuer.stop();
-  await rm(folder, { recursive: true });
+  await rm(dir, { recursive: true });
 });
 
 async function start(flags: readonly string[]): Promise<TestServer> {
@@ -61,11 +65,11 @@ async function start(flags: readonly string[]): Promise<TestServer> {
 const flags = (): string[] => [
   `--oidc-issuer-url=${issuer.url}`,
   '--oidc-client-id=cluster',
-  `--oidc-ca-file=${join(folder, 'ca.pem')}`,
+  `--oidc-ca-file=${join(dir, 'ca.pem')}`,
 ];
 
 async function configured(jwt: object, more: object = {}): Promise<TestServer> {
-  const file = join(folder, 'authentication.json');
+  const file = join(dir, 'authentication.json');
   await writeFile(file, configuration(jwt, more));
   return start([`--authentication-config=${file}`]);
 }
@@ -141,13 +145,13 @@ describe('a token', () => {
     expect((await review(server, good)).authenticated).toBe(true);
     const [head = '', payload = '', signature = ''] = good.split('.');
     const now = Math.floor(systemClock.now() / 1000);
-    const stranger = await issuerKey('first');
+    const unknownKey = await issuerKey('first');
     const [own] = issuer.keys;
     const secret = await exportSPKI(own!.publicKey); // Safe because the issuer has one key.
     const shared = `${encode({ alg: 'HS256', kid: 'first' })}.${payload}`;
     const hmac = createHmac('sha256', secret).update(shared).digest('base64url');
     const bad: Readonly<Record<string, [token: string, why: string]>> = {
-      'another key': [await issuer.token({}, { key: stranger }), 'failed to verify signature'],
+      'another key': [await issuer.token({}, { key: unknownKey }), 'failed to verify signature'],
       'other claims': [
         `${head}.${encode({ iss: issuer.url, aud: 'cluster', sub: 'root', exp: now + 60 })}.${signature}`,
         'failed to verify signature',
@@ -179,12 +183,12 @@ describe('a token', () => {
 
   it('signed with an unknown key does not trigger a JWKS fetch on every request', async () => {
     const server = await start(flags());
-    const stranger = await issuerKey('stranger');
-    const token = await issuer.token({}, { key: stranger });
+    const unknownKey = await issuerKey('stranger');
+    const token = await issuer.token({}, { key: unknownKey });
     await review(server, token);
-    const before = issuer.asked.length;
+    const before = issuer.requestedPaths.length;
     await Promise.all(Array.from({ length: 20 }, () => codeWith(server, token)));
-    expect(issuer.asked.length).toBe(before);
+    expect(issuer.requestedPaths.length).toBe(before);
   });
 
   it('without a kid is verified against all published keys', async () => {
@@ -241,7 +245,7 @@ describe('--authentication-config', () => {
     const more = { anonymous: { enabled: true, conditions: [{ path: '/livez' }] } };
     const server = await configured({}, more);
     const codes = ['/livez', '/readyz', '/version'].map(
-      async (path) => (await server.ask(path, { asAdmin: false })).code,
+      async (path) => (await server.request(path, { asAdmin: false })).code,
     );
     expect(await Promise.all(codes)).toEqual([200, 401, 401]);
   });

@@ -1,41 +1,46 @@
 // Tests the timing and captions that the scheduler produces for the scripted scenario.
 import { describe, expect, test } from '@jest/globals';
-import { Director, lookAheadMs } from '../../../../../apiserver/console/ui/playback/scheduler.js';
-import { Memory } from '../../../../../apiserver/console/ui/state/event-store.js';
-import { pictureAt, type Picture } from '../../../../../apiserver/console/ui/view-model/frame.js';
-import { wordsFor } from '../../../../../apiserver/console/ui/captions/select-caption.js';
-import { Script, web, wholeStory, type Write } from '../scripted-story.js';
+import {
+  PlaybackScheduler,
+  lookAheadMs,
+} from '../../../../../apiserver/console/ui/playback/scheduler.js';
+import { EventStore } from '../../../../../apiserver/console/ui/state/event-store.js';
+import { computeFrame, type Frame } from '../../../../../apiserver/console/ui/view-model/frame.js';
+import { selectCaption } from '../../../../../apiserver/console/ui/captions/select-caption.js';
+import { EventScript, web, buildFullScenario, type Write } from '../scripted-story.js';
 
 const view = { columns: 9, rows: 4, watchers: 2 };
 
-function direct(script: Script = wholeStory()): Director {
-  const director = new Director(new Memory());
-  director.hear(script.facts);
-  director.settle((script.facts.at(-1)?.at ?? 0) + 5000);
+function scheduleScript(script: EventScript = buildFullScenario()): PlaybackScheduler {
+  const director = new PlaybackScheduler(new EventStore());
+  director.handleEvents(script.facts);
+  director.scheduleUpTo((script.facts.at(-1)?.at ?? 0) + 5000);
   return director;
 }
 
-const director = direct();
-const { memory, programme } = director;
-const at = (shown: number): Picture => pictureAt(director, shown, view);
+const director = scheduleScript();
+const { eventStore, schedule } = director;
+const at = (shown: number): Frame => computeFrame(director, shown, view);
 /** Returns the playback time at the end of the first caption with this prefix. */
 function endOf(say: string): number {
-  const { beats, end } = programme;
-  const index = beats.findIndex(({ from }) => wordsFor(memory, at(from)).say.startsWith(say));
+  const { beats, end } = schedule;
+  const index = beats.findIndex(({ from }) =>
+    selectCaption(eventStore, at(from)).say.startsWith(say),
+  );
   expect({ say, index }).not.toEqual({ say, index: -1 });
   return (beats[index + 1]?.from ?? end) - 0.05;
 }
-const sayings = programme.beats.map(({ from }) => wordsFor(memory, at(from)).say);
+const allCaptions = schedule.beats.map(({ from }) => selectCaption(eventStore, at(from)).say);
 
 test('defers events within the look-ahead window and reports that it is waiting', () => {
-  const { facts } = wholeStory();
+  const { facts } = buildFullScenario();
   const last = facts.at(-1)?.at ?? 0;
-  const live = new Director(new Memory());
-  live.hear(facts);
-  live.settle(last + lookAheadMs / 2);
-  expect(live.isWaiting).toBe(true);
-  live.settle(last + lookAheadMs);
-  expect(live.isWaiting).toBe(false);
+  const live = new PlaybackScheduler(new EventStore());
+  live.handleEvents(facts);
+  live.scheduleUpTo(last + lookAheadMs / 2);
+  expect(live.hasPendingEvents).toBe(true);
+  live.scheduleUpTo(last + lookAheadMs);
+  expect(live.hasPendingEvents).toBe(false);
 });
 
 describe('captions', () => {
@@ -60,20 +65,20 @@ describe('captions', () => {
     ];
     let from = 0;
     for (const say of told) {
-      const index = sayings.indexOf(say, from);
+      const index = allCaptions.indexOf(say, from);
       expect({ say, isThere: index >= 0 }).toEqual({ say, isThere: true });
       from = index;
     }
   });
 
   test('are displayed long enough to read', () => {
-    const { beats } = programme;
+    const { beats } = schedule;
     const short = beats.filter(({ from }, n) => (beats[n + 1]?.from ?? Infinity) - from < 1.2);
     expect(short).toEqual([]);
   });
 
   test('stretch a write to about ten seconds, and the first write to more', () => {
-    const lasts = programme.threads.map(({ from, until }) => until - from);
+    const lasts = schedule.threads.map(({ from, until }) => until - from);
     expect(lasts[0]).toBeLessThan(25);
     expect(lasts[1]).toBeGreaterThan(8);
     expect(lasts[1]).toBeLessThan(13);
@@ -85,32 +90,34 @@ describe("a user's request", () => {
     ...{ who: 'ada', agent: web.agent, method: 'PATCH', verb: 'patch', plural: 'deployments' },
     ...{ name: 'web', subresource: '/scale', summary: '5 × nginx:1.29' },
   };
-  const sayingsOf = (of: Director): string[] =>
-    of.programme.beats.map(({ from }) => wordsFor(of.memory, pictureAt(of, from, view)).say);
+  const listCaptions = (of: PlaybackScheduler): string[] =>
+    of.schedule.beats.map(
+      ({ from }) => selectCaption(of.eventStore, computeFrame(of, from, view)).say,
+    );
 
   test('is narrated if it writes while a read by the same command is still playing', () => {
-    const script = new Script();
+    const script = new EventScript();
     script.pulses();
     script.wait(60_000).read(web);
     const read = script.facts.length;
     script.write(scale);
-    const late = new Director(new Memory());
-    late.hear(script.facts.slice(0, read));
-    late.settle((script.facts[read - 1]?.at ?? 0) + 200);
-    late.hear(script.facts.slice(read));
-    late.settle((script.facts.at(-1)?.at ?? 0) + 5000);
-    const told = sayingsOf(late);
+    const late = new PlaybackScheduler(new EventStore());
+    late.handleEvents(script.facts.slice(0, read));
+    late.scheduleUpTo((script.facts[read - 1]?.at ?? 0) + 200);
+    late.handleEvents(script.facts.slice(read));
+    late.scheduleUpTo((script.facts.at(-1)?.at ?? 0) + 5000);
+    const told = listCaptions(late);
     expect(told[0]).toBe('Ada reads Deployment web.');
     expect(told.at(-1)).toMatch(/^Ada has the answer after/);
   });
 
   test('gets a final caption even if there is no time for all steps', () => {
-    const script = new Script();
+    const script = new EventScript();
     script.pulses();
     script.wait(60_000).write(web);
     script.wait(200).write(scale);
-    const hurried = direct(script);
-    expect(sayingsOf(hurried).slice(-2)).toEqual([
+    const hurried = scheduleScript(script);
+    expect(listCaptions(hurried).slice(-2)).toEqual([
       'Ada changes the Deployment web.',
       expect.stringMatching(/^Ada has the answer after/),
     ]);
@@ -120,14 +127,14 @@ describe("a user's request", () => {
     ['transaction', 'So the request ends here. It has written nothing.'],
     ['disk', 'The write was on its way into the log already, and goes on without it.'],
   ] as const)('ends when its client disconnects while it is paused: %s', (gate, more) => {
-    const script = new Script();
+    const script = new EventScript();
     script.pulses();
     const id = script.wait(60_000).begin(web);
-    script.say(1, { type: 'held', member: 'member-1', id, gate });
-    script.say(4000, { type: 'ended', member: 'member-1', id });
-    const left = direct(script);
-    const last = pictureAt(left, left.programme.beats.at(-1)?.from ?? 0, view);
-    expect(wordsFor(left.memory, last)).toMatchObject({
+    script.emit(1, { type: 'held', member: 'member-1', id, gate });
+    script.emit(4000, { type: 'ended', member: 'member-1', id });
+    const left = scheduleScript(script);
+    const last = computeFrame(left, left.schedule.beats.at(-1)?.from ?? 0, view);
+    expect(selectCaption(left.eventStore, last)).toMatchObject({
       say: 'Ada did not wait for the answer.',
       more,
     });
@@ -137,22 +144,22 @@ describe("a user's request", () => {
     [404, 'There is no Deployment web.'],
     [410, 'That is too long ago.'],
   ])('gets an error caption even if it is a read: %d', (code, say) => {
-    const script = new Script();
+    const script = new EventScript();
     script.pulses();
     script.wait(60_000).read(web, code);
-    expect(sayingsOf(direct(script)).at(-1)).toBe(say);
+    expect(listCaptions(scheduleScript(script)).at(-1)).toBe(say);
   });
 
   test.each([
     [web, 'kubectl apply -f …', 'file'],
     [{ ...web, query: '?fieldManager=kubectl-create' }, 'kubectl create deployment', 'command'],
   ])('is attributed to a file or to a command: %#', (write, command, from) => {
-    const script = new Script();
+    const script = new EventScript();
     script.pulses();
     script.wait(60_000).write(write);
-    const told = direct(script);
-    const first = pictureAt(told, told.programme.beats[0]?.from ?? 0, view);
-    const { more, evidence } = wordsFor(told.memory, first);
+    const told = scheduleScript(script);
+    const first = computeFrame(told, told.schedule.beats[0]?.from ?? 0, view);
+    const { more, evidence } = selectCaption(told.eventStore, first);
     expect(more).toMatch(new RegExp(`^The ${from} becomes one request`));
     expect(evidence?.columns[0]?.[0]?.text).toContain(command);
   });

@@ -1,35 +1,35 @@
 // Tests the state that the UI derives from events: log entries, revisions, key prefixes, throughput
 // and paused writes.
 import { describe, expect, test } from '@jest/globals';
-import { Director } from '../../../../../apiserver/console/ui/playback/scheduler.js';
-import { Memory } from '../../../../../apiserver/console/ui/state/event-store.js';
-import { registryList } from '../../../../../apiserver/console/ui/view-model/key-list.js';
-import { streamAt } from '../../../../../apiserver/console/ui/view-model/throughput.js';
-import { gateAt } from '../../../../../apiserver/console/ui/view-model/request-position.js';
-import { folded } from '../../../../../apiserver/console/ui/captions/selection.js';
+import { PlaybackScheduler } from '../../../../../apiserver/console/ui/playback/scheduler.js';
+import { EventStore } from '../../../../../apiserver/console/ui/state/event-store.js';
+import { listMatchingKeys } from '../../../../../apiserver/console/ui/view-model/key-list.js';
+import { throughputAt } from '../../../../../apiserver/console/ui/view-model/throughput.js';
+import { breakpointAt } from '../../../../../apiserver/console/ui/view-model/request-position.js';
+import { collapseVerboseFields } from '../../../../../apiserver/console/ui/captions/selection.js';
 import { changesIn } from '../../../../../apiserver/console/ui/state/entry-revisions.js';
-import type { Fact, KeyChange } from '../../../../../apiserver/console/events.js';
+import type { ConsoleEvent, KeyChange } from '../../../../../apiserver/console/events.js';
 
 const member = 'member-1';
 const put = (key: string): KeyChange => ({
   ...{ key, type: 'put', bytes: 100, version: 1, summary: '' },
 });
-const changed = (revision: number, key: string): Fact => ({
+const changed = (revision: number, key: string): ConsoleEvent => ({
   ...{ type: 'changed', at: revision, member: '', revision, changes: [put(key)], more: 0 },
 });
-const entry = (index: number, at: number): Fact => ({
+const entry = (index: number, at: number): ConsoleEvent => ({
   ...{ type: 'entry', at, member, index, term: 2, bytes: 10, ids: [] },
 });
 
-function remember(...facts: readonly Fact[]): Memory {
-  const memory = new Memory();
-  for (const fact of facts) memory.hear(fact);
+function storeEvents(...facts: readonly ConsoleEvent[]): EventStore {
+  const memory = new EventStore();
+  for (const fact of facts) memory.handleEvent(fact);
   return memory;
 }
 
 describe('entries and revisions', () => {
   test('batched writes share a column but have their own revisions', () => {
-    const memory = remember(
+    const memory = storeEvents(
       entry(1, 1),
       { type: 'applied', at: 2, member, index: 1, revision: 7 },
       entry(2, 3),
@@ -44,7 +44,7 @@ describe('entries and revisions', () => {
   });
 
   test('revisions skipped by a restore belong to no entry', () => {
-    const memory = remember(
+    const memory = storeEvents(
       entry(1, 1),
       { type: 'applied', at: 2, member, index: 1, revision: 30 },
       entry(2, 3),
@@ -56,7 +56,7 @@ describe('entries and revisions', () => {
   });
 
   test('an entry that changes no key has no revision', () => {
-    const memory = remember(
+    const memory = storeEvents(
       entry(1, 1),
       { type: 'applied', at: 2, member, index: 1, revision: 7 },
       entry(2, 3),
@@ -66,7 +66,7 @@ describe('entries and revisions', () => {
   });
 
   test('ignores old entries that a lagging member applies', () => {
-    const memory = remember(
+    const memory = storeEvents(
       entry(18, 1),
       { type: 'applied', at: 2, member, index: 18, revision: 15 },
       { ...entry(17, 3), member: 'member-2' },
@@ -79,25 +79,25 @@ describe('entries and revisions', () => {
   });
 
   test('accepts a watch notification that arrives before its change', () => {
-    const told: Fact = { type: 'told', at: 1, member, revision: 7, ids: ['w'], more: 0 };
-    const memory = remember(told, changed(7, '/registry/pods/a'));
+    const told: ConsoleEvent = { type: 'told', at: 1, member, revision: 7, ids: ['w'], more: 0 };
+    const memory = storeEvents(told, changed(7, '/registry/pods/a'));
     expect(memory.revisions.get(7)).toMatchObject({ changes: [{ version: 1 }], told: { at: 1 } });
   });
 });
 
 describe('the key list', () => {
   const keys = Array.from({ length: 60 }, (_, n) => changed(n + 2, `/registry/pods/a/p-${n}`));
-  const memory = remember(...keys, changed(70, '/registry/nodes/one'));
+  const memory = storeEvents(...keys, changed(70, '/registry/nodes/one'));
 
   test('groups keys by prefix with counts and sizes', () => {
-    expect(registryList(memory, 70, '')).toEqual([
+    expect(listMatchingKeys(memory, 70, '')).toEqual([
       { key: '/registry/nodes/', count: 1, bytes: 100 },
       { key: '/registry/pods/', count: 60, bytes: 6000 },
     ]);
   });
 
   test('shows the keys at a given revision', () => {
-    expect(registryList(memory, 3, 'pods/').map(({ key }) => key)).toEqual([
+    expect(listMatchingKeys(memory, 3, 'pods/').map(({ key }) => key)).toEqual([
       '/registry/pods/a/p-0',
       '/registry/pods/a/p-1',
     ]);
@@ -105,33 +105,33 @@ describe('the key list', () => {
 });
 
 describe('request rates', () => {
-  const rate = (at: number, from: string): Fact => ({
+  const rate = (at: number, from: string): ConsoleEvent => ({
     ...{ type: 'rate', at, member: from, requests: 200, writes: 50, followed: 50, overMs: 1000 },
   });
 
   test('are summed over all members and expire', () => {
-    const memory = remember(entry(1, 1), rate(1000, member), rate(1100, 'member-2'));
-    expect(streamAt(memory, 900)).toBeUndefined();
-    expect(streamAt(memory, 1200)).toMatchObject({ perSecond: 400, writesPerSecond: 100 });
-    expect(streamAt(memory, 9000)).toBeUndefined();
+    const memory = storeEvents(entry(1, 1), rate(1000, member), rate(1100, 'member-2'));
+    expect(throughputAt(memory, 900)).toBeUndefined();
+    expect(throughputAt(memory, 1200)).toMatchObject({ perSecond: 400, writesPerSecond: 100 });
+    expect(throughputAt(memory, 9000)).toBeUndefined();
   });
 });
 
 describe('a paused write', () => {
   const id = 'r';
   const about = { method: 'POST', path: '/api', agent: 'kubectl', verb: 'create' };
-  const request: Fact = {
+  const request: ConsoleEvent = {
     ...{ type: 'request', at: 1, member, id, ...about, plural: 'pods', namespace: '', name: '' },
   };
 
   test('stays at its breakpoint until released', () => {
-    const memory = remember(
+    const memory = storeEvents(
       request,
       { type: 'held', at: 2, member, id, gate: 'transaction' },
       { type: 'released', at: 5, member, id, gate: 'transaction' },
     );
     const held = memory.requests.get(id);
-    expect(held && [1, 3, 6].map((at) => gateAt(memory, held, at))).toEqual([
+    expect(held && [1, 3, 6].map((at) => breakpointAt(memory, held, at))).toEqual([
       undefined,
       'transaction',
       undefined,
@@ -139,17 +139,17 @@ describe('a paused write', () => {
   });
 
   test('takes over playback from the current request', () => {
-    const director = new Director(new Memory());
+    const director = new PlaybackScheduler(new EventStore());
     const other = { ...request, id: 'other' };
-    const held: Fact = { type: 'held', at: 60, member, id, gate: 'transaction' };
-    director.hear([other, { ...request, at: 50 }, held]);
-    director.settle(10_000);
-    expect(director.programme.threads.map((thread) => thread.request)).toEqual(['other', id]);
-    expect(director.programme.beats.at(-1)).toMatchObject({ scene: 'held', request: id });
+    const held: ConsoleEvent = { type: 'held', at: 60, member, id, gate: 'transaction' };
+    director.handleEvents([other, { ...request, at: 50 }, held]);
+    director.scheduleUpTo(10_000);
+    expect(director.schedule.threads.map((thread) => thread.request)).toEqual(['other', id]);
+    expect(director.schedule.beats.at(-1)).toMatchObject({ scene: 'held', request: id });
   });
 
   test('stays at the followers breakpoint until its entry is committed', () => {
-    const memory = remember(
+    const memory = storeEvents(
       request,
       { type: 'held', at: 2, member, id, gate: 'followers' },
       { type: 'released', at: 2, member, id, gate: 'followers' },
@@ -157,7 +157,10 @@ describe('a paused write', () => {
       { type: 'committed', at: 8, member, index: 1 },
     );
     const held = memory.requests.get(id);
-    expect(held && [5, 9].map((at) => gateAt(memory, held, at))).toEqual(['followers', undefined]);
+    expect(held && [5, 9].map((at) => breakpointAt(memory, held, at))).toEqual([
+      'followers',
+      undefined,
+    ]);
   });
 });
 
@@ -172,7 +175,7 @@ test('collapses managedFields and the last-applied annotation to one line each',
     '  name: web',
     '',
   ].join('\n');
-  expect(folded(yaml)).toBe(
+  expect(collapseVerboseFields(yaml)).toBe(
     'metadata:\n  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: …\n' +
       '  managedFields: … 2 lines\n  name: web\n',
   );

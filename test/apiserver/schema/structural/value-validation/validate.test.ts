@@ -6,13 +6,13 @@ import { enumOf } from '../../../../../apiserver/schema/structural/value-validat
 import { formatCheck } from '../../../../../apiserver/schema/structural/value-validation/formats.js';
 import { checkValue } from '../../../../../apiserver/schema/structural/value-validation/validate.js';
 import { defaultErrors } from '../../../../../apiserver/schema/structural/structural-defaults.js';
-import { checkCustom } from '../../../../../apiserver/schema/structural/validate-custom-resource.js';
+import { validateCustomResource } from '../../../../../apiserver/schema/structural/validate-custom-resource.js';
 
 const problems = (value: Json, node: SchemaNode): string[] =>
   checkValue({ a: value }, { type: 'object', properties: { a: node } }).map(
     ({ field, message }) => `${field}: ${message}`,
   );
-const isFine = (value: Json, node: SchemaNode): boolean => problems(value, node).length === 0;
+const isValid = (value: Json, node: SchemaNode): boolean => problems(value, node).length === 0;
 
 describe('a value', () => {
   it.each<[Json, SchemaNode, string[]]>([
@@ -113,17 +113,17 @@ describe('a value', () => {
       { type: 'object', not: {} },
       ['<nil>: Invalid value: "": "a" must not validate the schema (not)'],
     ],
-  ])('%j fails against %j', (value, node, said) => {
-    expect(problems(value, node)).toEqual(said);
+  ])('%j fails against %j', (value, node, expected) => {
+    expect(problems(value, node)).toEqual(expected);
   });
 
   it('passes if it conforms to the schema', () => {
-    expect(isFine(null, { type: 'string', nullable: true })).toBe(true);
-    expect(isFine(2n ** 60n, { type: 'integer', maximum: 2 ** 62 })).toBe(true);
-    expect(isFine(3, { type: 'number' })).toBe(true);
-    expect(isFine('😀😀', { type: 'string', maxLength: 2, pattern: '^..$' })).toBe(true);
-    expect(isFine('x', { 'x-kubernetes-int-or-string': true })).toBe(true);
-    expect(isFine({ b: [1] }, { enum: [{ b: [1] }] })).toBe(true);
+    expect(isValid(null, { type: 'string', nullable: true })).toBe(true);
+    expect(isValid(2n ** 60n, { type: 'integer', maximum: 2 ** 62 })).toBe(true);
+    expect(isValid(3, { type: 'number' })).toBe(true);
+    expect(isValid('😀😀', { type: 'string', maxLength: 2, pattern: '^..$' })).toBe(true);
+    expect(isValid('x', { 'x-kubernetes-int-or-string': true })).toBe(true);
+    expect(isValid({ b: [1] }, { enum: [{ b: [1] }] })).toBe(true);
   });
 });
 
@@ -137,7 +137,7 @@ describe('validation ratcheting', () => {
   const found = (value: Json, old: Json, list: SchemaNode): string[] => {
     const a: SchemaNode = { type: 'array', items: one, ...list };
     const schema: SchemaNode = { type: 'object', properties: { a } };
-    return checkCustom({ a: value }, schema, '', { a: old }).map(({ field }) => field);
+    return validateCustomResource({ a: value }, schema, '', { a: old }).map(({ field }) => field);
   };
   const keyed = { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['id'] } as const;
 
@@ -182,7 +182,7 @@ describe('validation ratcheting', () => {
     const schema: SchemaNode = { type: 'object', properties: { apiVersion: { enum: ['a/v1'] } } };
     const object = { apiVersion: 'a/v2', metadata: {} };
     const old = { ...object, metadata: { resourceVersion: '7' } };
-    expect(checkCustom(object, schema, '', old)).toHaveLength(1);
+    expect(validateCustomResource(object, schema, '', old)).toHaveLength(1);
   });
 });
 
@@ -236,7 +236,7 @@ describe('a schema with thousands of branches', () => {
 describe('an embedded resource', () => {
   const node: SchemaNode = { type: 'object', 'x-kubernetes-embedded-resource': true };
   const found = (value: Json): string[] =>
-    checkCustom({ t: value }, { type: 'object', properties: { t: node } }).map(
+    validateCustomResource({ t: value }, { type: 'object', properties: { t: node } }).map(
       ({ field, message }) => `${field}: ${message}`,
     );
 
