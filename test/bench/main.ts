@@ -13,7 +13,7 @@ import {
   type Measurement,
 } from './cases.js';
 import { celRules, crdMemory, onePolicy, oneWebhook } from './rules.js';
-import { roleCost } from './rights.js';
+import { roleCost } from './rbac.js';
 import { createBenchDir, startBenchServer, startEcho, type BenchServer } from './server.js';
 
 const printResult = ({ name, value, target }: Measurement, load = ''): void => {

@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { ApiClient } from '../support/api-client.js';
 import { ServerProcess } from '../support/server-process.js';
-import { normalizeResponse } from './answer.js';
+import { normalizeResponse } from './normalize-response.js';
 import { allCases, type Case } from './cases.js';
 
 const dataDir = new URL('../../../test/differential/', import.meta.url);

@@ -5,7 +5,7 @@
 //   node dist/test/differential/record.js http://127.0.0.1:8001
 import { writeFileSync } from 'node:fs';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { normalizeResponse } from './answer.js';
+import { normalizeResponse } from './normalize-response.js';
 import { allCases, type Get } from './cases.js';
 
 const [, , proxy = 'http://127.0.0.1:8001'] = process.argv;

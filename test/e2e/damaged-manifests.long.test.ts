@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiResponse, ApiClient, Json } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
-import { ManifestFuzzer } from '../support/damage.js';
+import { ManifestFuzzer } from '../support/manifest-fuzzer.js';
 import { manifests, type Manifest } from '../support/manifests.js';
 
 const seed = Number(process.env['SEED'] ?? '20260');

@@ -4,7 +4,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient, Json } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
-import { ManifestFuzzer } from '../support/damage.js';
+import { ManifestFuzzer } from '../support/manifest-fuzzer.js';
 import type { ReceivedEvent, WatchStream } from '../support/watch-stream.js';
 
 const writers = 6;

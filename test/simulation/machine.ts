@@ -7,7 +7,7 @@ import type { Network } from './network.js';
 import { openNode, type SimulatedNode } from './node.js';
 import { Process, type ClockFault } from './process.js';
 import type { Random } from './random.js';
-import { SimulatedBackendStorage } from './tables-home.js';
+import { SimulatedBackendStorage } from './backend-storage.js';
 import { asError, type World } from './world.js';
 
 export interface Incarnation {

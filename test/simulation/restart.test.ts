@@ -11,7 +11,7 @@ import { changeOf, initialMemberRows } from './members.js';
 import { Network } from './network.js';
 import { openNode } from './node.js';
 import { Process } from './process.js';
-import { SimulatedBackendStorage } from './tables-home.js';
+import { SimulatedBackendStorage } from './backend-storage.js';
 import { World } from './world.js';
 
 const identity = { clusterId: 1n, memberId: 1n };

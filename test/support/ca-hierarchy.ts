@@ -4,7 +4,7 @@ import {
   createClientCertificate,
   createServerCertificate,
 } from '../../apiserver/pki/certificates.js';
-import { createIntermediate } from './intermediate-authority.js';
+import { createIntermediate } from './intermediate-ca.js';
 
 export const validity = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 

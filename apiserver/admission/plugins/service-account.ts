@@ -23,9 +23,9 @@ import {
   referencesSecrets,
   checkMountableSecrets,
 } from './mountable-secrets.js';
-import { matchObject } from '../new-object.js';
-import { unclassifiedError } from './optional/unexpected.js';
-import { admissionForbidden } from '../refusal.js';
+import { matchObject } from '../match-object.js';
+import { unclassifiedError } from './optional/unclassified-error.js';
+import { admissionForbidden } from '../admission-forbidden.js';
 
 export interface ServiceAccountPluginDeps {
   readonly clock: Clock;

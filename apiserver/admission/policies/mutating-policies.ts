@@ -20,7 +20,7 @@ import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../cha
 import { convertForAdmission } from '../conversion.js';
 import type { ReinvocationContext } from '../reinvocation.js';
 import { evaluateMatchConditions } from '../match-conditions.js';
-import { replaceFields } from '../replace-members.js';
+import { replaceFields } from '../replace-fields.js';
 import { rejectAtomicFields } from './atomic-fields.js';
 import {
   listBoundPolicies,

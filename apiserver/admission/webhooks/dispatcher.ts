@@ -26,7 +26,7 @@ import {
   matchedResource,
 } from '../matching.js';
 import type { ConfigurationCache } from '../configuration-cache.js';
-import { replaceFields } from '../replace-members.js';
+import { replaceFields } from '../replace-fields.js';
 import type { Webhook } from './configurations.js';
 import {
   webhookDenialError,

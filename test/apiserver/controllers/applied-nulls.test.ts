@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { TestRequest } from '../../support/rest-fixture.js';
-import { CrdFixture, crd, specOf } from './definitions.js';
+import { CrdFixture, crd, specOf } from './crd-fixture.js';
 
 const types: Readonly<Record<string, readonly [JsonObject, JsonObject | string | string[]]>> = {
   text: [{ type: 'string' }, 'a'],

@@ -1,7 +1,7 @@
 // Tests custom resources from creation to deletion at the REST layer, without HTTP.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { CrdFixture, crd, specOf } from './definitions.js';
+import { CrdFixture, crd, specOf } from './crd-fixture.js';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

@@ -1,7 +1,7 @@
 // Tests multi-version CRDs: one stored object is pruned and defaulted for each version on read.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { CrdFixture, crd, specOf, type CrdVersionOptions } from './definitions.js';
+import { CrdFixture, crd, specOf, type CrdVersionOptions } from './crd-fixture.js';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

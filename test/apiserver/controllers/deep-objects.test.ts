@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { maxJsonDepth } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { CrdFixture, crd } from './definitions.js';
+import { CrdFixture, crd } from './crd-fixture.js';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

@@ -1,6 +1,6 @@
 // A status default in a CRD applies on create and replaces any status that the client sent.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { CrdFixture, crd } from './definitions.js';
+import { CrdFixture, crd } from './crd-fixture.js';
 
 const status = {
   type: 'object',

@@ -5,7 +5,7 @@ import { startControllers } from '../../../apiserver/controllers/registry.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { connectEtcd, type KeyValueStore } from '../../../store/index.js';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { withStoreLatency } from '../../support/distant-store.js';
+import { withStoreLatency } from '../../support/store-latency.js';
 import { EtcdProcess } from '../../support/etcd-process.js';
 import { RestFixture } from '../../support/rest-fixture.js';
 

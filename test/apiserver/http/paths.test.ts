@@ -1,6 +1,6 @@
 // Tests non-resource endpoints and unknown paths.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { crd } from '../controllers/definitions.js';
+import { crd } from '../controllers/crd-fixture.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
 
 let server: TestServer;

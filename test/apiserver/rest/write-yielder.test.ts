@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
-import { countLoopIterationsUntil } from './turns.js';
+import { countLoopIterationsUntil } from './loop-iterations.js';
 
 let fixture: RestFixture;
 beforeEach(async () => {

@@ -5,7 +5,7 @@ import { startControllers } from '../../../apiserver/controllers/registry.js';
 import { startInformer } from '../../../apiserver/storage/informer.js';
 import type { Op } from '../../../store/index.js';
 import { StoreOutage } from '../../support/interrupted-store.js';
-import { CrdFixture, crd, crdResource } from '../controllers/definitions.js';
+import { CrdFixture, crd, crdResource } from '../controllers/crd-fixture.js';
 
 let fixture: CrdFixture;
 let interruption: StoreOutage;

@@ -17,7 +17,7 @@ import {
   penaltyPerCertificateMs,
   freeCertificates,
 } from '../../../runtime/net/handshake-per-address-limit.js';
-import { createIntermediate } from '../../support/intermediate-authority.js';
+import { createIntermediate } from '../../support/intermediate-ca.js';
 import { ManualClock } from '../../store/state/manual-clock.js';
 
 const here = '127.0.0.1';

@@ -23,7 +23,7 @@ import {
   type ListenOptions,
 } from '../../../runtime/net/listen.js';
 import { freePorts } from '../../support/free-ports.js';
-import { createIntermediate } from '../../support/intermediate-authority.js';
+import { createIntermediate } from '../../support/intermediate-ca.js';
 import { hasTcpKeepAlive } from '../../support/system-connections.js';
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };

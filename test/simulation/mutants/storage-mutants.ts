@@ -2,8 +2,8 @@
 import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.js';
 import { Wal } from '../../../store/consensus/wal/wal.js';
 import { SimulatedDisk } from '../disk.js';
-import { SimulatedBackendStorage } from '../tables-home.js';
-import { SimulatedBackend } from '../tables.js';
+import { SimulatedBackendStorage } from '../backend-storage.js';
+import { SimulatedBackend } from '../backend.js';
 import { patch, type Mutant } from './patch.js';
 
 function patchFile(change: (file: WalFile) => Partial<WalFile>): () => void {

@@ -2,8 +2,8 @@
 // topology key, so that a Pod cannot exclude others from a whole zone.
 import { getObjects, getString } from '../../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import { matchObject } from '../../new-object.js';
-import { admissionForbidden } from '../../refusal.js';
+import { matchObject } from '../../match-object.js';
+import { admissionForbidden } from '../../admission-forbidden.js';
 
 const allowed = 'kubernetes.io/hostname';
 const terms = ['podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'];

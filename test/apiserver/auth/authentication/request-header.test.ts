@@ -14,7 +14,7 @@ import {
 import { systemTimeMs } from '../../../../store/index.js';
 import * as hierarchy from '../../../support/ca-hierarchy.js';
 import { credentialsOf, start } from '../../../support/cluster-in-process.js';
-import { createIntermediate } from '../../../support/intermediate-authority.js';
+import { createIntermediate } from '../../../support/intermediate-ca.js';
 
 const hourMs = 3_600_000;
 const nowMs = systemTimeMs();

@@ -16,7 +16,7 @@ import {
   stepBack,
   stepForward,
 } from '../../../../../apiserver/console/ui/playback/player.js';
-import { buildFullScenario } from '../scripted-story.js';
+import { buildFullScenario } from '../event-script.js';
 
 const director = new PlaybackScheduler(new EventStore());
 const { facts } = buildFullScenario();

@@ -7,7 +7,7 @@ import {
 import { EventStore } from '../../../../../apiserver/console/ui/state/event-store.js';
 import { computeFrame, type Frame } from '../../../../../apiserver/console/ui/view-model/frame.js';
 import { selectCaption } from '../../../../../apiserver/console/ui/captions/select-caption.js';
-import { EventScript, web, buildFullScenario, type Write } from '../scripted-story.js';
+import { EventScript, web, buildFullScenario, type Write } from '../event-script.js';
 
 const view = { columns: 9, rows: 4, watchers: 2 };
 

@@ -1,0 +1,96 @@
+// Simulated storage for a member's backends. Switching the active backend takes time and is atomic:
+// a crash in the middle leaves it either done or not done.
+import type { BackendStorage } from '../../store/consensus/backend-storage.js';
+import type { Backend } from '../../store/backend/backend.js';
+import type { Process } from './process.js';
+import type { Random } from './random.js';
+import { SimulatedBackend } from './backend.js';
+
+interface FinalizedBackend {
+  readonly index: number;
+  readonly tables: SimulatedBackend;
+}
+
+export class SimulatedBackendStorage {
+  readonly #random: Random;
+  readonly #commitMs: number;
+  #current: SimulatedBackend;
+  #staged: SimulatedBackend | undefined;
+  #finalized: FinalizedBackend | undefined;
+  /** The change in progress, which a crash may or may not complete. */
+  #inFlight: (() => void) | undefined;
+
+  constructor(random: Random, commitMs: number) {
+    this.#random = random;
+    this.#commitMs = commitMs;
+    this.#current = new SimulatedBackend(random, commitMs);
+  }
+
+  planFailure(): void {
+    this.#current.planFailure();
+  }
+
+  heal(): void {
+    this.#current.heal();
+  }
+
+  slowDown(times: number): void {
+    this.#current.slowness = times;
+  }
+
+  crash(): void {
+    this.#current.crash();
+    this.#staged?.crash();
+    if (this.#random.chance(0.5)) this.#inFlight?.();
+    this.#inFlight = undefined;
+    // A partly written backend may remain on disk, but it is ignored unless it was finalized.
+    this.#staged = undefined;
+  }
+
+  mount(process: Process): BackendStorage {
+    const open = (): Backend => this.#current.mount(process);
+    return {
+      open: () => Promise.resolve(open()),
+      stage: () => {
+        this.#finalized = undefined;
+        this.#staged = new SimulatedBackend(this.#random, this.#commitMs);
+        return Promise.resolve(this.#staged.mount(process));
+      },
+      seal: async (index) => {
+        const tables = this.#staged;
+        if (!tables) throw new Error('nothing is staged');
+        await this.#do(process, () => {
+          this.#finalized = { index, tables };
+          this.#staged = undefined;
+        });
+      },
+      sealedIndex: () => this.#finalized?.index,
+      adopt: async () => {
+        const finalized = this.#finalized;
+        if (!finalized) throw new Error('nothing is sealed');
+        await this.#do(process, () => {
+          this.#current = finalized.tables;
+          this.#finalized = undefined;
+        });
+        return open();
+      },
+      discard: () => {
+        this.#staged = undefined;
+        this.#finalized = undefined;
+        return Promise.resolve();
+      },
+    };
+  }
+
+  #do(process: Process, change: () => void): Promise<void> {
+    if (!process.isAlive) return new Promise(() => undefined);
+    this.#inFlight = change;
+    return new Promise((resolve) => {
+      process.later(this.#random.delayMs(this.#commitMs), () => {
+        this.#inFlight = undefined;
+        change();
+        resolve();
+      });
+    });
+  }
+}
