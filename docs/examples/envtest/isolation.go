@@ -1,4 +1,4 @@
-// Package example has a small controller, made with controller-runtime, and its tests against a real API server.
+// Package example contains a small controller-runtime controller and its envtest tests.
 package example
 
 import (
@@ -12,7 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 )
 
-// Isolation keeps a NetworkPolicy in every namespace with the label isolated=true: its pods hear only each other.
+// Isolation maintains a NetworkPolicy in every namespace labeled isolated=true, so that its Pods
+// accept traffic only from each other.
 type Isolation struct{ client.Client }
 
 func (i *Isolation) SetupWithManager(manager ctrl.Manager) error {

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 )
 
-// startControlPlane runs what KUBEBUILDER_ASSETS names, until the test has ended.
+// startControlPlane runs the binaries in KUBEBUILDER_ASSETS until the test ends.
 func startControlPlane(t *testing.T) (*envtest.Environment, *rest.Config) {
 	t.Helper()
 	environment := &envtest.Environment{}
@@ -33,7 +33,7 @@ func startControlPlane(t *testing.T) (*envtest.Environment, *rest.Config) {
 	return environment, config
 }
 
-// startController runs the controller as main() would; it is told to end before the control plane is.
+// startController runs the controller as main() would. It stops before the control plane does.
 func startController(t *testing.T, config *rest.Config) {
 	t.Helper()
 	manager, err := ctrl.NewManager(config, ctrl.Options{Metrics: server.Options{BindAddress: "0"}})
@@ -90,7 +90,7 @@ func TestIsolation(t *testing.T) {
 	}
 	until("does not go", apierrors.IsNotFound)
 
-	// Who has no role may do nothing, as on a real cluster.
+	// RBAC denies a user without a role, as on a real cluster.
 	alice, err := environment.AddUser(envtest.User{Name: "alice"}, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -11,8 +11,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// startCluster runs a Kubernetes API server for a test. It ends when its standard input does: after the test, or with this
-// process, however that ends. Copy this function into your tests.
+// startCluster runs a Kubernetes API server for a test. The server exits when its standard input
+// closes, either after the test or when this process exits. Copy this function into your tests.
 func startCluster(t testing.TB) *rest.Config {
 	t.Helper()
 	server := exec.Command("frontdesk", "serve", "--in-memory", "--secure-port=0",
@@ -32,6 +32,6 @@ func startCluster(t testing.TB) *rest.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	config.QPS = -1 // client-go holds back all but five requests a second otherwise
+	config.QPS = -1 // Disable the default client-side limit of five requests per second.
 	return config
 }

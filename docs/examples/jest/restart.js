@@ -1,6 +1,6 @@
 import { AppsV1Api, PatchStrategy, setHeaderOptions } from '@kubernetes/client-node';
 
-/** What `kubectl rollout restart` does: pods are made anew because their template has changed. */
+/** Changes the Pod template so that the Pods are replaced, like `kubectl rollout restart`. */
 export async function restart(config, namespace, name, now = new Date()) {
   const annotations = { 'kubectl.kubernetes.io/restartedAt': now.toISOString() };
   return config

@@ -1,4 +1,5 @@
-// Tests of manifests: that the API takes them is shown by the cluster's start, the rest is said here.
+// Tests the manifests. The cluster starts only if the API server accepts them, and the tests below
+// check the rest.
 import assert from 'node:assert/strict';
 import * as test from 'node:test';
 import { testCluster } from 'frontdesk/testing';

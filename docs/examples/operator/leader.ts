@@ -1,5 +1,5 @@
-// Leader election on a Lease, as Kubernetes' own components do it: whoever renews it leads; when it was not renewed for as long
-// as it lasts, another takes it over.
+// Leader election with a Lease, as in the Kubernetes components. The leader renews the Lease, and
+// another candidate takes over if it expires.
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   ApiException,
@@ -11,7 +11,7 @@ import {
 export interface Election {
   readonly namespace: string;
   readonly name: string;
-  /** Who this is: no two candidates may have the same. */
+  /** The candidate's identity, which must be unique. */
   readonly identity: string;
   readonly durationSeconds?: number;
 }
@@ -20,7 +20,7 @@ export interface Running {
   stop(): Promise<void>;
 }
 
-/** Runs what `start` starts while this candidate leads, until `signal` aborts. */
+/** Runs the task from `start` while this candidate is the leader, until `signal` aborts. */
 export async function whileLeading(
   config: KubeConfig,
   { namespace, name, identity, durationSeconds = 15 }: Election,
@@ -30,7 +30,7 @@ export async function whileLeading(
   const leases = config.makeApiClient(CoordinationV1Api);
   let running: Running | undefined;
   let mustRenew: NodeJS.Timeout | undefined;
-  // By this machine's clock: others' may differ.
+  // Expiry is measured on the local clock, because other machines' clocks may differ.
   let seen = { renewal: '', atMs: 0 };
 
   const stepDown = async (): Promise<void> => {
@@ -40,7 +40,7 @@ export async function whileLeading(
     await before?.stop();
   };
 
-  /** Whether the lease is ours now. */
+  /** Acquires or renews the Lease. Returns false if another candidate holds it. */
   const hold = async (holderIdentity = identity): Promise<boolean> => {
     const renewTime = new V1MicroTime();
     const spec = { holderIdentity, leaseDurationSeconds: durationSeconds, renewTime };
@@ -51,7 +51,7 @@ export async function whileLeading(
       if (renewal !== seen.renewal) seen = { renewal, atMs: performance.now() };
       const isOver = performance.now() - seen.atMs > durationSeconds * 1000;
       if (holder !== '' && holder !== identity && !isOver) return false;
-      // With the resourceVersion that was read: of two that try, one succeeds.
+      // The update carries the resourceVersion that was read, so only one candidate succeeds.
       await leases.replaceNamespacedLease({ namespace, name, body: { ...lease, spec } });
     } catch (error) {
       if (!(error instanceof ApiException) || error.code !== 404) throw error;
@@ -76,6 +76,6 @@ export async function whileLeading(
   }
   const wasLeading = running !== undefined;
   await stepDown();
-  // The next one need not wait until the lease is over.
+  // Release the Lease, so that the next leader does not have to wait for it to expire.
   if (wasLeading) await hold('').catch(() => undefined);
 }

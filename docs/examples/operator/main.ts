@@ -1,10 +1,11 @@
-// Runs the operator against the cluster of the current kubeconfig: node main.ts (Node 22.18 or newer).
+// Runs the operator against the cluster in the current kubeconfig. Start it with `node main.ts` on
+// Node.js 22.18 or later.
 import { hostname } from 'node:os';
 import { KubeConfig } from '@kubernetes/client-node';
 import { whileLeading } from './leader.ts';
 import { WebsiteOperator, type Domains } from './operator.ts';
 
-/** A registrar's API would stand here. */
+/** A real operator would call a domain registrar's API here. */
 const domains: Domains = {
   claim: async (domain) => console.log(`${domain} points here`),
   release: async (domain) => console.log(`${domain} is free`),

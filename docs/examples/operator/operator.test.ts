@@ -1,4 +1,5 @@
-// The operator against a real API server. Nothing runs Deployments there: the tests say what became of them.
+// Tests the operator against a real API server. There is no Deployment controller, so the tests set
+// each Deployment's status themselves.
 import { KubeConfig, type KubernetesObject, type V1Deployment } from '@kubernetes/client-node';
 import { testCluster } from 'frontdesk/testing';
 import * as vitest from 'vitest';
@@ -16,7 +17,7 @@ const website = {
 };
 const deployment = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'shop' } };
 
-/** The world outside the cluster. */
+/** The state of a fake domain registrar. */
 const claimed = new Set<string>();
 const domains = {
   claim: async (domain: string) => void claimed.add(domain),
@@ -28,7 +29,7 @@ let operator: WebsiteOperator;
 
 beforeEach(async () => {
   config = new KubeConfig();
-  // With the rights of config/website.rbac.yaml: a test fails where one is missing.
+  // Use the permissions in config/website.rbac.yaml, so that a missing one fails a test.
   const account = 'system:serviceaccount:default:website-operator';
   config.loadFromString(await cluster.addUser({ name: account }));
   operator = new WebsiteOperator(config, domains);
@@ -68,7 +69,7 @@ it('leaves nothing behind when a Website is deleted', async () => {
   await client.delete(website);
   await cluster.untilGone(website);
   expect(claimed).not.toContain('shop.example');
-  // By its owner: the garbage collector runs here, too.
+  // The garbage collector runs here too, and deletes the Deployment along with its owner.
   await cluster.untilGone(deployment);
 });
 

@@ -1,5 +1,5 @@
-// Websites: each becomes a Deployment, and its domain points to the cluster for as long as the Website exists.
-// Whatever happens, the same thing is done: look at the Website as it is now, and make the rest fit.
+// Creates a Deployment for each Website, and claims its domain for as long as the Website exists.
+// Every event triggers the same reconciliation against the Website's current state.
 import {
   CustomObjectsApi,
   KubernetesObjectApi,
@@ -19,7 +19,7 @@ export interface Website extends KubernetesObject {
   status?: { readyReplicas?: number; observedGeneration?: number };
 }
 
-/** Lies outside the cluster: without a finalizer, domains would be left behind there. */
+/** Domains are external to the cluster, so they would leak without a finalizer. */
 export interface Domains {
   claim(domain: string): Promise<void>;
   release(domain: string): Promise<void>;
@@ -37,7 +37,7 @@ export class WebsiteOperator {
   readonly #custom: CustomObjectsApi;
   readonly #websites: Informer<Website> & ObjectCache<Website>;
   readonly #deployments: Informer<V1Deployment> & ObjectCache<V1Deployment>;
-  /** `namespace/name` of what has to be looked at. */
+  /** The work queue of `namespace/name` keys to reconcile. */
   readonly #due = new Set<string>();
   #working: Promise<void> | undefined;
   #isStopped = false;
@@ -84,7 +84,7 @@ export class WebsiteOperator {
     this.#working ??= this.#work();
   }
 
-  /** One after the other; what becomes due again meanwhile comes last. */
+  /** Reconciles one key at a time. A key that is queued again goes to the end. */
   async #work(): Promise<void> {
     for (const key of this.#due) {
       this.#due.delete(key);
@@ -103,13 +103,13 @@ export class WebsiteOperator {
     const website = this.#websites.get(name, namespace);
     if (website === undefined) return;
     const { uid, deletionTimestamp, finalizers = [] } = website.metadata ?? {};
-    // With its uid, a Website that has gone meanwhile is not made anew.
+    // Including the UID prevents an apply from recreating a Website that was just deleted.
     const identity = { name, namespace, uid };
     const self = { apiVersion, kind: 'Website' };
     if (deletionTimestamp !== undefined) {
       if (!finalizers.includes(finalizer)) return;
       await this.#domains.release(website.spec.domain);
-      // What a manager no longer applies is taken away.
+      // Server-side apply removes the finalizer, because this manager omits it.
       await this.#apply({ ...self, metadata: identity });
       return;
     }

@@ -1,4 +1,7 @@
-"""A Kubernetes API server for a test run, and a namespace of its own for each test. Copy this file into your tests."""
+"""
+Provides a Kubernetes API server for the test run and a namespace for each test. Copy this file into
+your tests.
+"""
 
 import json
 from subprocess import PIPE, Popen
@@ -10,7 +13,10 @@ from kubernetes import client, config
 
 @pytest.fixture(scope="session")
 def kubeconfig(tmp_path_factory):
-    """Path of the administrator's kubeconfig. The server ends when its standard input does: with this block, or with us."""
+    """
+    Yields the path of the administrator's kubeconfig. The server exits when its standard input
+    closes, either after this block or when pytest exits.
+    """
     serve = "frontdesk serve --in-memory --secure-port=0 --ready-format=json --exit-with-stdin"
     folder = tmp_path_factory.mktemp("frontdesk")
     with Popen([*serve.split(), f"--data-dir={folder}"], stdin=PIPE, stdout=PIPE) as server:

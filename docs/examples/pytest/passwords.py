@@ -1,4 +1,7 @@
-"""An operator made with kopf: for each Password it makes a Secret with a random one. kopf run --all-namespaces passwords.py"""
+"""
+A kopf operator that creates a Secret with a random password for each Password.
+Start it with `kopf run --all-namespaces passwords.py`.
+"""
 
 from secrets import token_urlsafe
 

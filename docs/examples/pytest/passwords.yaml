@@ -25,7 +25,7 @@ metadata:
   name: passwords
   namespace: default
 ---
-# What the operator may do, and no more: a right that is missing here is missing in the tests, too.
+# The tests run the operator with exactly these permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -33,7 +33,7 @@ metadata:
 rules:
   - { apiGroups: [example.com], resources: [passwords], verbs: [list, watch, patch] }
   - { apiGroups: [''], resources: [secrets, events], verbs: [create] }
-  # kopf looks where there is something to do.
+  # kopf watches namespaces and CRDs to discover what it should handle.
   - { apiGroups: [''], resources: [namespaces], verbs: [list, watch] }
   - {
       apiGroups: [apiextensions.k8s.io],

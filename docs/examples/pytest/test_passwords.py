@@ -8,7 +8,7 @@ from kubernetes import client, utils, watch
 
 @pytest.fixture(scope="module", autouse=True)
 def operator(kubeconfig_of):
-    """The operator runs as its service account, with the rights that passwords.yaml gives it."""
+    """Runs the operator as its ServiceAccount, with the permissions in passwords.yaml."""
     utils.create_from_yaml(client.ApiClient(), "passwords.yaml")
     environment = {**os.environ, "KUBECONFIG": str(kubeconfig_of("default", "passwords"))}
     with Popen([sys.executable, "-m", "kopf", "run", "--all-namespaces", "passwords.py"], env=environment) as process:

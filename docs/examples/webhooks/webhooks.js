@@ -1,5 +1,5 @@
-// The webhooks of an operator for Websites, each a path of one HTTPS server: what is left out gets a default, the domains of
-// others are refused, and a Website can be read and written in two versions.
+// The defaulting, validating and conversion webhooks for Websites. Each is a path on one HTTPS
+// server.
 import { createServer } from 'node:https';
 import { json } from 'node:stream/consumers';
 
@@ -25,7 +25,7 @@ const webhooks = {
     convertedObjects: objects.map((object) => ({
       ...object,
       apiVersion,
-      // Server-side apply has parts of objects converted, too.
+      // Server-side apply also converts partial objects, which may have no spec.
       spec: object.spec && specIn[apiVersion](object.spec),
     })),
   }),
@@ -38,7 +38,7 @@ async function answer(incoming) {
   return JSON.stringify({ apiVersion, kind, response });
 }
 
-/** `certificate`: `cert` and `key`, both PEM. */
+/** `certificate` holds `cert` and `key`, both in PEM format. */
 export const webhookServer = (certificate) =>
   createServer(certificate, (incoming, outgoing) => {
     answer(incoming).then(

@@ -1,4 +1,5 @@
-// The webhooks, called by a real API server. In a cluster they stand behind a Service; here an option says where they listen.
+// Tests the webhooks through a real API server. The `webhookServiceUrl` option maps their Service
+// to a local address.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -6,7 +7,7 @@ import * as test from 'node:test';
 import { testCluster } from 'frontdesk/testing';
 import { webhookServer } from './webhooks.js';
 
-/** A key and a certificate for it. In a cluster, cert-manager makes them. */
+/** Creates a key and a certificate. In a cluster, cert-manager would issue them. */
 const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=website-webhooks -keyout - -out -';
 const pem = execFileSync('openssl', request.split(' '), { stdio: 'pipe' });
 

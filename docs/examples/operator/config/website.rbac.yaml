@@ -4,7 +4,7 @@ metadata:
   name: website-operator
   namespace: default
 ---
-# What the operator may do. Its tests run it with these rights and no others.
+# The tests run the operator with exactly these permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

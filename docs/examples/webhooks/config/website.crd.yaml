@@ -21,7 +21,7 @@ spec:
               properties:
                 domain: { type: string }
                 replicas: { type: integer }
-    # Where the domain was called host.
+    # In this version, spec.domain is named spec.host.
     - name: v1beta1
       served: true
       storage: false

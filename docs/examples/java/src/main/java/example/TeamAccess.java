@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 
-/** A small controller: whose group is the label "team" of a namespace may edit what is in it. */
+/** Grants the "edit" role in a namespace to the group that its "team" label names. */
 public class TeamAccess implements ResourceEventHandler<Namespace>, AutoCloseable {
   private final KubernetesClient client;
   private final SharedIndexInformer<Namespace> informer;
@@ -32,7 +32,7 @@ public class TeamAccess implements ResourceEventHandler<Namespace>, AutoCloseabl
     onAdd(now);
   }
 
-  /** Also when the namespace is there still, but has lost its label. */
+  /** This is also called when the label is removed from an existing namespace. */
   @Override
   public void onDelete(Namespace namespace, boolean isStateUnknown) {
     client.rbac().roleBindings().inNamespace(namespace.getMetadata().getName()).withName("team").delete();

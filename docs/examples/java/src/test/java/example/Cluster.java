@@ -13,17 +13,20 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A Kubernetes API server for the tests of a class, in memory and on a free port. Copy this file into your tests. */
+/**
+ * Runs an in-memory Kubernetes API server on a free port for a test class. Copy this file into your
+ * tests.
+ */
 public class Cluster implements BeforeAllCallback, AfterAllCallback {
   private Process server;
   private Config config;
 
-  /** The API as the administrator. */
+  /** Returns a client with administrator permissions. */
   public KubernetesClient admin() {
     return new KubernetesClientBuilder().withConfig(config).build();
   }
 
-  /** The API as somebody who may do what roles and bindings give him. */
+  /** Returns a client that impersonates the user and has only that user's RBAC permissions. */
   public KubernetesClient as(String user, String... groups) {
     var his = new ConfigBuilder(config).withImpersonateUsername(user).withImpersonateGroups(groups).build();
     return new KubernetesClientBuilder().withConfig(his).build();
@@ -40,7 +43,9 @@ public class Cluster implements BeforeAllCallback, AfterAllCallback {
     config = Config.fromKubeconfig(Files.readString(Path.of(kubeconfig)));
   }
 
-  /** The server ends when its standard input does: now, or when the test run is killed. */
+  /**
+   * The server exits when its standard input closes, either here or when the test run is killed.
+   */
   @Override
   public void afterAll(ExtensionContext context) throws IOException {
     if (server != null) server.getOutputStream().close();
