@@ -6,7 +6,7 @@
 // A contender first listens under a temporary name and renames the socket to publish it. It then
 // probes the other sockets and deletes the stale ones. At most one live contender wins.
 //
-// Of two contenders at least one sees the other, because each probes after publishing. An undecided
+// Each contender probes after publishing, so at least one of any two sees the other. An undecided
 // contender holds the probe connection open, writes to it on winning and closes it on withdrawing.
 // A lower name waits for the outcome of a higher name, and a higher name withdraws before it waits
 // for a lower name, so there is no deadlock.

@@ -75,7 +75,7 @@ export class Timeline {
     return this.#samples[next - 1]?.revision;
   }
 
-  /** Returns the time to the second, or undefined if the revision is too old or in the future. */
+  /** Returns epoch milliseconds, rounded down to a second, or undefined if outside the record. */
   timeOf(revision: number): number | undefined {
     const at = this.#search((sample) => sample.revision >= revision);
     const sample = this.#samples[at];

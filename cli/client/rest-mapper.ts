@@ -61,7 +61,7 @@ export class RestMapper {
     throw new UsageError(`the server has no resource type ${JSON.stringify(word)}${advice}`);
   }
 
-  /** Like `ofWord`, but also expands a category such as `all`. */
+  /** Like `resolveName`, but also expands a category such as `all`. */
   async ofWordOrCategory(word: string): Promise<readonly ServedResource[]> {
     try {
       return [await this.resolveName(word)];

@@ -8,7 +8,7 @@ export function sortedMap<V>(): SortedMap<V> {
   return new sortedBtree.default<string, V>(undefined, compareKeys, maxNodeKeys);
 }
 
-/** Of the sizes from 16 to 256, 64 was fastest for inserts and lookups of 100,000 registry keys. */
+/** Among sizes from 16 to 256, 64 was fastest for inserts and lookups of 100,000 registry keys. */
 const maxNodeKeys = 64;
 
 export function compareKeys(a: string, b: string): number {

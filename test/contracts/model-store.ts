@@ -1,6 +1,6 @@
 // The reference model for the contract suite. It keeps a full copy of all key-values for every
 // revision, uses linear scans and has no lease expiry. It deliberately shares no code with
-// store/mvcc.
+// store/state/mvcc.
 import { setMaxListeners } from 'node:events';
 import { StoreError, unbounded } from '../../store/index.js';
 import type {

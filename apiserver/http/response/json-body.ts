@@ -39,7 +39,7 @@ export const indentBytes = (bytes: Uint8Array): Uint8Array =>
   encoder.encode(indentJson(decoder.decode(bytes)));
 
 /**
- * Returns true if ?pretty= or the User-Agent calls for indented JSON, like apiserver's
+ * Returns true if ?pretty= or the User-Agent calls for indented JSON, like kube-apiserver's
  * isPrettyPrint.
  */
 export function prefersPretty(context: RequestContext): boolean {

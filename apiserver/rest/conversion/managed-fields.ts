@@ -26,7 +26,7 @@ import { typeOf } from '../../schema/compile-type.js';
 import { ownableFields } from '../managed-fields.js';
 import type { WriteContext } from '../rest-deps.js';
 
-/** Throws a conflict if an apply without `force` changes fields that those managers own. */
+/** Throws a conflict if an apply without `force` changes fields owned in another version. */
 export async function updateOtherVersionManagers(
   write: WriteContext,
   old: KubeObject,

@@ -1,6 +1,6 @@
 // A minimal model of etcd's documented semantics: a key map, a revision and leases. It was written
-// independently of store/mvcc so that each can check the other. States are immutable, because one
-// is retained for every revision.
+// independently of store/state/mvcc so that each can check the other. States are immutable, because
+// one is retained for every revision.
 import type {
   Compare,
   DeleteOp,
