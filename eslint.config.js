@@ -388,6 +388,8 @@ export default tseslint.config(
     // Tests need no type annotations, so the rules that depend on types do not apply to them.
     extends: [tseslint.configs.disableTypeChecked],
     rules: {
+      // The tests of a module stay in one file, however many there are.
+      'max-lines': 'off',
       'max-lines-per-function': 'off',
       '@typescript-eslint/no-non-null-assertion': 'off',
     },

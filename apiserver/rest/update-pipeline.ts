@@ -71,7 +71,6 @@ export async function updateObject(
   rules: UpdateRules,
 ): Promise<Outcome> {
   const { rest, call, resource, yielder } = write;
-  const { strategy } = resource;
   const old = current.object;
   yielder.expect(current.sizeBytes);
   await yielder.next();
@@ -103,9 +102,8 @@ export async function updateObject(
   const structural = await ratcheting.filter(structuralErrors(rest, resource, next, updated));
   await yielder.next();
   throwIfTooManyErrors(resource, next, structural);
-  const found = await validateAgainstNormalizedOld(write, old, (before) =>
-    rules.validate(write, next, before),
-  );
+  const validate = (before: KubeObject) => rules.validate(write, next, before);
+  const found = await validateAgainstNormalizedOld(write, old, validate);
   const violations = [
     ...structural,
     ...validateObjectMetaUpdate(next.metadata, old.metadata, 'metadata'),
@@ -114,13 +112,12 @@ export async function updateObject(
   const ruleViolations = await ratcheting.filter(await ruleErrors(write, next, old, structural));
   throwIfInvalid(resource, next, [...violations, ...ruleViolations]);
   if (rules.isMain) await warn(write, next, old);
-  await withResourceVersion(next, old.metadata.resourceVersion, () =>
-    rest.admission.validate(admitted),
-  );
+  const storedVersion = old.metadata.resourceVersion;
+  await withResourceVersion(next, storedVersion, () => rest.admission.validate(admitted));
   if (yielder.isLarge) await yielder.next();
   if (rules.isMain) {
-    const allocation = allocationContext(write, guards);
-    throwIfInvalid(resource, next, (await strategy.allocate?.(next, old, allocation)) ?? []);
+    const errors = await resource.strategy.allocate?.(next, old, allocationContext(write, guards));
+    throwIfInvalid(resource, next, errors ?? []);
   }
   await yielder.next();
   const outcome = outcomeOf(next, old);

@@ -47,25 +47,11 @@ export function createApi(
 ): RestDeps {
   const { store: raw, encrypted, clock, random, trace, lifetime, obstacles, timeline } = context;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
-  const kinds = builtInKinds({
-    serviceIpRanges: config.serviceIpRanges,
-    nodePortRange: config.nodePortRange,
-    customResourceDefinition,
-    storageMigration: config.storageMigration,
-    allowPrivileged: config.allowPrivileged,
-  });
-  const catalog = new ResourceRegistry(builtInResources(kinds));
+  const catalog = createResourceRegistry(config);
   const types = loadBuiltInTypes();
   const store = encrypted?.(raw, createKeyToResource(catalog, layout)) ?? raw;
   const caches = new WatchCaches(store, layout, clock, trace);
-  if (store.standsStill !== true)
-    caches.follow((revision) => {
-      if (revision < timeline.revision) {
-        const revisions = { from: String(timeline.revision), to: String(revision) };
-        context.log('etcd revision went back', revisions);
-      }
-      timeline.reached(revision);
-    });
+  if (store.standsStill !== true) recordRevisions(caches, context);
   const validator = new Validator(types);
   const webhookClients = createWebhookClients(config, { lifetime }, catalog, caches);
   const client = (): LocalClient => localClient(rest, apiServer);
@@ -109,4 +95,24 @@ export function createApi(
     auditHook: auditLog && auditLoopbackWrites(auditLog, clock),
   };
   return rest;
+}
+
+function createResourceRegistry(config: Config): ResourceRegistry {
+  const kinds = builtInKinds({
+    serviceIpRanges: config.serviceIpRanges,
+    nodePortRange: config.nodePortRange,
+    customResourceDefinition,
+    storageMigration: config.storageMigration,
+    allowPrivileged: config.allowPrivileged,
+  });
+  return new ResourceRegistry(builtInResources(kinds));
+}
+
+/** Records each new revision on the timeline, and logs when a restored etcd moves it back. */
+function recordRevisions(caches: WatchCaches, { timeline, log }: ServerContext): void {
+  caches.follow((revision) => {
+    if (revision < timeline.revision)
+      log('etcd revision went back', { from: String(timeline.revision), to: String(revision) });
+    timeline.reached(revision);
+  });
 }

@@ -161,12 +161,8 @@ async function serve(config: Config, context: ServerContext): Promise<RunningSer
   const tokens = [...credentials.tokens, ...(config.bootstrapTokens ? [bootstrapTokens] : [])];
   const authenticators = await createAuthenticators(config, context);
   const proxy = createFrontProxy(config, credentials, pki);
-  const authenticator = new Authenticator(
-    tokens,
-    accountTokens,
-    proxy,
-    authenticators.tokenAuthenticators,
-  );
+  const { tokenAuthenticators } = authenticators;
+  const authenticator = new Authenticator(tokens, accountTokens, proxy, tokenAuthenticators);
   if (proxy) trustInitialCas(authenticator, credentials, pki);
   const authorizers = await openAuthorizers(config.authorization, { ...context, signal });
   const { authorizer, rbac, metrics: authorizationMetrics } = authorizers;

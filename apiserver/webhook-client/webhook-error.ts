@@ -35,7 +35,7 @@ const maxQuotedChars = 256;
 const unknownAuthority =
   'tls: failed to verify certificate: x509: certificate signed by unknown authority';
 
-export const isCertificateError = (error: unknown): boolean =>
+export const isCertificateError = (error: unknown): error is Error =>
   types.isNativeError(error) &&
   'code' in error &&
   /CERT|SIGNATURE|SELF_SIGNED|INVALID_(CA|PURPOSE)/.test(String(error.code));

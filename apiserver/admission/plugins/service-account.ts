@@ -37,41 +37,43 @@ export interface ServiceAccountPluginDeps {
 const serviceAccounts = { group: '', version: 'v1', plural: 'serviceaccounts' };
 const defaultName = 'default';
 
+async function getServiceAccount(
+  getEntry: EntryGetter,
+  { clock, hasAccountController }: ServiceAccountPluginDeps,
+  request: AdmissionRequest,
+  spec: JsonObject,
+): Promise<KubeObject> {
+  const { namespace = '', signal, guards } = request;
+  const name = getString(spec, 'serviceAccountName');
+  if (name === '')
+    throw admissionForbidden(
+      request,
+      `no service account specified for pod ${namespace}/${request.name}`,
+    );
+  const path = `${namespace}/${name}`;
+  let entry = await getEntry(serviceAccounts, path);
+  // The controller is going to create this ServiceAccount empty, so the Pod need not wait for it.
+  // The wait can last for a whole rolling upgrade, if the leader's version lacks the controller.
+  if (entry === undefined && name === defaultName && hasAccountController)
+    return { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } };
+  for (let waits = 0; entry === undefined && name === defaultName && waits < maxWaits; waits++) {
+    await sleep(clock, waitMs, signal);
+    signal.throwIfAborted();
+    entry = await getEntry(serviceAccounts, path);
+  }
+  if (entry === undefined) {
+    const missing = `serviceaccount ${quote(name)} not found`;
+    throw admissionForbidden(request, `error looking up service account ${path}: ${missing}`);
+  }
+  guards.push(requireUnchanged(entry));
+  if (entry.sizeBytes > largeObjectBytes) await yieldForLargeObject(request, entry.sizeBytes);
+  return entry.read();
+}
+
 export function serviceAccount(
   getEntry: EntryGetter,
   deps: ServiceAccountPluginDeps,
 ): AdmissionPlugin {
-  const { clock, random, hasAccountController } = deps;
-  const getServiceAccount = async (
-    request: AdmissionRequest,
-    spec: JsonObject,
-  ): Promise<KubeObject> => {
-    const { namespace = '', signal, guards } = request;
-    const name = getString(spec, 'serviceAccountName');
-    if (name === '')
-      throw admissionForbidden(
-        request,
-        `no service account specified for pod ${namespace}/${request.name}`,
-      );
-    const path = `${namespace}/${name}`;
-    let entry = await getEntry(serviceAccounts, path);
-    // The controller is going to create this ServiceAccount empty, so the Pod need not wait for it.
-    // The wait can last for a whole rolling upgrade, if the leader's version lacks the controller.
-    if (entry === undefined && name === defaultName && hasAccountController)
-      return { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } };
-    for (let waits = 0; entry === undefined && name === defaultName && waits < maxWaits; waits++) {
-      await sleep(clock, waitMs, signal);
-      signal.throwIfAborted();
-      entry = await getEntry(serviceAccounts, path);
-    }
-    if (entry === undefined) {
-      const missing = `serviceaccount ${quote(name)} not found`;
-      throw admissionForbidden(request, `error looking up service account ${path}: ${missing}`);
-    }
-    guards.push(requireUnchanged(entry));
-    if (entry.sizeBytes > largeObjectBytes) await yieldForLargeObject(request, entry.sizeBytes);
-    return entry.read();
-  };
   return {
     name: 'ServiceAccount',
     mutate: async (request) => {
@@ -85,8 +87,8 @@ export function serviceAccount(
       spec['serviceAccountName'] =
         getString(spec, 'serviceAccountName') || getString(spec, 'serviceAccount') || defaultName;
       spec['serviceAccount'] = spec['serviceAccountName'];
-      const account = await getServiceAccount(request, spec);
-      applyServiceAccount(account, spec, random);
+      const account = await getServiceAccount(getEntry, deps, request, spec);
+      applyServiceAccount(account, spec, deps.random);
       enforceMountableSecrets(account, spec, initialContainerLists, (message) =>
         admissionForbidden(request, message),
       );
@@ -104,7 +106,7 @@ export function serviceAccount(
         return;
       }
       const spec = getOrCreateObject(pod, 'spec');
-      const account = await getServiceAccount(request, spec);
+      const account = await getServiceAccount(getEntry, deps, request, spec);
       if (isEphemeralUpdate)
         enforceMountableSecrets(account, spec, ['ephemeralContainers'], unclassifiedError);
       else

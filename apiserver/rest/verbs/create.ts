@@ -178,11 +178,8 @@ async function prepare(
     throw badRequest('resourceVersion should not be set on objects to be created');
   }
   const allocation = allocationContext(write, guards);
-  throwIfInvalid(
-    resource,
-    object,
-    (await strategy.allocate?.(object, undefined, allocation)) ?? [],
-  );
+  const allocationErrors = await strategy.allocate?.(object, undefined, allocation);
+  throwIfInvalid(resource, object, allocationErrors ?? []);
   await yielder.next();
   return { object, guards };
 }

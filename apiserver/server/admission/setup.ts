@@ -58,15 +58,10 @@ const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
 export function createAdmission(
   config: Config,
-  {
-    log,
-    trace,
-    admissionSetup: choice,
-    clock,
-    random,
-  }: Pick<ServerContext, 'log' | 'trace' | 'clock' | 'random' | 'admissionSetup'>,
+  context: Pick<ServerContext, 'log' | 'trace' | 'clock' | 'random' | 'admissionSetup'>,
   deps: AdmissionSetupDeps,
 ): AdmissionChain {
+  const { log, trace, admissionSetup: choice, clock, random } = context;
   const { catalog, caches, calling } = deps;
   const authorizer = withImpersonatorCheck(deps.authorizer);
   const look = createEntryGetter(catalog, caches);

@@ -187,14 +187,13 @@ function DetailPanelView({
   );
 }
 
-/** Actions for the selected item, such as replaying a request. */
-function SelectionActions({
-  app,
-  caption,
-}: {
+interface SelectionActionsProps {
   readonly app: AppState;
   readonly caption: SelectionCaption;
-}) {
+}
+
+/** Actions for the selected item, such as replaying a request. */
+function SelectionActions({ app, caption }: SelectionActionsProps) {
   const chosen = app.chosen.value;
   if (chosen === undefined) return null;
   if (chosen.type === 'member') {
