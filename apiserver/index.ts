@@ -29,7 +29,27 @@ import {
 
 export { ClusterError };
 export { ApiError } from './apimachinery/api-error.js';
-export type * from './apimachinery/local-client-types.js';
+export type {
+  ApplyOptions,
+  CallOptions,
+  ChangeOptions,
+  DeleteOptions,
+  GetOptions,
+  KindRef,
+  ListOptions,
+  LocalClient,
+  ObjectLike,
+  ObjectList,
+  ObjectRef,
+  PatchOptions,
+  Selectors,
+  Stored,
+  Subresource,
+  SubresourceOptions,
+  WatchEvent,
+  WatchOptions,
+  WriteOptions,
+} from './apimachinery/local-client-types.js';
 export type { KubeObject, ObjectMeta } from './apimachinery/kube-object.js';
 export type { Clock, FlagOptions, LogLine, ManifestSource };
 

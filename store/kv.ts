@@ -157,6 +157,8 @@ export interface TxnResult {
    * Set if the transaction's reads exceeded the size limit. The writes were applied, but key-values
    * are missing from `responses`.
    */
+  readonly truncated?: { readonly bytes: number; readonly bytesMax: number };
+  /** @deprecated Use {@link TxnResult.truncated}, which has the same value. */
   readonly tooLong?: { readonly bytes: number; readonly bytesMax: number };
 }
 
@@ -235,6 +237,8 @@ export interface KeyValueStore {
    */
   readonly currentRevision?: Revision | undefined;
   /** True for a read-only view of a past revision, which never changes. */
+  readonly isHistorical?: true | undefined;
+  /** @deprecated Use {@link KeyValueStore.isHistorical}, which has the same value. */
   readonly standsStill?: true | undefined;
   /**
    * Reads a key or a key range.

@@ -15,7 +15,36 @@ import { openMember } from './member/open-member.js';
 import { startEtcdApi } from './lazy-imports.js';
 
 export { StoreError, type StoreErrorCode } from './errors.js';
-export type * from './kv.js';
+export type {
+  AlarmType,
+  Compare,
+  CompareResult,
+  DeleteOp,
+  GrantedLease,
+  isLeaseId,
+  KeyRange,
+  KeyValue,
+  KeyValueStore,
+  Lease,
+  Op,
+  OpResult,
+  prefixEnd,
+  PutOp,
+  RangeOp,
+  RangeQuery,
+  RangeResult,
+  requestIdKey,
+  Revision,
+  SortTarget,
+  StoreStatus,
+  Txn,
+  TxnOp,
+  TxnResult,
+  unbounded,
+  WatchBatch,
+  WatchEvent,
+  WatchQuery,
+} from './kv.js';
 export type { Clock };
 
 /** Options for {@link startStore}. */

@@ -51,7 +51,7 @@ export function createApi(
   const types = loadBuiltInTypes();
   const store = encrypted?.(raw, createKeyToResource(catalog, layout)) ?? raw;
   const caches = new WatchCaches(store, layout, clock, trace);
-  if (store.standsStill !== true) recordRevisions(caches, context);
+  if (store.isHistorical !== true) recordRevisions(caches, context);
   const validator = new Validator(types);
   const webhookClients = createWebhookClients(config, { lifetime }, catalog, caches);
   const client = (): LocalClient => localClient(rest, apiServer);

@@ -25,8 +25,12 @@ export abstract class StoreDecorator implements KeyValueStore {
     return this.store.currentRevision;
   }
 
+  get isHistorical(): true | undefined {
+    return this.store.isHistorical;
+  }
+
   get standsStill(): true | undefined {
-    return this.store.standsStill;
+    return this.isHistorical;
   }
 
   range(query: RangeQuery): Promise<RangeResult> {

@@ -131,8 +131,8 @@ function* applyTxn(deps: ApplyDeps, txn: Txn, meter: WorkMeter): Incremental<Com
   const result = yield* txnSteps(context, txn, meter);
   yield* publishRevision(deps);
   if (readBytes <= maxReadBytes) return { type: 'txn', result };
-  const tooLong = { bytes: readBytes, bytesMax: maxReadBytes };
-  return { type: 'txn', result: { ...result, tooLong } };
+  const truncated = { bytes: readBytes, bytesMax: maxReadBytes };
+  return { type: 'txn', result: { ...result, truncated, tooLong: truncated } };
 }
 
 function* revoke(deps: ApplyDeps, id: bigint, meter: WorkMeter): Incremental<void> {

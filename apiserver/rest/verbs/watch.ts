@@ -28,7 +28,7 @@ export async function watch(rest: RestDeps, call: RestRequest): Promise<RestRepl
   const cache = cacheOf(rest, resource);
   const selected = { ...filter, ...(isEmpty ? { selects: () => false } : {}) };
   const from = watchStart(parameters);
-  const isHistorical = from.type === 'state' && cache.store.standsStill === true;
+  const isHistorical = from.type === 'state' && cache.store.isHistorical === true;
   const start = await cache.prepareWatch(
     isHistorical ? { ...from, entries: await historicalState(cache, selected) } : from,
     { ...selected, bookmarks: allowWatchBookmarks, timeoutMs },

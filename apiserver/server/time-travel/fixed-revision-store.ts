@@ -16,6 +16,7 @@ import {
 
 export class FixedRevisionStore implements KeyValueStore {
   readonly currentRevision: Revision;
+  readonly isHistorical = true;
   readonly standsStill = true;
   readonly #store: KeyValueStore;
 

@@ -45,7 +45,7 @@ export async function listPage(cache: WatchCache, query: ListQuery): Promise<Lis
     return fromStore(cache, query, { prefix, startKey, revision: at, isContinued: true });
   }
   const { version } = query;
-  if (version.type === 'exact' || cache.store.standsStill === true) {
+  if (version.type === 'exact' || cache.store.isHistorical === true) {
     const revision = version.type === 'exact' ? version.revision : cache.revision;
     return fromStore(cache, query, { prefix, startKey: prefix, revision, isContinued: false });
   }
@@ -143,7 +143,7 @@ async function fromStore(
 ): Promise<StoredPage> {
   const page: StoredEntry[] = [];
   const { name, selects: matches } = query;
-  const onUnreadable = cache.store.standsStill && query.onUnreadable;
+  const onUnreadable = cache.store.isHistorical && query.onUnreadable;
   const unreadable: UnreadableValue[] = [];
   const reportUnreadable = (): void => {
     const [first] = unreadable;

@@ -81,7 +81,7 @@ export class WatchCache {
 
   /** Whether watches can start. */
   get isLoaded(): boolean {
-    return this.loadedAt > 0 || this.store.standsStill === true;
+    return this.loadedAt > 0 || this.store.isHistorical === true;
   }
 
   get store(): KeyValueStore {
@@ -100,7 +100,7 @@ export class WatchCache {
   }
 
   private isReady(version: ReadVersion): boolean {
-    if (this.store.standsStill === true) return true;
+    if (this.store.isHistorical === true) return true;
     if (this.loadedAt === 0) return false;
     if (version.type === 'any') return true;
     const revision = version.type === 'fresh' ? this.store.currentRevision : version.revision;
@@ -141,7 +141,7 @@ export class WatchCache {
   }
 
   async get(path: string, version: ReadVersion): Promise<StoredEntry | undefined> {
-    if (this.store.standsStill === true) return this.read(path);
+    if (this.store.isHistorical === true) return this.read(path);
     await this.ready(version);
     return this.entries.get(path);
   }

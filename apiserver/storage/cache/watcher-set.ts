@@ -43,8 +43,8 @@ export class WatcherSet implements WatcherSource {
     this.limits = limits;
     this.watchers = new WatcherIndex(cache.kind.isNamespaced);
     // On a historical store, earlier changes are replayed from the store.
-    const { standsStill, currentRevision = 0 } = cache.store;
-    const start = standsStill === true ? currentRevision : 0;
+    const { isHistorical, currentRevision = 0 } = cache.store;
+    const start = isHistorical === true ? currentRevision : 0;
     this.history = new EventHistory(start, limits.maxHistoryCount, limits.maxHistoryBytes);
   }
 

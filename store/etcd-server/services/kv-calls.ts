@@ -63,7 +63,7 @@ export class KvCalls {
     reservation: ResponseReservation,
   ): Promise<TxnResult> {
     const result = await this.#writes.apply(store, txn, reservation);
-    if (result.tooLong) throw tooLarge(result.tooLong);
+    if (result.truncated) throw tooLarge(result.truncated);
     reservation.addBytes(resultBytes(result.responses));
     return result;
   }

@@ -216,7 +216,10 @@ export class ResponseReservation {
 
 const cancelled = (): CallError => new CallError(statusCode.cancelled, 'context canceled');
 
-export function tooLarge({ bytes, bytesMax: maxBytes }: Required<TxnResult>['tooLong']): CallError {
+export function tooLarge({
+  bytes,
+  bytesMax: maxBytes,
+}: Required<TxnResult>['truncated']): CallError {
   const message = `grpc: trying to send message larger than max (${bytes} vs. ${maxBytes})`;
   return new CallError(statusCode.resourceExhausted, message);
 }

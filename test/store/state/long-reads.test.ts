@@ -137,7 +137,8 @@ describe('a read over many keys', () => {
     apply(machine, command(putOp('big', 'x'.repeat(3_000_000))));
     const ranges = Array.from({ length: 100 }, () => rangeOp('big'));
     const [done] = apply(machine, command(putOp('new'), ...ranges));
-    expect(done).toMatchObject({ type: 'txn', result: { tooLong: { bytesMax: 256 * 2 ** 20 } } });
+    const truncated = { bytesMax: 256 * 2 ** 20 };
+    expect(done).toMatchObject({ type: 'txn', result: { truncated, tooLong: truncated } });
     expect(machine.reader.range({ key: bytes('new') }).count).toBe(1);
   });
 
