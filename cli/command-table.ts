@@ -1,21 +1,7 @@
 // The table of commands, used for dispatch, help and shell completion. A command's module is
 // imported only when it is needed.
 import type { FlagTable } from '../apiserver/flags/parser/parse.js';
-
-export type RunCommand = (argv: readonly string[]) => Promise<number>;
-
-export interface Command {
-  /** The synopsis of the arguments after the command name. */
-  readonly usage: string;
-  readonly summary: string;
-  readonly load: () => Promise<RunCommand>;
-  /** For a command with subcommands, the union of their flags. */
-  readonly flags: () => Promise<FlagTable>;
-  /** The prefix of the environment variables that also set the flags, as in PREFIX_FLAG_NAME. */
-  readonly variables?: string;
-  /** The subcommands, each with its own flags. */
-  readonly verbs?: () => Promise<Readonly<Record<string, FlagTable>>>;
-}
+import type { Command } from './command.js';
 
 const serverFlags = async (): Promise<FlagTable> =>
   (await import('../apiserver/flags/config.js')).flags;
@@ -125,7 +111,10 @@ export const commands: Readonly<Record<string, Command>> = {
   'envtest-assets': {
     usage: '[DIR]',
     summary: "Set up Go's envtest: KUBEBUILDER_ASSETS=$(frontdesk envtest-assets).",
-    load: async () => (await import('./envtest/assets.js')).envtestAssets,
+    load: async () => {
+      const { envtestAssets } = await import('./envtest/assets.js');
+      return (argv) => envtestAssets(commands, argv);
+    },
     flags: () => Promise.resolve({}),
   },
   kubeconfig: {

@@ -1,7 +1,8 @@
 // `frontdesk help` lists common tasks and all commands. `help COMMAND` lists one command's flags.
 import { didYouMean } from '../../apiserver/flags/parser/suggest.js';
-import { describeFlags, describeGroups } from '../../apiserver/flags/parser/help.js';
-import { commands, type Command } from '../command-table.js';
+import type { Command } from '../command.js';
+import { commands } from '../command-table.js';
+import { describeCommand, maxWidth } from './describe-command.js';
 
 /** The most common tasks, as pairs of command line and description. */
 const examples: readonly (readonly [string, string])[] = [
@@ -11,9 +12,6 @@ const examples: readonly (readonly [string, string])[] = [
   ['frontdesk get pods -A', 'List objects, and watch them with -w.'],
   ['frontdesk inspect --watch', 'Stream every change in the store.'],
 ];
-
-/** Longer lines are hard to read. This is also the width used when stdout is not a terminal. */
-const maxWidth = 100;
 
 function outputWidth(): number {
   const { isTTY, columns: terminalColumns } = process.stdout;
@@ -48,30 +46,6 @@ function overview(): string {
     columns(names),
     "\nfrontdesk help COMMAND shows a command's flags.\n",
   ].join('\n');
-}
-
-/** Returns the text of `frontdesk help NAME`. */
-export async function describeCommand(
-  name: string,
-  command: Command,
-  width = maxWidth,
-): Promise<string> {
-  const { usage, summary, variables } = command;
-  const synopsis = `frontdesk ${name}${usage === '' ? '' : ` ${usage}`}\n  ${summary}\n`;
-  const flags = await describeFlagsOf(name, command, width);
-  const environment =
-    variables === undefined
-      ? ''
-      : `\nEach flag may also be set in the environment: --data-dir as ${variables}_DATA_DIR.\n`;
-  return flags === '' ? synopsis : `${synopsis}\n${flags}\n${environment}`;
-}
-
-async function describeFlagsOf(name: string, command: Command, width: number): Promise<string> {
-  if (command.verbs === undefined) return describeGroups(await command.flags(), width);
-  return Object.entries(await command.verbs())
-    .filter(([, table]) => Object.keys(table).length > 0)
-    .map(([verb, table]) => `${name} ${verb}:\n${describeFlags(table, width)}`)
-    .join('\n\n');
 }
 
 function columns(rows: readonly (readonly [string, string])[]): string {

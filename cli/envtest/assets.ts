@@ -8,8 +8,8 @@ import { join, resolve } from 'node:path';
 import { parseArguments, UsageError } from '../../apiserver/flags/parser/parse.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { ensureDirectory } from '../../store/index.js';
-import { commands } from '../command-table.js';
-import { describeCommand } from '../commands/help.js';
+import type { Command } from '../command.js';
+import { describeCommand } from '../commands/describe-command.js';
 import { packageVersion } from '../commands/version.js';
 import { findKubectl } from './kubectl.js';
 import { startNodeScript } from './start-node.js';
@@ -20,7 +20,10 @@ import { startNodeScript } from './start-node.js';
  */
 const wrappedCommands = ['kube-apiserver', 'etcd'];
 
-export async function envtestAssets(argv: readonly string[]): Promise<number> {
+export async function envtestAssets(
+  commands: Readonly<Record<string, Command>>,
+  argv: readonly string[],
+): Promise<number> {
   const { positionals } = parseArguments({}, argv);
   const [dirArgument, ...more] = positionals;
   if (more.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(more[0])}`);

@@ -27,7 +27,14 @@ import { sleep } from '../../../store/index.js';
 import { watchFiles, RetryableReloadError } from '../file-watcher.js';
 import { readFlagFileText } from '../flag-files.js';
 import { ReloadMetrics } from './reload-metrics.js';
-import type { AuthenticatorsDeps } from './authenticators.js';
+import type { Clock } from '../../../store/index.js';
+import type { Log } from '../logger.js';
+
+export interface AuthenticatorsDeps {
+  readonly clock: Clock;
+  readonly lifetime: { readonly signal: AbortSignal };
+  readonly log: Log;
+}
 
 /** The time that new issuers have to respond, and that old ones have to finish pending requests. */
 const switchoverTimeoutMs = 60_000;

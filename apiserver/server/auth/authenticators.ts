@@ -6,21 +6,15 @@ import type { Config } from '../../flags/config.js';
 import type { TokenWebhookConfig } from '../../flags/authentication-config.js';
 import type { AnonymousMode } from '../../http/filters/authenticate.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import type { Clock, MetricFamily } from '../../../store/index.js';
-import type { Log } from '../logger.js';
+import type { MetricFamily } from '../../../store/index.js';
 import { flagFileError } from '../flag-files.js';
+import type { AuthenticatorsDeps } from './authentication-config-reloader.js';
 
 export interface Authenticators {
   /** The token authenticators, in the order in which they are tried. */
   readonly tokenAuthenticators: readonly AudienceAwareAuthenticator[];
   readonly anonymous: AnonymousMode;
   readonly metrics: () => readonly MetricFamily[];
-}
-
-export interface AuthenticatorsDeps {
-  readonly clock: Clock;
-  readonly lifetime: { readonly signal: AbortSignal };
-  readonly log: Log;
 }
 
 /** @throws UsageError if a configuration file is unreadable or invalid. */

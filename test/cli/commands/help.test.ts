@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { describe, expect, it } from '@jest/globals';
 import { commands } from '../../../cli/command-table.js';
-import { describeCommand } from '../../../cli/commands/help.js';
+import { describeCommand } from '../../../cli/commands/describe-command.js';
 import { runCommand } from '../../support/server-process.js';
 
 describe('help', () => {
