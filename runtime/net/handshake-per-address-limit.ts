@@ -8,6 +8,7 @@
 import type { Server, Socket } from 'node:net';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import type { Clock } from '../clock.js';
+import { networkOf } from './network-of.js';
 
 export const maxHandshakesPerAddress = 4;
 /**
@@ -140,14 +141,6 @@ export class HandshakeLimiter {
       });
     }
   }
-}
-
-/** Returns an IPv4 address unchanged, and the /64 prefix of an IPv6 address. */
-export function networkOf(address = ''): string {
-  if (!address.includes(':') || address.includes('.')) return address;
-  const [first = [], last = []] = address.split('::').map((half) => half.split(':'));
-  const zeros = Array<string>(Math.max(0, 8 - first.length - last.length)).fill('0');
-  return [...first, ...zeros, ...last].slice(0, 4).join(':');
 }
 
 /** Returns the chain length. Node.js uses `{}` for no certificate, and a root is its own issuer. */

@@ -7,7 +7,8 @@
 import type { Server, Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../clock.js';
-import { HandshakeLimiter, networkOf } from './handshake-per-address-limit.js';
+import { HandshakeLimiter } from './handshake-per-address-limit.js';
+import { networkOf } from './network-of.js';
 
 /** Up to 12 ms in total. The limit is low because a store write takes several iterations. */
 export const maxHandshakesPerIteration = 3;

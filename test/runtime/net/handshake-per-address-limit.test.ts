@@ -12,7 +12,6 @@ import {
   HandshakeLimiter,
   maxHandshakesPerAddress,
   maxHandshakeBytes,
-  networkOf,
   handshakeSlotMs,
   penaltyPerCertificateMs,
   freeCertificates,
@@ -151,16 +150,4 @@ it('delays the next handshake longer for a longer certificate chain', async () =
   expect(limiter.hasCapacity(here)).toBe(true);
   client.destroy();
   secure.close();
-});
-
-it.each([
-  ['192.0.2.1', '192.0.2.1'],
-  ['::ffff:192.0.2.1', '::ffff:192.0.2.1'],
-  ['2001:db8:1:2:3:4:5:6', '2001:db8:1:2'],
-  ['2001:db8::1', '2001:db8:0:0'],
-  ['1::4:5:6:7:8', '1:0:0:4'],
-  ['fe80::', 'fe80:0:0:0'],
-  [undefined, ''],
-])('groups %s under the network %s', (address, network) => {
-  expect(networkOf(address)).toBe(network);
 });
