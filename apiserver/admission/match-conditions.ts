@@ -2,7 +2,7 @@
 import { compileMatchCondition } from '../cel/admission-variables.js';
 import type { CompiledExpression } from '../cel/environment.js';
 import { CompileBudget } from '../cel/compile-budget.js';
-import { CelError } from '../cel/interpreter/error-value.js';
+import { CelError } from '../cel/interpreter/values.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import { getObjects, getString } from '../kinds/validation/field-accessors.js';

@@ -1,5 +1,5 @@
 // Reads manifest files as kubectl does: YAML documents or a stream of JSON values.
-import { endOfString } from './json/escape.js';
+import { endOfString } from './json/util.js';
 import { JsonSyntaxError, parseJson } from './json/json.js';
 import { isJsonObject, type Json, type JsonObject, type KubeObject } from './kube-object.js';
 import { decodeText, findEncodingError, hasUtf8Bom } from './text-encoding.js';

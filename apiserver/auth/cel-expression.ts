@@ -1,7 +1,6 @@
 // Evaluates the CEL expressions in authentication and authorization configuration files.
 import { evaluate, type CompiledExpression } from '../cel/environment.js';
-import { CelError } from '../cel/interpreter/error-value.js';
-import type { CelValue } from '../cel/interpreter/values.js';
+import { CelError, type CelValue } from '../cel/interpreter/values.js';
 import { runIncrementally } from '../../runtime/scheduler/yield.js';
 
 export interface AuthExpression {

@@ -6,7 +6,7 @@ import { formatTime } from '../apimachinery/time.js';
 import type { Resource } from '../kinds/resource.js';
 import { storageTarget, type RestDeps } from '../rest/rest-deps.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
-import { decodeKey, encodeKey } from '../storage/store-keys.js';
+import { decodeKey, encodeKey } from '../storage/keys.js';
 import type { Compare, Op } from '../../store/index.js';
 
 /** A placeholder for the startup time in an object passed to `asSeedTemplate`. */

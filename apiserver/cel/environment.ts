@@ -1,7 +1,7 @@
 // The CEL environment of Kubernetes 1.36, and the entry point of this package. `compile` parses,
 // type-checks and compiles an expression against the variables and type names that the caller
 // declares.
-import type { CheckedAst } from './checker/checked-ast.js';
+import type { CheckedAst } from './checker/checker-context.js';
 import { typeCheck } from './checker/checker.js';
 import { mergeLibraries, type Environment, type CelResult } from './checker/declarations.js';
 import { estimateCost } from './cost/estimate.js';

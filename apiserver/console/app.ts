@@ -2,7 +2,7 @@
 // control commands. They are served on loopback only.
 import { readFile } from 'node:fs/promises';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
-import { waitForDrain } from '../http/response/wait-for-drain.js';
+import { waitForDrain } from '../http/response/util.js';
 import { StoreError } from '../../store/index.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';

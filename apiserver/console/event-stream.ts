@@ -2,7 +2,7 @@
 // behind, its queue is dropped, and the stream restarts from the event buffer once the socket has
 // drained. A slow browser never blocks others, and queued batches are shared between streams.
 import type { ServerResponse } from 'node:http';
-import { waitForDrain } from '../http/response/wait-for-drain.js';
+import { waitForDrain } from '../http/response/util.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import type { EventBatch, EventBuffer } from './event-buffer.js';
 import { ViewerPermissions } from './viewer-permissions.js';

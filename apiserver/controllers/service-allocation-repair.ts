@@ -15,7 +15,7 @@ import { startInformer } from '../storage/informer.js';
 import { portsInBitmap } from '../storage/node-port-bitmap.js';
 import { inParallel, WorkBudget } from '../../runtime/scheduler/work-budget.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
-import { decodeKey, encodeKey } from '../storage/store-keys.js';
+import { decodeKey, encodeKey } from '../storage/keys.js';
 import { prefixEnd, type Op } from '../../store/index.js';
 import type { ControllerContext } from './framework/types.js';
 import { WorkQueue } from './framework/work-queue.js';

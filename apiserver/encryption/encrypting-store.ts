@@ -7,7 +7,7 @@ import {
 } from '../../runtime/scheduler/yield.js';
 import { StoreDecorator } from '../storage/store-decorator.js';
 import type { DecryptingStore } from '../storage/decryption-state.js';
-import { decodeKey } from '../storage/store-keys.js';
+import { decodeKey } from '../storage/keys.js';
 import type {
   KeyValue,
   KeyValueStore,

@@ -18,7 +18,7 @@ import type { TypeRegistry } from '../schema/type-registry.js';
 import { encodeObject } from '../schema/protobuf/encode.js';
 import type { Validator } from '../schema/validator.js';
 import type { KeyLayout } from '../storage/keys.js';
-import type { Conversion } from '../storage/conversion.js';
+import type { Conversion } from '../storage/codec.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { StorageTarget, ObjectStore } from '../storage/object-store.js';
 import { mapStoreErrors } from '../storage/store-errors.js';

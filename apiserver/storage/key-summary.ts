@@ -1,7 +1,7 @@
 // Counts the keys of a store by prefix, for `frontdesk inspect` and `frontdesk open`.
 import type { KeyValueStore } from '../../store/index.js';
 import { loadKind } from './cache/initial-list.js';
-import { decodeKey } from './store-keys.js';
+import { decodeKey } from './keys.js';
 import { isEncrypted } from './decryption-state.js';
 
 export interface KeySummary {

@@ -6,7 +6,7 @@ import { stringifyJson } from '../apimachinery/json/json.js';
 import type { KeyValueStore } from '../../store/index.js';
 import { requireUnchanged, type WritePrecondition } from './preconditions.js';
 import { mapStoreErrors } from './store-errors.js';
-import { decodeKey, encodeKey } from './store-keys.js';
+import { decodeKey, encodeKey } from './keys.js';
 import { protobufToJson } from './stored-protobuf.js';
 
 interface Bitmap {

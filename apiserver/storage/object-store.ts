@@ -5,7 +5,7 @@ import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { isMarkedLarge } from '../apimachinery/json/large-value-marker.js';
 import type { Timeline } from './revision-timeline.js';
-import type { Codec } from './codec.js';
+import type { Codec, Conversion } from './codec.js';
 import {
   allocationPrecondition,
   guardedTxn,
@@ -15,7 +15,6 @@ import {
   type HeldClaim,
   type FailedPrecondition,
 } from './preconditions.js';
-import type { Conversion } from './conversion.js';
 import type { WritableStore } from './traced-store.js';
 import {
   largeObjectBytes,
@@ -23,7 +22,7 @@ import {
   yieldIfOverBudget,
 } from '../../runtime/scheduler/yield.js';
 import { mapStoreErrors, toApiError } from './store-errors.js';
-import { encodeKey } from './store-keys.js';
+import { encodeKey } from './keys.js';
 import { isStaleEncryption, withStorageKey } from './decryption-state.js';
 import { LockHandle, KeyLocks } from './key-locks.js';
 import {

@@ -4,7 +4,7 @@ import { invalidObject, type FieldError } from '../apimachinery/validation/field
 import type { ApiError } from '../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
-import { encodeKey } from './store-keys.js';
+import { encodeKey } from './keys.js';
 import { prefixEnd, type Compare, type Op, type Txn, type TxnResult } from '../../store/index.js';
 
 /** Requires the key's mod revision to equal `revision`. 0 requires that the key does not exist. */

@@ -2,7 +2,7 @@
 // them. Throws StoreError 'compacted' if the store has compacted them too.
 import { StoredEntry, type EntryReader } from './cache/entry.js';
 import { Change } from './cache/event-history.js';
-import { decodeKey, encodeKey } from './store-keys.js';
+import { decodeKey, encodeKey } from './keys.js';
 import { prefixEnd, type KeyValueStore, type WatchEvent } from '../../store/index.js';
 
 export interface ReplaySource {

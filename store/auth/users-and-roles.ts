@@ -2,8 +2,7 @@
 // etcd's three auth buckets. Changes are validated by applyAuthChange, not here.
 import { StoreError } from '../errors.js';
 import type { KeyPermission } from '../member-api.js';
-import { encodeCounter, readCounter } from '../backend/counter.js';
-import type { Backend } from '../backend/backend.js';
+import { encodeCounter, readCounter, type Backend } from '../backend/backend.js';
 import type { WriteBuffer } from '../backend/write-buffer.js';
 import { decodeRole, decodeUser, encodeRole, encodeUser, type StoredUser } from './codec.js';
 

@@ -2,6 +2,8 @@
 // maps, named after etcd's buckets, that change only through atomic commits. When commit()
 // resolves, all of its writes are on disk. After a crash, either all or none of them are.
 import { stringToKey, keyToString, sortedMap, type SortedMap } from './sorted-map.js';
+import { AddressSpaceError } from './address-space.js';
+import assert from 'node:assert/strict';
 
 export const bucketNames = [
   'key',
@@ -136,4 +138,30 @@ function* iterateEntries(
 ): Iterable<BucketEntry> {
   for (const [key, value] of map.entries(start && keyToString(start)))
     yield { key: stringToKey(key), value };
+}
+
+/** Explains a failed commit. LMDB reports a partial write to a full disk as an I/O error. */
+export function commitFailure(cause: unknown): Error {
+  if (cause instanceof AddressSpaceError) return cause;
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  return new Error(`a commit failed: ${reason}. Is the disk full, or broken?`, { cause });
+}
+
+// Encodes counters in the backend as 8 big-endian bytes. A counter is always a safe integer.
+
+const two32 = 0x1_0000_0000;
+
+/** Encodes a counter, such as the consistent index or the term in the `meta` bucket. */
+export function encodeCounter(value: number): Uint8Array {
+  const bytes = Buffer.allocUnsafe(8);
+  bytes.writeUInt32BE(Math.floor(value / two32), 0);
+  bytes.writeUInt32BE(value % two32, 4);
+  return bytes;
+}
+
+export function readCounter(bytes: Uint8Array, offset = 0): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const value = view.getUint32(offset) * two32 + view.getUint32(offset + 4);
+  assert(Number.isSafeInteger(value), 'counter out of range');
+  return value;
 }

@@ -6,8 +6,14 @@
 // Entries left behind by a crash are deleted at the next start. Otherwise, a later commit of fewer
 // log entries would remove the marker and expose them.
 import { setImmediate } from 'node:timers';
-import { encodeCounter } from './counter.js';
-import type { BucketName, BucketEntry, Backend, BackendView, BackendWrite } from './backend.js';
+import {
+  encodeCounter,
+  type BucketName,
+  type BucketEntry,
+  type Backend,
+  type BackendView,
+  type BackendWrite,
+} from './backend.js';
 
 const aheadKey = Buffer.from('revisionAhead');
 

@@ -4,10 +4,14 @@
 // longer be trusted: every later use throws its error.
 import assert from 'node:assert/strict';
 import type { Clock } from '../../runtime/clock.js';
-import { commitFailure } from './commit-failure.js';
-import { encodeCounter } from './counter.js';
+import {
+  commitFailure,
+  encodeCounter,
+  type BucketName,
+  type Backend,
+  type BackendWrite,
+} from './backend.js';
 import { commitInChunks } from './chunked-commit.js';
-import type { BucketName, Backend, BackendWrite } from './backend.js';
 
 export interface AppliedMark {
   readonly index: number;

@@ -5,18 +5,16 @@ import { memberWrite } from '../state/members.js';
 import { encodeRevisionKey } from '../state/mvcc/revision.js';
 import type { MemberInfo } from '../member-api.js';
 import { confStateWrite } from '../consensus/conf-state.js';
-import { encodeCounter } from '../backend/counter.js';
 import {
+  encodeCounter,
   bucketNames,
   type BucketName,
   type Backend,
   type BackendWrite,
 } from '../backend/backend.js';
 import type { BboltFile } from './bbolt-reader.js';
-import { validateEntry } from './validate-entry.js';
+import { validateEntry, membershipOf, metaKey, revisionImpliedBy } from './buckets.js';
 import { BackupDamagedError } from './errors.js';
-import { membershipOf } from './members-bucket.js';
-import { metaKey, revisionImpliedBy } from './meta-bucket.js';
 
 export interface ImportBucketsOptions {
   /** The index of the log entry that the imported state corresponds to. */

@@ -19,7 +19,7 @@ import {
   type ImportBucketsResult,
   type ImportBucketsOptions,
 } from './import-buckets.js';
-import { membershipOf } from './members-bucket.js';
+import { membershipOf } from './buckets.js';
 import { createDirectoryAtomically } from './atomic-directory.js';
 
 export interface RestoreOptions {

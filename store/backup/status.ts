@@ -10,7 +10,7 @@ import { openBbolt, type BboltFile } from './bbolt-reader.js';
 import { openFile } from './byte-source.js';
 import { BackupDamagedError } from './errors.js';
 import { withoutDigest } from './digest.js';
-import { metaKey } from './meta-bucket.js';
+import { metaKey } from './buckets.js';
 
 export interface BackupStatus {
   /** CRC-32C over the names, keys and values of all buckets. */

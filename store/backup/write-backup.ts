@@ -14,8 +14,13 @@ import {
 import { encodeFile, planFile, type BucketSource, type FilePlan } from './bbolt-writer.js';
 import { maxBboltKeyBytes } from './bbolt-format.js';
 import { confStateWrite } from '../consensus/conf-state.js';
-import { membershipOf, readMemberEntry } from './members-bucket.js';
-import { metaKey, revisionImpliedBy, storageVersion } from './meta-bucket.js';
+import {
+  membershipOf,
+  readMemberEntry,
+  metaKey,
+  revisionImpliedBy,
+  storageVersion,
+} from './buckets.js';
 
 /**
  * Takes ownership of `view` and closes it when the stream ends, is canceled or fails. The backup

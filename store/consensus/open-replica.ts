@@ -1,8 +1,7 @@
 // Opens a Replica: replays the WAL, opens the matching backend and starts the Raft core from both.
 import { StateMachine } from '../state/state-machine.js';
 import { readApplied } from '../state/state.js';
-import { encodeCounter } from '../backend/counter.js';
-import type { Backend } from '../backend/backend.js';
+import { encodeCounter, type Backend } from '../backend/backend.js';
 import { indexKey, termKey } from '../backend/write-buffer.js';
 import { confStateWrite } from './conf-state.js';
 import { raftLimits } from './limits.js';

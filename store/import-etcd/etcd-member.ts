@@ -5,15 +5,14 @@ import { join } from 'node:path';
 import type { Buffer } from 'node:buffer';
 import type { HardState } from '../consensus/raft/message.js';
 import type { MemberInfo } from '../member-api.js';
-import { readCounter } from '../backend/counter.js';
+import { readCounter } from '../backend/backend.js';
 import type { LogIdentity } from '../consensus/wal/record.js';
 import { openBbolt } from '../backup/bbolt-reader.js';
 import type { ByteSource } from '../backup/byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { readEtcdLog, type EtcdEntry, type EtcdLog } from './etcd-wal.js';
 import { newestSnapMark } from './etcd-snap-file.js';
-import { readMember, readMemberEntry } from '../backup/members-bucket.js';
-import { metaKey } from '../backup/meta-bucket.js';
+import { readMember, readMemberEntry, metaKey } from '../backup/buckets.js';
 import { fieldMap, readProtoFields, getNumberField } from './proto-fields.js';
 
 export interface EtcdMember {

@@ -19,8 +19,7 @@ import { defaultRecentLimits, type RecentLimits } from './mvcc/recent-revisions.
 import { ActiveReads } from './mvcc/active-reads.js';
 import { defaultSliceBudget, type Defer } from './incremental.js';
 import type { RestoredIndex } from './mvcc/index-restore.js';
-import { readCounter } from '../backend/counter.js';
-import type { Backend, BackendView } from '../backend/backend.js';
+import { readCounter, type Backend, type BackendView } from '../backend/backend.js';
 import {
   defaultFlushLimits,
   indexKey,

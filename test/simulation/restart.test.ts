@@ -1,7 +1,7 @@
 // Tests the state that a member recovers when it restarts.
 import { describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../store/consensus/raft/membership.js';
-import { encodeCounter } from '../../store/backend/counter.js';
+import { encodeCounter } from '../../store/backend/backend.js';
 import { indexKey, termKey } from '../../store/backend/write-buffer.js';
 import { Wal } from '../../store/consensus/wal/wal.js';
 import { Cluster } from './cluster.js';

@@ -5,7 +5,7 @@ import { forbidden } from '../../apimachinery/api-error.js';
 import { mastersGroup } from '../../apimachinery/user-info.js';
 import { csrOrganizations } from '../../pki/csr.js';
 import { displayName, type AdmissionPlugin } from '../chain.js';
-import { matchObject } from '../match-object.js';
+import { matchObject } from '../plugin-helpers.js';
 
 const signer = 'kubernetes.io/kube-apiserver-client';
 

@@ -8,7 +8,7 @@ import { csrApprovalSubresources } from '../../kinds/validation/kubelet-certific
 import { kubeletClientSigner } from '../../kinds/validation/signer-name.js';
 import { parseCsr } from '../../pki/csr.js';
 import type { AdmissionPlugin } from '../chain.js';
-import { admissionForbidden } from '../admission-forbidden.js';
+import { admissionForbidden } from '../plugin-helpers.js';
 
 const group = 'certificates.k8s.io';
 const plural = 'certificatesigningrequests';

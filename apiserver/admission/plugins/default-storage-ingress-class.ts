@@ -8,7 +8,7 @@ import {
   type ListerResource,
   type EntryLister,
 } from '../listers.js';
-import { matchObject } from '../match-object.js';
+import { matchObject } from '../plugin-helpers.js';
 
 interface DefaultClassRule {
   readonly plugin: string;

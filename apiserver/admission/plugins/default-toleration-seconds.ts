@@ -7,7 +7,7 @@ import {
 } from '../../kinds/validation/field-accessors.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../chain.js';
-import { matchObject } from '../match-object.js';
+import { matchObject } from '../plugin-helpers.js';
 
 const effect = 'NoExecute';
 

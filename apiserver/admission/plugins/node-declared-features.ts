@@ -11,7 +11,7 @@ import { quote } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
-import { admissionForbidden } from '../admission-forbidden.js';
+import { admissionForbidden } from '../plugin-helpers.js';
 
 const nodes = { group: '', version: 'v1', plural: 'nodes' };
 

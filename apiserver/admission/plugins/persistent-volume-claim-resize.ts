@@ -7,7 +7,7 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import { displayName, type AdmissionPlugin } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
-import { matchObject } from '../match-object.js';
+import { matchObject } from '../plugin-helpers.js';
 
 const storageClasses = { group: 'storage.k8s.io', version: 'v1', plural: 'storageclasses' };
 

@@ -14,7 +14,7 @@ import {
 } from '../../apimachinery/quantity.js';
 import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
-import { admissionForbidden } from '../admission-forbidden.js';
+import { admissionForbidden } from '../plugin-helpers.js';
 
 const nodes = { group: '', version: 'v1', plural: 'nodes' };
 const operatingSystem = 'kubernetes.io/os';

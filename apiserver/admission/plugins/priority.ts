@@ -21,7 +21,7 @@ import {
   type EntryGetter,
   type EntryLister,
 } from '../listers.js';
-import { matchObject } from '../match-object.js';
+import { matchObject } from '../plugin-helpers.js';
 
 const priorityClasses = { group: 'scheduling.k8s.io', version: 'v1', plural: 'priorityclasses' };
 

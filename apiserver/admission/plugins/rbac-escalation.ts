@@ -18,7 +18,7 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { isMaster, mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import { runIncrementally } from '../../../runtime/scheduler/yield.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { admissionForbidden } from '../admission-forbidden.js';
+import { admissionForbidden } from '../plugin-helpers.js';
 
 type Check = (request: AdmissionRequest, object: KubeObject, deps: EscalationDeps) => Promise<void>;
 

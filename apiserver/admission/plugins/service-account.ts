@@ -23,9 +23,7 @@ import {
   referencesSecrets,
   checkMountableSecrets,
 } from './mountable-secrets.js';
-import { matchObject } from '../match-object.js';
-import { unclassifiedError } from './optional/unclassified-error.js';
-import { admissionForbidden } from '../admission-forbidden.js';
+import { matchObject, admissionForbidden, unclassifiedError } from '../plugin-helpers.js';
 
 export interface ServiceAccountPluginDeps {
   readonly clock: Clock;

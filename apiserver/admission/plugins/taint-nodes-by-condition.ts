@@ -6,7 +6,7 @@ import {
   getString,
 } from '../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
-import { matchObject } from '../match-object.js';
+import { matchObject } from '../plugin-helpers.js';
 
 const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
 

@@ -2,7 +2,7 @@
 // variables for them.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { namespaceType } from '../../cel/admission-variables.js';
-import { CelError } from '../../cel/interpreter/error-value.js';
+import { CelError } from '../../cel/interpreter/values.js';
 import { jsonToCel } from '../../cel/schema/json-to-cel.js';
 import { ApiError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';

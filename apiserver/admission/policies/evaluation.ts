@@ -7,7 +7,7 @@ import {
   type CompiledExpression,
 } from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
-import { CelError } from '../../cel/interpreter/error-value.js';
+import { CelError } from '../../cel/interpreter/values.js';
 import { evaluate, type CelVariables } from '../cel-evaluation.js';
 import { overBudget, LazyVariables } from './variables.js';
 

@@ -1,6 +1,6 @@
 // The MutatingAdmissionPolicy plugin. Mutates objects with CEL expressions that return an
 // ApplyConfiguration or a JSON Patch.
-import { CelError } from '../../cel/interpreter/error-value.js';
+import { CelError } from '../../cel/interpreter/values.js';
 import { celToJson } from '../../cel/schema/cel-to-json.js';
 import { ApiError, forbidden, internalError } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
@@ -20,7 +20,7 @@ import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../cha
 import { convertForAdmission } from '../conversion.js';
 import type { ReinvocationContext } from '../reinvocation.js';
 import { evaluateMatchConditions } from '../match-conditions.js';
-import { replaceFields } from '../replace-fields.js';
+import { replaceFields } from '../plugin-helpers.js';
 import { rejectAtomicFields } from './atomic-fields.js';
 import {
   listBoundPolicies,

@@ -1,7 +1,7 @@
 // The ValidatingAdmissionPolicy plugin. Evaluates the CEL validations of each bound policy.
 // Depending on the binding's validationActions, a failure denies the request, adds a warning or is
 // audited. The first denial is returned.
-import { CelError } from '../../cel/interpreter/error-value.js';
+import { CelError } from '../../cel/interpreter/values.js';
 import { ApiError, forbidden } from '../../apimachinery/api-error.js';
 import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
 import { evaluateMatchConditions } from '../match-conditions.js';

@@ -2,9 +2,8 @@
 import type { CelResult } from '../../cel/checker/declarations.js';
 import type { Evaluation } from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
-import { CelError } from '../../cel/interpreter/error-value.js';
+import { CelError, CelMap, type CelValue } from '../../cel/interpreter/values.js';
 import { costPerTimeSlice } from '../../cel/interpreter/frame.js';
-import { CelMap, type CelValue } from '../../cel/interpreter/values.js';
 import { chargeIteration, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { runUntilComplete, PendingResultError, type CelVariables } from '../cel-evaluation.js';
 

@@ -26,7 +26,7 @@ import {
   matchedResource,
 } from '../matching.js';
 import type { ConfigurationCache } from '../configuration-cache.js';
-import { replaceFields } from '../replace-fields.js';
+import { replaceFields } from '../plugin-helpers.js';
 import type { Webhook } from './configurations.js';
 import {
   webhookDenialError,

@@ -1,15 +1,13 @@
 // Lossless JSON parsing and serialization: integers beyond 2^53 are bigint, `__proto__` is an
 // ordinary key, and nesting is bounded. parseJson uses JSON.parse whenever that is lossless.
-import { endOfString } from './escape.js';
-import { setKey } from './keys.js';
+import { endOfString, setKey, JsonSyntaxError } from './util.js';
 import { JsonParser, type WholeFloat } from './parser.js';
-import { JsonSyntaxError } from './syntax-error.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
-export { setKey } from './keys.js';
-export { integerFromText } from './number.js';
+export { setKey } from './util.js';
+export { integerFromText } from './util.js';
 export type { WholeFloat } from './parser.js';
-export { JsonSyntaxError } from './syntax-error.js';
+export { JsonSyntaxError } from './util.js';
 
 /** Deeper documents are rejected. The limit is far above any manifest and far below the stack's. */
 export const maxJsonDepth = 1000;

@@ -1,9 +1,17 @@
 // A strict, lossless JSON parser. Unlike JSON.parse, it keeps integers beyond 2^53 as bigint,
 // bounds nesting, reports duplicate keys with their paths, and uses Go's error messages.
-import { endOfHexDigits, endOfString, decodeStringLiteral, shortEscapes } from './escape.js';
-import { keyPath, setKey } from './keys.js';
-import { integerFromText } from './number.js';
-import { JsonSyntaxError, unexpectedCharacter, unexpectedEnd } from './syntax-error.js';
+import {
+  endOfHexDigits,
+  endOfString,
+  decodeStringLiteral,
+  shortEscapes,
+  keyPath,
+  setKey,
+  JsonSyntaxError,
+  unexpectedCharacter,
+  unexpectedEnd,
+  integerFromText,
+} from './util.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
 /**

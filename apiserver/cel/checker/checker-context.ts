@@ -1,12 +1,36 @@
 // Holds the state of one type check. The typing rules record types, overloads and errors here.
 import type { Expression } from '../parser/ast.js';
-import type { CheckedAst } from './checked-ast.js';
 import type { Environment, Overload } from './declarations.js';
 import { MacroExpansionLimit, expansionTooLargeIssue } from './macro-expansion-limit.js';
 import { Inference } from './inference.js';
-import { IssueCollector } from './errors.js';
 import { Scopes } from './scopes.js';
 import { formatCelType, types, type Type } from './types.js';
+import { maxReportedIssues, type CelIssue } from '../parser/source.js';
+
+/**
+ * Larger than the number reported, because an enclosing node's error is found after those of its
+ * children but is reported before them. The nesting depth limit bounds how many such errors exist.
+ */
+const maxRetainedIssues = 10 * maxReportedIssues;
+
+/** Collects type errors, up to the number that could appear in the error message. */
+export class IssueCollector {
+  readonly all: CelIssue[] = [];
+  #maxOffset = -1;
+
+  /** Records an issue. `message` is lazy, because formatting 100,000 messages would be slow. */
+  add(at: number, message: () => string): void {
+    if (this.all.length >= maxRetainedIssues && at >= this.#maxOffset) return;
+    if (this.all.length >= 2 * maxRetainedIssues) return;
+    this.#maxOffset = Math.max(this.#maxOffset, at);
+    this.all.push({ at, message: message() });
+  }
+
+  /** Records a range of issues again, for a node that macro expansion uses twice. */
+  repeat(from: number, to: number): void {
+    for (const { at, message } of this.all.slice(from, to)) this.add(at, () => message);
+  }
+}
 
 type TypingRule = (expression: Expression, context: CheckerContext) => Type;
 
@@ -80,4 +104,20 @@ export class CheckerContext {
     const issues = this.#size.isTooLarge ? [expansionTooLargeIssue] : this.#issues.all;
     return { type: finalize(type), types: this.#types, overloads, names, mistakes: issues };
   }
+}
+
+/**
+ * The result of type-checking an expression. It is the input to cost estimation and compilation.
+ */
+export interface CheckedAst {
+  readonly type: Type;
+  readonly types: ReadonlyMap<Expression, Type>;
+  /** The candidate overloads of each call. There are several if an argument's type is dynamic. */
+  readonly overloads: ReadonlyMap<Expression, readonly Overload[]>;
+  /**
+   * The nodes that resolve as a single qualified name, such as `a.b.c`: a variable, a type, or the
+   * target of a call to a namespaced function.
+   */
+  readonly names: ReadonlyMap<Expression, string>;
+  readonly mistakes: readonly CelIssue[];
 }

@@ -3,8 +3,7 @@
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
 import type { Expression } from '../parser/ast.js';
 import { checkCall } from './calls.js';
-import type { CheckedAst } from './checked-ast.js';
-import { CheckerContext } from './checker-context.js';
+import { CheckerContext, type CheckedAst } from './checker-context.js';
 import type { Environment } from './declarations.js';
 import { checkList, checkMap, checkObject } from './aggregate-literals.js';
 import { checkComprehension } from './comprehensions.js';

@@ -1,7 +1,6 @@
 // Declarations of the variables, functions and type names that an expression may use. A library is
 // a table of functions; an environment combines libraries.
-import type { CelError } from '../interpreter/error-value.js';
-import type { CelValue } from '../interpreter/values.js';
+import type { CelError, CelValue } from '../interpreter/values.js';
 import { parseSignature, type Signature } from './signature.js';
 import type { Type } from './types.js';
 

@@ -1,9 +1,8 @@
 // Enforces homogeneous aggregate literals, as Kubernetes does: list items, map keys and map values
 // must each have a single type. The arguments of `format` are exempt.
-import type { Expression } from '../parser/ast.js';
-import { getAstChildren } from '../parser/ast-children.js';
+import { getAstChildren, type Expression } from '../parser/ast.js';
 import type { CelIssue } from '../parser/source.js';
-import type { CheckedAst } from './checked-ast.js';
+import type { CheckedAst } from './checker-context.js';
 import { isSameType } from './type-params.js';
 import { formatCelType, types, type Type } from './types.js';
 

@@ -2,18 +2,16 @@
 // timestamps, regular expressions and format strings.
 import { goPattern, PatternError } from '../../schema/regex/re2.js';
 import { validateFormatString } from '../library/string-format.js';
-import { CelError } from '../interpreter/error-value.js';
+import { CelError, type CelValue } from '../interpreter/values.js';
 import {
   nanosPerSecond,
   parseDuration,
   parseTimestamp,
   checkedTimestamp,
 } from '../interpreter/time-parsing.js';
-import type { CelValue } from '../interpreter/values.js';
-import type { Call, Expression } from '../parser/ast.js';
-import { getAstChildren } from '../parser/ast-children.js';
+import { getAstChildren, type Call, type Expression } from '../parser/ast.js';
 import type { CelIssue } from '../parser/source.js';
-import type { CheckedAst } from './checked-ast.js';
+import type { CheckedAst } from './checker-context.js';
 import { types } from './types.js';
 
 /** Returns the syntax error in a regular expression, or undefined if it is valid. */

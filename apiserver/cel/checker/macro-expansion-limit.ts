@@ -1,7 +1,6 @@
 // Limits the size of an expression after macro expansion. `a.optMap(v, f)` uses `a` twice, so a
 // short expression can expand exponentially. Every pass after type checking relies on this limit.
-import type { Expression } from '../parser/ast.js';
-import { getAstChildren } from '../parser/ast-children.js';
+import { getAstChildren, type Expression } from '../parser/ast.js';
 import type { CelIssue } from '../parser/source.js';
 
 /**

@@ -3,7 +3,7 @@
 // comprehension costs its body times the size of its range.
 import { listCost, mapCost, objectCost } from '../interpreter/costs.js';
 import type { Call, Expression, Comprehension, Select } from '../parser/ast.js';
-import type { CheckedAst } from '../checker/checked-ast.js';
+import type { CheckedAst } from '../checker/checker-context.js';
 import { estimateCall } from './call-costs.js';
 import type { CallEstimate, ArgEstimate } from './helpers.js';
 import { LoopVariables } from '../checker/loop-variables.js';

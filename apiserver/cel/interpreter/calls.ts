@@ -6,13 +6,12 @@ import { isDynOrError } from '../checker/types.js';
 import type { Call, Expression } from '../parser/ast.js';
 import { ArrayList } from './collections.js';
 import { costsByFunction, costsByOverload, type CostFunction } from './costs.js';
-import { CelError, noSuchOverload } from './error-value.js';
+import { CelError, noSuchOverload, Optional, type CelValue } from './values.js';
 import { valueMatchesType } from './runtime-type-check.js';
 import { asNestedAttribute, foldConstant, isAttribute, isConstant } from './constant-folding.js';
 import { chargeTraversal, type Frame } from './frame.js';
 import type { CompileContext, Evaluator } from './compile-context.js';
 import { selectField } from './fields.js';
-import { Optional, type CelValue } from './values.js';
 
 /** Builds a short-circuiting operator from its unevaluated arguments. */
 type LazyOperator = (first: Evaluator, second: Evaluator, third: Evaluator) => Evaluator;

@@ -1,5 +1,5 @@
 // The closure that an AST node compiles to, and the context available while compiling it.
-import type { CheckedAst } from '../checker/checked-ast.js';
+import type { CheckedAst } from '../checker/checker-context.js';
 import type { Environment, CelResult } from '../checker/declarations.js';
 import type { Type } from '../checker/types.js';
 import type { Expression } from '../parser/ast.js';

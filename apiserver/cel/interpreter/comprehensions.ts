@@ -4,10 +4,9 @@ import type { CelResult } from '../checker/declarations.js';
 import type { Call, Expression, Comprehension } from '../parser/ast.js';
 import { EntryMap, ArrayList, canonicalMapKey } from './collections.js';
 import { listCost } from './costs.js';
-import { CelError, noSuchOverload } from './error-value.js';
+import { CelError, noSuchOverload, CelMap, CelList, type CelValue } from './values.js';
 import { ResumeState, chargeTraversal, Paused, type Frame, type LoopState } from './frame.js';
 import type { CompileContext, Evaluator } from './compile-context.js';
-import { CelMap, CelList, type CelValue } from './values.js';
 
 export function compileLoop(compiler: CompileContext, loop: Comprehension): Evaluator {
   const range = compiler.compile(loop.range);

@@ -4,13 +4,11 @@
 import type { Environment, CelResult } from '../checker/declarations.js';
 import { regexSyntaxError } from '../checker/literals.js';
 import { runtimeTypeName } from '../checker/types.js';
-import type { Call, Expression } from '../parser/ast.js';
-import { getAstChildren } from '../parser/ast-children.js';
+import { getAstChildren, type Call, type Expression } from '../parser/ast.js';
 import { ArrayList } from './collections.js';
-import { CelError } from './error-value.js';
+import { CelError, type CelValue } from './values.js';
 import { valueMatchesType, typeOfValue } from './runtime-type-check.js';
 import { conversionFunctions } from './constant-folding.js';
-import type { CelValue } from './values.js';
 
 const regexFunctions: ReadonlySet<string> = new Set(['find', 'findAll', 'matches']);
 

@@ -1,10 +1,8 @@
 // CEL equality and ordering. Numbers compare by value across int, uint and double; other values of
 // different types are never equal.
 import { runtimeTypeName } from '../checker/types.js';
-import { CelError } from './error-value.js';
-import { chargeTraversal } from './frame.js';
-import { charsPerWorkUnit, isLatin1 } from './string-length.js';
 import {
+  CelError,
   CelMap,
   Duration,
   OpaqueValue,
@@ -15,6 +13,8 @@ import {
   Uint,
   type CelValue,
 } from './values.js';
+import { chargeTraversal } from './frame.js';
+import { charsPerWorkUnit, isLatin1 } from './string-length.js';
 
 /** The number of characters that V8 compares natively per unit of work. */
 const comparedCharsPerWorkUnit = 2000;

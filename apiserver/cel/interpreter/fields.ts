@@ -1,7 +1,14 @@
 // Field selection and `has()` on maps, objects and optional values.
 import type { CelResult } from '../checker/declarations.js';
-import { CelError, noSuchKey } from './error-value.js';
-import { CelMap, CelList, optionalNone, Optional, type CelValue } from './values.js';
+import {
+  CelError,
+  noSuchKey,
+  CelMap,
+  CelList,
+  optionalNone,
+  Optional,
+  type CelValue,
+} from './values.js';
 
 /** cel-go rejects a string index on a list before it attempts the lookup. */
 const stringIndexOnList = new CelError("unsupported index type 'string' in list");

@@ -1,6 +1,6 @@
 // Compiles a checked expression into a tree of closures. A program is compiled once, and each
 // evaluation passes it a new frame.
-import type { CheckedAst } from '../checker/checked-ast.js';
+import type { CheckedAst } from '../checker/checker-context.js';
 import type { Environment, CelResult } from '../checker/declarations.js';
 import { stripLeadingDot } from '../checker/names.js';
 import { types, type Type } from '../checker/types.js';
@@ -8,14 +8,19 @@ import type { Expression, ObjectLiteral } from '../parser/ast.js';
 import { compileCall } from './calls.js';
 import { EntryMap, ArrayList, canonicalMapKey } from './collections.js';
 import { listCost, mapCost, objectCost } from './costs.js';
-import { CelError, noSuchOverload } from './error-value.js';
+import {
+  CelError,
+  noSuchOverload,
+  Optional,
+  TypeValue,
+  ObjectValue,
+  type CelValue,
+} from './values.js';
 import { Paused } from './frame.js';
 import type { CompileContext, Evaluator } from './compile-context.js';
 import { foldConstant, isAttribute, isConstant } from './constant-folding.js';
 import { selectField, hasField } from './fields.js';
 import { compileLoop } from './comprehensions.js';
-import { ObjectValue } from './object-value.js';
-import { Optional, TypeValue, type CelValue } from './values.js';
 
 export interface EvaluationResult {
   readonly result: CelResult;

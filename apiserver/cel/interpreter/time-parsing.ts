@@ -2,9 +2,7 @@
 // 1 to 9999, and durations about 292 years.
 import { parseGoDuration } from '../../apimachinery/duration.js';
 import { parseTime } from '../../apimachinery/time.js';
-import { CelError } from './error-value.js';
-import { maxInt64, minInt64 } from './numbers.js';
-import { Duration, Timestamp } from './values.js';
+import { CelError, Duration, Timestamp, maxInt64, minInt64 } from './values.js';
 
 export const nanosPerSecond = 1_000_000_000n;
 const minTimestampNanos = -62_135_596_800n * nanosPerSecond;

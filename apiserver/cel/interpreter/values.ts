@@ -1,7 +1,6 @@
 // The runtime representation of CEL values. An int is a bigint and a double is a number. Lists and
 // maps are abstract, so that API objects can be read without being copied.
 import type { Type } from '../checker/types.js';
-import type { CelError } from './error-value.js';
 
 export class Uint {
   readonly value: bigint;
@@ -99,3 +98,56 @@ export type CelValue =
   | CelList
   | CelMap
   | OpaqueValue;
+
+// A CEL evaluation error. It is a value rather than an exception, because `||` and `&&` ignore an
+// error if the other operand decides the result, and a loop may produce 100,000 errors.
+
+export class CelError {
+  readonly message: string;
+  constructor(message: string) {
+    this.message = message;
+  }
+}
+
+export const noSuchOverload = new CelError('no such overload');
+export const noSuchKey = (key: string): CelError => new CelError(`no such key: ${key}`);
+
+// Range checks for 64-bit integers. `bigint` is unbounded, so every result must be checked.
+
+export const minInt64 = -(2n ** 63n);
+export const maxInt64 = 2n ** 63n - 1n;
+export const maxUint64 = 2n ** 64n - 1n;
+
+const intOverflow = new CelError('integer overflow');
+const uintOverflow = new CelError('unsigned integer overflow');
+
+export const checkedInt = (value: bigint): bigint | CelError =>
+  value > maxInt64 || value < minInt64 ? intOverflow : value;
+
+export const isUint = (value: bigint): boolean => value >= 0n && value <= maxUint64;
+
+export { intOverflow, uintOverflow };
+
+/** The value of an object literal, such as `Object.spec{replicas: 3}`. */
+export class ObjectValue extends CelMap {
+  override readonly objectType: Type;
+  readonly #fields: ReadonlyMap<string, CelValue>;
+
+  constructor(type: Type, fields: ReadonlyMap<string, CelValue>) {
+    super();
+    this.objectType = type;
+    this.#fields = fields;
+  }
+
+  get size(): number {
+    return this.#fields.size;
+  }
+
+  get(key: CelValue): CelValue | undefined {
+    return typeof key === 'string' ? this.#fields.get(key) : undefined;
+  }
+
+  keys(): Iterable<string> {
+    return this.#fields.keys();
+  }
+}

@@ -2,18 +2,20 @@
 import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
 import { concatLists } from '../interpreter/collections.js';
 import { celCompare, celEquals, type Ordered } from '../interpreter/equality.js';
-import { CelError } from '../interpreter/error-value.js';
-import { chargeTraversal } from '../interpreter/frame.js';
-import { checkedInt, isUint, uintOverflow } from '../interpreter/numbers.js';
-import { checkedDuration, checkedTimestamp } from '../interpreter/time-parsing.js';
 import {
+  CelError,
+  Uint,
+  checkedInt,
+  isUint,
+  uintOverflow,
   type CelMap,
   type Duration,
   type CelList,
   type Timestamp,
-  Uint,
   type CelValue,
 } from '../interpreter/values.js';
+import { chargeTraversal } from '../interpreter/frame.js';
+import { checkedDuration, checkedTimestamp } from '../interpreter/time-parsing.js';
 
 const uint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
 

@@ -5,8 +5,7 @@ import { parseLabelSelector } from '../../apimachinery/selectors/label-selector.
 import { isDns1123Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
 import { overload, type Library, type CelResult } from '../checker/declarations.js';
 import { abstractType } from '../checker/types.js';
-import { CelError } from '../interpreter/error-value.js';
-import { OpaqueValue } from '../interpreter/values.js';
+import { CelError, OpaqueValue } from '../interpreter/values.js';
 
 export interface CelAuthorizationRequest {
   readonly verb: string;

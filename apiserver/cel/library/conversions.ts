@@ -6,10 +6,22 @@ import {
   type Overload,
   type CelResult,
 } from '../checker/declarations.js';
-import { CelError } from '../interpreter/error-value.js';
+import {
+  CelError,
+  TypeValue,
+  Uint,
+  checkedInt,
+  intOverflow,
+  isUint,
+  uintOverflow,
+  type Duration,
+  type CelMap,
+  type CelList,
+  type Timestamp,
+  type CelValue,
+} from '../interpreter/values.js';
 import { chargeTraversal } from '../interpreter/frame.js';
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
-import { checkedInt, intOverflow, isUint, uintOverflow } from '../interpreter/numbers.js';
 import { doubleToString } from '../interpreter/value-to-string.js';
 import { codePointLength } from '../interpreter/string-length.js';
 import {
@@ -21,15 +33,6 @@ import {
   splitNanos,
   checkedTimestamp,
 } from '../interpreter/time-parsing.js';
-import type { Duration } from '../interpreter/values.js';
-import {
-  type CelMap,
-  type CelList,
-  type Timestamp,
-  TypeValue,
-  Uint,
-  type CelValue,
-} from '../interpreter/values.js';
 
 const identity = (value: CelValue): CelResult => value;
 const uint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);

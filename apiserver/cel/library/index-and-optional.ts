@@ -1,9 +1,10 @@
 // The index operators for lists and maps, and the library of optional values.
 import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
 import { ArrayList } from '../interpreter/collections.js';
-import { CelError, noSuchKey, noSuchOverload } from '../interpreter/error-value.js';
-import { valueToString } from '../interpreter/value-to-string.js';
 import {
+  CelError,
+  noSuchKey,
+  noSuchOverload,
   CelMap,
   Duration,
   CelList,
@@ -13,6 +14,7 @@ import {
   Uint,
   type CelValue,
 } from '../interpreter/values.js';
+import { valueToString } from '../interpreter/value-to-string.js';
 
 /** Converts an int, uint or integral double to an index. Returns undefined for other values. */
 export function toListIndex(value: CelValue): number | undefined {

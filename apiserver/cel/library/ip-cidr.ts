@@ -10,8 +10,7 @@ import {
 } from '../../apimachinery/ip.js';
 import { overload, type Library, type CelResult } from '../checker/declarations.js';
 import { abstractType } from '../checker/types.js';
-import { CelError } from '../interpreter/error-value.js';
-import { OpaqueValue } from '../interpreter/values.js';
+import { CelError, OpaqueValue } from '../interpreter/values.js';
 
 export class IpValue extends OpaqueValue {
   readonly type = abstractType('net.IP');

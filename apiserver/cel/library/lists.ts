@@ -2,12 +2,19 @@
 import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
 import { ArrayList } from '../interpreter/collections.js';
 import { celCompare, celEquals, type Ordered } from '../interpreter/equality.js';
-import { CelError } from '../interpreter/error-value.js';
+import {
+  CelError,
+  Duration,
+  CelList,
+  Uint,
+  checkedInt,
+  isUint,
+  uintOverflow,
+  type CelValue,
+} from '../interpreter/values.js';
 import { chargeTraversal } from '../interpreter/frame.js';
-import { checkedInt, isUint, uintOverflow } from '../interpreter/numbers.js';
 import { checkListSize } from '../interpreter/limits.js';
 import { checkedDuration } from '../interpreter/time-parsing.js';
-import { Duration, CelList, Uint, type CelValue } from '../interpreter/values.js';
 
 const orderedTypes = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'];
 

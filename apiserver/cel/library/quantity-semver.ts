@@ -11,9 +11,7 @@ import {
 } from '../../apimachinery/quantity.js';
 import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
 import { abstractType } from '../checker/types.js';
-import { CelError } from '../interpreter/error-value.js';
-import { maxInt64, minInt64 } from '../interpreter/numbers.js';
-import { OpaqueValue } from '../interpreter/values.js';
+import { CelError, OpaqueValue, maxInt64, minInt64 } from '../interpreter/values.js';
 
 class QuantityValue extends OpaqueValue {
   readonly type = abstractType('kubernetes.Quantity');

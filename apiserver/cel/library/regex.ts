@@ -2,7 +2,7 @@
 import { goPattern, PatternError } from '../../schema/regex/re2.js';
 import { overload, type Library, type CelResult } from '../checker/declarations.js';
 import { ArrayList } from '../interpreter/collections.js';
-import { CelError } from '../interpreter/error-value.js';
+import { CelError } from '../interpreter/values.js';
 import { chargeTraversal } from '../interpreter/frame.js';
 import { regexTooExpensive } from './strings-core.js';
 

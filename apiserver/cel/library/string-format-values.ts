@@ -1,12 +1,18 @@
 // Formats values for `string.format`. As in Kubernetes, numbers use the English locale (`1,234.50`
 // and `1.5×10⁰³`), and values inside a list or map are written as CEL literals.
 import { runtimeTypeName } from '../checker/types.js';
-import { CelError } from '../interpreter/error-value.js';
+import {
+  CelError,
+  CelMap,
+  Duration,
+  CelList,
+  Timestamp,
+  type CelValue,
+} from '../interpreter/values.js';
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
 import { chargeTraversal } from '../interpreter/frame.js';
 import { checkStringLength } from '../interpreter/limits.js';
 import { doubleToString, valueToString } from '../interpreter/value-to-string.js';
-import { CelMap, Duration, CelList, Timestamp, type CelValue } from '../interpreter/values.js';
 
 export type FormatResult = string | CelError;
 

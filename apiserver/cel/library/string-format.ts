@@ -1,9 +1,8 @@
 // Implements `string.format`, as in `"%s is %.2f".format([…])`, and its compile-time validation.
 import { runtimeTypeName, type Type } from '../checker/types.js';
-import { CelError } from '../interpreter/error-value.js';
+import { CelError, Uint, type CelValue } from '../interpreter/values.js';
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
 import { checkStringLength } from '../interpreter/limits.js';
-import { Uint, type CelValue } from '../interpreter/values.js';
 import {
   formatFixed,
   formatScientific,

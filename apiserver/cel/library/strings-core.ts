@@ -1,7 +1,7 @@
 // The string functions of the CEL standard library.
 import { goPattern, PatternError } from '../../schema/regex/re2.js';
 import { overload, type Library, type CelResult } from '../checker/declarations.js';
-import { CelError } from '../interpreter/error-value.js';
+import { CelError } from '../interpreter/values.js';
 import { indexOfSubstring } from './substring-search.js';
 
 export const regexTooExpensive = new CelError('regular expression is too expensive for this input');

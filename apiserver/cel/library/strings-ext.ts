@@ -2,10 +2,9 @@
 // fast path.
 import { overload, type Library, type CelResult } from '../checker/declarations.js';
 import { ArrayList } from '../interpreter/collections.js';
-import { CelError } from '../interpreter/error-value.js';
+import { CelError, type CelList } from '../interpreter/values.js';
 import { checkStringLength, checkListSize } from '../interpreter/limits.js';
 import { codePointLength } from '../interpreter/string-length.js';
-import type { CelList } from '../interpreter/values.js';
 import { formatString } from './string-format.js';
 import { indexOfSubstring, lastIndexOfSubstring, splitBySubstring } from './substring-search.js';
 

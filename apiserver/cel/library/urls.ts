@@ -2,10 +2,9 @@
 import { overload, type Library, type CelResult } from '../checker/declarations.js';
 import { abstractType } from '../checker/types.js';
 import { EntryMap, ArrayList } from '../interpreter/collections.js';
-import { CelError } from '../interpreter/error-value.js';
+import { CelError, OpaqueValue, type CelValue } from '../interpreter/values.js';
 import { chargeTraversal } from '../interpreter/frame.js';
 import { charsPerWorkUnit } from '../interpreter/string-length.js';
-import { OpaqueValue, type CelValue } from '../interpreter/values.js';
 import { readUrl, type UrlParts } from '../../apimachinery/go-url.js';
 
 class UrlValue extends OpaqueValue {

@@ -1,6 +1,5 @@
 // Parses literals: checks the range of numbers, and unquotes and unescapes strings and bytes.
-import { Uint, type CelValue } from '../interpreter/values.js';
-import { maxInt64, minInt64, maxUint64 } from '../interpreter/numbers.js';
+import { Uint, maxInt64, minInt64, maxUint64, type CelValue } from '../interpreter/values.js';
 import type { Token } from './lexer.js';
 
 /** The parsed value, or an error message. */

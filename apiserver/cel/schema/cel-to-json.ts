@@ -1,10 +1,8 @@
 // Converts CEL values to JSON, for the results of mutating admission policies.
 import { setKey } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import { CelError } from '../interpreter/error-value.js';
-import { chargeTraversal, CostLimitExceeded, withFreshBudget } from '../interpreter/frame.js';
-import { valueToString } from '../interpreter/value-to-string.js';
 import {
+  CelError,
   CelMap,
   OpaqueValue,
   CelList,
@@ -12,6 +10,8 @@ import {
   Uint,
   type CelValue,
 } from '../interpreter/values.js';
+import { chargeTraversal, CostLimitExceeded, withFreshBudget } from '../interpreter/frame.js';
+import { valueToString } from '../interpreter/value-to-string.js';
 
 /** Returns an error if the value has no JSON representation or is too large. */
 export function celToJson(value: CelValue): Json | CelError {

@@ -3,9 +3,8 @@
 import { equalJson, setKey } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { types, type Type } from '../checker/types.js';
-import { CelError } from '../interpreter/error-value.js';
+import { CelError, CelMap, CelList, type CelValue } from '../interpreter/values.js';
 import { parseDuration, parseTimestamp } from '../interpreter/time-parsing.js';
-import { CelMap, CelList, type CelValue } from '../interpreter/values.js';
 import { KeyedList } from './keyed-list.js';
 import { escapeIdentifier } from './identifier-escaping.js';
 import {

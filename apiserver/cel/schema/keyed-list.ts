@@ -3,8 +3,7 @@
 import { ArrayList, canonicalMapKey } from '../interpreter/collections.js';
 import { celEquals } from '../interpreter/equality.js';
 import { chargeTraversal } from '../interpreter/frame.js';
-import { CelMap, CelList, type CelValue } from '../interpreter/values.js';
-import { CelError } from '../interpreter/error-value.js';
+import { CelMap, CelList, CelError, type CelValue } from '../interpreter/values.js';
 import { escapeIdentifier } from './identifier-escaping.js';
 
 /** The number of items per unit of work, once the list is indexed. */

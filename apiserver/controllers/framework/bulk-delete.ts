@@ -9,7 +9,7 @@ import type { StoredEntry } from '../../storage/cache/entry.js';
 import type { Codec } from '../../storage/codec.js';
 import { inParallel, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
-import { decodeKey, encodeKey } from '../../storage/store-keys.js';
+import { decodeKey, encodeKey } from '../../storage/keys.js';
 import { sleep, prefixEnd, StoreError, type KeyValue } from '../../../store/index.js';
 import type { ControllerContext } from './types.js';
 import { isWebhookDenial, objectRef, type ObjectRef } from './client.js';

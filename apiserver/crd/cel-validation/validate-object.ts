@@ -4,9 +4,8 @@
 // rules on an object share one cost budget.
 import type { CelResult } from '../../cel/checker/declarations.js';
 import { evaluate, perObjectCostLimit, type CompiledExpression } from '../../cel/environment.js';
-import { CelError } from '../../cel/interpreter/error-value.js';
+import { CelError, optionalNone, Optional } from '../../cel/interpreter/values.js';
 import { costPerTimeSlice } from '../../cel/interpreter/frame.js';
-import { optionalNone, Optional } from '../../cel/interpreter/values.js';
 import { jsonToCel } from '../../cel/schema/json-to-cel.js';
 import {
   duplicate,

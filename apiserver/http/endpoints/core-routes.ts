@@ -4,7 +4,7 @@ import type { RequestContext, Reply } from '../request-context.js';
 import type { NonResourceDeps, NonResourceHandler } from './non-resource-routes.js';
 import { healthReply, isHealthPath, type HealthChecks } from './healthz.js';
 import { jsonReply } from '../response/json-body.js';
-import { notFoundReply } from '../response/text-reply.js';
+import { notFoundReply } from '../response/util.js';
 import { methodNotAllowedError } from './resource-routes.js';
 import { versionInfo } from './version.js';
 

@@ -1,7 +1,7 @@
 // Serves /healthz, /livez and /readyz in the format of apiserver's healthz package. ?verbose lists
 // every check, ?exclude=NAME skips one, and /livez/NAME runs a single one. Failure reasons are
 // withheld from the response.
-import { textReply } from '../response/text-reply.js';
+import { textReply } from '../response/util.js';
 import type { RequestContext, Reply } from '../request-context.js';
 
 export interface HealthCheck {

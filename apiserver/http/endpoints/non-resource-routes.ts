@@ -11,7 +11,7 @@ import { inspectReply } from './inspect.js';
 import { revisionAtTimeReply } from './revision-at-time.js';
 import { createMetricsHandler, type MetricsDeps } from '../metrics/endpoint.js';
 import { jsonReply } from '../response/json-body.js';
-import { notFoundReply } from '../response/text-reply.js';
+import { notFoundReply } from '../response/util.js';
 import {
   oidcConfigurationReply,
   jwksPath,

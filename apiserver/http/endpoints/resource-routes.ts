@@ -14,7 +14,7 @@ import type { RequestContext, Reply } from '../request-context.js';
 import { Negotiator } from '../response/negotiate.js';
 import { render, type RenderDeps } from '../response/render.js';
 import { isLongRunning, type ResourceInfo } from '../filters/request-info.js';
-import { warningHeader } from '../response/warning.js';
+import { warningHeader } from '../response/util.js';
 
 export const methodNotAllowedError = (): ApiError =>
   new ApiError(

@@ -4,7 +4,7 @@ import { unauthorized } from '../../apimachinery/api-error.js';
 import type { Authenticator, Identity } from '../../auth/authentication/authenticator.js';
 import { isPublicPath } from '../../auth/authorization/authorizer.js';
 import { anonymous } from '../../apimachinery/user-info.js';
-import { warningHeader } from '../response/warning.js';
+import { warningHeader } from '../response/util.js';
 import type { RequestContext, Filter } from '../request-context.js';
 
 /** A set allows anonymous requests for exactly those paths. */

@@ -12,7 +12,7 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { mastersGroup } from '../../apimachinery/user-info.js';
 import { isReadOnlyRequest } from '../filters/request-info.js';
 import { compareFlowSchemas, type FlowSchema } from './flow-schema.js';
-import type { PriorityLevelConfig } from './priority-level-config.js';
+import type { SeatLimits } from './seat-pool.js';
 
 export interface FlowControlConfig {
   readonly levels: readonly PriorityLevelConfig[];
@@ -127,4 +127,23 @@ function resolveLevel(level: KubeObject, seats: number, sharesSum: number): Prio
       maxQueueLength: getInt(queuing, 'queueLengthLimit'),
     },
   };
+}
+
+// The effective settings of a PriorityLevelConfiguration on this server.
+
+export interface PriorityLevelConfig {
+  readonly name: string;
+  /** Undefined for a built-in default that is not stored. */
+  readonly uid: string | undefined;
+  /** Requests of an exempt level need no seats. */
+  readonly isExempt: boolean;
+  readonly limits: SeatLimits;
+  readonly shape: QueuingConfig;
+}
+
+export interface QueuingConfig {
+  /** If 0, a request that finds no free seat is rejected. */
+  readonly queues: number;
+  readonly handSize: number;
+  readonly maxQueueLength: number;
 }

@@ -1,7 +1,7 @@
 // Serves /debug/api_priority_and_fairness/: plain-text tables of priority levels, queues and
 // requests, with kube-apiserver's columns.
 import { formatTime } from '../../apimachinery/time.js';
-import { textReply } from '../response/text-reply.js';
+import { textReply } from '../response/util.js';
 import type { RequestContext, Reply } from '../request-context.js';
 import type { FlowController } from './controller.js';
 import type { PriorityLevel, Queue, Ticket } from './priority-level.js';

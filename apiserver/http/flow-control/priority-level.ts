@@ -4,7 +4,7 @@
 // one-seat request from a queue with nothing executing may bypass the seat pool.
 import type { FlowCounters } from './counters.js';
 import type { RequestDigest, FlowSchema } from './flow-schema.js';
-import type { PriorityLevelConfig, QueuingConfig } from './priority-level-config.js';
+import type { PriorityLevelConfig, QueuingConfig } from './configuration.js';
 import type { SeatHolder, SeatLimits, SeatPool } from './seat-pool.js';
 
 export interface Flow {

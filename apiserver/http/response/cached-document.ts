@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip, gzipSync } from 'node:zlib';
-import { acceptsGzip } from './accepts-gzip.js';
+import { acceptsGzip } from './util.js';
 import type { Headers, Reply } from '../request-context.js';
 
 export interface DocumentRequest {

@@ -4,16 +4,36 @@ import type { Resource } from '../../kinds/resource.js';
 import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
 import { bodyOf as protobufBodyOf, type Encoded } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
+import type { WatchFrameEvent, WatchEventType } from '../../storage/cache/watch-cache-types.js';
 import type { RestReply } from '../../rest/rest-request.js';
 import type { RequestContext, Reply } from '../request-context.js';
 import { encodeJsonBody } from './json-body.js';
 import { getListLayout } from './list-body.js';
 import type { MediaChoice } from './negotiate.js';
 import { ProtobufCache, encodeJson, metadataEncoder, fullObjectEncoder } from './protobuf-cache.js';
-import { protobufFrame } from './protobuf-frame.js';
 import { protobufListReply } from './protobuf-list.js';
 import type { WatchEncoder } from './watch-stream.js';
+import { BackwardsWriter } from '../../schema/protobuf/wire-writer.js';
+
+/** Space for the length prefix, the event type and the field tags. */
+const maxHeaderBytes = 64;
+
+/**
+ * Frames one protobuf watch event: a four-byte length, then a meta.v1.WatchEvent. The event has no
+ * envelope, but it embeds the object with the object's own envelope.
+ */
+export function protobufFrame(type: WatchEventType, body: Uint8Array): Uint8Array {
+  const writer = new BackwardsWriter(body.length + maxHeaderBytes);
+  writer.nested(2, () => {
+    writer.raw(body);
+    writer.opening(1, body.length);
+  });
+  writer.string(1, type);
+  const length = Buffer.allocUnsafe(4);
+  length.writeUInt32BE(writer.length);
+  writer.raw(length);
+  return writer.bytes();
+}
 
 /** The resource being returned and the negotiated media type. */
 interface RenderTarget {

@@ -4,7 +4,7 @@ import type { Stop, WatchFrameEvent, WatchSink } from '../../storage/cache/watch
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import type { RequestContext, Output } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
-import { waitForDrain } from './wait-for-drain.js';
+import { waitForDrain } from './util.js';
 
 export interface OutputLimits {
   /** The number of buffered bytes at which a watch pauses until the client catches up. */

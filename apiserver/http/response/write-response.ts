@@ -5,8 +5,7 @@ import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import type { RequestContext, Headers, Reply } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
 import type { Ticket } from '../flow-control/priority-level.js';
-import { acceptsGzip } from './accepts-gzip.js';
-import { waitForDrain } from './wait-for-drain.js';
+import { acceptsGzip, waitForDrain } from './util.js';
 import { WatchOutput, type OutputLimits } from './watch-stream.js';
 
 /**

@@ -1,6 +1,6 @@
 // Strategy for Secret. Merges `stringData` into `data` and validates the keys that each type
 // requires.
-import { setKey } from '../../apimachinery/json/keys.js';
+import { setKey } from '../../apimachinery/json/util.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { redacted } from '../../apimachinery/redacted.js';
 import { column, countCell, withNameAndAge } from '../columns/cells.js';

@@ -20,7 +20,7 @@ import {
   type Condition,
   type WritePrecondition,
 } from '../../storage/preconditions.js';
-import { encodeKey } from '../../storage/store-keys.js';
+import { encodeKey } from '../../storage/keys.js';
 import { deleteOptions, type DeleteOptions } from '../delete-options.js';
 import { removeObject } from '../verbs/delete.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';

@@ -12,7 +12,7 @@ import {
 import { notAMapMessage } from '../../patch/patch-errors.js';
 import { applyConfiguration } from '../../patch/managed-fields/apply.js';
 import { typeOf } from '../../schema/compile-type.js';
-import { mapPatchErrors } from '../patch-error-mapping.js';
+import { mapPatchErrors } from './patch-helpers.js';
 import { ownableFields, managerApiVersions } from '../managed-fields.js';
 import { toTypedObject, toTypedObjectIncrementally, type BodyKind } from '../read-body.js';
 import type { RestRequest } from '../rest-request.js';

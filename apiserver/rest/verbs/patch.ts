@@ -40,8 +40,7 @@ import {
   type RestDeps,
   type WriteContext,
 } from '../rest-deps.js';
-import { mapPatchErrors } from '../patch-error-mapping.js';
-import { readPatched } from '../patched-object.js';
+import { mapPatchErrors, readPatched } from './patch-helpers.js';
 import { rejectOversizedObject, rejectOversizedBody } from '../size-limits.js';
 import { mainRules, updateObject, type UpdateRules } from '../update-pipeline.js';
 

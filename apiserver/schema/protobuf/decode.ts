@@ -2,7 +2,7 @@
 // have sent. A message that represents a scalar, such as the IntOrString 0, is only sent when it is
 // set, so its zero value is preserved.
 import { badRequest } from '../../apimachinery/api-error.js';
-import { setKey } from '../../apimachinery/json/keys.js';
+import { setKey } from '../../apimachinery/json/util.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { embeddedJson, plainForms } from './well-known-types.js';

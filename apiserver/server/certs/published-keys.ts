@@ -3,7 +3,7 @@
 // key change at runtime is a rotation, and earlier signatures stay valid.
 import { join } from 'node:path';
 import { readFileIfExists, writePrivate } from '../../pki/pki.js';
-import { encodeKey } from '../../storage/store-keys.js';
+import { encodeKey } from '../../storage/keys.js';
 import { ensureDirectory, type KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 

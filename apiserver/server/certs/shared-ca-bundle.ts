@@ -5,7 +5,7 @@
 // This adds no exposure: the values are public, and write access to these storage keys already
 // implies write access to every object.
 import { X509Certificate } from 'node:crypto';
-import { encodeKey } from '../../storage/store-keys.js';
+import { encodeKey } from '../../storage/keys.js';
 import { sleep, prefixEnd, type Clock, type KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 import { publishPem } from './ca-publisher.js';

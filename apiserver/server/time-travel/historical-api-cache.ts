@@ -7,6 +7,12 @@ import { mapStoreErrors } from '../../storage/store-errors.js';
 import type { RequestContext, Handler, Reply } from '../../http/request-context.js';
 import { StoreError, type Clock, type KeyValueStore } from '../../../store/index.js';
 import { FixedRevisionStore } from './fixed-revision-store.js';
+import { setMaxListeners } from 'node:events';
+import { serveCrds } from '../../controllers/crd/crd-serving.js';
+import type { Config } from '../../flags/config.js';
+import type { RestDeps } from '../../rest/rest-deps.js';
+import { createApi, type AccessControl } from '../create-api.js';
+import type { ServerContext } from '../server-context.js';
 
 const maxCached = 3;
 /** Includes evicted entries that still have requests in flight. */
@@ -148,3 +154,20 @@ export class HistoricalApiCache {
 
 const tooMany = (): ApiError =>
   tooManyRequests('too many historical revisions are being opened, please try again later', 1);
+
+/** Builds the API over a store at a fixed revision, with the CRDs that existed at that revision. */
+export async function openHistoricalApi(
+  config: Config,
+  context: ServerContext,
+  access: AccessControl,
+  store: KeyValueStore,
+  signal: AbortSignal,
+): Promise<RestDeps> {
+  // Every watched resource adds a listener.
+  setMaxListeners(0, signal);
+  // Configuration warnings were already logged at startup.
+  const deps = createApi(config, { ...context, store, log: () => undefined }, access);
+  await deps.caches.start(signal);
+  await serveCrds(deps, signal);
+  return deps;
+}

@@ -2,7 +2,7 @@
 // store nor the event loop.
 import { nextIteration } from '../../../runtime/scheduler/work-budget.js';
 import { mapStoreErrors } from '../store-errors.js';
-import { encodeKey } from '../store-keys.js';
+import { encodeKey } from '../keys.js';
 import { prefixEnd, type KeyValue, type KeyValueStore } from '../../../store/index.js';
 
 const pageSize = 2_000;

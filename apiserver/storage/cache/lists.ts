@@ -8,7 +8,7 @@ import type { WatchCache } from './watch-cache.js';
 import type { ReadVersion } from './read-version.js';
 import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { toApiError } from '../store-errors.js';
-import { decodeKey, encodeKey } from '../store-keys.js';
+import { decodeKey, encodeKey } from '../keys.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { ListPage } from './watch-cache-types.js';
 import type { WatchFilter } from './watcher.js';

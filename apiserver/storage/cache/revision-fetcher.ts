@@ -1,6 +1,6 @@
 // Fetches the store's current revision, batching concurrent callers. A caller never joins a request
 // that is already in flight, so the result covers every write acknowledged before the call.
-import { encodeKey } from '../store-keys.js';
+import { encodeKey } from '../keys.js';
 import { mapStoreErrors } from '../store-errors.js';
 import type { KeyValueStore } from '../../../store/index.js';
 

@@ -5,11 +5,16 @@ import type { DefaultsSharing } from '../../apimachinery/json/spliced-defaults.j
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { Codec } from '../codec.js';
 import { RevisionFetcher } from './revision-fetcher.js';
-import type { KeyedResource, KeyLayout, StoredKind } from '../keys.js';
+import {
+  decodeKey,
+  encodeKey,
+  type KeyedResource,
+  type KeyLayout,
+  type StoredKind,
+} from '../keys.js';
 import type { CacheLimits, CacheSource } from './cache-source.js';
 import { WatchCache } from './watch-cache.js';
 import { nextIteration, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
-import { decodeKey, encodeKey } from '../store-keys.js';
 import type { Stop } from './watch-cache-types.js';
 import { tooLargeVersion } from './version-errors.js';
 import {

@@ -8,7 +8,7 @@ import { StoredEntry, type EntryReader } from './entry.js';
 import { EntryTable } from './entry-table.js';
 import { Change } from './event-history.js';
 import { mapStoreErrors } from '../store-errors.js';
-import { decodeKey, encodeKey } from '../store-keys.js';
+import { decodeKey, encodeKey } from '../keys.js';
 import { loadKind } from './initial-list.js';
 import { WatcherSet } from './watcher-set.js';
 import type { ReadVersion, WatchStart } from './read-version.js';

@@ -4,7 +4,7 @@ import { tests as checking } from '@bufbuild/cel-spec/testdata/checking.js';
 import { tests as conformance } from '@bufbuild/cel-spec/testdata/conformance.js';
 import { tests as parsing } from '@bufbuild/cel-spec/testdata/parsing.js';
 import { describe, expect, it } from '@jest/globals';
-import type { CheckedAst } from '../../../apiserver/cel/checker/checked-ast.js';
+import type { CheckedAst } from '../../../apiserver/cel/checker/checker-context.js';
 import { typeCheck } from '../../../apiserver/cel/checker/checker.js';
 import {
   mergeLibraries,
@@ -14,7 +14,7 @@ import {
 import { formatCelType, type Type } from '../../../apiserver/cel/checker/types.js';
 import * as libraries from '../../../apiserver/cel/library/index.js';
 import { celEquals } from '../../../apiserver/cel/interpreter/equality.js';
-import { CelError } from '../../../apiserver/cel/interpreter/error-value.js';
+import { CelError } from '../../../apiserver/cel/interpreter/values.js';
 import { Paused } from '../../../apiserver/cel/interpreter/frame.js';
 import { Program } from '../../../apiserver/cel/interpreter/program.js';
 import { ResumableEvaluation } from '../../../apiserver/cel/interpreter/resumable.js';

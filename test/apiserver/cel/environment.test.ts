@@ -8,7 +8,7 @@ import {
   type CompiledExpression,
 } from '../../../apiserver/cel/environment.js';
 import { types } from '../../../apiserver/cel/checker/types.js';
-import { CelError } from '../../../apiserver/cel/interpreter/error-value.js';
+import { CelError } from '../../../apiserver/cel/interpreter/values.js';
 import { isSchemaObject, schemaToCelType } from '../../../apiserver/cel/schema/schema-type.js';
 import { ArrayList } from '../../../apiserver/cel/interpreter/collections.js';
 import { jsonToCel } from '../../../apiserver/cel/schema/json-to-cel.js';

@@ -12,9 +12,13 @@ import {
   ArrayList,
   canonicalMapKey,
 } from '../../../apiserver/cel/interpreter/collections.js';
-import { CelError } from '../../../apiserver/cel/interpreter/error-value.js';
+import {
+  CelError,
+  TypeValue,
+  Uint,
+  type CelValue,
+} from '../../../apiserver/cel/interpreter/values.js';
 import { parseDuration, parseTimestamp } from '../../../apiserver/cel/interpreter/time-parsing.js';
-import { TypeValue, Uint, type CelValue } from '../../../apiserver/cel/interpreter/values.js';
 
 /** Thrown for a case that needs a feature that Kubernetes does not enable. */
 export class UnsupportedCaseError extends Error {}

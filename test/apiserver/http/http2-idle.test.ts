@@ -4,7 +4,7 @@ import { connect, type ClientHttp2Session } from 'node:http2';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Listener } from '../../../apiserver/http/transport/listener.js';
-import { textReply } from '../../../apiserver/http/response/text-reply.js';
+import { textReply } from '../../../apiserver/http/response/util.js';
 import { createCa } from '../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../store/index.js';
 import { SteppedClock } from '../../support/stepped-clock.js';

@@ -2,7 +2,7 @@
 // as map keys.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { setKey } from '../../../apiserver/apimachinery/json/keys.js';
+import { setKey } from '../../../apiserver/apimachinery/json/util.js';
 import {
   isJsonObject,
   type Json,

@@ -4,8 +4,7 @@ import { getObject, getObjects, getString } from '../../../kinds/validation/fiel
 import { quote } from '../../../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { matchObject } from '../../match-object.js';
-import { admissionForbidden } from '../../admission-forbidden.js';
+import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
 
 const always = 'Always';
 

@@ -2,8 +2,7 @@
 // Services could intercept traffic (CVE-2020-8554). Existing addresses may stay.
 import { getStrings } from '../../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import { matchObject } from '../../match-object.js';
-import { admissionForbidden } from '../../admission-forbidden.js';
+import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
 
 export const denyServiceExternalIps = (): AdmissionPlugin => ({
   name: 'DenyServiceExternalIPs',

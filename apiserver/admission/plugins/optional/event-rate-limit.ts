@@ -5,7 +5,7 @@ import { ApiError } from '../../../apimachinery/api-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Clock } from '../../../../store/index.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { matchObject } from '../../match-object.js';
+import { matchObject } from '../../plugin-helpers.js';
 import { checkConfigurationKind } from './configuration.js';
 import { TokenBuckets } from './token-bucket.js';
 

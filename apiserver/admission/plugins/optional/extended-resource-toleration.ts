@@ -9,7 +9,7 @@ import {
 import { isExtendedResource } from '../../../kinds/validation/resource-names.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import { matchObject } from '../../match-object.js';
+import { matchObject } from '../../plugin-helpers.js';
 
 export const extendedResourceToleration = (): AdmissionPlugin => ({
   name: 'ExtendedResourceToleration',

@@ -19,7 +19,7 @@ import { callWithRetry } from '../../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
 import type { Clock } from '../../../../store/index.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { admissionForbidden } from '../../admission-forbidden.js';
+import { admissionForbidden } from '../../plugin-helpers.js';
 
 export interface ImagePolicyDeps {
   readonly client: WebhookClient;

@@ -2,8 +2,7 @@
 // topology key, so that a Pod cannot exclude others from a whole zone.
 import { getObjects, getString } from '../../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import { matchObject } from '../../match-object.js';
-import { admissionForbidden } from '../../admission-forbidden.js';
+import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
 
 const allowed = 'kubernetes.io/hostname';
 const terms = ['podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'];

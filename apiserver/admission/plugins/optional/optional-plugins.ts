@@ -8,7 +8,7 @@ import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/web
 import type { Clock } from '../../../../store/index.js';
 import type { AdmissionPlugin } from '../../chain.js';
 import type { PluginDeps } from '../default-plugins.js';
-import { admissionForbidden } from '../../admission-forbidden.js';
+import { admissionForbidden } from '../../plugin-helpers.js';
 import { alwaysPullImages } from './always-pull-images.js';
 import { denyServiceExternalIps } from './deny-service-external-ips.js';
 import { eventRateLimit } from './event-rate-limit.js';

@@ -8,7 +8,7 @@ import { equalJson } from '../../../apimachinery/json/json.js';
 import { parseApiVersion, type OwnerReference } from '../../../apimachinery/kube-object.js';
 import { WorkBudget } from '../../../../runtime/scheduler/work-budget.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { admissionForbidden } from '../../admission-forbidden.js';
+import { admissionForbidden } from '../../plugin-helpers.js';
 
 type Owners = readonly OwnerReference[];
 /** The verb and resource of an authorization check. */

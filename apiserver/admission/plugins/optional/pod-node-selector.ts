@@ -12,9 +12,7 @@ import { isLabelValue, isQualifiedName } from '../../../apimachinery/validation/
 import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import type { EntryGetter } from '../../listers.js';
-import { matchObject } from '../../match-object.js';
-import { admissionForbidden } from '../../admission-forbidden.js';
-import { unclassifiedError } from './unclassified-error.js';
+import { matchObject, admissionForbidden, unclassifiedError } from '../../plugin-helpers.js';
 
 type Labels = Readonly<Record<string, string>>;
 

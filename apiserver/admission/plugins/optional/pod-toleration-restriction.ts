@@ -13,15 +13,13 @@ import {
 import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import { type EntryGetter, memoizeByEntry } from '../../listers.js';
-import { matchObject } from '../../match-object.js';
-import { admissionForbidden } from '../../admission-forbidden.js';
+import { matchObject, admissionForbidden, unclassifiedError } from '../../plugin-helpers.js';
 import { checkConfigurationKind } from './configuration.js';
 import {
   isSuperset,
   createTolerationInterner,
   dropRedundantTolerations,
 } from './toleration-superset.js';
-import { unclassifiedError } from './unclassified-error.js';
 
 type Tolerations = readonly JsonObject[];
 

@@ -15,7 +15,7 @@ import {
   type RangeCondition,
 } from '../../../storage/preconditions.js';
 import type { UsageTracker } from '../../../storage/object-store.js';
-import { encodeKey } from '../../../storage/store-keys.js';
+import { encodeKey } from '../../../storage/keys.js';
 import type { Clock, Op } from '../../../../store/index.js';
 import { snapshotCache, cacheKeyPrefix, type ListerSnapshot } from '../../listers.js';
 import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';

@@ -17,8 +17,13 @@ import {
   type BoundObjectRef,
 } from './claims.js';
 import type { ServiceAccountKeySet } from './keys.js';
-import { legacyClaimsJson, legacyIssuer, readLegacyClaims } from './legacy-claims.js';
-import { LegacyTokenValidator, type LabelSecret } from './legacy-tokens.js';
+import {
+  legacyClaimsJson,
+  legacyIssuer,
+  readLegacyClaims,
+  LegacyTokenValidator,
+  type LabelSecret,
+} from './legacy-tokens.js';
 
 export interface ServiceAccountTokenOptions {
   /** New tokens use the first issuer, and all issuers are accepted. */

@@ -11,8 +11,7 @@ import type {
   WatchFrameEvent,
   WatchSink,
 } from '../../../../apiserver/storage/cache/watch-cache-types.js';
-import { KeyLayout } from '../../../../apiserver/storage/keys.js';
-import { encodeKey } from '../../../../apiserver/storage/store-keys.js';
+import { KeyLayout, encodeKey } from '../../../../apiserver/storage/keys.js';
 import type { KeyValueStore } from '../../../../store/index.js';
 import { openInMemoryStore } from '../../../support/in-memory-store.js';
 import { collectGarbage } from '../../../support/garbage.js';

@@ -4,7 +4,7 @@
 import { nodeNameOfUser } from '../../../../auth/authorization/node/identity.js';
 import { qualifiedName, quote } from '../../../../apimachinery/api-error.js';
 import type { AdmissionPlugin } from '../../../chain.js';
-import { admissionForbidden } from '../../../admission-forbidden.js';
+import { admissionForbidden } from '../../../plugin-helpers.js';
 import {
   checkPvcStatus,
   checkCsiNode,
