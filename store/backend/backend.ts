@@ -1,9 +1,9 @@
 // The storage backend interface and its in-memory implementation. A backend is a set of sorted byte
 // maps, named after etcd's buckets, that change only through atomic commits. When commit()
 // resolves, all of its writes are on disk. After a crash, either all or none of them are.
+import assert from 'node:assert/strict';
 import { stringToKey, keyToString, sortedMap, type SortedMap } from './sorted-map.js';
 import { AddressSpaceError } from './address-space.js';
-import assert from 'node:assert/strict';
 
 export const bucketNames = [
   'key',

@@ -19,8 +19,6 @@ export async function mapPatchErrors<T>(patching: () => Promise<T> | T): Promise
   }
 }
 
-// Decodes the result of a patch. As in upstream, errors are a 422 on the field `patch`.
-
 /** Errors quote the patch for a strategic merge, and the result for other patch types. */
 export interface Patched {
   /** The object before the patch. */
@@ -30,6 +28,7 @@ export interface Patched {
   readonly result: JsonObject;
 }
 
+/** Decodes the result of a patch. As in upstream, errors are a 422 on the field `patch`. */
 export async function readPatched(
   { target, isStrategic, patch, result }: Patched,
   read: () => Promise<KubeObject> | KubeObject,
