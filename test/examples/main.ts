@@ -113,7 +113,12 @@ function run(
   timeout = defaultStepTimeoutMs,
 ): string | undefined {
   const { status, error, stdout, stderr } = spawnSync(command, {
-    ...{ cwd, env, shell: true, encoding: 'utf8', timeout, killSignal: 'SIGKILL' },
+    cwd,
+    env,
+    shell: true,
+    encoding: 'utf8',
+    timeout,
+    killSignal: 'SIGKILL',
   });
   return status === 0 ? undefined : `${error?.message ?? ''}${stdout}${stderr}`;
 }

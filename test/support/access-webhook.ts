@@ -41,7 +41,8 @@ export async function startAccessWebhook(dir: string): Promise<AccessWebhook> {
   };
   writeFileSync(kubeconfig, JSON.stringify(config));
   const webhook: AccessWebhook = {
-    ...{ kubeconfig, specs },
+    kubeconfig,
+    specs,
     respond: () => undefined,
     includesKind: true,
     close: () => server.close(),

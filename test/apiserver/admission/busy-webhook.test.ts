@@ -29,8 +29,11 @@ beforeAll(async () => {
     metadata: { name: 'busy' },
     webhooks: [
       {
-        ...{ name: 'busy.example.com', sideEffects: 'None', admissionReviewVersions: ['v1'] },
-        ...{ failurePolicy: 'Ignore', timeoutSeconds: 8 },
+        name: 'busy.example.com',
+        sideEffects: 'None',
+        admissionReviewVersions: ['v1'],
+        failurePolicy: 'Ignore',
+        timeoutSeconds: 8,
         clientConfig: { url: hook.url, caBundle: hook.caBundle },
         rules: [
           { apiGroups: [''], apiVersions: ['v1'], operations: ['*'], resources: ['configmaps'] },

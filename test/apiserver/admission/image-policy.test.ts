@@ -44,7 +44,9 @@ const clusterWith = async (more: object) => {
   });
 };
 const pod = (name: string, image: string) => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
   spec: { containers: [{ name: 'c', image }] },
 });
 

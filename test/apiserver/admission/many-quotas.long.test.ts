@@ -6,7 +6,9 @@ import { testCluster } from '../../../apiserver/testing/index.js';
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
 const quotas = Array.from({ length: 130 }, (_, index) => ({
-  ...{ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: `q${index}` } },
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  metadata: { name: `q${index}` },
   spec: { hard: { 'count/configmaps': '10' } },
 }));
 

@@ -13,11 +13,15 @@ const cluster = testCluster(
 
 const kubelet = (name: string) => cluster.client(`system:node:${name}`, ['system:nodes']);
 const node = (name: string, labels: Record<string, string> = {}) => ({
-  ...{ apiVersion: 'v1', kind: 'Node', metadata: { name, labels } },
+  apiVersion: 'v1',
+  kind: 'Node',
+  metadata: { name, labels },
 });
 const container = { name: 'c', image: 'i:1' };
 const pod = (name: string, nodeName: string, metadata: object = {}, spec: object = {}) => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'default', ...metadata } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name, namespace: 'default', ...metadata },
   spec: { nodeName, containers: [container], ...spec },
 });
 const forbidden = (message: string) => ({ code: 403, message: expect.stringContaining(message) });
@@ -83,7 +87,9 @@ describe('a node', () => {
 
   it('can create only its own Lease in kube-node-lease', async () => {
     const lease = (name: string, namespace: string) => ({
-      ...{ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name, namespace } },
+      apiVersion: 'coordination.k8s.io/v1',
+      kind: 'Lease',
+      metadata: { name, namespace },
     });
     const a = kubelet('a');
     expect(await a.create(lease('a', 'kube-node-lease'))).toBeDefined();
@@ -103,7 +109,9 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
   const make = (object: object) => admin.create(object as FullObject);
   const rbac = 'rbac.authorization.k8s.io';
   await make({
-    ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name: 'kubelet' } },
+    apiVersion: `${rbac}/v1`,
+    kind: 'ClusterRole',
+    metadata: { name: 'kubelet' },
     rules: [
       { apiGroups: [''], resources: ['serviceaccounts/token'], verbs: ['create'] },
       {
@@ -114,7 +122,9 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
     ],
   });
   await make({
-    ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding', metadata: { name: 'kubelet' } },
+    apiVersion: `${rbac}/v1`,
+    kind: 'ClusterRoleBinding',
+    metadata: { name: 'kubelet' },
     roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'kubelet' },
     subjects: [{ kind: 'Group', apiGroup: rbac, name: 'system:nodes' }],
   });
@@ -122,16 +132,22 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
   const size = { storage: '1Gi' };
   for (const driver of ['vault', 'ebs.csi.aws.com'])
     await make({
-      ...{ apiVersion: 'storage.k8s.io/v1', kind: 'CSIDriver', metadata: { name: driver } },
+      apiVersion: 'storage.k8s.io/v1',
+      kind: 'CSIDriver',
+      metadata: { name: driver },
       spec: { tokenRequests: [{ audience: `for ${driver}` }] },
     });
   await make({
-    ...{ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'disk' } },
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: 'disk' },
     spec: { ...storage, capacity: size, csi: { driver: 'vault', volumeHandle: 'h' } },
   });
   for (const [name, volumeName] of Object.entries({ bound: 'disk', 'own-v': 'disk', free: '' }))
     await make({
-      ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name } },
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name },
       spec: { ...storage, volumeName, resources: { requests: size } },
     });
 
@@ -172,7 +188,8 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
     const { uid } = running.metadata;
     const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name, uid };
     const tokenRequest = {
-      ...{ apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest' },
+      apiVersion: 'authentication.k8s.io/v1',
+      kind: 'TokenRequest',
       spec: { audiences: [audience], boundObjectRef },
     };
     const response = tokenClient.create(tokenRequest);

@@ -63,11 +63,15 @@ afterAll(() => {
 
 const make = (object: object) => cluster.client().create(object as FullObject);
 const pod = (name: string, namespace: string, spec: object = {}, container: object = {}) => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name, namespace },
   spec: { containers: [{ name: 'c', image: 'i:1', ...container }], ...spec },
 });
 const namespace = (name: string, annotations: object) => ({
-  ...{ apiVersion: 'v1', kind: 'Namespace', metadata: { name, annotations } },
+  apiVersion: 'v1',
+  kind: 'Namespace',
+  metadata: { name, annotations },
 });
 const isCounted = ({ status }: { status?: { used?: object } }): boolean =>
   status?.used !== undefined;
@@ -138,11 +142,9 @@ it('ResourceQuota admits limitedResources only under a quota that covers them', 
     'insufficient quota to match these scopes: [{PriorityClass In [system-node-critical]}]',
   );
   await make({
-    ...{
-      apiVersion: 'v1',
-      kind: 'ResourceQuota',
-      metadata: { name: 'rare', namespace: 'kube-system' },
-    },
+    apiVersion: 'v1',
+    kind: 'ResourceQuota',
+    metadata: { name: 'rare', namespace: 'kube-system' },
     spec: { hard: { 'requests.example.com/fpga': '1' } },
   });
   await cluster.until(
@@ -154,7 +156,9 @@ it('ResourceQuota admits limitedResources only under a quota that covers them', 
 
 it('DenyServiceExternalIPs rejects a Service with external IPs', async () => {
   const service = (externalIPs: string[]) => ({
-    ...{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a', namespace: 'default' } },
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'a', namespace: 'default' },
     spec: { ports: [{ port: 80 }], externalIPs },
   });
   await expect(make(service(['192.0.2.1']))).rejects.toThrow(
@@ -165,7 +169,9 @@ it('DenyServiceExternalIPs rejects a Service with external IPs', async () => {
 
 it('EventRateLimit rejects Events beyond the configured burst', async () => {
   const event = (name: string) => ({
-    ...{ apiVersion: 'v1', kind: 'Event', metadata: { name, namespace: 'default' } },
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { name, namespace: 'default' },
     involvedObject: { kind: 'Pod', namespace: 'default', name: 'a' },
   });
   await make(event('a'));
@@ -183,14 +189,17 @@ it('blockOwnerDeletion requires permission to set finalizers on the owner', asyn
   const metadata = { name: 'maps' };
   await make({ apiVersion: `${group}/v1`, kind: 'ClusterRole', metadata, rules });
   await make({
-    ...{ apiVersion: `${group}/v1`, kind: 'ClusterRoleBinding', metadata },
+    apiVersion: `${group}/v1`,
+    kind: 'ClusterRoleBinding',
+    metadata,
     roleRef: { apiGroup: group, kind: 'ClusterRole', name: 'maps' },
     subjects: [{ kind: 'User', apiGroup: group, name: 'anna' }],
   });
   const owner = await make({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'owner' } });
   const reference = { apiVersion: 'v1', kind: 'Secret', name: 'owner', uid: owner.metadata.uid };
   const map = (name: string, blockOwnerDeletion: boolean) => ({
-    ...{ apiVersion: 'v1', kind: 'ConfigMap' },
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
     metadata: { name, ownerReferences: [{ ...reference, blockOwnerDeletion }] },
   });
   const anna = cluster.client('anna');
@@ -212,11 +221,15 @@ it('changing ownerReferences requires permission to delete the object', async ()
   const group = 'rbac.authorization.k8s.io';
   const metadata = { name: 'writer' };
   await make({
-    ...{ apiVersion: `${group}/v1`, kind: 'ClusterRole', metadata },
+    apiVersion: `${group}/v1`,
+    kind: 'ClusterRole',
+    metadata,
     rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['get', 'patch', 'create'] }],
   });
   await make({
-    ...{ apiVersion: `${group}/v1`, kind: 'ClusterRoleBinding', metadata },
+    apiVersion: `${group}/v1`,
+    kind: 'ClusterRoleBinding',
+    metadata,
     roleRef: { apiGroup: group, kind: 'ClusterRole', name: 'writer' },
     subjects: [{ kind: 'User', apiGroup: group, name: 'berta' }],
   });
@@ -224,7 +237,9 @@ it('changing ownerReferences requires permission to delete the object', async ()
   const reference = { apiVersion: 'v1', kind: 'Secret', name: 'owner', uid: owner.metadata.uid };
   const berta = cluster.client('berta');
   const map = (name: string, ownerReferences: object[]) => ({
-    ...{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, ownerReferences } },
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name, ownerReferences },
   });
   const made = await berta.create(map('a', [reference]));
   expect(await berta.patch(made, { metadata: { labels: { a: 'b' } } })).toBeDefined();
@@ -254,12 +269,14 @@ it('cluster-scoped ABAC permission on finalizers does not cover a namespaced own
     { namespace: '', resource: 'secrets' },
     { namespace: 'default', resource: 'configmaps' },
   ].map((more) => ({
-    ...{ apiVersion: 'abac.authorization.kubernetes.io/v1beta1', kind: 'Policy' },
+    apiVersion: 'abac.authorization.kubernetes.io/v1beta1',
+    kind: 'Policy',
     spec: { user: 'anna', apiGroup: '*', ...more },
   }));
   writeFileSync(authorizationPolicyFile, policies.map((each) => JSON.stringify(each)).join('\n'));
   const other = await start({
-    ...{ authorizationMode: ['ABAC'], authorizationPolicyFile },
+    authorizationMode: ['ABAC'],
+    authorizationPolicyFile,
     enableAdmissionPlugins: ['OwnerReferencesPermissionEnforcement'],
   });
   const reference = { apiVersion: 'v1', kind: 'Secret', name: 'owner', uid: 'u' };

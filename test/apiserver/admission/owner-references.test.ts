@@ -20,7 +20,9 @@ const rulesByUser = {
   owner: [
     { ...maps, verbs: [...write, 'delete'] },
     {
-      ...{ apiGroups: [''], resources: ['secrets/finalizers'], verbs: ['update'] },
+      apiGroups: [''],
+      resources: ['secrets/finalizers'],
+      verbs: ['update'],
       resourceNames: ['mine'],
     },
   ],
@@ -32,7 +34,8 @@ beforeEach(async () => {
     const kinds = { apiVersion: `${rbac}/v1`, metadata: { name } };
     await admin.create({ ...kinds, kind: 'ClusterRole', rules });
     await admin.create({
-      ...{ ...kinds, kind: 'ClusterRoleBinding' },
+      ...kinds,
+      kind: 'ClusterRoleBinding',
       roleRef: { apiGroup: rbac, kind: 'ClusterRole', name },
       subjects: [{ kind: 'User', apiGroup: rbac, name }],
     });
@@ -40,7 +43,10 @@ beforeEach(async () => {
 });
 
 const secret = (name: string, blockOwnerDeletion = true) => ({
-  ...{ apiVersion: 'v1', kind: 'Secret', name, uid: `uid-of-${name}` },
+  apiVersion: 'v1',
+  kind: 'Secret',
+  name,
+  uid: `uid-of-${name}`,
   ...(blockOwnerDeletion && { blockOwnerDeletion }),
 });
 const unserved = { ...secret('a'), apiVersion: 'x.example/v1', kind: 'Nix' };
@@ -55,7 +61,8 @@ const change = (user: keyof typeof rulesByUser, ...ownerReferences: object[]) =>
     .patch({ apiVersion: 'v1', kind: 'ConfigMap', name: 'a' }, { metadata: { ownerReferences } });
 
 const forbidden = (why: string) => ({
-  ...{ code: 403, reason: 'Forbidden' },
+  code: 403,
+  reason: 'Forbidden',
   message: `configmaps "a" is forbidden: ${why}`,
 });
 const noDeletion = forbidden("cannot set an ownerRef on a resource you can't delete: , <nil>");

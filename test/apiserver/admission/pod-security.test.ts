@@ -78,7 +78,8 @@ describe('a namespace', () => {
   const label = 'pod-security.kubernetes.io/';
   const apiVersion = 'v1';
   const namespace = (labels: Record<string, string>) => ({
-    ...{ apiVersion, kind: 'Namespace' },
+    apiVersion,
+    kind: 'Namespace',
     metadata: { name: 'team', labels },
   });
   const metadata = { name: 'a', namespace: 'team' };
@@ -109,7 +110,9 @@ describe('a namespace', () => {
     const labels = { app: 'a' };
     const template = { metadata: { labels }, spec };
     const deployment = {
-      ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata },
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata,
       spec: { selector: { matchLabels: labels }, template },
     };
     const received = await warnings((onWarning) => client.create(deployment, { onWarning }));

@@ -101,7 +101,9 @@ it('exposes request.options to expressions', async () => {
   const resourceRules = [
     {
       ...rule,
-      ...{ apiGroups: [''], resources: ['configmaps'], operations: ['CREATE', 'DELETE'] },
+      apiGroups: [''],
+      resources: ['configmaps'],
+      operations: ['CREATE', 'DELETE'],
     },
   ];
   const expression = `request.operation == 'DELETE'
@@ -110,7 +112,9 @@ it('exposes request.options to expressions', async () => {
   const validations = [{ expression, message: 'not so' }];
   await admin.create(policy({ matchConstraints: { resourceRules }, validations }));
   await admin.create({
-    ...{ apiVersion, kind: 'ValidatingAdmissionPolicyBinding', metadata: { name: 'b' } },
+    apiVersion,
+    kind: 'ValidatingAdmissionPolicyBinding',
+    metadata: { name: 'b' },
     spec: { policyName: 'p', validationActions: ['Deny'] },
   });
   const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
@@ -155,8 +159,10 @@ describe('a mutating policy', () => {
     const tolerating = `Object{spec: Object.spec{tolerations: [Object.spec.tolerations{key: 'a'}]}}`;
     await admin.create(mutating('ApplyConfiguration', tolerating));
     await admin.create({
-      ...{ apiVersion, kind: 'MutatingAdmissionPolicyBinding' },
-      ...{ metadata: { name: 'b' }, spec: { policyName: 'p' } },
+      apiVersion,
+      kind: 'MutatingAdmissionPolicyBinding',
+      metadata: { name: 'b' },
+      spec: { policyName: 'p' },
     });
     const spec = { containers: [{ name: 'c', image: 'i' }], tolerations: [{ key: 'own' }] };
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' }, spec };

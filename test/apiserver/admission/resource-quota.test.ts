@@ -138,7 +138,9 @@ describe('a quota', () => {
     );
     expect(await used()).toMatchObject({ pods: '1', 'count/pods': '2' });
     const ownerReferences = [a, b].map((owner) => ({
-      ...{ apiVersion: 'v1', kind: 'Pod', name: owner?.metadata.name ?? '' },
+      apiVersion: 'v1',
+      kind: 'Pod',
+      name: owner?.metadata.name ?? '',
       uid: owner?.metadata.uid ?? '',
     }));
     const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'owned' } };

@@ -24,7 +24,9 @@ it.each([
 it("returns a block's label and text, and whether it has headers", () => {
   const [plain, other] = pemBlocks(`a\n${block('AAAA', 'B C')} \n${block('A: b\n\nAAAA')}`);
   expect(plain).toEqual({
-    ...{ label: 'B C', content: 'AAAA', hasHeaders: false },
+    label: 'B C',
+    content: 'AAAA',
+    hasHeaders: false,
     text: block('AAAA', 'B C').trimEnd(),
   });
   expect(other?.hasHeaders).toBe(true);

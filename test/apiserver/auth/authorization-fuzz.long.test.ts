@@ -97,7 +97,8 @@ const send = (
   new Promise((resolve) => {
     const options = {
       ...server.options('/', { method, asAdmin: false }),
-      ...{ path, headers: { ...headersOf[requester], ...headers } },
+      path,
+      headers: { ...headersOf[requester], ...headers },
     };
     const sent = request(options, (response) => {
       let text = JSON.stringify(response.headers);

@@ -40,10 +40,12 @@ describe('a node', () => {
     await make('Secret', 'key');
     await make('PersistentVolume', 'v', {
       spec: {
-        ...{ accessModes: ['ReadWriteOnce'], capacity: { storage: '1' } },
+        accessModes: ['ReadWriteOnce'],
+        capacity: { storage: '1' },
         claimRef: { namespace: 'default', name: 'data' },
         csi: {
-          ...{ driver: 'd.example.com', volumeHandle: 'h' },
+          driver: 'd.example.com',
+          volumeHandle: 'h',
           nodePublishSecretRef: { namespace: 'default', name: 'key' },
         },
       },
@@ -81,7 +83,8 @@ describe('a node', () => {
 it('SubjectAccessReview passes selectors to the authorizer', async () => {
   const review = async (more: object) => {
     const spec = {
-      ...{ user: 'system:node:n1', groups: ['system:nodes'] },
+      user: 'system:node:n1',
+      groups: ['system:nodes'],
       resourceAttributes: { verb: 'list', resource: 'pods', ...more },
     };
     const kind = { apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview' };
@@ -113,7 +116,8 @@ it('SubjectAccessReview rejects more than 10,000 groups and extra values', async
   const groups = Array.from({ length: 5000 }, (_, at) => `g${at}`);
   const review = (extra: object): Promise<unknown> =>
     cluster.client().create({
-      ...{ apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview' },
+      apiVersion: 'authorization.k8s.io/v1',
+      kind: 'SubjectAccessReview',
       spec: { groups, extra, resourceAttributes: { verb: 'get', resource: 'pods' } },
     });
   await review({ a: groups.slice(1) });

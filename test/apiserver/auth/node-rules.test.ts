@@ -11,13 +11,17 @@ import { createLazySelectors } from '../../../apiserver/auth/authorization/reque
 const graph = new NodeGraph();
 const secret = (name: string) => ({ name, secret: { secretName: name } });
 graph.setPod('default/a', {
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a', namespace: 'default' } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'a', namespace: 'default' },
   spec: { nodeName: 'n', serviceAccountName: 'runner', volumes: [secret('mine')] },
 });
 graph.setPod('default/mirror', {
-  ...{ apiVersion: 'v1', kind: 'Pod' },
+  apiVersion: 'v1',
+  kind: 'Pod',
   metadata: {
-    ...{ name: 'mirror', namespace: 'default' },
+    name: 'mirror',
+    namespace: 'default',
     annotations: { 'kubernetes.io/config.mirror': 'x' },
   },
   spec: { nodeName: 'n', volumes: [secret('wanted')] },
@@ -43,7 +47,9 @@ function denialReason(requestLine: string): string | undefined {
 }
 
 graph.setNodeScopedObject('resourceslices/devices', {
-  ...{ apiVersion: 'resource.k8s.io/v1', kind: 'ResourceSlice', metadata: { name: 'devices' } },
+  apiVersion: 'resource.k8s.io/v1',
+  kind: 'ResourceSlice',
+  metadata: { name: 'devices' },
   spec: { nodeName: 'n' },
 });
 

@@ -98,7 +98,9 @@ const headers: readonly Readonly<Record<string, string>>[] = [
 const rbac = 'rbac.authorization.k8s.io';
 const bodies = [
   JSON.stringify({
-    ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding', metadata: { name: 'mine' } },
+    apiVersion: `${rbac}/v1`,
+    kind: 'ClusterRoleBinding',
+    metadata: { name: 'mine' },
     roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'cluster-admin' },
     subjects: [{ apiGroup: rbac, kind: 'Group', name: 'system:authenticated' }],
   }),

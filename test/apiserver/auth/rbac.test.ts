@@ -9,7 +9,9 @@ const secrets = { apiVersion: 'v1', kind: 'Secret' };
 const maps = { apiVersion: 'v1', kind: 'ConfigMap' };
 
 const role = (name: string, ...rules: object[]) => ({
-  ...{ apiVersion, kind: 'ClusterRole', metadata: { name } },
+  apiVersion,
+  kind: 'ClusterRole',
+  metadata: { name },
   rules,
 });
 const binding = (name: string, roleName: string, user: string, namespace?: string) => ({
@@ -149,8 +151,10 @@ it('SelfSubjectRulesReview is marked incomplete above 2 MiB', async () => {
   const admin = cluster.client();
   const review = (): Promise<KubeObject> =>
     cluster.client('otto').create<KubeObject>({
-      ...{ apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectRulesReview' },
-      ...{ metadata: {}, spec: { namespace: 'default' } },
+      apiVersion: 'authorization.k8s.io/v1',
+      kind: 'SelfSubjectRulesReview',
+      metadata: {},
+      spec: { namespace: 'default' },
     });
   expect((await review())['status']).toMatchObject({ incomplete: false });
   for (const letter of ['a', 'b', 'c']) {
@@ -187,7 +191,9 @@ it('limits decisions per event-loop iteration for a user with thousands of rules
   const verbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete'];
   // The rules are distinct, because identical ones would be merged.
   const rules = Array.from({ length: 4_000 }, (_, at) => ({
-    ...{ apiGroups: [''], resources: ['secrets'], resourceNames: ['other'] },
+    apiGroups: [''],
+    resources: ['secrets'],
+    resourceNames: ['other'],
     verbs: Array.from(at.toString(7), (digit) => verbs[Number(digit)]),
   }));
   await admin.create(role('long', ...rules));

@@ -321,7 +321,8 @@ describe('a service account token', () => {
     });
     const nameless = { ...boundObjectRef, name: '' };
     await expect(requestToken(cluster, { boundObjectRef: nameless })).rejects.toMatchObject({
-      ...{ code: 400, message: 'Name parameter required.' },
+      code: 400,
+      message: 'Name parameter required.',
     });
   });
 

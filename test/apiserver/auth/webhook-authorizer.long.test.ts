@@ -44,9 +44,12 @@ const textOf = (webhooks: readonly object[], ...others: readonly object[]): stri
     kind: 'AuthorizationConfiguration',
     authorizers: [
       ...webhooks.map((more, index) => ({
-        ...{ type: 'Webhook', name: `w${index}` },
+        type: 'Webhook',
+        name: `w${index}`,
         webhook: {
-          ...{ timeout: '3s', subjectAccessReviewVersion: 'v1', failurePolicy: 'Deny' },
+          timeout: '3s',
+          subjectAccessReviewVersion: 'v1',
+          failurePolicy: 'Deny',
           matchConditionSubjectAccessReviewVersion: 'v1',
           connectionInfo: { type: 'KubeConfigFile', kubeConfigFile: webhook.kubeconfig },
           ...more,
@@ -72,7 +75,9 @@ describe('a webhook', () => {
         user: 'anna',
         groups: ['system:authenticated'],
         resourceAttributes: {
-          ...{ verb: 'list', version: 'v1', resource: 'configmaps' },
+          verb: 'list',
+          version: 'v1',
+          resource: 'configmaps',
           fieldSelector: {
             requirements: [{ key: 'metadata.namespace', operator: 'In', values: ['x'] }],
           },
@@ -138,7 +143,8 @@ describe('a webhook', () => {
     const cluster = await start({ authorizationConfig: configOf([{ timeout: '30s' }]) });
     const review = (at: number): Promise<unknown> =>
       cluster.client('otto').create({
-        ...{ apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview' },
+        apiVersion: 'authorization.k8s.io/v1',
+        kind: 'SubjectAccessReview',
         spec: {
           user: 'anna',
           resourceAttributes: { verb: 'get', resource: 'pods', name: `${at}` },

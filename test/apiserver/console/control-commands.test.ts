@@ -19,8 +19,12 @@ function cluster(): {
   const links = names.map(
     (name, at) =>
       new LocalMemberLink({
-        ...{ name, clock, trace: new Trace(clock), node: undefined },
-        ...{ obstacles: obstacles[at], nameOf: String },
+        name,
+        clock,
+        trace: new Trace(clock),
+        node: undefined,
+        obstacles: obstacles[at],
+        nameOf: String,
       }),
   );
   const emitted: ConsoleEvent[] = [];
@@ -42,7 +46,9 @@ function cluster(): {
     },
   });
   return {
-    ...{ orders, obstacles, emitted },
+    orders,
+    obstacles,
+    emitted,
     hold() {
       orders.execute({ type: 'hold', gate: 'transaction', client: 'kubectl' });
       first?.track('write', 'kubectl/v1');
@@ -52,7 +58,10 @@ function cluster(): {
 }
 
 const state = (member: string, now: 'gone' | 'paused' | 'runs'): ConsoleEvent => ({
-  ...{ type: 'state', at: 0, member, state: now },
+  type: 'state',
+  at: 0,
+  member,
+  state: now,
 });
 
 describe('a paused write', () => {

@@ -5,8 +5,16 @@ import type { ConsoleEvent } from '../../../apiserver/console/events.js';
 
 const of = { at: 0, member: 'member-1' };
 const request = (id: string, verb: string): ConsoleEvent => ({
-  ...{ ...of, type: 'request', id, verb, method: 'POST', path: '/api/v1/pods', agent: 'kubectl' },
-  ...{ plural: 'pods', namespace: 'default', name: id },
+  ...of,
+  type: 'request',
+  id,
+  verb,
+  method: 'POST',
+  path: '/api/v1/pods',
+  agent: 'kubectl',
+  plural: 'pods',
+  namespace: 'default',
+  name: id,
 });
 
 /** Overflows the buffer with the events of completed requests. */

@@ -220,9 +220,14 @@ describe('a viewer with limited permissions', () => {
     );
     const ada = { name: 'ada', uid: '', groups: [], extra: {} };
     const restricted = await ConsoleServer.listen({
-      ...{ port: 0, store, keyRoot: '/registry', links: [link], clock: systemClock },
+      port: 0,
+      store,
+      keyRoot: '/registry',
+      links: [link],
+      clock: systemClock,
       users: { authorizer, resourceOf, userOfToken: async () => Promise.resolve(ada) },
-      ...{ mayControl: true, alwaysRecord: false },
+      mayControl: true,
+      alwaysRecord: false,
     });
     const { url } = await Viewer.login(restricted.newLink());
     const theirs = await Viewer.login(new URL('/?token=ada', url).href);

@@ -22,13 +22,15 @@ function startRecorder(): {
   const trace = new Trace(clock);
   const facts: ConsoleEvent[] = [];
   const recorder = new Recorder(
-    { ...{ name: 'one', clock, trace, node: undefined }, obstacles: undefined, nameOf: String },
+    { name: 'one', clock, trace, node: undefined, obstacles: undefined, nameOf: String },
     (some) => {
       facts.push(...some);
     },
   );
   return {
-    ...{ clock, trace, facts },
+    clock,
+    trace,
+    facts,
     stop() {
       recorder.stop();
     },

@@ -19,9 +19,13 @@ beforeEach(async () => {
   obstacles = new FaultInjector(clock);
   const parts = { clock, trace: new Trace(clock), node: undefined, obstacles };
   page = await ConsoleServer.listen({
-    ...{ port: 0, store: store.kv, keyRoot: '/registry', clock },
+    port: 0,
+    store: store.kv,
+    keyRoot: '/registry',
+    clock,
     links: [new LocalMemberLink({ ...parts, name: 'default', nameOf: String })],
-    ...{ mayControl: true, alwaysRecord: false },
+    mayControl: true,
+    alwaysRecord: false,
   });
 });
 afterEach(async () => {

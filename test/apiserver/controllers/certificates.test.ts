@@ -26,7 +26,8 @@ TWACIQDBrLniBJ+coOq1sU4xHaIEA+Rqcfd21+pOm6FN3menCA==
 describe('CSR parsing', () => {
   it('accepts openssl output and rejects tampered, truncated or oversized requests', () => {
     expect(parseCsr(opensslCsr)).toMatchObject({
-      ...{ commonName: 'system:node:n1', organizations: ['system:nodes'] },
+      commonName: 'system:node:n1',
+      organizations: ['system:nodes'],
       sanTypes: new Set(['DNS', 'IP']),
     });
     expect(parseCsr(opensslCsr.replace('AMMDnN5', 'AMMDnN4'))).toBeUndefined();
@@ -43,7 +44,8 @@ type Request = KubeObject & {
 
 const createCsr = (name: string, signerName: string, request: string, usages: string[]) =>
   cluster.client().create<Request>({
-    ...{ apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest' },
+    apiVersion: 'certificates.k8s.io/v1',
+    kind: 'CertificateSigningRequest',
     metadata: { name },
     spec: { request, signerName, usages },
   });
@@ -112,7 +114,9 @@ describe('an approved CSR', () => {
     expect(await whoIs('jane', ['seven'])).toMatchObject({
       status: {
         userInfo: {
-          ...{ username: 'jane', uid: 'seven', groups: ['dev', 'system:authenticated'] },
+          username: 'jane',
+          uid: 'seven',
+          groups: ['dev', 'system:authenticated'],
           extra: {
             'authentication.kubernetes.io/credential-id': [
               expect.stringMatching(/^X509SHA256=[0-9a-f]{64}$/),
@@ -161,7 +165,8 @@ it('the CSR spec is immutable under apply and has no field manager', async () =>
   const apply = (signerName: string, fieldManager: string): Promise<KubeObject> => {
     const { request } = certificateRequest('bob', 'dev');
     const object = {
-      ...{ apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest' },
+      apiVersion: 'certificates.k8s.io/v1',
+      kind: 'CertificateSigningRequest',
       metadata: { name: 'bob' },
       spec: { request, signerName, usages: ['client auth'] },
     };
@@ -267,15 +272,20 @@ it('the client certificate renewal of a node is auto-approved', async () => {
   const node = 'system:node:n1';
   const rbac = 'rbac.authorization.k8s.io';
   await cluster.client().create({
-    ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding', metadata: { name: 'renew' } },
+    apiVersion: `${rbac}/v1`,
+    kind: 'ClusterRoleBinding',
+    metadata: { name: 'renew' },
     roleRef: {
-      ...{ apiGroup: rbac, kind: 'ClusterRole' },
+      apiGroup: rbac,
+      kind: 'ClusterRole',
       name: 'system:certificates.k8s.io:certificatesigningrequests:selfnodeclient',
     },
     subjects: [{ apiGroup: rbac, kind: 'Group', name: 'system:nodes' }],
   });
   await cluster.client().create({
-    ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name: 'ask' } },
+    apiVersion: `${rbac}/v1`,
+    kind: 'ClusterRole',
+    metadata: { name: 'ask' },
     rules: [
       {
         apiGroups: ['certificates.k8s.io'],
@@ -285,13 +295,16 @@ it('the client certificate renewal of a node is auto-approved', async () => {
     ],
   });
   await cluster.client().create({
-    ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding', metadata: { name: 'ask' } },
+    apiVersion: `${rbac}/v1`,
+    kind: 'ClusterRoleBinding',
+    metadata: { name: 'ask' },
     roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'ask' },
     subjects: [{ apiGroup: rbac, kind: 'Group', name: 'system:nodes' }],
   });
   const { request } = certificateRequest(node, 'system:nodes');
   const made = await cluster.client(node, ['system:nodes']).create({
-    ...{ apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest' },
+    apiVersion: 'certificates.k8s.io/v1',
+    kind: 'CertificateSigningRequest',
     metadata: { name: 'n1' },
     spec: {
       request,

@@ -57,7 +57,9 @@ it.each([
     const scale = { specReplicasPath: '.spec.n', statusReplicasPath: '.status.n' };
     const scaled = specOf({ a: { type: 'string' }, b: { type: 'string' }, n: { type: 'integer' } });
     const both = ['v1', 'v1beta1'].map((name) => ({
-      ...{ name, schema: scaled, subresources: { scale } },
+      name,
+      schema: scaled,
+      subresources: { scale },
     }));
     await fixture.createCrd(crd(both));
     await fixture.request('patch', applyRequest('old', { a: '1' }, 'v1beta1'));

@@ -6,7 +6,9 @@ import { systemClock } from '../../../runtime/clock.js';
 import { start } from '../../support/cluster-in-process.js';
 
 const event = (name: string) => ({
-  ...{ apiVersion: 'v1', kind: 'Event', metadata: { name, namespace: 'default' } },
+  apiVersion: 'v1',
+  kind: 'Event',
+  metadata: { name, namespace: 'default' },
   involvedObject: { kind: 'Pod', name: 'a', namespace: 'default' },
 });
 

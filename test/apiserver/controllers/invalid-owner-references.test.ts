@@ -5,7 +5,8 @@ import { testCluster } from '../../../apiserver/testing/index.js';
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
 const map = (namespace: string, name: string, more: object = {}) => ({
-  ...{ apiVersion: 'v1', kind: 'ConfigMap' },
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
   metadata: { name, namespace, ...more },
 });
 

@@ -125,13 +125,16 @@ it('migrating a built-in resource does not affect a CRD with the same group and 
   });
   const version = { name: 'v2', served: true, storage: true, schema: schema([]) };
   const classes = {
-    ...{ apiVersion: crd.apiVersion, kind: crd.kind },
+    apiVersion: crd.apiVersion,
+    kind: crd.kind,
     metadata: {
       name: `priorityclasses.${group}`,
       annotations: { 'api-approved.kubernetes.io': 'https://example.com/approved' },
     },
     spec: {
-      ...{ group, scope: 'Cluster', versions: [version] },
+      group,
+      scope: 'Cluster',
+      versions: [version],
       names: { plural: 'priorityclasses', kind: 'PriorityClass' },
     },
   };

@@ -13,10 +13,14 @@ const makeCrd = (plural: string, group: string, kind: string) => ({
     annotations: { 'api-approved.kubernetes.io': 'https://example.com/approved' },
   },
   spec: {
-    ...{ group, scope: 'Cluster', names: { plural, kind } },
+    group,
+    scope: 'Cluster',
+    names: { plural, kind },
     versions: [
       {
-        ...{ name: 'v2', served: true, storage: true },
+        name: 'v2',
+        served: true,
+        storage: true,
         schema: { openAPIV3Schema: { type: 'object' } },
       },
     ],

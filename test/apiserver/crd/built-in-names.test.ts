@@ -17,10 +17,14 @@ const makeCrd = (plural: string, group: string, kind: string, properties: object
     annotations: { 'api-approved.kubernetes.io': 'https://example.com/approved' },
   },
   spec: {
-    ...{ group, scope: 'Cluster', names: { plural, kind } },
+    group,
+    scope: 'Cluster',
+    names: { plural, kind },
     versions: [
       {
-        ...{ name: 'v1', served: true, storage: true },
+        name: 'v1',
+        served: true,
+        storage: true,
         schema: { openAPIV3Schema: { type: 'object', properties } },
       },
     ],
@@ -79,7 +83,9 @@ it('a CRD whose acceptedNames claim the kind of another CRD does not override it
   const status = { acceptedNames: { kind: 'Widget', listKind: 'WidgetList' } };
   await admin.subresource(second, 'status').patch({ status });
   const widget = (name: string) => ({
-    ...{ apiVersion: `${group}/v1`, kind: 'Widget', metadata: { name } },
+    apiVersion: `${group}/v1`,
+    kind: 'Widget',
+    metadata: { name },
     size: 'large',
   });
   expect(await admin.create(widget('meanwhile'))).toMatchObject({ size: 'large' });

@@ -48,7 +48,8 @@ it('queues conversions fairly, so that one user cannot starve others', async () 
   const role = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'hosts' } };
   await admin.create({ ...role, kind: 'ClusterRole', rules });
   await admin.create({
-    ...{ ...role, kind: 'ClusterRoleBinding' },
+    ...role,
+    kind: 'ClusterRoleBinding',
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'hosts' },
     subjects: ['otto', 'anna'].map((name) => ({ kind: 'User', name })),
   });

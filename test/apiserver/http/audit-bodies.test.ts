@@ -58,7 +58,9 @@ it('logs the decoded object for YAML, leading whitespace and unknown fields', ()
   expect(made).toHaveLength(3);
   for (const [at, name] of ['a', 'b', 'c'].entries()) {
     expect(made[at]?.requestObject).toEqual({
-      ...{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } },
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name },
       data: { word: 'plain' },
     });
     expect(made[at]?.annotations).not.toHaveProperty('audit.k8s.io/truncated');

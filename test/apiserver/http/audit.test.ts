@@ -61,7 +61,10 @@ describe('without a policy', () => {
         requestURI === pods || requestURI === configmaps || String(requestURI).endsWith('none'),
     );
     expect(made).toMatchObject({
-      ...{ kind: 'Event', apiVersion: 'audit.k8s.io/v1', level: 'RequestResponse', verb: 'create' },
+      kind: 'Event',
+      apiVersion: 'audit.k8s.io/v1',
+      level: 'RequestResponse',
+      verb: 'create',
       stage: 'ResponseComplete',
       requestObject: { metadata: { name: 'a' }, spec: { containers: [{ image: 'i' }] } },
       responseObject: { kind: 'Pod', metadata: { uid: expect.any(String) } },
@@ -74,7 +77,8 @@ describe('without a policy', () => {
     });
     const ofMap = { resource: 'configmaps', namespace: 'default', name: 'a', apiVersion: 'v1' };
     expect(hidden).toMatchObject({
-      ...{ level: 'Metadata', responseStatus: { code: 201 } },
+      level: 'Metadata',
+      responseStatus: { code: 201 },
       objectRef: { ...ofMap, uid: expect.any(String) },
     });
     expect(JSON.stringify(hidden)).not.toContain('hidden');
@@ -166,7 +170,8 @@ it('logs a request that fails authentication', async () => {
   const ofRequest = events.filter(({ requestURI }) => requestURI === configmaps);
   expect(ofRequest).toMatchObject([
     {
-      ...{ stage: 'ResponseStarted', user: {} },
+      stage: 'ResponseStarted',
+      user: {},
       responseStatus: { code: 401, reason: 'Unauthorized' },
     },
   ]);
@@ -233,7 +238,9 @@ it('logs the outcome of a write whose client disconnected', async () => {
       metadata: { name: 'a' },
       webhooks: [
         {
-          ...{ name: 'a.example.com', sideEffects: 'None', admissionReviewVersions: ['v1'] },
+          name: 'a.example.com',
+          sideEffects: 'None',
+          admissionReviewVersions: ['v1'],
           clientConfig: { url: hook.url, caBundle: hook.caBundle },
           rules: [
             { apiGroups: [''], apiVersions: ['v1'], operations: ['*'], resources: ['services'] },

@@ -19,7 +19,9 @@ it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {
       {
         name: 'odd.example.com',
         clientConfig: { url: hook.url, caBundle: hook.caBundle },
-        ...{ admissionReviewVersions: ['v1'], sideEffects: 'None', rules: [rule] },
+        admissionReviewVersions: ['v1'],
+        sideEffects: 'None',
+        rules: [rule],
       },
     ],
   });

@@ -80,7 +80,9 @@ it('stays open during a request and restarts the idle timer afterwards', async (
 
 it('closes a connection with an open stream if the client is unresponsive for five minutes', async () => {
   const socket = connectTls({
-    ...{ host: '127.0.0.1', port: listener.port, rejectUnauthorized: false },
+    host: '127.0.0.1',
+    port: listener.port,
+    rejectUnauthorized: false,
     ALPNProtocols: ['h2'],
   });
   await once(socket, 'secureConnect');

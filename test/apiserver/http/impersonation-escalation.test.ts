@@ -17,7 +17,8 @@ interface Rule {
   readonly nonResourceURLs?: readonly string[];
 }
 const on = (group: string, resource: string, ...verbs: string[]): Rule => ({
-  ...{ apiGroups: [group], resources: [resource] },
+  apiGroups: [group],
+  resources: [resource],
   verbs,
 });
 const impersonateRule = (resource: string, mode = 'user-info') =>
@@ -62,7 +63,8 @@ async function impersonator(name: string, ...rules: Rule[]) {
     method = 'POST',
   ): Promise<HttpResponse> =>
     server.request(path, {
-      ...{ method: body === undefined ? 'GET' : method, asAdmin: false },
+      method: body === undefined ? 'GET' : method,
+      asAdmin: false,
       headers: {
         'Content-Type': 'application/json',
         Authorization: `Bearer ${token}`,
@@ -156,7 +158,8 @@ it('approving a CSR also requires permission for the signer', async () => {
   );
   const spec = {
     request: certificateRequest('eve', 'dev').request,
-    ...{ signerName: 'kubernetes.io/kube-apiserver-client', usages: ['client auth'] },
+    signerName: 'kubernetes.io/kube-apiserver-client',
+    usages: ['client auth'],
   };
   const { json } = await server.post(requests, { metadata: { name: 'eve' }, spec });
   const conditions = [{ type: 'Approved', status: 'True', reason: 'Mine', message: '' }];

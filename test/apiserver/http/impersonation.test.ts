@@ -19,12 +19,14 @@ interface Rule {
   readonly nonResourceURLs?: readonly string[];
 }
 const on = (resources: string, ...verbs: string[]): Rule => ({
-  ...{ apiGroups: [''], resources: resources.split(' ') },
+  apiGroups: [''],
+  resources: resources.split(' '),
   verbs,
 });
 /** Builds a rule that allows impersonating an identity attribute in the given mode. */
 const as = (mode: string, resource: string, ...resourceNames: string[]): Rule => ({
-  ...{ apiGroups: ['authentication.k8s.io'], resources: [resource] },
+  apiGroups: ['authentication.k8s.io'],
+  resources: [resource],
   ...(resourceNames.length > 0 && { resourceNames }),
   verbs: [`impersonate:${mode}`],
 });
@@ -82,7 +84,8 @@ async function tokenClient(server: TestServer, name: string, spec: object = {}):
   const { token } = json['status'] as { token: string };
   return (to, headers, method = 'GET', body) =>
     server.request(to, {
-      ...{ method, asAdmin: false },
+      method,
+      asAdmin: false,
       headers: {
         'Content-Type': method === 'PATCH' ? 'application/apply-patch+yaml' : 'application/json',
         Authorization: `Bearer ${token}`,
@@ -184,13 +187,16 @@ describe('a client allowed to impersonate one user for listing Pods', () => {
 
 describe('an impersonated identity', () => {
   const mayReview: Rule = {
-    ...{ apiGroups: ['authentication.k8s.io'], resources: ['selfsubjectreviews'] },
+    apiGroups: ['authentication.k8s.io'],
+    resources: ['selfsubjectreviews'],
     verbs: ['impersonate-on:user-info:create', 'impersonate-on:serviceaccount:create'],
   };
 
   it('needs a separate permission for the user, groups, UID and extras', async () => {
     const described = {
-      ...{ ...panda, 'Impersonate-Uid': '7', 'Impersonate-Group': ['readers', 'dev'] },
+      ...panda,
+      'Impersonate-Uid': '7',
+      'Impersonate-Group': ['readers', 'dev'],
       'Impersonate-Extra-example.com%2Fscope': 'a',
       'Impersonate-Extra-example.com%2Fsc%6Fpe': 'b',
     };
@@ -203,7 +209,9 @@ describe('an impersonated identity', () => {
     const whole = await impersonator(server, 'describer', [mayReview, ...rules]);
     expect((await whole(selfReviews, described, 'POST', {})).json['status']).toEqual({
       userInfo: {
-        ...{ username: 'panda', uid: '7', groups: ['readers', 'dev', 'system:authenticated'] },
+        username: 'panda',
+        uid: '7',
+        groups: ['readers', 'dev', 'system:authenticated'],
         extra: { 'example.com/scope': ['a', 'b'] },
       },
     });
@@ -264,7 +272,8 @@ describe('a node', () => {
     const unbound = await impersonator(server, 'agent', rules);
     expect((await unbound(own('n1'), node('n1'))).code).toBe(403);
     const spec = {
-      ...{ nodeName: 'n1', serviceAccountName: 'agent' },
+      nodeName: 'n1',
+      serviceAccountName: 'agent',
       containers: [{ name: 'c', image: 'i' }],
     };
     await server.post('/api/v1/nodes', { metadata: { name: 'n1' } });

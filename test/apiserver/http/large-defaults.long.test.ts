@@ -26,7 +26,9 @@ const makeCrd = (properties: object) => ({
     scope: 'Namespaced',
     versions: [
       {
-        ...{ name: 'v1', served: true, storage: true },
+        name: 'v1',
+        served: true,
+        storage: true,
         schema: {
           openAPIV3Schema: { type: 'object', properties: { spec: { type: 'object', properties } } },
         },

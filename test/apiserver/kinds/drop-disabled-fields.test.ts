@@ -10,7 +10,8 @@ import { contextOf, objectOf } from './support.js';
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 const sources = [{ clusterTrustBundle: { name: 'a', path: 'b' } }, { configMap: { name: 'c' } }];
 const container: JsonObject = {
-  ...{ name: 'a', image: 'i:1' },
+  name: 'a',
+  image: 'i:1',
   lifecycle: { stopSignal: 'SIGUSR1' },
 };
 const spec: JsonObject = {
@@ -20,7 +21,8 @@ const spec: JsonObject = {
 };
 
 const slice = (device: JsonObject): JsonObject => ({
-  ...{ driver: 'd.example', nodeName: 'n' },
+  driver: 'd.example',
+  nodeName: 'n',
   pool: { name: 'p', generation: 1, resourceSliceCount: 1 },
   devices: [{ name: 'd', ...device }],
 });
@@ -30,9 +32,13 @@ it('drops disabled fields from a Pod and a Pod template', async () => {
   const selector = { matchLabels: { a: 'b' } };
   const pod = objectOf('Pod', 'p', { spec });
   const set: KubeObject = {
-    ...{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 's' } },
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 's' },
     spec: {
-      ...{ selector, template, serviceName: 'x' },
+      selector,
+      template,
+      serviceName: 'x',
       updateStrategy: { rollingUpdate: { maxUnavailable: 2, partition: 1 } },
     },
   };
@@ -57,7 +63,8 @@ it.each([
     const client = cluster.client();
     const claim = objectOf('PersistentVolumeClaim', 'c', {
       spec: {
-        ...{ accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } },
+        accessModes: ['ReadWriteOnce'],
+        resources: { requests: { storage: '1' } },
         ...(dataSource && { dataSource }),
         dataSourceRef: { kind: 'PersistentVolumeClaim', name: 'x', namespace },
       },

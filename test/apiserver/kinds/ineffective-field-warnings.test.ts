@@ -9,7 +9,8 @@ const warningsOf = (kind: string, name: string, spec: JsonObject): string[] => {
 };
 
 const listening = (name: string, ...ports: JsonObject[]): JsonObject => ({
-  ...{ name, image: 'i:1' },
+  name,
+  image: 'i:1',
   ports: ports.map((port) => ({ containerPort: 80, ...port })),
 });
 const main = listening('main');

@@ -20,7 +20,9 @@ function specUpdateErrors(spec: JsonObject, changes: readonly Change[]): string[
 type UpdateCase = readonly [what: string, spec: JsonObject, changes: Change[], errors: string[]];
 
 const tolerates = (key: string, seconds: number): JsonObject => ({
-  ...{ key, operator: 'Exists', effect: 'NoExecute' },
+  key,
+  operator: 'Exists',
+  effect: 'NoExecute',
   tolerationSeconds: seconds,
 });
 const deadline = 'activeDeadlineSeconds';

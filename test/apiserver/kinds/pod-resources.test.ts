@@ -16,7 +16,9 @@ const container = (
   resources: JsonObject = {},
   more: JsonObject = {},
 ): JsonObject => ({
-  ...{ name, image: 'a:1', resources },
+  name,
+  image: 'a:1',
+  resources,
   ...more,
 });
 const sidecar = (name: string, resources: JsonObject): JsonObject =>

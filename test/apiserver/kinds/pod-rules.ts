@@ -69,7 +69,8 @@ export const podValidationCases: [string, Change[], string[]][] = [
         'spec.initContainers',
         [
           {
-            ...{ name: 'i', image: 'i:1' },
+            name: 'i',
+            image: 'i:1',
             resizePolicy: [{ resourceName: 'cpu', restartPolicy: 'RestartContainer' }],
           },
         ],

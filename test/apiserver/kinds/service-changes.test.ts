@@ -6,9 +6,13 @@ import { contextOf, lines, objectOf, set, strategyOf, updated } from './support.
 const services = strategyOf('services');
 const loadBalancerService = objectOf('Service', 'web', {
   spec: {
-    ...{ type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30_002 },
-    ...{ clusterIP: '10.96.1.1', clusterIPs: ['10.96.1.1'] },
-    ...{ ipFamilies: ['IPv4'], ipFamilyPolicy: 'SingleStack' },
+    type: 'LoadBalancer',
+    externalTrafficPolicy: 'Local',
+    healthCheckNodePort: 30_002,
+    clusterIP: '10.96.1.1',
+    clusterIPs: ['10.96.1.1'],
+    ipFamilies: ['IPv4'],
+    ipFamilyPolicy: 'SingleStack',
     ports: [{ port: 80, nodePort: 30_001 }],
   },
   status: { loadBalancer: { ingress: [{ ip: '1.2.3.4', ipMode: 'VIP' }] } },

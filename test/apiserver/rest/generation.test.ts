@@ -38,7 +38,9 @@ describe('an update', () => {
     const spec = { selector: { matchLabels: labels }, template };
     await fixture.create({ ...deployments, body: { metadata: { name: 'a' }, spec } });
     const { object } = await fixture.request('patch', {
-      ...{ ...deployments, name: 'a', subresource: 'status' },
+      ...deployments,
+      name: 'a',
+      subresource: 'status',
       body: { metadata: { annotations: { a: 'b' } } },
       contentType: 'application/merge-patch+json',
     });

@@ -41,7 +41,9 @@ it.each<[string, string, Json]>([
   expect(object.metadata.annotations).toBeUndefined();
   const asV2 = await fixture.request('get', { ...v1, version: 'v2', name });
   expect(asV2.object['spec']).toEqual({
-    ...{ maxReplicas: 3, minReplicas: 1, scaleTargetRef },
+    maxReplicas: 3,
+    minReplicas: 1,
+    scaleTargetRef,
     metrics: [byCpu],
   });
   expect(asV2.object['status']).toEqual({ desiredReplicas: 0, currentMetrics: null });

@@ -15,17 +15,25 @@ const name = 'old';
 const pod = {
   containers: [
     {
-      ...{ name: 'c', image: 'i', imagePullPolicy: 'Always', resources: {}, workingDir: '' },
-      ...{ env: [{ name: 'A', value: '' }], ports: [{ containerPort: 1, hostPort: 0 }] },
+      name: 'c',
+      image: 'i',
+      imagePullPolicy: 'Always',
+      resources: {},
+      workingDir: '',
+      env: [{ name: 'A', value: '' }],
+      ports: [{ containerPort: 1, hostPort: 0 }],
       volumeMounts: [{ name: 'v', mountPath: '/v', readOnly: false }],
     },
   ],
   volumes: [{ name: 'v', emptyDir: { medium: '' } }],
-  ...{ restartPolicy: 'Always', hostname: '' },
+  restartPolicy: 'Always',
+  hostname: '',
 };
 const claim = { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'a' } }] } };
 const volume = {
-  ...{ capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], volumeMode: 'Filesystem' },
+  capacity: { storage: '1Gi' },
+  accessModes: ['ReadWriteOnce'],
+  volumeMode: 'Filesystem',
   csi: { driver: 'a.b', volumeHandle: 'h', fsType: '' },
 };
 

@@ -18,7 +18,10 @@ const label = { metadata: { labels: { changed: 'yes' } } };
 const podSpecWith = (requests: JsonObject): JsonObject => ({
   containers: [
     {
-      ...{ name: 'c', image: 'i', imagePullPolicy: 'Always', resources: { requests } },
+      name: 'c',
+      image: 'i',
+      imagePullPolicy: 'Always',
+      resources: { requests },
       terminationMessagePath: '/dev/termination-log',
       terminationMessagePolicy: 'File',
     },
@@ -42,8 +45,11 @@ const set = (storage: string): JsonObject => ({
   template: { metadata: { labels: { a: 'b' } }, spec: podSpecWith({}) },
   volumeClaimTemplates: [
     {
-      ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'v' } },
-      ...{ spec: claim(storage), status: { phase: 'Pending' } },
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'v' },
+      spec: claim(storage),
+      status: { phase: 'Pending' },
     },
   ],
 });

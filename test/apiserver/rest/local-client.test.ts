@@ -268,7 +268,9 @@ describe('the subresource option', () => {
   it('reads and changes a Scale', async () => {
     const labels = { app: 'web' };
     const deployment = await client.create({
-      ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' } },
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { name: 'web' },
       spec: { selector: { matchLabels: labels }, template: { ...pod, metadata: { labels } } },
     });
     const scale = { subresource: 'scale' };

@@ -13,10 +13,13 @@ const marked = `https://a${'\u0301\u0316'.repeat(250_000)}/`;
 async function create(schema: object, text: string): Promise<unknown> {
   const openAPIV3Schema = { type: 'object', properties: { text: { type: 'string', ...schema } } };
   const crd = {
-    ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
     metadata: { name: 'tests.example.com' },
     spec: {
-      ...{ group: 'example.com', scope: 'Namespaced', names: { plural: 'tests', kind: 'Test' } },
+      group: 'example.com',
+      scope: 'Namespaced',
+      names: { plural: 'tests', kind: 'Test' },
       versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
     },
   };
@@ -45,11 +48,14 @@ it('the uri format handles a host with many combining marks', async () => {
 
 it('rejects a webhook URL whose host has many combining marks', async () => {
   const made = cluster.client().create({
-    ...{ apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingWebhookConfiguration' },
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'ValidatingWebhookConfiguration',
     metadata: { name: 'a' },
     webhooks: [
       {
-        ...{ name: 'a.example.com', sideEffects: 'None', admissionReviewVersions: ['v1'] },
+        name: 'a.example.com',
+        sideEffects: 'None',
+        admissionReviewVersions: ['v1'],
         clientConfig: { url: marked },
       },
     ],

@@ -23,10 +23,13 @@ it('a CRD keeps storedVersions when its status is cleared', async () => {
   const admin = cluster.client();
   const schema = { openAPIV3Schema: { type: 'object' } };
   const crd = {
-    ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
     metadata: { name: 'tests.example.com' },
     spec: {
-      ...{ group: 'example.com', scope: 'Namespaced', names: { plural: 'tests', kind: 'Test' } },
+      group: 'example.com',
+      scope: 'Namespaced',
+      names: { plural: 'tests', kind: 'Test' },
       versions: [{ name: 'v1', served: true, storage: true, schema }],
     },
   };

@@ -13,14 +13,17 @@ afterAll(() => fixture.close());
 
 const dataSource = { apiGroup: null, kind: 'PersistentVolumeClaim', name: 'x' };
 const claim = {
-  ...{ accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
-  ...{ volumeMode: 'Filesystem', dataSource },
+  accessModes: ['ReadWriteOnce'],
+  resources: { requests: { storage: '1Gi' } },
+  volumeMode: 'Filesystem',
+  dataSource,
 };
 const sets = { group: 'apps', resource: 'statefulsets' };
 const set = (spec: JsonObject): JsonObject => ({
   metadata: { name: 'db' },
   spec: {
-    ...{ serviceName: 'db', selector: { matchLabels: { a: 'b' } } },
+    serviceName: 'db',
+    selector: { matchLabels: { a: 'b' } },
     template: {
       metadata: { labels: { a: 'b' } },
       spec: { containers: [{ name: 'c', image: 'i' }] },
@@ -93,7 +96,9 @@ it.each<[string | undefined, string | null, string | undefined, number]>([
     const body = { metadata: { generateName: 'c', ...annotated(was) }, spec: claim };
     const { name = '' } = (await fixture.create({ ...claims, body })).metadata;
     const patch = {
-      ...{ ...claims, name, contentType: 'application/merge-patch+json' },
+      ...claims,
+      name,
+      contentType: 'application/merge-patch+json',
       body: { metadata: annotated(is), spec: { storageClassName: named } },
     };
     const response = await (code === 200

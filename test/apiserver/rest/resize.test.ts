@@ -174,7 +174,9 @@ describe('resize validation', () => {
 it('rejects resizing a stored init container whose resize policy is RestartContainer', () => {
   const resizePolicy = [{ resourceName: 'cpu', restartPolicy: 'RestartContainer' }];
   const podWith = (resources: JsonObject): KubeObject => ({
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p' } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'p' },
     spec: { containers: [web], initContainers: [{ ...web, name: 'i', resizePolicy, resources }] },
   });
   const errors = validatePodResize(

@@ -75,7 +75,10 @@ describe('a status', () => {
     });
     const spec = { containers: [{ ...container, image: 'i:2' }] };
     const { object } = await fixture.request('patch', {
-      ...{ resource: 'pods', name: 'a', subresource: 'status', query: 'fieldManager=kubelet' },
+      resource: 'pods',
+      name: 'a',
+      subresource: 'status',
+      query: 'fieldManager=kubelet',
       body: { apiVersion: 'v1', kind: 'Pod', spec, status: { message: 'm' } },
       contentType: 'application/apply-patch+yaml',
     });

@@ -70,12 +70,17 @@ describe('/status', () => {
     const owner = { apiVersion: 'v1', kind: 'ConfigMap', name: 'o', uid: 'u' };
     const texts = { x: 'y' };
     const metadata = {
-      ...{ labels: texts, annotations: texts },
-      ...{ finalizers: ['example.com/x'], ownerReferences: [owner] },
+      labels: texts,
+      annotations: texts,
+      finalizers: ['example.com/x'],
+      ownerReferences: [owner],
     };
     const { object } = await fixture.request('patch', {
-      ...{ ...target, name: 'a', subresource: 'status' },
-      ...{ body: { metadata }, contentType: merge },
+      ...target,
+      name: 'a',
+      subresource: 'status',
+      body: { metadata },
+      contentType: merge,
     });
     const found = Object.keys(metadata).filter((field) => object.metadata[field] !== undefined);
     expect(found.join(' ')).toBe(taken);
@@ -224,7 +229,10 @@ describe('a pod', () => {
       body: { apiVersion: 'v1', kind: 'Pod', metadata, spec },
     });
     const error = await fixture.refusal('patch', {
-      ...{ ...pods, name: 'static', subresource: 'ephemeralcontainers', contentType: merge },
+      ...pods,
+      name: 'static',
+      subresource: 'ephemeralcontainers',
+      contentType: merge,
       body: { spec: { ephemeralContainers: [{ name: 'debug', image: 'busybox' }] } },
     });
     expect([error.code, error.message]).toEqual([

@@ -55,8 +55,10 @@ describe('defaults', () => {
     const members: readonly SchemaNode[] = [large, below, { type: 'string' }, open];
     const schema = registerRowType('printed', 4, (n) => members[n] ?? large);
     const codec = new Codec({
-      ...{ kind: 'Row', apiVersion: 'example.com/v1' },
-      ...{ storedKind: 'Row', storedApiVersion: 'example.com/v1' },
+      kind: 'Row',
+      apiVersion: 'example.com/v1',
+      storedKind: 'Row',
+      storedApiVersion: 'example.com/v1',
       repair: (object, gaps) => coerceStored(object, schema, types, gaps),
     });
     const object = { ...withRows(2), after: { big: 2n ** 60n }, rows: [{ m2: 'a' }, { m0: 'b' }] };

@@ -76,7 +76,8 @@ function spansOf(bytes: Buffer): readonly Span[] {
         spanId: hex(span.spanId),
         parentId: hex(span.parentSpanId),
         state: span.traceState ?? '',
-        ...{ name: span.name, kind: span.kind },
+        name: span.name,
+        kind: span.kind,
         startMs: Number(span.startTimeUnixNano) / 1e6,
         endMs: Number(span.endTimeUnixNano) / 1e6,
         attributes: attributesOf(span.attributes),
@@ -99,7 +100,8 @@ export class Collector {
       {
         Export: {
           path: '/opentelemetry.proto.collector.trace.v1.TraceService/Export',
-          ...{ requestStream: false, responseStream: false },
+          requestStream: false,
+          responseStream: false,
           requestDeserialize: (bytes: Buffer) => spansOf(bytes),
           requestSerialize: () => Buffer.alloc(0),
           responseSerialize: () => Buffer.alloc(0),

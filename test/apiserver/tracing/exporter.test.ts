@@ -59,7 +59,10 @@ describe('a request with a sampled traceparent', () => {
     expect(servers).toEqual([
       expect.objectContaining({
         name: 'POST /api/v1/namespaces/{:namespace}/configmaps',
-        ...{ traceId, parentId: spanId, state: 'vendor=one', links: [] },
+        traceId,
+        parentId: spanId,
+        state: 'vendor=one',
+        links: [],
         attributes: expect.objectContaining({
           'audit-id': 'traced',
           'http.request.method': 'POST',

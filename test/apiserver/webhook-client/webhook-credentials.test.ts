@@ -40,7 +40,8 @@ it.each([
 it('sends the bearer token to an admission webhook', async () => {
   const server = await startWebhook(() => ({ allowed: true }));
   const configuration = {
-    ...{ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'WebhookAdmissionConfiguration' },
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'WebhookAdmissionConfiguration',
     kubeConfigFile: kubeconfigOf('*'),
   };
   const plugins = [{ name: 'ValidatingAdmissionWebhook', configuration }];
@@ -55,7 +56,9 @@ it('sends the bearer token to an admission webhook', async () => {
     metadata: { name: 'a' },
     webhooks: [
       {
-        ...{ name: 'a.example.com', admissionReviewVersions: ['v1'], sideEffects: 'None' },
+        name: 'a.example.com',
+        admissionReviewVersions: ['v1'],
+        sideEffects: 'None',
         clientConfig: { url: server.url, caBundle: server.caBundle },
         rules: [rule],
       },

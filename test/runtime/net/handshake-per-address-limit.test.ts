@@ -125,8 +125,10 @@ it('delays the next handshake longer for a longer certificate chain', async () =
   }
   const user = createClientCertificate(issuer, issuer.commonName, { commonName: 'eve' }, valid);
   const secure = createTlsServer({
-    ...{ cert: served.certificate, key: served.key },
-    ...{ requestCert: true, rejectUnauthorized: false },
+    cert: served.certificate,
+    key: served.key,
+    requestCert: true,
+    rejectUnauthorized: false,
   });
   limiter = new HandshakeLimiter(
     secure,

@@ -152,7 +152,9 @@ describe('listener', () => {
     const user = createClientCertificate(team, 'team', { commonName: 'eve' }, valid);
     const [url = ''] = await listen(['https://127.0.0.1:0'], {
       tls: {
-        ...{ ...tls, trustedCa: Buffer.from(ca), clientCertAuth: true },
+        ...tls,
+        trustedCa: Buffer.from(ca),
+        clientCertAuth: true,
         refusal: ({ issuerCertificate }) => (issuerCertificate ? undefined : 'who knows him?'),
       },
     });

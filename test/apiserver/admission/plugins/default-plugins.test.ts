@@ -68,7 +68,9 @@ describe('a Pod on a node', () => {
   const client = () => cluster.client();
   const makeNode = () =>
     client().create({
-      ...{ apiVersion: 'v1', kind: 'Node', metadata: { name: 'n', labels: { ...zone, own: '1' } } },
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: { name: 'n', labels: { ...zone, own: '1' } },
       status: { allocatable },
     });
 
@@ -106,7 +108,8 @@ describe('a Pod on a node', () => {
     const node = await makeNode();
     const resources = { requests: { cpu: '1' } };
     const made = await pod('a', {
-      ...{ nodeName: 'n', resources },
+      nodeName: 'n',
+      resources,
       initContainers: [{ name: 'i', image: 'i:1', resources }],
     });
     const resize = (spec: object) =>
@@ -135,11 +138,14 @@ it('assigns the default StorageClass to a PVC and the default IngressClass to an
     annotations: { [`${prefix}.kubernetes.io/is-default-class`]: 'true' },
   });
   await cluster.client().create({
-    ...{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', provisioner: 'example.com/x' },
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    provisioner: 'example.com/x',
     metadata: { name: 'fast', ...marked('storageclass') },
   });
   await cluster.client().create({
-    ...{ apiVersion: 'networking.k8s.io/v1', kind: 'IngressClass' },
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'IngressClass',
     metadata: { name: 'edge', ...marked('ingressclass') },
     spec: { controller: 'example.com/x' },
   });
@@ -154,7 +160,9 @@ it('assigns the default StorageClass to a PVC and the default IngressClass to an
 
 it('honors the beta annotation for the default StorageClass', async () => {
   await cluster.client().create({
-    ...{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', provisioner: 'example.com/x' },
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    provisioner: 'example.com/x',
     metadata: {
       name: 'old',
       annotations: { 'storageclass.beta.kubernetes.io/is-default-class': 'true' },

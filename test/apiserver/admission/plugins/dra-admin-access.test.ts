@@ -11,7 +11,9 @@ const request = (name: string, more: object = {}) => ({
   exactly: { deviceClassName: 'example.com', ...more },
 });
 const claim = (...requests: object[]) => ({
-  ...{ apiVersion, kind: 'ResourceClaim', metadata },
+  apiVersion,
+  kind: 'ResourceClaim',
+  metadata,
   spec: { devices: { requests } },
 });
 const invalidAt = (field: string) => ({

@@ -35,7 +35,9 @@ it.each(['Validating', 'Mutating'])(
       applyConfiguration: { expression: 'Object{}' },
     };
     const policy = (kind: string) => ({
-      ...{ ...admission, kind: `${sort}AdmissionPolicy`, metadata: { name: 'p' } },
+      ...admission,
+      kind: `${sort}AdmissionPolicy`,
+      metadata: { name: 'p' },
       spec: {
         paramKind: { apiVersion: 'v1', kind },
         matchConstraints: { resourceRules: [{ ...rule, operations: ['CREATE'] }] },
@@ -45,7 +47,9 @@ it.each(['Validating', 'Mutating'])(
       },
     });
     const binding = (paramRef: object) => ({
-      ...{ ...admission, kind: `${sort}AdmissionPolicyBinding`, metadata: { name: 'b' } },
+      ...admission,
+      kind: `${sort}AdmissionPolicyBinding`,
+      metadata: { name: 'b' },
       spec: {
         policyName: 'p',
         paramRef: { ...paramRef, parameterNotFoundAction: 'Deny' },

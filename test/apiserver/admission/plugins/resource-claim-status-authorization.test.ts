@@ -8,7 +8,9 @@ const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 const rbac = 'rbac.authorization.k8s.io';
 const metadata = { name: 'a', namespace: 'default' };
 const claim = {
-  ...{ apiVersion: 'resource.k8s.io/v1', kind: 'ResourceClaim', metadata },
+  apiVersion: 'resource.k8s.io/v1',
+  kind: 'ResourceClaim',
+  metadata,
   spec: { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'x.y' } }] } },
 };
 const device = { driver: 'x.y', pool: 'p', device: 'd' };
@@ -26,11 +28,13 @@ const grant = async (user: string, ...rules: object[]): Promise<void> => {
   const apiGroups = ['resource.k8s.io'];
   const status = { resources: ['resourceclaims/status'], verbs: ['patch'] };
   await admin.create({
-    ...{ ...about, kind: 'ClusterRole' },
+    ...about,
+    kind: 'ClusterRole',
     rules: [status, ...rules].map((rule) => ({ apiGroups, ...rule })),
   });
   await admin.create({
-    ...{ ...about, kind: 'ClusterRoleBinding' },
+    ...about,
+    kind: 'ClusterRoleBinding',
     roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: about.metadata.name },
     subjects: [{ kind: 'User', apiGroup: rbac, name: user }],
   });

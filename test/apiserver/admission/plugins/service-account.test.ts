@@ -144,7 +144,8 @@ describe('a Pod', () => {
       .client()
       .create({ ...serviceAccount('strict'), metadata, secrets: [{ name: 'own' }] });
     const using = (name: string) => ({
-      ...{ name: 'c', image: 'i' },
+      name: 'c',
+      image: 'i',
       env: [{ name: 'E', valueFrom: { secretKeyRef: { name, key: 'k' } } }],
     });
     const serviceAccountName = 'strict';
@@ -188,7 +189,9 @@ describe('a Pod', () => {
     const rule = { apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] };
     const namespaceSelector = { matchLabels: { 'kubernetes.io/metadata.name': 'changed' } };
     await admin.create({
-      ...{ apiVersion: admission, kind: 'MutatingAdmissionPolicy', metadata: { name: 'p' } },
+      apiVersion: admission,
+      kind: 'MutatingAdmissionPolicy',
+      metadata: { name: 'p' },
       spec: {
         reinvocationPolicy: 'IfNeeded',
         matchConstraints: {
@@ -199,7 +202,9 @@ describe('a Pod', () => {
       },
     });
     await admin.create({
-      ...{ apiVersion: admission, kind: 'MutatingAdmissionPolicyBinding', metadata: { name: 'p' } },
+      apiVersion: admission,
+      kind: 'MutatingAdmissionPolicyBinding',
+      metadata: { name: 'p' },
       spec: { policyName: 'p' },
     });
     const spec = { automountServiceAccountToken: false };
@@ -216,7 +221,9 @@ it('Pod admission waits briefly for the default ServiceAccount, but not for othe
     const client = bare.client();
     const pod = (name: string, spec: object = {}) =>
       client.create<KubeObject>({
-        ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name } },
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { name },
         spec: { containers: [{ name: 'c', image: 'i' }], ...spec },
       });
     const early = pod('early');

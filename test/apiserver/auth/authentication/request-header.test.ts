@@ -119,7 +119,9 @@ it('treats only the allowed names as proxies if users and proxies share a CA', a
   const file = join(dir, 'ca.crt');
   const requestheaderAllowedNames = ['front'];
   const shared = await start({
-    ...{ clientCaFile: file, requestheaderClientCaFile: file, requestheaderAllowedNames },
+    clientCaFile: file,
+    requestheaderClientCaFile: file,
+    requestheaderAllowedNames,
   });
   const nameOf = async (commonName: string, headers = {}): Promise<unknown> => {
     const { user } = await whoIs(tls(proxy(commonName)), headers, shared);

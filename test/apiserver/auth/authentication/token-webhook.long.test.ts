@@ -132,7 +132,8 @@ describe('a token that no local authenticator recognizes', () => {
     expect(await reviewed('known')).toEqual({
       authenticated: true,
       user: {
-        ...{ username: 'jane', uid: '7' },
+        username: 'jane',
+        uid: '7',
         groups: ['dev', 'system:authenticated'],
         extra: { scope: ['read'] },
       },
@@ -140,7 +141,8 @@ describe('a token that no local authenticator recognizes', () => {
     });
     expect(received).toHaveLength(1);
     expect(received[0]).toMatchObject({
-      ...{ path: '/authenticate', caller: 'apiserver' },
+      path: '/authenticate',
+      caller: 'apiserver',
       headers: { authorization: 'Bearer own' },
       review: {
         apiVersion: 'authentication.k8s.io/v1',
@@ -256,11 +258,18 @@ it('rejects token reviews beyond the queue limit while the webhook hangs', async
   const end = new AbortController();
   const authenticator = new WebhookTokenAuthenticator({
     place: {
-      ...{ url: `https://127.0.0.1:${port}`, address: { host: '127.0.0.1', port } },
-      ...{ names: ['127.0.0.1'], caBundle: undefined, skipsVerification: true },
+      url: `https://127.0.0.1:${port}`,
+      address: { host: '127.0.0.1', port },
+      names: ['127.0.0.1'],
+      caBundle: undefined,
+      skipsVerification: true,
     },
-    ...{ client: new WebhookClient(yieldToEventLoop), version: 'v1', audiences: ['api'] },
-    ...{ cacheTtlMs: 1_000, clock: systemClock, signal: end.signal },
+    client: new WebhookClient(yieldToEventLoop),
+    version: 'v1',
+    audiences: ['api'],
+    cacheTtlMs: 1_000,
+    clock: systemClock,
+    signal: end.signal,
   });
   setMaxListeners(0, end.signal);
   const results = Array.from({ length: 1_001 }, (_, at) =>

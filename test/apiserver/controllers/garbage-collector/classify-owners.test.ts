@@ -23,8 +23,10 @@ it.each([
   async (names, useless, isAwaited) => {
     const read: string[] = [];
     const references = [...names, ...names].map((name) => ({
-      ...{ apiVersion: 'v1', kind: 'Secret' },
-      ...{ name, uid: name },
+      apiVersion: 'v1',
+      kind: 'Secret',
+      name,
+      uid: name,
     }));
     const classified = await classifyOwners(references, ({ name }) => {
       read.push(name);
@@ -38,8 +40,10 @@ it.each([
 
 it('keeps a reference whose UID matches a live owner, even if its name differs', async () => {
   const references = ['stays', 'none'].map((name) => ({
-    ...{ apiVersion: 'v1', kind: 'Secret' },
-    ...{ name, uid: 'stays' },
+    apiVersion: 'v1',
+    kind: 'Secret',
+    name,
+    uid: 'stays',
   }));
   const classified = await classifyOwners(references, ({ name }) =>
     Promise.resolve(existingOwners.get(name)),

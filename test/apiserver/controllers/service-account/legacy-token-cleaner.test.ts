@@ -25,12 +25,16 @@ it('invalidates, then deletes an unused token; keeps used, mounted and manually 
   const admin = cluster.client();
   const names = ['forgotten', 'used', 'mounted'];
   await admin.create({
-    ...{ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } },
+    apiVersion: 'v1',
+    kind: 'ServiceAccount',
+    metadata: { name: 'robot' },
     secrets: names.map((name) => ({ name })),
   });
   for (const name of [...names, 'own']) await admin.create(secret(name));
   await admin.create({
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'old' } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'old' },
     spec: {
       containers: [{ name: 'c', image: 'i' }],
       volumes: [{ name: 'token', secret: { secretName: 'mounted' } }],

@@ -15,13 +15,11 @@ let metrics: RequestMetrics;
 beforeEach(() => {
   metrics = new RequestMetrics();
   fairness = new FlowController({
-    ...{
-      maxReadOnlyInFlight: 1,
-      maxMutatingInFlight: 1,
-      isApfEnabled: false,
-      bootstrap: [],
-      pendingExternalCalls: () => 0,
-    },
+    maxReadOnlyInFlight: 1,
+    maxMutatingInFlight: 1,
+    isApfEnabled: false,
+    bootstrap: [],
+    pendingExternalCalls: () => 0,
     workStats: { objects: () => 0, watchers: () => 0 },
   });
 });
@@ -56,12 +54,10 @@ it('holds the seat of a disconnected client until its handler finishes', () => {
 
 it('seats a queued request once slow clients have held their seats for a second', async () => {
   fairness = new FlowController({
-    ...{
-      maxReadOnlyInFlight: 400,
-      maxMutatingInFlight: 200,
-      isApfEnabled: true,
-      pendingExternalCalls: () => 0,
-    },
+    maxReadOnlyInFlight: 400,
+    maxMutatingInFlight: 200,
+    isApfEnabled: true,
+    pendingExternalCalls: () => 0,
     bootstrap: bootstrapFlowControlObjects(''),
     // Make each list take several seats, because a one-seat request would be dispatched anyway.
     workStats: { objects: () => 300, watchers: () => 0 },

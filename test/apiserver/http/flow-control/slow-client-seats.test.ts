@@ -13,12 +13,10 @@ let evicted: Ticket[];
 beforeEach(() => {
   evicted = [];
   fairness = new FlowController({
-    ...{
-      maxReadOnlyInFlight: 400,
-      maxMutatingInFlight: 200,
-      isApfEnabled: true,
-      pendingExternalCalls: () => 0,
-    },
+    maxReadOnlyInFlight: 400,
+    maxMutatingInFlight: 200,
+    isApfEnabled: true,
+    pendingExternalCalls: () => 0,
     bootstrap: bootstrapFlowControlObjects(''),
     workStats: { objects: (_info, max) => Math.min(1_000, max), watchers: () => 0 },
   });

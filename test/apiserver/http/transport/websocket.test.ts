@@ -23,7 +23,10 @@ function sendRequest(
 ) {
   const { url, kubeconfig } = cluster;
   const sent = request(`${url}${path}`, {
-    ...{ rejectUnauthorized: false, agent: false, headers: upgrade, ...credentialsOf(kubeconfig) },
+    rejectUnauthorized: false,
+    agent: false,
+    headers: upgrade,
+    ...credentialsOf(kubeconfig),
     ...options,
   });
   sent.end(body);
@@ -132,7 +135,9 @@ it('accepts a bearer token in Sec-WebSocket-Protocol', async () => {
   await admin.create(robot);
   const rbac = 'rbac.authorization.k8s.io';
   await admin.create({
-    ...{ apiVersion: `${rbac}/v1`, kind: 'RoleBinding', metadata: { name: 'robot' } },
+    apiVersion: `${rbac}/v1`,
+    kind: 'RoleBinding',
+    metadata: { name: 'robot' },
     roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'view' },
     subjects: [{ kind: 'ServiceAccount', name: 'robot', namespace: 'default' }],
   });
@@ -196,7 +201,9 @@ it('responds in plain HTTP to forbidden, cross-origin and non-WebSocket upgrade 
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   for (const name of ['a', 'b']) {
     const sent = sendRequest(cluster, '/api/v1/namespaces/default/configmaps', {
-      ...{ method: 'POST', agent, headers: { ...headers, 'Content-Type': 'application/json' } },
+      method: 'POST',
+      agent,
+      headers: { ...headers, 'Content-Type': 'application/json' },
       body: JSON.stringify(configMap(name)),
     });
     // Safe because the response event emits an IncomingMessage.

@@ -9,7 +9,9 @@ import { created, objectOf } from '../support.js';
 const sets = builtInResources(kinds).find(({ kind }) => kind === 'ReplicaSet')?.strategy ?? {};
 const replicaSetOwnedBy = (kind: string): KubeObject => {
   const container: JsonObject = {
-    ...{ name: 'a', image: 'i:1', lifecycle: { stopSignal: 'SIGUSR1' } },
+    name: 'a',
+    image: 'i:1',
+    lifecycle: { stopSignal: 'SIGUSR1' },
     resources: { requests: { cpu: '62500u', memory: '1024Mi' } },
   };
   const claim = { resources: { requests: { storage: '1000500u' } }, dataSource: { kind: 'A' } };

@@ -7,7 +7,10 @@ import { lines, objectOf, set, strategyOf } from '../support.js';
 const claims = strategyOf('resourceclaims.resource.k8s.io');
 const device = { driver: 'x.y', pool: 'a/b', device: 'd' };
 const condition = {
-  ...{ type: 'Ready', status: 'True', reason: 'Up', message: '' },
+  type: 'Ready',
+  status: 'True',
+  reason: 'Up',
+  message: '',
   lastTransitionTime: '2026-01-01T00:00:00Z',
 };
 const claim = objectOf('ResourceClaim', 'c', {
@@ -24,7 +27,8 @@ const claim = objectOf('ResourceClaim', 'c', {
     devices: [
       {
         ...device,
-        ...{ conditions: [condition], data: { a: 1 } },
+        conditions: [condition],
+        data: { a: 1 },
         networkData: { interfaceName: 'eth0', ips: ['10.0.0.1/8'], hardwareAddress: 'ab' },
       },
     ],

@@ -84,15 +84,16 @@ describe('the ServiceAccount signing key', () => {
       );
       const config = configFromOptions({ etcdServers: ['http://127.0.0.1:1'] });
       const context = {
-        ...{ store: fixture.store, clock: fixture.clock, lifetime: { signal: fixture.signal } },
-        ...{
-          log: () => undefined,
-          credentials: {
-            tokens: [],
-            clientAuthorities: [],
-            proxyAuthorities: [],
-            serving: undefined,
-          },
+        store: fixture.store,
+        clock: fixture.clock,
+        lifetime: { signal: fixture.signal },
+
+        log: () => undefined,
+        credentials: {
+          tokens: [],
+          clientAuthorities: [],
+          proxyAuthorities: [],
+          serving: undefined,
         },
       };
       await openServiceAccountTokens(config, context, { ...fixture.deps, accountTokens });
@@ -101,8 +102,13 @@ describe('the ServiceAccount signing key', () => {
     const [one, other] = [await enter(), await enter()];
     const now = fixture.clock.now() / 1000;
     const token = await other.issue({
-      ...{ id: 'a', audiences: ['api'], issuedAt: now, notBefore: now, expiresAt: now + 600 },
-      ...{ namespace: 'default', account: { name: 'default', uid: metadata.uid ?? '' } },
+      id: 'a',
+      audiences: ['api'],
+      issuedAt: now,
+      notBefore: now,
+      expiresAt: now + 600,
+      namespace: 'default',
+      account: { name: 'default', uid: metadata.uid ?? '' },
     });
     // Wait until the first server has loaded the key of the second.
     while (one.keys.all.length < 2) await new Promise((resolve) => setImmediate(resolve));
@@ -122,7 +128,9 @@ describe('the ServiceAccount signing key', () => {
       serviceAccountSigningKeyFile: path,
     });
     const context = {
-      ...{ store: fixture.store, clock: fixture.clock, lifetime: { signal: fixture.signal } },
+      store: fixture.store,
+      clock: fixture.clock,
+      lifetime: { signal: fixture.signal },
       log: (message: string) => log.push(message),
       credentials: { tokens: [], clientAuthorities: [], proxyAuthorities: [], serving: undefined },
     };

@@ -100,7 +100,8 @@ describe('a queue entry', () => {
     const cancel = new AbortController();
     const waiting = join('two', cancel.signal);
     const rejected = expect(waiting).rejects.toMatchObject({
-      ...{ status: 1, message: 'context canceled' },
+      status: 1,
+      message: 'context canceled',
     });
     await lengthWhen(2);
     const third = join('three');

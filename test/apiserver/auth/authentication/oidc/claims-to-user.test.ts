@@ -28,7 +28,9 @@ describe('the mapped user', () => {
       { key: 'a.example.com/none', valueExpression: 'null' },
     ];
     expect(await mapClaims({ sub: 'jane', roles: ['a'], jti: '7' }, { groups, extra })).toEqual({
-      ...{ name: 'x:jane', uid: '', groups: ['a', 'system:authenticated'] },
+      name: 'x:jane',
+      uid: '',
+      groups: ['a', 'system:authenticated'],
       extra: {
         'authentication.kubernetes.io/credential-id': ['JTI=7'],
         'z.example.com/a': ['b', 'c'],

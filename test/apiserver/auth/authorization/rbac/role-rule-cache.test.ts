@@ -102,7 +102,10 @@ it('detects that a binding was revoked while a decision waited for its role', ()
   const index = new RbacIndex(clock);
   const roleRef = { kind: 'Role', name: 'a' };
   const binding = (name: string): KubeObject => ({
-    ...{ apiVersion, kind: 'RoleBinding', metadata: { name: 'b' }, roleRef },
+    apiVersion,
+    kind: 'RoleBinding',
+    metadata: { name: 'b' },
+    roleRef,
     subjects: [{ kind: 'User', name }],
   });
   const anna = { name: 'anna', uid: '', groups: [], extra: {} };
