@@ -1,5 +1,5 @@
-// Checks that there are no import cycles, including type-only ones, because no file in a cycle can
-// be understood alone.
+// Checks that there are no import cycles, including type-only and dynamic ones, because no file in
+// a cycle can be understood alone.
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -19,7 +19,7 @@ function readImports(): Imports {
   return new Map(
     files.map((file) => {
       const text = readFileSync(join(root, file), 'utf8');
-      const named = text.matchAll(/^(?:import|export)\b[^;'"]*'(\.[^']*)\.js'/gm);
+      const named = text.matchAll(/(?:^(?:import|export)\b[^;'"]*|\bimport\()'(\.[^']*)\.js'/gm);
       return [file, [...named].map(([, path = '']) => join(dirname(file), `${path}.ts`))];
     }),
   );

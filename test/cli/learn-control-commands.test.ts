@@ -1,0 +1,34 @@
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { expect, it, jest } from '@jest/globals';
+import { runControlCommand, writeConsoleAddress } from '../../cli/learn/control-commands.js';
+
+it.each(['heal', 'mend'])('learn %s heals the named member, or all by default', async (name) => {
+  const received = [];
+  const server = createServer(async (request, response) => {
+    received.push(await json(request));
+    response.end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-learn-'));
+  const env = jest.replaceProperty(process, 'env', { KUBECONFIG: join(dir, 'kubeconfig') });
+  try {
+    const url = `http://127.0.0.1:${server.address().port}/`;
+    await writeConsoleAddress(dir, { url, cookie: 'session=test' });
+    await runControlCommand([name, 'member-2']);
+    await runControlCommand([name]);
+    expect(received).toEqual([
+      { type: 'mend', member: 'member-2' },
+      { type: 'mend', member: 'all' },
+    ]);
+  } finally {
+    env.restore();
+    server.close();
+    server.closeAllConnections();
+    await rm(dir, { recursive: true });
+  }
+});
