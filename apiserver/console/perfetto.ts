@@ -106,8 +106,12 @@ export class PerfettoFile {
     for (const step of steps) {
       const from = this.#toMicroseconds(step.fromMs);
       this.#events.push({
-        ...{ name: step.name, ph: 'X', pid, tid },
-        ...{ ts: from, dur: this.#toMicroseconds(step.toMs) - from },
+        name: step.name,
+        ph: 'X',
+        pid,
+        tid,
+        ts: from,
+        dur: this.#toMicroseconds(step.toMs) - from,
       });
     }
   }

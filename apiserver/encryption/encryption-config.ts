@@ -30,8 +30,11 @@ const configuration: ConfigKind = {
         resources: { list: 'string' },
         providers: {
           list: struct('ProviderConfiguration', {
-            ...{ aesgcm: keys, aescbc: keys, secretbox: keys },
-            ...{ identity: struct('IdentityConfiguration', {}), kms: 'any' },
+            aesgcm: keys,
+            aescbc: keys,
+            secretbox: keys,
+            identity: struct('IdentityConfiguration', {}),
+            kms: 'any',
           }),
         },
       }),

@@ -58,7 +58,8 @@ export function admissionConfig(values: FlagValues<typeof admissionFlags>): Admi
     );
   }
   return {
-    ...{ enabled, disabled },
+    enabled,
+    disabled,
     configFile: values['admission-control-config-file'],
     tolerationSeconds: {
       notReady: requireFlag(values, 'default-not-ready-toleration-seconds'),

@@ -91,7 +91,9 @@ export function authorizationConfig(
       '--authorization-mode=Webhook and --authorization-webhook-config-file must be specified together',
     );
   return {
-    ...{ modes, configFile, policyFile },
+    modes,
+    configFile,
+    policyFile,
     webhook: {
       configFile: webhookFile,
       version: requireFlag(values, 'authorization-webhook-version'),

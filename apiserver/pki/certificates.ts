@@ -179,7 +179,9 @@ export function signCsr(ca: KeyPair, caName: string, template: CertificateTempla
   const mask = used.reduce((byte, bit) => byte | (0b1000_0000 >> bit), 0);
   const last = Math.max(...used, 0);
   return signCertificate({
-    ...{ subject, publicKey, validity },
+    subject,
+    publicKey,
+    validity,
     issuer: { commonName: caName },
     signingKey: signer.key,
     extensions: [

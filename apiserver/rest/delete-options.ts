@@ -70,7 +70,8 @@ export function toAdmissionDeleteOptions({
     ...(resourceVersion !== undefined && { resourceVersion }),
   };
   return {
-    ...{ kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/v1' },
+    kind: 'DeleteOptions',
+    apiVersion: 'meta.k8s.io/v1',
     ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }),
     ...(Object.keys(preconditions).length > 0 && { preconditions }),
     ...(orphanDependents !== undefined && { orphanDependents }),

@@ -198,7 +198,8 @@ async function serve(config: Config, context: ServerContext): Promise<RunningSer
     failed: context.failed,
     removed: context.removed,
     trace: context.trace,
-    ...{ recorded, link },
+    recorded,
+    link,
     openConsole: (choice) =>
       openConsole({
         ...{ ...choice, ground: context, access, deps, link, kubeconfigPath },

@@ -131,7 +131,9 @@ function clientSpanContext({ trace: client }: RequestTrace): SpanContext | undef
   if (client === undefined) return undefined;
   const { traceId, spanId, isSampled, state } = client;
   return {
-    ...{ traceId, spanId, isRemote: true },
+    traceId,
+    spanId,
+    isRemote: true,
     traceFlags: isSampled ? TraceFlags.SAMPLED : TraceFlags.NONE,
     ...(state !== '' && { traceState: createTraceState(state) }),
   };

@@ -29,7 +29,11 @@ export async function restoreAll(
     for (const member of members) {
       await rm(stagingDir(member), { recursive: true, force: true });
       await restoreBackup({
-        ...{ file, name: member.name, dataDir: stagingDir(member), initialCluster, bumpRevision },
+        file,
+        name: member.name,
+        dataDir: stagingDir(member),
+        initialCluster,
+        bumpRevision,
         clusterToken: 'etcd-cluster',
         skipHashCheck: false,
       });

@@ -58,7 +58,10 @@ export class EtcdMetrics {
 
   #totals(): Sample[] {
     const sample = (name: string, type: Sample['type'], help: string, value: number): Sample => ({
-      ...{ name, type, help, value },
+      name,
+      type,
+      help,
+      value,
       labels: {},
     });
     return [
@@ -114,7 +117,10 @@ function methodSamples({ method, started, received, sent, handled }: MethodCount
     grpc_method: method.name,
   };
   const sample = (name: string, help: string, value: number): Sample => ({
-    ...{ name, help, labels, value },
+    name,
+    help,
+    labels,
+    value,
     type: 'counter',
   });
   return [

@@ -109,8 +109,13 @@ export class Member implements MemberApi {
     const { role, leader, term, lastIndex, commitIndex, appliedIndex, electionTimer } = replica;
     return {
       role: role === 'leader' || role === 'follower' ? role : 'candidate',
-      ...{ leader, term, lastIndex, commitIndex, appliedIndex },
-      ...{ heardMs: electionTimer.heardMs, patienceMs: electionTimer.timeoutMs },
+      leader,
+      term,
+      lastIndex,
+      commitIndex,
+      appliedIndex,
+      heardMs: electionTimer.heardMs,
+      patienceMs: electionTimer.timeoutMs,
       compactRevision: machine.compactRevision,
     };
   }

@@ -170,11 +170,15 @@ function toReplicaOptions(options: MemberSettings, counters: MemberCounters): Re
   const { heartbeatMs, electionMs, initialTickAdvance, maxRequestBytes } = options;
   const { signal, quotaBytes, authTokenTtlMs, snapshotEntries } = options;
   return {
-    ...{ heartbeatMs, electionMs, initialTickAdvance, maxRequestBytes },
+    heartbeatMs,
+    electionMs,
+    initialTickAdvance,
+    maxRequestBytes,
     forceNewCluster: options.forceNewCluster,
     ...(snapshotEntries !== undefined && { limits: { compactEveryEntries: snapshotEntries } }),
     machine: {
-      ...{ signal, quotaBytes },
+      signal,
+      quotaBytes,
       onCommit: (seconds) => {
         counters.commit.observe(seconds);
       },

@@ -16,7 +16,11 @@ const denied: Decision = { allowed: false, reason: '' };
 
 export const emptyResolvedRules: ResolvedRules = { rules: [], missing: '' };
 const rule = (overrides: Partial<PolicyRule>): PolicyRule => ({
-  ...{ verbs: ['*'], apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] },
+  verbs: ['*'],
+  apiGroups: [],
+  resources: [],
+  resourceNames: [],
+  nonResourceURLs: [],
   ...overrides,
 });
 const allRules: ResolvedRules = {

@@ -260,7 +260,10 @@ const toAuthorizerAttributes = (
   verb: string,
   group: string,
 ): Attributes => ({
-  ...{ user, verb, path, waiter },
+  user,
+  verb,
+  path,
+  waiter,
   resource: { group, version: 'v1', namespace: '', subresource: '', ...attribute },
 });
 

@@ -75,7 +75,8 @@ export class UnionAuthorizer implements Mode {
       return Object.entries(decisions)
         .filter(([, count]) => count > 0)
         .map(([decision, value]) => ({
-          ...{ suffix: '' as const, value },
+          suffix: '' as const,
+          value,
           labels: { type, name, decision },
         }));
     });

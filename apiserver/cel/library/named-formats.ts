@@ -46,9 +46,19 @@ const checks: Readonly<Record<string, Check>> = {
 
 /** The regular expression length that Kubernetes assumes for each format when it computes cost. */
 const patternSizes: Readonly<Record<string, number>> = {
-  ...{ dns1123Label: 30, dns1035Label: 30, dns1123LabelPrefix: 30, dns1035LabelPrefix: 30 },
-  ...{ dns1123Subdomain: 60, dns1123SubdomainPrefix: 60, qualifiedName: 60, labelValue: 40 },
-  ...{ uri: 1103, uuid: 70, byte: 84, date: 71, datetime: 71 },
+  dns1123Label: 30,
+  dns1035Label: 30,
+  dns1123LabelPrefix: 30,
+  dns1035LabelPrefix: 30,
+  dns1123Subdomain: 60,
+  dns1123SubdomainPrefix: 60,
+  qualifiedName: 60,
+  labelValue: 40,
+  uri: 1103,
+  uuid: 70,
+  byte: 84,
+  date: 71,
+  datetime: 71,
 };
 
 class NamedFormatValue extends OpaqueValue {

@@ -35,7 +35,12 @@ function getZoneFormat(zone: string): Intl.DateTimeFormat | undefined {
     format = new Intl.DateTimeFormat('en-US', {
       timeZone: zone,
       hour12: false,
-      ...{ year: number, month: number, day: number, hour: number, minute: number, second: number },
+      year: number,
+      month: number,
+      day: number,
+      hour: number,
+      minute: number,
+      second: number,
     });
   } catch {
     // Unknown zones are cached too.

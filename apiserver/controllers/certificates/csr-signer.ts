@@ -81,7 +81,10 @@ function buildCertificateTemplate(
   const requestedSeconds = getInt(request, 'spec', 'expirationSeconds') || yearSeconds;
   const { subject, publicKey, subjectAltNames } = x509Request;
   return {
-    ...{ subject, publicKey, subjectAltNames, usages: getStrings(request, 'spec', 'usages') },
+    subject,
+    publicKey,
+    subjectAltNames,
+    usages: getStrings(request, 'spec', 'usages'),
     validity: {
       notBeforeMs: nowMs - backdateMs,
       notAfterMs: nowMs + Math.min(requestedSeconds, yearSeconds) * 1000,

@@ -28,8 +28,14 @@ async function runAudited(
   const record = new AuditRecord(auditing, info);
   const url = query.size === 0 ? info.path : `${info.path}?${query.toString()}`;
   const request = {
-    ...{ auditId: randomUUID(), user, userAgent, impersonator: undefined, isAuthorized: true },
-    ...{ request: { url, headers: {}, socket: loopbackSocket }, receivedAtMs: clock.now(), clock },
+    auditId: randomUUID(),
+    user,
+    userAgent,
+    impersonator: undefined,
+    isAuthorized: true,
+    request: { url, headers: {}, socket: loopbackSocket },
+    receivedAtMs: clock.now(),
+    clock,
   };
   const write = (stage: AuditStage, code: number): void => {
     if (!auditing.omitted.includes(stage))
@@ -65,7 +71,15 @@ function toRequestInfo(call: RestRequest): ResourceInfo {
   const path = `/${segments.filter((segment) => segment !== '').join('/')}`;
   const isNamespace = group === '' && plural === 'namespaces';
   return {
-    ...{ type: 'resource', verb, path, group, version, plural, subresource, name, rest: [] },
+    type: 'resource',
+    verb,
+    path,
+    group,
+    version,
+    plural,
+    subresource,
+    name,
+    rest: [],
     namespace: isNamespace ? name : namespace,
   };
 }

@@ -51,8 +51,12 @@ const schema = struct('Policy', {
   rules: {
     list: struct('PolicyRule', {
       ...perRule,
-      ...{ level: 'string', users: names, userGroups: names, verbs: names },
-      ...{ namespaces: names, nonResourceURLs: names },
+      level: 'string',
+      users: names,
+      userGroups: names,
+      verbs: names,
+      namespaces: names,
+      nonResourceURLs: names,
       resources: {
         list: struct('GroupResources', { group: 'string', resources: names, resourceNames: names }),
       },

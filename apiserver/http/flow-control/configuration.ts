@@ -73,12 +73,20 @@ export function maxInFlightConfig(
 ): FlowControlConfig {
   const shape = { queues: 0, handSize: 0, maxQueueLength: 0 };
   const limited = (name: string, max: number): PriorityLevelConfig => ({
-    ...{ name, uid: undefined, isExempt: false, shape },
+    name,
+    uid: undefined,
+    isExempt: false,
+    shape,
     limits: { nominal: max, lower: max, upper: max },
   });
   const exempt = { ...limited('exempt', 0), isExempt: true };
   const schema = (level: string, matches: FlowSchema['matches']): FlowSchema => ({
-    ...{ name: level, uid: undefined, level, precedence: 0, distinguish: () => '', matches },
+    name: level,
+    uid: undefined,
+    level,
+    precedence: 0,
+    distinguish: () => '',
+    matches,
   });
   return {
     levels: [

@@ -113,7 +113,8 @@ export class FlowController {
     });
     const watchConfig = <T>(plural: string, all: Map<string, T>, read: (object: KubeObject) => T) =>
       startInformer({
-        ...{ clock: caches.clock, signal },
+        clock: caches.clock,
+        signal,
         cache: () => {
           const resource = catalog.find(group, 'v1', plural);
           return resource && caches.for(resource);

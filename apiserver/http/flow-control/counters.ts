@@ -31,7 +31,10 @@ export class FlowCounters {
   seatsWaiting = 0;
   dispatched = 0;
   readonly rejected: Record<RejectReason, number> = {
-    ...{ 'queue-full': 0, 'concurrency-limit': 0, 'time-out': 0, cancelled: 0 },
+    'queue-full': 0,
+    'concurrency-limit': 0,
+    'time-out': 0,
+    cancelled: 0,
   };
   readonly waits = new DurationHistogram();
   readonly rejectedWaits = new DurationHistogram();

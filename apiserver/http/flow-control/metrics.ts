@@ -112,7 +112,10 @@ export function flowControlHistograms({ counts }: FlowController): MetricFamily[
   ]);
   const runs = counts.flatMap((counters) => histogramLines(counters.runs, labelsOf(counters)));
   const histogram = (name: string, help: string, lines: MetricFamily['lines']): MetricFamily => ({
-    ...{ name: prefix + name, type: 'histogram', help, lines },
+    name: prefix + name,
+    type: 'histogram',
+    help,
+    lines,
   });
   return [
     histogram(

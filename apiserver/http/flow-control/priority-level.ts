@@ -106,7 +106,11 @@ export class PriorityLevel implements SeatHolder {
   enter(flow: Flow, seats: number, request: RequestDigest, nowMs: number): Ticket {
     const queue = this.#chooseQueue(flow);
     const ticket: Ticket = {
-      ...{ level: this, flow, seats, request, queue },
+      level: this,
+      flow,
+      seats,
+      request,
+      queue,
       arrivedMs: nowMs,
       startedMs: nowMs,
       state: 'waiting',

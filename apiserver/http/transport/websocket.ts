@@ -75,7 +75,8 @@ export class WebSocketResponse extends Writable implements HttpResponse {
     this.headersSent = true;
     const responseHeaders = this.#isUpgraded
       ? {
-          ...{ Upgrade: 'websocket', Connection: 'Upgrade' },
+          Upgrade: 'websocket',
+          Connection: 'Upgrade',
           'Sec-WebSocket-Accept': this.#acceptKey,
           // A browser that offers subprotocols fails the connection unless one is selected.
           'Sec-WebSocket-Protocol': this.#protocol,

@@ -67,8 +67,19 @@ const admissionOf = (
   object: KubeObject,
   isDryRun: boolean,
 ): AdmissionRequest => ({
-  ...{ operation: 'CREATE', resource, subresource, namespace, name, object, oldObject: undefined },
-  ...{ user, isDryRun, warn, signal, id, guards: [] },
+  operation: 'CREATE',
+  resource,
+  subresource,
+  namespace,
+  name,
+  object,
+  oldObject: undefined,
+  user,
+  isDryRun,
+  warn,
+  signal,
+  id,
+  guards: [],
   options: () => toAdmissionOptions('CreateOptions', query),
 });
 

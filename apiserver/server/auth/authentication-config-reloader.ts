@@ -23,11 +23,10 @@ import type {
 import { UsageError, type Config } from '../../flags/config.js';
 import type { OidcConfig } from '../../flags/authentication-config.js';
 import { formatFieldErrors } from '../../apimachinery/validation/field-error.js';
-import { sleep } from '../../../store/index.js';
+import { sleep, type Clock } from '../../../store/index.js';
 import { watchFiles, RetryableReloadError } from '../file-watcher.js';
 import { readFlagFileText } from '../flag-files.js';
 import { ReloadMetrics } from './reload-metrics.js';
-import type { Clock } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 
 export interface AuthenticatorsDeps {
@@ -131,7 +130,10 @@ class ReloadingJwtAuthenticator implements AudienceAwareAuthenticator {
   follow(path: string): Promise<void> {
     const { lifetime, ...deps } = this.#deps;
     const followed = {
-      ...{ ...deps, signal: lifetime.signal, flag: 'authentication-config', paths: [path] },
+      ...deps,
+      signal: lifetime.signal,
+      flag: 'authentication-config',
+      paths: [path],
       read: ([text = '']: readonly string[]) =>
         this.#prepareIssuers(text).catch((error: unknown) => {
           this.reloads.count('failure');

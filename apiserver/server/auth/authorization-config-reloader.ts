@@ -33,7 +33,9 @@ export async function watchAuthorizationConfig(
   const reloads = new ReloadMetrics('authorization', deps.clock);
   let { source: last } = first;
   const followed = {
-    ...{ ...deps, paths, flag },
+    ...deps,
+    paths,
+    flag,
     read: (contents: readonly string[]) =>
       read(contents).catch((error: unknown) => {
         reloads.count('failure');

@@ -24,7 +24,8 @@ export interface AuthorizerSpec {
 const webhook = struct('WebhookConfiguration', {
   ...stringFields('authorizedTTL', 'unauthorizedTTL', 'timeout', 'failurePolicy'),
   ...stringFields('subjectAccessReviewVersion', 'matchConditionSubjectAccessReviewVersion'),
-  ...{ cacheAuthorizedRequests: 'bool', cacheUnauthorizedRequests: 'bool' },
+  cacheAuthorizedRequests: 'bool',
+  cacheUnauthorizedRequests: 'bool',
   connectionInfo: struct('WebhookConnectionInfo', stringFields('type', 'kubeConfigFile')),
   matchConditions: { list: struct('WebhookMatchCondition', stringFields('expression')) },
 });

@@ -45,7 +45,8 @@ export async function openAuthorizers(
   const families: (() => readonly MetricFamily[])[] = [() => authorizer.families()];
   if (configFile === undefined) {
     const chosen = modes.map((type) => ({
-      ...{ type, name: type === 'Webhook' ? 'default' : type.toLowerCase() },
+      type,
+      name: type === 'Webhook' ? 'default' : type.toLowerCase(),
     }));
     authorizer.replace(await withUsageError(modes.join(), () => all.named(chosen)));
   } else {

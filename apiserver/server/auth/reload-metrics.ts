@@ -23,12 +23,14 @@ export class ReloadMetrics {
       [...values].map(([status, value]) => ({ suffix: '', value, labels: { status } }));
     return [
       {
-        ...{ name: `${this.#prefix}s_total`, type: 'counter' },
+        name: `${this.#prefix}s_total`,
+        type: 'counter',
         help: 'Total number of automatic configuration reloads, by status.',
         lines: lines(Object.entries(this.#counts)),
       },
       {
-        ...{ name: `${this.#prefix}_last_timestamp_seconds`, type: 'gauge' },
+        name: `${this.#prefix}_last_timestamp_seconds`,
+        type: 'gauge',
         help: 'Unix time of the last automatic configuration reload, by status.',
         lines: lines(this.#lastSeconds),
       },

@@ -85,8 +85,15 @@ async function openKeys(
   rebuildKeys();
   const { signal } = lifetime;
   const sharing = {
-    ...{ store, clock, signal, root, log, dataDir: config.dataDir },
-    ...{ shared: publicKeys, own: () => publicKeyPem(signing), changed: setPeerKeys },
+    store,
+    clock,
+    signal,
+    root,
+    log,
+    dataDir: config.dataDir,
+    shared: publicKeys,
+    own: () => publicKeyPem(signing),
+    changed: setPeerKeys,
   };
   const changed = async (key: SigningKey): Promise<void> => {
     // Publish the key first, so that other servers can verify the first token that it signs.

@@ -44,7 +44,10 @@ export async function webhookSettingsFromFile(
   const ttl = (field: string, defaults: string, cacheField: string): number =>
     getOptionalBool(webhook, cacheField) === false ? 0 : durationOf(webhook, field, defaults);
   return {
-    ...{ name, version, timeoutMs, conditions },
+    name,
+    version,
+    timeoutMs,
+    conditions,
     place: await endpointFromKubeconfig(getString(connection, 'kubeConfigFile')),
     authorizedTtlMs: ttl('authorizedTTL', '5m', 'cacheAuthorizedRequests'),
     unauthorizedTtlMs: ttl('unauthorizedTTL', '30s', 'cacheUnauthorizedRequests'),

@@ -21,7 +21,10 @@ export const recordedOf = (
   { clock, trace, node, obstacles }: Pick<ServerContext, 'clock' | 'trace' | 'node' | 'obstacles'>,
 ): RecorderSource => ({
   name: node === undefined ? 'frontdesk' : store.name,
-  ...{ clock, trace, node, obstacles },
+  clock,
+  trace,
+  node,
+  obstacles,
   nameOf: (member) => node?.nameOf(member) ?? member.toString(16),
 });
 

@@ -160,7 +160,12 @@ async function fromStore(
   let size = matches === undefined && query.limit > 0 ? query.limit : minStorePageSize;
   for (;;) {
     const result = await readPage(cache, {
-      ...{ prefix, from, end, limit: size, revision: at, isContinued },
+      prefix,
+      from,
+      end,
+      limit: size,
+      revision: at,
+      isContinued,
     });
     if (at === 0) at = result.revision;
     let lastKey = prefix;

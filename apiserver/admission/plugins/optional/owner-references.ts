@@ -50,7 +50,9 @@ export const ownerReferences = (
     if (blocking.length === 0) return;
     // A user who may update finalizers on all resources needs no mapping of the owner's kind.
     const { allowed } = await authorizer.authorize({
-      ...{ user: request.user, verb: 'update', path: '' },
+      user: request.user,
+      verb: 'update',
+      path: '',
       resource: { ...allResources, subresource: 'finalizers', namespace: '' },
     });
     if (allowed) return;

@@ -117,7 +117,10 @@ function parseTolerations(value: Json): Tolerations {
 }
 
 const fieldTypes = {
-  ...{ key: 'string', operator: 'string', value: 'string', effect: 'string' },
+  key: 'string',
+  operator: 'string',
+  value: 'string',
+  effect: 'string',
   tolerationSeconds: 'number',
 };
 

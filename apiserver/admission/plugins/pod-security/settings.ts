@@ -35,7 +35,9 @@ const names = { list: 'string' } as const;
 const schema = struct('PodSecurityConfiguration', {
   defaults: struct('PodSecurityDefaults', fieldsOfText(...standards)),
   exemptions: struct('PodSecurityExemptions', {
-    ...{ usernames: names, namespaces: names, runtimeClasses: names },
+    usernames: names,
+    namespaces: names,
+    runtimeClasses: names,
   }),
 });
 

@@ -251,7 +251,12 @@ export function parseClaimRules(
     read(rule, `${field}.userValidationRules[${index}]`),
   );
   return {
-    ...{ username: username ?? placeholderSource, groups, uid, extra },
-    ...{ demanded, claimConditions, userConditions },
+    username: username ?? placeholderSource,
+    groups,
+    uid,
+    extra,
+    demanded,
+    claimConditions,
+    userConditions,
   };
 }

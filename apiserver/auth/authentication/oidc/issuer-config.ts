@@ -128,7 +128,8 @@ export function parseIssuerConfig(
   };
   if (getString(issuer, 'url') === '') errors.push(required(`${field}.url`));
   const config = {
-    ...{ url: read('url'), discoveryUrl: read('discoveryURL') },
+    url: read('url'),
+    discoveryUrl: read('discoveryURL'),
     audiences: parseAudiences(issuer, field, errors),
     authority: read('certificateAuthority') || undefined,
   };

@@ -36,7 +36,9 @@ export async function populateNodeGraph(
       return resource && caches.for(resource);
     };
     const informer = startInformer({
-      ...{ cache, clock: caches.clock, signal },
+      cache,
+      clock: caches.clock,
+      signal,
       onChange: ({ path, after }) => {
         tell(graph, path, after?.read());
       },

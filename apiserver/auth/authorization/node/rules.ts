@@ -158,7 +158,9 @@ const ruleTable: Readonly<Record<string, readonly NodeRule[]>> = {
 
 function compileRules(resourceRules: readonly NodeRule[]): Condition {
   const split = resourceRules.map(([verbs, subresource, ...conditions]) => ({
-    ...{ verbs: verbs.split(' '), subresource, conditions },
+    verbs: verbs.split(' '),
+    subresource,
+    conditions,
   }));
   return (request) => {
     const rule = split.find(

@@ -86,7 +86,9 @@ function withEmptyDefaults(reviewSpec: JsonObject): JsonObject {
     getObject(reviewSpec, name),
   );
   return {
-    ...{ ...empty('user uid'), groups: [], extra: {} },
+    ...empty('user uid'),
+    groups: [],
+    extra: {},
     ...reviewSpec,
     ...(resource && { resourceAttributes: { ...empty(resourceFields), ...resource } }),
     ...(path && { nonResourceAttributes: { ...empty('path verb'), ...path } }),

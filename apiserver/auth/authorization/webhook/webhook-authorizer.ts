@@ -93,7 +93,10 @@ export class WebhookAuthorizer implements Mode {
     const signals = waiter === undefined ? [signal] : [signal, waiter.signal];
     return withAnySignal(signals, (combinedSignal) =>
       callWithRetry(client, place, body, {
-        ...{ clock, signal: combinedSignal, fairnessKey: whom, timeoutMs },
+        clock,
+        signal: combinedSignal,
+        fairnessKey: whom,
+        timeoutMs,
         onAttempt: (result, seconds) => {
           metrics.called(name, result, seconds);
         },

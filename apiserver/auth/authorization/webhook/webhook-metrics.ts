@@ -71,11 +71,15 @@ export class WebhookMetrics {
 
   families(): MetricFamily[] {
     const count = (name: string, help: string, series: Series<number>): MetricFamily => ({
-      ...{ name: prefix + name, type: 'counter', help },
+      name: prefix + name,
+      type: 'counter',
+      help,
       lines: series.lines((value) => [{ suffix: '', labels: {}, value }]),
     });
     const times = (name: string, help: string, series: Series<Histogram>): MetricFamily => ({
-      ...{ name: prefix + name, type: 'histogram', help },
+      name: prefix + name,
+      type: 'histogram',
+      help,
       lines: series.lines((value) => value.family().lines),
     });
     return [
