@@ -285,3 +285,23 @@ export function immutableFields(...fields: readonly ImmutablePath[]): ObjectVali
 /** Builds a `validateUpdate` function that only checks for changes to immutable fields. */
 export const immutable = (...fields: readonly ImmutablePath[]) =>
   createUpdateValidator(immutableFields(...fields));
+
+// Runs validators in sequence, with the option to stop early after an error.
+
+export interface ValidationStep<Scope> {
+  readonly rule: ObjectValidator<Scope>;
+  /**
+   * If this step reports an error, skips the later steps, whose errors would only follow from it.
+   */
+  readonly stopsOnError?: true;
+}
+
+export const shortCircuit =
+  <Scope>(...steps: readonly ValidationStep<Scope>[]): ObjectValidator<Scope> =>
+  (object, at) => {
+    for (const { rule, stopsOnError } of steps) {
+      const before = at.errors.length;
+      rule(object, at);
+      if (stopsOnError && at.errors.length > before) return;
+    }
+  };

@@ -3,7 +3,11 @@
 // except that adding, removing or renaming a container is an error.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { formatDiff, type DiffIgnore } from '../../validation/diff.js';
-import { createUpdateValidator, type ObjectValidator } from '../../validation/validators.js';
+import {
+  createUpdateValidator,
+  shortCircuit,
+  type ObjectValidator,
+} from '../../validation/validators.js';
 import {
   getObject,
   getObjects,
@@ -13,7 +17,6 @@ import {
   getString,
 } from '../../validation/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
-import { shortCircuit } from '../../validation/short-circuit.js';
 import { mirrorAnnotation } from './annotations.js';
 import { computeQosClass } from './pod-resources.js';
 import { isSidecar } from './validation-context.js';

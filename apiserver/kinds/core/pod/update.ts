@@ -14,6 +14,7 @@ import {
   ifSet,
   list,
   mustBeNonEmpty,
+  shortCircuit,
   type ObjectValidator,
 } from '../../validation/validators.js';
 import {
@@ -26,7 +27,6 @@ import {
   getString,
   getStringMap,
 } from '../../validation/field-accessors.js';
-import { shortCircuit } from '../../validation/short-circuit.js';
 import { between } from '../../validation/value-validators.js';
 import { appArmorPrefix, mirrorAnnotation } from './annotations.js';
 import { noSurroundingWhitespace } from './containers.js';
