@@ -19,7 +19,7 @@ export async function lockDataDir(dir: string): Promise<() => void> {
     ensureDirectory(dir);
     fs.accessSync(dir, fs.constants.W_OK | fs.constants.R_OK);
   } catch (error) {
-    throw new DataDirError(`data folder ${dir} is not writable: ${describeError(error)}`, error);
+    throw new DataDirError(`data directory ${dir} is not writable: ${describeError(error)}`, error);
   }
   const lock = await lockDirectory(dir).catch((error: unknown) => {
     throw new DataDirError(`cannot lock ${dir}: ${describeError(error)}`, error);
@@ -27,7 +27,7 @@ export async function lockDataDir(dir: string): Promise<() => void> {
   const owner = 'owner' in lock ? lock.owner : findLegacyOwner(dir);
   if (owner === undefined && 'release' in lock) return lock.release;
   if ('release' in lock) lock.release();
-  throw new DataDirError(`data folder ${dir} is in use by ${owner ?? 'another process'}`);
+  throw new DataDirError(`data directory ${dir} is in use by ${owner ?? 'another process'}`);
 }
 
 /**

@@ -17,8 +17,7 @@ const headers = { 'Cache-Control': 'public, max-age=3600' };
 
 const reply = (context: RequestContext, document: object, contentType: string): Reply => ({
   ...jsonReply(context, document),
-  contentType,
-  headers,
+  ...{ contentType, headers },
 });
 
 export const oidcConfigurationReply = (
