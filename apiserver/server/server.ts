@@ -108,7 +108,7 @@ const defaultDeps: ServerDeps = {
  * Starts a server. On failure, everything that was opened is closed again.
  * @throws UsageError if the configuration is invalid.
  * @throws DataDirError if the data directory is not writable or is in use.
- * @throws LogCorruption if the WAL is damaged.
+ * @throws WalCorruptionError if the WAL is damaged.
  * @throws StoreError 'stopped' if `signal` aborts while waiting for a quorum.
  * @throws MemberRemovedError if this member was removed from its cluster.
  * @throws The system error if the address cannot be bound.

@@ -26,7 +26,7 @@ export interface EtcdMember {
 /**
  * @param dir etcd's `member` directory.
  * @param database Its snap/db file.
- * @throws BackupRefused or BackupDamaged.
+ * @throws BackupRejectedError or BackupDamagedError.
  */
 export function readEtcdMember(dir: string, database: ByteSource): EtcdMember {
   const { applied, rows } = readDatabase(database);
@@ -48,7 +48,10 @@ export function readEtcdMember(dir: string, database: ByteSource): EtcdMember {
   };
 }
 
-/** Counts the WAL entries that change data and are not in the database. Throws BackupDamaged. */
+/**
+ * Counts the WAL entries that change data and are not in the database.
+ * @throws BackupDamagedError if the WAL is corrupt.
+ */
 export function countUnappliedWrites(dir: string, database: ByteSource): number {
   const { applied } = readDatabase(database);
   const isUnapplied = (entry: EtcdEntry): boolean => entry.index > applied && changesData(entry);

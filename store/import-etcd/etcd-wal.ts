@@ -36,7 +36,7 @@ const entryTypes = ['normal', 'conf-change', 'conf-change-v2'] as const;
 
 /**
  * @param filter Selects the entries to return.
- * @throws BackupDamaged if the WAL is missing or corrupt.
+ * @throws BackupDamagedError if the WAL is missing or corrupt.
  */
 export function readEtcdLog(dir: string, filter: (entry: EtcdEntry) => boolean): EtcdLog {
   const names = fs

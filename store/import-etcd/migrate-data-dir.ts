@@ -21,7 +21,8 @@ export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
 /**
  * Call it with the data directory locked and before anything else opens it. Returns undefined if
  * there was nothing to migrate.
- * @throws BackupRefused if etcd is running or has unapplied WAL entries, or BackupDamaged.
+ * @throws BackupRejectedError if etcd is running or has unapplied WAL entries.
+ * @throws BackupDamagedError if its data is corrupt.
  */
 export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataDir | undefined> {
   const member = join(dataDir, 'member');

@@ -29,7 +29,10 @@ export interface OpenBackupOptions {
   readonly onWarning: (message: string) => void;
 }
 
-/** @throws BackupRefused for a file of another kind or a running etcd, and BackupDamaged. */
+/**
+ * @throws BackupRejectedError for a file of another kind or a running etcd.
+ * @throws BackupDamagedError if the data is corrupt.
+ */
 export async function openBackup(options: OpenBackupOptions): Promise<KeyValueStore> {
   const { path, member } = findDatabase(options.path);
   const tables =

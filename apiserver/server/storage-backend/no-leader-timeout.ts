@@ -27,7 +27,7 @@ export class NoLeaderTimeout {
 
   /**
    * Runs `call`. If the timeout expires first, rejects with StoreError 'no-leader', caused by
-   * NoMajority.
+   * NoQuorumError.
    */
   run<T>(call: () => Promise<T>): Promise<T> {
     if (this.#hasExpired) return Promise.reject(this.#noLeader());

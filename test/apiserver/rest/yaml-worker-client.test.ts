@@ -21,7 +21,7 @@ const read = (text: string, until = signal, userName = 'ann'): Promise<Decoded> 
 const readHere = (text: string): Decoded =>
   decodeValue(Buffer.from(text), 'application/yaml', 'ConfigMap');
 
-describe('readLongYaml', () => {
+describe('parseLargeYaml', () => {
   let iterations = 0;
   let next: NodeJS.Immediate;
   const count = (): void => {

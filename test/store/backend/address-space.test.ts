@@ -16,15 +16,15 @@ const script = `
   import { execFileSync } from 'node:child_process';
   import { readFileSync } from 'node:fs';
   const [, module, dir, spareMiB] = process.argv;
-  const { openLmdbTables } = await import(module);
+  const { openLmdbBackend } = await import(module);
   const value = Buffer.alloc(2 ** 22, 1);
-  const warmUp = await openLmdbTables(dir + '-warm-up');
+  const warmUp = await openLmdbBackend(dir + '-warm-up');
   await warmUp.commit([{ table: 'key', key: Buffer.from([1]), value }]);
   await warmUp.close();
   const usedKiB = /VmSize:\\s+(\\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1];
   execFileSync('prlimit', ['--pid=' + process.pid, '--as=' + (usedKiB * 1024 + spareMiB * 2 ** 20)]);
   try {
-    const tables = await openLmdbTables(dir, { waitsForDisk: false });
+    const tables = await openLmdbBackend(dir, { waitsForDisk: false });
     const commit = (i) => tables.commit([{ table: 'key', key: Buffer.from([i]), value }]);
     await commit(0);
     const view = tables.view();

@@ -18,8 +18,8 @@ const maxFileBlocks = (2 * 2 ** 20) / 512;
 const script = `
   const [, module, folder] = process.argv;
   process.on('unhandledRejection', (error) => console.log('unhandled rejection', error));
-  const { openLmdbTables } = await import(module);
-  const tables = await openLmdbTables(folder);
+  const { openLmdbBackend } = await import(module);
+  const tables = await openLmdbBackend(folder);
   const row = (i) => ({ table: 'key', key: Buffer.from([i]), value: Buffer.alloc(500_000) });
   let count = 0;
   try {

@@ -176,7 +176,7 @@ describe('paginated reads', () => {
   });
 });
 
-describe('sortInSteps', () => {
+describe('sortIncrementally', () => {
   it('yields even for short runs and is stable', () => {
     const items = Array.from({ length: 30_000 }, (_, at) => ({ at, by: (at * 7_919) % 10_007 }));
     let compared = 0;

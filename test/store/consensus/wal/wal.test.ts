@@ -33,7 +33,7 @@ const contents = (log: Wal): string[] =>
         .entries(log.firstIndex, log.lastIndex + 1, Infinity)
         .map((e) => `${e.index}/${e.term} ${Buffer.from(e.data).toString()}`);
 
-describe('RaftLog', () => {
+describe('Wal', () => {
   let dir: string;
   beforeEach(() => {
     dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-wal-'));

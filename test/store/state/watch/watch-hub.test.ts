@@ -137,7 +137,7 @@ describe('a watch from history', () => {
   });
 });
 
-describe('IntervalIndex', () => {
+describe('IntervalTree', () => {
   it('matches a linear scan under random additions and removals', () => {
     const key = fc.constantFrom('', 'a', 'aa', 'ab', 'b', 'c', '\xff', '\0').map(bytes);
     const range = fc.tuple(key, key).map(([start, end]) => toStringRange(start, end));
