@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { bundleToString, importString } from './esbuild.mjs';
+import { glossary } from './lesson-glossary.mjs';
 import { fromRoot } from './project.mjs';
 
 /** @typedef {typeof import('../apiserver/console/lessons/lessons.js')} LessonsModule */
@@ -35,14 +36,21 @@ const codeBlock = (command) => `\`\`\`sh\n${command}\n\`\`\``;
 
 /** @param {Lesson} lesson */
 function formatLesson(lesson) {
-  const { title, minutes, about, steps, again } = lesson;
+  const { title, minutes, goal, about, steps, recap, realCluster, again } = lesson;
   const next = lessons[lessons.indexOf(lesson) + 1];
   return [
     `# ${title}`,
-    `${minutes} minutes. [How to start](README.md)`,
+    `${minutes} minutes. [How to start](README.md) · [Glossary](glossary.md)`,
+    `**Goal:** ${goal}`,
     about,
+    '## Steps',
     ...steps.flatMap(({ before, command, after }) => [before, codeBlock(command), after]),
-    ...(again === undefined ? [] : ['To remove what this lesson created:', codeBlock(again)]),
+    '## Recap',
+    recap,
+    `**In a real cluster:** ${realCluster}`,
+    ...(again === undefined
+      ? []
+      : ['To delete the objects that this lesson created:', codeBlock(again)]),
     ...(next === undefined ? [] : [`Next: ${linkTo(next)}`]),
   ].join('\n\n');
 }
@@ -54,10 +62,26 @@ const overview = [
   codeBlock('frontdesk learn'),
   'In a clone of this repository, run `npm run learn` instead. Paste the other lines that it prints into a second terminal, and run the commands of the lessons there.',
   lessons.map((lesson, i) => `${i + 1}. ${linkTo(lesson)}, ${lesson.minutes} minutes`).join('\n'),
-  'The console has the same lessons under *Lessons*, where it detects each step that you complete.',
+  'The console has the same lessons under *Lessons*, where it detects each step that you complete. The [glossary](glossary.md) defines the terms that the lessons introduce.',
 ].join('\n\n');
 
-const pages = new Map([['README.md', overview]]);
+const glossaryPage = [
+  '# Glossary',
+  'The [lessons](README.md) use these terms as the Kubernetes and etcd documentation does.',
+  ...Object.entries(glossary).flatMap(([topic, terms]) => [
+    `## ${topic}`,
+    [
+      '| Term | Meaning |',
+      '| --- | --- |',
+      ...Object.entries(terms).map(([term, meaning]) => `| ${term} | ${meaning} |`),
+    ].join('\n'),
+  ]),
+].join('\n\n');
+
+const pages = new Map([
+  ['README.md', overview],
+  ['glossary.md', glossaryPage],
+]);
 for (const lesson of lessons) pages.set(fileNameOf(lesson), formatLesson(lesson));
 
 mkdirSync(directory, { recursive: true });

@@ -56,9 +56,9 @@ describeWithBrowser('the console', (executablePath) => {
   const findRow = (name: string | RegExp): Locator =>
     page.locator('#score .pick').filter({ hasText: name }).first();
 
-  it('shows the registry and the leader', async () => {
-    await waitForHeading('This is all that a cluster remembers.');
-    await findRow(/member-\d\s+leads/).waitFor();
+  it('shows the store and the leader', async () => {
+    await waitForHeading('How Kubernetes stores its data');
+    await findRow(/member-\d\s+leader/).waitFor();
   });
 
   it('holds a write at a breakpoint until the viewer releases it', async () => {
@@ -75,7 +75,7 @@ describeWithBrowser('the console', (executablePath) => {
     });
     await waitForHeading('Held before the transaction.');
     expect(isDone).toBe(false);
-    await page.getByRole('button', { name: 'Let it go', exact: true }).click();
+    await page.getByRole('button', { name: 'Release', exact: true }).click();
     expect(await created).toMatchObject({ code: 0, stdout: 'configmap/held created\n' });
   });
 
@@ -88,10 +88,10 @@ describeWithBrowser('the console', (executablePath) => {
     await page.getByRole('button', { name: 'As a table' }).click();
     await page.getByText(/NAME\s+DATA\s+AGE[^]*later/).waitFor();
     await page.getByRole('slider', { name: 'Time' }).press('Home');
-    await page.getByText('There was nothing yet.').waitFor();
+    await page.getByText('No objects at this revision.').waitFor();
     await page.keyboard.press('Escape');
     await page.keyboard.press('Escape');
-    await waitForHeading(/^The registry at revision \d+\.$/);
+    await waitForHeading(/^The store at revision \d+\.$/);
     await findRow('later').waitFor({ state: 'detached' });
     await page.getByRole('button', { name: 'Live' }).click();
     await findRow('later').click();
@@ -103,14 +103,14 @@ describeWithBrowser('the console', (executablePath) => {
   });
 
   it('kills the leader, shows the new leader, and restarts the killed member', async () => {
-    const text = await findRow(/member-\d\s+leads/).textContent();
+    const text = await findRow(/member-\d\s+leader/).textContent();
     const leader = /member-\d/.exec(text ?? '')?.[0] ?? '';
     await page.getByRole('button', { name: `kill: ${leader}` }).click();
-    await findRow(new RegExp(`${leader}\\s+gone`)).waitFor();
-    await findRow(/member-\d\s+leads/).waitFor();
+    await findRow(new RegExp(`${leader}\\s+down`)).waitFor();
+    await findRow(/member-\d\s+leader/).waitFor();
     expect(await create('without-it')).toMatchObject({ code: 0 });
-    await page.getByRole('button', { name: `start again: ${leader}` }).click();
-    await findRow(new RegExp(`${leader}\\s+follows`)).waitFor();
+    await page.getByRole('button', { name: `restart: ${leader}` }).click();
+    await findRow(new RegExp(`${leader}\\s+follower`)).waitFor();
   }, 45_000);
 
   it('rejects requests with no valid token or with a foreign Host or Origin', async () => {

@@ -4,34 +4,38 @@ import { links } from './links.js';
 export const whatIsStored: Lesson = {
   title: 'What is stored',
   minutes: 2,
-  about: `A cluster is what is written down about it. Kubernetes writes it into a store of keys and values. In most clusters that is [etcd](${links.etcd}); here it is built in, and works in the same way.`,
+  goal: 'Find out where Kubernetes keeps an object.',
+  about: `Kubernetes runs containers on a group of machines, called a cluster. You describe what you want as objects, and \`kubectl\` sends them to the API server, the HTTP server in front of the cluster’s data. The API server saves them in a key-value store, a database that finds each value by a name, its key. In most clusters that store is [etcd](${links.etcd}).`,
   steps: [
     {
-      before: `Read first. This command asks for the [namespaces](${links.namespace}), the parts into which the objects of a cluster are sorted.`,
+      before: `Start with a read. List the [namespaces](${links.namespace}), the named groups that objects are organized in.`,
       command: 'kubectl get namespaces',
       until: { type: 'answered', verb: 'list', plural: 'namespaces', code: 200 },
-      after:
-        'Each line of the answer is one key of the store. You have only read: nothing was written.',
+      after: 'Each namespace in the output is one key in the store. A read changes nothing.',
     },
     {
-      before: `Now write something: a [ConfigMap](${links.configMap}), which is a name with some text. Watch the lines below \`/registry/\` on the page.`,
+      before: `Create a [ConfigMap](${links.configMap}), an object that holds configuration data. In the console, look at the rows under \`/registry/\`.`,
       command: 'kubectl create configmap notes --from-literal=day=monday',
       until: { type: 'put', plural: 'configmaps', version: 1 },
       after:
-        'One object has become one key: `/registry/configmaps/default/notes`. That is its kind, its namespace and its name.',
+        'The object is stored under one key: `/registry/configmaps/default/notes`. After the prefix come the resource (the type of object), the namespace and the name.',
     },
     {
-      before: 'Look at the key as the store has it.',
+      before: 'Read the key from the store.',
       command: 'frontdesk inspect /registry/configmaps/default/notes',
       until: { type: 'answered', path: '/inspect/v1/keys', code: 200 },
-      after: `The value is the object, written as JSON. \`mod\` is the [revision](${links.revision}) of its last change.`,
+      after: `The value is the object as JSON. The store numbers its changes, and each number is a [revision](${links.revision}). \`create\` is the revision that created this key, \`mod\` is the revision that last modified it, and \`version\` counts the writes to it.`,
     },
     {
-      before: 'Take it away again.',
+      before: 'Delete the ConfigMap.',
       command: 'kubectl delete configmap notes',
       until: { type: 'delete', plural: 'configmaps' },
       after:
-        'The key is gone. What it held is still in the history: pull the lines of the page to the right, and it is there again.',
+        'The key is deleted, but the store keeps its history. Drag the console’s timeline to the right to see the key at an earlier revision.',
     },
   ],
+  recap:
+    'Clients talk to the API server, which stores each object under one key. Each change to the store gets a revision.',
+  realCluster:
+    'The API server (kube-apiserver) and etcd are separate programs, and you read keys with `etcdctl get`. Built-in objects are stored as Protobuf, a binary format. frontdesk combines the API server and an etcd-compatible store in one program.',
 };

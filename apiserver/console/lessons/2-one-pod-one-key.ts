@@ -4,35 +4,38 @@ import { links } from './links.js';
 export const onePodOneKey: Lesson = {
   title: 'One Pod, one key',
   minutes: 2,
-  about: `Whatever you do to an object, you do to its one key. See it with a [Pod](${links.pod}), the object that stands for running containers.`,
+  goal: 'See how create, update, list and delete requests map to keys.',
+  about: `A [Pod](${links.pod}) is an object that describes one or more containers that run together. Before the API server stores a Pod, it checks who sent the request (authentication) and whether that user may make it (authorization).`,
   steps: [
     {
-      before:
-        'Make a Pod. You give it a name and an image; follow the request on the page, and see what else it is given.',
+      before: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
       command: 'kubectl run web --image=nginx',
       until: { type: 'put', plural: 'pods', version: 1 },
-      after: `All that was filled in is stored, too. No container runs: that is the work of a [node](${links.node}), and this cluster has none.`,
+      after: `The stored Pod includes the fields that were added. No container starts, because this cluster has no [node](${links.node}), a machine that runs Pods.`,
     },
     {
-      before: `Change it: give it a [label](${links.label}).`,
+      before: `Add a [label](${links.label}), a key-value pair that is used to select objects.`,
       command: 'kubectl label pod web color=blue',
       until: { type: 'put', plural: 'pods', version: { atLeast: 2 } },
       after:
-        'The whole Pod was written again, under the same key. The version before it stays in the history.',
+        'The whole Pod was written again under the same key. Its previous value stays in the history.',
     },
     {
       before: 'List the Pods.',
       command: 'kubectl get pods',
       until: { type: 'answered', verb: 'list', plural: 'pods', code: 200 },
       after:
-        'All their keys begin with `/registry/pods/default/`, and keys are sorted. So a list is one part of the store, read from its beginning to its end.',
+        'Keys are sorted, and these all have the prefix `/registry/pods/default/`. A list is therefore a range read: it returns every key with that prefix.',
     },
     {
-      before: 'Delete it.',
+      before: 'Delete the Pod.',
       command: 'kubectl delete pod web',
       until: { type: 'delete', plural: 'pods' },
-      after:
-        'The key is gone at once. On a node the Pod would first stop its containers, and its key would stay until then.',
+      after: 'The key was deleted immediately, because the Pod was not assigned to a node.',
     },
   ],
+  recap:
+    'A write passes authentication, authorization, admission and validation before it is stored. An update replaces the whole value, and a list reads a range of keys.',
+  realCluster:
+    'The scheduler assigns the Pod to a node, where an agent called the kubelet starts its containers. A deleted Pod keeps its key while the containers shut down.',
 };

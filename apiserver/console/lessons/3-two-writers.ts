@@ -2,41 +2,47 @@ import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
 export const twoWriters: Lesson = {
-  title: 'Revisions, and two writers',
+  title: 'Revisions and conflicts',
   minutes: 4,
-  about: `Each write gives the store a new [revision](${links.revision}): a number that only grows. An object carries the one of its last change, as its [resourceVersion](${links.resourceVersion}). Thanks to it two people can change the same object, and neither destroys what the other has done.`,
+  goal: 'Learn how Kubernetes stops two clients from overwriting each other’s changes.',
+  about: `Each change increases the store’s [revision](${links.revision}). The API server reports the revision of an object’s last change as its [resourceVersion](${links.resourceVersion}), and uses it to detect an update that is based on an outdated copy.`,
   steps: [
     {
-      before: 'Write down a price.',
+      before: 'Create a ConfigMap that holds a price.',
       command: 'kubectl create configmap price --from-literal=apple=1',
       until: { type: 'put', plural: 'configmaps', version: 1 },
-      after: 'Now two people want to change it.',
+      after: 'Next, you play two clients that both update it.',
     },
     {
-      before: 'You take a copy, to work on it.',
+      before: 'As the first client, save a copy to a file.',
       command: 'kubectl get configmap price -o yaml > price.yaml',
       until: { type: 'answered', verb: 'get', plural: 'configmaps', code: 200 },
-      after: 'The copy says of which revision it is, in its line `resourceVersion`.',
+      after:
+        'Open `price.yaml` and find `resourceVersion`. It identifies the version that you read.',
     },
     {
-      before: 'Meanwhile somebody else changes the price.',
+      before: 'As the second client, change the price.',
       command: `kubectl patch configmap price -p '{"data":{"apple":"2"}}'`,
       until: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
-      after: 'The object has a new revision. Your copy is old now.',
+      after: 'The object has a new resourceVersion, so the copy in `price.yaml` is stale.',
     },
     {
-      before: 'Write your copy back.',
+      before: 'As the first client, write your copy back.',
       command: 'kubectl replace -f price.yaml',
       until: { type: 'answered', verb: 'update', plural: 'configmaps', code: 409 },
       after:
-        'Refused, with `409 Conflict`: the copy is not of the newest revision, and would undo the other change. Nobody had to lock anything before. This is called optimistic locking.',
+        'The API server responds with `409 Conflict`, because the resourceVersion in the file is not the current one. Accepting the copy would have undone the other change.',
     },
     {
-      before: 'So read the newest, change that, and write it.',
+      before: 'Retry: read the current object, change it, and write it back.',
       command: `kubectl get configmap price -o yaml | sed 's/"2"/"3"/' | kubectl replace -f -`,
       until: { type: 'put', plural: 'configmaps', version: { atLeast: 3 } },
-      after: `Accepted. [Controllers](${links.controller}) work in the same way: they read, change and write, and begin again when the answer is 409.`,
+      after: `The update succeeds. [Controllers](${links.controller}), the programs that keep a cluster in the state that its objects describe, also read again and retry after a conflict.`,
     },
   ],
+  recap:
+    'An update that includes a resourceVersion succeeds only if the object is unchanged. This is optimistic concurrency control: clients take no locks, and retry after a conflict.',
+  realCluster:
+    'Conflicts work the same way. kube-apiserver writes with an etcd transaction that compares the key’s `mod_revision` and writes only if it matches (compare-and-swap).',
   again: 'kubectl delete configmap price',
 };

@@ -5,45 +5,50 @@ const fromTheBeginning =
   "kubectl get --raw '/api/v1/configmaps?watch=1&resourceVersion=1&timeoutSeconds=2' | cut -c 1-200";
 
 export const watch: Lesson = {
-  title: 'Watch',
+  title: 'Watch and compaction',
   minutes: 4,
-  about: `A [controller](${links.controller}) does not ask again and again whether something has changed. It [watches](${links.watch}): the server tells it of each change. You can do the same.`,
+  goal: 'Receive changes as they happen, and see what happens when old revisions are removed.',
+  about: `A [controller](${links.controller}) must react when objects change. Instead of asking repeatedly, it opens a [watch](${links.watch}): a request that stays open, on which the API server sends an event for each change.`,
   steps: [
     {
       before:
-        'Watch all ConfigMaps. With the `&` at its end the command goes on while you type the next.',
+        'Watch the ConfigMaps. The `&` runs the command in the background, so that you can keep typing.',
       command: 'kubectl get configmaps --watch &',
       until: { type: 'answered', verb: 'watch', plural: 'configmaps', code: 200 },
-      after: 'From now on you are told. The page has a line for you among those who watch.',
+      after: 'The watch is open. The console shows it as a row above the keys.',
     },
     {
-      before: 'Make a change.',
+      before: 'Create a ConfigMap.',
       command: 'kubectl create configmap news --from-literal=text=hello',
       until: { type: 'told' },
-      after: 'Your terminal shows a line that you did not ask for: the watch was told.',
+      after: 'The watch received an `ADDED` event, and `kubectl` printed a line for it.',
     },
     {
       before:
-        'A watch can also begin in the past. This one begins at revision 1, and ends after two seconds.',
+        'A watch can also start in the past. This one starts after revision 1, covers all namespaces, and ends after two seconds.',
       command: fromTheBeginning,
       until: { type: 'answered', verb: 'watch', plural: 'configmaps', code: 200 },
       after:
-        'It was told of every change since then, in order. So a controller that was away misses nothing: it names the last revision that it has seen.',
+        'It received every ConfigMap change since then, in order, including those from the cluster’s startup. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
     },
     {
-      before: `The history cannot grow for ever. A [compaction](${links.compaction}) forgets old revisions; a Kubernetes cluster does it every five minutes. Here you decide.`,
+      before: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now.`,
       command: 'frontdesk learn compact',
       order: { type: 'compact', revision: 0 },
       until: { type: 'compacted' },
-      after: 'All objects are as they were. Only what they were before is forgotten.',
+      after: 'The current objects are unchanged. Only their earlier values were discarded.',
     },
     {
-      before: 'Begin at revision 1 once more.',
+      before: 'Watch from revision 1 again.',
       command: fromTheBeginning,
       until: { type: 'answered', verb: 'watch', plural: 'configmaps', code: 410 },
       after:
-        'An error with the code 410: nobody knows any more what came after revision 1. A controller that is told this lists everything, and watches from there. (`kill %1` ends your first watch.)',
+        'The watch receives an error with the code 410 (Gone), because the changes after revision 1 were compacted. Run `kill %1` to stop your background watch.',
     },
   ],
+  recap:
+    'A watch streams the changes after a revision. If that revision was compacted, the client gets 410 Gone, lists the objects again, and watches from the resourceVersion of the list.',
+  realCluster:
+    'By default, kube-apiserver compacts etcd every five minutes. It serves most watches from an in-memory watch cache, which also keeps only recent changes.',
   again: 'kubectl delete configmap news',
 };

@@ -2,58 +2,65 @@ import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
 export const twoOfThree: Lesson = {
-  title: 'Raft: two of three',
+  title: 'Raft: replication and quorum',
   minutes: 5,
-  about: `The store has three [members](${links.members}), and each keeps the same log on a disk of its own. A write counts when it is on more than half of the disks: on two of three. That is a rule of Raft, the method by which they agree.`,
+  goal: 'Find out how many members can fail before writes stop.',
+  about: `This store has three [members](${links.members}), servers that each keep a full copy of the data. They use [Raft](${links.raft}) to reach consensus, that is, to agree on one ordered log of writes. One member, the leader, copies each log entry to the others, the followers. This is replication. An entry is committed, or final, once a quorum has it on disk. A quorum is a majority: two of three.`,
   needs: 'members',
   steps: [
     {
-      before: 'Write something, and look at the three lines of the log on the page.',
+      before: 'Create a ConfigMap, and look at the three rows of the Raft log in the console.',
       command: 'kubectl create configmap three-disks',
       until: { type: 'put', plural: 'configmaps' },
-      after: 'One square for each disk. The answer did not have to wait for the last of them.',
+      after:
+        'Each square is a log entry on one member. Entries are numbered by their log index, which differs from the revision because some entries change no key.',
     },
     {
-      before: 'Kill one of the members that follow. It ends as in a power cut.',
+      before: 'Kill a follower. Its process stops without a clean shutdown, as in a crash.',
       command: 'frontdesk learn kill follower',
       order: { type: 'fault', member: 'follower', fault: 'kill' },
       until: { type: 'member', state: 'gone', away: 1 },
-      after: 'Two are left.',
+      after: 'Two of the three members are up.',
     },
     {
       before: 'Write again.',
       command: 'kubectl create configmap two-disks',
       until: { type: 'put', plural: 'configmaps' },
-      after: 'It works as before: two of three are enough.',
+      after: 'The write is committed, because two members are still a quorum.',
     },
     {
-      before: 'Kill the other one that follows.',
+      before: 'Kill the other follower.',
       command: 'frontdesk learn kill follower',
       order: { type: 'fault', member: 'follower', fault: 'kill' },
       until: { type: 'member', state: 'gone', away: 2 },
       after:
-        'One is left. It cannot know whether the others are dead, or go on together somewhere else.',
+        'One member is not a quorum. It cannot tell whether the others have crashed or are running behind a network failure (a partition), so it stops acting as the leader.',
     },
     {
-      before: 'Write once more. The answer may take some seconds.',
+      before: 'Try another write. The response can take several seconds.',
       command: 'kubectl create configmap one-disk',
       until: { type: 'answered', code: { atLeast: 500 } },
-      after: `An error: [without a majority](${links.failures}) nothing is decided. Else two parts of a broken network could decide two different things.`,
+      after: `The write fails, because nothing can be committed [without a quorum](${links.failures}). Only one side of a partition can have a majority, so two sides never commit conflicting writes.`,
     },
     {
-      before: 'Start both again.',
+      before: 'Restart both members.',
       command: 'frontdesk learn heal',
       order: { type: 'mend', member: 'all' },
       until: { type: 'member', state: 'runs', away: 0 },
-      after: 'They are sent what they have missed.',
+      after:
+        'With a quorum, the cluster has a leader again, and the leader replicates the entries that a member missed.',
     },
     {
-      before: 'See what has become of the three writes.',
+      before: 'Check which of the three writes were stored.',
       command: 'kubectl get configmaps',
       until: { type: 'answered', verb: 'list', plural: 'configmaps', code: 200 },
       after:
-        'The first two are there: they were answered. `one-disk` was promised to nobody: it may be there or not.',
+        '`three-disks` and `two-disks` exist, because an acknowledged write is committed. `one-disk` may or may not exist: if it reached the log before the error, it can be committed later.',
     },
   ],
+  recap:
+    'A write needs a quorum. Three members tolerate one failure, and five tolerate two. Four tolerate only one, which is why clusters have an odd number of members.',
+  realCluster:
+    'etcd follows the same rules. Its members run on separate machines, so that the cluster survives the loss of one (high availability). Here they are three processes that share your machine and its disk.',
   again: 'kubectl delete configmap three-disks two-disks one-disk --ignore-not-found',
 };

@@ -2,39 +2,46 @@ import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
 export const aLeaderDies: Lesson = {
-  title: 'A leader dies',
+  title: 'Leader election',
   minutes: 3,
+  goal: 'See how the cluster replaces a failed leader without losing committed writes.',
   about:
-    'One of the three members leads: every write goes through it, and it sends the write to the others. The page shows which one it is. What happens when it dies?',
+    'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. The console marks the current leader next to its Raft log.',
   needs: 'members',
   steps: [
     {
-      before: 'Write something while all is well.',
+      before: 'Write while all three members are up.',
       command: 'kubectl create configmap before',
       until: { type: 'put', plural: 'configmaps' },
-      after: 'The leader has it, and at least one other member.',
+      after: 'The entry is committed: the leader and at least one follower have it.',
     },
     {
-      before: 'Kill the leader, and be quick with the next step.',
+      before:
+        'Kill the leader. The election takes only a second or two, so have the next command ready.',
       command: 'frontdesk learn kill leader',
       order: { type: 'fault', member: 'leader', fault: 'kill' },
       until: { type: 'member', state: 'gone', led: true },
-      after: `The others [hear nothing from it](${links.failures}). After a second or two one of them asks for votes. With two of three votes it leads, and a new term begins.`,
+      after: `The heartbeats stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}) and leads for a new term, a numbered period with at most one leader.`,
     },
     {
       before: 'Write again.',
       command: 'kubectl create configmap after',
       until: { type: 'put', plural: 'configmaps' },
-      after: 'No error. A write that comes while nobody leads waits until somebody does.',
+      after:
+        'The write succeeds. A request that arrives during an election waits for the new leader. It fails with 503 if there is no leader for three seconds.',
     },
     {
-      before: 'Start the dead one again.',
+      before: 'Restart the old leader.',
       command: 'frontdesk learn heal',
       order: { type: 'mend', member: 'all' },
       until: { type: 'member', state: 'runs', away: 0 },
       after:
-        'It is back, and is sent what it has missed. Nothing that was answered is lost: a member can only win the votes when its log has all of that.',
+        'It rejoins as a follower and receives the entries that it missed. No committed write is lost, because a member votes only for a candidate whose log is at least as up to date as its own.',
     },
   ],
+  recap:
+    'When heartbeats stop, the followers elect a new leader. Writes pause during the election, and the new leader has every committed entry.',
+  realCluster:
+    'etcd elects its leader in the same way. By default, it sends a heartbeat every 100 ms and has an election timeout of one second. Requests can time out during an election, so clients retry.',
   again: 'kubectl delete configmap before after',
 };

@@ -2,44 +2,47 @@ import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
 export const backupAndRestore: Lesson = {
-  title: 'Backup, disaster, restore',
+  title: 'Backup and restore',
   minutes: 4,
-  about: `Three members help when a machine breaks. They do not help against a wrong command: all three carry it out. Against that there is a backup, which etcd calls a [snapshot](${links.recovery}): the whole store in one file.`,
+  goal: 'Recover a deleted object from a backup.',
+  about: `Replication protects against a failed machine, but not against a mistake, because every member applies the mistaken write. For that you need a backup. etcd calls it a [snapshot](${links.recovery}): a file with the whole store at one revision.`,
   needs: 'members',
   steps: [
     {
-      before: 'Write something that you would miss.',
+      before: 'Create an object that you would not want to lose.',
       command: 'kubectl create configmap treasure --from-literal=gold=100',
       until: { type: 'put', plural: 'configmaps' },
-      after: 'It is on three disks.',
+      after: 'The write is replicated to the members.',
     },
     {
-      before: 'Make a backup.',
+      before: 'Save a snapshot.',
       command: 'frontdesk snapshot save backup.db',
       until: { type: 'copied' },
-      after:
-        'The file holds all that the store held at this moment. It has the form of an etcd snapshot.',
+      after: '`backup.db` contains the whole store as it is now, in etcd’s snapshot format.',
     },
     {
-      before: 'Now the disaster: somebody deletes the wrong thing.',
+      before: 'Now delete the object, as if by mistake.',
       command: 'kubectl delete configmap treasure',
       until: { type: 'delete', plural: 'configmaps' },
-      after: 'It is gone, on three disks.',
+      after: 'The deletion is replicated like any other write.',
     },
     {
       before:
-        'Restore the backup. All members stop, each gets a new store made from the file, and they start again. This takes some seconds.',
+        'Restore the snapshot. All members stop, rebuild their data from the file, and restart. This takes several seconds.',
       command: 'frontdesk learn restore backup.db',
       until: { type: 'restored' },
-      after: `The cluster goes on from the backup, and the page begins anew. With servers of your own you do [the same by hand](${links.recovery}).`,
+      after:
+        'The cluster runs with the data from the snapshot. The revision jumps ahead on purpose, so that clients never see a revision number reused for different data.',
     },
     {
-      before: 'Is it back?',
+      before: 'Check that the object is back.',
       command: 'kubectl get configmap treasure -o yaml',
       until: { type: 'answered', verb: 'get', plural: 'configmaps', code: 200 },
-      after:
-        'It is. But all that was written after the backup is lost. So make backups often, and try now and then whether they can be restored.',
+      after: 'It is back. Any write that was made after the snapshot is lost.',
     },
   ],
+  recap:
+    'A restore returns the whole store to the time of the snapshot. Take snapshots regularly, and test that you can restore them.',
+  realCluster: `You save a snapshot with \`etcdctl snapshot save\`. To [restore it](${links.recovery}), you stop the API servers and etcd, run \`etcdutl snapshot restore\` for each member, and start them again.`,
   again: 'kubectl delete configmap treasure',
 };

@@ -2,66 +2,71 @@ import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
 export const whatMakesItSlow: Lesson = {
-  title: 'What makes it slow',
+  title: 'Write latency',
   minutes: 5,
+  goal: 'Measure how slow disks and large objects affect writes.',
   about:
-    'A write is answered when it is on two of three disks. So it is the disks that decide how fast it can be, then the size of what is written, and how much is written at the same time. The page measures your last write while this lesson is open.',
+    'Latency is the time from a request to its response. A write is committed only when a quorum has saved it in the write-ahead log (WAL), the file that holds a member’s Raft log. Latency therefore depends on the disks. During this lesson, the console shows the latency of your last write.',
   needs: 'members',
   measures: true,
   steps: [
     {
-      before: 'Write something small, to have a time to compare with.',
+      before: 'Create a small object as a baseline.',
       command: 'kubectl create configmap all-fast',
       until: { type: 'put', plural: 'configmaps' },
-      after: 'Remember how long it took.',
+      after: 'Note the latency, so that you can compare it with the next writes.',
     },
     {
-      before: 'Make the disk of one member slow. From now on each of its writes takes 0.4 seconds.',
+      before: 'Slow down the disk of one follower. This adds 400 ms to each of its log writes.',
       command: 'frontdesk learn slow-disk follower',
       order: { type: 'fault', member: 'follower', fault: 'slow disk' },
       until: { type: 'member', state: 'slow disk', away: 1 },
-      after: 'Two disks are still fast.',
+      after: 'The other two members still have fast disks.',
     },
     {
       before: 'Write again.',
       command: 'kubectl create configmap one-slow',
       until: { type: 'put', plural: 'configmaps' },
-      after: 'About as fast as before: nobody had to wait for the slow disk.',
+      after: 'The latency is about the same, because the two fast members form a quorum.',
     },
     {
-      before: 'Make a second disk slow.',
+      before: 'Slow down the other follower’s disk.',
       command: 'frontdesk learn slow-disk follower',
       order: { type: 'fault', member: 'follower', fault: 'slow disk' },
       until: { type: 'member', state: 'slow disk', away: 2 },
-      after: 'Now there is no majority without a slow disk.',
+      after: 'Now every quorum includes a slow disk.',
     },
     {
       before: 'Write again.',
       command: 'kubectl create configmap two-slow',
       until: { type: 'answered', verb: 'create', plural: 'configmaps', ms: { atLeast: 350 } },
-      after: `Now it took long. Every write of the cluster waits like this one. That is why etcd should have [fast disks](${links.disks}).`,
+      after: `The commit had to wait for a slow disk, as every write now does. This is why etcd needs [fast disks](${links.disks}).`,
     },
     {
-      before: 'Make them fast again.',
+      before: 'Return the disks to normal.',
       command: 'frontdesk learn heal',
       order: { type: 'mend', member: 'all' },
       until: { type: 'member', state: 'runs', away: 0 },
-      after: 'All disks are fast.',
+      after: 'The added delay is gone.',
     },
     {
-      before: 'Write something big: a million letters.',
+      before: 'Create a large object, with 1 MB of data.',
       command:
         "head -c 1000000 /dev/zero | tr '\\0' x > big.txt && kubectl create configmap big --from-file=big.txt",
       until: { type: 'put', plural: 'configmaps', bytes: { atLeast: 900_000 } },
-      after: `All of it goes to each member, onto each disk, and to everybody who watches ConfigMaps. etcd [refuses](${links.limits}) what is bigger than 1.5 MB.`,
+      after: `The whole value is replicated to each member, written to each log, and sent to each client that watches it. By default, etcd [rejects](${links.limits}) requests larger than 1.5 MiB.`,
     },
     {
-      before: 'Write ten things, one after the other.',
+      before: 'Create ten objects, one after another.',
       command: 'for n in 1 2 3 4 5 6 7 8 9 10; do kubectl create configmap many-$n; done',
       until: { type: 'put', plural: 'configmaps', times: 10 },
       after:
-        'Each had to wait for the answer to the one before. Writes that come at the same time, from many clients, share the work of the disks: so many clients can write much more in a second than one.',
+        'Each command waited for the previous one, so each write needed its own commit. Concurrent writes can share one disk write (batching), so many clients together achieve more writes per second than one.',
     },
   ],
+  recap:
+    'A write waits for the fastest quorum. One slow follower out of three members has little effect, but two delay every write.',
+  realCluster:
+    'Members communicate over a network, so each commit also takes a network round trip. etcd reports its disk latency in the metric `etcd_disk_wal_fsync_duration_seconds`.',
   again: 'kubectl delete configmap all-fast one-slow two-slow big many-{1..10}',
 };

@@ -7,9 +7,15 @@ import type { LessonAction } from './action-detector.js';
 export interface Lesson {
   readonly title: string;
   readonly minutes: number;
+  /** What the learner will find out, in one sentence. */
+  readonly goal: string;
   /** The introduction, shown before the first step. */
   readonly about: string;
   readonly steps: readonly LessonStep[];
+  /** The summary, shown after the last step. */
+  readonly recap: string;
+  /** How a cluster with kube-apiserver and etcd compares, shown after the recap. */
+  readonly realCluster: string;
   /** Set if the lesson needs the three killable members of `frontdesk learn`. */
   readonly needs?: 'members';
   /** Set if the UI shows write latency during the lesson. */

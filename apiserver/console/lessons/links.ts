@@ -11,6 +11,8 @@ export const links = {
   recovery: `${etcd}/op-guide/recovery/`,
   disks: `${etcd}/op-guide/hardware/`,
   limits: `${etcd}/dev-guide/limit/`,
+  raft: 'https://raft.github.io/',
+  admission: `${kubernetes}/reference/access-authn-authz/admission-controllers/`,
   configMap: `${kubernetes}/concepts/configuration/configmap/`,
   controller: `${kubernetes}/concepts/architecture/controller/`,
   label: `${kubernetes}/concepts/overview/working-with-objects/labels/`,

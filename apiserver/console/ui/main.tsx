@@ -34,7 +34,7 @@ function Page({ app }: { readonly app: AppState }) {
 function ErrorBanner({ app }: { readonly app: AppState }) {
   const isLost = app.hello.value !== undefined && !app.isConnected.value;
   const text = isLost
-    ? 'The server is gone. This is the last that was heard; the page goes on when it is back.'
+    ? 'Disconnected from the server. The page shows the last known state and will try to reconnect.'
     : app.errorMessage.value;
   if (text === '') return null;
   return (

@@ -16,26 +16,26 @@ import type { RequestCaptionContext, RequestCaptionTemplate } from './types.js';
 const breakpointLabels: Readonly<Record<string, string>> = {
   admission: 'before admission',
   transaction: 'before the transaction',
-  disk: 'before the leader’s disk',
-  followers: 'before the followers answer',
+  disk: 'before the leader’s log write',
+  followers: 'before the followers reply',
 };
 
 export const pausedCaption: RequestCaptionTemplate = {
   scene: 'held',
   say: ({ request }) =>
-    `Held ${breakpointLabels[request.holds.at(-1)?.gate ?? ''] ?? 'on its way'}.`,
+    `Held ${breakpointLabels[request.holds.at(-1)?.gate ?? ''] ?? 'in progress'}.`,
   more: (context) =>
-    `${requesterName(context.request)} really waits, for at most five minutes. ${describeQueue(context)}`,
+    `${requesterName(context.request)} is waiting. The write resumes after five minutes at most. ${describeQueue(context)}`,
   evidence: (context) => pausedPanel(context),
 };
 
 export const disconnectedCaption: RequestCaptionTemplate = {
   scene: 'left',
-  say: ({ request }) => `${subjectOf(request)} did not wait for the answer.`,
+  say: ({ request }) => `${subjectOf(request)} disconnected.`,
   more: ({ request }) =>
     ['disk', 'followers'].includes(request.holds.at(-1)?.gate ?? '')
-      ? 'The write was on its way into the log already, and goes on without it.'
-      : 'So the request ends here. It has written nothing.',
+      ? 'The write was already submitted to Raft, so it continues without the client.'
+      : 'The request is canceled. Nothing was written.',
   evidence: ({ request }) => terminal(request, dim('^C')),
 };
 
@@ -51,7 +51,7 @@ function pausedPanel({ eventStore, request, frame }: RequestCaptionContext): Det
     default:
       return big(
         plain(`${request.method} ${request.path.split('?')[0] ?? ''}`),
-        dim('as it was sent: nothing is filled in yet'),
+        dim('the request as sent, before admission'),
       );
   }
 }
@@ -62,7 +62,7 @@ function pausedPanel({ eventStore, request, frame }: RequestCaptionContext): Det
  */
 function describeQueue({ eventStore, request, frame: { real } }: RequestCaptionContext): string {
   const gate = request.holds.at(-1)?.gate;
-  if (gate === 'admission' || gate === 'transaction') return 'Other writes overtake it.';
+  if (gate === 'admission' || gate === 'transaction') return 'Other writes are not blocked.';
   const waiting = [...eventStore.requests.values()].filter(
     ({ id, asks, answered, endedAt }) =>
       id !== request.id &&

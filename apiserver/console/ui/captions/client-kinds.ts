@@ -12,7 +12,7 @@ const interactiveClients = new Set([
 ]);
 
 /** Returns the product name of a User-Agent: `kubectl` for `kubectl/v1.36.0 (linux/amd64) …`. */
-export const clientNameOf = (agent: string): string => /^[^/\s]+/.exec(agent)?.[0] ?? 'somebody';
+export const clientNameOf = (agent: string): string => /^[^/\s]+/.exec(agent)?.[0] ?? 'unknown';
 
 export const isInteractive = ({ agent }: RequestRecord): boolean =>
   interactiveClients.has(clientNameOf(agent));

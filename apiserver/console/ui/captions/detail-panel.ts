@@ -95,7 +95,7 @@ export function transactionPanel({
   // response.
   const expected = asks?.expected ?? answered?.expected ?? 0;
   const key = shortKey(asks?.key ?? `${plural}/${namespace}/${name}`);
-  const condition = expected === 0 ? 'has no revision' : `is still at revision ${expected}`;
+  const condition = expected === 0 ? 'does not exist' : `is still at revision ${expected}`;
   const act =
     asks?.deletes === true ? 'delete it' : `put it${asks ? `, ${formatBytes(asks.bytes)}` : ''}`;
   const others = asks && asks.others > 0 ? `, and ${asks.others} more` : '';

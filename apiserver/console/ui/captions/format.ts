@@ -88,6 +88,11 @@ const numbers = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'e
 export const numberWord = (value: number): string => numbers[value] ?? String(value);
 export const sentenceCase = capitalize;
 
+const stateLabels: Readonly<Record<string, string>> = { gone: 'down', starts: 'starting' };
+
+/** Returns the display text for a member's state. */
+export const stateLabel = (state: string): string => stateLabels[state] ?? state;
+
 /** Strips the `/registry/` prefix from a key. */
 export const shortKey = (key: string): string => key.replace(/^\/registry\//, '');
 

@@ -4,19 +4,19 @@ import type { SelectionCaption } from './selection.js';
 
 const keys: readonly (readonly [string, string])[] = [
   ['space', 'play, pause'],
-  ['← →', 'one sentence back, on'],
-  ['Home End', 'the oldest, now'],
-  ['↑ ↓', 'from key to key'],
-  ['Enter', 'open what is chosen'],
-  ['/', 'all keys'],
+  ['← →', 'previous, next step'],
+  ['Home End', 'oldest, live'],
+  ['↑ ↓', 'previous, next key'],
+  ['Enter', 'open the selection'],
+  ['/', 'browse all keys'],
   ['f', 'follow one request'],
-  ['1 2 3', 'a member'],
-  ['Tab', 'gates, faults, the bar'],
+  ['1 2 3', 'select a member'],
+  ['Tab', 'next control'],
   ['Esc', 'close'],
 ];
 
 export const helpCaption: SelectionCaption = {
-  say: 'The keyboard does it, too.',
-  more: 'With the mouse: click whatever you want to know more of, and pull the lines to go back.',
+  say: 'Keyboard shortcuts',
+  more: 'Click any item for details. Drag the timeline to the right to go back in time.',
   evidence: inColumns(keys.map(([key, description]) => plain(`${key.padEnd(9)} ${description}`))),
 };

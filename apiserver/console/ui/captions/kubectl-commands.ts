@@ -86,7 +86,7 @@ export function formatOutcome(request: RequestRecord): string {
   const { answered, verb, plural, path } = request;
   const name = nameOf(request);
   if (answered === undefined) return '';
-  if (answered.code >= 400) return `${answered.code} ${statusReasons[answered.code] ?? 'refused'}`;
+  if (answered.code >= 400) return `${answered.code} ${statusReasons[answered.code] ?? 'Error'}`;
   if (!isInteractive(request))
     return `${answered.code} ${answered.code === 201 ? 'Created' : 'OK'}`;
   const result = isScale(path)

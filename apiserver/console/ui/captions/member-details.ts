@@ -2,10 +2,10 @@
 import type { EventStore } from '../state/event-store.js';
 import { isResponsive, leaderOf, membersAt } from '../view-model/members.js';
 import { plain } from './detail-panel.js';
-import { formatDuration } from './format.js';
+import { formatDuration, stateLabel } from './format.js';
 import type { SelectionCaption } from './selection.js';
 
-const roles = { leads: 'leads', follows: 'follows', asks: 'asks for votes' } as const;
+const roles = { leads: 'is the leader', follows: 'is a follower', asks: 'is a candidate' } as const;
 
 export function memberCaption(
   eventStore: EventStore,
@@ -14,32 +14,35 @@ export function memberCaption(
 ): SelectionCaption {
   const members = membersAt(eventStore, real);
   const member = members.find((each) => each.name === name);
-  if (member === undefined) return { say: name, more: 'Nothing is known of it yet.' };
+  if (member === undefined)
+    return { say: name, more: 'This member has not reported its status yet.' };
   const { state, role, term, silenceMs, patienceMs } = member;
   const record = eventStore.member(name);
   const steps = [
     ['received', record.received],
-    ['on its disk', record.saved],
+    ['on disk', record.saved],
     ['committed', record.committed],
     ['applied', record.applied],
   ] as const;
   const leader = leaderOf(members);
   const status = isResponsive(member)
     ? role === undefined
-      ? 'listens'
+      ? 'is running'
       : roles[role]
-    : `is ${state}`;
+    : `is ${stateLabel(state)}`;
   const heartbeatNote =
     silenceMs > 0
-      ? `It has heard no leader for ${formatDuration(silenceMs)}, and asks for votes after ${formatDuration(patienceMs)}.`
+      ? `No heartbeat for ${formatDuration(silenceMs)}. Its election timeout is ${formatDuration(patienceMs)}.`
       : role === 'leads'
-        ? 'The others hear its heartbeat.'
-        : `It hears ${leader?.name ?? 'nobody'}.`;
+        ? 'It sends heartbeats to the followers.'
+        : leader
+          ? `The leader is ${leader.name}.`
+          : 'There is no leader.';
   return {
     say: `${name} ${status}.`,
     more: isResponsive(member)
       ? `Term ${term}. ${heartbeatNote}`
-      : 'What is on its disk stays there.',
+      : 'It keeps the log entries on its disk.',
     evidence: {
       size: 'big',
       columns: [

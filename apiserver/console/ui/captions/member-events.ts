@@ -1,7 +1,7 @@
 // Captions for member events (faults, elections and recovery) and for high load.
 import { big, dim, plain } from './detail-panel.js';
 import { isResponsive, quorumSize } from '../view-model/members.js';
-import { numberWord, pluralize, sentenceCase } from './format.js';
+import { numberWord, pluralize, sentenceCase, stateLabel } from './format.js';
 import type { MemberCaptionTemplate, CaptionContext } from './types.js';
 
 const stateOf = ({ members, beat }: CaptionContext): string =>
@@ -16,8 +16,8 @@ function wasLeader({ eventStore, beat }: CaptionContext): boolean {
 const describeQuorum = ({ members }: CaptionContext): string => {
   const alive = members.filter(isResponsive).length;
   const hasQuorum = alive >= quorumSize(members.length);
-  const rest = `${sentenceCase(numberWord(alive))} of ${numberWord(members.length)} ${alive === 1 ? 'is' : 'are'} left`;
-  return hasQuorum ? `${rest}, and that is a majority.` : `${rest}: too few to write anything.`;
+  const rest = `${sentenceCase(numberWord(alive))} of ${numberWord(members.length)} ${alive === 1 ? 'is' : 'are'} available`;
+  return hasQuorum ? `${rest}, which is a quorum.` : `${rest}. Without a quorum, writes fail.`;
 };
 
 const logPanel = ({ members }: CaptionContext) => {
@@ -29,7 +29,7 @@ const logPanel = ({ members }: CaptionContext) => {
         ? behind > 0
           ? `${pluralize(behind, 'entry', 'entries')} behind`
           : ''
-        : member.state;
+        : stateLabel(member.state);
       const text = `${member.name}: entry ${member.saved}${state === '' ? '' : `, ${state}`}`;
       return isResponsive(member) ? plain(text) : dim(text);
     }),
@@ -40,59 +40,60 @@ export const memberCaptions: readonly MemberCaptionTemplate[] = [
   {
     scene: 'fault',
     when: (context) => stateOf(context) === 'gone' && wasLeader(context),
-    say: () => 'The leader dies.',
+    say: () => 'The leader is down.',
     more: (context) =>
-      `${context.beat.member ?? ''} stops in the middle of its work. What is on its disk stays there.\n${describeQuorum(context)}`,
+      `${context.beat.member ?? ''} has stopped. It keeps the log entries on its disk.\n${describeQuorum(context)}`,
     evidence: logPanel,
   },
   {
     scene: 'fault',
     when: (context) => stateOf(context) === 'gone',
-    say: ({ beat }) => `${beat.member ?? 'A member'} dies.`,
-    more: (context) => `The leader goes on without it. ${describeQuorum(context)}`,
+    say: ({ beat }) => `${beat.member ?? 'A member'} is down.`,
+    more: (context) => describeQuorum(context),
     evidence: logPanel,
   },
   {
     scene: 'fault',
     when: (context) => stateOf(context) === 'slow disk',
-    say: ({ beat }) => `The disk of ${beat.member ?? 'a member'} is slow now.`,
-    more: () => 'A write waits for the fastest majority, not for the slowest disk.',
+    say: ({ beat }) => `${beat.member ?? 'A member'} has a slow disk.`,
+    more: () => 'A write is committed as soon as the fastest quorum has it on disk.',
     evidence: logPanel,
   },
   {
     scene: 'fault',
     when: (context) => stateOf(context) === 'cut off',
     say: ({ beat }) => `${beat.member ?? 'A member'} is cut off.`,
-    more: (context) => `It runs, but hears nobody and reaches nobody. ${describeQuorum(context)}`,
+    more: (context) =>
+      `A network partition separates it from the other members. ${describeQuorum(context)}`,
     evidence: logPanel,
   },
   {
     scene: 'fault',
-    say: ({ beat }) => `${beat.member ?? 'A member'} stands still.`,
+    say: ({ beat }) => `${beat.member ?? 'A member'} is paused.`,
     more: (context) =>
-      `It is there, and does nothing: the others cannot tell that from death. ${describeQuorum(context)}`,
+      `To the other members, a paused process looks like a crashed one. ${describeQuorum(context)}`,
     evidence: logPanel,
   },
   {
     scene: 'silence',
-    say: () => 'The others hear no leader.',
+    say: () => 'No heartbeat from a leader.',
     more: () =>
-      'Each waits for a heartbeat, and a little longer than the other. Who runs out of patience first asks for votes.',
+      'Each follower has a randomized election timeout. The first one to time out starts an election.',
     evidence: logPanel,
   },
   {
     scene: 'vote',
-    say: ({ beat }) => `${beat.member ?? 'A member'} asks for votes.`,
+    say: ({ beat }) => `${beat.member ?? 'A member'} starts an election.`,
     more: ({ members }) =>
-      `It needs ${numberWord(quorumSize(members.length))} of ${numberWord(members.length)}, its own included. Each member gives one in a term.`,
+      `This candidate needs ${numberWord(quorumSize(members.length))} of ${numberWord(members.length)} votes, including its own. Each member votes once per term.`,
     evidence: logPanel,
   },
   {
     scene: 'leads',
-    say: ({ beat }) => `${beat.member ?? 'A member'} leads now.`,
+    say: ({ beat }) => `${beat.member ?? 'A member'} is the new leader.`,
     more: ({ members, beat }) => {
       const term = members.find(({ name }) => name === beat.member)?.term ?? 0;
-      return `More than half have voted for it: term ${term} begins. What waited goes on.`;
+      return `A quorum elected it for term ${term}. Waiting requests can continue.`;
     },
     evidence: logPanel,
   },
@@ -105,34 +106,33 @@ export const memberCaptions: readonly MemberCaptionTemplate[] = [
         last === own
           ? ''
           : `, ${numberWord(last - own)} ${last - own === 1 ? 'entry' : 'entries'} behind`;
-      return `${beat.member ?? 'A member'} is back${behind}.`;
+      return `${beat.member ?? 'A member'} recovered${behind}.`;
     },
-    more: () => 'It follows now, and is sent what it missed.',
+    more: () => 'The leader replicates any entries that a member is missing.',
     evidence: logPanel,
   },
   {
     scene: 'caught up',
     when: ({ members }) => !members.every(isResponsive),
     say: ({ beat }) => `${beat.member ?? 'A member'} has caught up.`,
-    more: () => 'It has every entry that was written without it.',
+    more: () => 'It has received the log entries that it missed.',
     evidence: logPanel,
   },
   {
     scene: 'caught up',
-    say: ({ members }) =>
-      members.length === 3 ? 'All three tell the same story.' : 'All tell the same story.',
-    more: () => 'Pull the lines to the right to go back to any moment of it.',
+    say: () => 'Replication has caught up.',
+    more: () => 'Drag the timeline to the right to review what happened.',
     evidence: logPanel,
   },
   {
     scene: 'busy',
     say: ({ frame: { stream } }) =>
       stream
-        ? `${stream.perSecond.toLocaleString('en')} requests a second.`
-        : 'More happened than an eye can follow.',
+        ? `${stream.perSecond.toLocaleString('en')} requests per second.`
+        : 'Too many requests to show each.',
     more: ({ frame: { stream } }) =>
       stream
-        ? `${stream.writesPerSecond.toLocaleString('en')} of them write. They are a stream now, and columns get narrow. Stop anywhere to look closer.`
-        : 'Columns got narrow meanwhile. Pull them to the right to look closer.',
+        ? `Writes per second: ${stream.writesPerSecond.toLocaleString('en')}. The timeline is condensed. Pause to inspect it.`
+        : 'The timeline was condensed. Drag it to the right to inspect it.',
   },
 ];

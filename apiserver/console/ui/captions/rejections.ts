@@ -24,8 +24,8 @@ export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
     scene: 'refused',
     when: (context) => code(context) === 409 && /already exists/.test(message(context)),
     say: ({ request }) =>
-      `There is a ${kindOf(request.plural)} ${request.name} already.`.replace('  ', ' '),
-    more: () => 'A key is made once. So it is refused, and reaches no disk.',
+      `${kindOf(request.plural)} ${request.name} already exists.`.replace('  ', ' '),
+    more: () => 'A create succeeds only if the key does not exist. The stored object is unchanged.',
     evidence,
   },
   {
@@ -37,69 +37,71 @@ export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
         (state) => state.revision <= frame.revision,
       )?.revision;
       return revision === undefined
-        ? 'But the key has moved on.'
-        : `But the key has moved on to ${revision}.`;
+        ? 'Conflict: the object has changed.'
+        : `Conflict: the key is at revision ${revision}.`;
     },
     more: ({ request }) => {
       const copy = request.answered?.expected;
-      const read = copy === undefined ? '' : `${subjectOf(request)} had read it at ${copy}. `;
-      return `${read}To write now would undo what came since. So it is refused, and reaches no disk.`;
+      const read = copy === undefined ? '' : `${subjectOf(request)} sent resourceVersion ${copy}. `;
+      return `${read}The write would overwrite a newer change, so it is rejected.`;
     },
     evidence,
   },
   {
     scene: 'refused',
     when: (context) => code(context) === 403 && /is forbidden: User/.test(message(context)),
-    say: ({ request }) => `${subjectOf(request)} may not do this.`,
+    say: ({ request }) => `${subjectOf(request)} is not authorized.`,
     more: ({ request }) =>
-      `No role lets \`${request.user ?? requesterName(request)}\` ${request.verb} ${request.plural} here. The way ends at the second station.`,
+      `User \`${request.user ?? requesterName(request)}\` has no permission to ${request.verb} ${request.plural} here, so the response is 403 Forbidden.`,
     evidence,
   },
   {
     scene: 'refused',
     when: (context) => code(context) === 404,
-    say: ({ request }) => `There is no ${describeObject(request)}.`,
+    say: ({ request }) => `${describeObject(request)} was not found.`,
     more: ({ request }) =>
-      isWrite(request) ? 'What is not stored cannot be changed.' : 'No key has this name.',
+      isWrite(request)
+        ? 'The request refers to an object that does not exist.'
+        : 'The store has no such key.',
     evidence,
   },
   {
     scene: 'refused',
     when: (context) => code(context) === 410,
-    say: () => 'That is too long ago.',
+    say: () => '410 Gone: the revision is too old.',
     more: () =>
-      'What came after that revision is compacted away. A controller lists everything now, and watches from there.',
+      'That part of the history was compacted. The client must list again and start a new watch.',
     evidence,
   },
   {
     scene: 'refused',
     when: (context) => code(context) === 422 || code(context) === 400,
-    say: () => 'It breaks a rule.',
-    more: () => 'All mistakes are told at once. Nothing was written.',
+    say: () => 'The request is invalid.',
+    more: () => 'The error describes what is wrong. Nothing was written.',
     evidence,
   },
   {
     scene: 'refused',
     when: (context) => code(context) === 503 && /no leader/.test(message(context)),
-    say: () => 'Nobody can write now.',
+    say: () => 'The cluster has no leader.',
     more: ({ members, request }) =>
       request.place === undefined
-        ? `More than half of ${members.length} members must have a write. Start one again, and try once more.`
-        : 'Its entry is in one log, and that is too few. When others are back, it may still come true.',
+        ? `An election needs a quorum: more than half of the ${members.length} members. Recover a member, then retry.`
+        : 'The entry is in the log but is not committed. It may still be committed when a quorum is back.',
     evidence,
   },
   {
     scene: 'refused',
     when: (context) => code(context) >= 500,
     say: ({ request }) =>
-      `It did not work, after ${formatDuration((request.answered?.at ?? 0) - request.at)}.`,
-    more: () => 'The server says why. The client may try again.',
+      `The request failed after ${formatDuration((request.answered?.at ?? 0) - request.at)}.`,
+    more: () => 'The server could not complete it. The client can retry.',
     evidence,
   },
   {
     scene: 'refused',
-    say: () => 'Admission says no.',
-    more: () => 'What a rule of this cluster refuses never reaches the store.',
+    say: () => 'The request was rejected.',
+    more: () => 'The API server returned an error, for example from admission.',
     evidence,
   },
 ];

@@ -11,9 +11,9 @@ import type { SelectionCaption } from './selection.js';
 
 const stageLabels: Readonly<Record<RequestStage, string>> = {
   client: 'received',
-  permission: 'who and may',
+  permission: 'authentication, authorization',
   admission: 'defaults and admission',
-  rules: 'rules',
+  rules: 'validation',
   transaction: 'transaction',
 };
 
@@ -28,30 +28,33 @@ function listMilestones(eventStore: EventStore, request: RequestRecord): readonl
   const index = column?.index;
   const milestones: { what: string; at: number | undefined }[] = [
     ...requestStages.map((station) => ({ what: stageLabels[station], at: passed[station] })),
-    { what: 'asks the store', at: asks?.at },
+    { what: 'sent to the store', at: asks?.at },
     ...holds.flatMap(({ gate, from, to }) => [
       { what: `held: ${gate}`, at: from },
-      { what: 'let go', at: gate === 'followers' ? undefined : to },
+      { what: 'released', at: gate === 'followers' ? undefined : to },
     ]),
-    { what: `answer ${answered?.code ?? ''}`, at: answered?.at },
+    { what: `response ${answered?.code ?? ''}`, at: answered?.at },
   ];
   if (index !== undefined) {
     milestones.push({ what: `entry ${index} in the log`, at: column?.at });
     for (const { name, saved } of eventStore.members.values())
-      milestones.push({ what: `on the disk of ${name}`, at: saved.whenReached(index) });
-    milestones.push({ what: `revision ${column?.revision ?? ''} counts`, at: column?.appliedAt });
+      milestones.push({ what: `on disk at ${name}`, at: saved.whenReached(index) });
+    milestones.push({
+      what: `applied as revision ${column?.revision ?? ''}`,
+      at: column?.appliedAt,
+    });
   }
-  milestones.push({ what: 'watchers are told', at: revisionOf(eventStore, request)?.told?.at });
+  milestones.push({ what: 'watch events sent', at: revisionOf(eventStore, request)?.told?.at });
   return milestones
     .filter((milestone): milestone is Milestone => milestone.at !== undefined)
     .sort((a, b) => a.at - b.at);
 }
 
 function watcherLines(eventStore: EventStore, { told }: RevisionRecord): readonly PanelLine[] {
-  if (told === undefined) return [dim('nobody: no watch is open for it')];
+  if (told === undefined) return [dim('no watch received this change')];
   const names = [...told.ids].map((id) => {
     const watch = eventStore.requests.get(id);
-    return watch ? `${requesterName(watch)} watches ${watch.plural}` : 'a watcher from before';
+    return watch ? `${requesterName(watch)} watches ${watch.plural}` : 'a watch opened earlier';
   });
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -75,7 +78,7 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
     `${method} ${path}`,
     `User-Agent: ${agent}`,
     `user: ${user ?? 'unknown'}`,
-    `through: ${member}`,
+    `member: ${member}`,
   ];
   const entry =
     column?.index === undefined
@@ -89,16 +92,16 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
     say: formatCommand(request),
     more: answered
       ? `${formatOutcome(request)}, after ${formatDuration(answered.at - at)}.`
-      : 'It has no answer yet.',
+      : 'There is no response yet.',
     sheet: {
       lists: [
-        { title: 'When', lines: times },
-        { title: 'The HTTP call', lines: call.map(plain) },
-        ...(written.length > 0 ? [{ title: 'What the store was asked', lines: written }] : []),
+        { title: 'Timing', lines: times },
+        { title: 'HTTP request', lines: call.map(plain) },
+        ...(written.length > 0 ? [{ title: 'Store transaction', lines: written }] : []),
         ...(filled.length > 0
-          ? [{ title: 'What was filled in', lines: formatYamlDiff(filled) }]
+          ? [{ title: 'Defaults and admission', lines: formatYamlDiff(filled) }]
           : []),
-        ...(record ? [{ title: 'Who was told', lines: watcherLines(eventStore, record) }] : []),
+        ...(record ? [{ title: 'Watches notified', lines: watcherLines(eventStore, record) }] : []),
       ],
     },
   };

@@ -20,7 +20,6 @@ import {
   kindOf,
   numberWord,
   describeObject,
-  sentenceCase,
   subjectOf,
   requesterName,
 } from './format.js';
@@ -41,79 +40,80 @@ function formatRequestLine({ request }: RequestCaptionContext): string {
 
 const describeHttpRequest = (context: RequestCaptionContext): string => {
   const from = / -f /.test(formatCommand(context.request)) ? 'file' : 'command';
-  return `The ${from} becomes one request: \`${formatRequestLine(context)}\``;
+  return `The ${from} becomes an API server request: \`${formatRequestLine(context)}\``;
 };
 
 export const requestCaptions: readonly RequestCaptionTemplate[] = [
   {
     scene: 'asks for',
     when: (context) => !isInteractive(context.request) && isStatus(context),
-    say: () => 'A controller saw it and reports back.',
+    say: () => 'A controller updates a status.',
     more: ({ request }) =>
-      `Programs write the same way as people. This one is ${requesterName(request)}.`,
+      `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
     evidence: (context) => big(plain(formatRequestLine(context))),
   },
   {
     scene: 'asks for',
     when: ({ request }) => !isInteractive(request),
     say: ({ request }) =>
-      `A controller ${verbPhrases[request.verb] ?? 'changes'} ${describeTarget(request)}.`,
+      `A controller ${verbPhrases[request.verb] ?? 'updates'} ${describeTarget(request)}.`,
     more: ({ request }) =>
-      `It is ${requesterName(request)}. Programs write the same way as people.`,
+      `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
     evidence: (context) => big(plain(formatRequestLine(context))),
   },
   {
     scene: 'asks for',
     when: ({ request, summary }) => request.verb === 'create' && /^\d+ × /.test(summary),
-    say: ({ request, summary }) => `${subjectOf(request)} asks for ${summary.split(',')[0] ?? ''}.`,
+    say: ({ request, summary }) => `${subjectOf(request)} requests ${summary.split(',')[0] ?? ''}.`,
     more: describeHttpRequest,
     evidence: ({ request }) => terminal(request),
   },
   {
     scene: 'asks for',
     say: ({ request }) =>
-      `${subjectOf(request)} ${verbPhrases[request.verb] ?? 'changes'} ${describeTarget(request)}.`,
+      `${subjectOf(request)} ${verbPhrases[request.verb] ?? 'updates'} ${describeTarget(request)}.`,
     more: describeHttpRequest,
     evidence: ({ request }) => terminal(request),
   },
   {
     scene: 'may',
-    say: () => 'Who is this, and is it allowed?',
+    say: () => 'Authentication and authorization',
     more: ({ request }) =>
-      `The request is signed by \`${request.user ?? 'nobody'}\`, who may ${request.verb} ${request.plural} here.`,
+      `The API server identifies the user, \`${request.user ?? 'unknown'}\`, and checks the permission to ${request.verb} ${request.plural}.`,
     evidence: ({ request }) => terminal(request),
   },
   {
     scene: 'filled',
-    say: () => 'What was left out is filled in.',
-    more: () => 'First the defaults, then admission, which may change or refuse.',
+    say: () => 'Defaults and admission',
+    more: () =>
+      'Omitted fields get default values. Admission plugins can then change or reject the object.',
     evidence: ({ request }) => inColumns(formatYamlDiff(request.filled ?? [])),
   },
   {
     scene: 'rules',
-    say: () => 'Does it keep all rules?',
-    more: () => 'Every mistake would be told at once. There is none.',
+    say: () => 'Validation',
+    more: () => 'The API server checks that the object’s fields have allowed values.',
     evidence: ({ request }) => inColumns(formatYamlDiff(request.filled ?? [])),
   },
   {
     scene: 'compare',
-    say: () => 'Write it, unless somebody was faster.',
+    say: () => 'Write only if the key is unchanged.',
     more: () =>
-      'Compare and put are one transaction. Until it is decided, the dot is only pencilled in.',
+      'The store compares and writes in one transaction. This is called compare-and-swap.',
     evidence: ({ request }) => transactionPanel(request),
   },
   {
     scene: 'written',
     when: ({ members }) => members.length > 1,
-    say: () => 'The leader writes it down first.',
+    say: () => 'The leader replicates the write.',
     more: ({ leader }) =>
-      `It goes into the log of ${leader?.name ?? 'the leader'} and onto its disk. Meanwhile the others get a copy.`,
+      `${leader?.name ?? 'The leader'} appends an entry to its Raft log and sends it to the followers.`,
     evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'written',
-    say: () => 'It is written down first.',
-    more: () => 'The entry goes into the log, and onto the disk.',
+    say: () => 'The write is added to the log.',
+    more: () => 'The entry is saved to disk before it is applied.',
     evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
@@ -122,24 +122,24 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     say: describeCommit,
     more: ({ members }) => {
       const spare = members.length - quorumSize(members.length);
-      const machines = `${sentenceCase(numberWord(spare))} machine${spare === 1 ? '' : 's'}`;
-      return `${machines} may burn down now, and the entry is still there.`;
+      const failures = `${numberWord(spare)} member${spare === 1 ? '' : 's'}`;
+      return `A quorum (a majority) has the entry on disk. The cluster tolerates the failure of ${failures}.`;
     },
     evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'enough',
-    say: () => 'It is on the disk. That is enough.',
-    more: () => 'There is one member only. With three, one may burn down.',
+    say: () => 'Committed: the entry is on disk.',
+    more: () => 'A single member is its own quorum. A cluster of three tolerates one failure.',
     evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'revision',
-    say: ({ revision }) => `Now it is true: revision ${revision}.`,
+    say: ({ revision }) => `Applied as revision ${revision}.`,
     more: ({ members }) =>
       members.length > 1
-        ? 'Each member applies the entry to its own copy of the registry.'
-        : 'The entry is applied to the registry.',
+        ? 'Each member applies the entry to its own copy of the key-value store.'
+        : 'The entry is applied to the key-value store.',
     evidence: (context) =>
       big(
         plain(`$ etcdctl get ${shellQuote(context.request.asks?.key ?? '')}`),
@@ -148,8 +148,8 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
   },
   {
     scene: 'told',
-    say: () => 'Whoever watches is told.',
-    more: () => 'A watch is a walk along the revisions, one dot after the other.',
+    say: () => 'Watches receive an event.',
+    more: () => 'A watch delivers each matching change, in revision order.',
     evidence: ({ frame }) =>
       big(
         ...frame.watchers.map(({ name, last }) =>
@@ -160,66 +160,68 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
   {
     scene: 'answered',
     say: ({ request }) =>
-      `${subjectOf(request)} has the answer after ${formatDuration((request.answered?.at ?? 0) - request.at)}.`,
-    more: () => 'The request is history now: one column, which nobody can change.',
+      `${subjectOf(request)} gets a response in ${formatDuration((request.answered?.at ?? 0) - request.at)}.`,
+    more: () => 'The request is complete. Each change to a key is a dot in the store’s history.',
     evidence: ({ request }) => terminal(request, added(formatOutcome(request))),
   },
   {
     scene: 'read',
     when: ({ request }) => request.verb === 'watch' && (request.answered?.code ?? 0) >= 400,
-    say: ({ request }) => `${subjectOf(request)} wants to watch ${request.plural}.`,
-    more: () => 'It names the revision after which it wants to be told of every change.',
+    say: ({ request }) => `${subjectOf(request)} asks to watch ${request.plural}.`,
+    more: () => 'A watch can name a resourceVersion to receive the changes after it.',
     evidence: ({ request }) => terminal(request),
   },
   {
     scene: 'read',
     when: ({ request }) => request.verb === 'watch',
     say: ({ request }) => `${subjectOf(request)} watches ${request.plural}.`,
-    more: () => 'The request stays open. From now on every change is told at once.',
+    more: () => 'The request stays open, and the API server sends an event for each change.',
     evidence: ({ request }) => terminal(request),
   },
   {
     scene: 'read',
     say: ({ request }) => `${subjectOf(request)} reads ${describeObject(request)}.`,
-    more: () => 'Reading changes nothing: no entry, no new revision, no disk.',
+    more: () => 'A read adds no log entry and creates no revision.',
     evidence: ({ request }) => terminal(request),
   },
   pausedCaption,
   disconnectedCaption,
   {
     scene: 'waits',
-    say: ({ request }) => `${subjectOf(request)} has to wait.`,
+    say: ({ request }) => `${subjectOf(request)} waits for a leader.`,
     more: ({ members }) =>
-      `The command hangs: nobody leads. ${sentenceCase(numberWord(quorumSize(members.length)))} members must agree on a leader first.`,
+      `The request cannot continue until a quorum of ${numberWord(quorumSize(members.length))} members elects a leader.`,
     evidence: ({ request }) => terminal(request, dim('▏')),
   },
   {
     scene: 'no majority',
-    say: () => 'Not enough disks. The write has to wait.',
+    say: () => 'No quorum: the write must wait.',
     more: ({ members }) =>
-      `More than half of ${members.length} must have it. Nothing is lost, and nothing is promised.`,
+      `The entry is not committed until more than half of the ${members.length} members have it on disk.`,
     evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'lost',
-    say: ({ request }) => `${subjectOf(request)} gets no answer.`,
+    say: ({ request }) => `${subjectOf(request)} gets no response.`,
     more: ({ request }) =>
-      `The connection ended with ${request.member}. Whether the write counts, only the log knows.`,
+      `The connection to ${request.member} closed. The client cannot tell whether the write was committed.`,
     evidence: ({ request }) => terminal(request, errorLine('error: the connection was closed')),
   },
   ...rejectionCaptions,
 ];
 
 const verbPhrases: Readonly<Record<string, string>> = {
-  create: 'makes',
-  update: 'changes',
-  patch: 'changes',
+  create: 'creates',
+  update: 'updates',
+  patch: 'updates',
   delete: 'deletes',
   deletecollection: 'deletes',
 };
 
-const describeTarget = ({ verb, plural, name }: RequestRecord): string =>
-  verb === 'create' || name === '' ? `a new ${kindOf(plural)}` : `the ${kindOf(plural)} ${name}`;
+function describeTarget({ verb, plural, name }: RequestRecord): string {
+  if (verb === 'create') return `a new ${kindOf(plural)}`;
+  return name === '' ? plural : `the ${kindOf(plural)} ${name}`;
+}
 
 /**
  * Builds the quorum caption. More members than a quorum may have persisted the entry by the time it
@@ -230,9 +232,5 @@ function describeCommit({ eventStore, request, members, beat }: RequestCaptionCo
   const disks = [...eventStore.members.values()].filter(
     ({ saved }) => (saved.whenReached(index) ?? Infinity) <= beat.at,
   );
-  const all = numberWord(members.length);
-  const needed = numberWord(quorumSize(members.length));
-  return disks.length === members.length
-    ? `All ${all} disks have it. ${sentenceCase(needed)} were enough.`
-    : `${sentenceCase(numberWord(disks.length))} of ${all} disks have it. That is enough.`;
+  return `Committed: ${disks.length} of ${members.length} members have it.`;
 }

@@ -14,10 +14,10 @@ const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hel
 
 /** The caption before any event, which explains the view and suggests a first command. */
 const introCaption = (frame: Frame, kubeconfig?: string): Caption => ({
-  say: 'This is all that a cluster remembers.',
+  say: 'How Kubernetes stores its data',
   more:
-    'A line is a key. A dot is a change to it, and has a number: its revision.\n' +
-    'The past is on the left. Now is at the end of the lines, and waits for a command.',
+    'Requests pass through the API server (right) into an etcd-compatible store.\n' +
+    'A dot is a change to a key. A square is a Raft log entry. To start, open Lessons.',
   evidence:
     kubeconfig === undefined
       ? big(plain('$ ▏'), dim(pluralize(frame.others.count + frame.rows.length, 'key')))
@@ -58,13 +58,13 @@ const renderCaption = <Context>(
 });
 
 export const historyCaption = ({ revision }: Frame, oldest = 0): Caption => ({
-  say: `The registry at revision ${revision}.`,
+  say: `The store at revision ${revision}.`,
   more:
     revision > oldest
-      ? 'What came later is not there yet.'
-      : 'This is the oldest there is. What was before is compacted away; `--history-bytes` keeps more.',
+      ? 'Later changes are not shown.'
+      : 'This is the oldest available revision. To keep more history before compaction, raise `--history-bytes`.',
   evidence: big(
-    dim('kubectl sees this moment, too:'),
+    dim('To read this revision with kubectl:'),
     plain(`$ eval "$(frontdesk at ${revision})"`),
   ),
 });

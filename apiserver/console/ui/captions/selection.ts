@@ -15,7 +15,7 @@ import {
   type PanelLine,
 } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
-import { pluralize, shortKey, formatBytes, requesterName } from './format.js';
+import { shortKey, formatBytes, requesterName } from './format.js';
 import type { Column } from '../state/records.js';
 import type { Caption } from './types.js';
 
@@ -41,7 +41,7 @@ export interface SelectionCaption extends Caption {
 const requestOf = (column: Column | undefined): NonNullable<SelectionCaption['next']> =>
   column?.request === undefined
     ? []
-    : [{ label: 'Its request', chosen: { type: 'request', id: column.request } }];
+    : [{ label: 'Show the request', chosen: { type: 'request', id: column.request } }];
 
 /** The maximum number of diff lines per change. */
 const maxDiffLines = 10;
@@ -67,12 +67,12 @@ const isCreation = ({ type, changes }: Change): boolean =>
   type === 'put' && changes.some(({ path, old }) => path === 'kind' && old === undefined);
 
 function describeEntry(eventStore: EventStore, column: Column | undefined): string {
-  if (column === undefined) return 'This was before the page was opened.';
+  if (column === undefined) return 'Written before the page was opened.';
   const request = eventStore.requests.get(column.request ?? '');
   const by = request ? `Changed by ${requesterName(request)}` : 'Changed by frontdesk itself';
   return column.index === undefined
     ? 'Written before the page was opened.'
-    : `${by}, in entry ${column.index} of the log, term ${column.term}.`;
+    : `${by}, in Raft log entry ${column.index}, term ${column.term}.`;
 }
 
 export function changeCaption(
@@ -88,7 +88,7 @@ export function changeCaption(
   const known =
     lines.length > 0
       ? lines
-      : [plain(state?.isDeleted === true ? 'deleted' : `made: ${state?.summary ?? ''}`)];
+      : [plain(state?.isDeleted === true ? 'deleted' : `created: ${state?.summary ?? ''}`)];
   const evidence = inColumns([
     ...known.slice(0, 11),
     dim(' '),
@@ -97,7 +97,7 @@ export function changeCaption(
   return {
     say: `${nameOf(key)} at revision ${revision}`,
     more: describeEntry(eventStore, column),
-    next: [{ label: 'The whole key', chosen: { type: 'key', key } }, ...requestOf(column)],
+    next: [{ label: 'Show the key', chosen: { type: 'key', key } }, ...requestOf(column)],
     // A short diff uses one column, so that the command stays on one line.
     evidence: known.length > 5 ? evidence : { ...evidence, columns: [evidence.columns.flat()] },
   };
@@ -109,9 +109,9 @@ export function keyCaption(
   details: KeyResponse | undefined,
 ): SelectionCaption {
   const say = shortKey(key);
-  if (details === undefined) return { say, more: 'It is being read.' };
+  if (details === undefined) return { say, more: 'Loading…' };
   const { version, create, mod, bytes, lease, etcdctl, value, isHidden, history } = details;
-  const leased = lease === undefined ? '' : ` It goes with lease ${lease}.`;
+  const leased = lease === undefined ? '' : ` It is attached to lease ${lease}.`;
   const attribution = (revision: number): string => {
     const column = eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity);
     const request = eventStore.requests.get(column?.request ?? '');
@@ -119,19 +119,19 @@ export function keyCaption(
   };
   const past = [...history].reverse().map(({ revision, type, changes }) => {
     const isCreated = revision === create || isCreation({ type, changes });
-    const what = type === 'delete' ? 'deleted' : isCreated ? 'made' : 'changed';
+    const what = type === 'delete' ? 'deleted' : isCreated ? 'created' : 'changed';
     const lines = what === 'changed' ? formatYamlDiff(changes).slice(0, maxDiffLines) : [];
     return { revision, what: `${what}${attribution(revision)}`, lines };
   });
   return {
     say,
-    more: `${pluralize(version, 'change')}, made at revision ${create}${mod === create ? '' : `, last changed at ${mod}`}, ${formatBytes(bytes)}.${leased}`,
+    more: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leased}`,
     evidence: big(plain(`$ ${etcdctl}`)),
     sheet: {
       text:
         isHidden === true
           ? 'The value of a Secret is hidden until you ask for it.'
-          : collapseVerboseFields(value ?? 'It is deleted.'),
+          : collapseVerboseFields(value ?? 'The key was deleted.'),
       past,
       lists: [],
     },
@@ -153,7 +153,7 @@ export function columnCaption(eventStore: EventStore, place: number): SelectionC
   if (revision === undefined) {
     return {
       say: `Entry ${column?.index ?? ''} changes no key.`,
-      more: `Term ${column?.term ?? 0} begins with it: a new leader writes one entry of its own first.`,
+      more: `It belongs to term ${column?.term ?? 0}. Some entries create no revision, such as a new leader’s first entry.`,
     };
   }
   return {

@@ -7,10 +7,10 @@ import type { RequestPosition } from '../view-model/request-position.js';
 
 const titles: Readonly<Record<RequestStage, string>> = {
   client: 'Client',
-  permission: 'Permission',
+  permission: 'Authentication, authorization',
   admission: 'Defaults and admission',
-  rules: 'Rules',
-  transaction: 'Transaction',
+  rules: 'Validation',
+  transaction: 'Store transaction',
 };
 
 export const stageTitle = (station: RequestStage, thread?: RequestPosition): string =>
@@ -27,15 +27,18 @@ export function stageNote(
     case 'client':
       return isAnswered ? formatOutcome(request) : formatCommand(request);
     case 'permission':
-      if (isRejectedHere) return `may not ${verb} ${plural}`;
-      return to === 'permission' ? `may ${requesterName(request)}?` : `may ${verb} ${plural}`;
+      if (isRejectedHere) return `denied: ${verb} ${plural}`;
+      return to === 'permission'
+        ? `checking ${requesterName(request)}`
+        : `allowed: ${verb} ${plural}`;
     case 'admission':
-      if (isRejectedHere) return 'refused';
-      return filled.length === 0 ? 'nothing to add' : `${pluralize(filled.length, 'line')} more`;
+      if (isRejectedHere) return 'rejected';
+      return filled.length === 0 ? 'no changes' : `${pluralize(filled.length, 'field')} set`;
     case 'rules':
-      return isRejectedHere ? 'broken' : to === 'rules' ? 'all of them?' : 'all kept';
+      return isRejectedHere ? 'failed' : to === 'rules' ? 'checking' : 'passed';
     case 'transaction':
-      if (asks === undefined) return answered?.expected ? `if still ${answered.expected}` : '';
-      return `${asks.expected === 0 ? 'if there is none' : `if still ${asks.expected}`}: ${asks.deletes ? 'delete' : 'put'}`;
+      if (asks === undefined)
+        return answered?.expected ? `if at revision ${answered.expected}` : '';
+      return `${asks.expected === 0 ? 'if the key is absent' : `if at revision ${asks.expected}`}: ${asks.deletes ? 'delete' : 'put'}`;
   }
 }

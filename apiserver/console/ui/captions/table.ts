@@ -1,5 +1,5 @@
 // The caption and `kubectl get` table for a key prefix at the displayed revision.
-import { shortKey } from './format.js';
+import { pluralize, shortKey } from './format.js';
 import type { TableResponse } from '../state/api-types.js';
 import type { SelectionCaption } from './selection.js';
 
@@ -22,14 +22,15 @@ export function tableCaption(
   table: TableResponse | undefined,
 ): SelectionCaption {
   const say = `${shortKey(prefix)} at revision ${revision}`;
-  if (table === undefined) return { say, more: 'It is being read.' };
+  if (table === undefined) return { say, more: 'Loading…' };
   const { columns, rows, count } = table;
   const [plural = ''] = shortKey(prefix).split('/');
-  if (count === 0) return { say, more: 'There was nothing yet.', sheet: { text: '', lists: [] } };
-  const rest = count > rows.length ? ` Here are the first ${rows.length}.` : '';
+  if (count === 0)
+    return { say, more: 'No objects at this revision.', sheet: { text: '', lists: [] } };
+  const rest = count > rows.length ? ` The first ${rows.length} are shown.` : '';
   return {
     say,
-    more: `${count.toLocaleString('en')} of them.${rest} As \`kubectl get ${plural}\` printed it then: move the time, and it changes.`,
+    more: `${pluralize(count, 'object')}, as \`kubectl get ${plural}\` would show.${rest} Move the time slider for other revisions.`,
     sheet: { text: alignColumns([columns, ...rows]), isBig: true, lists: [] },
   };
 }

@@ -7,8 +7,8 @@ import type { TimelineContext } from './timeline/context.js';
 export const breakpointNames: Readonly<Record<Breakpoint, string>> = {
   admission: 'admission',
   transaction: 'the transaction',
-  disk: 'the leader’s disk',
-  followers: 'the followers answer',
+  disk: 'the leader’s log write',
+  followers: 'the followers reply',
 };
 
 export interface BreakpointState {
@@ -37,8 +37,8 @@ export function getBreakpointStates({
       // Without a leader, no write gets past this point, even if no breakpoint is set.
       const isClosed = gate === 'disk' && hasNoLeader && frame.real > 0;
       const isShut = isHeld || isArmed || isClosed;
-      const open = isClosed ? 'nobody leads' : 'hold here';
-      const words = isHeld ? 'let it go' : isArmed ? 'holds the next write' : open;
+      const open = isClosed ? 'no leader' : 'hold here';
+      const words = isHeld ? 'release' : isArmed ? 'holds the next write' : open;
       return { gate, isHeld, isShut, words };
     });
 }
@@ -52,7 +52,7 @@ export const breakpointButtonProps = (
   role: 'button' as const,
   tabIndex: 0,
   'aria-pressed': isShut,
-  'aria-label': isHeld ? 'let it go' : `hold before ${breakpointNames[gate]}`,
+  'aria-label': isHeld ? 'release' : `hold before ${breakpointNames[gate]}`,
   onClick: () => void app.toggleBreakpoint(gate),
   onKeyDown: (event: KeyboardEvent) => {
     if (event.key !== 'Enter' && event.key !== ' ') return;

@@ -55,13 +55,13 @@ function currentCaption(app: AppState): SelectionCaption {
   if (filter !== undefined) {
     const count = eventStore.registry.countAt(frame.revision).toLocaleString('en');
     const below = app.registry.more(app.layout.value.keyRows);
-    const scroll = below === 0 ? '' : ` Scroll for ${pluralize(below, 'more line')}.`;
+    const scroll = below === 0 ? '' : ` Scroll for ${pluralize(below, 'more row')}.`;
     return {
       say: `${count} keys at revision ${frame.revision}.`,
       more:
         frame.rows.length === 0
-          ? `None of them has \`${filter}\` in its name.`
-          : `Type a part of a name. A folder opens by a click.${scroll}`,
+          ? `No key contains \`${filter}\`.`
+          : `Type to filter the keys, or click a prefix to open it.${scroll}`,
     };
   }
   const lesson = app.lesson.value;
@@ -210,7 +210,7 @@ function SelectionActions({ app, caption }: SelectionActionsProps) {
             app.goToRevision(oldest);
           }}
         >
-          Show revision {oldest}, the oldest there is
+          Show the oldest available revision, {oldest}
         </button>
       </div>
     );
@@ -237,11 +237,11 @@ function SelectionActions({ app, caption }: SelectionActionsProps) {
             app.follow(chosen.id);
           }}
         >
-          Follow it again
+          Replay the request
         </button>
       )}
       {chosen.type === 'request' && (
-        <a href="trace?seconds=60" download title="ui.perfetto.dev opens it">
+        <a href="trace?seconds=60" download title="Open the file at ui.perfetto.dev">
           Save the last minute as a trace
         </a>
       )}

@@ -14,7 +14,7 @@ export class Controls {
     const init = { method: 'POST', headers, body: JSON.stringify(command) };
     const response = await fetch('orders', init).catch(() => undefined);
     if (response?.ok === true) this.errorMessage.value = '';
-    else if (response === undefined) this.errorMessage.value = 'The server does not answer.';
+    else if (response === undefined) this.errorMessage.value = 'The server is not responding.';
     // Safe because the server's errors have a human-readable `message`.
     else this.errorMessage.value = ((await response.json()) as { message: string }).message;
   }

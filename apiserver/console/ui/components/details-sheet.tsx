@@ -32,7 +32,7 @@ export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly 
                 reveal(app, chosen.key);
               }}
             >
-              Show this one
+              Show the value
             </button>
           )}
         </pre>

@@ -38,7 +38,7 @@ function MemberControls({ app, member, place }: MemberControlsProps) {
     return (
       <div class="beside silence shown" style={place}>
         no heartbeat for {Math.round(silenceMs)} ms
-        <progress value={share} max={1} aria-label={`${name} runs out of patience`} />
+        <progress value={share} max={1} aria-label={`Election timeout of ${name}`} />
       </div>
     );
   }
@@ -49,21 +49,22 @@ function MemberControls({ app, member, place }: MemberControlsProps) {
   );
 }
 
-const restartLabels = { gone: 'start again', starts: 'starts …' } as const;
+const restartLabels = { gone: 'restart', starts: 'starting…' } as const;
 
 export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'place'>) {
   const { name, state } = member;
   const hello = app.hello.value;
   if (hello?.mayControl !== true) return null;
   if (state !== 'runs') {
+    const label = state === 'gone' || state === 'starts' ? restartLabels[state] : 'heal';
     return (
       <button
         type="button"
-        aria-label={`start again: ${name}`}
+        aria-label={`${label}: ${name}`}
         disabled={state === 'starts'}
         onClick={() => void app.sendCommand({ type: 'mend', member: name })}
       >
-        {state === 'gone' || state === 'starts' ? restartLabels[state] : 'mend'}
+        {label}
       </button>
     );
   }

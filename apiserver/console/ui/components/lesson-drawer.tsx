@@ -57,7 +57,7 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
           All lessons
         </button>
       )}
-      {progress && <span>{step < count ? `step ${step + 1} of ${count}` : 'the end'}</span>}
+      {progress && <span>{step < count ? `step ${step + 1} of ${count}` : 'finished'}</span>}
       <button
         type="button"
         onClick={() => {
@@ -72,10 +72,10 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
 
 const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
   <>
-    <h2>Learn it from your own commands.</h2>
+    <h2>How Kubernetes stores its data</h2>
     <p>
-      Type them in a terminal into which you have pasted the lines that were printed beside the
-      address of this page.
+      Run commands and see what the API server and its etcd-compatible store do. First, open a
+      second terminal and paste the lines that were printed with the address of this page.
     </p>
     <ol>
       {all.map(({ title, minutes }) => (
@@ -106,6 +106,9 @@ function LessonView({ app, lessons }: DrawerProps) {
     <>
       <h2>{lesson.title}</h2>
       <p>
+        <b>Goal:</b> {lesson.goal}
+      </p>
+      <p>
         <InlineMarkdown text={lesson.about} />
       </p>
       {lesson.steps.slice(0, now.step).map((step, n) => (
@@ -118,7 +121,7 @@ function LessonView({ app, lessons }: DrawerProps) {
       ))}
       {isUnsupported && (
         <p class="no">
-          For this lesson you need a cluster of three that <code>frontdesk learn</code> has started.
+          This lesson needs a three-member cluster started by <code>frontdesk learn</code>.
         </p>
       )}
       {!isUnsupported && next && (
@@ -134,9 +137,19 @@ function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
   const next = all[all.findIndex((each) => each === lesson) + 1];
   return (
     <section>
+      {lesson && (
+        <>
+          <p>
+            <b>Recap:</b> <InlineMarkdown text={lesson.recap} />
+          </p>
+          <p>
+            <b>In a real cluster:</b> <InlineMarkdown text={lesson.realCluster} />
+          </p>
+        </>
+      )}
       {lesson?.again !== undefined && (
         <>
-          <p>This removes what the lesson has made:</p>
+          <p>To delete the objects that this lesson created:</p>
           <CopyableCommand text={lesson.again} />
         </>
       )}

@@ -26,13 +26,14 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
       {showsCommand && <CopyableCommand text={command} />}
       {order && !mayControl && (
         <p class="no">
-          This page only looks. To act from it, start the server with --console=control.
+          This console is read-only. To enable its controls, start the server with
+          --console=control.
         </p>
       )}
       <p class="also">
         {order && mayControl && (
           <button type="button" class="here" onClick={() => void app.sendCommand(order)}>
-            {showsCommand ? 'or do it from here' : 'Do it from here'}
+            {showsCommand ? 'or run it from here' : 'Run it from here'}
           </button>
         )}
         <button
@@ -72,8 +73,8 @@ function LastWriteLatency({ lessons }: { readonly lessons: LessonsState }) {
     <p class="time">
       <b>{formatDuration(last.ms)}</b>
       <span>
-        for your last write, {formatBytes(last.bytes)}. Until enough disks had it:{' '}
-        {formatDuration(last.logMs)}.
+        for your last write, {formatBytes(last.bytes)}. Time to commit: {formatDuration(last.logMs)}
+        .
       </span>
     </p>
   );

@@ -17,7 +17,7 @@ export function PausedWriteControls({ app }: { readonly app: AppState }) {
     return (
       <div class="holding">
         <button type="button" class="go" onClick={() => void app.toggleBreakpoint(gate)}>
-          Let it go
+          Release
         </button>
       </div>
     );
@@ -26,7 +26,7 @@ export function PausedWriteControls({ app }: { readonly app: AppState }) {
   if (armed === undefined) return null;
   return (
     <div class="holding">
-      The next write of <ClientSelect app={app} /> stops before {breakpointNames[armed]}.
+      The next write from <ClientSelect app={app} /> will be held before {breakpointNames[armed]}.
     </div>
   );
 }
@@ -42,7 +42,7 @@ function ClientSelect({ app }: { readonly app: AppState }) {
   const names = [...new Set(['kubectl', client.value, ...seen.reverse()])].slice(0, maxClients);
   return (
     <select
-      aria-label="Whose write is held"
+      aria-label="Client to hold"
       value={client.value}
       onChange={({ currentTarget }) => void app.controls.setClient(currentTarget.value)}
     >

@@ -44,7 +44,7 @@ export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
       <span class="steps">
         <button
           type="button"
-          aria-label="One step back"
+          aria-label="Previous step"
           onClick={() => {
             app.step(-1);
           }}
@@ -53,7 +53,7 @@ export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
         </button>
         <button
           type="button"
-          aria-label="One step on"
+          aria-label="Next step"
           onClick={() => {
             app.step(1);
           }}
@@ -69,7 +69,7 @@ export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
           app.goLive();
         }}
       >
-        {app.isConnected.value ? 'Live' : 'Lost'}
+        {app.isConnected.value ? 'Live' : 'Offline'}
       </button>
       <DisplayOptions app={app} lessons={lessons} />
     </footer>
@@ -101,7 +101,7 @@ function DisplayOptions({ app, lessons }: PlaybackBarProps) {
       <SpeedSelect app={app} />
       <button
         type="button"
-        title="One request from left to right (f)"
+        title="Follow one request from left to right (f)"
         aria-pressed={app.isFlowView.value}
         onClick={() => {
           app.isFlowView.value = !app.isFlowView.value;
@@ -132,7 +132,7 @@ function DisplayOptions({ app, lessons }: PlaybackBarProps) {
       <button
         type="button"
         aria-pressed={lessons.isOpen.value}
-        title="Key: l"
+        title="Show or hide the lessons (l)"
         onClick={() => {
           lessons.toggle();
         }}

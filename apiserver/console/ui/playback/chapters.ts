@@ -28,15 +28,15 @@ function titleOf(
     case 'asks for':
       return request && isInteractive(request) ? nameOf(request) || request.plural : undefined;
     case 'refused':
-      return request?.answered?.code === 409 ? 'A conflict' : 'Refused';
+      return request?.answered?.code === 409 ? 'Conflict' : 'Rejected';
     case 'fault': {
       const wasLeader =
         eventStore.member(member ?? '').pulses.findLast((pulse) => pulse.at <= at)?.role ===
         'leads';
-      return wasLeader ? 'The leader dies' : `${member ?? ''} fails`;
+      return wasLeader ? 'Leader fault' : `${member ?? ''} fault`;
     }
     case 'returns':
-      return 'It returns';
+      return 'Recovery';
     case 'busy':
       return 'Busy';
     default:

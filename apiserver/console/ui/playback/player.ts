@@ -15,7 +15,7 @@ export const playbackSpeeds: readonly PlaybackSpeed[] = [
   { label: '2×', of: 'story', factor: 2 },
   { label: '½×', of: 'story', factor: 0.5 },
   { label: 'real time', of: 'real', factor: 1 },
-  { label: '1/10 of it', of: 'real', factor: 1 / 10 },
+  { label: '1/10', of: 'real', factor: 1 / 10 },
   { label: '1/100', of: 'real', factor: 1 / 100 },
   { label: '1/1000', of: 'real', factor: 1 / 1000 },
 ];

@@ -34,7 +34,7 @@ async function fetchDetails(
   // Ignore a stale response. The viewer can step through changes faster than responses arrive.
   if (latestUrl !== url) return;
   const isRead = response?.ok === true && body !== undefined;
-  const { message = 'The server does not answer.', oldest } = body ?? {};
+  const { message = 'The server is not responding.', oldest } = body ?? {};
   detailsError.value = isRead ? undefined : { message, ...(oldest !== undefined && { oldest }) };
   details.value = isRead ? { of, is: body } : undefined;
 }

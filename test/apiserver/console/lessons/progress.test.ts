@@ -8,7 +8,10 @@ import type { ConsoleEvent } from '../../../../apiserver/console/events.js';
 const lessonOf = (...wanted: readonly ActionMatcher[]): Lesson => ({
   title: 'One',
   minutes: 1,
+  goal: '',
   about: '',
+  recap: '',
+  realCluster: '',
   steps: wanted.map((until) => ({ before: '', command: '', after: '', until })),
 });
 

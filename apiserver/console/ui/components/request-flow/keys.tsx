@@ -6,7 +6,7 @@ import { truncateKey } from '../truncate-text.js';
 import { shortKey, formatBytes } from '../../captions/format.js';
 
 const rowHeight = 26;
-const titles = ['revision', 'changes', 'size'] as const;
+const titles = ['revision', 'version', 'size'] as const;
 /** The column spacing, in multiples of the font size. */
 const columnSpacing = 6.2;
 
@@ -19,7 +19,7 @@ export function FlowKeyTable(all: FlowContext) {
   return (
     <g>
       <text class="strong" x={x} y={y} font-size={line.text}>
-        Registry
+        Store
         <tspan class="muted plain">{`\u2002${count.toLocaleString('en')} keys`}</tspan>
       </text>
       {titles.map((title, n) => (

@@ -18,9 +18,9 @@ import type { RequestPosition } from '../../view-model/request-position.js';
 
 const titles: Readonly<Record<RequestStage, string>> = {
   client: '',
-  permission: 'permission',
-  admission: 'defaults',
-  rules: 'rules',
+  permission: 'auth',
+  admission: 'admission',
+  rules: 'validation',
   transaction: 'transaction',
 };
 
@@ -36,7 +36,7 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
   const pan = clamp(width * 0.45 - (at?.x ?? 0), Math.min(0, width - line.width), 0);
   const end = layout.members.length === 0 ? line.revision - 30 : line.logFrom;
   return (
-    <svg id="score" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="One request">
+    <svg id="score" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Request flow">
       <g transform={`translate(${pan})`}>
         <line class="way" x1={line.stops.client} x2={end} y1={line.y} y2={line.y} />
         {frame.stream && (

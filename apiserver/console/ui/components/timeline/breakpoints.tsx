@@ -25,7 +25,7 @@ export function ThroughputIndicator({ layout, frame }: TimelineContext) {
         font-size={text}
         text-anchor="end"
       >
-        {stream.perSecond.toLocaleString('en')} a second
+        {stream.perSecond.toLocaleString('en')} req/s
       </text>
     </g>
   );

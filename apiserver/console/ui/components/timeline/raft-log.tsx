@@ -1,11 +1,13 @@
 // The timeline's Raft logs, with one row per member and one square per entry. A square is dashed
 // when received, outlined when persisted and filled when committed.
+import { stateLabel } from '../../captions/format.js';
 import { truncateToWidth } from '../truncate-text.js';
 import type { MemberView } from '../../view-model/members.js';
 import type { EntryState } from '../../view-model/types.js';
 import type { TimelineContext } from './context.js';
 
 const maxSquareSize = 15;
+const roleLabels = { leads: 'leader', follows: 'follower', asks: 'candidate' } as const;
 const squareClasses: Readonly<Record<EntryState, string>> = {
   sent: 'sent',
   'on disk': 'disk',
@@ -88,10 +90,10 @@ function Member({
 }
 
 export function memberStatusLabel({ state, role }: MemberView): readonly [string, string] {
-  if (state !== 'runs' && state !== 'slow disk') return [state, 'no'];
-  const status = role === 'asks' ? 'asks for votes' : (role ?? '');
+  if (state !== 'runs' && state !== 'slow disk') return [stateLabel(state), 'no'];
+  const status = role === undefined ? '' : roleLabels[role];
   return [
-    state === 'slow disk' ? `${status}, slow disk` : status,
+    state === 'slow disk' ? `${status}, slow` : status,
     role === 'leads' ? 'strong' : 'muted',
   ];
 }

@@ -144,7 +144,7 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
       y={layout.log - 2}
       font-size={layout.text + 3}
     >
-      {`${disks} of ${memberCount} disks${hasQuorum ? ': enough' : ''}`}
+      {`${disks} of ${memberCount}${hasQuorum ? ': committed' : ' on disk'}`}
     </text>
   );
 }
@@ -161,7 +161,7 @@ function StageLabel(all: TimelineContext & { station: RequestStage }) {
   // In projector mode, only one note fits at a time.
   const showsNote = !app.isProjector.value || thread?.to === station || isResponse;
   const median = frame.stream?.medians[station === 'client' ? 'answer' : station];
-  const medianNote = median === undefined ? '' : `half of them within ${formatDuration(median)}`;
+  const medianNote = median === undefined ? '' : `median ${formatDuration(median)}`;
   const note = thread && isReached ? (showsNote ? stageNote(station, thread) : '') : medianNote;
   const noteTone = isResponse ? (thread.isRefused ? 'no strong' : 'go strong') : 'muted';
   const choose = (): void => {

@@ -24,7 +24,7 @@ export function Timeline({ app }: { readonly app: AppState }) {
       id="score"
       viewBox={`0 0 ${width} ${height}`}
       role="group"
-      aria-label={`Registry at revision ${frame.revision}`}
+      aria-label={`Store at revision ${frame.revision}`}
     >
       <rect
         class="grab"
@@ -65,10 +65,10 @@ function Columns(all: TimelineContext) {
           {members.length > 0 && (
             <>
               <text class="muted" x={pad} y={log} font-size={text}>
-                log
+                Raft log
               </text>
               <text class="muted" x={left - 14} y={log} font-size={small} text-anchor="end">
-                entry
+                index
               </text>
             </>
           )}

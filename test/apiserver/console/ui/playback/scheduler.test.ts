@@ -46,22 +46,22 @@ test('defers events within the look-ahead window and reports that it is waiting'
 describe('captions', () => {
   test('appear in the order of the scenario', () => {
     const told = [
-      'Ada asks for 3 × nginx:1.29.',
-      'What was left out is filled in.',
-      'Write it, unless somebody was faster.',
-      'Two of three disks have it. That is enough.',
-      'Now it is true: revision 11.',
-      'Ada has the answer after 10 ms.',
-      'A controller saw it and reports back.',
-      'Ben changes the Deployment web.',
-      'But the key has moved on to 12.',
-      'The leader dies.',
-      'The others hear no leader.',
-      'member-1 asks for votes.',
-      'member-1 leads now.',
-      'Now it is true: revision 13.',
-      'member-2 is back, four entries behind.',
-      'All three tell the same story.',
+      'Ada requests 3 × nginx:1.29.',
+      'Defaults and admission',
+      'Write only if the key is unchanged.',
+      'Committed: 2 of 3 members have it.',
+      'Applied as revision 11.',
+      'Ada gets a response in 10 ms.',
+      'A controller updates a status.',
+      'Ben updates the Deployment web.',
+      'Conflict: the key is at revision 12.',
+      'The leader is down.',
+      'No heartbeat from a leader.',
+      'member-1 starts an election.',
+      'member-1 is the new leader.',
+      'Applied as revision 13.',
+      'member-2 recovered, four entries behind.',
+      'Replication has caught up.',
     ];
     let from = 0;
     for (const say of told) {
@@ -108,7 +108,7 @@ describe("a user's request", () => {
     late.scheduleUpTo((script.facts.at(-1)?.at ?? 0) + 5000);
     const told = listCaptions(late);
     expect(told[0]).toBe('Ada reads Deployment web.');
-    expect(told.at(-1)).toMatch(/^Ada has the answer after/);
+    expect(told.at(-1)).toMatch(/^Ada gets a response in/);
   });
 
   test('gets a final caption even if there is no time for all steps', () => {
@@ -118,14 +118,14 @@ describe("a user's request", () => {
     script.wait(200).write(scale);
     const hurried = scheduleScript(script);
     expect(listCaptions(hurried).slice(-2)).toEqual([
-      'Ada changes the Deployment web.',
-      expect.stringMatching(/^Ada has the answer after/),
+      'Ada updates the Deployment web.',
+      expect.stringMatching(/^Ada gets a response in/),
     ]);
   });
 
   test.each([
-    ['transaction', 'So the request ends here. It has written nothing.'],
-    ['disk', 'The write was on its way into the log already, and goes on without it.'],
+    ['transaction', 'The request is canceled. Nothing was written.'],
+    ['disk', 'The write was already submitted to Raft, so it continues without the client.'],
   ] as const)('ends when its client disconnects while it is paused: %s', (gate, more) => {
     const script = new EventScript();
     script.pulses();
@@ -135,14 +135,14 @@ describe("a user's request", () => {
     const left = scheduleScript(script);
     const last = computeFrame(left, left.schedule.beats.at(-1)?.from ?? 0, view);
     expect(selectCaption(left.eventStore, last)).toMatchObject({
-      say: 'Ada did not wait for the answer.',
+      say: 'Ada disconnected.',
       more,
     });
   });
 
   test.each([
-    [404, 'There is no Deployment web.'],
-    [410, 'That is too long ago.'],
+    [404, 'Deployment web was not found.'],
+    [410, '410 Gone: the revision is too old.'],
   ])('gets an error caption even if it is a read: %d', (code, say) => {
     const script = new EventScript();
     script.pulses();
@@ -160,27 +160,27 @@ describe("a user's request", () => {
     const told = scheduleScript(script);
     const first = computeFrame(told, told.schedule.beats[0]?.from ?? 0, view);
     const { more, evidence } = selectCaption(told.eventStore, first);
-    expect(more).toMatch(new RegExp(`^The ${from} becomes one request`));
+    expect(more).toMatch(new RegExp(`^The ${from} becomes an API server request`));
     expect(evidence?.columns[0]?.[0]?.text).toContain(command);
   });
 });
 
 describe('a frame', () => {
   test('shows an entry as committed on two members while the third is still writing', () => {
-    const { columns, thread } = at(endOf('Two of three disks'));
+    const { columns, thread } = at(endOf('Committed: 2 of 3'));
     expect(columns.at(-1)?.squares).toEqual(['committed', 'committed', 'sent']);
     expect(thread?.to).toBe('log');
   });
 
   test('is deterministic for a given playback time', () => {
-    const shown = endOf('But the key has moved on');
+    const shown = endOf('Conflict:');
     const first = JSON.stringify(at(shown));
     at(3);
     expect(JSON.stringify(at(shown))).toBe(first);
   });
 
   test('has no new column for a rejected write', () => {
-    const before = endOf('Ben changes');
+    const before = endOf('Ben updates');
     const after = at(before + 4);
     expect(after.thread?.isRefused).toBe(true);
     expect(after.columns.at(-1)?.column).toBe(at(before).columns.at(-1)?.column);

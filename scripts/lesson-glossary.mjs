@@ -1,0 +1,54 @@
+// The terms and definitions in docs/lessons/glossary.md, by topic.
+export const glossary = {
+  Kubernetes: {
+    Admission: 'Plugins in the API server that can change or reject an object before it is stored.',
+    'API server':
+      'The HTTP server through which clients read and write objects. The standard one is kube-apiserver.',
+    Authentication: 'Establishing which user sent a request.',
+    Authorization:
+      'Deciding whether that user may make the request, usually by role-based access control (RBAC).',
+    Controller: 'A program that watches objects and works to make the cluster match them.',
+    Kubernetes: 'A system that runs containers on a group of machines, called a cluster.',
+    Namespace: 'A named group of objects.',
+    Node: 'A machine that runs Pods.',
+    Object: 'A record in the API, such as a Pod or a ConfigMap.',
+    'Optimistic concurrency':
+      'Updating without locks. An update with a stale resourceVersion fails with 409 Conflict.',
+    Pod: 'An object that describes one or more containers that run together.',
+    Resource: 'A type of object as it is named in URLs and keys, such as `pods`.',
+    resourceVersion:
+      'The version of an object. It comes from the revision of the object’s last change.',
+    Validation: 'Checking that the fields of an object have allowed values.',
+    Watch: 'A request that stays open and receives an event for each change.',
+  },
+  etcd: {
+    Compaction: 'Discarding old revisions. A watch from a compacted revision fails with 410 Gone.',
+    etcd: 'The replicated key-value store in which most Kubernetes clusters keep their objects.',
+    'Key-value store': 'A database that finds each value by a name, its key.',
+    Member: 'One server of the store, with a full copy of the data.',
+    Revision: 'A counter for the whole store that increases with each change.',
+    Snapshot: 'A file with the whole store at one revision.',
+    Transaction:
+      'Comparisons and writes that the store performs as one step, as in compare-and-swap.',
+    'Write-ahead log (WAL)':
+      'The files in which a member saves log entries before it applies them.',
+  },
+  Raft: {
+    Apply: 'To carry out a committed entry on a member’s copy of the data.',
+    Candidate: 'A member that is requesting votes in an election.',
+    Commit: 'To make an entry final. The leader commits a new entry once a quorum has it on disk.',
+    Consensus: 'Agreement among the members on one ordered log, even if some of them fail.',
+    Election:
+      'The vote for a new leader. It starts when a follower hears no leader for its election timeout.',
+    Follower: 'A member that receives entries from the leader.',
+    Heartbeat: 'A regular message that tells the followers that the leader is up.',
+    Leader: 'The member that orders writes and replicates them.',
+    'Log index':
+      'The position of an entry in the Raft log. It is a different counter from the revision.',
+    Partition: 'A network failure that separates some members from the others.',
+    Quorum: 'A majority of the members: two of three, or three of five.',
+    Raft: 'The consensus algorithm that etcd and frontdesk use.',
+    Replication: 'Copying log entries from the leader to the followers.',
+    Term: 'A numbered period that begins with an election and has at most one leader.',
+  },
+};
