@@ -19,9 +19,9 @@ import type { RequestPosition } from '../../view-model/request-position.js';
 const titles: Readonly<Record<RequestStage, string>> = {
   client: '',
   permission: 'auth',
-  admission: 'admission',
-  rules: 'validation',
-  transaction: 'transaction',
+  admission: 'admit',
+  rules: 'validate',
+  transaction: 'store',
 };
 
 export function RequestFlow({ app }: { readonly app: AppState }) {
