@@ -1,5 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseYamlDocument, YamlSyntaxError } from '../../../../apiserver/apimachinery/yaml/yaml.js';
+import {
+  parseYamlDocument,
+  YamlSyntaxError,
+} from '../../../../apiserver/apimachinery/yaml/yaml.js';
 import {
   acceptedDocuments,
   plainStrings,
