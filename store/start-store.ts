@@ -34,6 +34,8 @@ export type {
   RangeQuery,
   RangeResult,
   requestIdKey,
+  /** @deprecated Use `requestIdKey`. */
+  requestIdKey as doneFor,
   Revision,
   SortTarget,
   StoreStatus,

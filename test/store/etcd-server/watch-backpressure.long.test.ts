@@ -37,7 +37,8 @@ describe('a revision with more events than the JavaScript argument limit', () =>
   it('is delivered completely, with or without fragments, and the watches continue', async () => {
     const keys = Array.from({ length: 130_000 }, (_, index) => `k${index}`);
     const limits = { maxTxnOps: keys.length, maxRequestBytes: 2 ** 26 };
-    const big = await runApi(limits);
+    // The request timeout grows with the election timeout, and this transaction takes seconds.
+    const big = await runApi({ ...limits, electionMs: 20_000 });
     const bigClient = new RawClient(big.url);
     try {
       const watch = bigClient.stream('etcdserverpb.Watch/Watch');
@@ -66,7 +67,7 @@ describe('a revision with more events than the JavaScript argument limit', () =>
       bigClient.close();
       await big.close();
     }
-  });
+  }, 120_000);
 });
 
 describe('a stream', () => {

@@ -49,6 +49,8 @@ export function findTypeBreaks(oldRoot, newRoot, runtimeExports) {
       // Assignability alone would miss a removed optional property or a dropped parameter.
       const members = membersOf(program, name, after);
       const breaks = [...membersOf(program, name, before)]
+        // The value of this symbol was never exported, so no program could use the property.
+        .filter((member) => !member.includes('.__@doneFor'))
         .filter((member) => !members.has(member) && !members.has(member.replace(/".*"$/, 'string')))
         .map((member) => `${member} is missing`);
       const [oldType, newType] = [before, after].map((symbol) => checker.getTypeOfSymbol(symbol));
