@@ -3,7 +3,7 @@
 import { splitCommand, isServerCommand } from './command-name.js';
 import { commands } from './command-table.js';
 
-export { startOver } from './process/startup-complete.js';
+export { startupComplete } from './process/startup-complete.js';
 
 export async function program(argv: readonly string[]): Promise<number> {
   const [first = '', ...rest] = argv;

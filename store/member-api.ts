@@ -45,7 +45,7 @@ export interface PollableWatch extends AsyncIterable<WatchBatch> {
    * The revision up to which all events have been taken. Undefined while batches are pending or
    * history is being read.
    */
-  readonly takenTo: Revision | undefined;
+  readonly takenRevision: Revision | undefined;
 }
 
 /**
@@ -252,16 +252,16 @@ export interface MemberRaftStatus {
   /**
    * The time since the last message from the leader. On a leader, the time since its quorum check.
    */
-  readonly heardMs: number;
-  /** The election timeout: the value of `heardMs` at which the member campaigns. */
-  readonly patienceMs: number;
+  readonly electionElapsedMs: number;
+  /** The election timeout: the value of `electionElapsedMs` at which the member campaigns. */
+  readonly electionTimeoutMs: number;
   /** Earlier revisions have been compacted. */
   readonly compactRevision: number;
 }
 
 export interface MemberApi {
   readonly name: string;
-  pulse(): MemberRaftStatus;
+  raftStatus(): MemberRaftStatus;
   /** Returns a member's --name, or its hexadecimal ID if the name is not known yet. */
   nameOf(member: bigint): string;
   header(): NodeHeader;

@@ -39,7 +39,7 @@ export async function convertForAdmission(
   const converter = from.converter ?? to.converter;
   if (converter !== undefined) {
     const [converted = object] = await converter.convert([object], apiVersion, {
-      whom: fairnessKey(user),
+      fairnessKey: fairnessKey(user),
       keepsUnknown: true,
     });
     return converted;

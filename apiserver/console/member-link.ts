@@ -44,32 +44,35 @@ export class LocalMemberLink implements MemberLink {
   }
 
   order(order: MemberControlCommand): void {
-    const { obstacles } = this.#source;
-    if (obstacles) applyMemberCommand(obstacles, order);
+    const { faultInjector } = this.#source;
+    if (faultInjector) applyMemberCommand(faultInjector, order);
   }
 }
 
-export function applyMemberCommand(obstacles: FaultInjector, command: MemberControlCommand): void {
+export function applyMemberCommand(
+  faultInjector: FaultInjector,
+  command: MemberControlCommand,
+): void {
   switch (command.type) {
     case 'arm':
-      obstacles.arm(command.gate, (agent) => agent.startsWith(command.client));
+      faultInjector.arm(command.gate, (agent) => agent.startsWith(command.client));
       return;
     case 'disarm':
-      obstacles.disarm(command.gate);
+      faultInjector.disarm(command.gate);
       return;
     case 'release':
-      obstacles.release(command.id);
+      faultInjector.release(command.id);
       return;
     case 'park':
-      obstacles.parksReplies = command.isParked;
+      faultInjector.parksReplies = command.isParked;
       return;
     case 'wait':
-      obstacles.isPatient = command.isPatient;
+      faultInjector.isPatient = command.isPatient;
       return;
     case 'cut':
-      obstacles.isCutOff = command.isCutOff;
+      faultInjector.isCutOff = command.isCutOff;
       return;
     case 'slow':
-      obstacles.syncDelayMs = command.syncDelayMs;
+      faultInjector.syncDelayMs = command.syncDelayMs;
   }
 }

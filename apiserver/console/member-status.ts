@@ -21,7 +21,7 @@ export function pollMemberStatus(
 ): () => void {
   let last = '';
   const poll = (): void => {
-    const pulse = toStatusEvent(node, node.pulse());
+    const pulse = toStatusEvent(node, node.raftStatus());
     const text = JSON.stringify(pulse);
     if (text !== last) onStatus(pulse);
     last = text;
@@ -34,8 +34,8 @@ export function pollMemberStatus(
 }
 
 function toStatusEvent(node: MemberApi, pulse: MemberRaftStatus): MemberStatusEvent {
-  const { role, term, leader, lastIndex, commitIndex, appliedIndex, patienceMs } = pulse;
-  const isLate = role !== 'leader' && pulse.heardMs >= lateHeartbeats * pollIntervalMs;
+  const { role, term, leader, lastIndex, commitIndex, appliedIndex, electionTimeoutMs } = pulse;
+  const isLate = role !== 'leader' && pulse.electionElapsedMs >= lateHeartbeats * pollIntervalMs;
   return {
     type: 'pulse',
     role: roles[role],
@@ -44,8 +44,8 @@ function toStatusEvent(node: MemberApi, pulse: MemberRaftStatus): MemberStatusEv
     saved: lastIndex,
     committed: commitIndex,
     applied: appliedIndex,
-    heardMs: isLate ? pulse.heardMs : 0,
-    patienceMs: isLate ? patienceMs : 0,
+    heardMs: isLate ? pulse.electionElapsedMs : 0,
+    patienceMs: isLate ? electionTimeoutMs : 0,
     revision: node.header().revision,
     ...(pulse.compactRevision > 0 && { compacted: pulse.compactRevision }),
   };

@@ -17,7 +17,7 @@ export interface RecorderSource {
   readonly trace: Trace;
   /** Undefined if the store is an external etcd. */
   readonly node: MemberApi | undefined;
-  readonly obstacles: FaultInjector | undefined;
+  readonly faultInjector: FaultInjector | undefined;
   /** Returns the name of the member with this ID. */
   readonly nameOf: (member: bigint) => string;
 }
@@ -75,12 +75,12 @@ export class Recorder {
     this.#source = source;
     this.#batcher = new EventBatcher(source.clock, onEvents);
     this.#filter = filter;
-    const { clock, trace, obstacles, node } = source;
+    const { clock, trace, faultInjector, node } = source;
     this.#epochMs = clock.now() - clock.monotonic();
     this.#stops.push(trace.listen((marked) => this.#onMark(marked)));
-    if (obstacles)
+    if (faultInjector)
       this.#stops.push(
-        obstacles.listen({
+        faultInjector.listen({
           held: ({ id, gate }) => {
             this.#emit({ type: 'held', id, gate });
           },

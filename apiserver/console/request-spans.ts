@@ -71,7 +71,7 @@ export class RequestSpanCollector {
         return;
       case 'committed':
         for (const requestTrace of this.#tracesUpTo(event))
-          addStep(requestTrace, 'log, disks and majority', event.at);
+          addStep(requestTrace, 'raft commit', event.at);
         return;
       case 'applied':
         for (const requestTrace of this.#tracesUpTo(event)) {

@@ -159,10 +159,10 @@ function buildConverter(
     get stored() {
       return stored();
     },
-    convert: async (objects, apiVersion, { whom, keepsUnknown } = {}) => {
+    convert: async (objects, apiVersion, { fairnessKey, keepsUnknown } = {}) => {
       const others = objects.filter((object) => object.apiVersion !== apiVersion);
       if (others.length === 0) return objects;
-      const converted = await convertByWebhook(conversion, others, apiVersion, whom);
+      const converted = await convertByWebhook(conversion, others, apiVersion, fairnessKey);
       const { version } = parseApiVersion(apiVersion);
       const type = typeOf(customSchemaName(group, version, typeKind), types);
       if (keepsUnknown !== true) for (const object of converted) prune(object, type);

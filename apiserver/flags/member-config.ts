@@ -57,7 +57,7 @@ export interface ClientConfig {
 export interface SnapshotConfig {
   readonly intervalMs: number;
   /** If undefined, snapshots are written to the data directory. */
-  readonly folder: string | undefined;
+  readonly directory: string | undefined;
   readonly retention: number;
 }
 
@@ -113,7 +113,7 @@ function snapshotConfig(values: StoreValues): SnapshotConfig | undefined {
     throw new UsageError('--snapshot-interval must be at least one second');
   return {
     intervalMs,
-    folder: values['snapshot-dir'],
+    directory: values['snapshot-dir'],
     retention: requireFlag(values, 'snapshot-retention'),
   };
 }

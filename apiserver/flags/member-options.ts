@@ -34,10 +34,10 @@ function snapshotOptions(
 ): Pick<MemberOptions, 'snapshots'> {
   if (snapshots === undefined) return {};
   const { intervalMs, retention } = snapshots;
-  const folder = snapshots.folder ?? (dataDir && join(dataDir, 'snapshots'));
-  if (folder === undefined)
+  const directory = snapshots.directory ?? (dataDir && join(dataDir, 'snapshots'));
+  if (directory === undefined)
     throw new UsageError(
       '--snapshot-interval requires --snapshot-dir when there is no data directory',
     );
-  return { snapshots: { intervalMs, retention, folder } };
+  return { snapshots: { intervalMs, retention, directory } };
 }

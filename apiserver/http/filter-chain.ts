@@ -30,18 +30,18 @@ export interface FilterChainDeps {
   readonly requestTimeoutMs: number;
   readonly failures: FailureLog;
   readonly trace: Trace;
-  readonly obstacles?: FaultInjector | undefined;
+  readonly faultInjector?: FaultInjector | undefined;
 }
 
 /** The returned handler never rejects. */
 export function createFilterChain(deps: FilterChainDeps, handler: Handler): Handler {
-  const { trace, failures, obstacles } = deps;
+  const { trace, failures, faultInjector } = deps;
   const filters = inOrder({
     metrics: recordMetrics(deps.metrics),
     'request info': readRequestInfo,
     deadline: withFailedAuthenticationAudit(
       deps.auditLog,
-      setDeadline(deps.requestTimeoutMs, obstacles?.requestClock),
+      setDeadline(deps.requestTimeoutMs, faultInjector?.requestClock),
     ),
     authentication: withFailedAuthenticationAudit(
       deps.auditLog,
@@ -51,8 +51,8 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
     impersonation: impersonate(deps.authorizer, deps.constrainedImpersonation),
     fairness: priorityAndFairness(deps.fairness, deps.metrics, deps.requestTimeoutMs),
     authorization: authorize(deps.authorizer),
-    past: rejectHistoricalWrites,
-    hold: breakpoint(obstacles),
+    'read-only history': rejectHistoricalWrites,
+    breakpoint: breakpoint(faultInjector),
   });
   const runFilters = async (context: RequestContext): Promise<void> => {
     for (const { name, stage } of filters) {

@@ -120,7 +120,7 @@ export interface ConvertOptions {
    * The fairness key under which the conversion is queued. If unset, it is queued with other reads
    * of the object.
    */
-  readonly whom?: string;
+  readonly fairnessKey?: string;
   /**
    * If true, fields unknown to the target version are not pruned, so the object can be converted
    * back.

@@ -157,7 +157,7 @@ export function storageTarget(
     protobufBytes: resource.isCustom === true ? undefined : protobufBytes,
     ...(claims &&
       rest.layout.layout === 'kubernetes' && { mirrorClaims: bitmapMirror(rest, claims) }),
-    ledger: createUsageTracker(rest, resource, namespace, key),
+    trackUsage: createUsageTracker(rest, resource, namespace, key),
     line: quotaLockKey(rest, resource, namespace),
   };
 }
@@ -193,7 +193,7 @@ function conversionOf(
   { stored, convert }: Converter,
   user: UserInfo | undefined,
 ): Conversion {
-  const options = user && { whom: fairnessKey(user) };
+  const options = user && { fairnessKey: fairnessKey(user) };
   const to = (apiVersion: string) => async (object: KubeObject) => {
     const [converted = object] = await convert([object], apiVersion, options);
     return converted;

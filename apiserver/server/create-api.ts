@@ -45,7 +45,16 @@ export function createApi(
   context: ServerContext,
   { authenticator, accountTokens, authorizer, rbac, auditLog }: AccessControl,
 ): RestDeps {
-  const { store: raw, encrypted, clock, random, trace, lifetime, obstacles, timeline } = context;
+  const {
+    store: raw,
+    encrypted,
+    clock,
+    random,
+    trace,
+    lifetime,
+    faultInjector,
+    timeline,
+  } = context;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
   const catalog = createResourceRegistry(config);
   const types = loadBuiltInTypes();
@@ -62,12 +71,12 @@ export function createApi(
     validator,
     authorizer,
     rbac,
-    calling: webhookClients,
+    webhookClients,
     client,
   };
   const rest: RestDeps = {
     store,
-    objects: new ObjectStore(tracedStore(store, trace, obstacles), caches, timeline),
+    objects: new ObjectStore(tracedStore(store, trace, faultInjector), caches, timeline),
     caches,
     layout,
     catalog,

@@ -19,7 +19,7 @@ export interface ServerDeps {
   /** Receives every API warning that is returned to a client, including duplicates. */
   readonly onWarning: (text: string) => void;
   /** The console's fault injector, if fault injection is enabled. */
-  readonly obstacles?: FaultInjector | undefined;
+  readonly faultInjector?: FaultInjector | undefined;
 }
 
 export interface ServerContext extends OpenStore, ServerDeps {

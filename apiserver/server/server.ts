@@ -202,7 +202,7 @@ async function serve(config: Config, context: ServerContext): Promise<RunningSer
     link,
     openConsole: (choice) =>
       openConsole({
-        ...{ ...choice, ground: context, access, deps, link, kubeconfigPath },
+        ...{ ...choice, context, access, deps, link, kubeconfigPath },
         keyRoot: config.keyRoot,
       }),
     requestsSince: (sinceMs) => metrics.recent.namesSince(sinceMs),

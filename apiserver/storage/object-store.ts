@@ -53,7 +53,7 @@ export interface StorageTarget {
   readonly kind: string;
   readonly name: string;
   readonly claims?: ((object: KubeObject) => readonly HeldClaim[]) | undefined;
-  readonly ledger?: UsageTracker | undefined;
+  readonly trackUsage?: UsageTracker | undefined;
   /** Updates kube-apiserver's own record of the claims in the same transaction. */
   readonly mirrorClaims?: (
     before: KubeObject | undefined,
@@ -186,7 +186,7 @@ export class ObjectStore {
       const value = valueOf(target, outcome);
       const stored = value instanceof Promise ? await value : value;
       const after = outcome.type === 'put' ? outcome.object : undefined;
-      const usage = target.ledger?.(current?.object, after, outcome.guards ?? []);
+      const usage = target.trackUsage?.(current?.object, after, outcome.guards ?? []);
       const also = usage instanceof Promise ? await usage : usage;
       // Queue behind waiting writers, or a fast writer that wins every race would starve them.
       if (also?.line !== undefined && lock.isHeldByOthers(also.line)) {

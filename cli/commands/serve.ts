@@ -38,11 +38,11 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   });
   // Fault injection is available to a parent with an IPC channel and to a console with control.
   const allowsFaultInjection = config.console?.mayControl === true || process.connected;
-  const obstacles = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
+  const faultInjector = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
   const starting = startServer(config, stopping.signal, {
     log: logLine,
     onClusterEvent: logClusterEvent,
-    obstacles,
+    faultInjector,
   });
   const server = await keepProcessAlive(starting).catch((error: unknown) => {
     if (stopping.signal.aborted) return undefined;

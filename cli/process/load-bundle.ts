@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runScript } from './v8-code-cache.js';
-import type { program, startOver } from '../program.js';
+import type { program, startupComplete } from '../program.js';
 
 export interface Program {
   readonly program: typeof program;
-  readonly startOver: typeof startOver;
+  readonly startupComplete: typeof startupComplete;
 }
 
 /** The cache is saved this long after startup, so that it covers the code of the first requests. */
@@ -26,7 +26,7 @@ export function loadBundle(command: string): Program | undefined {
   // Safe because scripts/build-cjs.mjs gives the bundle this export.
   const { program } = exports as { program: Program };
   if (keep) {
-    void program.startOver.then(() => {
+    void program.startupComplete.then(() => {
       scheduleSave(keep);
     });
   }

@@ -1,7 +1,7 @@
 // Signals that server startup is complete. load-bundle.ts waits for this to save the code cache.
 let resolveStartup = (): void => undefined;
 
-export const startOver = new Promise<void>((resolve) => {
+export const startupComplete = new Promise<void>((resolve) => {
   resolveStartup = resolve;
 });
 

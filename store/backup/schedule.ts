@@ -10,7 +10,7 @@ import { partSuffix, saveSnapshot } from './save.js';
 
 export interface SnapshotSchedule {
   readonly intervalMs: number;
-  readonly folder: string;
+  readonly directory: string;
   /** The number of files to keep, at least 1. */
   readonly retention: number;
 }
@@ -76,8 +76,8 @@ class SnapshotScheduler implements ScheduledSnapshots {
   }
 
   start(): void {
-    const { folder, intervalMs } = this.#schedule;
-    const newest = listSnapshots(folder).at(-1);
+    const { directory, intervalMs } = this.#schedule;
+    const newest = listSnapshots(directory).at(-1);
     if (newest) {
       const { timeMs, revision } = newest;
       this.#status = { ...this.#status, lastSuccessMs: timeMs, lastRevision: revision };
@@ -131,25 +131,25 @@ class SnapshotScheduler implements ScheduledSnapshots {
   }
 
   async #save(): Promise<SavedSnapshot> {
-    const { folder } = this.#schedule;
+    const { directory } = this.#schedule;
     const { clock } = this.#deps;
     const startMs = clock.monotonic();
-    ensureDirectory(folder);
+    ensureDirectory(directory);
     const snapshot = await this.#deps.snapshot();
     const { revision } = snapshot;
-    const path = join(folder, formatName(clock.now(), revision));
+    const path = join(directory, formatName(clock.now(), revision));
     const { sizeBytes } = await saveSnapshot(path, snapshot);
     return { path, revision, sizeBytes, durationMs: clock.monotonic() - startMs };
   }
 
   /** Deletes old snapshots and partial files left by a crash. Other files are not touched. */
   #prune(): void {
-    const { folder, retention } = this.#schedule;
-    const old = listSnapshots(folder).slice(0, -retention);
-    for (const { name } of old) rmSync(join(folder, name), { force: true });
-    for (const name of readdirSync(folder)) {
+    const { directory, retention } = this.#schedule;
+    const old = listSnapshots(directory).slice(0, -retention);
+    for (const { name } of old) rmSync(join(directory, name), { force: true });
+    for (const name of readdirSync(directory)) {
       const isPartial = name.endsWith(partSuffix) && parseName(name.slice(0, -partSuffix.length));
-      if (isPartial) rmSync(join(folder, name), { force: true });
+      if (isPartial) rmSync(join(directory, name), { force: true });
     }
   }
 }

@@ -63,7 +63,7 @@ interface ProposalDeps {
    * state machine without being encoded, and has no size limit.
    */
   readonly isLogRead?: boolean;
-  readonly obstacles?: FaultInjector | undefined;
+  readonly faultInjector?: FaultInjector | undefined;
 }
 
 export class Proposals {
@@ -89,11 +89,11 @@ export class Proposals {
     clock: Clock,
     random: () => number,
     trace: Tracer = {},
-    { isLogRead = true, obstacles }: ProposalDeps = {},
+    { isLogRead = true, faultInjector }: ProposalDeps = {},
   ) {
     this.#limits = limits;
-    this.#clock = obstacles?.requestClock ?? clock;
-    this.#faults = obstacles;
+    this.#clock = faultInjector?.requestClock ?? clock;
+    this.#faults = faultInjector;
     this.#nonce = random();
     this.#trace = trace;
     this.#isLogRead = isLogRead;

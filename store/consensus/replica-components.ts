@@ -53,7 +53,7 @@ export function createReplicaComponents(
   { driver, onMembers }: ReplicaCallbacks,
 ): ReplicaComponents {
   const { log, machine, raft } = opened;
-  const { clock, random, trace = {}, obstacles } = deps;
+  const { clock, random, trace = {}, faultInjector } = deps;
   const { maxRequestBytes, electionMs } = options;
   const limits = { ...defaultReplicaLimits, ...options.limits };
   const timeoutMs = computeRequestTimeoutMs(electionMs, limits.timeoutBaseMs);
@@ -62,9 +62,9 @@ export function createReplicaComponents(
     clock,
     random,
     trace,
-    { isLogRead: deps.disk !== undefined || deps.transport !== noTransport, obstacles },
+    { isLogRead: deps.disk !== undefined || deps.transport !== noTransport, faultInjector },
   );
-  obstacles?.listen({
+  faultInjector?.listen({
     changed: () => {
       driver().wake();
     },

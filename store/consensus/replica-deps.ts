@@ -25,7 +25,7 @@ export interface ReplicaDeps {
   /** Called on a disk failure or an invariant violation. The process must then exit. */
   readonly fatal: (error: unknown) => void;
   readonly trace?: Tracer;
-  readonly obstacles?: FaultInjector;
+  readonly faultInjector?: FaultInjector;
 }
 
 /**

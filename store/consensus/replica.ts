@@ -141,10 +141,10 @@ export class Replica {
   /**
    * The time since the last message from the leader, and the election timeout, in whole heartbeats.
    */
-  get electionTimer(): { readonly heardMs: number; readonly timeoutMs: number } {
+  get electionTimer(): { readonly elapsedMs: number; readonly timeoutMs: number } {
     const { elapsedTicks, timeoutTicks } = this.#components.raft.electionTimer;
     const { heartbeatMs } = this.#options;
-    return { heardMs: elapsedTicks * heartbeatMs, timeoutMs: timeoutTicks * heartbeatMs };
+    return { elapsedMs: elapsedTicks * heartbeatMs, timeoutMs: timeoutTicks * heartbeatMs };
   }
 
   get appliedIndex(): number {

@@ -104,7 +104,7 @@ export class Member implements MemberApi {
     return caller ? new MemberStore(this.#deps, caller) : this.store;
   }
 
-  pulse(): MemberRaftStatus {
+  raftStatus(): MemberRaftStatus {
     const { replica, machine } = this.#deps;
     const { role, leader, term, lastIndex, commitIndex, appliedIndex, electionTimer } = replica;
     return {
@@ -114,8 +114,8 @@ export class Member implements MemberApi {
       lastIndex,
       commitIndex,
       appliedIndex,
-      heardMs: electionTimer.heardMs,
-      patienceMs: electionTimer.timeoutMs,
+      electionElapsedMs: electionTimer.elapsedMs,
+      electionTimeoutMs: electionTimer.timeoutMs,
       compactRevision: machine.compactRevision,
     };
   }

@@ -66,9 +66,9 @@ export async function openMember(options: MemberOptions): Promise<Member> {
 }
 
 async function buildMember(options: MemberSettings, release: () => void): Promise<Member> {
-  const { clock = systemClock, onClusterEvent, obstacles } = options;
+  const { clock = systemClock, onClusterEvent, faultInjector } = options;
   const { transport: network = noTransport } = options;
-  const baseTransport = obstacles ? faultInjectingTransport(network, obstacles) : network;
+  const baseTransport = faultInjector ? faultInjectingTransport(network, faultInjector) : network;
   // This is the only place that defaults the clock and randomness. Tests inject their own.
   // eslint-disable-next-line no-restricted-syntax -- composition of the store
   const { random = Math.random } = options;
@@ -88,7 +88,7 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
       defer: setImmediate,
       fatal: options.onFatal,
       ...(options.trace && { trace: options.trace }),
-      ...(obstacles && { obstacles }),
+      ...(faultInjector && { faultInjector }),
     },
     toReplicaOptions(options, counters),
     start,
@@ -152,14 +152,15 @@ const hasWal = (dir: string): boolean =>
   existsSync(dir) && readdirSync(dir).some((name) => name.endsWith('.wal'));
 
 function createStorage(
-  { dataDir, obstacles, waitsForDisk }: MemberSettings,
+  { dataDir, faultInjector, waitsForDisk }: MemberSettings,
   counters: MemberCounters,
   clock: Clock,
 ): Pick<ReplicaDeps, 'disk' | 'tables'> {
   if (dataDir === undefined) return { disk: undefined, tables: memoryBackendStorage() };
   return {
     disk: nodeDisk(walDir(dataDir), async (sync) => {
-      if (obstacles && obstacles.syncDelayMs > 0) await sleep(clock, obstacles.syncDelayMs);
+      if (faultInjector && faultInjector.syncDelayMs > 0)
+        await sleep(clock, faultInjector.syncDelayMs);
       await counters.sync(waitsForDisk ? sync : () => Promise.resolve());
     }),
     tables: lmdbBackendStorage(join(dataDir, 'member', 'snap'), { waitsForDisk }),

@@ -84,7 +84,7 @@ export interface MemberOptions {
   /** Receives trace events as entries are replicated and applied. */
   readonly trace?: Tracer;
   /** Enables fault injection. */
-  readonly obstacles?: FaultInjector;
+  readonly faultInjector?: FaultInjector;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random?: () => number;
   /**

@@ -1,6 +1,6 @@
 // Encodes the Swagger document as gnostic's openapiv2 `Document` message, with field numbers from
 // OpenAPIv2.proto. Only the features that this server's documents use are supported.
-import { BackwardsWriter } from '../../schema/protobuf/wire-writer.js';
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 import type {
   SwaggerHead,
   SwaggerNode,

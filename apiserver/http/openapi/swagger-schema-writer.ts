@@ -2,7 +2,7 @@
 // and untyped values that other messages share. `x-` keywords become vendor extensions in YAML.
 import type { Json } from '../../apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
-import type { BackwardsWriter } from '../../schema/protobuf/wire-writer.js';
+import type { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 import type { SwaggerNode } from './swagger-document.js';
 
 export class SwaggerSchemaWriter {

@@ -13,7 +13,7 @@ import type { MediaChoice } from './negotiate.js';
 import { ProtobufCache, encodeJson, metadataEncoder, fullObjectEncoder } from './protobuf-cache.js';
 import { protobufListReply } from './protobuf-list.js';
 import type { WatchEncoder } from './watch-stream.js';
-import { BackwardsWriter } from '../../schema/protobuf/wire-writer.js';
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 
 /** Space for the length prefix, the event type and the field tags. */
 const maxHeaderBytes = 64;

@@ -45,7 +45,7 @@ export async function updateOtherVersionManagers(
     if (apiVersion === undefined || otherResource === undefined || version === resource.version)
       continue;
     const pending = converter.convert([before, after], apiVersion, {
-      whom: fairnessKey(write.call.user),
+      fairnessKey: fairnessKey(write.call.user),
     });
     // As in upstream, an update never fails because managedFields could not be computed.
     const converted = await (ownership === 'applied' ? pending : pending.catch(() => []));
@@ -84,8 +84,10 @@ function* updateManagers(
   yield;
   if (ownership === 'applied' && !write.parameters.force) {
     const found = findConflicts(theirs, changes, '');
-    const isBridged = found.size > 0 && write.manager === kubectlManager;
-    const conflicts = isBridged ? conflictsOutside(found, fieldsOfLastApplied(type, old)) : found;
+    const honorsLastApplied = found.size > 0 && write.manager === kubectlManager;
+    const conflicts = honorsLastApplied
+      ? conflictsOutside(found, fieldsOfLastApplied(type, old))
+      : found;
     if (conflicts.size > 0) throw conflictError(conflicts);
   }
   for (const id of theirs.keys()) managers.delete(id);

@@ -41,7 +41,7 @@ export async function findObject(rest: RestDeps, call: RestRequest): Promise<Kub
   const [object = stored] = await converter.convert(
     [stored],
     apiVersionOf(resource.group, resource.version),
-    { whom: fairnessKey(call.user) },
+    { fairnessKey: fairnessKey(call.user) },
   );
   return object;
 }

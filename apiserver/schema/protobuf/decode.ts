@@ -13,7 +13,12 @@ import {
   protobufMagic,
   type FieldMark,
 } from './descriptors.js';
-import { decodeWireString, WireError, WireReader, wireType } from './wire-reader.js';
+import {
+  decodeWireString,
+  WireError,
+  WireReader,
+  wireType,
+} from '../../../runtime/protobuf/wire-reader.js';
 
 interface Field {
   readonly name: string;

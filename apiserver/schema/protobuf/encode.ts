@@ -10,7 +10,7 @@ import {
   protobufMagic,
   type FieldMark,
 } from './descriptors.js';
-import { BackwardsWriter } from './wire-writer.js';
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 
 /** Writes a field with its tag; null is its zero value. */
 type WriteField = (out: BackwardsWriter, number: number, value: Json) => void;

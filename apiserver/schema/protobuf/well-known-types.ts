@@ -1,7 +1,7 @@
 // Converts messages that are not objects in JSON: times, quantities, IntOrString and raw JSON.
 import { parseJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { decodeWireString, WireError, WireReader } from './wire-reader.js';
+import { decodeWireString, WireError, WireReader } from '../../../runtime/protobuf/wire-reader.js';
 
 interface PlainForm {
   /**

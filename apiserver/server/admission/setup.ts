@@ -49,7 +49,7 @@ export interface AdmissionSetupDeps {
   readonly validator: Validator;
   readonly authorizer: Authorizer;
   readonly rbac: RbacAuthorizer;
-  readonly calling: WebhookClients;
+  readonly webhookClients: WebhookClients;
   /** Returns the server's loopback client. */
   readonly client: () => LocalClient;
 }
@@ -62,7 +62,7 @@ export function createAdmission(
   deps: AdmissionSetupDeps,
 ): AdmissionChain {
   const { log, trace, admissionSetup: choice, clock, random } = context;
-  const { catalog, caches, calling } = deps;
+  const { catalog, caches, webhookClients } = deps;
   const authorizer = withImpersonatorCheck(deps.authorizer);
   const look = createEntryGetter(catalog, caches);
   const registered = <T>(
@@ -75,8 +75,8 @@ export function createAdmission(
     ...shared,
     mutating: registered('mutatingwebhookconfigurations', readWebhooks),
     validating: registered('validatingwebhookconfigurations', readWebhooks),
-    client: calling.client,
-    services: { ...calling.services, credentialsFor: choice.webhookConfig.shownTo },
+    client: webhookClients.client,
+    services: { ...webhookClients.services, credentialsFor: choice.webhookConfig.credentialsFor },
     namespaceLabels: async (name) => (await look(namespaces, name))?.labels,
     pruneAndDefault: createMutationDecoder(deps),
     newUid: randomUUID,
@@ -102,7 +102,7 @@ export function createAdmission(
     defaultPlugins(lookups, pluginDeps, readPluginSettings(config, choice)),
     {
       ...{ ...lookups, catalog, clock, client: deps.client },
-      ...{ webhooks: calling.client, imagePolicy: choice.webhookConfig.imagePolicy },
+      ...{ webhooks: webhookClients.client, imagePolicy: choice.webhookConfig.imagePolicy },
     },
     config,
     choice,

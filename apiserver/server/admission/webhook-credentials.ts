@@ -18,7 +18,7 @@ export interface AdmissionWebhookConfig {
   /** The endpoint that ImagePolicyWebhook calls. */
   readonly imagePolicy?: WebhookEndpoint | undefined;
   /** Returns the credentials for the admission webhook at `host:port`. */
-  readonly shownTo?: ((target: string) => WebhookCredentials | undefined) | undefined;
+  readonly credentialsFor?: ((target: string) => WebhookCredentials | undefined) | undefined;
 }
 
 const mutating = 'MutatingAdmissionWebhook';
@@ -57,6 +57,6 @@ export async function readAdmissionWebhookConfig(
     imagePolicy: await read('ImagePolicyWebhook', (configuration) =>
       endpointFromKubeconfig(getString(configuration, 'imagePolicy', 'kubeConfigFile')),
     ),
-    shownTo: (await read(validating, users)) ?? (await read(mutating, users)),
+    credentialsFor: (await read(validating, users)) ?? (await read(mutating, users)),
   };
 }

@@ -20,7 +20,7 @@ export interface CaBundleDeps {
 
 export interface CaBundle {
   /** The CAs of all servers, starting with this server's. */
-  readonly authorities: readonly string[];
+  readonly caCertificates: readonly string[];
   /** The PEM bundle with which clients verify this server. */
   readonly serverCaPem: string;
   /** The same bundle, sorted so that it is identical on all servers. */
@@ -58,7 +58,7 @@ export async function openCaBundle(
   root: string,
   pki: Pki,
 ): Promise<CaBundle> {
-  let authorities: readonly string[] = [pki.authority];
+  let caCertificates: readonly string[] = [pki.authority];
   let apply: () => Promise<void> = () => Promise.resolve();
   const listeners = new Set<() => void>();
   const notify = (): void => {
@@ -68,7 +68,7 @@ export async function openCaBundle(
     });
   };
   if (!config.inMemory) {
-    authorities = await publishAndWatch({
+    caCertificates = await publishAndWatch({
       store,
       clock,
       signal: lifetime.signal,
@@ -77,25 +77,25 @@ export async function openCaBundle(
       own: () => pki.authority,
       dataDir: config.dataDir,
       changed: (all) => {
-        authorities = all;
+        caCertificates = all;
         notify();
       },
     });
   }
   return {
-    get authorities() {
-      return authorities;
+    get caCertificates() {
+      return caCertificates;
     },
     // A user-provided serving certificate is trusted directly. Otherwise clients trust the CAs of
     // all servers.
     get serverCaPem() {
-      return credentials.serving?.certificate ?? authorities.join('');
+      return credentials.serving?.certificate ?? caCertificates.join('');
     },
     get bundle() {
-      return credentials.serving?.certificate ?? [...authorities].sort().join('');
+      return credentials.serving?.certificate ?? [...caCertificates].sort().join('');
     },
     get authenticationInfo() {
-      return buildAuthenticationInfo(config, credentials, authorities);
+      return buildAuthenticationInfo(config, credentials, caCertificates);
     },
     onChange: createSubscribe(listeners),
     renewed: notify,
@@ -103,7 +103,7 @@ export async function openCaBundle(
       let pending = Promise.resolve();
       apply = () => {
         const { clientAuthorities, proxyAuthorities } = credentials;
-        const userCas = [...authorities, ...clientAuthorities];
+        const userCas = [...caCertificates, ...clientAuthorities];
         listener.reloadTls(credentials.serving ?? pki.serving, [...userCas, ...proxyAuthorities]);
         authenticator.trust(userCas, proxyAuthorities);
         // Serialize the calls, so that the latest state is written last.

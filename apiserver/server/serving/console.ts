@@ -18,18 +18,23 @@ export type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
 /** Returns the server state that the console and /debug/trace observe. */
 export const recordedOf = (
   { store }: Config,
-  { clock, trace, node, obstacles }: Pick<ServerContext, 'clock' | 'trace' | 'node' | 'obstacles'>,
+  {
+    clock,
+    trace,
+    node,
+    faultInjector,
+  }: Pick<ServerContext, 'clock' | 'trace' | 'node' | 'faultInjector'>,
 ): RecorderSource => ({
   name: node === undefined ? 'frontdesk' : store.name,
   clock,
   trace,
   node,
-  obstacles,
+  faultInjector,
   nameOf: (member) => node?.nameOf(member) ?? member.toString(16),
 });
 
 interface OpenConsoleDeps extends OpenConsoleOptions {
-  readonly ground: ServerContext;
+  readonly context: ServerContext;
   readonly access: AccessControl;
   readonly deps: Pick<RestDeps, 'catalog' | 'layout' | 'store'>;
   readonly link: MemberLink;
@@ -38,7 +43,7 @@ interface OpenConsoleDeps extends OpenConsoleOptions {
 }
 
 export async function openConsole({
-  ground,
+  context,
   access,
   deps,
   link,
@@ -47,7 +52,7 @@ export async function openConsole({
   const { ConsoleServer } = await import('../../console/console-server.js');
   const opened = await ConsoleServer.listen({
     ...choice,
-    ...ground,
+    ...context,
     store: deps.store,
     links: [link],
     users: {
@@ -57,6 +62,6 @@ export async function openConsole({
     },
     alwaysRecord: false,
   });
-  ground.lifetime.defer(() => opened.close());
+  context.lifetime.defer(() => opened.close());
   return opened;
 }

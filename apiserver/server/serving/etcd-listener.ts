@@ -17,7 +17,7 @@ export async function serveEtcdClients(
   { store: { clients, electionMs, maxRequestBytes } }: Config,
   context: ServerContext,
   pki: Pki,
-  caBundle: Pick<CaBundle, 'authorities' | 'onChange'>,
+  caBundle: Pick<CaBundle, 'caCertificates' | 'onChange'>,
 ): Promise<void> {
   const { node, clock, random, log, lifetime } = context;
   const { listenUrls, metricsUrls } = clients;
@@ -63,16 +63,16 @@ async function serveWithCaReload(
   open: (tls: ListenerTls) => Promise<EtcdListener>,
   { log, lifetime }: ServerContext,
   pki: Pki,
-  caBundle: Pick<CaBundle, 'authorities' | 'onChange'>,
+  caBundle: Pick<CaBundle, 'caCertificates' | 'onChange'>,
 ): Promise<void> {
-  let [serving, authorities] = [pki.serving, caBundle.authorities];
-  let opened: Promise<EtcdListener | undefined> = open(ownTls(serving, authorities));
+  let [serving, caCertificates] = [pki.serving, caBundle.caCertificates];
+  let opened: Promise<EtcdListener | undefined> = open(ownTls(serving, caCertificates));
   const stopFollowing = caBundle.onChange(() => {
-    if (serving === pki.serving && authorities.join() === caBundle.authorities.join()) return;
-    [serving, authorities] = [pki.serving, caBundle.authorities];
+    if (serving === pki.serving && caCertificates.join() === caBundle.caCertificates.join()) return;
+    [serving, caCertificates] = [pki.serving, caBundle.caCertificates];
     opened = opened
       .then((server) => server?.close(graceMs))
-      .then(() => open(ownTls(serving, authorities)))
+      .then(() => open(ownTls(serving, caCertificates)))
       .catch((error: unknown) => {
         log('failed to reopen etcd listener', {}, error);
         return undefined;
@@ -86,9 +86,9 @@ async function serveWithCaReload(
   await opened;
 }
 
-const ownTls = (serving: Pki['serving'], authorities: readonly string[]): ListenerTls => ({
+const ownTls = (serving: Pki['serving'], caCertificates: readonly string[]): ListenerTls => ({
   ...serving,
-  trusted: authorities.join(''),
+  trusted: caCertificates.join(''),
   requiresClientCert: true,
   rules: { refusal: administratorsOnly },
 });

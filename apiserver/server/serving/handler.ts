@@ -52,7 +52,7 @@ export interface HandlerDeps {
   readonly failures: FailureLog;
   readonly onWarning: (text: string) => void;
   readonly trace: Trace;
-  readonly obstacles?: FaultInjector | undefined;
+  readonly faultInjector?: FaultInjector | undefined;
   readonly lifetime: { readonly signal: AbortSignal };
   /** Undefined if the store is an external etcd. */
   readonly node: MemberApi | undefined;
@@ -80,7 +80,7 @@ export function createHandler(
       requestTimeoutMs: config.requestTimeoutMs,
       failures: handlerDeps.failures,
       trace: handlerDeps.trace,
-      obstacles: handlerDeps.obstacles,
+      faultInjector: handlerDeps.faultInjector,
     },
     (call) => {
       if (handlerDeps.isBackup) rejectWriteToBackup(call.info);

@@ -11,7 +11,7 @@ import { openTransport } from './peer-transport.js';
 import { openMember } from '../../../store/index.js';
 
 export async function openStore(config: Config, deps: OpenStoreDeps): Promise<OpenStore> {
-  const { clock, random, signal, log, trace, onClusterEvent, obstacles } = deps;
+  const { clock, random, signal, log, trace, onClusterEvent, faultInjector } = deps;
   if (config.etcd) return openEtcdStore(config, config.etcd, deps);
   let fail: (error: unknown) => void = () => undefined;
   const failed = new Promise<never>((_resolve, reject) => {
@@ -26,7 +26,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     clock,
     random,
     trace,
-    ...(obstacles && { obstacles }),
+    ...(faultInjector && { faultInjector }),
     ...(transport && { transport, onClusterEvent }),
     ...(signal && { signal }),
     onFatal: (error) => {

@@ -43,7 +43,7 @@ export interface OpenStoreDeps {
   readonly signal: AbortSignal | undefined;
   readonly log: Log;
   readonly trace: Tracer;
-  readonly obstacles?: FaultInjector | undefined;
+  readonly faultInjector?: FaultInjector | undefined;
   /** Receives Raft and membership events. */
   readonly onClusterEvent: (event: ClusterEvent) => void;
 }

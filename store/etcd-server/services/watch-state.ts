@@ -50,7 +50,7 @@ export function takePending({ watch, mayFragment }: WatchState): {
 
 /** Reports whether all events up to `revision` have been sent. */
 export function isCaughtUp({ watch, startRevision, rest }: WatchState, revision: number): boolean {
-  return rest === undefined && startRevision <= revision && (watch.takenTo ?? -1) >= revision;
+  return rest === undefined && startRevision <= revision && (watch.takenRevision ?? -1) >= revision;
 }
 
 function bytesOf({ events }: WatchBatch): number {

@@ -126,7 +126,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
     this.#notify?.();
   }
 
-  get takenTo(): number | undefined {
+  get takenRevision(): number | undefined {
     return this.isSynced && this.#queue.length === 0 ? this.#source.revision : undefined;
   }
 

@@ -21,8 +21,8 @@ let stream: ViewerStream;
 const logged: string[] = [];
 
 beforeAll(async () => {
-  const obstacles = new FaultInjector(systemClock);
-  server = await TestServer.start([], { obstacles, log: (message) => logged.push(message) });
+  const faultInjector = new FaultInjector(systemClock);
+  server = await TestServer.start([], { faultInjector, log: (message) => logged.push(message) });
   page = await server.server.openConsole({ port: 0, mayControl: true });
   viewer = await Viewer.login(page.newLink());
   stream = await viewer.look();
@@ -91,7 +91,7 @@ describe('a breakpoint on the next kubectl write', () => {
 describe('request timeouts', () => {
   it('are suspended for a paused write and for writes queued behind it', async () => {
     const clock = new ManualClock();
-    const pausedServer = await TestServer.start([], { obstacles: new FaultInjector(clock) });
+    const pausedServer = await TestServer.start([], { faultInjector: new FaultInjector(clock) });
     const secondConsole = await pausedServer.server.openConsole({ port: 0, mayControl: true });
     const secondViewer = await Viewer.login(secondConsole.newLink());
     const seen = await secondViewer.look();

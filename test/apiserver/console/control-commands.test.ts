@@ -10,12 +10,12 @@ const names = ['member-1', 'member-2', 'member-3'] as const;
 
 function cluster(): {
   orders: ControlCommands;
-  obstacles: FaultInjector[];
+  faultInjectors: FaultInjector[];
   emitted: ConsoleEvent[];
   hold: () => void;
 } {
   const clock = new ManualClock();
-  const obstacles = names.map(() => new FaultInjector(clock));
+  const faultInjectors = names.map(() => new FaultInjector(clock));
   const links = names.map(
     (name, at) =>
       new LocalMemberLink({
@@ -23,7 +23,7 @@ function cluster(): {
         clock,
         trace: new Trace(clock),
         node: undefined,
-        obstacles: obstacles[at],
+        faultInjector: faultInjectors[at],
         nameOf: String,
       }),
   );
@@ -36,7 +36,7 @@ function cluster(): {
     },
     () => clock.now(),
   );
-  const [first] = obstacles;
+  const [first] = faultInjectors;
   first?.listen({
     held: (write) => {
       orders.handleEvent({ type: 'held', at: 0, member: 'member-1', ...write });
@@ -47,7 +47,7 @@ function cluster(): {
   });
   return {
     orders,
-    obstacles,
+    faultInjectors,
     emitted,
     hold() {
       orders.execute({ type: 'hold', gate: 'transaction', client: 'kubectl' });
@@ -66,48 +66,48 @@ const state = (member: string, now: 'gone' | 'paused' | 'runs'): ConsoleEvent =>
 
 describe('a paused write', () => {
   it('suspends timeouts and clears the breakpoint on all members', () => {
-    const { orders, obstacles, hold } = cluster();
+    const { orders, faultInjectors, hold } = cluster();
     hold();
-    expect(obstacles.map(({ isPatient }) => isPatient)).toEqual([true, true, true]);
-    expect(obstacles.map(({ armed }) => armed)).toEqual([[], [], []]);
+    expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([true, true, true]);
+    expect(faultInjectors.map(({ armed }) => armed)).toEqual([[], [], []]);
     orders.execute({ type: 'release', id: 'write' });
-    expect(obstacles.map(({ isPatient }) => isPatient)).toEqual([false, false, false]);
+    expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([false, false, false]);
   });
 
   it.each(['gone', 'paused'] as const)(
     'no longer suspends timeouts once its member is %s',
     (now) => {
-      const { orders, obstacles, hold } = cluster();
+      const { orders, faultInjectors, hold } = cluster();
       hold();
       orders.handleEvent(state('member-1', now));
-      expect(obstacles[1]?.isPatient).toBe(false);
+      expect(faultInjectors[1]?.isPatient).toBe(false);
     },
   );
 });
 
 it('restores breakpoints on a member that restarts', () => {
-  const { orders, obstacles } = cluster();
+  const { orders, faultInjectors } = cluster();
   orders.execute({ type: 'hold', gate: 'disk', client: 'kubectl' });
   orders.handleEvent(state('member-2', 'gone'));
-  obstacles[1]?.disarm('disk');
+  faultInjectors[1]?.disarm('disk');
   orders.handleEvent(state('member-2', 'runs'));
-  expect(obstacles[1]?.armed).toEqual(['disk']);
+  expect(faultInjectors[1]?.armed).toEqual(['disk']);
 });
 
 it('broadcasts an event when a fault is injected or healed', () => {
-  const { orders, obstacles, emitted } = cluster();
+  const { orders, faultInjectors, emitted } = cluster();
   orders.execute({ type: 'fault', member: 'member-2', fault: 'cut off' });
   orders.execute({ type: 'fault', member: 'member-3', fault: 'slow disk' });
-  expect([obstacles[1]?.isCutOff, obstacles[2]?.syncDelayMs]).toEqual([true, 400]);
+  expect([faultInjectors[1]?.isCutOff, faultInjectors[2]?.syncDelayMs]).toEqual([true, 400]);
   orders.execute({ type: 'mend', member: 'member-2' });
-  expect(obstacles[1]?.isCutOff).toBe(false);
+  expect(faultInjectors[1]?.isCutOff).toBe(false);
   expect(
     emitted.map((fact) => (fact.type === 'state' ? `${fact.member} ${fact.state}` : '')),
   ).toEqual(['member-2 cut off', 'member-3 slow disk', 'member-2 runs']);
 });
 
 it('heals the former leader by the name "leader" after leadership has moved', () => {
-  const { orders, obstacles } = cluster();
+  const { orders, faultInjectors } = cluster();
   const progress = { term: 1, saved: 1, committed: 1, applied: 1, revision: 1 };
   const reportLeader = (member: string): void => {
     const pulse = { type: 'pulse', role: 'leads', heardMs: 0, patienceMs: 0, ...progress } as const;
@@ -115,8 +115,8 @@ it('heals the former leader by the name "leader" after leadership has moved', ()
   };
   reportLeader('member-2');
   orders.execute({ type: 'fault', member: 'leader', fault: 'cut off' });
-  expect(obstacles[1]?.isCutOff).toBe(true);
+  expect(faultInjectors[1]?.isCutOff).toBe(true);
   reportLeader('member-3');
   orders.execute({ type: 'mend', member: 'leader' });
-  expect(obstacles.map(({ isCutOff }) => isCutOff)).toEqual([false, false, false]);
+  expect(faultInjectors.map(({ isCutOff }) => isCutOff)).toEqual([false, false, false]);
 });

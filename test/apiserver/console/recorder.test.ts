@@ -22,7 +22,7 @@ function startRecorder(): {
   const trace = new Trace(clock);
   const facts: ConsoleEvent[] = [];
   const recorder = new Recorder(
-    { name: 'one', clock, trace, node: undefined, obstacles: undefined, nameOf: String },
+    { name: 'one', clock, trace, node: undefined, faultInjector: undefined, nameOf: String },
     (some) => {
       facts.push(...some);
     },

@@ -10,14 +10,14 @@ import { Viewer, type ViewerStream } from './viewer.js';
 
 let store: Store;
 let clock: ManualClock;
-let obstacles: FaultInjector;
+let faultInjector: FaultInjector;
 let page: ConsoleServer;
 
 beforeEach(async () => {
   store = await startStore({ listenClientUrls: [] });
   clock = new ManualClock();
-  obstacles = new FaultInjector(clock);
-  const parts = { clock, trace: new Trace(clock), node: undefined, obstacles };
+  faultInjector = new FaultInjector(clock);
+  const parts = { clock, trace: new Trace(clock), node: undefined, faultInjector };
   page = await ConsoleServer.listen({
     port: 0,
     store: store.kv,
@@ -48,8 +48,8 @@ async function leave(viewer: Viewer, { response }: ViewerStream): Promise<void> 
 /** Sets a breakpoint and pauses a kubectl write at it. */
 async function pauseWrite(viewer: Viewer): Promise<{ readonly held: Promise<void> }> {
   await viewer.sendCommand({ type: 'hold', gate: 'admission', client: 'kubectl' });
-  obstacles.track('write', 'kubectl/v1');
-  const held = obstacles.at('admission', 'write') ?? Promise.resolve();
+  faultInjector.track('write', 'kubectl/v1');
+  const held = faultInjector.at('admission', 'write') ?? Promise.resolve();
   // Events are batched, so flush the batch.
   clock.advance(100);
   return { held };
@@ -60,26 +60,26 @@ it('resumes timeouts when a paused write ends after the last viewer disconnected
   const stream = await viewer.look();
   const { held } = await pauseWrite(viewer);
   const ended = held.catch(() => 'its client has left');
-  expect(obstacles.isPatient).toBe(true);
+  expect(faultInjector.isPatient).toBe(true);
   await leave(viewer, stream);
   clock.advance(2 * viewerCheckMs);
-  obstacles.forget('write');
+  faultInjector.forget('write');
   await ended;
   clock.advance(2 * viewerCheckMs);
-  expect(obstacles.isPatient).toBe(false);
-  const before = obstacles.requestClock.monotonic();
+  expect(faultInjector.isPatient).toBe(false);
+  const before = faultInjector.requestClock.monotonic();
   clock.advance(maxHoldMs);
-  expect(obstacles.requestClock.monotonic() - before).toBe(maxHoldMs);
+  expect(faultInjector.requestClock.monotonic() - before).toBe(maxHoldMs);
 });
 
 it('clears breakpoints after the last viewer disconnects', async () => {
   const viewer = await Viewer.login(page.newLink());
   const stream = await viewer.look();
   await viewer.sendCommand({ type: 'hold', gate: 'admission', client: 'kubectl' });
-  expect(obstacles.armed).toEqual(['admission']);
+  expect(faultInjector.armed).toEqual(['admission']);
   await leave(viewer, stream);
   clock.advance(2 * viewerCheckMs);
-  expect(obstacles.armed).toEqual([]);
+  expect(faultInjector.armed).toEqual([]);
 });
 
 it('shows a reconnecting viewer that a member is still partitioned', async () => {

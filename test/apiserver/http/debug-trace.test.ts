@@ -122,7 +122,7 @@ describe('/debug/trace', () => {
       'defaults and admission',
       'validation',
       'transaction',
-      'log, disks and majority',
+      'raft commit',
       'state',
       'answer',
       'sending',

@@ -78,7 +78,7 @@ describe('a request with a sampled traceparent', () => {
   it('has a child span for each stage', () => {
     const [server] = spans.filter(({ kind }) => kind === 2);
     const steps = spans.filter(({ parentId }) => parentId === server?.spanId);
-    expect(steps.map(({ name }) => name)).toContain('log, disks and majority');
+    expect(steps.map(({ name }) => name)).toContain('raft commit');
     for (const step of steps) {
       expect(step.traceId).toBe(traceId);
       expect(step.startMs).toBeGreaterThanOrEqual(server?.startMs ?? Infinity);

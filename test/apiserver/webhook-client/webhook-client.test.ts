@@ -24,7 +24,7 @@ const call = ({
   authorities = hook.certificate,
   name = host,
   signal = new AbortController().signal,
-  whom = '',
+  fairnessKey = '',
   timeoutMs = 5_000,
   asked = '{}',
 } = {}) =>
@@ -39,7 +39,7 @@ const call = ({
     asked,
     timeoutMs,
     signal,
-    whom,
+    fairnessKey,
   );
 
 it('trusts a webhook whose own certificate is the whole CA bundle', async () => {
@@ -121,7 +121,7 @@ async function whileBusy(task: () => Promise<void>): Promise<void> {
       if (++arrived === 64) isFull();
       return undefined;
     };
-    const asked = { whom: 'anna', signal: controller.signal, timeoutMs: 60_000 };
+    const asked = { fairnessKey: 'anna', signal: controller.signal, timeoutMs: 60_000 };
     ended = Promise.allSettled(Array.from({ length: 70 }, () => call(asked)));
   });
   try {
@@ -136,14 +136,16 @@ async function whileBusy(task: () => Promise<void>): Promise<void> {
 it('serves a new client while another client saturates the webhook', async () => {
   await whileBusy(async () => {
     hook.respond = () => '{"a":1}';
-    expect(await call({ whom: 'otto' })).toEqual({ a: 1 });
+    expect(await call({ fairnessKey: 'otto' })).toEqual({ a: 1 });
   });
 });
 
 it('does not count queueing time against the timeout', async () => {
   await whileBusy(async () => {
     const startMs = performance.now();
-    await expect(call({ whom: 'anna', timeoutMs: 800 })).rejects.toThrow('deadline exceeded');
+    await expect(call({ fairnessKey: 'anna', timeoutMs: 800 })).rejects.toThrow(
+      'deadline exceeded',
+    );
     const waitedMs = 400;
     expect(performance.now() - startMs).toBeGreaterThan(waitedMs + 790);
   });
@@ -152,8 +154,8 @@ it('does not count queueing time against the timeout', async () => {
 it('connects for a light client before the backlog of a heavy client', async () => {
   const cold = new WebhookClient(yieldToEventLoop);
   const before = hook.reviews.length;
-  const many = Array.from({ length: 60 }, () => call({ client: cold, whom: 'anna' }));
-  await Promise.all([...many, call({ client: cold, whom: 'otto', asked: '{"otto":1}' })]);
+  const many = Array.from({ length: 60 }, () => call({ client: cold, fairnessKey: 'anna' }));
+  await Promise.all([...many, call({ client: cold, fairnessKey: 'otto', asked: '{"otto":1}' })]);
   const position = hook.reviews.slice(before).findIndex((review) => 'otto' in review);
   expect(position).toBeLessThan(30);
   cold.close();

@@ -40,7 +40,7 @@ async function takeSnapshot(): Promise<NodeSnapshot> {
 
 const schedule = (retention = 2): ScheduledSnapshots =>
   startSnapshotSchedule(
-    { intervalMs: 10 * minuteMs, folder: snapshots, retention },
+    { intervalMs: 10 * minuteMs, directory: snapshots, retention },
     { clock, snapshot: takeSnapshot, onFailed: (error) => failures.push(error) },
   );
 

@@ -79,7 +79,11 @@ export class WebhookAuthorizer implements Mode {
     return matches;
   }
 
-  async #callWebhook(spec: JsonObject, whom: string, waiter: Attributes['waiter']): Promise<Json> {
+  async #callWebhook(
+    spec: JsonObject,
+    clientKey: string,
+    waiter: Attributes['waiter'],
+  ): Promise<Json> {
     const { client, clock, metrics, signal } = this.#deps;
     const { name, place, version, timeoutMs, failsClosed } = this.#settings;
     const apiVersion = `authorization.k8s.io/${version}`;
@@ -95,7 +99,7 @@ export class WebhookAuthorizer implements Mode {
       callWithRetry(client, place, body, {
         clock,
         signal: combinedSignal,
-        fairnessKey: whom,
+        fairnessKey: clientKey,
         timeoutMs,
         onAttempt: (result, seconds) => {
           metrics.called(name, result, seconds);

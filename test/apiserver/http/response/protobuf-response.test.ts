@@ -6,7 +6,7 @@ import {
 } from '../../../../apiserver/http/response/protobuf-cache.js';
 import { bodyOf } from '../../../../apiserver/schema/protobuf/encode.js';
 import { ProtobufDecoder } from '../../../../apiserver/schema/protobuf/decode.js';
-import { decodeWireString, WireReader } from '../../../../apiserver/schema/protobuf/wire-reader.js';
+import { decodeWireString, WireReader } from '../../../../runtime/protobuf/wire-reader.js';
 import {
   configmap,
   configmaps,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { BackwardsWriter } from '../../../../apiserver/schema/protobuf/wire-writer.js';
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 
 const hex = (writer: BackwardsWriter): string => Buffer.from(writer.bytes()).toString('hex');
 
