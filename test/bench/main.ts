@@ -1,135 +1,141 @@
-// `npm run bench` measures the README's performance targets from outside the server. This process
-// generates the load and the server runs as a child. This is not a test: a slow machine does not
-// make it fail.
-import os from 'node:os';
-import {
-  creates,
-  fanOut,
-  gets,
-  growth,
-  lists,
-  median,
-  measureBaseline,
-  type Measurement,
-} from './cases.js';
-import { celRules, crdMemory, onePolicy, oneWebhook } from './rules.js';
-import { roleCost } from './rbac.js';
-import { createBenchDir, startBenchServer, startEcho, type BenchServer } from './server.js';
+// `npm run bench` compares frontdesk with other servers. Progress goes to stderr and the report to
+// stdout.
+import { mkdirSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import type { Case, Measurement, Scale } from './case.js';
+import { cases } from './cases/index.js';
+import { formatValue, Report } from './report.js';
+import { Server, type Target } from './server.js';
+import { bareServer, currentBuild, earlierBuild, findOnPath, realServer } from './targets.js';
 
-const printResult = ({ name, value, target }: Measurement, load = ''): void => {
-  const line = `${name.padEnd(60)} ${value.padEnd(50)} ${target.padEnd(12)} ${load}`;
-  process.stdout.write(`${line.trimEnd()}\n`);
-};
+const namesOf = (list: readonly Case[]): string => list.map(({ name }) => name).join(', ');
+const defaultCases = cases.filter(({ isOptional }) => !isOptional);
 
-/**
- * Runs a case and prints its results with the CPU usage of the server and the load generator. If
- * the load generator is near 100%, the result shows its limit rather than the server's.
- */
-async function runCase(
-  server: BenchServer,
-  run: () => Promise<Measurement | Measurement[]>,
-): Promise<void> {
-  const from = performance.now();
-  const serverFrom = server.cpuSeconds();
-  const ownFrom = process.cpuUsage();
-  const results = await run();
-  const ms = performance.now() - from;
-  const own = process.cpuUsage(ownFrom);
-  const serverMs = (server.cpuSeconds() - serverFrom) * 1000;
-  const percent = (cpuMs: number): string => `${Math.round((cpuMs / ms) * 100)}%`;
-  const load = `server ${percent(serverMs)}, loader ${percent((own.user + own.system) / 1000)}`;
-  for (const result of [results].flat()) printResult(result, load);
+const usage = `Usage: npm run bench -- [OPTIONS]
+
+  --cases LIST      Cases to run, or "all".
+  --servers LIST    Any of frontdesk, real and bare. Default: all that are installed.
+  --against BUILD   Also run an earlier commit, or a built checkout in a directory. Repeatable.
+  --variant=FLAGS   Also run this build with these space-separated flags. Repeatable.
+  --rounds COUNT    Measurements per case and server. Default: 3, or fewer for slow cases.
+  --scale FACTOR    Multiplies the numbers of requests and objects. Default: 1.
+  --profile DIR     Write a CPU profile of each measured interval of frontdesk. This slows it down.
+  --bin-dir DIR     Directory to search before PATH for etcd, kube-apiserver, kube-scheduler and
+                    kube-controller-manager. Default: $BENCH_BIN_DIR.
+
+Default cases: ${namesOf(defaultCases)}
+Other cases: ${namesOf(cases.filter(({ isOptional }) => isOptional))}`;
+
+function failUsage(message: string): never {
+  console.error(`${message}\n\n${usage}`);
+  process.exit(2);
 }
 
-const top = Number(process.env['BENCH_OBJECTS'] ?? 100_000);
-process.stdout.write(
-  `node ${process.version}, ${os.cpus().length} x ${os.cpus()[0]?.model ?? 'CPU'}\n\n`,
-);
-
-async function startTimes(mode: 'in-memory' | 'durable', target: string): Promise<void> {
-  const dir = createBenchDir();
-  const times: number[] = [];
-  const sizes: number[] = [];
+function parseOptions() {
+  const [one, many] = [{ type: 'string' }, { type: 'string', multiple: true }] as const;
+  const options = {
+    cases: one,
+    servers: one,
+    against: many,
+    variant: many,
+    rounds: one,
+    scale: one,
+    profile: one,
+    'bin-dir': one,
+    help: { type: 'boolean' },
+  } as const;
   try {
-    // The first start generates certificates and bootstrap objects, so it is reported separately.
-    for (let i = 0; i < 8; i++) {
-      const server = await startBenchServer(dir, mode);
-      times.push(server.readyMs);
-      sizes.push(server.rssBytes());
-      await server.stop();
+    return parseArgs({ options }).values;
+  } catch (error) {
+    return failUsage((error as Error).message);
+  }
+}
+
+type Options = ReturnType<typeof parseOptions>;
+
+function parsePositive(name: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  return Number(text) > 0 ? Number(text) : failUsage(`--${name} must be a positive number.`);
+}
+
+function selectCases(list: string | undefined): readonly Case[] {
+  if (list === undefined) return defaultCases;
+  if (list === 'all') return cases;
+  return list
+    .split(',')
+    .map((name) => cases.find((each) => each.name === name) ?? failUsage(`Unknown case ${name}.`));
+}
+
+function selectTargets({ servers, against = [], variant = [], profile }: Options): Target[] {
+  const names = servers?.split(',') ?? ['frontdesk', 'real', 'bare'];
+  const unknown = names.find((name) => !['frontdesk', 'real', 'bare'].includes(name));
+  if (unknown !== undefined) failUsage(`Unknown server ${unknown}.`);
+  const real = names.includes('real') ? realServer() : undefined;
+  if (names.includes('real') && real === undefined) {
+    const message = 'kube-apiserver or etcd was not found. Use --bin-dir.';
+    if (servers !== undefined) failUsage(message);
+    console.error(message);
+  }
+  const profileDirectory = profile === undefined ? undefined : resolve(profile);
+  if (profileDirectory !== undefined) mkdirSync(profileDirectory, { recursive: true });
+  return [
+    names.includes('frontdesk') ? currentBuild({ name: 'frontdesk', profileDirectory }) : [],
+    variant.map((flags) => currentBuild({ name: flags, flags: flags.split(' ') })),
+    real ?? [],
+    against.map(earlierBuild),
+    names.includes('bare') ? bareServer : [],
+  ].flat();
+}
+
+/** Alternates between the targets, so that a change in the machine's speed affects all of them. */
+async function runCase(benchCase: Case, rounds: number, scale: Scale): Promise<void> {
+  const { name, flags = [], targets: kinds = ['frontdesk', 'real'] } = benchCase;
+  const order = targets.filter(({ kind }) => kinds.includes(kind));
+  const prepared = new Map<Target, { server: Server; run: () => Promise<Measurement[]> }>();
+  const prepare = async (target: Target): Promise<void> => {
+    const server = await Server.start(target, name, flags);
+    prepared.set(target, { server, run: await benchCase.prepare(server, scale) });
+  };
+  if (!benchCase.needsNewServer) await Promise.all(order.map(prepare));
+  for (let round = 0; round < rounds; round++) {
+    for (const target of order) {
+      if (benchCase.needsNewServer) await prepare(target);
+      const { server, run } = prepared.get(target)!;
+      const measurements = await run();
+      if (benchCase.needsNewServer || round + 1 >= rounds) server.stop();
+      for (const measurement of measurements) report.add(target, measurement);
+      console.error(`${name}, ${target.name}: ${measurements.map(formatValue).join(', ')}`);
     }
-  } finally {
-    dir.remove();
-  }
-  const [first = 0, ...rest] = times;
-  const name = `process start to first answered request, ${mode}`;
-  printResult({
-    name,
-    value: `${Math.round(median(rest))} ms (first ever ${Math.round(first)} ms)`,
-    target,
-  });
-  printResult({
-    name: `memory (RSS) after the first request, ${mode}`,
-    value: `${Math.round(median(sizes) / 1e6)} MB`,
-    target: '<= 100 MB',
-  });
-}
-
-async function inMemory(): Promise<void> {
-  const dir = createBenchDir();
-  const server = await startBenchServer(dir, 'in-memory');
-  try {
-    await runCase(server, () => creates(server, 'in-memory'));
-    printResult({
-      name: 'memory (RSS) with 11,000 Pods of 2 KB, in-memory',
-      value: `${Math.round(server.rssBytes() / 1e6)} MB`,
-      target: '',
-    });
-    await runCase(server, () => gets(server));
-    await runCase(server, () => lists(server));
-    await runCase(server, () => fanOut(server));
-    await runCase(server, () => fanOut(server, 'one connection'));
-  } finally {
-    await server.stop();
-    dir.remove();
+    order.reverse();
   }
 }
 
-async function rules(): Promise<void> {
-  const dir = createBenchDir();
-  const server = await startBenchServer(dir, 'in-memory');
-  try {
-    for (const measure of [celRules, oneWebhook, onePolicy, roleCost, crdMemory])
-      await runCase(server, () => measure(server));
-  } finally {
-    await server.stop();
-    dir.remove();
-  }
+const options = parseOptions();
+if (options.help) {
+  console.log(usage);
+  process.exit(0);
 }
+const binDirectory = options['bin-dir'] ?? process.env['BENCH_BIN_DIR'];
+if (binDirectory) process.env['PATH'] = resolve(binDirectory) + delimiter + process.env['PATH'];
+// Exiting runs the handler that stops the servers.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
 
-async function durable(): Promise<void> {
-  const dir = createBenchDir();
-  const server = await startBenchServer(dir, 'durable');
-  try {
-    const echo = await startEcho(dir);
-    printResult(await measureBaseline(echo.loader));
-    echo.stop();
-    await runCase(server, () => creates(server, 'durable'));
-    printResult({
-      name: 'memory (RSS) with 11,000 Pods of 2 KB, durable',
-      value: `${Math.round(server.rssBytes() / 1e6)} MB`,
-      target: '',
-    });
-    await runCase(server, () => growth(server, top));
-  } finally {
-    await server.stop();
-    dir.remove();
+const factor = parsePositive('scale', options.scale) ?? 1;
+const rounds = parsePositive('rounds', options.rounds);
+const selectedCases = selectCases(options.cases);
+const targets = selectTargets(options);
+const report = new Report(targets);
+try {
+  for (const benchCase of selectedCases) {
+    const missing = benchCase.programs?.find((program) => findOnPath(program) === undefined);
+    const scale: Scale = (count) => Math.ceil(count * factor);
+    if (missing) console.error(`Skipping ${benchCase.name}, because ${missing} was not found.`);
+    else await runCase(benchCase, rounds ?? benchCase.defaultRounds ?? 3, scale);
   }
+} finally {
+  console.error(`Finished after ${Math.round(process.uptime())} s.\n`);
+  console.log(report.format(factor));
 }
-
-printResult({ name: 'WHAT', value: 'MEASURED', target: 'TARGET' }, 'CPU (100% = one core)');
-await startTimes('in-memory', '<= 300 ms');
-await startTimes('durable', '<= 500 ms');
-await inMemory();
-await rules();
-await durable();
+// The webhook case leaves its server listening.
+process.exit(0);

@@ -1,108 +1,203 @@
-// Runs the built server as a child process, on a free port and with its own data directory.
+// A server under test: its processes, its files and a client. CPU time and memory are read from
+// /proc, so the benchmark needs Linux.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
-import { Loader } from './loader.js';
+import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createCa, createServerCertificate } from '../../apiserver/pki/certificates.js';
+import { freePorts } from '../support/free-ports.js';
+import { Client, tokens } from './client.js';
 
-const program = fileURLToPath(new URL('../../bundle/frontdesk/main.js', import.meta.url));
-
-export interface BenchServer {
-  readonly loader: Loader;
-  /** Time from spawn to the first response. */
-  readonly readyMs: number;
-  rssBytes(): number;
-  /** Returns the CPU seconds that the process has used so far. */
-  cpuSeconds(): number;
-  stop(): Promise<void>;
+/** One column of the report. */
+export interface Target {
+  readonly name: string;
+  readonly kind: 'frontdesk' | 'real' | 'bare';
+  readonly version: string;
+  /** Where to write the CPU profiles of measured intervals. */
+  readonly profileDirectory?: string | undefined;
+  /** Starts the processes. The last one must be the API server. */
+  launch(server: Server, flags: readonly string[]): Promise<void> | void;
 }
 
-export interface BenchDir {
-  readonly path: string;
-  remove(): void;
+export interface Usage {
+  readonly elapsedMs: number;
+  readonly cpuMs: number;
 }
 
-export function createBenchDir(): BenchDir {
-  const path = fs.mkdtempSync(join(tmpdir(), 'frontdesk-bench-'));
-  return {
-    path,
-    remove: () => {
-      fs.rmSync(path, { recursive: true, force: true });
-    },
-  };
-}
+const validity = { notBeforeMs: Date.now() - 86_400_000, notAfterMs: Date.now() + 86_400_000 };
+const ca = createCa('bench-ca', validity);
+const serving = createServerCertificate(ca, 'bench-ca', 'bench', ['127.0.0.1'], validity);
+const msPerClockTick = 10;
+/** Work that a server defers until after the response, such as a backend commit, counts too. */
+const settleMs = 150;
 
-export async function startBenchServer(
-  dir: BenchDir,
-  mode: 'in-memory' | 'durable',
-  extraFlags: readonly string[] = [],
-): Promise<BenchServer> {
-  const kubeconfig = join(dir.path, `kubeconfig-${mode}`);
-  const flags = [
-    `--data-dir=${join(dir.path, 'data')}`,
-    `--kubeconfig=${kubeconfig}`,
-    // Only clients that negotiate HTTP/2 use it; all other requests stay on HTTP/1.1.
-    '--disable-http2-serving=false',
-    '--http2-max-streams-per-connection=1000',
-    ...extraFlags,
-  ];
-  if (mode === 'in-memory') flags.push('--in-memory');
-  const started = performance.now();
-  const child = spawn(process.execPath, [program, 'serve', '--secure-port=0', ...flags], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const url = await readyUrl(child);
-  const loader = new Loader(url, kubeconfig);
-  await loader.send('GET', '/api/v1/namespaces/default');
-  const readyMs = performance.now() - started;
-  const proc = (file: string): string =>
-    fs.readFileSync(`/proc/${String(child.pid)}/${file}`, 'utf8');
-  return {
-    loader,
-    readyMs,
-    rssBytes: () => Number(/VmRSS:\s+(\d+) kB/.exec(proc('status'))?.[1] ?? 0) * 1024,
-    // Sums per-thread nanoseconds, because the process total has a resolution of only 10 ms.
-    cpuSeconds: () => {
-      const threads = fs.readdirSync(`/proc/${String(child.pid)}/task`);
-      const spent = threads.map((id) => Number(proc(`task/${id}/schedstat`).split(' ')[0]));
-      return spent.reduce((sum, each) => sum + each, 0) / 1e9;
-    },
-    stop: async () => {
-      loader.close();
-      child.kill('SIGTERM');
-      if (child.exitCode === null) await once(child, 'exit');
-    },
-  };
-}
+const running = new Set<Server>();
+process.once('exit', () => {
+  for (const server of running) server.stop();
+});
 
-async function readyUrl(child: ChildProcess): Promise<string> {
-  if (!child.stdout) throw new Error('no stdout');
-  for await (const line of createInterface({ input: child.stdout })) {
-    const url = /https:\/\/[^\s,]+/.exec(line)?.[0];
-    if (url !== undefined) {
-      child.stdout.resume();
-      return url;
+function readCpuMs({ pid }: ChildProcess): number {
+  const fields = fs.readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');
+  let threadsMs = 0;
+  for (const thread of fs.readdirSync(`/proc/${pid}/task`)) {
+    try {
+      threadsMs += parseInt(fs.readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')) / 1e6;
+    } catch {
+      // The thread has just exited.
     }
   }
-  throw new Error('the server ended before it was ready');
+  // The sum over threads is precise, but only the process total includes threads that have exited.
+  return Math.max(threadsMs, (Number(fields[11]) + Number(fields[12])) * msPerClockTick);
 }
 
-/**
- * Starts a bare node:https echo server with the certificates that a durable server left in `dir`.
- */
-export async function startEcho(dir: BenchDir): Promise<{ readonly loader: Loader; stop(): void }> {
-  const echo = fileURLToPath(new URL('./echo.js', import.meta.url));
-  const pki = join(dir.path, 'data', 'pki');
-  const child = spawn(process.execPath, [echo, pki], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const loader = new Loader(await readyUrl(child), join(dir.path, 'kubeconfig-durable'));
-  return {
-    loader,
-    stop: () => {
-      loader.close();
-      child.kill();
-    },
-  };
+const readRssBytes = ({ pid }: ChildProcess): number =>
+  Number(/VmRSS:\s+(\d+)/.exec(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) * 1024;
+
+export const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+
+export class Server {
+  readonly target: Target;
+  readonly port: number;
+  readonly client: Client;
+  readonly directory = fs.mkdtempSync(join(tmpdir(), 'frontdesk-bench-'));
+  /** The time from starting the first process until /readyz succeeded. */
+  startMs = 0;
+  readonly #caseName: string;
+  readonly #serverProcesses: ChildProcess[] = [];
+  readonly #clientProcesses: ChildProcess[] = [];
+
+  private constructor(target: Target, port: number, caseName: string) {
+    this.target = target;
+    this.port = port;
+    this.client = new Client(port, ca.certificate);
+    this.#caseName = caseName;
+    running.add(this);
+  }
+
+  /** Starts a server with an empty data directory and waits until it is ready. */
+  static async start(target: Target, caseName: string, flags: readonly string[]): Promise<Server> {
+    const server = new Server(target, (await freePorts(1))[0]!, caseName);
+    const { admin, user } = tokens;
+    const users = `${admin},${admin},1,system:masters\n${user},${user},2\n`;
+    const commonFlags = [
+      '--bind-address=127.0.0.1',
+      `--secure-port=${server.port}`,
+      `--tls-cert-file=${server.writeFile('serving.crt', serving.certificate)}`,
+      `--tls-private-key-file=${server.writeFile('serving.key', serving.key)}`,
+      `--token-auth-file=${server.writeFile('tokens.csv', users)}`,
+      '--authorization-mode=RBAC',
+      // Without a controller manager, kube-apiserver has no default ServiceAccount for Pods.
+      '--disable-admission-plugins=ServiceAccount',
+    ];
+    const startedMs = performance.now();
+    await target.launch(server, [...commonFlags, ...flags]);
+    await retry(() => server.client.getText('/readyz'));
+    server.startMs = performance.now() - startedMs;
+    await retry(() => server.client.getText('/api/v1/namespaces/default'));
+    return server;
+  }
+
+  /** Returns the path of the file. */
+  writeFile(name: string, content: string): string {
+    const path = join(this.directory, name);
+    fs.writeFileSync(path, content);
+    return path;
+  }
+
+  /** Writes the administrator's kubeconfig and returns its path. */
+  writeKubeconfig(): string {
+    const cluster = {
+      server: `https://127.0.0.1:${this.port}`,
+      'certificate-authority': this.writeFile('ca.crt', ca.certificate),
+    };
+    const kubeconfig = {
+      apiVersion: 'v1',
+      kind: 'Config',
+      'current-context': 'bench',
+      clusters: [{ name: 'bench', cluster }],
+      users: [{ name: 'bench', user: { token: tokens.admin } }],
+      contexts: [{ name: 'bench', context: { cluster: 'bench', user: 'bench' } }],
+    };
+    return this.writeFile('bench.kubeconfig', JSON.stringify(kubeconfig));
+  }
+
+  /** Starts a process whose CPU time and memory count as the server's. */
+  spawnServer(command: string, args: readonly string[]): void {
+    const hasProfiler = this.target.profileDirectory !== undefined;
+    this.#serverProcesses.push(this.#spawn(command, args, hasProfiler));
+  }
+
+  /** Starts a process that is not measured and is stopped with the server. */
+  spawnClient(command: string, args: readonly string[]): void {
+    this.#clientProcesses.push(this.#spawn(command, args, false));
+  }
+
+  cpuMs(): number {
+    return sum(this.#serverProcesses.map(readCpuMs));
+  }
+
+  rssBytes(): number {
+    return sum(this.#serverProcesses.map(readRssBytes));
+  }
+
+  /** Measures `work`. A CPU profile, if requested, covers the same interval. */
+  async measure(work: () => Promise<unknown>): Promise<Usage> {
+    await this.#callProfiler('start');
+    const [cpuBeforeMs, startedMs] = [this.cpuMs(), performance.now()];
+    await work();
+    const elapsedMs = performance.now() - startedMs;
+    await sleep(settleMs);
+    const cpuMs = this.cpuMs() - cpuBeforeMs;
+    await this.#callProfiler('stop');
+    return { elapsedMs, cpuMs };
+  }
+
+  /** Kills the processes, because their data is discarded anyway. */
+  stop(): void {
+    running.delete(this);
+    this.client.close();
+    for (const child of [...this.#clientProcesses, ...this.#serverProcesses]) child.kill('SIGKILL');
+    fs.rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  async #callProfiler(command: 'start' | 'stop'): Promise<void> {
+    const directory = this.target.profileDirectory;
+    if (directory === undefined) return;
+    const child = this.#serverProcesses.at(-1)!;
+    child.send({ command, pathPrefix: join(directory, this.#caseName) });
+    await once(child, 'message');
+  }
+
+  #spawn(command: string, args: readonly string[], hasIpc: boolean): ChildProcess {
+    const logPath = join(this.directory, `${basename(command)}.log`);
+    const log = fs.openSync(logPath, 'a');
+    const child = spawn(command, args, {
+      cwd: this.directory,
+      stdio: ['ignore', log, log, hasIpc ? 'ipc' : 'ignore'],
+    });
+    fs.closeSync(log);
+    child.once('exit', (code, signal) => {
+      if (!running.has(this)) return;
+      const output = fs.readFileSync(logPath, 'utf8').slice(-3000);
+      throw new Error(`${command} exited with ${code ?? signal}:\n${output}`);
+    });
+    return child;
+  }
+}
+
+/** Calls `attempt` until it succeeds, and rejects with its error after two minutes. */
+export async function retry<T>(attempt: () => Promise<T>): Promise<T> {
+  const startedMs = performance.now();
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (error) {
+      const waitedMs = performance.now() - startedMs;
+      if (waitedMs > 120_000) throw error;
+      // The interval grows with the wait, so that it adds about 2% to a measured time.
+      await sleep(Math.max(4, waitedMs / 50));
+    }
+  }
 }

@@ -1,0 +1,76 @@
+// The least that a durable API server on Node.js must do: parse a request, walk the object once,
+// serialize it, and append it to a log with group commit. Its cost is the limit for frontdesk.
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import type { ServerResponse } from 'node:http';
+import { createServer } from 'node:https';
+import { parseArgs } from 'node:util';
+
+const flags = parseArgs({ strict: false }).values as Record<string, string>;
+const log = await open('log', 'a');
+const objects = new Map<string, Buffer>();
+let revision = 0;
+let pending: { bytes: Buffer; onDurable: () => void }[] = [];
+let isCommitting = false;
+
+async function commit(): Promise<void> {
+  isCommitting = true;
+  while (pending.length > 0) {
+    const batch = pending;
+    pending = [];
+    await log.writev(batch.map(({ bytes }) => bytes));
+    await log.datasync();
+    for (const { onDurable } of batch) onDurable();
+  }
+  isCommitting = false;
+}
+
+function countValues(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 1;
+  let count = 1;
+  for (const child of Object.values(value)) count += countValues(child);
+  return count;
+}
+
+function respond(response: ServerResponse, status: number, body: Buffer): void {
+  response.writeHead(status, { 'Content-Type': 'application/json', 'Content-Length': body.length });
+  response.end(body);
+}
+
+/** A patch replaces the status. Any other write creates the object. */
+function write(response: ServerResponse, isPatch: boolean, path: string, body: string): void {
+  const input = JSON.parse(body);
+  const key = isPatch ? path.replace(/\/status$/, '') : `${path}/${input.metadata.name}`;
+  const object = isPatch ? { ...JSON.parse(String(objects.get(key))), ...input } : input;
+  object.metadata.uid ??= randomUUID();
+  object.metadata.resourceVersion = String(++revision);
+  object.metadata.generation = countValues(input);
+  const bytes = Buffer.from(JSON.stringify(object));
+  const onDurable = (): void => {
+    objects.set(key, bytes);
+    respond(response, isPatch ? 200 : 201, bytes);
+  };
+  pending.push({ bytes, onDurable });
+  if (!isCommitting) void commit();
+}
+
+for (const path of ['/readyz', '/api/v1/namespaces/default']) objects.set(path, Buffer.from('{}'));
+
+const tls = {
+  cert: readFileSync(flags['tls-cert-file']!),
+  key: readFileSync(flags['tls-private-key-file']!),
+};
+createServer({ ...tls, keepAliveTimeout: 0 }, (request, response) => {
+  const { method, url = '' } = request;
+  if (method === 'GET') {
+    const object = objects.get(url);
+    respond(response, object ? 200 : 404, object ?? Buffer.from('{}'));
+    return;
+  }
+  const chunks: Buffer[] = [];
+  request.on('data', (chunk: Buffer) => chunks.push(chunk));
+  request.on('end', () => {
+    write(response, method === 'PATCH', url, Buffer.concat(chunks).toString());
+  });
+}).listen(Number(flags['secure-port']), flags['bind-address']);

@@ -1,0 +1,64 @@
+// The contract of a benchmark case. To add a case, write it in cases/ and list it in cases/index.ts.
+import type { Request } from './client.js';
+import type { Server, Target } from './server.js';
+
+/** One cell of the report. Lower is better for every measurement. */
+export interface Measurement {
+  readonly label: string;
+  readonly value: number;
+  readonly unit: 'µs' | 'ms' | 's' | 'KiB' | 'MiB' | '%';
+}
+
+/** Multiplies a default count by --scale. The result is at least 1. */
+export type Scale = (count: number) => number;
+
+export interface Case {
+  /** The name for --cases. */
+  readonly name: string;
+  /** The case runs only if --cases names it. */
+  readonly isOptional?: boolean;
+  /** Default: frontdesk and the real server. */
+  readonly targets?: readonly Target['kind'][];
+  /** The case is skipped unless these programs are on PATH. */
+  readonly programs?: readonly string[];
+  /** Additional flags for the server. */
+  readonly flags?: readonly string[];
+  /** Each round gets a new server. By default, all rounds of a case share one. */
+  readonly needsNewServer?: boolean;
+  /** Limits the rounds of a slow case, unless --rounds is given. */
+  readonly defaultRounds?: number;
+  /** Prepares a new server and returns the function that measures one round. */
+  prepare(server: Server, scale: Scale): Promise<() => Promise<Measurement[]>>;
+}
+
+export function median(values: readonly number[]): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
+}
+
+interface LoadOptions extends Pick<Case, 'name' | 'isOptional' | 'targets'> {
+  readonly label: string;
+  /** The number of requests in a round. */
+  readonly count?: number;
+  readonly setUp?: (server: Server, scale: Scale) => Promise<unknown>;
+  /** `index` is unique for the lifetime of the server. */
+  readonly request: (index: number, scale: Scale) => Request;
+}
+
+/** Returns a case that measures the CPU time per request of a warm server at 32 connections. */
+export function loadCase({ label, count = 2000, setUp, request, ...rest }: LoadOptions): Case {
+  return {
+    ...rest,
+    async prepare(server, scale) {
+      await setUp?.(server, scale);
+      let next = 0;
+      const send = (total: number) => server.client.sendAll(total, () => request(next++, scale));
+      // Go has no JIT compiler, so the real server needs little warm-up.
+      await send(scale(server.target.kind === 'real' ? count / 8 : count * 2));
+      return async () => {
+        const { cpuMs } = await server.measure(() => send(scale(count)));
+        return [{ label: `${label}: CPU`, value: (cpuMs * 1000) / scale(count), unit: 'µs' }];
+      };
+    },
+  };
+}

@@ -1,0 +1,19 @@
+// All cases, in the order of the report.
+import type { Case } from '../case.js';
+import { accessControlCases } from './access-control.js';
+import { controllers } from './controllers.js';
+import { cold, crdMemory, memory, start } from './new-server.js';
+import { list, watch } from './reads.js';
+import { requestCases } from './requests.js';
+
+export const cases: readonly Case[] = [
+  ...requestCases,
+  list,
+  watch,
+  controllers,
+  cold,
+  start,
+  memory,
+  crdMemory,
+  ...accessControlCases,
+];

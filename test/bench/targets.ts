@@ -1,0 +1,118 @@
+// The servers that the benchmark compares.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
+import { existsSync, renameSync, rmSync } from 'node:fs';
+import { delimiter, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { buildEarlier } from '../support/earlier-build.js';
+import { freePorts } from '../support/free-ports.js';
+import type { Target } from './server.js';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+const mainModule = 'dist/bundle/frontdesk/main.js';
+const sibling = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+
+const git = (...args: string[]): string =>
+  spawnSync('git', args, { cwd: root, encoding: 'utf8' }).stdout?.trim() ?? '';
+
+export const findOnPath = (name: string): string | undefined =>
+  (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .map((directory) => resolve(directory, name))
+    .find((path) => existsSync(path));
+
+interface BuildOptions {
+  readonly name: string;
+  readonly flags?: readonly string[];
+  readonly profileDirectory?: string | undefined;
+}
+
+function frontdeskAt(directory: string, version: string, options: BuildOptions): Target {
+  const { name, profileDirectory, flags: ownFlags = [] } = options;
+  const nodeFlags = profileDirectory === undefined ? [] : ['--import', sibling('profiler.js')];
+  const serve = [...nodeFlags, join(directory, mainModule), 'serve', '--data-dir=data'];
+  return {
+    name,
+    kind: 'frontdesk',
+    version,
+    profileDirectory,
+    launch(server, flags) {
+      server.spawnServer(process.execPath, [...serve, ...flags, ...ownFlags]);
+    },
+  };
+}
+
+export function currentBuild(options: BuildOptions): Target {
+  const commit = git('describe', '--always', '--dirty', '--exclude=*');
+  return frontdeskAt(root, ['frontdesk', commit, ...(options.flags ?? [])].join(' '), options);
+}
+
+/** Accepts a built checkout, or a commit, which is built once and cached. */
+export function earlierBuild(reference: string): Target {
+  if (existsSync(join(reference, mainModule))) {
+    const directory = resolve(reference);
+    return frontdeskAt(directory, `frontdesk in ${reference}`, { name: reference });
+  }
+  const commit = git('rev-parse', '--verify', '--quiet', '--short', `${reference}^{commit}`);
+  if (commit === '') throw new Error(`${reference} is neither a commit nor a built checkout`);
+  const directory = join(root, 'dist-bench', commit);
+  if (!existsSync(directory)) {
+    console.error(`Building ${commit}`);
+    const partial = `${directory}.partial`;
+    rmSync(partial, { recursive: true, force: true });
+    buildEarlier(commit, partial);
+    // The commit's own bundler gives the build that its users ran.
+    if (existsSync(join(partial, 'scripts/bundle.mjs')))
+      execFileSync(process.execPath, ['scripts/bundle.mjs'], { cwd: partial });
+    renameSync(partial, directory);
+  }
+  return frontdeskAt(directory, `frontdesk ${commit}`, { name: commit });
+}
+
+export const bareServer: Target = {
+  name: 'Bare Node.js',
+  kind: 'bare',
+  version: 'a bare Node.js server',
+  launch(server, flags) {
+    server.spawnServer(process.execPath, [sibling('bare-server.js'), ...flags]);
+  },
+};
+
+const versionOf = (program: string): string =>
+  /\d+\.\d+\.\d+/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? '';
+
+/** Returns undefined unless kube-apiserver and etcd are on PATH. */
+export function realServer(): Target | undefined {
+  const [apiserver, etcd] = [findOnPath('kube-apiserver'), findOnPath('etcd')];
+  if (apiserver === undefined || etcd === undefined) return undefined;
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const signingKey = privateKey.export({ type: 'sec1', format: 'pem' }).toString();
+  return {
+    name: 'kube-apiserver',
+    kind: 'real',
+    version: `kube-apiserver ${versionOf(apiserver)} with etcd ${versionOf(etcd)}`,
+    async launch(server, flags) {
+      const [clientUrl, peerUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+      server.spawnServer(etcd, [
+        '--data-dir=data',
+        `--listen-client-urls=${clientUrl}`,
+        `--advertise-client-urls=${clientUrl}`,
+        `--listen-peer-urls=${peerUrl}`,
+        `--initial-advertise-peer-urls=${peerUrl}`,
+        `--initial-cluster=default=${peerUrl}`,
+      ]);
+      const keyPath = server.writeFile('service-account.key', signingKey);
+      server.spawnServer(apiserver, [
+        `--etcd-servers=${clientUrl}`,
+        '--advertise-address=127.0.0.1',
+        // The reconciler rejects a loopback address.
+        '--endpoint-reconciler-type=none',
+        `--service-account-key-file=${keyPath}`,
+        `--service-account-signing-key-file=${keyPath}`,
+        '--service-account-issuer=https://kubernetes.default.svc',
+        '--service-cluster-ip-range=10.0.0.0/24',
+        ...flags,
+      ]);
+    },
+  };
+}
