@@ -1,6 +1,9 @@
 // Lossless JSON parsing and serialization: integers beyond 2^53 are bigint, `__proto__` is an
 // ordinary key, and nesting is bounded. parseJson uses JSON.parse whenever that is lossless.
-import { endOfString, setKey, JsonSyntaxError } from './util.js';
+//
+// The traversals use `for...in`, in which V8 reads `object[key]` by position instead of looking the
+// key up. That is twice as fast as a loop over Object.keys.
+import { setKey, JsonSyntaxError } from './util.js';
 import { JsonParser, type WholeFloat } from './parser.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
@@ -23,24 +26,69 @@ export interface ParseOptions {
   readonly wholeFloats?: WholeFloat[];
 }
 
-// Matches input that JSON.parse would corrupt: too many digits for a double, lone surrogates and
-// overflowing exponents. An exponent must end its number, because one in five UIDs has `e123`.
-const lossy = /\d{16}|\\u[dD][89a-fA-F]|\d[eE]\+?\d{3,}(?:[\s,\]}]|$)/;
-
 /** Throws JsonSyntaxError. */
 export function parseJson(text: string, options: ParseOptions = {}): Json {
-  const maxDepth = options.maxDepth ?? maxJsonDepth;
-  const { onDuplicate, wholeFloats } = options;
-  const isPlain = onDuplicate === undefined && wholeFloats === undefined;
-  if (isPlain && !lossy.test(text) && isShallow(text, maxDepth)) {
-    try {
-      // Safe because JSON.parse returns only JSON values.
-      return JSON.parse(text) as Json;
-    } catch {
-      // Fall through to JsonParser, which produces Go's error message.
-    }
+  const { maxDepth = maxJsonDepth, onDuplicate, wholeFloats } = options;
+  const needsParser =
+    (text.includes('\\u') && escapedSurrogate.test(text)) ||
+    (wholeFloats !== undefined && float.test(text));
+  const value = needsParser ? undefined : parseNatively(text);
+  if (value !== undefined) {
+    const keys = countKeys(value, maxDepth);
+    // A duplicate leaves the result with fewer keys than the text.
+    if (onDuplicate === undefined ? !Number.isNaN(keys) : keys === maxKeysIn(text)) return value;
   }
   return new JsonParser(text, maxDepth, onDuplicate, wholeFloats).parse();
+}
+
+/** JSON.parse keeps a lone surrogate, which Go replaces. */
+const escapedSurrogate = /\\u[dD][89a-fA-F]/;
+/** The end of the number is part of the pattern, so that versions and UIDs rarely match. */
+const float = /\d(?:\.\d+|[eE][+-]?\d+)\s*(?:[,\]}]|$)/;
+
+/** Returns undefined for a syntax error, for which JsonParser has Go's message. */
+function parseNatively(text: string): Json | undefined {
+  try {
+    // Safe because JSON.parse returns only JSON values.
+    return JSON.parse(text) as Json;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Counts the keys at every depth. Returns NaN if the value is nested too deeply or has a number
+ * that JsonParser would read differently.
+ */
+function countKeys(value: Json | undefined, depthLeft: number): number {
+  if (typeof value === 'number')
+    return Math.abs(value) > Number.MAX_SAFE_INTEGER || Object.is(value, -0) ? NaN : 0;
+  if (typeof value !== 'object' || value === null) return 0;
+  if (depthLeft === 0) return NaN;
+  let count = 0;
+  if (Array.isArray(value)) for (const item of value) count += countKeys(item, depthLeft - 1);
+  else for (const key in value) count += 1 + countKeys(value[key], depthLeft - 1);
+  return count;
+}
+
+const quote = 0x22;
+const backslash = 0x5c;
+const space = 0x20;
+
+/**
+ * Returns an upper bound on the keys in valid JSON, which is usually exact: the colons that follow
+ * whitespace or an unescaped quote.
+ */
+function maxKeysIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf(':'); at >= 0; at = text.indexOf(':', at + 1)) {
+    const before = text.charCodeAt(at - 1);
+    if (before <= space) count++;
+    else if (before !== quote) continue;
+    else if (text.charCodeAt(at - 2) !== backslash || text.charCodeAt(at - 3) === backslash)
+      count++;
+  }
+  return count;
 }
 
 /**
@@ -49,31 +97,6 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
  */
 export const parseTrustedJson = (text: string): Json =>
   parseJson(text, { maxDepth: 2 * maxManagedFieldsDepth });
-
-/** Counts opening brackets as a fast path. managedFields has many, so depth is then measured. */
-const isShallow = (text: string, maxDepth: number): boolean =>
-  (hasAtMost(text, '{', maxDepth >> 1) && hasAtMost(text, '[', maxDepth >> 1)) ||
-  isWithinDepth(text, maxDepth);
-
-function hasAtMost(text: string, bracket: string, max: number): boolean {
-  let count = 0;
-  for (let at = text.indexOf(bracket); at >= 0; at = text.indexOf(bracket, at + 1))
-    if (++count > max) return false;
-  return true;
-}
-
-/** Exact for valid JSON. Invalid input is left for the parser to report. */
-function isWithinDepth(text: string, maxDepth: number): boolean {
-  let depth = 0;
-  for (let at = 0; at < text.length; at++) {
-    const code = text.charCodeAt(at);
-    if (code === 0x22) at = endOfString(text, at);
-    else if (code === 0x7b || code === 0x5b) {
-      if (++depth > maxDepth) return false;
-    } else if (code === 0x7d || code === 0x5d) depth--;
-  }
-  return true;
-}
 
 /**
  * Writes JSON with `indent` spaces per level, or compact JSON by default. Undefined fields are left
@@ -107,15 +130,16 @@ function writeExact(value: Json, newline: string, step: string): string {
   return enclose('{', fields, '}');
 }
 
-/** A deep copy that shares nothing. Undefined members are dropped. */
+/** A deep copy that shares nothing. Undefined fields are dropped. */
 export function cloneJson<T extends Json>(value: T): T;
 export function cloneJson(value: Json): Json {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((item) => cloneJson(item));
   const copy: JsonObject = {};
-  for (const key of Object.keys(value)) {
-    const member = value[key];
-    if (member !== undefined) setKey(copy, key, cloneJson(member));
+  for (const key in value) {
+    const field = value[key];
+    if (field !== undefined)
+      setKey(copy, key, typeof field === 'object' ? cloneJson(field) : field);
   }
   return copy;
 }
@@ -143,7 +167,7 @@ export function toJson(value: unknown, depth = 0): Json {
   return copy;
 }
 
-/** Deep equality; an undefined member equals an absent one, 1n equals 1, order of keys does not matter. */
+/** Compares deeply, ignoring key order. An undefined field equals an absent one, and 1n equals 1. */
 export function equalJson(a: Json | undefined, b: Json | undefined): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null)
@@ -152,10 +176,17 @@ export function equalJson(a: Json | undefined, b: Json | undefined): boolean {
     if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
     return a.every((item, index) => equalJson(item, b[index]));
   }
-  return (
-    isSubset(a, b) &&
-    Object.keys(b).every((key) => ownValue(a, key) !== undefined || b[key] === undefined)
-  );
+  let unmatched = 0;
+  for (const key in a) {
+    const field = a[key];
+    if (field === undefined) continue;
+    // Other inherited properties are functions, which equal no JSON value.
+    const other = key === '__proto__' ? ownValue(b, key) : b[key];
+    if (field !== other && !equalJson(field, other)) return false;
+    unmatched--;
+  }
+  for (const key in b) if (b[key] !== undefined) unmatched++;
+  return unmatched === 0;
 }
 
 const isSameNumber = (a: Json | undefined, b: Json | undefined): boolean =>
@@ -167,11 +198,3 @@ export const ownValue = <Value>(
   object: Readonly<Record<string, Value>>,
   key: string,
 ): Value | undefined => (Object.hasOwn(object, key) ? object[key] : undefined);
-
-function isSubset(a: JsonObject, b: JsonObject): boolean {
-  for (const key of Object.keys(a)) {
-    const member = a[key];
-    if (member !== undefined && !equalJson(member, ownValue(b, key))) return false;
-  }
-  return true;
-}

@@ -34,21 +34,19 @@ const maxSubresourceBytes = 256;
 
 export function validateObjectMeta(meta: ObjectMeta, rules: MetaRules): FieldError[] {
   const { field } = rules;
-  return [
-    ...validateNames(meta, rules),
-    ...(meta.generation !== undefined && meta.generation < 0
-      ? [invalid(`${field}.generation`, meta.generation, 'must be greater than or equal to 0')]
-      : []),
-    ...validateLabels(meta.labels, `${field}.labels`),
-    ...validateAnnotations(meta.annotations, `${field}.annotations`),
-    ...validateOwners(meta.ownerReferences ?? [], `${field}.ownerReferences`),
-    ...validateFinalizers(
-      meta.finalizers ?? [],
-      `${field}.finalizers`,
-      rules.anyFinalizer === true,
-    ),
-    ...validateManagedFields(meta, `${field}.managedFields`),
-  ];
+  const { generation = 0, labels, annotations, ownerReferences, finalizers } = meta;
+  const errors = validateNames(meta, rules);
+  if (generation < 0)
+    errors.push(invalid(`${field}.generation`, generation, 'must be greater than or equal to 0'));
+  if (labels) errors.push(...validateLabels(labels, `${field}.labels`));
+  if (annotations) errors.push(...validateAnnotations(annotations, `${field}.annotations`));
+  if (ownerReferences) errors.push(...validateOwners(ownerReferences, `${field}.ownerReferences`));
+  if (finalizers)
+    errors.push(
+      ...validateFinalizers(finalizers, `${field}.finalizers`, rules.anyFinalizer === true),
+    );
+  errors.push(...validateManagedFields(meta, `${field}.managedFields`));
+  return errors;
 }
 
 function validateNames(meta: ObjectMeta, { field, nameKind, namespaced }: MetaRules): FieldError[] {
@@ -94,7 +92,7 @@ export function validateAnnotations(
   const errors = validateAnnotationNames(annotations, field);
   let bytes = 0;
   for (const key of Object.keys(annotations ?? {}))
-    bytes += utf8Length(key) + utf8Length(annotations?.[key] ?? '');
+    bytes += Buffer.byteLength(key) + Buffer.byteLength(annotations?.[key] ?? '');
   if (bytes > maxAnnotationBytes) errors.push(tooLong(field, maxAnnotationBytes));
   return errors;
 }
@@ -111,16 +109,6 @@ export function validateAnnotationNames(
   return errors;
 }
 
-function utf8Length(text: string): number {
-  let bytes = text.length;
-  for (let at = 0; at < text.length; at++) {
-    const code = text.charCodeAt(at);
-    // A surrogate pair is two units and four bytes, so each half counts two.
-    if (code > 0x7f) bytes += code > 0x7ff && (code < 0xd800 || code > 0xdfff) ? 2 : 1;
-  }
-  return bytes;
-}
-
 /** Also reports missing fields, which schema validation leaves to this function. */
 function validateOwners(owners: readonly Partial<OwnerReference>[], field: string): FieldError[] {
   const errors: FieldError[] = [];
@@ -129,12 +117,13 @@ function validateOwners(owners: readonly Partial<OwnerReference>[], field: strin
   let formattedOwners: string | undefined;
   for (const owner of owners) {
     if (errors.length >= maxFieldErrors) break;
-    const { apiVersion = '', kind = '', name = '', uid = '' } = owner;
+    const { apiVersion = '', kind = '', name = '' } = owner;
     const { group, version } = parseApiVersion(apiVersion);
     if (version === '' || version.includes('/'))
       errors.push(invalid(`${field}.apiVersion`, apiVersion, 'version must not be empty'));
-    for (const [part, value] of Object.entries({ kind, name, uid }))
-      if (value === '') errors.push(invalid(`${field}.${part}`, '', 'must not be empty'));
+    for (const part of ['kind', 'name', 'uid'])
+      if ((owner[part] ?? '') === '')
+        errors.push(invalid(`${field}.${part}`, '', 'must not be empty'));
     if (kind === 'Event' && group === '' && version === 'v1')
       errors.push(invalid(field, owner, '/v1, Kind=Event is disallowed from being an owner'));
     if (owner.controller !== true) continue;
@@ -200,7 +189,7 @@ function validateManagedFields(meta: ObjectMeta, field: string): FieldError[] {
     if (fieldsType !== '' && fieldsType !== 'FieldsV1')
       errors.push(invalid(`${at}.fieldsType`, fieldsType, 'must be `FieldsV1`'));
     errors.push(...validateFieldManager(manager, `${at}.manager`));
-    if (utf8Length(subresource) > maxSubresourceBytes)
+    if (Buffer.byteLength(subresource) > maxSubresourceBytes)
       errors.push(tooLong(`${at}.subresource`, maxSubresourceBytes));
   }
   return errors;
@@ -209,7 +198,9 @@ function validateManagedFields(meta: ObjectMeta, field: string): FieldError[] {
 /** Also for the `fieldManager` query parameter. */
 export function validateFieldManager(manager: string, field: string): FieldError[] {
   const errors: FieldError[] = [];
-  if (utf8Length(manager) > maxManagerBytes) errors.push(tooLong(field, maxManagerBytes));
+  if (Buffer.byteLength(manager) > maxManagerBytes) errors.push(tooLong(field, maxManagerBytes));
+  // Compiling the Unicode pattern takes milliseconds, so ASCII names avoid it.
+  if (/^[ -~]*$/.test(manager)) return errors;
   let position = 0;
   for (const character of manager) {
     if (!printable.test(character)) {

@@ -3,6 +3,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
 import {
+  type WholeFloat,
   cloneJson,
   equalJson,
   JsonSyntaxError,
@@ -135,6 +136,24 @@ describe('parseJson', () => {
     expect(value).toEqual({ a: 2, spec: { c: [{}, { n: 2 }] } });
   });
 
+  it.each([
+    ['{"a" : 1, "a"\n: 2}', ['a']],
+    ['{"a\\\\":1,"a\\\\":2}', ['a\\']],
+    ['{"a":"\\":\\":","a":1}', ['a']],
+    ['{"a":1,"\\u0061":2}', ['a']],
+    ['{"a":":","b":" :"}', []],
+  ])('finds the duplicate keys of %s', (text, expected) => {
+    const paths: string[] = [];
+    parseJson(text, { onDuplicate: (path) => paths.push(path) });
+    expect(paths).toEqual(expected);
+  });
+
+  it.each(['45.0', '8e1', '-1.5E+1'])('reports %s as a whole float', (literal) => {
+    const wholeFloats: WholeFloat[] = [];
+    parseJson(`{"image":"a:1.0","n":[${literal} ]}`, { wholeFloats });
+    expect(wholeFloats).toEqual([{ path: ['n', 0], literal }]);
+  });
+
   it.each([parseExactly, parseJson])('keeps __proto__ as an own property', (parse) => {
     const value = parse('{"__proto__":{"polluted":1}}') as JsonObject;
     expect(Object.keys(value)).toEqual(['__proto__']);
@@ -165,6 +184,11 @@ describe('cloneJson, equalJson, stringifyJson', () => {
     expect(equalJson([1, 2], [2, 1])).toBe(false);
     expect(equalJson([], {})).toBe(false);
     expect(stringifyJson({ a: undefined, b: 10n ** 17n })).toBe('{"b":100000000000000000}');
+  });
+
+  it('does not match a key with an inherited property', () => {
+    expect(equalJson(parseJson('{"__proto__":{}}'), { a: 1 })).toBe(false);
+    expect(equalJson({ constructor: {} }, { a: 1 })).toBe(false);
   });
 
   it('compares bigint and number by value', () => {
