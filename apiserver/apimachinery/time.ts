@@ -35,14 +35,14 @@ export function parseTime(text: string): number | undefined {
   return ms + sign * offsetMinutes * 60_000 + Math.min(fractionMs, maxFractionMs);
 }
 
-/**
- * A fast path for the timestamps that this server writes (days 1 to 28), which every object has.
- */
-const usualTime =
-  /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
+const canonicalTime =
+  /^\d{4}-(?!02-29|02-3|0[469]-31|11-31)(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
+
+/** A fast test for valid times as `formatTime` writes them. It is false for leap days. */
+export const isCanonicalTime = (text: string): boolean => canonicalTime.test(text);
 
 export const isRfc3339 = (text: string): boolean =>
-  usualTime.test(text) || parseTime(text) !== undefined;
+  isCanonicalTime(text) || parseTime(text) !== undefined;
 
 function daysIn(year: number, month: number): number {
   if (month !== 2) return month === 4 || month === 6 || month === 9 || month === 11 ? 30 : 31;

@@ -39,11 +39,10 @@ export function structuralErrors(
 
 function contentErrors(
   { validator }: RestDeps,
-  { isCustom, schema }: Resource,
+  { schema }: Resource,
   object: KubeObject,
   update: Updated | undefined,
 ): FieldError[] {
-  if (isCustom !== true) return validator.validate(object, schema);
   return update?.subresource === 'status'
     ? validator.validateStatus(object, schema, update.old)
     : validator.validate(object, schema, update?.old);

@@ -20,7 +20,6 @@ import { typeOf } from './compile-type.js';
 import { repeatedItems } from './unique-items.js';
 import { compareRanks, resolvePointer } from './field-path.js';
 import { missedPaths, type Choices } from './json-schema.js';
-import { findTypeMismatch, type ValueKind } from './type-mismatch.js';
 import type { SchemaName, TypeRegistry } from './type-registry.js';
 
 type Check = (this: Walk, value: Json, at: { readonly instancePath: string }) => void;
@@ -34,9 +33,12 @@ export class BuiltInValidators {
     this.#types = types;
   }
 
-  /** Returns all errors in field order. `schemaName` must name a built-in type. */
-  check(object: JsonObject, schemaName: SchemaName): FieldError[] {
-    const walk = new Walk(this, this.#types);
+  /**
+   * Returns all errors in field order. `schemaName` must name a built-in type. The struct `skipped`
+   * is not validated.
+   */
+  check(object: JsonObject, schemaName: SchemaName, skipped?: Json): FieldError[] {
+    const walk = new Walk(this, this.#types, skipped);
     walk.struct(object, schemaName, '');
     return walk.violations(schemaName);
   }
@@ -66,11 +68,13 @@ interface Finding {
 class Walk {
   readonly #checks: BuiltInValidators;
   readonly #types: TypeRegistry;
+  readonly #skipped: Json | undefined;
   readonly #found: Finding[] = [];
   /** The schema whose validator is running. */
   #owner: SchemaName = '';
 
-  constructor(checks: BuiltInValidators, types: TypeRegistry) {
+  constructor(checks: BuiltInValidators, types: TypeRegistry, skipped: Json | undefined) {
+    this.#skipped = skipped;
     this.#checks = checks;
     this.#types = types;
   }
@@ -94,7 +98,7 @@ class Walk {
   }
 
   struct(value: Json, name: SchemaName, pointer: string): void {
-    if (this.#isFull) return;
+    if (this.#isFull || value === this.#skipped) return;
     const outer = this.#owner;
     this.#owner = name;
     this.#checks.of(name).call(this, value, { instancePath: pointer });
@@ -104,14 +108,6 @@ class Walk {
   needs(member: string, pointer: string): void {
     for (const path of missedPaths(this.#owner, member, this.#types))
       this.#report([pointer, ...path].join('/'), (field) => required(field));
-  }
-
-  /**
-   * The decoder rejects type mismatches in requests, so these can only come from the server itself.
-   */
-  is(value: Json, kind: ValueKind, pointer: string): void {
-    const typeError = findTypeMismatch(value, kind);
-    if (typeError !== undefined) this.#report(pointer, (field) => ({ ...typeError, field }));
   }
 
   choices(value: Json, { supported }: Choices, pointer: string): void {

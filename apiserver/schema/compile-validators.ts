@@ -8,22 +8,7 @@ import { TypeRegistry, type Definitions, type SchemaName } from './type-registry
 /** Emits a test that is true only for valid values. Other values go to the keyword's method. */
 type QuickTest = (value: Name, keywordValue: unknown) => Code;
 
-/** Inline type tests. Kinds that are not listed are always checked by the method. */
-const isOfKind: Readonly<Record<string, (value: Name) => Code>> = {
-  any: () => _`true`,
-  raw: () => _`true`,
-  string: (value) => _`typeof ${value} == "string"`,
-  bytes: (value) => _`typeof ${value} == "string"`,
-  bool: (value) => _`typeof ${value} == "boolean"`,
-  double: (value) => _`typeof ${value} == "number"`,
-  int32: (value) => _`typeof ${value} == "number" && ${value} === (${value} | 0)`,
-  int64: (value) => _`typeof ${value} == "number" && ${value} === (${value} | 0)`,
-  array: (value) => _`Array.isArray(${value})`,
-  object: (value) => _`typeof ${value} == "object" && !Array.isArray(${value})`,
-};
-
 const quickTests: Readonly<Record<string, QuickTest>> = {
-  is: (value, kind) => isOfKind[String(kind)]?.(value) ?? _`false`,
   struct: (value) => _`${value} === null`,
   choices: (value, keywordValue) => {
     // Safe because json-schema.ts generated the keyword's value.

@@ -1,7 +1,8 @@
-// Converts a built-in type to JSON Schema with custom keywords: `is` (type), `needs` (required
-// fields), `choices` (enum), bounds and `distinct` (unique items). `{ struct: name }` refers to
-// another definition, so that each compiles separately. As in Go, an empty string or list counts as
-// missing, and a missing struct is validated as its zero value.
+// Converts a built-in type to JSON Schema with custom keywords: `needs` (required fields),
+// `choices` (enum), bounds and `distinct` (unique items). `{ struct: name }` refers to another
+// definition, so that each compiles separately. Decoding has checked the types, so fields without
+// constraints are left out. As in Go, an empty string or list counts as missing, and a missing
+// struct is validated as its zero value.
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import type { Type } from '../apimachinery/compiled-type.js';
 import { refName, type SchemaName, type TypeRegistry } from './type-registry.js';
@@ -14,23 +15,39 @@ import {
   isValidatedWhenMissing,
 } from './required-overrides.js';
 
-export type JsonSchema = Readonly<Record<string, unknown>>;
+export interface JsonSchema {
+  readonly struct?: SchemaName;
+  readonly items?: JsonSchema;
+  readonly additionalProperties?: JsonSchema;
+  readonly [keyword: string]: unknown;
+}
 
 /** The field names along a path in an object. */
 export type PropertyPath = readonly string[];
 
 export function jsonSchemaOf(name: SchemaName, types: TypeRegistry): JsonSchema {
-  const type = typeOf(name, types);
-  if (type.map?.isStruct !== true) return valueSchema({}, type, true);
   const fields = types.derived(fieldSchemas, name);
   const needs = fields.filter(({ missed }) => missed.length > 0);
+  const constrained = fields.filter(({ schema }) => hasConstraints(schema, types, new Set()));
   return {
-    is: 'object',
     ...(needs.length === 0
       ? {}
       : { needs: Object.fromEntries(needs.map(({ key, need }) => [key, need])) }),
-    properties: Object.fromEntries(fields.map(({ key, schema }) => [key, schema])),
+    properties: Object.fromEntries(constrained.map(({ key, schema }) => [key, schema])),
   };
+}
+
+/** Whether the schema can reject a value. `seen` ends the recursion of self-referential types. */
+function hasConstraints(schema: JsonSchema, types: TypeRegistry, seen: Set<SchemaName>): boolean {
+  const { struct, items, additionalProperties, ...constraints } = schema;
+  if (Object.keys(constraints).length > 0) return true;
+  const element = items ?? additionalProperties;
+  if (element !== undefined) return hasConstraints(element, types, seen);
+  if (struct === undefined || seen.has(struct)) return false;
+  seen.add(struct);
+  return types
+    .derived(fieldSchemas, struct)
+    .some((field) => field.missed.length > 0 || hasConstraints(field.schema, types, seen));
 }
 
 /** `content` also rejects an empty string or list. */
@@ -68,7 +85,7 @@ function fieldSchemas(name: SchemaName, types: TypeRegistry): readonly FieldSche
     if (isTop && refName(child) === objectMetaName)
       return { ...free, schema: { struct: objectMetaName } };
     if (isTop && (key === 'status' || key === 'metadata') && type.map !== undefined)
-      return { ...free, schema: { is: 'object' } };
+      return { ...free, schema: {} };
     const structName = goType.slice(goType.lastIndexOf('.') + 1);
     return fieldSchema(key, child, type, { name, structName, types });
   });
@@ -131,18 +148,18 @@ function valueSchema(
 ): JsonSchema {
   const { leaf, map, list } = type;
   if (leaf !== undefined)
-    return { is: leaf, ...choicesOf(node, checksEnum, orEmpty), ...markerConstraints(node) };
+    return { ...choicesOf(node, checksEnum, orEmpty), ...markerConstraints(node) };
   if (list !== undefined) {
     const { items = {} } = node;
     const choices = choicesOf(items, checksEnum, false);
     const item = { ...valueSchema(items, list.item, false), ...choices };
-    return { is: 'array', items: item, ...markerConstraints(node) };
+    return { items: item, ...markerConstraints(node) };
   }
   const struct = refName(node);
   if (struct !== undefined) return { struct };
-  if (map?.isStruct !== false || map.others === undefined) return { is: 'object' };
+  if (map?.isStruct !== false || map.others === undefined) return {};
   const values = typeof node.additionalProperties === 'object' ? node.additionalProperties : {};
-  return { is: 'object', additionalProperties: valueSchema(values, map.others, false) };
+  return { additionalProperties: valueSchema(values, map.others, false) };
 }
 
 export interface Choices {

@@ -1,10 +1,12 @@
 // Normalizes an object as Go's decoder would: drops unknown fields, nulls and empty `omitempty`
-// collections, canonicalizes quantities and times, and adds zero values. The object must already
-// have passed findDecodeError.
+// collections, canonicalizes quantities and times, and adds zero values. The same pass notices
+// values of the wrong type and leaves them in place, so that findDecodeError can describe them.
+import { keyPath } from '../apimachinery/json/util.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { canonicalQuantity, trimQuantity } from '../apimachinery/quantity.js';
-import { formatMicroTime, formatTime, parseTime } from '../apimachinery/time.js';
+import { formatMicroTime, formatTime, isCanonicalTime, parseTime } from '../apimachinery/time.js';
 import type { Field, LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
+import { findDecodeError } from './decode-error.js';
 import { fillStructZeros, fillZeros } from './zero-values.js';
 
 /** kube-apiserver's decoder has the same limit. */
@@ -27,12 +29,14 @@ export interface Pruned {
   /** Strict decoding errors in document order, such as `unknown field "spec.containers[0].foo"`. */
   readonly problems: readonly string[];
   readonly hasDropped: boolean;
+  /** Whether Go's decoder would reject a value of a built-in type. */
+  readonly hasMismatch: boolean;
 }
 
 /** Prunes `value` in place. Nothing inside an unknown field is reported. */
 export function prune(value: Json, type: Type, options: PruneOptions = {}): Pruned {
   const walk = new PruneWalk(options);
-  walk.prune(value, type, '');
+  walk.prune(value, type);
   return walk;
 }
 
@@ -43,6 +47,8 @@ export const duplicateFieldMessage = (path: string): string =>
 class PruneWalk implements Pruned {
   readonly problems: string[] = [];
   hasDropped = false;
+  hasMismatch = false;
+  readonly #path: (string | number)[] = [];
   /** Also true within the metadata of a custom resource. */
   #isBuiltIn: boolean;
   readonly #repeated: ReadonlySet<string>;
@@ -57,125 +63,143 @@ class PruneWalk implements Pruned {
   }
 
   /** Returns true if the value is an empty list or map. */
-  prune(value: Json, { leaf, map, list }: Type, path: string): boolean {
+  prune(value: Json, { leaf, map, list }: Type): boolean {
     if (leaf !== undefined) return false;
-    if (map === undefined) {
-      if (list === undefined || !Array.isArray(value)) return false;
-      this.#items(value, list.item, path);
+    if (map !== undefined && isJsonObject(value)) {
+      if (!map.isStruct) return this.#values(value, map);
+      this.#fields(value, map);
+    } else if (map === undefined && list !== undefined && Array.isArray(value)) {
+      this.#items(value, list.item);
       return value.length === 0;
-    }
-    if (!isJsonObject(value)) return false;
-    if (!map.isStruct) return this.#values(value, map, path);
-    this.#fields(value, map, path);
+    } else if (this.#isBuiltIn) this.hasMismatch = true;
     return false;
   }
 
-  #items(list: Json[], item: Type, path: string): void {
-    const isLeaf = item.leaf !== undefined && !this.#isRewritten(item.leaf);
+  #child(value: Json, type: Type, step: string | number): boolean {
+    this.#path.push(step);
+    const isEmpty = this.prune(value, type);
+    this.#path.pop();
+    return isEmpty;
+  }
+
+  /** Returns the canonical form of a list item or a map value. */
+  #element(value: Json, type: Type, step: string | number): Json {
+    if (value === null) return this.#isBuiltIn ? zeroOf(type) : null;
+    if (type.leaf !== undefined) return this.#leaf(value, type, type.leaf);
+    this.#child(value, type, step);
+    return value;
+  }
+
+  #leaf(value: Json, type: Type, leaf: LeafKind): Json {
+    if (!this.#isBuiltIn || isPlain(value, leaf)) return value;
+    if (findDecodeError(value, type) === undefined) return canonical(value, leaf);
+    this.hasMismatch = true;
+    return value;
+  }
+
+  #items(list: Json[], type: Type): void {
     for (let index = 0; index < list.length; index++) {
-      const value = list[index];
-      if (value === null && this.#isBuiltIn) list[index] = zeroOf(item);
-      else if (isLeaf || value === undefined) continue;
-      else if (item.leaf !== undefined) list[index] = canonical(value, item.leaf);
-      else this.prune(value, item, `${path}[${index}]`);
+      const value = list[index] ?? null;
+      const pruned = this.#element(value, type, index);
+      if (pruned !== value) list[index] = pruned;
     }
   }
 
-  /**
-   * Returns true if the map is empty. Lists the keys only once, which is slow for 100,000 labels.
-   */
-  #values(map: JsonObject, { others: type, dropsNulls }: MapType, path: string): boolean {
-    const keys = Object.keys(map);
-    if (type === undefined) return keys.length === 0;
-    const isLeaf = type.leaf !== undefined && !this.#isRewritten(type.leaf);
-    for (const key of keys) {
+  /** Returns true if the map was empty. */
+  #values(map: JsonObject, { others: type, dropsNulls }: MapType): boolean {
+    let isEmpty = true;
+    for (const key in map) {
+      isEmpty = false;
       const value = map[key];
-      if (this.#repeated.size > 0) this.#reportDuplicate(join(path, key));
-      if (value === null && dropsNulls === true && !this.#keepsNulls) {
-        Reflect.deleteProperty(map, key);
-        this.hasDropped = true;
-      } else if (value === null && this.#isBuiltIn) map[key] = zeroOf(type);
-      else if (isLeaf || value === undefined) continue;
-      else if (type.leaf !== undefined) map[key] = canonical(value, type.leaf);
-      else this.prune(value, type, join(path, key));
+      if (type === undefined || value === undefined) continue;
+      if (this.#repeated.size > 0) this.#reportDuplicate(key);
+      if (value === null && dropsNulls === true && !this.#keepsNulls) this.#drop(map, key);
+      else {
+        const pruned = this.#element(value, type, key);
+        if (pruned !== value) map[key] = pruned;
+      }
     }
-    return keys.length === 0;
+    return isEmpty;
   }
 
-  #fields(object: JsonObject, map: MapType, path: string): void {
-    for (const key of Object.keys(object)) {
-      const field = map.fields.get(key);
+  #fields(object: JsonObject, map: MapType): void {
+    const { fields } = map;
+    const isBuiltIn = this.#isBuiltIn;
+    for (const key in object) {
+      const field = fields.get(key);
+      const value = object[key];
       if (field === undefined) {
         if (map.keepsUnknown) continue;
-        this.#reportUnknown(path, key);
-        Reflect.deleteProperty(object, key);
-        this.hasDropped = true;
+        this.#reportUnknown(key);
+        this.#drop(object, key);
         continue;
       }
-      const value = object[key];
-      if (value === null && this.#isNullDropped(key, field, map, path)) {
-        Reflect.deleteProperty(object, key);
-        this.hasDropped = true;
-      } else if (value !== undefined && value !== null) {
-        const isBuiltIn = this.#isBuiltIn;
-        if (path === '' && key === 'metadata') this.#isBuiltIn = true;
-        this.#field(object, key, value, field, path);
+      if (value === null) {
+        if (this.#isNullDropped(key, field, map)) this.#drop(object, key);
+      } else if (value !== undefined) {
+        if (key === 'metadata' && this.#path.length === 0) this.#isBuiltIn = true;
+        this.#field(object, key, value, field);
         this.#isBuiltIn = isBuiltIn;
       }
-      if (this.#repeated.size > 0) this.#reportDuplicate(join(path, key));
+      if (this.#repeated.size > 0) this.#reportDuplicate(key);
     }
-    if (this.#isBuiltIn) fillStructZeros(object, map);
+    // A zero value could replace a mismatched one.
+    if (isBuiltIn && !this.hasMismatch) fillStructZeros(object, map);
   }
 
-  #reportUnknown(path: string, key: string): void {
+  #field(object: JsonObject, key: string, value: Json, field: Field): void {
+    const { type } = field;
+    if (type.leaf === undefined) {
+      const isEmpty = this.#child(value, type, key);
+      if (isEmpty && this.#isBuiltIn && !field.isRequired) Reflect.deleteProperty(object, key);
+    } else if (typeof value === 'object' && type.objectsAs && isJsonObject(value)) {
+      // Go's nested decoder is not strict, so it drops unknown fields silently.
+      const { hasMismatch } = prune(value, type.objectsAs, { isBuiltIn: this.#isBuiltIn });
+      this.hasMismatch ||= hasMismatch;
+    } else {
+      const pruned = this.#leaf(value, type, type.leaf);
+      const isZero = value === '' || value === 0 || value === false;
+      if (isZero && field.omitsZero === true && !this.hasMismatch)
+        Reflect.deleteProperty(object, key);
+      else if (pruned !== value) object[key] = pruned;
+    }
+  }
+
+  #drop(object: JsonObject, key: string): void {
+    Reflect.deleteProperty(object, key);
+    this.hasDropped = true;
+  }
+
+  #reportUnknown(key: string): void {
     if (this.#unknown++ >= maxUnknownFields || this.#reportedLength > maxReportedLength) return;
-    const text = `unknown field ${JSON.stringify(join(path, key))}`;
+    const text = `unknown field ${JSON.stringify(keyPath([...this.#path, key]))}`;
     this.#reportedLength += text.length;
     this.problems.push(text);
   }
 
-  #reportDuplicate(path: string): void {
-    const text = duplicateFieldMessage(path);
+  #reportDuplicate(key: string): void {
+    const text = duplicateFieldMessage(keyPath([...this.#path, key]));
     if (this.#repeated.has(text)) this.problems.push(text);
   }
 
-  #field(object: JsonObject, key: string, value: Json, field: Field, path: string): void {
-    const { type, isRequired } = field;
-    if (field.omitsZero === true && (value === '' || value === 0 || value === false)) {
-      Reflect.deleteProperty(object, key);
-      return;
-    }
-    if (type.objectsAs !== undefined) {
-      // Go's nested decoder is not strict, so it drops unknown fields silently.
-      if (isJsonObject(value)) prune(value, type.objectsAs, { isBuiltIn: this.#isBuiltIn });
-    } else if (type.leaf === undefined) {
-      const isEmpty = this.prune(value, type, join(path, key));
-      if (isEmpty && this.#isBuiltIn && !isRequired) Reflect.deleteProperty(object, key);
-    } else if (this.#isRewritten(type.leaf)) {
-      object[key] = canonical(value, type.leaf);
-    }
-  }
-
-  /** Go reads null as nothing; a custom resource keeps it where its schema is nullable. */
-  #isNullDropped(key: string, { isNullable, zero }: Field, map: MapType, path: string): boolean {
+  /**
+   * Go reads null as nothing. A custom resource keeps it where its schema is nullable, but its
+   * metadata has Go types.
+   */
+  #isNullDropped(key: string, { isNullable, zero }: Field, map: MapType): boolean {
     if (isNullable || zero === null) return false;
-    return !this.#keepsNulls || map.defaults.has(key) || metadataPath.test(path);
-  }
-
-  #isRewritten(leaf: LeafKind): boolean {
-    return (
-      this.#isBuiltIn &&
-      (leaf === 'quantity' || leaf === 'time' || leaf === 'micro-time' || leaf === 'bytes')
-    );
+    return !this.#keepsNulls || map.defaults.has(key) || this.#path[0] === 'metadata';
   }
 }
 
-/** Matches paths in metadata, which has Go types for every kind. */
-const metadataPath = /^metadata(?:$|[.[])/;
-
-const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
-
-const canonicalTime = /^[\d-]{10}T[\d:]{8}Z$/;
+/** Returns true for most values that are valid and already canonical. */
+function isPlain(value: Json, leaf: LeafKind): boolean {
+  if (typeof value === 'string')
+    return leaf === 'string' || (leaf === 'time' && isCanonicalTime(value));
+  if (typeof value === 'number')
+    return (leaf === 'int32' || leaf === 'int64') && value === (value | 0);
+  return leaf === 'raw' || (leaf === 'bool' && typeof value === 'boolean');
+}
 
 /** Returns the value as Go would serialize it after decoding. */
 function canonical(value: Json, leaf: LeafKind): Json {
@@ -184,7 +208,7 @@ function canonical(value: Json, leaf: LeafKind): Json {
     return Buffer.from(value.map(Number)).toString('base64');
   if (typeof value !== 'string') return value;
   if (leaf === 'bytes') return /[\r\n]/.test(value) ? value.replaceAll(/[\r\n]/g, '') : value;
-  if (leaf === 'time' && canonicalTime.test(value)) return value;
+  if (leaf !== 'time' && leaf !== 'micro-time') return value;
   const ms = parseTime(value);
   if (ms === undefined) return value;
   return leaf === 'time' ? formatTime(ms) : formatMicroTime(ms);

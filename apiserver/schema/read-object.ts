@@ -64,18 +64,25 @@ export function* readObjectInSteps(
 
 /** Returns false for a custom resource of another kind, which validation rejects later. */
 function isOfKind(value: JsonObject, options: ReadOptions): boolean {
-  const { schemaName, types, validator, gvk, olderVersion } = options;
+  const { schemaName, types, gvk, olderVersion } = options;
+  const isBuiltIn = types.isBuiltIn(schemaName);
   if (olderVersion !== undefined && value['apiVersion'] === olderVersion)
     value['apiVersion'] = apiVersionOf(gvk.group, gvk.version);
   // Types such as DeleteOptions belong to every group version.
   const isShared = (types.get(schemaName)['x-kubernetes-group-version-kind'] ?? []).length > 1;
-  if (!isShared) setKind(value, gvk, types.isBuiltIn(schemaName));
-  const decodeError = validator.decodeError(value, schemaName, gvk.kind, options.wholeFloats);
-  if (decodeError !== undefined) throw decodeError;
+  if (!isShared) setKind(value, gvk, isBuiltIn);
+  // Pruning checks the types of a built-in kind, but it cannot see how a number was written.
+  if (!isBuiltIn || options.wholeFloats !== undefined) throwDecodeError(value, options);
   return isShared || value['kind'] === gvk.kind;
 }
 
-/** Drops unknown fields, and reports unknown and duplicate fields. */
+function throwDecodeError(value: JsonObject, options: ReadOptions): void {
+  const { validator, schemaName, gvk, wholeFloats } = options;
+  const error = validator.decodeError(value, schemaName, gvk.kind, wholeFloats);
+  if (error !== undefined) throw error;
+}
+
+/** Drops unknown fields, and reports wrong types and unknown and duplicate fields. */
 function pruneAndReport(
   value: JsonObject,
   duplicates: readonly string[],
@@ -87,18 +94,19 @@ function pruneAndReport(
   // A typed decoder reports duplicate and unknown fields in one pass. For YAML and custom
   // resources, duplicates are reported first.
   const isTyped = isBuiltIn && !duplicates.some(isYamlError);
-  if (isTyped) {
-    const repeated = duplicates.length === 0 ? undefined : new Set(duplicates);
-    reportProblems(prune(value, type, { isBuiltIn, repeated }).problems, [], options);
-  } else {
-    const keepsNulls = options.keepsNulls === true && !isBuiltIn;
-    reportProblems(prune(value, type, { isBuiltIn, keepsNulls }).problems, duplicates, options);
-  }
+  const { problems, hasMismatch } = prune(value, type, {
+    isBuiltIn,
+    repeated: isTyped && duplicates.length > 0 ? new Set(duplicates) : undefined,
+    keepsNulls: options.keepsNulls === true && !isBuiltIn,
+  });
+  if (hasMismatch) throwDecodeError(value, options);
+  reportProblems(problems, isTyped ? [] : duplicates, options);
 }
 
 function withDefaults(value: JsonObject, { schemaName, types }: ReadOptions): KubeObject {
   const type = typeOf(schemaName, types);
-  if (!fillDefaults(value, type).isComplete)
+  // Built-in kinds have their defaults in kinds/.
+  if (!types.isBuiltIn(schemaName) && !fillDefaults(value, type).isComplete)
     throw entityTooLarge(
       `Request entity too large: defaults of more than ${maxDefaultBytes} bytes`,
     );
@@ -117,10 +125,8 @@ function withMetadata(value: JsonObject): KubeObject {
 function setKind(value: JsonObject, gvk: GroupVersionKind, isBuiltIn: boolean): void {
   const expected = apiVersionOf(gvk.group, gvk.version);
   const { apiVersion, kind } = value;
-  for (const [field, found] of [
-    ['apiVersion', apiVersion],
-    ['kind', kind],
-  ] as const) {
+  for (const field of ['apiVersion', 'kind']) {
+    const found = value[field];
     if (found !== undefined && found !== null && typeof found !== 'string') {
       throw badRequest(
         `the object provided is unrecognized (must be of type ${gvk.kind}): couldn't get version/kind; json parse error: json: cannot unmarshal ${goJsonType(found)} into Go struct field .${field} of type string`,
@@ -130,8 +136,8 @@ function setKind(value: JsonObject, gvk: GroupVersionKind, isBuiltIn: boolean): 
   const actualVersion = typeof apiVersion === 'string' ? apiVersion : '';
   const actualKind = typeof kind === 'string' ? kind : '';
   if (!isBuiltIn) requirePresent(value, actualVersion, actualKind);
-  const displayVersion = parseApiVersion(actualVersion === '' ? expected : actualVersion).version;
   if (isBuiltIn && actualKind !== '' && actualKind !== gvk.kind) {
+    const displayVersion = parseApiVersion(actualVersion === '' ? expected : actualVersion).version;
     throw badRequest(
       `${actualKind} in version ${JSON.stringify(displayVersion)} cannot be handled as a ${gvk.kind}: converting (${displayVersion}.${actualKind}) to (${internalPackage(gvk.group)}.${gvk.kind}): unknown conversion`,
     );

@@ -54,10 +54,14 @@ export class Validator {
   }
 
   /**
-   * Validates only the status of a custom resource, for /status. As in upstream, paths inside
-   * messages are relative to it: `status.num: Invalid value: 15: num in body …`.
+   * Validates an update of /status, which leaves the spec as it was. For a custom resource, paths
+   * inside messages are relative to the status, as in upstream:
+   * `status.num: Invalid value: 15: num in body …`.
    */
-  validateStatus({ status }: JsonObject, schemaName: SchemaName, old?: JsonObject): FieldError[] {
+  validateStatus(object: JsonObject, schemaName: SchemaName, old?: JsonObject): FieldError[] {
+    if (this.#types.isBuiltIn(schemaName))
+      return this.#builtIn.check(object, schemaName, old?.['spec']);
+    const { status } = object;
     const schema = this.#types.get(schemaName).properties?.['status'];
     if (status === undefined || schema === undefined) return [];
     const errors = validateCustomResource(status, schema, '', old?.['status']);

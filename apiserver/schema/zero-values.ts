@@ -44,7 +44,7 @@ export function fillZeros(value: Json | undefined, { leaf, map, list }: Type): b
     return isChanged;
   }
   if (map === undefined || (!map.isStruct && map.others?.leaf !== undefined)) return false;
-  for (const name of Object.keys(value)) {
+  for (const name in value) {
     const child = value[name];
     // Validation requires every field of metadata that has a zero value.
     if (typeof child !== 'object' || (map.isStruct && name === 'metadata')) continue;

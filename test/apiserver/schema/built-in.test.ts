@@ -5,8 +5,6 @@ import { decodeBody } from '../../../apiserver/schema/decode.js';
 import { identityOf } from '../../../apiserver/schema/unique-items.js';
 import { types, validator } from './reading.js';
 
-const crdName = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition';
-
 function problems(object: JsonObject, schemaName: string): string[] {
   const name = schemaName.startsWith('io.') ? schemaName : `io.k8s.api.${schemaName}`;
   return validator.validate(object, name).map(({ field, message }) => `${field}: ${message}`);
@@ -30,18 +28,6 @@ describe('the schemas of built-in types', () => {
     ]);
   });
 
-  it('check types, in case server code sets a value of the wrong type', () => {
-    expect(problems({ spec: { containers: 'x', hostNetwork: 1 } }, 'core.v1.Pod')).toEqual([
-      'spec.containers: Invalid value: "x": must be of type array',
-      'spec.hostNetwork: Invalid value: 1: must be of type boolean',
-    ]);
-    const lease = { spec: { leaseTransitions: 2 ** 40, renewTime: 'now' } };
-    expect(problems(lease, 'coordination.v1.Lease')).toEqual([
-      'spec.leaseTransitions: Invalid value: 1099511627776: must be of format int32',
-      'spec.renewTime: Invalid value: "now": must be of format date-time',
-    ]);
-  });
-
   it('treat null as absent and a bigint as an integer', () => {
     const spec = { containers: [{ name: 'a', image: null }], activeDeadlineSeconds: 2n ** 60n };
     expect(problems({ spec, metadata: null }, 'core.v1.Pod')).toEqual([]);
@@ -53,14 +39,11 @@ describe('the schemas of built-in types', () => {
     ]);
   });
 
-  it('validate map values and put their keys in brackets', () => {
-    const properties = { 'a/b~c': { 'x-kubernetes-validations': [{ rule: 7 }] } };
-    const schema = { openAPIV3Schema: { type: 'object', properties } };
-    const versions = [{ name: 'v1', served: true, storage: true, schema }];
-    const spec = { group: 'g', scope: 'Cluster', names: { plural: 'p', kind: 'K' }, versions };
-    expect(problems({ spec }, crdName)).toEqual([
-      'spec.versions[0].schema.openAPIV3Schema.properties[a/b~c].x-kubernetes-validations[0].rule: Invalid value: 7: must be of type string',
-    ]);
+  it('skip the unchanged spec in an update of the status', () => {
+    const old = { spec: { containers: [] } };
+    const name = 'io.k8s.api.core.v1.Pod';
+    expect(validator.validateStatus({ ...old, status: {} }, name, old)).toEqual([]);
+    expect(validator.validateStatus({ spec: { containers: [] } }, name, old)).toHaveLength(1);
   });
 
   it('enforce the limits of validation markers', () => {

@@ -3,6 +3,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
 import {
+  maxJsonDepth,
   type WholeFloat,
   cloneJson,
   equalJson,
@@ -11,10 +12,10 @@ import {
   setKey,
   stringifyJson,
 } from '../../../../apiserver/apimachinery/json/json.js';
+import { JsonParser } from '../../../../apiserver/apimachinery/json/parser.js';
 import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 
-/** Forces the exact parser, because JSON.parse cannot report duplicate keys. */
-const parseExactly = (text: string): Json => parseJson(text, { onDuplicate: () => undefined });
+const parseExactly = (text: string): Json => new JsonParser(text, maxJsonDepth, undefined).parse();
 
 function messageOf(text: string): string {
   try {
