@@ -17,18 +17,6 @@ if (process.argv.includes('--clean')) {
   rmSync(fromRoot('dist/bundle'), { recursive: true, force: true });
 }
 
-const esModules = writeBundle({
-  ...nodeOptions,
-  entryPoints: { main: 'cli/main.ts', ...entryPoints },
-  outdir: 'dist/bundle/frontdesk',
-  splitting: true,
-  format: 'esm',
-  // Bundled CommonJS packages call require(), which an ES module does not have.
-  banner: {
-    js: "import{createRequire as createRequireOfBundle}from'node:module';const require=createRequireOfBundle(import.meta.url);",
-  },
-});
-
 // A worker is started for each large YAML body. It shares no chunk with the program, so that it
 // loads as little as possible.
 const yamlWorker = writeBundle({
@@ -38,7 +26,24 @@ const yamlWorker = writeBundle({
   format: 'esm',
 });
 
-buildLicenses([esModules, yamlWorker, buildCommonJs(), buildConsole()], descriptionPackages);
+const consolePage = buildConsole();
 buildFieldDescriptions();
 await buildValidators();
-await buildDeclarations();
+
+// The transpiled sources read the files above, and need nothing else from dist/bundle.
+if (!process.argv.includes('--assets-only')) {
+  const esModules = writeBundle({
+    ...nodeOptions,
+    entryPoints: { main: 'cli/main.ts', ...entryPoints },
+    outdir: 'dist/bundle/frontdesk',
+    splitting: true,
+    format: 'esm',
+    // Bundled CommonJS packages call require(), which an ES module does not have.
+    banner: {
+      js: "import{createRequire as createRequireOfBundle}from'node:module';const require=createRequireOfBundle(import.meta.url);",
+    },
+  });
+
+  buildLicenses([esModules, yamlWorker, buildCommonJs(), consolePage], descriptionPackages);
+  await buildDeclarations();
+}

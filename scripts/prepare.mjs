@@ -1,8 +1,9 @@
 // Makes a clone runnable: installs the packages in the lockfile and builds dist/bundle. Steps that
 // are up to date are skipped. This file imports no packages, because none may be installed yet.
 //
-//   --tests   Also transpile the sources and tests to dist/, where jest loads them.
-//   --clean   Rebuild dist/bundle from scratch, for `npm pack`.
+//   --tests         Also transpile the sources and tests to dist/, where Jest loads them.
+//   --assets-only   Build only the files in dist/bundle that the transpiled sources read.
+//   --clean         Rebuild dist/bundle from scratch, for `npm pack`.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -100,6 +101,15 @@ function install() {
 }
 
 /**
+ * @param {string} stamp
+ * @param {string[]} inputs The build's own scripts and configuration are always inputs too.
+ */
+function isOutdated(stamp, inputs) {
+  const allInputs = [...inputs, 'scripts', 'tsconfig.json', 'package.json', 'package-lock.json'];
+  return lastModifiedMs(stamp) < Math.max(...allInputs.map(lastModifiedMs));
+}
+
+/**
  * Calls `build` if an input is newer than the last successful build. The stamp file gets the time
  * at which the build started, so a file that is edited during the build triggers another one.
  *
@@ -109,8 +119,7 @@ function install() {
  */
 function buildIfOutdated(stamp, inputs, build) {
   const start = new Date();
-  const allInputs = [...inputs, 'scripts', 'tsconfig.json', 'package.json', 'package-lock.json'];
-  if (lastModifiedMs(stamp) >= Math.max(...allInputs.map(lastModifiedMs))) return;
+  if (!isOutdated(stamp, inputs)) return;
   build();
   writeFileSync(fromRoot(stamp), '');
   utimesSync(fromRoot(stamp), start, start);
@@ -124,13 +133,23 @@ if (!isInstalled()) install();
 const bundleStamp = 'dist/bundle/.built';
 const bundleFlags = process.argv.includes('--clean') ? ['--clean'] : [];
 if (bundleFlags.length > 0) rmSync(fromRoot(bundleStamp), { force: true });
-buildIfOutdated(bundleStamp, [...sourceDirectories, 'schemas'], () => {
-  runStep('bundling', [process.execPath, 'scripts/bundle.mjs', ...bundleFlags]);
-});
+const bundleInputs = [...sourceDirectories, 'schemas'];
+if (!process.argv.includes('--assets-only')) {
+  buildIfOutdated(bundleStamp, bundleInputs, () => {
+    runStep('bundling', [process.execPath, 'scripts/bundle.mjs', ...bundleFlags]);
+  });
+} else if (isOutdated(bundleStamp, bundleInputs)) {
+  buildIfOutdated('dist/bundle/.assets', bundleInputs, () => {
+    runStep('building assets', [process.execPath, 'scripts/bundle.mjs', '--assets-only']);
+  });
+}
 
 if (process.argv.includes('--tests')) {
-  buildIfOutdated('dist/.compiled', transpiledDirectories, () => {
+  const stamp = 'dist/.compiled';
+  buildIfOutdated(stamp, transpiledDirectories, () => {
     for (const directory of transpiledDirectories) removeOrphans(directory);
-    runStep('transpiling', [process.execPath, 'scripts/transpile.mjs', ...transpiledDirectories]);
+    const sinceMs = isOutdated(stamp, []) ? 0 : lastModifiedMs(stamp);
+    const args = ['scripts/transpile.mjs', String(sinceMs), ...transpiledDirectories];
+    runStep('transpiling', [process.execPath, ...args]);
   });
 }

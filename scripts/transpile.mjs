@@ -1,11 +1,39 @@
-// Transpiles each TypeScript file in the given directories to the same path under dist/, where jest
-// and the benchmarks load it. Types are not checked here; `npm run typecheck` does that.
+// Transpiles the TypeScript files in the given directories to the same paths under dist/, where
+// Jest and the benchmarks load them. Types are not checked here; `npm run typecheck` does that.
+//
+//   node scripts/transpile.mjs SINCE_MS DIRECTORY ...
+//
+// A file is skipped if its output exists and it has not been modified since SINCE_MS.
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { root } from './project.mjs';
+import { fromRoot, root } from './project.mjs';
 
-buildSync({
+const [sinceMs, ...directories] = process.argv.slice(2);
+
+/** @param {string} source */
+const isOutdated = (source) =>
+  statSync(fromRoot(source)).mtimeMs >= Number(sinceMs) ||
+  !existsSync(fromRoot('dist', source.replace(/\.ts$/, '.js')));
+
+/**
+ * Only Jest's module loader can import `@jest/globals`, and the tests are loaded by Node.js. The
+ * replacement has the same number of lines, so the source map stays valid.
+ *
+ * @param {string} code
+ */
+const useJestGlobals = (code) =>
+  code.replace(/^import (\{[^}]*\}) from "@jest\/globals";/gm, 'const $1 = globalThis;');
+
+const sources = directories.flatMap((directory) =>
+  readdirSync(fromRoot(directory), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts'))
+    .map((name) => join(directory, name)),
+);
+
+const { outputFiles } = buildSync({
   absWorkingDir: root,
-  entryPoints: process.argv.slice(2).map((directory) => `${directory}/**/*.ts`),
+  entryPoints: sources.filter(isOutdated),
   outbase: '.',
   outdir: 'dist',
   format: 'esm',
@@ -15,4 +43,9 @@ buildSync({
   sourcemap: true,
   sourcesContent: false,
   logLevel: 'warning',
+  write: false,
 });
+for (const { path, text } of outputFiles) {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, useJestGlobals(text));
+}

@@ -9,7 +9,10 @@ import {
   etcdWorkDir,
   allocateEndpoints,
   fastElectionFlags,
+  useEtcdWrapper,
 } from './etcd-program.js';
+
+useEtcdWrapper();
 
 const post = (url: string, path: string, body: unknown, signal?: AbortSignal): Promise<Response> =>
   fetch(`${url}${path}`, { method: 'POST', body: JSON.stringify(body), ...(signal && { signal }) });

@@ -5,7 +5,8 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { afterAll, afterEach, beforeAll } from '@jest/globals';
+import { afterAll, beforeAll } from '@jest/globals';
+import { onTestFinished } from '../support/cleanup.js';
 import { freePorts } from '../support/free-ports.js';
 import { program as main } from '../support/program.js';
 
@@ -14,13 +15,17 @@ export const fastElectionFlags = ['--heartbeat-interval=20', '--election-timeout
 /** The working directory of the etcd processes. */
 export let etcdWorkDir = '';
 let wrapper = '';
-beforeAll(async () => {
-  etcdWorkDir = await mkdtemp(join(tmpdir(), 'frontdesk-cli-etcd-'));
-  wrapper = join(etcdWorkDir, 'etcd');
-  await writeFile(wrapper, `#!/bin/sh\nexec '${process.execPath}' '${main}' etcd "$@"\n`);
-  await chmod(wrapper, 0o755);
-});
-afterAll(() => rm(etcdWorkDir, { recursive: true, force: true }));
+
+/** Creates the wrapper script for the tests of a file. */
+export function useEtcdWrapper(): void {
+  beforeAll(async () => {
+    etcdWorkDir = await mkdtemp(join(tmpdir(), 'frontdesk-cli-etcd-'));
+    wrapper = join(etcdWorkDir, 'etcd');
+    await writeFile(wrapper, `#!/bin/sh\nexec '${process.execPath}' '${main}' etcd "$@"\n`);
+    await chmod(wrapper, 0o755);
+  });
+  afterAll(() => rm(etcdWorkDir, { recursive: true, force: true }));
+}
 
 export interface EtcdLogLine {
   readonly level: string;
@@ -31,12 +36,6 @@ export interface EtcdLogLine {
 }
 
 const running = new Set<ChildProcess>();
-afterEach(async () => {
-  for (const child of running) {
-    child.kill('SIGKILL');
-    await once(child, 'close');
-  }
-});
 
 /** A running `frontdesk etcd` process and its log. */
 export class EtcdChildProcess {
@@ -62,6 +61,10 @@ export class EtcdChildProcess {
       running.delete(child);
       this.#wake();
       return code as number | null; // Safe because Node's `close` event carries the exit code.
+    });
+    onTestFinished(() => {
+      child.kill('SIGKILL');
+      return this.exited;
     });
   }
 

@@ -19,7 +19,10 @@ import {
   etcdWorkDir,
   allocateEndpoints,
   fastElectionFlags,
+  useEtcdWrapper,
 } from './etcd-program.js';
+
+useEtcdWrapper();
 
 describe('frontdesk etcd', () => {
   it('prints its version as etcd does', async () => {

@@ -1,16 +1,12 @@
 // Starts in-process clusters that stop after each test, and provides sample objects for them.
-import { afterEach } from '@jest/globals';
 import { startCluster, type Cluster, type ClusterOptions } from '../../apiserver/index.js';
+import { onTestFinished } from './cleanup.js';
 
-const running: Cluster[] = [];
 export async function start(options: ClusterOptions = {}): Promise<Cluster> {
   const cluster = await startCluster(options);
-  running.push(cluster);
+  onTestFinished(() => cluster.stop());
   return cluster;
 }
-afterEach(async () => {
-  await Promise.all(running.splice(0).map((cluster) => cluster.stop()));
-});
 
 export const group = 'example.com';
 export const version = (name: string) => ({

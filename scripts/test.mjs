@@ -1,0 +1,23 @@
+// Builds what the tests need and runs Jest: `node scripts/test.mjs PROJECT [JEST_ARGUMENT ...]`.
+// The project `default` selects the fast projects. If paths are given, it also selects `e2e`.
+import { execFileSync } from 'node:child_process';
+import { fromRoot } from './project.mjs';
+
+const [project = 'default', ...args] = process.argv.slice(2);
+
+try {
+  execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--assets-only'], {
+    stdio: 'inherit',
+  });
+} catch {
+  // The build has already printed its error.
+  process.exit(1);
+}
+
+const hasPaths = args.some((arg) => !arg.startsWith('-') || arg.startsWith('--testPathPatterns'));
+const defaults = ['unit', 'integration', 'smoke', ...(hasPaths ? ['e2e'] : [])];
+const projects = project === 'default' ? defaults : project.split(',');
+
+// Jest is imported here because the build may have just installed it.
+const { run } = await import('jest');
+await run([...args, '--selectProjects', ...projects]);

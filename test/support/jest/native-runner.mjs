@@ -1,0 +1,97 @@
+// A Jest `testRunner` that runs jest-circus in the worker's own context and loads test files with
+// Node's `import()`. By default Jest loads every module again, in a new VM context for each file,
+// which takes longer than most tests do. Here the files of a worker share modules and optimized
+// code. Timeouts, hooks, reporters and the handling of uncaught errors are still Jest's own.
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ModernFakeTimers } from '@jest/fake-timers';
+import runWithCircus from 'jest-circus/runner';
+import { ModuleMocker } from 'jest-mock';
+import { runCleanups } from '../../../dist/test/support/cleanup.js';
+
+const require = createRequire(import.meta.url);
+const { stackTraceLimit } = Error;
+
+// Each entry point of jest-circus has its own copy of the code, and the first to load provides the
+// event handlers. That must be the one that runs the tests, or uncaught errors are not attributed.
+require(join(require.resolve('jest-circus'), '..', 'jestAdapterInit.js'));
+const { getState, resetState } = require('jest-circus');
+const eventHandlers = globalThis[Symbol.for('EVENT_HANDLERS')];
+const builtInHandlerCount = eventHandlers.length;
+
+/** The part of Jest's module runtime that jest-circus calls. */
+const nativeRuntime = {
+  requireInternalModule: require,
+  requireModule: require,
+  unstable_shouldLoadAsEsm: () => true,
+  unstable_importModule: (path) => import(pathToFileURL(path).href),
+  setGlobalsForRuntime: ({ afterEach }) => afterEach(runCleanups),
+  enterTestCode() {},
+  leaveTestCode() {},
+};
+
+let circusState = {};
+const nativeEnvironment = {
+  global: globalThis,
+  handleTestEvent: (_event, state) => void (circusState = state),
+};
+
+export default async function runFile(globalConfig, config, environment, _runtime, path, send) {
+  const mocker = new ModuleMocker(globalThis);
+  const timers = new ModernFakeTimers({ config, global: globalThis });
+  const restoreProcess = saveProcessState();
+  // Jest raises the limit, which slows down every error that the server creates.
+  Error.stackTraceLimit = stackTraceLimit;
+  globalThis.console = environment.global.console;
+  globalThis.jest = createJestObject(mocker, timers);
+  try {
+    return await runWithCircus.default(
+      globalConfig,
+      config,
+      nativeEnvironment,
+      nativeRuntime,
+      path,
+      send,
+    );
+  } finally {
+    resetCircus();
+    timers.dispose();
+    mocker.restoreAllMocks();
+    restoreProcess();
+  }
+}
+
+/** jest-circus expects its state and event handlers to be discarded with each file's VM context. */
+function resetCircus() {
+  eventHandlers.length = builtInHandlerCount;
+  resetState();
+  Object.assign(circusState, getState());
+}
+
+/** Module mocks are missing, because they need Jest's module loader. */
+const createJestObject = (mocker, timers) => ({
+  fn: mocker.fn.bind(mocker),
+  spyOn: mocker.spyOn.bind(mocker),
+  replaceProperty: mocker.replaceProperty.bind(mocker),
+  restoreAllMocks: mocker.restoreAllMocks.bind(mocker),
+  useFakeTimers: timers.useFakeTimers.bind(timers),
+  useRealTimers: timers.useRealTimers.bind(timers),
+  advanceTimersByTime: timers.advanceTimersByTime.bind(timers),
+  advanceTimersByTimeAsync: timers.advanceTimersByTimeAsync.bind(timers),
+});
+
+/** Returns a function that undoes a file's changes, so that they do not reach the next file. */
+function saveProcessState() {
+  const { console } = globalThis;
+  const { env } = process;
+  const variables = { ...env };
+  const directory = process.cwd();
+  return () => {
+    globalThis.console = console;
+    process.env = env;
+    for (const name of Object.keys(env)) if (!(name in variables)) delete env[name];
+    Object.assign(env, variables);
+    process.chdir(directory);
+  };
+}

@@ -1,0 +1,46 @@
+// The runner depends on how jest-circus works inside. These tests catch an upgrade that would let
+// a failing test pass.
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it } from '@jest/globals';
+import { packagePath } from '../../../apiserver/paths.js';
+import { onTestFinished } from '../cleanup.js';
+
+const failures = `
+const wait = () => new Promise((resolve) => setTimeout(resolve, 20));
+it('passes', () => {});
+it('starts with the original environment', () => {
+  expect(process.env.LEFT_BEHIND).toBe(undefined);
+  process.env.LEFT_BEHIND = '1';
+});
+it('fails an assertion', () => expect(1).toBe(2));
+it('times out', () => new Promise(() => {}), 20);
+it('throws from a timer', () => (setTimeout(() => { throw new Error(); }), wait()));
+it('leaves a rejection unhandled', () => (Promise.reject(new Error()), wait()));
+it('misses an assertion', () => expect.assertions(1));`;
+
+it('reports each kind of failure, in every file of a worker', async () => {
+  const rootDir = await mkdtemp(join(tmpdir(), 'frontdesk-runner-'));
+  onTestFinished(() => rm(rootDir, { recursive: true }));
+  await writeFile(join(rootDir, 'a.test.js'), failures);
+  await writeFile(join(rootDir, 'b.test.js'), failures);
+  await writeFile(join(rootDir, 'c.test.js'), `it('is defined', () => {}); throw new Error();`);
+  const testRunner = packagePath('test/support/jest/native-runner.mjs');
+  const config = JSON.stringify({ rootDir, testRunner, transform: {} });
+  const args = [packagePath('node_modules/jest/bin/jest.js'), '-i', '--json', '--config', config];
+  const { code, stdout } = await promisify(execFile)(process.execPath, args).catch(
+    (error) => error,
+  );
+
+  expect(code).toBe(1);
+  const files = JSON.parse(stdout).testResults.sort((a, b) => a.name.localeCompare(b.name));
+  const statuses = ['passed', 'passed', 'failed', 'failed', 'failed', 'failed', 'failed'];
+  expect(files.map((file) => [file.status, file.assertionResults.map((t) => t.status)])).toEqual([
+    ['failed', statuses],
+    ['failed', statuses],
+    ['failed', []],
+  ]);
+});

@@ -1,0 +1,55 @@
+// Assigns each test file to a Jest project. The first rule that applies decides:
+//
+//   long          The file is named *.long.test.ts.
+//   smoke         The file is test/e2e/smoke.test.ts.
+//   e2e           The file is in test/e2e/, or it can start a process.
+//   integration   The file can start a server or open a socket.
+//   unit          All other files.
+//
+// What a file can do follows from its imports, including those of the helpers that it imports.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { fromRoot } from '../../../scripts/project.mjs';
+
+const processModules = /^node:child_process$|^playwright-core$/;
+const serverModules =
+  /^node:(net|tls|https?|http2)$|^@grpc\/|^apiserver\/(index|testing\/index|server\/server)\.ts$|^store\/start-store\.ts$/;
+
+/** Returns the transpiled test files of each project, relative to the repository root. */
+export function groupTestFiles() {
+  const projects = { unit: [], integration: [], smoke: [], e2e: [], long: [] };
+  for (const name of readdirSync(fromRoot('test'), { recursive: true })) {
+    const file = `test/${name.replaceAll('\\', '/')}`;
+    if (file.endsWith('.test.ts')) projects[projectOf(file)].push(`dist/${file.slice(0, -2)}js`);
+  }
+  return projects;
+}
+
+function projectOf(file) {
+  if (file.endsWith('.long.test.ts')) return 'long';
+  if (file === 'test/e2e/smoke.test.ts') return 'smoke';
+  if (file.startsWith('test/e2e/')) return 'e2e';
+  const modules = new Set([file]);
+  for (const module of modules) {
+    if (module.startsWith('test/')) for (const imported of importsOf(module)) modules.add(imported);
+  }
+  const imports = (pattern) => [...modules].some((module) => pattern.test(module));
+  if (imports(processModules)) return 'e2e';
+  return imports(serverModules) ? 'integration' : 'unit';
+}
+
+const importsByFile = new Map();
+
+/** Returns package names and repository paths. Type imports are left out. */
+function importsOf(file) {
+  if (!importsByFile.has(file)) {
+    const text = existsSync(fromRoot(file)) ? readFileSync(fromRoot(file), 'utf8') : '';
+    const modules = [
+      ...text.matchAll(/^(?:import|export) (?!type )[\w\s,*{}]+ from '(.+)';$/gm),
+    ].map(([, name]) =>
+      name.startsWith('.') ? posix.join(file, '..', name.replace(/\.js$/, '.ts')) : name,
+    );
+    importsByFile.set(file, modules);
+  }
+  return importsByFile.get(file);
+}
