@@ -174,6 +174,13 @@ export const mayImport = {
     'apiserver/bootstrap',
     'store/index',
   ],
+  'apiserver/simulated-nodes': [
+    ...apiBase,
+    'apiserver/kinds',
+    'apiserver/rest',
+    'apiserver/controllers',
+    'apiserver/http/endpoints/version',
+  ],
   // Browser code may import only the console's event types, its lessons and shell quoting.
   'apiserver/console/ui': [
     'apiserver/console/events',

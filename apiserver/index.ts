@@ -131,6 +131,15 @@ export interface Cluster {
    */
   reset(): Promise<void>;
   /**
+   * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines and
+   * the other timers fire in order, and the controllers finish their work after each. With 0, it
+   * only waits for that work. `reset()` returns to the present.
+   * @throws ClusterError if `ms` is invalid, or the cluster has no simulated nodes.
+   * @example
+   *   await cluster.advanceTime(10 * 60_000);
+   */
+  advanceTime(ms: number): Promise<void>;
+  /**
    * Ends all requests and watches, and removes temporary files. It can be called repeatedly and at
    * any time.
    */
@@ -228,6 +237,8 @@ function checkUser(user: User): void {
   if (!user.name) throw new ClusterError('a user needs a name');
 }
 
+const maxAdvanceMs = 3660 * 24 * 3600_000;
+
 class LocalCluster implements Cluster {
   readonly #server: RunningServer;
   readonly #start: ResetPoint | undefined;
@@ -277,12 +288,29 @@ class LocalCluster implements Cluster {
     // During shutdown the store still accepts writes, but the watch caches no longer follow it.
     this.#checkRunning();
     try {
-      await this.#start.restore();
+      const restore = this.#start.restore.bind(this.#start);
+      await (this.#server.simulation?.reset(restore) ?? restore());
     } catch (error) {
       this.#checkRunning(error);
       const reason = error instanceof Error ? error.message : String(error);
       throw new ClusterError(`the cluster was not reset: ${reason}`, { cause: error });
     }
+  }
+
+  async advanceTime(ms: number): Promise<void> {
+    const simulation = this.#simulation('advanceTime');
+    if (!Number.isFinite(ms) || ms < 0 || ms > maxAdvanceMs)
+      throw new ClusterError(
+        `advanceTime() expects milliseconds from 0 to ten years, not ${formatOptionValue(ms)}`,
+      );
+    await simulation.advanceTime(ms);
+  }
+
+  #simulation(method: string): NonNullable<RunningServer['simulation']> {
+    this.#checkRunning();
+    const { simulation } = this.#server;
+    if (simulation !== undefined) return simulation;
+    throw new ClusterError(`${method}() requires the option simulatedNodes`);
   }
 
   #checkRunning(cause?: unknown): void {

@@ -74,6 +74,15 @@ export interface Config {
   readonly allowPrivileged: boolean;
   /** The items of --controllers. */
   readonly controllers: readonly string[];
+  readonly simulation: SimulationConfig;
+}
+
+/** The configuration of simulated workloads. */
+export interface SimulationConfig {
+  /** 0 disables the simulation. */
+  readonly nodeCount: number;
+  readonly isStrict: boolean;
+  readonly behaviorFile: string | undefined;
 }
 
 /** The configuration of ServiceAccount tokens. */
@@ -203,6 +212,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     storageMigration: servesStorageMigration(values['runtime-config'], values['feature-gates']),
     allowPrivileged: requireFlag(values, 'allow-privileged'),
     controllers: requireFlag(values, 'controllers'),
+    simulation: simulation(values),
     keyRoot: requireFlag(values, 'etcd-prefix'),
     compactEveryMs: requireFlag(values, 'etcd-compaction-interval'),
     eventTtlMs: requireFlag(values, 'event-ttl'),
@@ -212,6 +222,12 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
 }
 
 type Values = FlagValues<typeof flags>;
+
+const simulation = (values: Values): SimulationConfig => ({
+  nodeCount: requireFlag(values, 'simulated-nodes'),
+  isStrict: requireFlag(values, 'simulation-strict'),
+  behaviorFile: values['pod-behavior-file'],
+});
 
 const accountTokens = (values: Values): ServiceAccountTokenConfig => ({
   issuers: requireFlag(values, 'service-account-issuer'),

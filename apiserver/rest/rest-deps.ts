@@ -62,7 +62,19 @@ export interface RestDeps {
   readonly newUid: () => string;
   /** Audits writes by in-process clients. Undefined if auditing is disabled. */
   readonly auditHook?: AuditHook | undefined;
+  /** Undefined unless the cluster has simulated nodes. */
+  readonly simulation?: SimulationHooks | undefined;
 }
+
+/** What the API needs from simulated nodes. */
+export interface SimulationHooks {
+  /** The simulated time, which a test can advance. */
+  readonly clock: Clock;
+}
+
+/** Returns the time for the timestamps of objects. Credentials always use the server's clock. */
+export const objectTimeMs = ({ simulation, clock }: RestDeps): number =>
+  (simulation?.clock ?? clock).now();
 
 /** Runs `work` with the request, or with a copy that collects audit data. */
 export type AuditHook = (
@@ -91,7 +103,7 @@ export function createWriteContext(
   parameters: WriteParameters,
   resource: Resource = call.resource,
 ): WriteContext {
-  const now = formatTime(rest.clock.now());
+  const now = formatTime(objectTimeMs(rest));
   const manager =
     parameters.fieldManager === ''
       ? call.userAgent.slice(0, maxManagerLength)

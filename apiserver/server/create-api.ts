@@ -101,6 +101,7 @@ export function createApi(
     clock,
     random,
     newUid: randomUUID,
+    simulation: context.simulation,
     auditHook: auditLog && auditLoopbackWrites(auditLog, clock),
   };
   return rest;

@@ -1,21 +1,44 @@
-// Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one.
-import { UsageError } from '../flags/config.js';
+// Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one. The
+// simulated controllers also need --simulated-nodes, and are loaded only on demand.
+import { UsageError, type Config } from '../flags/config.js';
 import type { Controller } from '../controllers/framework/types.js';
 import { optionalControllers } from '../controllers/registry.js';
+import type { Simulation } from '../simulated-nodes/simulation.js';
+import type { ServerDeps } from './server-context.js';
 
-export function enabledControllers(list: readonly string[]): readonly Controller[] {
+export interface SelectedControllers {
+  readonly controllers: readonly Controller[];
+  readonly simulation?: Simulation;
+}
+
+export const isControllerEnabled = (list: readonly string[], name: string): boolean =>
+  !list.includes(`-${name}`) && (list.includes('*') || list.includes(name));
+
+/** @throws UsageError if a name is unknown. */
+export async function selectControllers(
+  { controllers: list, simulation: config }: Config,
+  { clock }: ServerDeps,
+): Promise<SelectedControllers> {
+  const isEnabled = ({ name }: { readonly name: string }): boolean =>
+    isControllerEnabled(list, name);
+  const controllers = optionalControllers.filter(isEnabled);
   const known = new Set(optionalControllers.map(({ name }) => name));
-  for (const item of list) {
-    const name = item.replace(/^-/, '');
-    if (item !== '*' && !known.has(name)) {
-      const all = [...known].join(', ');
-      throw new UsageError(
-        `--controllers: unknown controller ${JSON.stringify(name)}; there are ${all}`,
-      );
-    }
+  const findUnknown = (): string | undefined =>
+    list
+      .filter((item) => item !== '*')
+      .map((item) => item.replace(/^-/, ''))
+      .find((name) => !known.has(name));
+  if (config.nodeCount === 0 && findUnknown() === undefined) return { controllers };
+
+  const { Simulation, simulatedControllers } = await import('../simulated-nodes/simulation.js');
+  for (const { name } of simulatedControllers) known.add(name);
+  const unknown = findUnknown();
+  if (unknown !== undefined) {
+    throw new UsageError(
+      `--controllers: unknown controller ${JSON.stringify(unknown)}; there are ${[...known].join(', ')}`,
+    );
   }
-  const withAll = list.includes('*');
-  return optionalControllers.filter(
-    ({ name }) => !list.includes(`-${name}`) && (withAll || list.includes(name)),
-  );
+  if (config.nodeCount === 0) return { controllers };
+  const simulation = new Simulation(config, simulatedControllers.filter(isEnabled), clock);
+  return { controllers, simulation };
 }

@@ -13,6 +13,7 @@ export const logMessages = {
   'request failed': 'error',
   'response failed': 'error',
   'controller failed': 'error',
+  'workloads do not run without --simulated-nodes': 'info',
   'file reloaded': 'info',
   'failed to reload file': 'error',
   'replaced key withdrawn from the store': 'warn',

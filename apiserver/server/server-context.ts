@@ -1,5 +1,6 @@
 // Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
 import type { Clock, ClusterEvent, FaultInjector, Trace } from '../../store/index.js';
+import type { Simulation } from '../simulated-nodes/simulation.js';
 import type { Timeline } from '../storage/revision-timeline.js';
 import type { AdmissionSetup } from './admission/enabled-plugins.js';
 import type { ShutdownStack } from './shutdown-stack.js';
@@ -35,4 +36,6 @@ export interface ServerContext extends OpenStore, ServerDeps {
   readonly admissionSetup: AdmissionSetup;
   /** Records the time and author of each revision. */
   readonly timeline: Timeline;
+  /** Undefined unless the cluster has simulated nodes. */
+  readonly simulation?: Simulation | undefined;
 }

@@ -22,15 +22,17 @@ import { firstAddress, servingSans } from '../pki/serving-sans.js';
 import { createCsrSigner, type Pki } from '../pki/pki.js';
 import { localClient } from '../rest/local-client.js';
 import type { RestDeps } from '../rest/rest-deps.js';
+import type { Simulation } from '../simulated-nodes/simulation.js';
 import { detectLayout } from '../storage/detect-layout.js';
 import { Timeline } from '../storage/revision-timeline.js';
 import { systemClock, Trace } from '../../store/index.js';
 import { loadAdmissionSetup } from './admission/enabled-plugins.js';
 import { createApi } from './create-api.js';
-import { enabledControllers } from './enabled-controllers.js';
+import { selectControllers } from './enabled-controllers.js';
 import { ResetPoint } from './initial-objects/reset.js';
 import type { ServerContext, ServerDeps } from './server-context.js';
 import { ShutdownStack } from './shutdown-stack.js';
+import { hintAtSimulation } from './simulation-hint.js';
 import { openAuditLog } from './serving/audit-file.js';
 import {
   openConsole,
@@ -72,6 +74,8 @@ export interface RunningServer {
    * Captures the current state for a later reset. Returns undefined unless the store is in memory.
    */
   captureResetPoint(): Promise<ResetPoint> | undefined;
+  /** Undefined unless the cluster has simulated nodes. */
+  readonly simulation: Simulation | undefined;
   /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
   /**
@@ -122,6 +126,7 @@ export async function startServer(
   const trace = new Trace(serverDeps.clock);
   const credentials = await readCredentials(config);
   const admissionChoice = await loadAdmissionSetup(config);
+  const { controllers, simulation } = await selectControllers(config, serverDeps);
   const lifetime = new ShutdownStack();
   try {
     const encrypted = await openEncryption(config, { ...serverDeps, signal: lifetime.signal });
@@ -129,12 +134,12 @@ export async function startServer(
     lifetime.defer(() => opened.store.close());
     const starting = signal ? AbortSignal.any([signal, lifetime.signal]) : lifetime.signal;
     const timeline = new Timeline(serverDeps.clock);
-    const read = { credentials, admissionSetup: admissionChoice, encrypted };
+    const read = { credentials, admissionSetup: admissionChoice, encrypted, simulation };
     const context = { ...serverDeps, ...opened, ...read, trace, lifetime, starting, timeline };
     const removed = opened.removed.then(() => {
       throw new MemberRemovedError();
     });
-    return await Promise.race([serve(config, context), opened.failed, removed]);
+    return await Promise.race([serve(config, context, controllers), opened.failed, removed]);
   } catch (error) {
     await lifetime.end();
     throw error;
@@ -151,10 +156,13 @@ async function withDetectedLayout(config: Config, context: ServerContext): Promi
   };
 }
 
-async function serve(config: Config, context: ServerContext): Promise<RunningServer> {
-  const { lifetime, credentials } = context;
+async function serve(
+  config: Config,
+  context: ServerContext,
+  controllers: readonly Controller[],
+): Promise<RunningServer> {
+  const { lifetime, credentials, simulation } = context;
   const { signal } = lifetime;
-  const controllers = enabledControllers(config.controllers);
   const pki = await openOwnPki(config);
   const accountTokens = new ServiceAccountTokens(config.accountTokens, context.clock);
   const bootstrapTokens = new BootstrapTokenAuthenticator(context.clock);
@@ -186,6 +194,8 @@ async function serve(config: Config, context: ServerContext): Promise<RunningSer
   void warnAboutUnboundUsers(config, context, access.rbac);
   // No client request depends on the remaining controllers having started.
   void startControllers(options, controllers);
+  if (simulation === undefined) hintAtSimulation(deps, context.log);
+  else simulation.start({ ...options, leadership: context.leadership, report: options.onError });
   state.becomeReady();
   const recorded = recordedOf(config, context);
   const link = new LocalMemberLink(recorded);
@@ -195,6 +205,7 @@ async function serve(config: Config, context: ServerContext): Promise<RunningSer
     kubeconfigs,
     client: (user) => localClient(deps, user, { onAnyWarning: context.onWarning }),
     captureResetPoint: () => context.inMemory && ResetPoint.take(context.inMemory, deps.caches),
+    simulation,
     failed: context.failed,
     removed: context.removed,
     trace: context.trace,
@@ -253,7 +264,7 @@ async function prepare(
   await withRetry(() => openServiceAccountTokens(config, context, deps));
   const all = [...coreControllers, ...controllers];
   const seeds = all.flatMap((each) => each.seeds?.({ rootCa: caBundle }) ?? []);
-  await withRetry(() => bootstrap(deps, seeds));
+  await withRetry(() => bootstrap(deps, [...seeds, ...(context.simulation?.seeds() ?? [])]));
   await withRetry(() => serveCrds(deps, lifetime.signal));
   return caBundle;
 }
@@ -264,7 +275,7 @@ function controllersOptions(
   rest: RestDeps,
   { ip, port }: ServedApi,
   { rootCa, pki }: { readonly rootCa: CaBundle; readonly pki: Pki },
-): ControllersOptions {
+): ControllersOptions & Required<Pick<ControllersOptions, 'onError'>> {
   const serviceIp = firstAddress(serviceRanges[0] ?? '');
   return {
     rest,

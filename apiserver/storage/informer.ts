@@ -19,6 +19,8 @@ export interface InformerOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onChange: (change: InformerEvent) => void;
+  /** Called when the cache is reset. Notifications then lag until it has been loaded again. */
+  readonly onReset?: () => void;
   /** The cost of `onChange` relative to reading the object. Defaults to 1. */
   readonly costFactor?: number;
 }
@@ -93,6 +95,7 @@ async function listAndWatch(
   const end = (known: KnownEntries): void => {
     held = known;
     subscription.end();
+    request.onReset?.();
   };
   const { entries, stop } = await cache.follow({ changed: onChange, lost: end });
   const leave = (): void => {

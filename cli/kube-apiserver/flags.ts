@@ -49,9 +49,22 @@ export const kubeApiserverFlags: FlagTable = {
   'tracing-config-file': processFlags['tracing-config-file'],
 };
 
+/** The only variables that are read, so that a test suite can simulate nodes without a change. */
+const simulationVariables = /^FRONTDESK_(?:SIMULAT|POD_BEHAVIOR_)/;
+
 /** Throws a UsageError, with kube-apiserver's message where that is short. */
-export function readConfig(argv: readonly string[]): Config & ProcessConfig {
-  const { flags: provided, positionals } = parseArguments(kubeApiserverFlags, argv);
+export function readConfig(
+  argv: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): Config & ProcessConfig {
+  const variables = Object.entries(env).filter(([name]) => simulationVariables.test(name));
+  const parse = (table: FlagTable) => parseArguments(table, argv, Object.fromEntries(variables));
+  const parsed = parse(kubeApiserverFlags);
+  // Workloads also need the garbage collector, ServiceAccounts and so on, so the default is `*`.
+  const { flags: provided, positionals } =
+    parsed.flags['simulated-nodes'] === 0
+      ? parsed
+      : parse({ ...kubeApiserverFlags, controllers: flags.controllers });
   if (positionals.length > 0)
     throw new UsageError(
       `"kube-apiserver" does not take any arguments, got ${JSON.stringify(positionals)}`,

@@ -13,7 +13,7 @@ export async function kubeApiserver(argv: readonly string[]): Promise<number> {
     return 0;
   }
   try {
-    const config = readConfig(argv);
+    const config = readConfig(argv, process.env);
     // The import is deferred so that flag errors are reported without loading the server.
     const { run } = await import('../commands/serve.js');
     await fillCertDir(config);

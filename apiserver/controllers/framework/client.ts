@@ -22,9 +22,9 @@ export const controllerClient = (
   rest: RestDeps,
   name: string,
   preconditions?: RestRequest['guards'],
-): LocalClient => localClient(rest, serviceAccount(name), { manager: name, guards: preconditions });
+): LocalClient => localClient(rest, controllerUser(name), { manager: name, guards: preconditions });
 
-const serviceAccount = (name: string): UserInfo => ({
+export const controllerUser = (name: string): UserInfo => ({
   name: `system:serviceaccount:kube-system:${name}`,
   uid: '',
   groups: ['system:serviceaccounts', 'system:serviceaccounts:kube-system', authenticatedGroup],

@@ -11,7 +11,11 @@ const failuresBeforeReport = 6;
 /** The default number of keys processed concurrently. */
 const defaultConcurrency = 8;
 
-type QueueContext = Pick<ControllerContext, 'clock' | 'signal' | 'report'>;
+interface QueueContext extends Pick<ControllerContext, 'signal' | 'report'> {
+  readonly clock: Pick<ControllerContext['clock'], 'after'>;
+  /** Called whenever the last key has been processed. Retries may still be scheduled. */
+  readonly onIdle?: () => void;
+}
 
 export class WorkQueue<T> {
   private readonly work: (item: T) => Promise<void>;
@@ -62,12 +66,15 @@ export class WorkQueue<T> {
     try {
       await this.work(item);
       this.failures.delete(key);
+      this.timers.get(key)?.();
+      this.timers.delete(key);
     } catch (error) {
       this.retryLater(key, item, error);
     }
     const requeued = this.processing.get(key);
     this.processing.delete(key);
     if (requeued !== undefined) this.add(key, requeued);
+    if (this.isIdle) this.context.onIdle?.();
     void this.next();
   }
 

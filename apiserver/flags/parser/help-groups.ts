@@ -26,6 +26,7 @@ export const flagGroups: readonly FlagGroup[] = [
       'unsafe-no-fsync',
     ],
   },
+  { title: 'Simulated workloads', names: ['simulated-nodes', 'simulation-*', 'pod-behavior-file'] },
   {
     title: 'Authentication and authorization',
     names: [

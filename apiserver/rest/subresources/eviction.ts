@@ -26,7 +26,7 @@ import { removeObject } from '../verbs/delete.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
 import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
-import { cacheOf, type RestDeps } from '../rest-deps.js';
+import { objectTimeMs, cacheOf, type RestDeps } from '../rest-deps.js';
 
 const evictionKind = {
   gvk: { group: 'policy', version: 'v1', kind: 'Eviction' },
@@ -120,7 +120,7 @@ async function spendBudget(
   const budget = entry.parse();
   const precondition = requireUnchanged(asSeen, { key, revision });
   if (!isReady(pod) && allowsUnreadyEviction(budget)) return [precondition];
-  decrementBudget(budget, pod.metadata.name ?? '', formatTime(rest.clock.now()));
+  decrementBudget(budget, pod.metadata.name ?? '', formatTime(objectTimeMs(rest)));
   const value = cache.kind.codec.encode(budget);
   return [{ ...precondition, also: [{ type: 'put', key: encodeKey(key), value }] }];
 }

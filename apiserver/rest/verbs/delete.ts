@@ -15,7 +15,7 @@ import {
 import { crdPreconditions } from '../crd-precondition.js';
 import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
 import { initialPreconditions, type RestRequest, type RestReply } from '../rest-request.js';
-import { storageTarget, type RestDeps } from '../rest-deps.js';
+import { objectTimeMs, storageTarget, type RestDeps } from '../rest-deps.js';
 import { WriteYielder } from '../write-yielder.js';
 import { isReadyForRemoval } from '../update-pipeline.js';
 
@@ -89,7 +89,7 @@ export async function removeObject(
       await rest.admission.validate(admitted);
       const turns = new WriteYielder(current.sizeBytes, call);
       await turns.next();
-      const nowMs = rest.clock.now();
+      const nowMs = objectTimeMs(rest);
       const outcome = decideRemoval(resource, current, options, nowMs);
       if (outcome.type === 'put') onMarked?.(outcome.object, formatTime(nowMs));
       await turns.next();

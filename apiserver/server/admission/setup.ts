@@ -39,7 +39,7 @@ import { readObject } from '../../schema/read-object.js';
 import type { Validator } from '../../schema/validator.js';
 import { selectPlugins, readPluginSettings } from './enabled-plugins.js';
 import type { WebhookClients } from '../webhook-client-setup.js';
-import { enabledControllers } from '../enabled-controllers.js';
+import { isControllerEnabled } from '../enabled-controllers.js';
 import type { ServerContext } from '../server-context.js';
 
 export interface AdmissionSetupDeps {
@@ -115,7 +115,7 @@ export function createAdmission(
 }
 
 const hasServiceAccountController = ({ controllers }: Config): boolean =>
-  enabledControllers(controllers).some(({ name }) => name === 'serviceaccount-controller');
+  isControllerEnabled(controllers, 'serviceaccount-controller');
 
 /** Checks that are part of the API itself and cannot be disabled by a flag. */
 const mandatoryPlugins = (

@@ -1,0 +1,59 @@
+// Fills an ObjectCache from the informers, parsing each version of an object once.
+import { parseTrustedJson } from '../../../apimachinery/json/json.js';
+import { textWithoutManagedFields } from '../../../apimachinery/json/metadata-offsets.js';
+import { parseApiVersion, type JsonObject } from '../../../apimachinery/kube-object.js';
+import { getObject } from '../../../kinds/validation/field-accessors.js';
+import { cacheOf, type RestDeps } from '../../../rest/rest-deps.js';
+import type { StoredEntry } from '../../../storage/cache/entry.js';
+import { startInformer } from '../../../storage/informer.js';
+import type { ObjectCache } from './object-cache.js';
+import { apiVersions, isKind, type Kind, type Observed } from './objects.js';
+
+export interface SharedInformersOptions {
+  readonly rest: RestDeps;
+  readonly cache: ObjectCache;
+  readonly signal: AbortSignal;
+  readonly onChange: (kind: Kind, before?: Observed, after?: Observed) => void;
+  /** Called when a watch cache was reset, after which `cache` may lack recent writes. */
+  readonly onStale: () => void;
+}
+
+export const observedKinds: readonly Kind[] = Object.keys(apiVersions).filter(isKind);
+
+/** Resolves when the cache holds everything that was written before the call. */
+export async function startSharedInformers(options: SharedInformersOptions): Promise<void> {
+  const { rest, cache, signal, onChange, onStale } = options;
+  const informers = observedKinds.map((kind) => {
+    const { group, version } = parseApiVersion(apiVersions[kind]);
+    const resource = rest.catalog.findKind(group, version, kind);
+    return startInformer({
+      cache: () => resource && cacheOf(rest, resource),
+      clock: rest.clock,
+      signal,
+      onReset: onStale,
+      onChange: ({ path, after: entry }) => {
+        const after = entry && parse(kind, entry);
+        onChange(kind, cache.set(kind, path, after), after);
+      },
+    });
+  });
+  await Promise.all(informers.map(({ synced }) => synced));
+  await catchUp(rest);
+}
+
+/** Resolves when the informers have delivered every write that the store has acknowledged. */
+export async function catchUp({ store, caches }: RestDeps): Promise<void> {
+  await caches.dispatched(store.currentRevision ?? (await caches.storeRevision()));
+}
+
+function parse(kind: Kind, entry: StoredEntry): Observed {
+  // Safe because the bytes are a stored object.
+  const object = parseTrustedJson(textWithoutManagedFields(entry.bytes)) as JsonObject & Observed;
+  // An assignment keeps the object's hidden class, which `delete` would not.
+  Object.assign(object.metadata, { managedFields: undefined });
+  // Only the keys of ConfigMaps and Secrets matter, and their values can be large.
+  if (kind === 'ConfigMap' || kind === 'Secret')
+    for (const data of [getObject(object, 'data') ?? {}, getObject(object, 'binaryData') ?? {}])
+      for (const key of Object.keys(data)) data[key] = '';
+  return object;
+}

@@ -1,0 +1,114 @@
+// The writes that a reconciler can request, as data, and how each is sent. A write to an observed
+// object is conditional on the version or UID that the reconciler saw.
+import type { ApiError } from '../../../apimachinery/api-error.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import type { DeleteOptions, LocalClient } from '../../../apimachinery/local-client-types.js';
+import { getObject, semanticDeepEqual } from '../../../kinds/validation/field-accessors.js';
+import type { Observed, Pod } from './objects.js';
+import type { Event } from './reconciler.js';
+
+export interface WriteEvents {
+  /** Receives the object as stored, which has its generated name. */
+  readonly onSuccess?: ((object: Observed) => Event) | undefined;
+  /** Not called if the write failed only because the observed object was out of date. */
+  readonly onFailure?: ((error: ApiError) => Event) | undefined;
+}
+
+type DeleteSettings = Pick<DeleteOptions, 'gracePeriodSeconds' | 'propagationPolicy'>;
+
+export type Write = WriteEvents & { readonly subresource?: string } & (
+    | { readonly verb: 'create'; readonly object: KubeObject }
+    | { readonly verb: 'update'; readonly object: Observed }
+    | { readonly verb: 'patch'; readonly object: Observed; readonly patch: JsonObject }
+    | { readonly verb: 'delete'; readonly object: Observed; readonly options: DeleteSettings }
+    | { readonly verb: 'bind'; readonly object: Observed; readonly nodeName: string }
+  );
+
+export const create = (object: KubeObject, events?: WriteEvents): Write => ({
+  verb: 'create',
+  object,
+  ...events,
+});
+
+/** `object` is a modified copy of an observed object. */
+export const update = (object: Observed & JsonObject, events?: WriteEvents): Write => ({
+  verb: 'update',
+  object,
+  ...events,
+});
+
+/** Replaces the status. Returns undefined if it is unchanged. */
+export function updateStatus<T extends Observed & { status: JsonObject }>(
+  object: T,
+  status: T['status'],
+  events?: WriteEvents,
+): Write | undefined {
+  if (isSameStatus(getObject(object, 'status') ?? {}, status)) return undefined;
+  return { verb: 'update', subresource: 'status', object: { ...object, status }, ...events };
+}
+
+/** The API server omits most counters that are zero. */
+const isSameStatus = (old: JsonObject, next: JsonObject): boolean =>
+  Object.keys({ ...old, ...next }).every((key) => semanticDeepEqual(old[key] ?? 0, next[key] ?? 0));
+
+/** Sends a strategic merge patch. It applies to any version of the object with this UID. */
+export const patch = (
+  object: Observed,
+  body: JsonObject,
+  options?: WriteEvents & { readonly subresource?: string },
+): Write => ({ verb: 'patch', object, patch: body, ...options });
+
+/** Deletes the object with this UID. It is not an error if the object is already gone. */
+export const remove = (
+  object: Observed,
+  { onSuccess, onFailure, ...options }: WriteEvents & DeleteSettings = {},
+): Write => ({ verb: 'delete', object, options, onSuccess, onFailure });
+
+export const bind = (pod: Pod, nodeName: string, events?: WriteEvents): Write => ({
+  verb: 'bind',
+  object: pod,
+  nodeName,
+  ...events,
+});
+
+/**
+ * Sends a write and returns the resulting object. `versions` maps a UID to the resourceVersion that
+ * an earlier update of the same pass produced, so that an object can be updated twice.
+ */
+export async function sendWrite(
+  client: LocalClient,
+  write: Write,
+  versions: Map<string, string>,
+): Promise<Observed> {
+  if (write.verb === 'create') return client.create(write.object);
+  const { object, subresource } = write;
+  const { apiVersion, kind } = object;
+  const { namespace, name, uid } = object.metadata;
+  switch (write.verb) {
+    case 'update': {
+      const resourceVersion = versions.get(uid) ?? object.metadata.resourceVersion;
+      const metadata = { ...object.metadata, resourceVersion };
+      // A status update ignores the spec, so leaving it out saves copying and decoding it.
+      const body =
+        subresource === 'status'
+          ? { apiVersion, kind, status: getObject(object, 'status') }
+          : object;
+      const updated = await client.update({ ...body, metadata }, { subresource });
+      versions.set(uid, updated.metadata.resourceVersion);
+      return updated;
+    }
+    case 'patch': {
+      const body = { ...write.patch, metadata: { ...getObject(write.patch, 'metadata'), uid } };
+      return client.patch(object, body, { type: 'strategic', subresource });
+    }
+    case 'delete':
+      await client.delete(object, { ...write.options, preconditions: { uid } });
+      return object;
+    case 'bind': {
+      const target = { kind: 'Node', name: write.nodeName };
+      const binding = { apiVersion, kind: 'Binding', metadata: { namespace, name, uid }, target };
+      await client.subresource(object, 'binding').create(binding);
+      return object;
+    }
+  }
+}

@@ -1,0 +1,159 @@
+// The entry point of simulated workloads, which is loaded only if --simulated-nodes is above 0. It
+// runs the simulated controllers while this server leads, and owns the simulated clock.
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import { formatTime } from '../apimachinery/time.js';
+import { runWhileLeader, type Leadership } from '../controllers/framework/leader-election.js';
+import type { ClusterView } from '../controllers/framework/reconcile/object-cache.js';
+import { Runner, type RunnerDeps } from '../controllers/framework/reconcile/runner.js';
+import { catchUp } from '../controllers/framework/reconcile/shared-informers.js';
+import { SimulatedClock, type Timer } from '../controllers/framework/reconcile/simulated-clock.js';
+import type { SimulationHooks } from '../rest/rest-deps.js';
+import type { Clock } from '../../runtime/clock.js';
+import { buildNode, kubeletRoleBinding } from './nodes.js';
+import type { SimulatedController } from './registry.js';
+import type { SimulationSettings } from './settings.js';
+
+export { simulatedControllers } from './registry.js';
+
+export interface SimulationDeps extends Pick<RunnerDeps, 'rest' | 'signal' | 'report'> {
+  readonly leadership: Leadership;
+}
+
+export interface PendingWork {
+  /** The controllers that have work queued or in progress. */
+  readonly busy: readonly string[];
+  /** The timers that are due soon, earliest first. */
+  readonly timers: readonly Timer[];
+}
+
+export class Simulation implements SimulationHooks {
+  readonly settings: SimulationSettings;
+  readonly clock: SimulatedClock;
+  readonly #controllers: readonly SimulatedController[];
+  #deps: SimulationDeps | undefined;
+  #runner: Runner | undefined;
+  #started: Promise<unknown> = Promise.resolve();
+  #pauses = 0;
+  #onPauseChange = (): void => undefined;
+
+  constructor(
+    settings: SimulationSettings,
+    controllers: readonly SimulatedController[],
+    clock: Clock,
+  ) {
+    this.settings = settings;
+    this.clock = new SimulatedClock(clock);
+    this.#controllers = controllers;
+  }
+
+  /** The objects to create during bootstrap, so that the Nodes exist when the server is ready. */
+  seeds(): KubeObject[] {
+    const now = formatTime(this.clock.now());
+    return [
+      kubeletRoleBinding,
+      ...Array.from({ length: this.settings.nodeCount }, (_, at) => buildNode(at + 1, now)),
+      ...this.#controllers.flatMap(({ seeds = [] }) => seeds),
+    ];
+  }
+
+  /** The observed objects. Undefined unless this server leads. */
+  get cluster(): ClusterView | undefined {
+    return this.#runner?.cache;
+  }
+
+  start(deps: SimulationDeps): void {
+    const { rest, signal, leadership, report } = deps;
+    this.#deps = deps;
+    const isRunning = (): boolean => leadership.isLeader && this.#pauses === 0;
+    void runWhileLeader({
+      leadership: {
+        get isLeader() {
+          return isRunning();
+        },
+        onChange: (listener) => leadership.onChange((this.#onPauseChange = listener)),
+      },
+      clock: rest.clock,
+      signal,
+      start: (term) => this.#startTerm(deps, term),
+      onError: (error) => {
+        if (!signal.aborted) report('simulated-nodes', error);
+      },
+    });
+  }
+
+  #startTerm({ rest, report }: SimulationDeps, term: AbortSignal): Promise<void> {
+    const runner = new Runner({
+      rest,
+      clock: this.clock,
+      signal: term,
+      report: (...failure) => {
+        if (!term.aborted) report(...failure);
+      },
+      onStale: () => {
+        if (!term.aborted) void this.#whilePaused(() => Promise.resolve());
+      },
+    });
+    this.#runner = runner;
+    term.addEventListener('abort', () => (this.#runner = undefined));
+    const starting = runner.start(
+      this.#controllers.map(({ name, reconciler }) => [
+        name,
+        typeof reconciler === 'function' ? reconciler(this.settings) : reconciler,
+      ]),
+    );
+    this.#started = starting.catch(() => undefined);
+    return starting;
+  }
+
+  /** Stops the controllers, waits for their requests, runs `work` and starts them from scratch. */
+  async #whilePaused(work: () => Promise<void>): Promise<void> {
+    const runner = this.#runner;
+    this.#pauses += 1;
+    this.#onPauseChange();
+    try {
+      await runner?.idle();
+      await work();
+    } finally {
+      this.#pauses -= 1;
+      this.#onPauseChange();
+    }
+  }
+
+  /** Runs `restore` with no simulated write in flight, and returns the clock to the present. */
+  async reset(restore: () => Promise<void>): Promise<void> {
+    await this.#whilePaused(async () => {
+      await restore();
+      this.clock.rewind();
+    });
+    await this.#started;
+  }
+
+  /** Resolves when the controllers have reacted to all earlier writes. Timers may remain. */
+  async idle(): Promise<void> {
+    do {
+      await this.#started;
+      await this.#runner?.idle();
+      if (this.#deps !== undefined) await catchUp(this.#deps.rest);
+    } while (this.pendingWork(0).busy.length > 0);
+  }
+
+  /** Returns the current work and the timers that are due within `withinMs`, except heartbeats. */
+  pendingWork(withinMs: number): PendingWork {
+    const timers = this.clock.timersUntil(this.clock.now() + withinMs);
+    return { busy: this.#runner?.busyControllers ?? [], timers };
+  }
+
+  /** Moves the clock from timer to timer, and lets the controllers finish their work at each. */
+  async advanceTime(ms: number): Promise<void> {
+    const { clock } = this;
+    await this.idle();
+    for (let leftMs = ms; leftMs > 0;) {
+      const untilNextMs = (clock.nextTimer?.atMs ?? Infinity) - clock.now();
+      // A minimum step ends the loop even if a timer keeps being set to the present.
+      const stepMs = Math.min(leftMs, Math.max(untilNextMs, 1));
+      leftMs -= stepMs;
+      clock.advance(stepMs);
+      await this.idle();
+    }
+  }
+}
