@@ -1,9 +1,10 @@
 // Reads the protobuf wire format (developers.google.com/protocol-buffers/docs/encoding): tags,
 // varints and length-delimited fields. Every read is bounds-checked.
 
+/** The bytes are not a valid encoding of the message. */
 export class WireError extends Error {
   constructor(message: string) {
-    super(message);
+    super(`proto: ${message}`);
     this.name = 'WireError';
   }
 }
@@ -22,9 +23,11 @@ export const decodeWireString = (bytes: Uint8Array): string =>
 export class WireReader {
   readonly #bytes: Uint8Array;
   #at = 0;
+  #end: number;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
+    this.#end = bytes.length;
   }
 
   /** The number of bytes read. */
@@ -33,7 +36,7 @@ export class WireReader {
   }
 
   get isAtEnd(): boolean {
-    return this.#at >= this.#bytes.length;
+    return this.#at >= this.#end;
   }
 
   tag(): { field: number; wire: number } {
@@ -60,13 +63,30 @@ export class WireReader {
     return typeof value === 'number' ? value : BigInt.asIntN(64, value);
   }
 
+  /** Reads an unsigned varint as a number, which rounds values above 2^53. */
+  number(): number {
+    const value = this.varint();
+    return typeof value === 'number' ? value : Number(value);
+  }
+
   double(): number {
     const slice = this.#take(8);
     return new DataView(slice.buffer, slice.byteOffset, 8).getFloat64(0, true);
   }
 
   bytes(): Uint8Array {
-    return this.#take(Number(this.varint()));
+    return this.#take(this.number());
+  }
+
+  /** Reads a length-delimited field by calling `read` with the reader limited to its content. */
+  nested<T>(read: (reader: this) => T): T {
+    const length = this.number();
+    const end = this.#end;
+    if (length > end - this.#at) throw new WireError('unexpected EOF');
+    this.#end = this.#at + length;
+    const result = read(this);
+    this.#end = end;
+    return result;
   }
 
   skip(wire: number): void {
@@ -99,13 +119,12 @@ export class WireReader {
   }
 
   #byte(): number {
-    const byte = this.#bytes[this.#at++];
-    if (byte === undefined) throw new WireError('unexpected EOF');
-    return byte;
+    if (this.#at >= this.#end) throw new WireError('unexpected EOF');
+    return this.#bytes[this.#at++] ?? 0;
   }
 
   #take(length: number): Uint8Array {
-    if (length > this.#bytes.length - this.#at) throw new WireError('unexpected EOF');
+    if (length > this.#end - this.#at) throw new WireError('unexpected EOF');
     const slice = this.#bytes.subarray(this.#at, this.#at + length);
     this.#at += length;
     return slice;

@@ -8,8 +8,11 @@ const lengthType = 2;
 /** Shorter strings are written in a loop, which is faster than two native calls. */
 const shortChars = 48;
 
+/** Shorter byte arrays are copied in a loop, which is faster than calling `set`. */
+const shortBytes = 32;
+
 /** Larger buffers are not reused. */
-const maxRetainedBytes = 1024 * 1024;
+const maxRetainedBytes = 4 * 1024 * 1024;
 
 /** Numbers up to here are shifted, not divided. */
 const maxInt32 = 0x7fffffff;
@@ -37,8 +40,8 @@ export class BackwardsWriter {
 
   /** Writes the tag and length that precede a length-delimited field's content. */
   opening(field: number, length: number): void {
-    this.#varint(length);
-    this.#varint(field * 8 + lengthType);
+    this.varint(length);
+    this.varint(field * 8 + lengthType);
   }
 
   /** Writes a string field, omitting it if it is empty or undefined. */
@@ -48,27 +51,46 @@ export class BackwardsWriter {
 
   /** Writes a string field, even if it is empty. */
   string(field: number, value: string): void {
+    this.opening(field, this.utf8(value));
+  }
+
+  /** Writes a string without a tag or length, and returns its length in bytes. */
+  utf8(value: string): number {
     if (value.length > shortChars || !this.#ascii(value)) {
       const length = Buffer.byteLength(value);
       this.#reserve(length);
       this.#bytes.write(value, this.#at);
-      this.opening(field, length);
-      return;
+      return length;
     }
+    return value.length;
+  }
+
+  /** Writes a bytes field, omitting it if it is empty. */
+  data(field: number, value: Uint8Array): void {
+    if (value.length === 0) return;
+    this.raw(value);
     this.opening(field, value.length);
   }
 
   /** Writes bytes that are already encoded. */
   raw(bytes: Uint8Array): void {
     this.#reserve(bytes.length);
-    this.#bytes.set(bytes, this.#at);
+    const to = this.#bytes;
+    const at = this.#at;
+    if (bytes.length > shortBytes) to.set(bytes, at);
+    else for (let i = 0; i < bytes.length; i++) to[at + i] = bytes[i] ?? 0;
   }
 
   /** Writes an int32 or int64. Negative values are sent as 64-bit two's complement. */
   integer(field: number, value: number | bigint): void {
-    if (typeof value === 'bigint' || value < 0) this.#longVarint(BigInt(value));
-    else this.#varint(value);
-    this.#varint(field * 8 + varintType);
+    if (typeof value === 'bigint' || value < 0) this.bigint(BigInt(value));
+    else this.varint(value);
+    this.varint(field * 8 + varintType);
+  }
+
+  /** Writes an integer field, omitting it if it is zero. */
+  nonZero(field: number, value: number | bigint): void {
+    if (value !== 0 && value !== 0n) this.integer(field, value);
   }
 
   /** Writes a bool field, omitting it if it is false. */
@@ -79,7 +101,7 @@ export class BackwardsWriter {
   double(field: number, value: number): void {
     this.#reserve(8);
     this.#bytes.writeDoubleLE(value, this.#at);
-    this.#varint(field * 8 + fixed64Type);
+    this.varint(field * 8 + fixed64Type);
   }
 
   /** Returns a view of the bytes written so far. */
@@ -90,14 +112,27 @@ export class BackwardsWriter {
   /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
     const taken = new Uint8Array(this.bytes());
-    if (this.#bytes.length > maxRetainedBytes)
-      this.#bytes = Buffer.allocUnsafeSlow(maxRetainedBytes >> 4);
+    this.clear();
+    return taken;
+  }
+
+  /**
+   * Works like `take`, but returns a Buffer. A small pooled buffer is faster to allocate, but it
+   * keeps a whole slab of Node's pool alive, so it must not be retained.
+   */
+  takeBuffer(allocation: 'pooled' | 'unpooled' = 'pooled'): Buffer {
+    const { length } = this;
+    const taken =
+      allocation === 'pooled' ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length);
+    this.#bytes.copy(taken, 0, this.#at);
     this.clear();
     return taken;
   }
 
   /** Discards the written bytes. */
   clear(): void {
+    if (this.#bytes.length > maxRetainedBytes)
+      this.#bytes = Buffer.allocUnsafeSlow(maxRetainedBytes >> 6);
     this.#at = this.#bytes.length;
   }
 
@@ -115,43 +150,55 @@ export class BackwardsWriter {
     return true;
   }
 
-  #varint(value: number): void {
+  /** Writes a non-negative integer without a tag. */
+  varint(value: number): void {
     if (value < 0x80) {
       this.#reserve(1);
       this.#bytes[this.#at] = value;
       return;
     }
-    let size = 1;
-    for (let rest = value; rest >= 0x80; rest = shifted(rest)) size += 1;
-    this.#reserve(size);
-    let rest = value;
-    for (let i = 0; i < size - 1; i++) {
-      this.#bytes[this.#at + i] = (rest % 0x80) | 0x80;
-      rest = shifted(rest);
+    if (value > maxInt32) {
+      this.varint(Math.floor(value / 2 ** 28));
+      this.#continuedGroups(value % 2 ** 28, 4);
+      return;
     }
-    this.#bytes[this.#at + size - 1] = rest;
+    const groups = ((31 - Math.clz32(value)) / 7) | 0;
+    this.#reserve(1);
+    this.#bytes[this.#at] = value >>> (7 * groups);
+    this.#continuedGroups(value, groups);
   }
 
-  #longVarint(value: bigint): void {
-    const groups: number[] = [];
-    let rest = BigInt.asUintN(64, value);
-    for (; rest >= 0x80n; rest >>= 7n) groups.push(Number(rest & 0x7fn) | 0x80);
-    groups.push(Number(rest));
-    this.raw(Uint8Array.from(groups));
+  /** Writes the low 64 bits of a signed or unsigned integer without a tag. */
+  bigint(value: bigint): void {
+    const low = Number(BigInt.asUintN(32, value));
+    const high = Number(BigInt.asUintN(32, value >> 32n));
+    if (high === 0) {
+      this.varint(low);
+      return;
+    }
+    this.varint(high * 16 + (low >>> 28));
+    this.#continuedGroups(low, 4);
+  }
+
+  /** Writes the lowest `count` 7-bit groups of a varint, each with its continuation bit. */
+  #continuedGroups(value: number, count: number): void {
+    this.#reserve(count);
+    const to = this.#bytes;
+    const at = this.#at;
+    for (let i = 0; i < count; i++) to[at + i] = (value >>> (7 * i)) | 0x80;
   }
 
   /** Moves the start down by `size` bytes, to be filled. */
   #reserve(size: number): void {
-    if (this.#at < size) {
-      const written = this.bytes();
-      const grown = Buffer.allocUnsafe(this.#bytes.length * 2 + size);
-      this.#at = grown.length - written.length;
-      grown.set(written, this.#at);
-      this.#bytes = grown;
-    }
+    if (this.#at < size) this.#grow(size);
     this.#at -= size;
   }
-}
 
-const shifted = (value: number): number =>
-  value <= maxInt32 ? value >>> 7 : Math.floor(value / 0x80);
+  #grow(size: number): void {
+    const written = this.bytes();
+    const grown = Buffer.allocUnsafe(this.#bytes.length * 2 + size);
+    this.#at = grown.length - written.length;
+    grown.set(written, this.#at);
+    this.#bytes = grown;
+  }
+}

@@ -2,6 +2,8 @@
 // in order, zero values omitted, and an empty options message retained. Backups depend on these
 // exact bytes.
 import assert from 'node:assert/strict';
+import { decodeWireString, WireReader } from '../../runtime/protobuf/wire-reader.js';
+import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.js';
 import type { KeyPermission } from '../member-api.js';
 
 export interface StoredUser {
@@ -28,124 +30,80 @@ const permissionTag = { type: 0x08, key: 0x12, end: 0x1a } as const;
 const permissionTypes = ['read', 'write', 'readwrite'] as const;
 
 export function encodeUser({ name, password, roles, options }: StoredUser): Uint8Array {
-  const parts = [
-    encodeField(userTag.name, Buffer.from(name)),
-    encodeField(userTag.password, password),
-  ];
-  for (const role of roles) parts.push(lengthDelimited(userTag.role, Buffer.from(role)));
+  const writer = new BackwardsWriter(256);
   if (options) {
-    const flag = options.noPassword ? [optionsTag.noPassword, 1] : [];
-    parts.push(lengthDelimited(userTag.options, Uint8Array.from(flag)));
+    writer.flag(optionsTag.noPassword >> 3, options.noPassword);
+    writer.opening(userTag.options >> 3, writer.length);
   }
-  return Buffer.concat(parts);
+  for (const role of roles.toReversed()) writer.string(userTag.role >> 3, role);
+  writer.data(userTag.password >> 3, password);
+  writer.text(userTag.name >> 3, name);
+  return writer.takeBuffer();
 }
 
 export function decodeUser(bytes: Uint8Array): StoredUser {
+  const reader = new WireReader(bytes);
   let name = '';
   let password: Uint8Array = new Uint8Array(0);
   const roles: string[] = [];
   let options: StoredUser['options'];
-  readFields(bytes, (tag, value) => {
-    if (tag === userTag.name) name = asString(value);
-    else if (tag === userTag.password) password = Uint8Array.from(asBytes(value));
-    else if (tag === userTag.role) roles.push(asString(value));
-    else if (tag === userTag.options) options = decodeOptions(asBytes(value));
+  while (!reader.isAtEnd) {
+    const tag = reader.number();
+    if (tag === userTag.name) name = decodeWireString(reader.bytes());
+    else if (tag === userTag.password) password = Uint8Array.from(reader.bytes());
+    else if (tag === userTag.role) roles.push(decodeWireString(reader.bytes()));
+    else if (tag === userTag.options) options = reader.nested(readOptions);
     else assert.fail('unknown field in a User row');
-  });
+  }
   return { name, password, roles, ...(options && { options }) };
 }
 
-function decodeOptions(bytes: Uint8Array): { noPassword: boolean } {
+function readOptions(reader: WireReader): { noPassword: boolean } {
   let noPassword = false;
-  readFields(bytes, (tag, value) => {
-    assert(tag === optionsTag.noPassword, 'unknown field in the options of a User row');
-    noPassword = value === 1;
-  });
+  while (!reader.isAtEnd) {
+    assert(reader.number() === optionsTag.noPassword, 'unknown field in the options of a User row');
+    noPassword = reader.number() === 1;
+  }
   return { noPassword };
 }
 
 export function encodeRole({ name, permissions }: StoredRole): Uint8Array {
-  const parts = [encodeField(roleTag.name, Buffer.from(name))];
-  for (const { type, key, end } of permissions) {
-    const number = permissionTypes.indexOf(type);
-    const inner = [
-      Uint8Array.from(number === 0 ? [] : [permissionTag.type, number]),
-      encodeField(permissionTag.key, key),
-      encodeField(permissionTag.end, end ?? new Uint8Array(0)),
-    ];
-    parts.push(lengthDelimited(roleTag.permission, Buffer.concat(inner)));
+  const writer = new BackwardsWriter(256);
+  for (const { type, key, end } of permissions.toReversed()) {
+    writer.nested(roleTag.permission >> 3, () => {
+      if (end) writer.data(permissionTag.end >> 3, end);
+      writer.data(permissionTag.key >> 3, key);
+      writer.nonZero(permissionTag.type >> 3, permissionTypes.indexOf(type));
+    });
   }
-  return Buffer.concat(parts);
+  writer.text(roleTag.name >> 3, name);
+  return writer.takeBuffer();
 }
 
 export function decodeRole(bytes: Uint8Array): StoredRole {
+  const reader = new WireReader(bytes);
   let name = '';
   const permissions: KeyPermission[] = [];
-  readFields(bytes, (tag, value) => {
-    if (tag === roleTag.name) name = asString(value);
-    else if (tag === roleTag.permission) permissions.push(decodePermission(asBytes(value)));
+  while (!reader.isAtEnd) {
+    const tag = reader.number();
+    if (tag === roleTag.name) name = decodeWireString(reader.bytes());
+    else if (tag === roleTag.permission) permissions.push(reader.nested(readPermission));
     else assert.fail('unknown field in a Role row');
-  });
+  }
   return { name, permissions };
 }
 
-function decodePermission(bytes: Uint8Array): KeyPermission {
+function readPermission(reader: WireReader): KeyPermission {
   let type: KeyPermission['type'] | undefined = 'read';
   let key: Uint8Array = new Uint8Array(0);
   let end: Uint8Array | undefined;
-  readFields(bytes, (tag, value) => {
-    if (tag === permissionTag.type) type = permissionTypes[Number(value)];
-    else if (tag === permissionTag.key) key = Uint8Array.from(asBytes(value));
-    else if (tag === permissionTag.end) end = Uint8Array.from(asBytes(value));
+  while (!reader.isAtEnd) {
+    const tag = reader.number();
+    if (tag === permissionTag.type) type = permissionTypes[reader.number()];
+    else if (tag === permissionTag.key) key = Uint8Array.from(reader.bytes());
+    else if (tag === permissionTag.end) end = Uint8Array.from(reader.bytes());
     else assert.fail('unknown field in a Permission');
-  });
+  }
   assert(type, 'unknown type of a Permission');
   return { type, key, ...(end && { end }) };
-}
-
-/** Encodes a length-delimited field, or nothing if it is empty. */
-function encodeField(tag: number, bytes: Uint8Array): Uint8Array {
-  return bytes.length === 0 ? bytes : lengthDelimited(tag, bytes);
-}
-
-function lengthDelimited(tag: number, bytes: Uint8Array): Uint8Array {
-  const header = [tag];
-  let rest = bytes.length;
-  for (; rest >= 0x80; rest >>>= 7) header.push((rest & 0x7f) | 0x80);
-  header.push(rest);
-  return Buffer.concat([Uint8Array.from(header), bytes]);
-}
-
-/** Calls `visit` for each protobuf field. All integers in these messages are below 2^31. */
-function readFields(bytes: Uint8Array, visit: (tag: number, value: number | Uint8Array) => void) {
-  let offset = 0;
-  const varint = (): number => {
-    let value = 0;
-    for (let shift = 0; ; shift += 7) {
-      const byte = bytes[offset++];
-      assert(byte !== undefined && shift < 35, 'row ends early');
-      value += (byte & 0x7f) * 2 ** shift;
-      if (byte < 0x80) return value;
-    }
-  };
-  while (offset < bytes.length) {
-    const tag = varint();
-    const number = varint();
-    if ((tag & 7) === 0) {
-      visit(tag, number);
-      continue;
-    }
-    assert((tag & 7) === 2 && offset + number <= bytes.length, 'row ends early');
-    visit(tag, bytes.subarray(offset, offset + number));
-    offset += number;
-  }
-}
-
-function asBytes(value: number | Uint8Array): Uint8Array {
-  assert(typeof value !== 'number', 'bytes expected in a row');
-  return value;
-}
-
-function asString(value: number | Uint8Array): string {
-  return Buffer.from(asBytes(value)).toString();
 }

@@ -22,7 +22,9 @@ export function explainFatalError(error: unknown): unknown {
         'Keep a copy of its data directory, then remove it from the cluster, empty the directory and add it again',
     );
   }
-  if (!(error instanceof Error) || error.name !== 'AssertionError') return error;
+  // A WireError here comes from a stored row that cannot be decoded.
+  if (!(error instanceof Error) || !['AssertionError', 'WireError'].includes(error.name))
+    return error;
   return new Error(
     `store invariant violated (${error.message}); acknowledged writes are on disk: restart the member, ` +
       'and if this happens again, remove it from the cluster, empty its data directory and add it again',

@@ -1,9 +1,9 @@
 // Encodes a large message across several event-loop iterations. It relies on protobuf merging
 // concatenated encodings of a message. Only nested messages need a length prefix.
 import { setImmediate } from 'node:timers';
+import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.js';
 import { untypedMessage } from './codec.js';
 import type { ProtoFieldDescriptor } from './schema.js';
-import { WireWriter, wireTypes } from './wire.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -85,10 +85,9 @@ async function* encodeNested(
 ): AsyncGenerator<Buffer, undefined> {
   // Safe because only messages are large.
   const inner = await encodeChunked(field.type, message as Fields);
-  const prefix = new WireWriter();
-  prefix.varint(inner.length);
-  prefix.varint(field.number * 8 + wireTypes.bytes);
-  yield prefix.take();
+  const prefix = new BackwardsWriter(16);
+  prefix.opening(field.number, inner.length);
+  yield prefix.takeBuffer();
   yield inner;
   return undefined;
 }

@@ -4,6 +4,8 @@
 // partial messages. 64-bit IDs are bigints, and counters are numbers that must be safe integers.
 // Enums are numbers, and unknown values are preserved. Unknown fields are skipped.
 import assert from 'node:assert/strict';
+import { decodeWireString, WireReader, wireType } from '../../runtime/protobuf/wire-reader.js';
+import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.js';
 import type { Messages, Methods } from './messages.js';
 import {
   schema,
@@ -11,7 +13,6 @@ import {
   type ProtoMessageDescriptor,
   type RpcMethodDescriptor,
 } from './schema.js';
-import { WireReader, WireWriter, wireTypes } from './wire.js';
 
 type Scalar = Uint8Array | string | number | bigint | boolean | undefined;
 type PartialValue<T> = T extends Scalar ? T : PartialMessage<T>;
@@ -46,7 +47,7 @@ interface Struct {
 
 interface FieldCoder {
   readonly read: (reader: WireReader, into: Struct) => void;
-  readonly write: (writer: WireWriter, value: Value) => void;
+  readonly write: (writer: BackwardsWriter, value: Value) => void;
   readonly name: string;
 }
 
@@ -59,7 +60,7 @@ interface Coder {
 }
 
 const coders = new Map<string, Coder>();
-const writer = new WireWriter();
+const writer = new BackwardsWriter(2 ** 14);
 
 export function messageType<Name extends keyof Messages>(name: Name): MessageType<Messages[Name]> {
   // Safe because Messages is derived from the schema.
@@ -89,9 +90,9 @@ export function untypedMessage(name: string): MessageType<unknown> {
     encode(message) {
       try {
         writeMessage(writer, coder, message);
-        return writer.take();
+        return writer.takeBuffer();
       } finally {
-        writer.reset();
+        writer.clear();
       }
     },
     decode: (bytes) => readMessage(new WireReader(bytes), coder),
@@ -121,8 +122,8 @@ function getCoder(name: string): Coder {
     const value = field.isRepeated ? listCoder(field, plain) : singleCoder(field, plain);
     backwards.unshift(value);
     byTag.set(field.number * 8 + plain.wireType, value);
-    if (field.isRepeated && plain.wireType === wireTypes.varint)
-      byTag.set(field.number * 8 + wireTypes.bytes, packedReader(field, plain));
+    if (field.isRepeated && plain.wireType === wireType.varint)
+      byTag.set(field.number * 8 + wireType.bytes, packedReader(field, plain));
     if (field.isRepeated) lists.push(field.name);
     else if (plain.zero !== undefined && !field.isOneof) empty[field.name] = plain.zero;
   }
@@ -135,7 +136,7 @@ interface PlainCoder {
   /** The default value, which is omitted on the wire. Undefined if the type has none. */
   readonly zero: Scalar;
   readonly read: (reader: WireReader) => Scalar | Struct;
-  readonly write: (writer: WireWriter, value: Value) => void;
+  readonly write: (writer: BackwardsWriter, value: Value) => void;
 }
 
 const noBytes: Uint8Array = new Uint8Array(0);
@@ -150,9 +151,9 @@ function plainCoders(field: ProtoFieldDescriptor): PlainCoder {
       return messageCoder(field.type);
     case 'bytes':
       return {
-        wireType: wireTypes.bytes,
+        wireType: wireType.bytes,
         zero: noBytes,
-        read: (reader) => reader.raw(),
+        read: (reader) => reader.bytes(),
         write(to, value) {
           if (!(value instanceof Uint8Array)) throwTypeMismatch(field, value);
           to.raw(value);
@@ -161,20 +162,18 @@ function plainCoders(field: ProtoFieldDescriptor): PlainCoder {
       };
     case 'string':
       return {
-        wireType: wireTypes.bytes,
+        wireType: wireType.bytes,
         zero: '',
-        read: (reader) => reader.text(),
+        read: (reader) => decodeWireString(reader.bytes()),
         write(to, value) {
-          const before = to.length;
-          to.text(text(value));
-          to.varint(to.length - before);
+          to.varint(to.utf8(text(value)));
         },
       };
     case 'bool':
       return {
-        wireType: wireTypes.varint,
+        wireType: wireType.varint,
         zero: false,
-        read: (reader) => reader.varint() !== 0,
+        read: (reader) => reader.number() !== 0,
         write: (to, value) => {
           to.varint(value === true ? 1 : 0);
         },
@@ -195,9 +194,9 @@ function plainCoders(field: ProtoFieldDescriptor): PlainCoder {
 
 function identityCoder(field: ProtoFieldDescriptor, unsigned: boolean): PlainCoder {
   return {
-    wireType: wireTypes.varint,
+    wireType: wireType.varint,
     zero: 0n,
-    read: (reader) => (unsigned ? BigInt.asUintN(64, reader.bigint()) : reader.bigint()),
+    read: (reader) => BigInt(unsigned ? reader.varint() : reader.signed()),
     write(to, value) {
       to.bigint(typeof value === 'bigint' ? value : throwTypeMismatch(field, value));
     },
@@ -206,25 +205,26 @@ function identityCoder(field: ProtoFieldDescriptor, unsigned: boolean): PlainCod
 
 function counterCoder(field: ProtoFieldDescriptor, unsigned: boolean): PlainCoder {
   return {
-    wireType: wireTypes.varint,
+    wireType: wireType.varint,
     zero: 0,
-    read: (reader) => (unsigned ? reader.varint() : reader.int64()),
+    read: (reader) => (unsigned ? reader.number() : Number(reader.signed())),
     write(to, value) {
-      to.int64(typeof value === 'number' ? value : throwTypeMismatch(field, value));
+      if (typeof value !== 'number') throwTypeMismatch(field, value);
+      assert(Number.isSafeInteger(value), 'counter out of range');
+      if (value < 0) to.bigint(BigInt(value));
+      else to.varint(value);
     },
   };
 }
 
 function messageCoder(type: string): PlainCoder {
   let coder: Coder | undefined;
+  const readContent = (reader: WireReader): Struct =>
+    readMessage(reader, (coder ??= getCoder(type)));
   return {
-    wireType: wireTypes.bytes,
+    wireType: wireType.bytes,
     zero: undefined,
-    read(reader) {
-      coder ??= getCoder(type);
-      const length = reader.varint();
-      return reader.within(length, (inner) => readMessage(inner, (coder ??= getCoder(type))));
-    },
+    read: (reader) => reader.nested(readContent),
     write(to, value) {
       coder ??= getCoder(type);
       const before = to.length;
@@ -257,8 +257,8 @@ function singleCoder(
 
 function listCoder(field: ProtoFieldDescriptor, plain: PlainCoder): FieldCoder {
   const { name, number } = field;
-  const packed = plain.wireType === wireTypes.varint;
-  const tag = number * 8 + (packed ? wireTypes.bytes : plain.wireType);
+  const packed = plain.wireType === wireType.varint;
+  const tag = number * 8 + (packed ? wireType.bytes : plain.wireType);
   return {
     name,
     read(reader, into) {
@@ -284,7 +284,7 @@ function packedReader(field: ProtoFieldDescriptor, plain: PlainCoder): FieldCode
     name: field.name,
     read(reader, into) {
       const list = listIn(into, field.name);
-      const end = reader.varint() + reader.at;
+      const end = reader.number() + reader.at;
       while (reader.at < end) list.push(plain.read(reader));
     },
     write: () => assert.fail('read only'),
@@ -298,8 +298,8 @@ function listIn(into: Struct, name: string): (Scalar | Struct)[] {
 function readMessage(reader: WireReader, coder: Coder): Struct {
   const message: Struct = { ...coder.empty };
   for (const name of coder.lists) message[name] = [];
-  while (reader.at < reader.end) {
-    const tag = reader.varint();
+  while (!reader.isAtEnd) {
+    const tag = reader.number();
     const field = coder.byTag.get(tag);
     if (field) field.read(reader, message);
     else reader.skip(tag % 8);
@@ -307,7 +307,7 @@ function readMessage(reader: WireReader, coder: Coder): Struct {
   return message;
 }
 
-function writeMessage(to: WireWriter, coder: Coder, message: Struct): void {
+function writeMessage(to: BackwardsWriter, coder: Coder, message: Struct): void {
   for (const field of coder.backwards) {
     const value = message[field.name];
     if (value !== undefined) field.write(to, value);

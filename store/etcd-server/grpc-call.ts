@@ -6,7 +6,7 @@ import type { Caller, MemberApi } from '../member-api.js';
 import { CallError, statusCode, type Call } from './handler-types.js';
 import { resolveCaller, anonymousCaller } from './caller-identity.js';
 import type { RangeRequest } from './messages.js';
-import { WireError } from './wire.js';
+import { WireError } from '../../runtime/protobuf/wire-reader.js';
 
 /** The members that all grpc-js call types share. */
 export type RawCall = Pick<

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
+import { WireReader } from '../../runtime/protobuf/wire-reader.js';
 import { crc32c } from '../backend/crc32c.js';
 import type { Membership } from '../consensus/raft/message.js';
 import { BackupDamagedError } from '../backup/errors.js';
@@ -65,14 +66,8 @@ function parseConfState(message: Buffer): Membership {
 }
 
 function packedNumbers(bytes: Buffer): bigint[] {
-  // Decodes each varint by wrapping it as field 1 of a message.
+  const reader = new WireReader(bytes);
   const numbers: bigint[] = [];
-  let start = 0;
-  bytes.forEach((byte, offset) => {
-    if (byte >= 0x80) return;
-    const message = Buffer.concat([Buffer.of(0x08), bytes.subarray(start, offset + 1)]);
-    numbers.push(fieldMap(message).get(1)?.value ?? 0n);
-    start = offset + 1;
-  });
+  while (!reader.isAtEnd) numbers.push(BigInt(reader.varint()));
   return numbers;
 }

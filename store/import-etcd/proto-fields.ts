@@ -1,41 +1,28 @@
-// A schema-less protobuf reader for the few messages in etcd's WAL and snapshot files.
-import type { Buffer } from 'node:buffer';
+// Reads the fields of the few protobuf messages in etcd's WAL and snapshot files.
+import { Buffer } from 'node:buffer';
+import { WireReader, wireType } from '../../runtime/protobuf/wire-reader.js';
 
 export interface ProtoField {
   readonly number: number;
-  /** The value of a varint or fixed-width field. Undefined for a length-delimited field. */
-  readonly value: bigint | undefined;
-  readonly bytes: Buffer | undefined;
+  /** The value of a varint field. */
+  readonly value?: bigint;
+  readonly bytes?: Buffer;
 }
 
 /** Throws if `message` is not valid protobuf. */
 export function* readProtoFields(message: Buffer): Generator<ProtoField> {
-  let offset = 0;
-  const varint = (): bigint => {
-    let value = 0n;
-    for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = message[offset++];
-      if (byte === undefined) break;
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return BigInt.asUintN(64, value);
-    }
-    throw new Error('truncated varint');
-  };
-  const take = (length: number): Buffer => {
-    if (offset + length > message.length) throw new Error('truncated field');
-    offset += length;
-    return message.subarray(offset - length, offset);
-  };
-  while (offset < message.length) {
-    const tag = Number(varint());
-    const number = Math.floor(tag / 8);
+  const reader = new WireReader(message);
+  while (!reader.isAtEnd) {
+    const { field: number, wire } = reader.tag();
     if (number === 0) throw new Error('invalid field number 0');
-    if (tag % 8 === 0) yield { number, value: varint(), bytes: undefined };
-    else if (tag % 8 === 1) yield { number, value: take(8).readBigUInt64LE(), bytes: undefined };
-    else if (tag % 8 === 2) yield { number, value: undefined, bytes: take(Number(varint())) };
-    else if (tag % 8 === 5)
-      yield { number, value: BigInt(take(4).readUInt32LE()), bytes: undefined };
-    else throw new Error(`unsupported wire type ${tag % 8}`);
+    if (wire === wireType.varint) yield { number, value: BigInt(reader.varint()) };
+    else if (wire === wireType.bytes) {
+      const { buffer, byteOffset, length } = reader.bytes();
+      yield { number, bytes: Buffer.from(buffer, byteOffset, length) };
+    } else {
+      reader.skip(wire);
+      yield { number };
+    }
   }
 }
 

@@ -61,7 +61,7 @@ export class ProtobufDecoder {
     try {
       return yield* this.#decodeUnknown(body.subarray(protobufMagic.length));
     } catch (error) {
-      if (error instanceof WireError) throw badRequest(`proto: ${error.message}`);
+      if (error instanceof WireError) throw badRequest(error.message);
       throw error;
     }
   }

@@ -3,7 +3,7 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate } from 'node:timers';
 import { untypedMessage } from '../codec.js';
-import { WireReader, wireTypes } from '../wire.js';
+import { WireReader, wireType } from '../../../runtime/protobuf/wire-reader.js';
 import { messageToJson } from './json-messages.js';
 
 /** Smaller messages are converted in one step. */
@@ -66,14 +66,14 @@ function* split(name: string, bytes: Uint8Array): Generator<undefined, SplitMess
   const messages = new Map<number, Uint8Array[]>();
   const rest: Uint8Array[] = [];
   const reader = new WireReader(bytes);
-  for (let count = 1; reader.at < reader.end; count++) {
+  for (let count = 1; !reader.isAtEnd; count++) {
     const start = reader.at;
-    const tag = reader.varint();
+    const tag = reader.number();
     const number = Math.floor(tag / 8);
-    if (tag % 8 === wireTypes.bytes && numbers.has(number)) {
+    if (tag % 8 === wireType.bytes && numbers.has(number)) {
       const list = messages.get(number);
-      if (list === undefined) messages.set(number, [reader.raw()]);
-      else list.push(reader.raw());
+      if (list === undefined) messages.set(number, [reader.bytes()]);
+      else list.push(reader.bytes());
     } else {
       reader.skip(tag % 8);
       rest.push(bytes.subarray(start, reader.at));

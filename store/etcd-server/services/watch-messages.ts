@@ -1,16 +1,16 @@
 // Encodes watch responses. Each event is encoded once and cached during the fan-out, and streams
 // that get an identical response share its bytes.
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 import type { WatchEvent } from '../../kv.js';
 import { messageType } from '../codec.js';
 import { enums, type ResponseHeader } from '../messages.js';
-import { WireWriter } from '../wire.js';
 import { toWireKeyValue } from './kv-responses.js';
 
 const eventMessage = messageType('mvccpb.Event');
 const headerMessage = messageType('etcdserverpb.ResponseHeader');
 
-/** WatchResponse tags (field number << 3 | wire type). */
-const tags = { header: 0x0a, watchId: 0x10, fragment: 0x38, events: 0x5a } as const;
+/** WatchResponse field numbers. */
+const fields = { header: 1, watchId: 2, fragment: 7, events: 11 } as const;
 /** The event cache is large enough to span slow and fast streams at the same time. */
 const maxCachedEvents = 1_000;
 const maxCachedBytes = 4 * 2 ** 20;
@@ -28,7 +28,7 @@ interface CachedResponse {
 export class WatchMessages {
   readonly #events = new Map<WatchEvent, Buffer>();
   #cachedBytes = 0;
-  readonly #writer = new WireWriter();
+  readonly #writer = new BackwardsWriter(2 ** 14);
   #lastHeader: { readonly of: ResponseHeader; readonly bytes: Buffer } | undefined;
   #lastResponse: CachedResponse | undefined;
 
@@ -50,9 +50,8 @@ export class WatchMessages {
         ...(event.prevKv && { prev_kv: toWireKeyValue(event.prevKv) }),
       }),
     );
-    writer.varint(writer.length);
-    writer.varint(tags.events);
-    return writer.take();
+    writer.opening(fields.events, writer.length);
+    return writer.takeBuffer();
   }
 
   response(header: ResponseHeader, watchId: bigint, events: readonly WatchEvent[]): Buffer {
@@ -148,18 +147,11 @@ export class WatchMessages {
       const event = events[i];
       if (event) writer.raw(event);
     }
-    if (isFragment) {
-      writer.varint(1);
-      writer.varint(tags.fragment);
-    }
-    if (watchId !== 0n) {
-      writer.bigint(watchId);
-      writer.varint(tags.watchId);
-    }
+    writer.flag(fields.fragment, isFragment);
+    writer.nonZero(fields.watchId, watchId);
     writer.raw(header);
-    writer.varint(header.length);
-    writer.varint(tags.header);
-    return writer.take();
+    writer.opening(fields.header, header.length);
+    return writer.takeBuffer();
   }
 
   #cache(event: WatchEvent, bytes: Buffer): void {

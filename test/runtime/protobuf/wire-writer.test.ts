@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { WireReader } from '../../../runtime/protobuf/wire-reader.js';
 import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 
 const hex = (writer: BackwardsWriter): string => Buffer.from(writer.bytes()).toString('hex');
@@ -34,4 +35,21 @@ describe('BackwardsWriter', () => {
     writer.raw(Uint8Array.from(writer.bytes()));
     expect(hex(writer)).toBe('0a01610a0161');
   });
+});
+
+it('writes integers of every bit length so that WireReader reads them back', () => {
+  for (let bits = 0n; bits < 64n; bits++) {
+    for (const value of [
+      (1n << bits) - 1n,
+      1n << bits,
+      (1n << bits) | (0x1234_5678n % (1n << bits)),
+    ]) {
+      const writer = new BackwardsWriter(1);
+      writer.bigint(value);
+      expect(writer.length).toBe(Math.ceil(value.toString(2).length / 7));
+      if (value < 2n ** 53n) writer.varint(Number(value));
+      const reader = new WireReader(writer.takeBuffer());
+      while (!reader.isAtEnd) expect(BigInt(reader.varint())).toBe(value);
+    }
+  }
 });

@@ -92,7 +92,7 @@ describe('user and role encoding', () => {
   });
 
   it('rejects a truncated record', () => {
-    expect(() => decodeUser(Buffer.from('0a05616c', 'hex'))).toThrow('row ends early');
+    expect(() => decodeUser(Buffer.from('0a05616c', 'hex'))).toThrow('unexpected EOF');
   });
 });
 
