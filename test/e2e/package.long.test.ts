@@ -69,7 +69,7 @@ setImmediate(() => process.exit());`;
 
 it('works under jest with CommonJS and no flags, including the dependencies that load on first use', async () => {
   await writeFile(join(project, 'package.json'), '{}');
-  await Promise.all(['@grpc', 'express', 'prom-client'].map(link));
+  await Promise.all(['@grpc', 'express', 'prom-client', 'ws'].map(link));
   const text = `const { startCluster } = require('frontdesk');
 const { startStore } = require('frontdesk/store');
 const https = require('node:https');

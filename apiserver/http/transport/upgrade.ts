@@ -3,11 +3,9 @@
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
-import { offeredProtocols } from '../../auth/authentication/websocket-token.js';
 import { hasActiveResponse } from '../../../store/index.js';
 import { withHeaderLimit } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
-import { WebSocketResponse, webSocketAcceptKey } from './websocket.js';
 
 export function handleUpgrades(
   server: Server,
@@ -16,10 +14,14 @@ export function handleUpgrades(
   const onUpgrade = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
     // Do not upgrade while earlier pipelined responses are pending, because the output would
     // interleave.
-    const acceptKey = hasActiveResponse(socket) ? undefined : webSocketAcceptKey(request);
-    if (acceptKey !== undefined) {
-      const [protocol] = offeredProtocols(request.headers['sec-websocket-protocol']).others;
-      begin(request, new WebSocketResponse(socket, acceptKey, protocol, early));
+    if (!hasActiveResponse(socket) && isWebSocketWatch(request)) {
+      socket.on('error', () => undefined); // A 'close' event follows.
+      (webSocketModule ??= importWebSocket()).then(
+        ({ WebSocketResponse }) => {
+          begin(request, new WebSocketResponse(request, early));
+        },
+        () => socket.destroy(),
+      );
       return;
     }
     // For any other protocol, parse the request again without its Upgrade header. Close the
@@ -29,6 +31,23 @@ export function handleUpgrades(
   };
   server.on('upgrade', withHeaderLimit(server, onUpgrade));
 }
+
+const importWebSocket = () => import('./websocket.js');
+let webSocketModule: ReturnType<typeof importWebSocket> | undefined;
+
+function isWebSocketWatch({ method, url = '', headers }: IncomingMessage): boolean {
+  const isWatch = /[?&]watch=(1|true)(&|$)/i.test(url) || /\/watch\//.test(url);
+  const isUpgrade = headers.upgrade?.toLowerCase() === 'websocket' && method === 'GET';
+  return isUpgrade && isWatch && 'sec-websocket-key' in headers && isSameOrigin(headers);
+}
+
+/**
+ * Prevents cross-site WebSocket hijacking. Browsers let any page open a WebSocket with the user's
+ * client certificate, so other origins get a plain HTTP response that they cannot read. An http://
+ * origin is not trusted, because a network attacker could forge it.
+ */
+const isSameOrigin = ({ origin, host = '' }: IncomingMessage['headers']): boolean =>
+  origin === undefined || origin === `https://${host}`;
 
 function headersWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage): Buffer {
   const lines = [`${method} ${url} HTTP/1.1`, 'Connection: close'];

@@ -62,12 +62,12 @@ it('sends each event as one message', async () => {
     expect([type, seen.data.text.length]).toEqual([size === 0 ? 'ADDED' : 'MODIFIED', size]);
   }
 
-  socket.write(masked(1, 'nobody listens to this'));
+  socket.write(masked(1, 'discarded'));
   socket.write(masked(9, 'there?'));
   const [pong] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
   expect(pong.toString('latin1')).toBe('\x8a\x06there?');
 
-  socket.write(masked(8, ''));
+  socket.write(Buffer.of(0x88, 0x82, 0, 0, 0, 0, 0x03, 0xe8));
   const [closeFrame] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
   expect(closeFrame).toEqual(Buffer.of(0x88, 2, 0x03, 0xe8));
   await once(socket, 'end');
@@ -117,15 +117,26 @@ it('sends a long event as one fragmented message', async () => {
   expect(JSON.parse(event)).toMatchObject({ type: 'ADDED', object: { data: object.data } });
 });
 
-it('responds only to the last ping of a burst', async () => {
-  const cluster = await start();
-  // Safe because the upgrade event has these arguments.
-  const [, socket] = (await once(sendRequest(cluster, watchPath), 'upgrade')) as [unknown, Duplex];
-  const pings = Array.from({ length: 100 }, (_, i) => masked(9, String(i)));
-  socket.write(Buffer.concat([...pings, masked(8, '')]));
-  const received: Buffer[] = [];
-  for await (const bytes of socket as AsyncIterable<Buffer>) received.push(bytes);
-  expect(Buffer.concat(received).toString('latin1')).toBe('\x8a\x0299\x88\x02\x03\xe8');
+it.each([
+  ['an unmasked frame', Buffer.of(0x81, 1, 0x61), 1002],
+  ['a message over 4 KiB', Buffer.of(0x81, 0xfe, 0x10, 0x01, 0, 0, 0, 0), 1009],
+])('closes the connection after %s', async (_, frame, code) => {
+  const [, socket] = await once(sendRequest(await start(), watchPath), 'upgrade');
+  socket.write(frame);
+  expect(Buffer.concat(await socket.toArray())).toEqual(Buffer.of(0x88, 2, code >> 8, code & 0xff));
+});
+
+it('sends a normal close frame when the watch times out', async () => {
+  const path = `${watchPath}&timeoutSeconds=1`;
+  const [, socket] = await once(sendRequest(await start(), path), 'upgrade');
+  expect(Buffer.concat(await socket.toArray())).toEqual(Buffer.of(0x88, 2, 0x03, 0xe8));
+});
+
+it('responds with 400 to an unsupported WebSocket version', async () => {
+  const headers = { ...upgrade, 'Sec-WebSocket-Version': '99' };
+  const [response] = await once(sendRequest(await start(), watchPath, { headers }), 'response');
+  response.destroy();
+  expect(response.statusCode).toBe(400);
 });
 
 it('accepts a bearer token in Sec-WebSocket-Protocol', async () => {
