@@ -1,6 +1,7 @@
-// Routes for the non-resource endpoints that are not needed at startup: the path index, metrics,
-// OpenAPI and store inspection. Their modules load shortly after startup, or on the first request
-// if that comes earlier.
+// The Express router for the non-resource endpoints that clients do not need at startup: the path
+// index, metrics, OpenAPI, OIDC discovery, debugging and store inspection. It loads shortly after
+// startup, or on the first request if that comes earlier.
+import express, { type Request, type Response } from 'express';
 import type { RequestContext, Reply } from '../request-context.js';
 import { authorizationError } from '../../auth/authorization/authorizer.js';
 import { isAdministrator } from '../../auth/authorization/impersonation.js';
@@ -9,7 +10,7 @@ import { dumpReply } from '../flow-control/debug-dump.js';
 import type { FlowController } from '../flow-control/controller.js';
 import { inspectReply } from './inspect.js';
 import { revisionAtTimeReply } from './revision-at-time.js';
-import { createMetricsHandler, type MetricsDeps } from '../metrics/endpoint.js';
+import type { MetricsDeps } from '../metrics/endpoint.js';
 import { jsonReply } from '../response/json-body.js';
 import { notFoundReply } from '../response/util.js';
 import {
@@ -40,30 +41,45 @@ export interface NonResourceDeps {
   readonly apiPaths: () => readonly string[];
 }
 
+/**
+ * The router gets stand-ins for the request and the response, because Express supports only
+ * HTTP/1.1 objects. A route therefore returns a Reply like any other handler, and works over HTTP/2.
+ */
 export function createNonResourceRoutes(deps: NonResourceDeps): NonResourceHandler {
-  const routes = Object.entries(routeTable).map(([path, createHandler]) => ({
-    path,
-    handler: createHandler(deps),
-  }));
+  const router = express.Router({ caseSensitive: true });
+  for (const [path, createHandler] of Object.entries(routeTable))
+    router
+      .route(path)
+      .get(select(createHandler(deps)))
+      .all(select(rejectMethod));
+  router.use(select(notFoundReply));
   return async (context) => {
-    const path = trimTrailingSlash(context.info.path);
-    const route = routes.find((candidate) => matchesRoute(path, candidate.path));
-    if (route === undefined) return notFoundReply();
-    if (context.info.verb !== 'get' && context.info.verb !== 'head') throw methodNotAllowedError();
-    return route.handler(context);
+    // The router must match exactly the path that was authorized, which is already decoded.
+    const url = context.info.path.split('/').map(encodeURIComponent).join('/');
+    const handler = await new Promise<RouteHandler>((onMatch) => {
+      // Safe because the router reads only `method` and `url`, and `select` only `locals`.
+      router(
+        { method: context.method, url } as Request,
+        { locals: { onMatch } } as Selection,
+        () => {
+          onMatch(notFoundReply);
+        },
+      );
+    });
+    return handler(context);
   };
 }
 
-const wildcardSuffix = '/*';
+type Selection = Response<unknown, { onMatch: (handler: RouteHandler) => void }>;
 
-/** Ignores a trailing slash. */
-const trimTrailingSlash = (path: string): string =>
-  path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
+const select =
+  (handler: RouteHandler) =>
+  (_: Request, { locals }: Selection): void => {
+    locals.onMatch(handler);
+  };
 
-function matchesRoute(path: string, route: string): boolean {
-  if (!route.endsWith(wildcardSuffix)) return path === route;
-  const base = route.slice(0, -wildcardSuffix.length);
-  return path === base || path.startsWith(`${base}/`);
+function rejectMethod(): never {
+  throw methodNotAllowedError();
 }
 
 /** The route table, which also feeds the path index. */
@@ -77,7 +93,7 @@ const routeTable: Readonly<Record<string, (deps: NonResourceDeps) => RouteHandle
     ({ openid }) =>
     (context) =>
       jwksReply(context, openid),
-  '/debug/api_priority_and_fairness/*':
+  '/debug/api_priority_and_fairness{/*rest}':
     ({ fairness }) =>
     (context) =>
       dumpReply(context, fairness) ?? notFoundReply(),
@@ -103,9 +119,18 @@ const routeTable: Readonly<Record<string, (deps: NonResourceDeps) => RouteHandle
     ({ changes: { deps, timeline } }) =>
     (context) =>
       revisionAtTimeReply(context, { store: deps.store, timeline }),
-  '/metrics': ({ metrics }) => createMetricsHandler(metrics),
+  '/metrics': ({ metrics }) => {
+    let handler: Promise<RouteHandler> | undefined;
+    return async (context) => {
+      // This is loaded separately, so that a client that needs only OpenAPI does not load prom-client.
+      handler ??= import('../metrics/endpoint.js').then((module) =>
+        module.createMetricsHandler(metrics),
+      );
+      return (await handler)(context);
+    };
+  },
   '/openapi/v2': ({ openapiV2 }) => openapiV2,
-  '/openapi/v3/*':
+  '/openapi/v3{/*rest}':
     ({ openapiV3 }) =>
     async (context) =>
       (await openapiV3(context)) ?? notFoundReply(),
@@ -119,7 +144,7 @@ const corePaths = ['/api', '/apis', '/healthz', '/livez', '/readyz', '/version']
  * without access to the index could read.
  */
 function pathList(context: RequestContext, { apiPaths }: NonResourceDeps): Reply {
-  const [, ...named] = Object.keys(routeTable).map((path) => path.replace(wildcardSuffix, ''));
+  const [, ...named] = Object.keys(routeTable).map((path) => path.replace('{/*rest}', ''));
   const paths = new Set([...corePaths, ...apiPaths(), ...named]);
   return jsonReply(context, { paths: [...paths].sort() });
 }

@@ -8,11 +8,17 @@ import { loadOpenApiModules } from './openapi-documents.js';
 /** By this time, startup and the first requests have finished. */
 const delayMs = 2_000;
 
+const defaultLoaders = [
+  loadNonResourceRoutes,
+  () => import('../../http/metrics/endpoint.js'),
+  loadOpenApiModules,
+];
+
 /** Runs the loaders sequentially. Resolves when all have finished or the signal aborts. */
 export async function preloadModules(
   clock: Clock,
   signal: AbortSignal,
-  loaders: readonly (() => Promise<unknown>)[] = [loadNonResourceRoutes, loadOpenApiModules],
+  loaders: readonly (() => Promise<unknown>)[] = defaultLoaders,
 ): Promise<void> {
   await sleep(clock, delayMs, signal);
   for (const load of loaders) {
