@@ -237,7 +237,12 @@ const packageImporters = {
   '@opentelemetry/exporter-trace-otlp-grpc': ['apiserver/tracing/exporter'],
   '@opentelemetry/resources': ['apiserver/tracing/exporter'],
   '@opentelemetry/sdk-trace': ['apiserver/tracing/exporter'],
-  'prom-client': ['apiserver/http/metrics/endpoint', 'apiserver/http/metrics/runtime-metrics'],
+  'prom-client': [
+    'runtime/prometheus',
+    'apiserver/http/metrics/runtime-metrics',
+    'apiserver/auth/authorization/webhook/webhook-metrics',
+  ],
+  ws: ['apiserver/http/transport/websocket'],
   'js-yaml': ['apiserver/apimachinery/yaml/yaml', 'apiserver/apimachinery/yaml/builder'],
   re2js: ['apiserver/schema/regex/re2'],
   '@peculiar/asn1-x509': [],

@@ -4,7 +4,6 @@
 import { Gateway } from './etcd-server/http/gateway.js';
 import { httpHandler } from './etcd-server/http/handler.js';
 import { startHttpOnlyServer } from './etcd-server/http/metrics-server.js';
-import { processMetrics } from '../runtime/process-metrics.js';
 import { EtcdMetrics } from './etcd-server/metrics.js';
 import {
   etcdServices,
@@ -19,7 +18,7 @@ import type { HttpHandler } from './etcd-server/grpc-http-mux.js';
 import { defaultSlowReaderTimeoutMs } from './etcd-server/slow-reader-timeout.js';
 import { clusterVersion, etcdVersion } from './etcd-server/version.js';
 import { measureLoopDelay } from '../runtime/event-loop-monitor.js';
-import { sampleToFamily, metric, type MetricFamily } from '../runtime/metrics.js';
+import { metric, type MetricFamily } from '../runtime/metrics.js';
 import type { MemberApi } from './member-api.js';
 
 export type { EtcdServer } from './etcd-server/server.js';
@@ -117,8 +116,7 @@ function collectMetrics(node: MemberApi, counts: EtcdMetrics): readonly MetricFa
     );
   return [
     ...node.metrics(),
-    ...counts.samples().map(sampleToFamily),
-    ...processMetrics(),
+    ...counts.families(),
     version('server', { server_version: etcdVersion }),
     version('cluster', { cluster_version: clusterVersion.replace(/\.0$/, '') }),
   ];

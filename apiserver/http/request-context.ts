@@ -30,7 +30,7 @@ export type Reply =
       readonly type: 'chunks';
       readonly code: number;
       readonly contentType: string;
-      readonly chunks: Iterable<Uint8Array>;
+      readonly chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
       /**
        * The same chunks in a reused buffer, for a writer that waits until each one has been sent.
        */

@@ -23,7 +23,7 @@ import { ObjectStore } from '../storage/object-store.js';
 import { loadBuiltInTypes } from '../schema/type-registry.js';
 import { Validator } from '../schema/validator.js';
 import { createWebhookConverter } from '../webhook-client/conversion-review.js';
-import type { MetricFamily } from '../../store/index.js';
+import type { MetricSource } from '../../runtime/prometheus.js';
 import { createAdmission } from './admission/setup.js';
 import { createWebhookClients } from './webhook-client-setup.js';
 import type { ServerContext } from './server-context.js';
@@ -37,7 +37,7 @@ export interface AccessControl {
   readonly rbac: RbacAuthorizer;
   readonly authenticators: Authenticators;
   readonly auditLog: AuditLog | undefined;
-  readonly authorizationMetrics: () => readonly MetricFamily[];
+  readonly authorizationMetrics: () => readonly MetricSource[];
 }
 
 export function createApi(

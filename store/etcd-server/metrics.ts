@@ -1,14 +1,6 @@
 // Counters and gauges for client traffic, under etcd's metric names.
+import { metric, type Labels, type MetricFamily } from '../../runtime/metrics.js';
 import type { RpcMethodDescriptor } from './schema.js';
-
-/** One Prometheus sample. */
-export interface Sample {
-  readonly name: string;
-  readonly type: 'counter' | 'gauge';
-  readonly help: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly value: number;
-}
 
 type Method = Pick<
   RpcMethodDescriptor,
@@ -52,52 +44,42 @@ export class EtcdMetrics {
     return counts;
   }
 
-  samples(): Sample[] {
-    return [...[...this.#methods.values()].flatMap(methodSamples), ...this.#totals()];
-  }
-
-  #totals(): Sample[] {
-    const sample = (name: string, type: Sample['type'], help: string, value: number): Sample => ({
-      name,
-      type,
-      help,
-      value,
-      labels: {},
-    });
+  families(): MetricFamily[] {
     return [
-      sample(
-        'etcd_network_client_grpc_received_bytes_total',
+      ...methodFamilies([...this.#methods.values()]),
+      metric(
         'counter',
+        'etcd_network_client_grpc_received_bytes_total',
         'The total number of bytes received from grpc clients.',
         this.receivedBytes,
       ),
-      sample(
-        'etcd_network_client_grpc_sent_bytes_total',
+      metric(
         'counter',
+        'etcd_network_client_grpc_sent_bytes_total',
         'The total number of bytes sent to grpc clients.',
         this.sentBytes,
       ),
-      sample(
-        'etcd_debugging_mvcc_watcher_total',
+      metric(
         'gauge',
+        'etcd_debugging_mvcc_watcher_total',
         'Total number of watchers.',
         this.watches,
       ),
-      sample(
-        'etcd_debugging_mvcc_watch_stream_total',
+      metric(
         'gauge',
+        'etcd_debugging_mvcc_watch_stream_total',
         'Total number of watch streams.',
         this.watchStreams,
       ),
-      sample(
-        'etcd_debugging_mvcc_slow_watcher_total',
+      metric(
         'gauge',
+        'etcd_debugging_mvcc_slow_watcher_total',
         'Total number of unsynced slow watchers.',
         this.slowWatchStreams,
       ),
-      sample(
-        'etcd_debugging_mvcc_events_total',
+      metric(
         'counter',
+        'etcd_debugging_mvcc_events_total',
         'Total number of events sent by this member.',
         this.eventsSent,
       ),
@@ -110,40 +92,38 @@ export function countHandled(counts: MethodCounts, status: number): void {
   counts.handled.set(name, (counts.handled.get(name) ?? 0) + 1);
 }
 
-function methodSamples({ method, started, received, sent, handled }: MethodCounts): Sample[] {
-  const labels = {
-    grpc_type: typeOf(method),
-    grpc_service: method.service,
-    grpc_method: method.name,
+function methodFamilies(methods: readonly MethodCounts[]): MetricFamily[] {
+  const total = (name: string, help: string, field: 'started' | 'received' | 'sent') => {
+    const lines = methods.map((counts) => ({ labels: labelsOf(counts), value: counts[field] }));
+    return metric('counter', `grpc_server_${name}_total`, help, lines);
   };
-  const sample = (name: string, help: string, value: number): Sample => ({
-    name,
-    help,
-    labels,
-    value,
-    type: 'counter',
-  });
   return [
-    sample('grpc_server_started_total', 'Total number of RPCs started on the server.', started),
-    sample(
-      'grpc_server_msg_received_total',
+    total('started', 'Total number of RPCs started on the server.', 'started'),
+    total(
+      'msg_received',
       'Total number of RPC stream messages received on the server.',
-      received,
+      'received',
     ),
-    sample(
-      'grpc_server_msg_sent_total',
-      'Total number of gRPC stream messages sent by the server.',
-      sent,
+    total('msg_sent', 'Total number of gRPC stream messages sent by the server.', 'sent'),
+    metric(
+      'counter',
+      'grpc_server_handled_total',
+      'Total number of RPCs completed on the server, regardless of success or failure.',
+      methods.flatMap((counts) =>
+        [...counts.handled].map(([grpc_code, value]) => ({
+          labels: { ...labelsOf(counts), grpc_code },
+          value,
+        })),
+      ),
     ),
-    ...[...handled].map(([grpc_code, value]): Sample => ({
-      name: 'grpc_server_handled_total',
-      type: 'counter',
-      help: 'Total number of RPCs completed on the server, regardless of success or failure.',
-      labels: { ...labels, grpc_code },
-      value,
-    })),
   ];
 }
+
+const labelsOf = ({ method }: MethodCounts): Labels => ({
+  grpc_type: typeOf(method),
+  grpc_service: method.service,
+  grpc_method: method.name,
+});
 
 function typeOf({ requestStream, responseStream }: Method): string {
   if (requestStream) return responseStream ? 'bidi_stream' : 'client_stream';

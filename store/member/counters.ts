@@ -1,24 +1,19 @@
 // The metrics that a member updates as events happen. metrics.ts computes the rest at scrape time.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
-import { diskSecondsBounds, Histogram, metric, type MetricFamily } from '../../runtime/metrics.js';
+import { BucketCounts, metric, type MetricFamily } from '../../runtime/metrics.js';
 
 /** Errors that mean that a proposal was never submitted, or that its outcome is unknown. */
 const failures: readonly StoreErrorCode[] = [
   ...(['timeout', 'timeout-leader-lost', 'stopped', 'too-many-requests', 'no-leader'] as const),
 ];
 
+/** etcd's buckets for disk latency: 1 ms, doubling up to 8.2 s. */
+const diskSecondsBounds = Array.from({ length: 14 }, (_, index) => 0.001 * 2 ** index);
+
 export class MemberCounters {
-  readonly walSync = new Histogram(
-    'etcd_disk_wal_fsync_duration_seconds',
-    'The latency distributions of fsync called by WAL.',
-    diskSecondsBounds,
-  );
-  readonly commit = new Histogram(
-    'etcd_disk_backend_commit_duration_seconds',
-    'The latency distributions of commit called by backend.',
-    diskSecondsBounds,
-  );
+  readonly walSync = new BucketCounts(diskSecondsBounds);
+  readonly commit = new BucketCounts(diskSecondsBounds);
   readonly #clock: Clock;
   #pending = 0;
   #failed = 0;
@@ -56,8 +51,18 @@ export class MemberCounters {
 
   families(): readonly MetricFamily[] {
     return [
-      this.walSync.family(),
-      this.commit.family(),
+      metric(
+        'histogram',
+        'etcd_disk_wal_fsync_duration_seconds',
+        'The latency distributions of fsync called by WAL.',
+        this.walSync.lines(),
+      ),
+      metric(
+        'histogram',
+        'etcd_disk_backend_commit_duration_seconds',
+        'The latency distributions of commit called by backend.',
+        this.commit.lines(),
+      ),
       metric(
         'counter',
         'etcd_server_leader_changes_seen_total',

@@ -74,11 +74,7 @@ export class UnionAuthorizer implements Mode {
       const [type = '', name = ''] = id.split(' ');
       return Object.entries(decisions)
         .filter(([, count]) => count > 0)
-        .map(([decision, value]) => ({
-          suffix: '' as const,
-          value,
-          labels: { type, name, decision },
-        }));
+        .map(([decision, value]) => ({ value, labels: { type, name, decision } }));
     });
     const help = 'Number of allow and deny decisions, by authorizer type and name.';
     return [{ name: 'apiserver_authorization_decisions_total', type: 'counter', help, lines }];

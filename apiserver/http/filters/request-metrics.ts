@@ -1,24 +1,21 @@
 // Counts and times requests in plain numbers, so that recording costs one map lookup and needs no
 // library. The /metrics endpoint exports them under upstream's names.
+import { BucketCounts, type Labels } from '../../../runtime/metrics.js';
 import type { RequestContext, Filter } from '../request-context.js';
 import { RecentRequests } from './recent-requests.js';
 import { isLongRunning, type RequestInfo } from './request-info.js';
 
 /** Bucket bounds in seconds, the same as in kube-apiserver's apiserver_request_duration_seconds. */
-export const durationBuckets = [
+const durationBuckets = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45,
   60,
 ];
 
 /** The metrics of requests whose labels are equal except for the response code. */
 export interface RequestSeries {
-  /** The formatted labels, such as `component="apiserver",dry_run="",...`. */
-  readonly labels: string;
+  readonly labels: Labels;
   readonly countByCode: Map<number, number>;
-  count: number;
-  sumSeconds: number;
-  /** Non-cumulative counts, with one extra bucket for +Inf. */
-  readonly buckets: number[];
+  readonly seconds: BucketCounts;
 }
 
 export interface KindCount {
@@ -49,11 +46,7 @@ export class RequestMetrics {
   record(context: RequestContext, seconds: number): void {
     const series = this.#seriesOf(context);
     series.countByCode.set(context.code, (series.countByCode.get(context.code) ?? 0) + 1);
-    series.count++;
-    series.sumSeconds += seconds;
-    let bucket = 0;
-    while (bucket < durationBuckets.length && seconds > (durationBuckets[bucket] ?? 0)) bucket++;
-    series.buckets[bucket] = (series.buckets[bucket] ?? 0) + 1;
+    series.seconds.observe(seconds);
   }
 
   #seriesOf(context: RequestContext): RequestSeries {
@@ -115,15 +108,10 @@ const noLabels = {
   version: '',
 };
 
-/** The label values come from the server, so they need no escaping. */
 const newSeries = (labels: Partial<typeof noLabels>): RequestSeries => ({
-  labels: Object.entries({ ...noLabels, ...labels })
-    .map(([name, value]) => `${name}="${value}"`)
-    .join(','),
+  labels: { ...noLabels, ...labels },
   countByCode: new Map(),
-  count: 0,
-  sumSeconds: 0,
-  buckets: new Array<number>(durationBuckets.length + 1).fill(0),
+  seconds: new BucketCounts(durationBuckets),
 });
 
 const countedMethods: ReadonlySet<string> = new Set(['DELETE', 'PATCH', 'POST', 'PUT']);

@@ -1,11 +1,12 @@
 // The APF metrics, under upstream's names.
-import type { MetricFamily } from '../../../store/index.js';
 import {
-  timeBuckets,
-  type FlowCounters,
-  type RejectReason,
-  type DurationHistogram,
-} from './counters.js';
+  metric,
+  type BucketCounts,
+  type Labels,
+  type MetricFamily,
+  type MetricLine,
+} from '../../../runtime/metrics.js';
+import type { FlowCounters } from './counters.js';
 import type { FlowController } from './controller.js';
 import type { PriorityLevel } from './priority-level.js';
 
@@ -46,100 +47,62 @@ const schemaGauges: GaugeSpecs<FlowCounters> = [
   ],
 ];
 
-const rejectReasons: readonly RejectReason[] = [
-  'queue-full',
-  'concurrency-limit',
-  'time-out',
-  'cancelled',
-];
-
 export function flowControlMetrics({ levels, counts }: FlowController): MetricFamily[] {
   const limited = levels.filter(({ isExempt }) => !isExempt);
+  const bySchema = (
+    type: MetricFamily['type'],
+    name: string,
+    help: string,
+    linesOf: (counters: FlowCounters, labels: Labels) => MetricLine[],
+  ): MetricFamily => {
+    const lines = counts.flatMap((counters) =>
+      linesOf(counters, { priority_level: counters.level, flow_schema: counters.schema }),
+    );
+    return metric(type, prefix + name, help, lines);
+  };
   return [
-    ...levelGauges.map(([name, help, read]) =>
-      family('gauge', name, help, limited, (level) => [
-        [{ priority_level: level.name }, read(level)],
-      ]),
-    ),
+    ...levelGauges.map(([name, help, read]) => {
+      const lines = limited.map((level) => ({
+        labels: { priority_level: level.name },
+        value: read(level),
+      }));
+      return metric('gauge', prefix + name, help, lines);
+    }),
     ...schemaGauges.map(([name, help, read]) =>
-      family('gauge', name, help, counts, (counters) => [[labelsOf(counters), read(counters)]]),
+      bySchema('gauge', name, help, (counters, labels) => [{ labels, value: read(counters) }]),
     ),
-    family(
+    bySchema(
       'counter',
       'dispatched_requests_total',
       'Number of requests dispatched for execution.',
-      counts,
-      (counters) => [[labelsOf(counters), counters.dispatched]],
+      ({ dispatched }, labels) => [{ labels, value: dispatched }],
     ),
-    family(
+    bySchema(
       'counter',
       'rejected_requests_total',
       'Number of rejected requests, by reason.',
-      counts,
-      (counters) =>
-        rejectReasons
-          .filter((reason) => counters.rejected[reason] > 0)
-          .map((reason) => [{ ...labelsOf(counters), reason }, counters.rejected[reason]]),
+      ({ rejected }, labels) =>
+        Object.entries(rejected)
+          .filter(([, value]) => value > 0)
+          .map(([reason, value]) => ({ labels: { ...labels, reason }, value })),
     ),
-  ];
-}
-
-type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
-
-const family = <T>(
-  type: 'counter' | 'gauge',
-  name: string,
-  help: string,
-  items: readonly T[],
-  samplesOf: (item: T) => readonly Sample[],
-): MetricFamily => ({
-  name: prefix + name,
-  type,
-  help,
-  lines: items.flatMap(samplesOf).map(([labels, value]) => ({ suffix: '', labels, value })),
-});
-
-const labelsOf = ({ schema, level }: FlowCounters) => ({
-  priority_level: level,
-  flow_schema: schema,
-});
-
-/** Returns the APF wait and execution time histograms. */
-export function flowControlHistograms({ counts }: FlowController): MetricFamily[] {
-  const waits = counts.flatMap((counters) => [
-    ...histogramLines(counters.waits, { execute: 'true', ...labelsOf(counters) }),
-    ...histogramLines(counters.rejectedWaits, { execute: 'false', ...labelsOf(counters) }),
-  ]);
-  const runs = counts.flatMap((counters) => histogramLines(counters.runs, labelsOf(counters)));
-  const histogram = (name: string, help: string, lines: MetricFamily['lines']): MetricFamily => ({
-    name: prefix + name,
-    type: 'histogram',
-    help,
-    lines,
-  });
-  return [
-    histogram(
+    bySchema(
+      'histogram',
       'request_wait_duration_seconds',
       'Time that requests spent queued, in seconds.',
-      waits,
+      ({ waits, rejectedWaits }, labels) => [
+        ...linesIfUsed(waits, { execute: 'true', ...labels }),
+        ...linesIfUsed(rejectedWaits, { execute: 'false', ...labels }),
+      ],
     ),
-    histogram('request_execution_seconds', 'Time that requests spent executing, in seconds.', runs),
+    bySchema(
+      'histogram',
+      'request_execution_seconds',
+      'Time that requests spent executing, in seconds.',
+      ({ runs }, labels) => linesIfUsed(runs, labels),
+    ),
   ];
 }
 
-function histogramLines(
-  { count, sumSeconds, buckets }: DurationHistogram,
-  labels: Readonly<Record<string, string>>,
-): MetricFamily['lines'] {
-  if (count === 0) return [];
-  let cumulative = 0;
-  const bounds = [...timeBuckets.map(String), '+Inf'];
-  return [
-    ...bounds.map((le, index) => {
-      cumulative += buckets[index] ?? 0;
-      return { suffix: '_bucket' as const, labels: { ...labels, le }, value: cumulative };
-    }),
-    { suffix: '_sum', labels, value: sumSeconds },
-    { suffix: '_count', labels, value: count },
-  ];
-}
+const linesIfUsed = (buckets: BucketCounts, labels: Labels): MetricLine[] =>
+  buckets.count === 0 ? [] : buckets.lines(labels);

@@ -1,20 +1,22 @@
 // Serves /metrics in the Prometheus text format, under upstream's metric names. The values are
 // counted elsewhere, so counting does not depend on this lazily loaded module.
-import { Counter, Gauge, Registry } from 'prom-client';
 import {
   metric,
-  formatMetrics,
-  type KeyValueStore,
+  type Labels,
   type MetricFamily,
-  type MemberApi,
-  type StoreStatus,
-} from '../../../store/index.js';
+  type MetricLine,
+} from '../../../runtime/metrics.js';
+import {
+  formatMetrics,
+  metricsContentType,
+  type MetricSource,
+} from '../../../runtime/prometheus.js';
+import type { KeyValueStore, MemberApi, StoreStatus } from '../../../store/index.js';
 import type { Reply } from '../request-context.js';
 import type { FlowController } from '../flow-control/controller.js';
-import { flowControlMetrics, flowControlHistograms } from '../flow-control/metrics.js';
-import { metricsPage } from './request-metrics-writer.js';
-import { RuntimeMetrics } from './runtime-metrics.js';
-import type { KindCount, RequestMetrics } from '../filters/request-metrics.js';
+import { flowControlMetrics } from '../flow-control/metrics.js';
+import { startRuntimeMetrics } from './runtime-metrics.js';
+import type { KindCount, RequestMetrics, RequestSeries } from '../filters/request-metrics.js';
 
 export interface MetricsDeps {
   readonly fairness: FlowController;
@@ -24,7 +26,7 @@ export interface MetricsDeps {
   readonly storedObjects: () => Promise<ReadonlyMap<string, number>>;
   readonly auditDropped: () => number;
   /** Returns the authentication and authorization metrics. */
-  readonly access: () => readonly MetricFamily[];
+  readonly access: () => readonly MetricSource[];
   /** Undefined if the store runs in another process. */
   readonly node: MemberApi | undefined;
   /** Aborts when the cluster shuts down. */
@@ -32,63 +34,83 @@ export interface MetricsDeps {
 }
 
 export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
-  const registry = new Registry();
-  const runtime = new RuntimeMetrics(deps.lifetime);
+  const runtimeMetrics = startRuntimeMetrics(deps.lifetime);
   return async () => {
-    const families = [
-      ...(await runtime.families()),
+    const text = await formatMetrics([
+      ...runtimeMetrics(),
       ...requestFamilies(deps),
       ...flowControlMetrics(deps.fairness),
       ...(await storeFamilies(deps.store)),
       ...snapshotFamilies(deps.node),
       await objectsFamily(deps),
-    ];
-    // Rebuild the registry for each scrape, because label names are derived from the samples.
-    registry.clear();
-    for (const family of families) addTo(registry, family);
-    registry.registerMetric(runtime.collections);
-    const others = formatMetrics([...flowControlHistograms(deps.fairness), ...deps.access()]);
-    const rest = `${await registry.metrics()}\n${others}\n`;
-    const chunks = metricsPage(rest, deps.requests);
-    return { type: 'chunks', code: 200, contentType: registry.contentType, chunks };
+      ...deps.access(),
+    ]);
+    const chunks = pageChunks(text, [...deps.requests.series]);
+    return { type: 'chunks', code: 200, contentType: metricsContentType, chunks };
   };
 }
 
-function addTo(registry: Registry, { type, name, help, lines }: MetricFamily): void {
-  const labelNames = Object.keys(lines[0]?.labels ?? {});
-  const options = { name, help, labelNames, registers: [registry] };
-  if (type === 'counter') {
-    const counter = new Counter(options);
-    for (const { labels, value } of lines) counter.inc(labels, value);
-  } else {
-    const gauge = new Gauge(options);
-    // A gauge without samples would otherwise report 0.
-    if (lines.length === 0) gauge.remove();
-    for (const { labels, value } of lines) gauge.set(labels, value);
+/**
+ * Appends the two families whose size depends on client requests, a few series at a time. They
+ * reach 4 MB once every resource and verb has been used, and formatting that at once would block
+ * the event loop.
+ */
+async function* pageChunks(text: string, series: readonly RequestSeries[]): AsyncGenerator<Buffer> {
+  yield Buffer.from(text);
+  for (const familyOf of [requestTotals, requestDurations]) {
+    yield Buffer.from(`\n${await formatMetrics([familyOf(series.slice(0, seriesPerChunk))])}`);
+    for (let start = seriesPerChunk; start < series.length; start += seriesPerChunk) {
+      const more = await formatMetrics([familyOf(series.slice(start, start + seriesPerChunk))]);
+      // The HELP and TYPE lines may appear only once.
+      yield Buffer.from(more.replace(/^#.*\n#.*\n/, ''));
+    }
   }
 }
 
+const seriesPerChunk = 16;
+
+const requestTotals = (series: readonly RequestSeries[]): MetricFamily =>
+  metric(
+    'counter',
+    'apiserver_request_total',
+    'Number of requests, by verb, resource and response code.',
+    series.flatMap(({ labels, countByCode }) =>
+      [...countByCode].map(([code, value]) => ({
+        labels: { code: String(code), ...labels },
+        value,
+      })),
+    ),
+  );
+
+const requestDurations = (series: readonly RequestSeries[]): MetricFamily =>
+  metric(
+    'histogram',
+    'apiserver_request_duration_seconds',
+    'Time from the first byte of a request to the last of its response.',
+    series.flatMap(({ labels, seconds }) => seconds.lines(labels)),
+  );
+
 function requestFamilies({ requests, auditDropped }: MetricsDeps): MetricFamily[] {
   return [
-    family(
+    metric(
       'gauge',
       'apiserver_current_inflight_requests',
       'Number of in-flight requests, excluding long-running requests.',
       byKind(requests.inFlight),
     ),
-    family(
+    metric(
       'counter',
       'apiserver_dropped_requests_total',
       'Number of requests rejected with 429.',
       byKind(requests.rejected),
     ),
-    family(
+    metric(
       'gauge',
       'apiserver_longrunning_requests',
       'Number of open watches.',
       byGroupVersion(requests.longRunning, 'resource', { verb: 'WATCH' }),
     ),
-    family(
+    metric(
       'counter',
       'apiserver_watch_events_total',
       'Events sent to watchers.',
@@ -103,34 +125,20 @@ function requestFamilies({ requests, auditDropped }: MetricsDeps): MetricFamily[
   ];
 }
 
-type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
-
-const family = (
-  type: 'counter' | 'gauge',
-  name: string,
-  help: string,
-  samples: readonly Sample[],
-): MetricFamily => ({
-  name,
-  type,
-  help,
-  lines: samples.map(([labels, value]) => ({ suffix: '', labels, value })),
-});
-
-const byKind = ({ readOnly, mutating }: KindCount): Sample[] => [
-  [{ request_kind: 'readOnly' }, readOnly],
-  [{ request_kind: 'mutating' }, mutating],
+const byKind = ({ readOnly, mutating }: KindCount): MetricLine[] => [
+  { labels: { request_kind: 'readOnly' }, value: readOnly },
+  { labels: { request_kind: 'mutating' }, value: mutating },
 ];
 
 /** Builds samples from counts that are keyed by `group/version/name`. */
 const byGroupVersion = (
   counts: ReadonlyMap<string, number>,
   label: string,
-  extraLabels: Readonly<Record<string, string>> = {},
-): Sample[] =>
-  [...counts].map(([key, count]) => {
+  extraLabels: Labels = {},
+): MetricLine[] =>
+  [...counts].map(([key, value]) => {
     const [group = '', version = '', name = ''] = key.split('/');
-    return [{ ...extraLabels, group, version, [label]: name }, count];
+    return { labels: { ...extraLabels, group, version, [label]: name }, value };
   });
 
 /**
@@ -166,12 +174,12 @@ const storeGauges: readonly [name: string, help: string, read: (status: StoreSta
 async function storeFamilies(store: KeyValueStore): Promise<MetricFamily[]> {
   const status = await store.status().catch(() => undefined);
   return storeGauges.map(([name, help, read]) =>
-    family('gauge', name, help, status === undefined ? [] : [[{}, read(status)]]),
+    metric('gauge', name, help, status === undefined ? [] : read(status)),
   );
 }
 
 async function objectsFamily({ storedObjects }: MetricsDeps): Promise<MetricFamily> {
   const counts = await storedObjects().catch(() => new Map<string, number>());
-  const samples = [...counts].map(([resource, count]): Sample => [{ resource }, count]);
-  return family('gauge', 'apiserver_storage_objects', 'Objects stored, by resource.', samples);
+  const samples = [...counts].map(([resource, value]) => ({ labels: { resource }, value }));
+  return metric('gauge', 'apiserver_storage_objects', 'Objects stored, by resource.', samples);
 }

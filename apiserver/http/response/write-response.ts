@@ -185,8 +185,10 @@ const evictionCallback = (context: RequestContext) => (): void => {
  * Yields between chunks, because a stream pulls many short chunks at once and each may be slow to
  * generate.
  */
-async function* yieldBetween(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  for (const chunk of chunks) {
+async function* yieldBetween(
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
     yield chunk;
     await yieldToEventLoop();
   }
@@ -200,7 +202,7 @@ async function writeCompressed(
   context: RequestContext,
   code: number,
   contentType: string,
-  chunks: Iterable<Uint8Array>,
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
 ): Promise<void> {
   // Import sequentially, because Jest's loader fails on concurrent imports of the same module.
   const { createGzip, constants } = await import('node:zlib');

@@ -15,7 +15,7 @@ import { defaultRbac } from '../../bootstrap/default-rbac.js';
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
 import { UsageError } from '../../flags/parser/parse.js';
 import type { AuthorizationMode } from '../../flags/parser/value-parsers.js';
-import type { MetricFamily } from '../../../store/index.js';
+import type { MetricSource } from '../../../runtime/prometheus.js';
 import type { FileWatchOptions } from '../file-watcher.js';
 import { decodeText } from '../../apimachinery/text-encoding.js';
 import type { AuthorizerSpec } from './authorization-configuration.js';
@@ -29,7 +29,7 @@ export interface OpenedAuthorizers {
    * Starts watching the objects that authorizers depend on. Decisions wait for the initial sync.
    */
   readonly follow: (followed: AuthorizerInformerDeps) => void;
-  readonly metrics: () => readonly MetricFamily[];
+  readonly metrics: () => readonly MetricSource[];
 }
 
 export type AuthorizersDeps = Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'>;
@@ -42,7 +42,7 @@ export async function openAuthorizers(
   const all = new AuthorizerFactory(config, deps);
   const { modes, configFile } = config;
   const authorizer = new UnionAuthorizer([]);
-  const families: (() => readonly MetricFamily[])[] = [() => authorizer.families()];
+  const families: (() => readonly MetricSource[])[] = [() => authorizer.families()];
   if (configFile === undefined) {
     const chosen = modes.map((type) => ({
       type,
@@ -65,7 +65,7 @@ export async function openAuthorizers(
     follow: (followed) => {
       all.follow(followed);
     },
-    metrics: () => [...families.flatMap((each) => each()), ...all.families()],
+    metrics: () => [...families.flatMap((each) => each()), ...all.metrics()],
   };
 }
 
@@ -100,8 +100,8 @@ class AuthorizerFactory {
     for (const each of this.#followers) each.start(followed);
   }
 
-  families(): readonly MetricFamily[] {
-    return this.#webhooks?.families() ?? [];
+  metrics(): readonly MetricSource[] {
+    return this.#webhooks?.metrics() ?? [];
   }
 
   async named(choices: readonly AuthorizerSpec[]): Promise<readonly NamedAuthorizer[]> {

@@ -20,7 +20,7 @@ export class ReloadMetrics {
 
   families(): readonly MetricFamily[] {
     const lines = (values: Iterable<readonly [string, number]>): MetricFamily['lines'] =>
-      [...values].map(([status, value]) => ({ suffix: '', value, labels: { status } }));
+      [...values].map(([status, value]) => ({ value, labels: { status } }));
     return [
       {
         name: `${this.#prefix}s_total`,

@@ -7,7 +7,7 @@ import { WebhookMetrics } from '../../auth/authorization/webhook/webhook-metrics
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../webhook-client/webhook-client.js';
-import type { MetricFamily } from '../../../store/index.js';
+import type { MetricSource } from '../../../runtime/prometheus.js';
 import type { AuthorizerSpec } from './authorization-configuration.js';
 import { webhookSettingsFromFlags } from './webhook-authorizer-config.js';
 
@@ -23,8 +23,8 @@ export class WebhookAuthorizers {
     });
   }
 
-  families(): readonly MetricFamily[] {
-    return this.#metrics.families();
+  metrics(): readonly MetricSource[] {
+    return [this.#metrics.registry];
   }
 
   /** Falls back to `flags` if the authorizer does not come from a configuration file. */

@@ -25,10 +25,10 @@ import type { Rest } from '../../rest/rest-request.js';
 import { recordedOf } from './console.js';
 import type { HistoricalApiCache } from '../time-travel/historical-api-cache.js';
 import type { Authenticators } from '../auth/authenticators.js';
+import type { MetricSource } from '../../../runtime/prometheus.js';
 import {
   prefixEnd,
   type KeyValueStore,
-  type MetricFamily,
   type FaultInjector,
   type MemberApi,
   type Trace,
@@ -42,7 +42,7 @@ export interface HandlerDeps {
   readonly authenticator: Authenticator;
   readonly authorizer: Authorizer;
   readonly authenticators: Authenticators;
-  readonly authorizationMetrics: () => readonly MetricFamily[];
+  readonly authorizationMetrics: () => readonly MetricSource[];
   readonly timeline: Timeline;
   readonly auditLog: AuditLog | undefined;
   readonly metrics: RequestMetrics;

@@ -1,7 +1,7 @@
 // Routes non-gRPC requests to the JSON gateway, the health endpoints and /metrics. The
 // --listen-metrics-urls use the same handler without the gateway.
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { metricsContentType, formatMetrics, type MetricFamily } from '../../../runtime/metrics.js';
+import type { MetricFamily } from '../../../runtime/metrics.js';
 import type { MemberApi } from '../../member-api.js';
 import type { HttpHandler } from '../grpc-http-mux.js';
 import type { Gateway } from './gateway.js';
@@ -46,8 +46,18 @@ async function renderPage(
   const isMetrics = path === '/metrics';
   if (!isMetrics && !isStatusPage(path)) return notFound;
   if (method !== 'GET' && method !== 'HEAD') return notAllowed;
-  if (isMetrics) return { status: 200, type: metricsContentType, body: formatMetrics(metrics()) };
-  return statusPage(node, path, query);
+  return isMetrics ? metricsPage(metrics()) : statusPage(node, path, query);
+}
+
+async function metricsPage(families: readonly MetricFamily[]): Promise<Page> {
+  const { etcdFileMetrics, formatMetrics, metricsContentType, processMetrics } =
+    await import('../../../runtime/prometheus.js');
+  const body = await formatMetrics([
+    ...families,
+    ...processMetrics(),
+    ...(await etcdFileMetrics()),
+  ]);
+  return { status: 200, type: metricsContentType, body };
 }
 
 function sendPage(response: ServerResponse, { status, type, body }: Page): void {

@@ -252,7 +252,9 @@ describe('a call', () => {
     const client = clientOf(url);
     await client.request('etcdserverpb.KV/Put', { key: bytes('a') });
     await client.call('etcdserverpb.KV/Put', {});
-    const samples = server.metrics.samples();
+    const samples = server.metrics
+      .families()
+      .flatMap(({ name, lines }) => lines.map((line) => ({ name, ...line })));
     const of = (name: string, grpc_code?: string): number | undefined =>
       samples.find(
         (each) =>

@@ -28,6 +28,18 @@ it('counts requests by status code and times them across codes', async () => {
   );
 });
 
+it('declares a family once when its series span several chunks', async () => {
+  const plurals = ['pods', 'secrets', 'services', 'events', 'endpoints', 'configmaps'];
+  for (const plural of plurals)
+    for (const path of [plural, `namespaces/default/${plural}`, `namespaces/default/${plural}/x`])
+      await server.request(`/api/v1/${path}`);
+  expect((await lines('apiserver_request_duration_seconds_count')).length).toBeGreaterThan(18);
+  expect(await lines('# TYPE apiserver_request_')).toEqual([
+    '# TYPE apiserver_request_total counter',
+    '# TYPE apiserver_request_duration_seconds histogram',
+  ]);
+});
+
 it('has no duplicate series', async () => {
   const series = (await lines('apiserver_request')).map((line) => line.replace(/ \S+$/, ''));
   expect(new Set(series).size).toBe(series.length);

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { MemberApi } from '../../../../store/index.js';
 import { statusPage } from '../../../../store/etcd-server/http/health-endpoints.js';
-import { Histogram, metric, formatMetrics } from '../../../../runtime/metrics.js';
 import { putOp, txnOf } from '../../../contracts/operations.js';
 import { RawClient } from '../raw-client.js';
 import { runApi, type RunningApi } from '../running-api.js';
@@ -128,21 +127,6 @@ describe('metrics', () => {
     const labels = 'grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Range"';
     expect(await values('grpc_server_handled_total')).toContain(
       `grpc_server_handled_total{${labels},grpc_code="OK"} 1`,
-    );
-  });
-
-  it('are written in Prometheus’s format', () => {
-    const histogram = new Histogram('h', 'two\nlines', [1, 2]);
-    for (const value of [0.5, 1, 1.5, 9]) histogram.observe(value);
-    const text = formatMetrics([
-      metric('counter', 'c', 'c\\', 1, { a: 'x"y\\z\n' }),
-      histogram.family(),
-      metric('counter', 'c', 'c\\', 2),
-    ]);
-    expect(text).toBe(
-      '# HELP c c\\\\\n# TYPE c counter\nc{a="x\\"y\\\\z\\n"} 1\nc 2\n' +
-        '# HELP h two\\nlines\n# TYPE h histogram\nh_bucket{le="1"} 2\nh_bucket{le="2"} 3\n' +
-        'h_bucket{le="+Inf"} 4\nh_sum 12\nh_count 4\n',
     );
   });
 });
