@@ -64,7 +64,7 @@ export const mayImport = {
   'store/index': ['store', 'runtime'],
   'store/start-store': ['store', 'runtime'],
 
-  'apiserver/apimachinery': [],
+  'apiserver/apimachinery': ['runtime/scheduler/incremental'],
   'apiserver/paths': [],
   'apiserver/patch': ['apiserver/apimachinery'],
   'apiserver/schema': apiBase,

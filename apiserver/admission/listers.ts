@@ -7,6 +7,7 @@ import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache-manager.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { RangeCondition } from '../storage/preconditions.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 export interface ListerResource {
   readonly group: string;
@@ -82,7 +83,7 @@ export const createNamespaceIterator = (
     const cache = cacheOf(kind, catalog, caches);
     await cache.ready({ type: 'any' });
     for (const entry of cache.all(namespace).slice(0, maxIteratedObjects)) {
-      await cache.slices.step(entry.sizeBytes);
+      await yieldBeforeItem(entry.sizeBytes);
       yield entry.read();
     }
   };

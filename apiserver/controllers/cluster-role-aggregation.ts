@@ -10,6 +10,7 @@ import { startInformer } from '../storage/informer.js';
 import type { ControllerContext } from './framework/types.js';
 import { controllerClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 export const roleAggregationControllerName = 'clusterrole-aggregation-controller';
 
@@ -25,9 +26,9 @@ export async function startRoleAggregation(context: ControllerContext): Promise<
     const selectors = selectorsOf(role).map(labelSelectorFrom);
     const rules = new Map<string, Json>();
     for (const entry of cache.all()) {
-      await cache.slices.step();
+      await yieldBeforeItem();
       if (entry.name === name || !selectors.some((one) => one.matches(entry.labels))) continue;
-      await cache.slices.step(entry.sizeBytes);
+      await yieldBeforeItem(entry.sizeBytes);
       for (const rule of asArray(entry.read()['rules'])) rules.set(stringifyJson(rule), rule);
     }
     const desired = [...rules.values()];

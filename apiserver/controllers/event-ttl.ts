@@ -6,10 +6,11 @@ import { ApiError } from '../apimachinery/api-error.js';
 import { parseTime } from '../apimachinery/time.js';
 import { cacheOf } from '../rest/rest-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import { inParallel } from '../../runtime/scheduler/work-budget.js';
 import { sleep } from '../../store/index.js';
 import type { ControllerContext } from './framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
+import { inParallel } from '../../runtime/in-parallel.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 export const eventCleanerName = 'event-cleaner';
 export const eventTtlMs = 3600 * 1000;
@@ -39,7 +40,7 @@ async function deleteExpiredEvents(context: ControllerContext): Promise<void> {
   await cache.ready({ type: 'any' });
   const now = clock.now();
   await inParallel(cache.all(), async (entry) => {
-    await cache.slices.step(entry.sizeBytes);
+    await yieldBeforeItem(entry.sizeBytes);
     if (signal.aborted || lastWriteTime(entry, now, now - ttlMs) >= now - ttlMs) return;
     const { namespace, name = '', uid, resourceVersion } = entry.read().metadata;
     const options = { preconditions: { uid, resourceVersion } };

@@ -11,6 +11,7 @@ import { startInformer } from '../storage/informer.js';
 import type { Controller, ControllerContext } from './framework/types.js';
 import { controllerClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 interface Protection {
   readonly name: string;
@@ -128,7 +129,7 @@ async function isUsed(
 ): Promise<boolean> {
   await cache.ready({ type: 'fresh' });
   for (const entry of cache.all(object.metadata.namespace)) {
-    await cache.slices.step(entry.sizeBytes);
+    await yieldBeforeItem(entry.sizeBytes);
     if (uses(entry.read(), object)) return true;
   }
   return false;

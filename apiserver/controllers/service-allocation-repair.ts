@@ -13,12 +13,13 @@ import type { StoredEntry } from '../storage/cache/entry.js';
 import type { HeldClaim } from '../storage/preconditions.js';
 import { startInformer } from '../storage/informer.js';
 import { portsInBitmap } from '../storage/node-port-bitmap.js';
-import { inParallel, WorkBudget } from '../../runtime/scheduler/work-budget.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/keys.js';
 import { prefixEnd, type Op } from '../../store/index.js';
 import type { ControllerContext } from './framework/types.js';
 import { WorkQueue } from './framework/work-queue.js';
+import { inParallel } from '../../runtime/in-parallel.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 /** Resolves when every Service's allocations exist. */
 export async function startServiceAllocationRepair(context: ControllerContext): Promise<void> {
@@ -56,9 +57,8 @@ async function releaseStalePorts(rest: RestDeps, services: Resource): Promise<vo
   const cache = cacheOf(rest, services);
   await cache.ready({ type: 'fresh' });
   const used = new Set(ports.map((port) => `${rest.layout.root}${nodePortKeyPrefix}${port}`));
-  const workBudget = new WorkBudget();
   for (const entry of cache.all()) {
-    await workBudget.step(entry.sizeBytes);
+    await yieldBeforeItem(entry.sizeBytes);
     for (const { key } of getAllocations(rest, services, entry)) used.add(key);
   }
   for (const { key, modRevision } of kvs.filter((kv) => !used.has(decodeKey(kv.key)))) {
@@ -84,9 +84,8 @@ async function* servicesMissingAllocations(
     (suffix) => rest.layout.root + suffix,
   ))
     for (const name of await listKeySuffixes(rest.store, prefix)) allocated.add(prefix + name);
-  const workBudget = new WorkBudget();
   for (const entry of all) {
-    await workBudget.step(entry.sizeBytes);
+    await yieldBeforeItem(entry.sizeBytes);
     if (getAllocations(rest, services, entry).some(({ key }) => !allocated.has(key)))
       yield entry.path;
   }

@@ -21,6 +21,7 @@ import {
   ignoreNotFoundOrConflict,
 } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 export const serviceCidrControllerName = 'service-cidr-controller';
 /** The ServiceAccount to which the controller's role is bound. */
@@ -124,7 +125,7 @@ async function isNeeded(
   const cache = cacheOf(rest, addresses);
   await cache.ready({ type: 'fresh' });
   for (const { name, labels } of cache.all()) {
-    await cache.slices.step();
+    await yieldBeforeItem();
     if (labels['ipaddress.kubernetes.io/managed-by'] !== ipAllocatorName) continue;
     const covers = (one: AddressRange): boolean => one.covers(name);
     if (own.some(covers) && !otherRanges.some(covers)) return true;

@@ -31,8 +31,11 @@ import type {
 } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Resource, Verb } from '../kinds/resource.js';
-import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-import { WorkBudget } from '../../runtime/scheduler/work-budget.js';
+import {
+  largeObjectBytes,
+  yieldToEventLoop,
+  yieldBeforeItem,
+} from '../../runtime/scheduler/yield.js';
 import type { LockHandle } from '../storage/key-locks.js';
 import { changedObject } from './change-callback.js';
 import {
@@ -390,10 +393,9 @@ function copyAsJson(input: object): Json {
 async function toObjectList<T>(resource: Resource, reply: RestReply): Promise<ObjectList<T>> {
   if (reply.type !== 'list') throw new Error(`a list was answered with a ${reply.type}`);
   const { revision, entries, continueToken, remainingItemCount } = reply.page;
-  const slices = new WorkBudget();
   const items: Stored<T>[] = [];
   for (const entry of entries) {
-    await slices.step(entry.bytes.length);
+    await yieldBeforeItem(entry.bytes.length);
     items.push(parseStoredObject(entry));
   }
   const metadata = {

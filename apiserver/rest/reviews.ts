@@ -140,12 +140,12 @@ async function reviewRules(
   ]
     .filter((each) => each !== '')
     .join(', ');
-  if (length > largeObjectBytes) await yieldToEventLoop(length);
+  if (length > largeObjectBytes) await yieldToEventLoop();
   const isNonResource = ({ nonResourceURLs }: PolicyRule): boolean => nonResourceURLs.length > 0;
   const resourceRules = listed.filter((rule) => !isNonResource(rule)).map(ruleJson);
   const nonResourceRules = listed.filter(isNonResource).map(ruleJson);
   // Yield again, because serializing the response is also expensive.
-  if (length > largeObjectBytes) await yieldToEventLoop(length);
+  if (length > largeObjectBytes) await yieldToEventLoop();
   return {
     resourceRules,
     nonResourceRules,

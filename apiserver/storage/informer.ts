@@ -3,8 +3,8 @@
 // contents are compared, so that no change or deletion is missed.
 import type { StoredEntry } from './cache/entry.js';
 import type { KnownEntries, WatchCache } from './cache/watch-cache.js';
-import { WorkBudget } from '../../runtime/scheduler/work-budget.js';
 import { sleep, type Clock } from '../../store/index.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 /** A change to an object since the last notification. At least one of the states is set. */
 export interface InformerEvent {
@@ -148,15 +148,14 @@ async function resync(
   request: InformerOptions,
   { cache, entries, last: { known, isComplete }, subscription }: Comparison,
 ): Promise<boolean> {
-  const slices = new WorkBudget();
   const { costFactor = 1 } = request;
   for (const before of known.values()) {
-    await slices.step();
+    await yieldBeforeItem();
     if (subscription.isOver) return false;
     if (cache.at(before.path) === undefined) notifyDeleted(request, before);
   }
   for (const { path, sizeBytes } of entries) {
-    await slices.step(sizeBytes * costFactor);
+    await yieldBeforeItem(sizeBytes * costFactor);
     if (subscription.isOver) return false;
     const after = cache.at(path);
     const before = known.get(path);

@@ -3,6 +3,7 @@
 // block the event loop and exhaust memory.
 import type { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers';
+import { yieldToEventLoop } from '../scheduler/yield.js';
 
 /**
  * This many chunks per event loop iteration pass through directly. Ordinary requests have no more,
@@ -30,7 +31,7 @@ export function coalesceChunks(stream: Readable): void {
   };
   const scheduleFlush = (): void => {
     if (count < maxBurstChunks) flush();
-    else runOnePerIteration(flush);
+    else void yieldToEventLoop().then(flush);
   };
   stream.push = (chunk: Buffer | '' | null): boolean => {
     if (chunk === '') return push(''); // An empty push means that no data is available yet.
@@ -66,17 +67,4 @@ function turn(): number {
     });
   }
   return iterationCount;
-}
-
-const waiting: (() => void)[] = [];
-
-/** Queues a task. One queued task runs per event loop iteration. */
-export function runOnePerIteration(task: () => void): void {
-  if (waiting.push(task) === 1) setImmediate(runFirst);
-}
-
-function runFirst(): void {
-  const task = waiting.shift();
-  if (waiting.length > 0) setImmediate(runFirst);
-  task?.();
 }

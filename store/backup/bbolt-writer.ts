@@ -6,7 +6,6 @@
 //   meta | meta | empty freelist | leaves and branches of each bucket | root bucket
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
-import { setImmediate } from 'node:timers';
 import type { BucketEntry } from '../backend/backend.js';
 import {
   bucketFlag,
@@ -19,6 +18,7 @@ import {
   pageHeaderBytes,
   writePageHeader,
 } from './bbolt-format.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 export interface BucketSource {
   readonly name: string;
@@ -64,7 +64,7 @@ export async function planFile(
     stepBytes += page.span * pageBytes;
     if (stepBytes < bytesPerStep) continue;
     stepBytes = 0;
-    await new Promise(setImmediate);
+    await yieldToEventLoop();
   }
   assert(last, 'the last page is the root bucket');
   const pageCount = last.id + last.span;
@@ -94,7 +94,7 @@ export async function* encodeFile(
     yield Buffer.concat(chunk);
     chunk = [];
     chunkBytes = 0;
-    await new Promise(setImmediate);
+    await yieldToEventLoop();
   }
   assert(
     last?.id === rootPage && last.id + last.span === pageCount,

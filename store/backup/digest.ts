@@ -2,9 +2,9 @@
 // a file has a digest if its size is 32 more than a multiple of 512. The `db` file of a data
 // directory has none.
 import { createHash } from 'node:crypto';
-import { setImmediate } from 'node:timers';
 import { truncateSource, type ByteSource } from './byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from './errors.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 export const digestBytes = 32;
 const minPageBytes = 512;
@@ -30,7 +30,7 @@ export async function checkDigest(source: ByteSource): Promise<void> {
   const size = source.sizeBytes - digestBytes;
   for (let offset = 0; offset < size; offset += chunkBytes) {
     hash.update(source.read(offset, Math.min(chunkBytes, size - offset)));
-    await new Promise(setImmediate);
+    await yieldToEventLoop();
   }
   const actual = hash.digest();
   const expected = source.read(size, digestBytes);

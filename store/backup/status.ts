@@ -1,6 +1,5 @@
 // Computes the statistics that `snapshot status` prints, in the same way as etcdutl.
 import { Buffer } from 'node:buffer';
-import { setImmediate } from 'node:timers';
 import { crc32c } from '../backend/crc32c.js';
 import { keyToString } from '../backend/sorted-map.js';
 import type { BucketEntry } from '../backend/backend.js';
@@ -11,6 +10,7 @@ import { openFile } from './byte-source.js';
 import { BackupDamagedError } from './errors.js';
 import { withoutDigest } from './digest.js';
 import { metaKey } from './buckets.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 export interface BackupStatus {
   /** CRC-32C over the names, keys and values of all buckets. */
@@ -55,7 +55,7 @@ async function summarize(file: BboltFile, path: string): Promise<BackupStatus> {
       hash = crc32c(crc32c(hash, row.key), row.value);
       if (name === 'key') revision = trackKey(keys, row, path);
       if (name === 'meta') meta.set(Buffer.from(row.key).toString('latin1'), row.value);
-      if (++rowCount % entriesPerYield === 0) await new Promise(setImmediate);
+      if (++rowCount % entriesPerYield === 0) await yieldToEventLoop();
     }
   }
   const totalBytes = file.meta.pageCount * file.meta.pageBytes;

@@ -6,7 +6,6 @@
 // wait for it, while the Raft core keeps running.
 import assert from 'node:assert/strict';
 import type { StateMachine } from '../state/state-machine.js';
-import type { Defer, Incremental } from '../state/incremental.js';
 import { decodeConfChange } from './raft/membership.js';
 import type { Entry, Membership } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
@@ -15,6 +14,8 @@ import type { Tracer } from '../trace.js';
 import type { ConfChanges } from './conf-changes.js';
 import { confStateWrite } from './conf-state.js';
 import type { Proposals } from './proposals.js';
+import type { Incremental } from '../../runtime/scheduler/incremental.js';
+import type { Defer } from '../../runtime/scheduler/scheduler.js';
 
 export interface ApplierDeps {
   readonly machine: StateMachine;

@@ -27,8 +27,8 @@ export async function openReplica(
     try {
       if (log.isNew) await initialize(log, backend, start);
       else if (options.forceNewCluster === true) await forceNewCluster(log);
-      const { clock, defer, random } = deps;
-      const machine = await StateMachine.load(backend, { ...options.machine, clock, defer });
+      const { clock, scheduler, random } = deps;
+      const machine = await StateMachine.load(backend, { ...options.machine, clock, scheduler });
       const raft = startRaft(log, machine.appliedIndex, options, random);
       return new Replica(deps, options, { log, machine, raft });
     } catch (error) {

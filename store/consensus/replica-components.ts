@@ -71,7 +71,16 @@ export function createReplicaComponents(
   });
   const confChanges = new ConfChanges(timeoutMs);
   const applier = new Applier(
-    { ...deps, machine, raft, proposals, confChanges, driver, onMembers },
+    {
+      ...deps,
+      machine,
+      raft,
+      proposals,
+      confChanges,
+      driver,
+      onMembers,
+      defer: deps.scheduler.defer,
+    },
     log.snapshot(),
   );
   const walRetention = new WalRetention(log, machine, applier, limits);

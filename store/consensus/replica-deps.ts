@@ -11,6 +11,7 @@ import type { BackendStorage } from './backend-storage.js';
 import type { Transport } from './transport.js';
 import type { FaultInjector } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
+import type { Scheduler } from '../../runtime/scheduler/scheduler.js';
 
 export interface ReplicaDeps {
   /** The disk that holds the WAL. If undefined, the log is kept only in memory. */
@@ -20,8 +21,7 @@ export interface ReplicaDeps {
   readonly clock: Clock;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
-  /** Runs a task after the current event-loop iteration, like setImmediate. */
-  readonly defer: (task: () => void) => void;
+  readonly scheduler: Scheduler;
   /** Called on a disk failure or an invariant violation. The process must then exit. */
   readonly fatal: (error: unknown) => void;
   readonly trace?: Tracer;

@@ -59,7 +59,11 @@ export class Replica {
         this.refreshPeers();
       },
     });
-    this.#driver = new Driver(this.#components, { ...options, ...deps });
+    this.#driver = new Driver(this.#components, {
+      ...options,
+      ...deps,
+      defer: deps.scheduler.defer,
+    });
   }
 
   /**

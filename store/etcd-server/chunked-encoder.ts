@@ -1,9 +1,9 @@
 // Encodes a large message across several event-loop iterations. It relies on protobuf merging
 // concatenated encodings of a message. Only nested messages need a length prefix.
-import { setImmediate } from 'node:timers';
 import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.js';
 import { untypedMessage } from './codec.js';
 import type { ProtoFieldDescriptor } from './schema.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -33,7 +33,7 @@ export async function concatChunked(parts: readonly Buffer[]): Promise<Buffer> {
     offset += part.length;
     if (offset < nextYieldAt) continue;
     nextYieldAt = offset + bytesPerYield;
-    await new Promise(setImmediate);
+    await yieldToEventLoop();
   }
   return joined;
 }
@@ -59,7 +59,7 @@ async function* encodeElements(
     const slice = elements.slice(from, from + elementsPerYield);
     if (isLarge(slice)) yield* encodeNestedList(field, slice);
     else yield untypedMessage(type).encode({ [field.name]: slice });
-    await new Promise(setImmediate);
+    await yieldToEventLoop();
   }
   return undefined;
 }
@@ -74,7 +74,7 @@ async function* encodeNestedList(
     count = countElements(message, count);
     if (count <= elementsPerYield) continue;
     count = 0;
-    await new Promise(setImmediate);
+    await yieldToEventLoop();
   }
   return undefined;
 }

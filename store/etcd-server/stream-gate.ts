@@ -2,8 +2,8 @@
 // thousand requests, which would block the event loop. A connection is not read while it has queued
 // requests.
 import type { Http2Session, ServerHttp2Stream } from 'node:http2';
-import { runOnePerIteration } from '../../runtime/net/coalesce-chunks.js';
 import { RequestGate } from '../../runtime/scheduler/request-gate.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 /** The native handle of a socket that Node's HTTP/2 reads directly. */
 interface Handle {
@@ -46,7 +46,7 @@ export class StreamGate {
     }
     this.#waiting.delete(session);
     // Resumptions are spread out, because the first reads of many sessions would block the loop.
-    runOnePerIteration(() => {
+    void yieldToEventLoop().then(() => {
       if (!this.#waiting.has(session)) handleOf(session)?.readStart?.();
     });
   }

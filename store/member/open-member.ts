@@ -4,7 +4,6 @@
 import { setMaxListeners } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers';
 import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
 import { nodeDisk } from '../consensus/wal/disk.js';
 import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
@@ -30,6 +29,7 @@ import { observedTransport } from './observed-transport.js';
 import { faultInjectingTransport } from './fault-injecting-transport.js';
 import { resolveMemberSettings, type MemberOptions, type MemberSettings } from './options.js';
 import { Proposer } from './proposer.js';
+import { scheduler } from '../../runtime/scheduler/scheduler.js';
 
 /**
  * Rejects if the data directory is not writable, in use or corrupt, if the cluster flags are
@@ -85,7 +85,7 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
       transport,
       clock,
       random,
-      defer: setImmediate,
+      scheduler,
       fatal: options.onFatal,
       ...(options.trace && { trace: options.trace }),
       ...(faultInjector && { faultInjector }),

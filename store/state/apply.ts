@@ -18,17 +18,12 @@ import { checkAlarms } from './quota.js';
 import type { KeyValuesFilter } from './mvcc/range.js';
 import type { KeyChange } from './mvcc/recent-revisions.js';
 import type { State } from './state.js';
-import {
-  entryWork,
-  sortIncrementally,
-  chargeWork,
-  type WorkMeter,
-  type Incremental,
-} from './incremental.js';
 import { compareKeys, stringToKey, keyToString } from '../backend/sorted-map.js';
 import { checkTxn } from './mvcc/txn-validation.js';
 import { txnSteps, type TxnContext } from './mvcc/txn.js';
 import type { WatchHub } from './watch/watch-hub.js';
+import { sortIncrementally, type Incremental } from '../../runtime/scheduler/incremental.js';
+import { entryWork, chargeWork, type WorkMeter } from './work-meter.js';
 
 export interface ApplyDeps {
   readonly state: State;

@@ -1,7 +1,6 @@
 // Computes etcd's Hash: the CRC-32C of every bucket's name and entries, in name order. It is only
 // useful for comparing files of one member. Consistent members can differ, for example because each
 // compacts at its own pace.
-import { setImmediate } from 'node:timers';
 import { crc32c } from '../backend/crc32c.js';
 import { committedView } from '../backend/chunked-commit.js';
 import {
@@ -10,6 +9,7 @@ import {
   type Backend,
   type BackendView,
 } from '../backend/backend.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 /** These `meta` keys change without any client-visible change. */
 const ignoredMetaKeys: ReadonlySet<string> = new Set([
@@ -52,7 +52,7 @@ async function hashBucket(view: BackendView, table: BucketName, start: number): 
       if (table === 'meta' && ignoredMetaKeys.has(Buffer.from(key).toString('latin1'))) continue;
       hash = crc32c(crc32c(hash, key), value);
     }
-    if (next !== undefined) await new Promise(setImmediate);
+    if (next !== undefined) await yieldToEventLoop();
   }
   return hash;
 }

@@ -7,17 +7,18 @@ import { StoreError } from '../errors.js';
 import type { Lease } from '../kv.js';
 import type { LeaseAttachments } from './mvcc/keyspace.js';
 import { encodeLease, encodeLeaseKey } from './codec.js';
-import { chargeWork, type WorkMeter, type Incremental } from './incremental.js';
 import type { StoredLease } from './mvcc/index-restore.js';
 import { compareKeys } from '../backend/sorted-map.js';
 import type { WriteBuffer } from '../backend/write-buffer.js';
+import type { Incremental } from '../../runtime/scheduler/incremental.js';
+import { chargeWork, type WorkMeter } from './work-meter.js';
 
 export const maxLeaseTtlSeconds = 9_000_000_000;
 /** The interval between checkpoints. Only leases with more time left than this are checkpointed. */
 export const defaultLeaseCheckpointMs = 5 * 60_000;
 const maxCheckpoints = 1_000;
 const maxExpired = 500;
-/** The work units for removing one lease. See incremental.ts. */
+/** The work units for removing one lease. See work-meter.ts. */
 const revokeWork = 50;
 
 interface LeaseState {

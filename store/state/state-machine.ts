@@ -3,7 +3,6 @@
 // before it reaches the disk. The backend is committed in the background together with the applied
 // index, so after a crash the WAL replays exactly the missing entries.
 import assert from 'node:assert/strict';
-import { setImmediate } from 'node:timers';
 import type { PermissionCheckDeps } from '../auth/permission-checks.js';
 import type { AuthStore } from '../auth/auth-store.js';
 import { StoreError } from '../errors.js';
@@ -13,17 +12,17 @@ import type { Command, CommandResult } from './command.js';
 import { hashBackend } from './hash-backend.js';
 import type { Leases } from './leases.js';
 import type { Members } from './members.js';
-import { ReadBudget } from './mvcc/read-budget.js';
 import type { AlarmMember } from './codec.js';
 import { collectStatus, type StateMachineStatus } from './status.js';
 import { loadState, getSliceBudget, type State, type StateOptions } from './state.js';
 import { StateReader } from './state-reader.js';
-import { runToCompletion, runInSlices, type Incremental } from './incremental.js';
 import { restoreIndex, type RestoredIndex } from './mvcc/index-restore.js';
 import { committedEntries, committedView } from '../backend/chunked-commit.js';
 import type { Backend, BackendView, BackendWrite } from '../backend/backend.js';
 import { WatchHub } from './watch/watch-hub.js';
 import { defaultWatcherLimits, type Watcher, type WatcherLimits } from './watch/watcher.js';
+import { runToCompletion, type Incremental } from '../../runtime/scheduler/incremental.js';
+import { scheduler } from '../../runtime/scheduler/scheduler.js';
 
 export type { Command, CommandResult } from './command.js';
 
@@ -55,19 +54,14 @@ export class StateMachine {
    * @throws StoreError 'stopped' if `options.signal` aborts first.
    */
   static async load(backend: Backend, options: StateMachineOptions): Promise<StateMachine> {
-    const { defer = setImmediate, signal } = options;
-    const steps = restoreIndex(committedEntries(backend), getSliceBudget(options));
-    const stored = await runInSlices(steps, defer, () => {
-      if (signal?.aborted) throw new StoreError('stopped');
-    });
+    const stored = await loadIndex(backend, options, () => options.signal?.aborted === true);
     return new StateMachine(backend, options, stored);
   }
 
   private constructor(backend: Backend, options: StateMachineOptions, stored: RestoredIndex) {
     this.#options = options;
     this.#state = loadState(backend, options, stored);
-    const readBudget = new ReadBudget(options.defer ?? setImmediate, getSliceBudget(options));
-    this.reader = new StateReader(() => this.#state, readBudget);
+    this.reader = new StateReader(() => this.#state, options.scheduler ?? scheduler);
     const limits = options.watchers ?? { ...defaultWatcherLimits, maxWatchers: defaultMaxWatchers };
     this.#hub = new WatchHub(this.#state, limits);
   }
@@ -224,14 +218,7 @@ export class StateMachine {
    * Builds the index that install() needs from a snapshot's backend, which must no longer change.
    */
   preloadIndex(backend: Backend): Promise<RestoredIndex> {
-    const { defer = setImmediate } = this.#options;
-    return runInSlices(
-      restoreIndex(committedEntries(backend), getSliceBudget(this.#options)),
-      defer,
-      () => {
-        if (this.#isClosed) throw new StoreError('stopped');
-      },
-    );
+    return loadIndex(backend, this.#options, () => this.#isClosed);
   }
 
   /**
@@ -266,4 +253,15 @@ export class StateMachine {
       await this.#state.backend.close();
     }
   }
+}
+
+async function loadIndex(
+  backend: Backend,
+  options: StateOptions,
+  isStopped: () => boolean,
+): Promise<RestoredIndex> {
+  const steps = restoreIndex(committedEntries(backend), getSliceBudget(options));
+  return (options.scheduler ?? scheduler).run(steps, () => {
+    if (isStopped()) throw new StoreError('stopped');
+  });
 }

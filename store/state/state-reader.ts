@@ -1,6 +1,5 @@
 // Serves reads from the state machine at the revision that is current when they start. Short reads
-// finish synchronously. Long ones run in slices under a shared ReadBudget while entries continue to
-// be applied.
+// finish synchronously. Long ones run in slices while entries continue to be applied.
 import type { KeyValue, RangeQuery, RangeResult, Txn, TxnResult } from '../kv.js';
 import { createTxnContext } from './apply.js';
 import { computeHashKv, type KeyHash } from './mvcc/hash-kv.js';
@@ -11,20 +10,21 @@ import {
   type RangeSummary,
   type KeyValuesCallback,
 } from './mvcc/range.js';
-import type { ReadBudget } from './mvcc/read-budget.js';
 import type { State } from './state.js';
-import { runInSlices, type WorkMeter, type Incremental } from './incremental.js';
 import { checkRangeQuery } from './mvcc/txn-validation.js';
 import { txnSteps } from './mvcc/txn.js';
+import type { Incremental } from '../../runtime/scheduler/incremental.js';
+import type { WorkMeter } from './work-meter.js';
+import type { Scheduler } from '../../runtime/scheduler/scheduler.js';
 
 export class StateReader {
   readonly #state: () => State;
-  readonly #budget: ReadBudget;
+  readonly #scheduler: Scheduler;
 
   /** @param state a getter, because installing a snapshot replaces the state. */
-  constructor(state: () => State, budget: ReadBudget) {
+  constructor(state: () => State, scheduler: Scheduler) {
     this.#state = state;
-    this.#budget = budget;
+    this.#scheduler = scheduler;
   }
 
   /** Reads the locally applied state synchronously. Use it only for small ranges. */
@@ -46,7 +46,7 @@ export class StateReader {
 
   /** Undefined if a long read may start now, or else a promise that resolves when it may. */
   get whenBudgetAvailable(): Promise<void> | undefined {
-    return this.#budget.whenAvailable();
+    return this.#scheduler.admit(0);
   }
 
   /**
@@ -79,36 +79,19 @@ export class StateReader {
     checkRevision(query.revision, this.#revision, this.#state().compaction.revision);
   }
 
-  async #read<T>(
-    steps: Incremental<T>,
-    revision: number | undefined,
-    meter: WorkMeter,
-  ): Promise<T> {
-    const first = this.#begin(steps, meter);
-    if (first.done) return first.value;
-    const { reads } = this.#state();
-    const end = reads.begin(revision || this.#revision);
+  #read<T>(steps: Incremental<T>, revision: number | undefined, meter: WorkMeter): T | Promise<T> {
+    const { reads, keyspace } = this.#state();
+    // A read whose callback throws may have used a whole slice.
+    let cost = 1;
     try {
-      const { defer } = this.#budget;
-      await new Promise<void>(defer);
-      reads.check();
-      return await runInSlices(steps, defer, () => {
+      const result = this.#scheduler.run(steps, () => {
         reads.check();
       });
+      cost = meter.work / keyspace.sliceBudget;
+      if (!(result instanceof Promise)) return result;
+      return result.finally(reads.begin(revision || this.#revision));
     } finally {
-      end();
-    }
-  }
-
-  #begin<T>(steps: Incremental<T>, meter: WorkMeter): IteratorResult<undefined, T> {
-    // Charge a full slice unless the read completes, including when the callback throws.
-    let work = this.#state().keyspace.sliceBudget;
-    try {
-      const first = steps.next();
-      if (first.done) ({ work } = meter);
-      return first;
-    } finally {
-      this.#budget.charge(work);
+      this.#scheduler.charge(cost);
     }
   }
 

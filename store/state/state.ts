@@ -17,7 +17,6 @@ import { defaultLeaseCheckpointMs, Leases } from './leases.js';
 import { Members } from './members.js';
 import { defaultRecentLimits, type RecentLimits } from './mvcc/recent-revisions.js';
 import { ActiveReads } from './mvcc/active-reads.js';
-import { defaultSliceBudget, type Defer } from './incremental.js';
 import type { RestoredIndex } from './mvcc/index-restore.js';
 import { readCounter, type Backend, type BackendView } from '../backend/backend.js';
 import {
@@ -27,16 +26,18 @@ import {
   WriteBuffer,
   type FlushLimits,
 } from '../backend/write-buffer.js';
+import { defaultSliceBudget } from './work-meter.js';
+import type { Scheduler } from '../../runtime/scheduler/scheduler.js';
 
 export interface StateOptions {
   readonly clock: Clock;
   readonly flush?: FlushLimits;
   readonly recent?: RecentLimits;
   readonly compaction?: CompactionPace;
-  /** The work budget of one slice of a long read or write. See incremental.ts. */
+  /** The work budget of one slice of a long read or write. See work-meter.ts. */
   readonly sliceBudget?: number;
-  /** Schedules the next slice. Defaults to setImmediate. */
-  readonly defer?: Defer;
+  /** Runs the slices of long reads. Defaults to the process's scheduler. */
+  readonly scheduler?: Scheduler;
   /** Aborts loading the backend at startup. */
   readonly signal?: AbortSignal | undefined;
   /**

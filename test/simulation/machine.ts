@@ -9,6 +9,7 @@ import { Process, type ClockFault } from './process.js';
 import type { Random } from './random.js';
 import { SimulatedBackendStorage } from './backend-storage.js';
 import { asError, type World } from './world.js';
+import { Scheduler } from '../../runtime/scheduler/scheduler.js';
 
 export interface Incarnation {
   readonly process: Process;
@@ -111,9 +112,9 @@ export class Machine {
         transport: this.#network.transportOf(this.id, process),
         clock: process.clock,
         random: random.next,
-        defer: (task) => {
+        scheduler: new Scheduler((task) => {
           process.later(0, task);
-        },
+        }),
         fatal: (error) => {
           this.#failed(life, error);
         },

@@ -13,6 +13,7 @@ import { openNode } from './node.js';
 import { Process } from './process.js';
 import { SimulatedBackendStorage } from './backend-storage.js';
 import { World } from './world.js';
+import { Scheduler } from '../../runtime/scheduler/scheduler.js';
 
 const identity = { clusterId: 1n, memberId: 1n };
 const voters = [1n, 2n, 3n];
@@ -80,9 +81,9 @@ describe('a restarted member', () => {
         transport: new Network(world).transportOf(1n, process),
         clock: process.clock,
         random: world.random.next,
-        defer: (task) => {
+        scheduler: new Scheduler((task) => {
           process.later(0, task);
-        },
+        }),
         fatal: (error) => {
           world.fail(error);
         },

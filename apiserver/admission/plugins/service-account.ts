@@ -124,7 +124,7 @@ async function yieldForLargeObject(
   bytes: number,
 ): Promise<void> {
   expectGrowth?.(bytes);
-  await yieldToEventLoop(bytes);
+  await yieldToEventLoop();
   signal.throwIfAborted();
 }
 

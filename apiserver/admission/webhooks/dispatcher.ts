@@ -176,7 +176,7 @@ async function callWebhook(
     for (const [key, value] of Object.entries(response.annotations))
       request.annotate?.(`${hook.name}/${key}`, value);
     problem = 'received undecodable patch in webhook response';
-    if (response.patch.length > largeObjectBytes) await yieldToEventLoop(response.patch.length);
+    if (response.patch.length > largeObjectBytes) await yieldToEventLoop();
     return { ...response, patch: response.isAllowed ? readPatch(response.patch, requestBody) : [] };
   } catch (error) {
     // If the request was aborted, the webhook did not fail, so Ignore must not let the write

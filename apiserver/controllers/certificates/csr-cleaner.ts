@@ -9,6 +9,7 @@ import { sleep } from '../../../store/index.js';
 import type { ControllerContext } from '../framework/types.js';
 import { controllerClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { certificatesGroup } from './csr-helpers.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export const csrCleanerName = 'certificatesigningrequest-cleaner-controller';
 
@@ -35,7 +36,7 @@ async function clean({ rest, clock }: ControllerContext): Promise<void> {
   const cache = cacheOf(rest, resource);
   await cache.ready({ type: 'any' });
   for (const entry of cache.all()) {
-    await cache.slices.step(entry.sizeBytes);
+    await yieldBeforeItem(entry.sizeBytes);
     const request = entry.read();
     const { name = '', uid = '' } = request.metadata;
     if (shouldDelete(request, clock.now()))

@@ -19,6 +19,7 @@ import { sleep } from '../../../store/index.js';
 import type { ControllerContext } from '../framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export const flowControlGroup = 'flowcontrol.apiserver.k8s.io';
 const manager = 'api-priority-and-fairness-config-producer-v1';
@@ -46,7 +47,7 @@ async function reconcileAll(rest: RestDeps): Promise<void> {
         .map((object) => [object.metadata.name ?? '', object]),
     );
     for (const entry of cache.all()) {
-      await cache.slices.step(entry.sizeBytes);
+      await yieldBeforeItem(entry.sizeBytes);
       await reconcile(rest, resource, entry.read(), desired.get(entry.name));
       desired.delete(entry.name);
     }

@@ -7,12 +7,13 @@ import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import type { Codec } from '../../storage/codec.js';
-import { inParallel, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../../storage/keys.js';
 import { sleep, prefixEnd, StoreError, type KeyValue } from '../../../store/index.js';
 import type { ControllerContext } from './types.js';
 import { isWebhookDenial, objectRef, type ObjectRef } from './client.js';
+import { inParallel } from '../../../runtime/in-parallel.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface RemainingObject {
   readonly resource: Resource;
@@ -35,11 +36,10 @@ export async function bulkDelete(
 ): Promise<RemainingObject[]> {
   const remaining: RemainingObject[] = [];
   const errorCounts = new Map<Resource, number>();
-  const workBudget = new WorkBudget();
   await inParallel(listObjectRefs(rest, kinds, namespace), async (ref) => {
     const path = pathOf(ref.resource, ref.namespace, ref.name);
     const entry = cacheOf(rest, ref.resource).at(path);
-    await workBudget.step(entry?.sizeBytes);
+    await yieldBeforeItem(entry?.sizeBytes);
     const { resource } = ref;
     const finalizers = terminatingFinalizers(entry);
     if (finalizers !== undefined) {

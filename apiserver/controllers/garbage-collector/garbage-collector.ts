@@ -9,11 +9,6 @@ import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { startInformer, type InformerEvent } from '../../storage/informer.js';
-import {
-  inParallel,
-  defaultConcurrency,
-  WorkBudget,
-} from '../../../runtime/scheduler/work-budget.js';
 import { classifyOwners, type Owner } from './classify-owners.js';
 import { OwnerGraph, type Dependent } from './owner-graph.js';
 import {
@@ -32,6 +27,8 @@ import {
   ignoreNotFoundOrConflict,
 } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
+import { inParallel, defaultConcurrency } from '../../../runtime/in-parallel.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export const startGarbageCollector = (context: ControllerContext): Promise<void> =>
   new GarbageCollector(context).start();
@@ -42,7 +39,6 @@ class GarbageCollector {
   private readonly client: LocalClient;
   private readonly graph = new OwnerGraph();
   private readonly queue: WorkQueue<Dependent>;
-  private readonly workBudget = new WorkBudget();
   /** The UIDs of owners in foreground deletion whose dependents have all been queued. */
   private readonly dependentsQueued = new Set<string>();
   /** The watched storage paths. All versions of a resource share one. */
@@ -137,7 +133,7 @@ class GarbageCollector {
 
   /** Reconciles the current state of one object. */
   private async reconcile(item: Dependent): Promise<void> {
-    await this.workBudget.step(this.cached(item)?.sizeBytes);
+    await yieldBeforeItem(this.cached(item)?.sizeBytes);
     const object = await ignoreNotFoundOrConflict(this.client.get(item));
     if (object === undefined) return;
     const { deletionTimestamp, finalizers = [], ownerReferences = [] } = object.metadata;
@@ -179,7 +175,7 @@ class GarbageCollector {
   ): Promise<Owner | 'unknown' | undefined> {
     const item = this.resolveOwner(reference, namespace);
     if (item === undefined) return 'unknown';
-    await this.workBudget.step(this.cached(item)?.sizeBytes);
+    await yieldBeforeItem(this.cached(item)?.sizeBytes);
     const owner = await ignoreNotFoundOrConflict(this.client.get(item));
     if (owner !== undefined)
       return { uid: owner.metadata.uid, isDeletingDependents: isInForegroundDeletion(owner) };
@@ -190,7 +186,7 @@ class GarbageCollector {
   private async orphanDependents(item: Dependent, owner: KubeObject): Promise<void> {
     const { uid = '' } = owner.metadata;
     await inParallel(this.dependentsOf(owner), async (dependent) => {
-      await this.workBudget.step(this.cached(dependent)?.sizeBytes);
+      await yieldBeforeItem(this.cached(dependent)?.sizeBytes);
       await this.change(dependent, (object) => removeOwnerReferences(object, [uid]));
     });
     await this.removeFinalizer(item, owner, orphanFinalizer);
@@ -219,7 +215,7 @@ class GarbageCollector {
   }
 
   private async isBlocking(dependent: Dependent, owner: KubeObject): Promise<boolean> {
-    await this.workBudget.step(this.cached(dependent)?.sizeBytes);
+    await yieldBeforeItem(this.cached(dependent)?.sizeBytes);
     const object = await ignoreNotFoundOrConflict(this.client.get(dependent));
     const reference = object?.metadata.ownerReferences?.find(
       ({ uid }) => uid === owner.metadata.uid,
@@ -251,7 +247,7 @@ class GarbageCollector {
         onUpsert.add(reference.uid);
         const item = this.resolveOwner(reference, namespace);
         const entry = item && this.cached(item);
-        await this.workBudget.step(entry?.sizeBytes);
+        await yieldBeforeItem(entry?.sizeBytes);
         const owner = entry?.parse();
         if (owner?.metadata.uid === reference.uid) pending.push(owner);
       }

@@ -12,6 +12,7 @@ import { ObjectUsage, type Quota } from '../../admission/plugins/resource-quota/
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { listNamespacedResources } from '../namespace/remaining-content.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface Usage {
   /** The usage of every resource that the quota limits. */
@@ -34,7 +35,7 @@ export async function computeNamespaceUsage(
     const cache = cacheOf(rest, resource);
     await cache.ready({ type: 'any' });
     for (const entry of cache.all(namespace)) {
-      await cache.slices.step(measure.changes ? entry.sizeBytes : 0);
+      await yieldBeforeItem(measure.changes ? entry.sizeBytes : 0);
       const charge = objectUsage(entry, measure, quota, nowMs);
       if (charge.untilMs > nowMs) untilMs = Math.min(untilMs, charge.untilMs);
       for (const [name, quantity] of charge.used) {

@@ -10,8 +10,8 @@ import { getObject, getString } from '../../kinds/validation/field-accessors.js'
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { inParallel } from '../../../runtime/scheduler/work-budget.js';
 import type { ControllerContext } from '../framework/types.js';
+import { inParallel } from '../../../runtime/in-parallel.js';
 
 /** A permanent error, which marks the migration as failed. */
 export class MigrationFailure extends Error {}

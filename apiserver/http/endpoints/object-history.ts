@@ -8,12 +8,12 @@ import { ApiError, badRequest, noSuchResource } from '../../apimachinery/api-err
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
-import { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
 import type { KeyValue, StoreStatus } from '../../../store/index.js';
 import type { RequestContext, Output, Reply } from '../request-context.js';
 import { checkResourceScope } from './resource-routes.js';
 import { parseRequestInfo, type ResourceInfo } from '../filters/request-info.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface ObjectHistoryDeps {
   readonly deps: RestDeps;
@@ -86,13 +86,12 @@ async function streamHistory({
 }: HistoryStream): Promise<void> {
   const { revision } = status;
   const cache = cacheOf(deps, location.resource);
-  const budget = new WorkBudget();
   const stop = new AbortController();
   output.onClose(() => {
     stop.abort();
   });
   const write = async (line: object, kv?: KeyValue): Promise<void> => {
-    await budget.step(kv?.value.length);
+    await yieldBeforeItem(kv?.value.length);
     const object = kv && decoder.decode(cache.entry(location.key, kv.modRevision, kv.value).bytes);
     const fields = JSON.stringify(line);
     const json = object === undefined ? fields : `${fields.slice(0, -1)},"object":${object}}`;

@@ -14,7 +14,6 @@ import {
   getString,
 } from '../../kinds/validation/field-accessors.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import {
   requireUnchanged,
   type Condition,
@@ -27,6 +26,7 @@ import { toAdmissionOptions, writeParameters } from '../query-options.js';
 import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import { objectTimeMs, cacheOf, type RestDeps } from '../rest-deps.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 const evictionKind = {
   gvk: { group: 'policy', version: 'v1', kind: 'Eviction' },
@@ -109,7 +109,7 @@ async function spendBudget(
   // A PDB that is created or changed concurrently may match the Pod.
   const below = rest.layout.prefix(budgets, call.namespace);
   const asSeen: Condition = { below, revision: cache.revision };
-  const [entry, another] = await findMatchingBudgets(cache.all(call.namespace), pod, cache.slices);
+  const [entry, another] = await findMatchingBudgets(cache.all(call.namespace), pod);
   if (entry === undefined) return [requireUnchanged(asSeen)];
   if (another !== undefined) {
     throw internalError(
@@ -131,13 +131,13 @@ const selectors = new WeakMap<StoredEntry, LabelSelector>();
 async function findMatchingBudgets(
   budgets: readonly StoredEntry[],
   pod: KubeObject,
-  slices: WorkBudget,
 ): Promise<StoredEntry[]> {
   const found: StoredEntry[] = [];
   for (const entry of budgets) {
     let selector = selectors.get(entry);
     const unreadBytes = selector === undefined ? entry.sizeBytes : 0;
-    while (!slices.take(unreadBytes)) await slices.next();
+    const admitted = yieldBeforeItem(unreadBytes);
+    if (admitted) await admitted;
     if (selector === undefined) {
       selector = labelSelectorFrom(getObject(entry.parse(), 'spec')?.['selector']);
       selectors.set(entry, selector);

@@ -7,7 +7,6 @@ import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { listPage } from '../../storage/cache/lists.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
-import { inParallel, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { deleteOptions } from '../delete-options.js';
 import { removeObject, warnOfOrphans } from './delete.js';
 import { listParameters } from '../query-options.js';
@@ -19,6 +18,8 @@ import {
 } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
+import { inParallel } from '../../../runtime/in-parallel.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export async function removeCollection(
   rest: RestDeps,
@@ -33,9 +34,8 @@ export async function removeCollection(
     : convertedPage(handler, call));
   const { entries } = page;
   const isRemoved = new Array<boolean>(entries.length).fill(false);
-  const slices = new WorkBudget();
   await inParallel(entries.entries(), async ([index, entry]) => {
-    await slices.step(entry.sizeBytes);
+    await yieldBeforeItem(entry.sizeBytes);
     call.signal.throwIfAborted();
     try {
       const { namespace: entryNamespace, name } = entry;

@@ -35,7 +35,7 @@ export async function findObject(rest: RestDeps, call: RestRequest): Promise<Kub
   const entry = await findEntry(rest, asStored);
   const { sizeBytes } = entry;
   // Yield first: 40 concurrent /scale reads of a large object would block the loop for a second.
-  await (sizeBytes > largeObjectBytes ? yieldToEventLoop(sizeBytes) : yieldIfOverBudget(sizeBytes));
+  await (sizeBytes > largeObjectBytes ? yieldToEventLoop() : yieldIfOverBudget(sizeBytes));
   if (converter === undefined) return entry.read();
   const stored = entry.parse();
   const [object = stored] = await converter.convert(

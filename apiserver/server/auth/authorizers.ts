@@ -91,7 +91,7 @@ class AuthorizerFactory {
   constructor(config: AuthorizationConfig, deps: AuthorizersDeps) {
     this.#config = config;
     this.#deps = deps;
-    this.rbac = new RbacAuthorizer(deps.clock);
+    this.rbac = new RbacAuthorizer();
     this.#followers = [this.rbac];
   }
 

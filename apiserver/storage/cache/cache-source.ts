@@ -1,7 +1,6 @@
 // The inputs of one kind's watch cache: the shared store watch, the kind and the limits.
 import type { EntryReader } from './entry.js';
 import type { Codec } from '../codec.js';
-import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import type { Clock, KeyValueStore, Tracer } from '../../../store/index.js';
 
 /** The store watch that feeds all caches. */
@@ -9,8 +8,6 @@ export interface CacheSource {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly trace: Tracer;
-  /** The work budget that all bulk scans share in each event-loop iteration. */
-  readonly slices: WorkBudget;
   /** Every event up to this revision has been applied to every loaded cache. */
   readonly revision: number;
   /** Reads the store's current revision, and drops all caches if the store has gone back. */

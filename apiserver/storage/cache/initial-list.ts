@@ -1,9 +1,9 @@
 // Loads all objects of a kind at one revision, in pages, so that a large kind blocks neither the
 // store nor the event loop.
-import { nextIteration } from '../../../runtime/scheduler/work-budget.js';
 import { mapStoreErrors } from '../store-errors.js';
 import { encodeKey } from '../keys.js';
 import { prefixEnd, type KeyValue, type KeyValueStore } from '../../../store/index.js';
+import { scheduler } from '../../../runtime/scheduler/scheduler.js';
 
 const pageSize = 2_000;
 
@@ -25,6 +25,6 @@ export async function loadKind(
     if (!page.more || last === undefined) return revision;
     key = Uint8Array.of(...last.key, 0);
     // Yield, because an in-process store may have responded without yielding.
-    await nextIteration();
+    await scheduler.admit(1);
   }
 }

@@ -6,12 +6,12 @@ import { decodeContinue, encodeContinue } from './continue-token.js';
 import type { StoredEntry } from './entry.js';
 import type { WatchCache } from './watch-cache.js';
 import type { ReadVersion } from './read-version.js';
-import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { toApiError } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../keys.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { ListPage } from './watch-cache-types.js';
 import type { WatchFilter } from './watcher.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export type ListVersion = ReadVersion | { readonly type: 'exact'; readonly revision: number };
 
@@ -77,7 +77,7 @@ const prefixOf = (cache: WatchCache, { namespace }: WatchFilter): string =>
 
 async function fromCache(cache: WatchCache, query: ListQuery, prefix: string): Promise<ListPage> {
   const { revision } = cache;
-  const entries = await selected(cache.inScope(query), query.selects, cache.slices);
+  const entries = await selected(cache.inScope(query), query.selects);
   if (query.limit === 0 || entries.length <= query.limit) return { revision, entries };
   const page = entries.slice(0, query.limit);
   return cutPage(query, {
@@ -92,12 +92,12 @@ async function fromCache(cache: WatchCache, query: ListQuery, prefix: string): P
 async function selected(
   entries: readonly StoredEntry[],
   selects: ListQuery['selects'],
-  slices: WorkBudget,
 ): Promise<readonly StoredEntry[]> {
   if (selects === undefined) return entries;
   const found: StoredEntry[] = [];
   for (const entry of entries) {
-    while (!slices.take(entry.sizeBytes)) await slices.next();
+    const admitted = yieldBeforeItem(entry.sizeBytes);
+    if (admitted) await admitted;
     if (selects(entry)) found.push(entry);
   }
   return found;
@@ -175,8 +175,8 @@ async function fromStore(
       lastKey = decodeKey(kv.key);
       taken += 1;
       const entry = cache.entry(lastKey, kv.modRevision, kv.value);
-      while ((matches ?? onUnreadable) !== undefined && !cache.slices.take(entry.sizeBytes))
-        await cache.slices.next();
+      const admitted = (matches ?? onUnreadable) && yieldBeforeItem(entry.sizeBytes);
+      if (admitted) await admitted;
       try {
         if (matches !== undefined && !matches(entry)) continue;
         // Reading the bytes decodes the value.

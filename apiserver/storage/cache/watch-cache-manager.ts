@@ -14,7 +14,6 @@ import {
 } from '../keys.js';
 import type { CacheLimits, CacheSource } from './cache-source.js';
 import { WatchCache } from './watch-cache.js';
-import { nextIteration, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import type { Stop } from './watch-cache-types.js';
 import { tooLargeVersion } from './version-errors.js';
 import {
@@ -26,6 +25,7 @@ import {
   type Tracer,
   type WatchEvent,
 } from '../../../store/index.js';
+import { scheduler } from '../../../runtime/scheduler/scheduler.js';
 
 export { WatchCache } from './watch-cache.js';
 
@@ -72,7 +72,6 @@ export class WatchCaches implements CacheSource {
   readonly layout: KeyLayout;
   readonly revisionFetcher: RevisionFetcher;
   readonly trace: Tracer;
-  readonly slices = new WorkBudget();
   private readonly limits: CacheLimits;
   private readonly rootPrefix: string;
   /** Storage path -> the caches of the versions served from it (nearly always one). */
@@ -250,7 +249,7 @@ export class WatchCaches implements CacheSource {
     )) {
       for (const [at, event] of events.entries()) {
         // A cluster reset can produce thousands of events in one batch.
-        if (at > 0 && at % maxEventsPerIteration === 0) await nextIteration();
+        if (at > 0 && at % maxEventsPerIteration === 0) await scheduler.admit(1);
         if (epoch.aborted) return;
         this.dispatch(event);
       }

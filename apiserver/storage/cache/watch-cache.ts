@@ -12,7 +12,6 @@ import { decodeKey, encodeKey } from '../keys.js';
 import { loadKind } from './initial-list.js';
 import { WatcherSet } from './watcher-set.js';
 import type { ReadVersion, WatchStart } from './read-version.js';
-import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { tooLargeVersion } from './version-errors.js';
 import type { Stop, WatchSink } from './watch-cache-types.js';
 import type { WatchFilter, WatchOptions } from './watcher.js';
@@ -73,10 +72,6 @@ export class WatchCache {
 
   get trace(): Tracer {
     return this.source.trace;
-  }
-
-  get slices(): WorkBudget {
-    return this.source.slices;
   }
 
   /** Whether watches can start. */

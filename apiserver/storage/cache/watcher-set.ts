@@ -1,6 +1,5 @@
 // The open watches of one kind, and the event history from which they start or catch up.
 import type { Codec } from '../codec.js';
-import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { replayFromStore, type ReplayVisitor } from '../store-replay.js';
 import type { CachedKind, CacheLimits } from './cache-source.js';
 import type { EntryReader, StoredEntry } from './entry.js';
@@ -23,7 +22,6 @@ export interface WatchedCache {
   /** Everything up to this revision has been offered. */
   readonly revision: number;
   readonly isLoaded: boolean;
-  readonly slices: WorkBudget;
   /** Returns the current entries that match the filter's namespace and name. */
   inScope(filter: WatchFilter): StoredEntry[];
 }
@@ -62,10 +60,6 @@ export class WatcherSet implements WatcherSource {
 
   get isNamespaced(): boolean {
     return this.cache.kind.isNamespaced;
-  }
-
-  get slices(): WorkBudget {
-    return this.cache.slices;
   }
 
   get size(): number {

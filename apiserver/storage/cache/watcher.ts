@@ -3,11 +3,11 @@
 // store once that history is evicted. A slow client thus needs no buffer and misses nothing.
 import { ApiError, gone, internalError } from '../../apimachinery/api-error.js';
 import type { ReplayVisitor } from '../store-replay.js';
-import type { WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import { UnreadableValue } from '../decryption-state.js';
 import { frame, type Change, type EventHistory, type WatchCursor } from './event-history.js';
 import type { CacheEntry, Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
 import type { Clock, Tracer } from '../../../store/index.js';
+import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface WatchFilter {
   readonly namespace?: string | undefined;
@@ -29,8 +29,6 @@ export interface WatcherSource {
   /** Everything up to this revision is in the history, and has been offered to live watchers. */
   readonly revision: number;
   readonly history: EventHistory;
-  /** The work budget that all bulk scans share. */
-  readonly slices: WorkBudget;
   readonly isNamespaced: boolean;
   bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent;
   /** Changes after a revision, from the store. */
@@ -105,20 +103,20 @@ export class Watcher {
   }
 
   private offerLive(change: Change): void {
-    const { slices, history } = this.cache;
+    const { history } = this.cache;
     const { selects } = this.options;
     // A kind may have thousands of watchers. Once the work budget is spent, catch up from the
     // history.
     const deferChange = (): void => {
       this.fallBehind(history.beforeNewest, history.end - 1);
     };
-    if (selects !== undefined && change.hasManyLabels && !slices.take(change.readBytes)) {
+    if (selects !== undefined && change.hasManyLabels && !tryChargeEvent(change.readBytes)) {
       deferChange();
       return;
     }
     const event = change.frameFor(selects);
     if (event === undefined) return;
-    if (slices.take(event.object.bytes.length)) this.sendLive(event, change);
+    if (tryChargeEvent(event.object.bytes.length)) this.sendLive(event, change);
     else deferChange();
   }
 
@@ -231,11 +229,11 @@ export class Watcher {
     changes: Iterable<Change>,
     last: readonly WatchFrameEvent[] = [],
   ): Promise<void> {
-    const { slices } = this.cache;
     let events: WatchFrameEvent[] = [];
     let bytes = 0;
     for (const change of changes) {
-      while (!slices.take(change.readBytes)) await slices.next();
+      const admitted = yieldBeforeItem(change.readBytes);
+      if (admitted) await admitted;
       if (this.isStopped) return;
       const event = this.isInScope(change.path) ? change.frameFor(this.options.selects) : undefined;
       if (event === undefined) continue;

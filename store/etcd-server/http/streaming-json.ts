@@ -1,10 +1,10 @@
 // Streams large gateway responses. They arrive protobuf-encoded and are converted to JSON element
 // by element, yielding to the event loop and respecting backpressure.
 import type { ServerResponse } from 'node:http';
-import { setImmediate } from 'node:timers';
 import { untypedMessage } from '../codec.js';
 import { WireReader, wireType } from '../../../runtime/protobuf/wire-reader.js';
 import { messageToJson } from './json-messages.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 
 /** Smaller messages are converted in one step. */
 const minStreamedBytes = 16 * 1024;
@@ -94,7 +94,7 @@ export async function writeStreamingJson(
   for (const piece of jsonPieces(name, bytes)) {
     text += piece ?? '';
     if (piece !== undefined && text.length < chunkCharacters) continue;
-    if (text === '' || response.write(text)) await new Promise(setImmediate);
+    if (text === '' || response.write(text)) await yieldToEventLoop();
     else await drained(response);
     if (signal.aborted) return;
     text = '';

@@ -1,5 +1,5 @@
 // Runs KV requests under two budgets. Large responses count against a memory budget until the
-// client has read them, and against a per-iteration send budget while they are encoded.
+// client has read them, and against the scheduler's budget while they are encoded.
 import type { KeyValue, OpResult, Txn, TxnResult } from '../../kv.js';
 import type { MemberKeyValueStore } from '../../member-api.js';
 import type { Call } from '../handler-types.js';
@@ -12,12 +12,11 @@ import {
   type ResponseReservation,
 } from './response-memory-budget.js';
 import { LargeTxnPrecheck } from './large-txn-precheck.js';
-import { SendBudget } from './send-budget.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export class KvCalls {
   readonly #memoryBudget: ResponseMemoryBudget;
   readonly #writes: LargeTxnPrecheck;
-  readonly #sendBudget = new SendBudget();
 
   /** `maxBytes` is the memory budget. A response exists twice while gRPC copies it. */
   constructor(maxBytes: number) {
@@ -32,7 +31,7 @@ export class KvCalls {
   ): Promise<Response> {
     return this.#memoryBudget.run(call, async (reservation) => {
       const response = await build(reservation);
-      if (reservation.bytes >= largeResponseBytes) await this.#sendBudget.wait(reservation.bytes);
+      if (reservation.bytes >= largeResponseBytes) await yieldBeforeItem(reservation.bytes);
       return response;
     });
   }
@@ -52,7 +51,7 @@ export class KvCalls {
           });
       const bytes = resultBytes(result.responses);
       if (bytes <= maxSyncEncodeBytes) return toResponse(result);
-      await this.#sendBudget.wait(bytes);
+      await yieldBeforeItem(bytes);
       return encodeChunked(type, toResponse(result));
     });
   }

@@ -1,7 +1,6 @@
 // Implements etcdserverpb.Watch with one WatchStream per call.
 import type { MemberApi } from '../../member-api.js';
 import { stream, type MethodHandler } from '../handler-types.js';
-import { SendBudget } from './send-budget.js';
 import { WatchMessages } from './watch-messages.js';
 import { WatchStream, type WatchContext, type WatchOptions } from './watch-stream.js';
 
@@ -10,7 +9,6 @@ export function watchService(node: MemberApi, options: WatchOptions): readonly M
     ...options,
     node,
     messages: new WatchMessages(),
-    sendBudget: new SendBudget(),
   };
   return [stream('etcdserverpb.Watch/Watch', (call, out) => new WatchStream(context, call, out))];
 }

@@ -13,8 +13,8 @@ import type { EtcdMetrics } from '../metrics.js';
 import { responseHeader } from './headers.js';
 import { isCaughtUp, takePending, type WatchState } from './watch-state.js';
 import { eventsPerStep, type WatchMessages } from './watch-messages.js';
-import type { SendBudget } from './send-budget.js';
 import { toWatchQuery, validateWatchRequest } from './watch-requests.js';
+import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface WatchOptions {
   readonly clock: Clock;
@@ -31,7 +31,6 @@ export interface WatchOptions {
 export interface WatchContext extends WatchOptions {
   readonly node: MemberApi;
   readonly messages: WatchMessages;
-  readonly sendBudget: SendBudget;
 }
 
 /** The number of responses sent before yielding to the event loop. */
@@ -168,7 +167,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
     let responses = 0;
     for (const state of this.#ready) {
       while (!this.#isBlocked && !this.#isClosed) {
-        if (responses++ >= maxResponsesPerIteration || this.#context.sendBudget.isFull) {
+        if (responses++ >= maxResponsesPerIteration || !tryChargeEvent(0)) {
           // Move the watch to the back, so that a long history does not starve the others.
           this.#ready.delete(state);
           this.#ready.add(state);
@@ -190,9 +189,14 @@ export class WatchStream implements StreamListener<WatchRequest> {
   #continueLater(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    setImmediate(() => {
+    const pump = (): void => {
       this.#isScheduled = false;
       this.#pump();
+    };
+    setImmediate(() => {
+      const admitted = yieldBeforeItem();
+      if (admitted) void admitted.then(pump);
+      else pump();
     });
   }
 
@@ -282,7 +286,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
   }
 
   #send(message: Parameters<ResponseStream<WatchResponse>['send']>[0]): void {
-    if (Buffer.isBuffer(message)) this.#context.sendBudget.use(message.length);
+    if (Buffer.isBuffer(message)) tryChargeEvent(message.length);
     if (this.#out.send(message) || this.#isBlocked || this.#isClosed) return;
     this.#isBlocked = true;
     this.#context.metrics.slowWatchStreams++;

@@ -5,7 +5,6 @@
 // An entry at or below the compaction revision is hashed only if it is its key's latest live
 // version at the requested revision. As in etcd, if no key is live at that revision, the compaction
 // revision is used instead.
-import { setImmediate } from 'node:timers';
 import { crc32c } from '../../backend/crc32c.js';
 import { recordAt, type KeyIndex } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
@@ -15,6 +14,7 @@ import type { ActiveReads } from './active-reads.js';
 import { keyToString } from '../../backend/sorted-map.js';
 import type { BucketEntry, Backend } from '../../backend/backend.js';
 import type { WriteBuffer } from '../../backend/write-buffer.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 
 export interface KeyHash {
   readonly hash: number;
@@ -94,7 +94,7 @@ async function hashKeyspace(
       if (main > compactedAt || isLatestLive(row, index, liveAtRevision))
         hash = crc32c(crc32c(hash, row.key), row.value);
     }
-    if (next !== undefined) await new Promise(setImmediate);
+    if (next !== undefined) await yieldToEventLoop();
     if (isInvalidated()) return undefined;
   }
   return hash;

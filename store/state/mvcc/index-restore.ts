@@ -3,9 +3,10 @@
 import { KeyIndex } from './key-index.js';
 import { parseRevisionKey } from './revision.js';
 import { decodeKeyValue, decodeLease, tombstoneKeyValue, type LeaseRecord } from '../codec.js';
-import { entryWork, type Incremental } from '../incremental.js';
 import { keyToString } from '../../backend/sorted-map.js';
 import type { BucketName, BucketEntry, BackendView } from '../../backend/backend.js';
+import type { Incremental } from '../../../runtime/scheduler/incremental.js';
+import { entryWork } from '../work-meter.js';
 
 export interface RestoredIndex {
   readonly index: KeyIndex;

@@ -2,8 +2,9 @@
 // all use it.
 import type { KeyRange } from '../../kv.js';
 import { recordAt, type KeyEntry, type KeyIndex, type KeyRecord } from './key-index.js';
-import type { WorkMeter, Incremental } from '../incremental.js';
 import { keyToString, toStringRange, type StringRange } from '../../backend/sorted-map.js';
+import type { Incremental } from '../../../runtime/scheduler/incremental.js';
+import type { WorkMeter } from '../work-meter.js';
 
 export interface IndexedKeys {
   readonly index: KeyIndex;

@@ -16,15 +16,16 @@ import {
 } from './recent-revisions.js';
 import { encodeRevisionKey } from './revision.js';
 import { decodeKeyValue, encodeKeyValue, tombstoneKeyValue } from '../codec.js';
-import { chargeWork, type WorkMeter, type Incremental } from '../incremental.js';
 import { estimateStoredBytes, type RestoredIndex } from './index-restore.js';
 import { stringToKey, keyToString } from '../../backend/sorted-map.js';
 import type { Backend } from '../../backend/backend.js';
 import { TombstonePool } from './tombstone-pool.js';
 import type { WriteBuffer } from '../../backend/write-buffer.js';
+import type { Incremental } from '../../../runtime/scheduler/incremental.js';
+import { chargeWork, type WorkMeter } from '../work-meter.js';
 
 const noBytes = new Uint8Array(0);
-/** The work units for writing a tombstone. See incremental.ts. */
+/** The work units for writing a tombstone. See work-meter.ts. */
 const deleteWork = 50;
 
 /** Notified when a key's lease changes, so that each lease knows its keys. */
@@ -47,7 +48,7 @@ export class Keyspace {
   readonly index: KeyIndex;
   readonly recent: RecentRevisions;
   readonly rangeCounts = new RangeCountCache();
-  /** The work budget of one slice of a read or write. See incremental.ts. */
+  /** The work budget of one slice of a read or write. See work-meter.ts. */
   readonly sliceBudget: number;
   readonly #backend: Backend;
   readonly #buffer: WriteBuffer;

@@ -6,14 +6,13 @@ import type { KeyValue, RangeQuery, RangeResult, SortTarget } from '../../kv.js'
 import { copyRecord, type KeyEntry, type KeyRecord } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
 import { forEachLiveKey, stopIteration } from './key-iterator.js';
+import { compareKeys } from '../../backend/sorted-map.js';
 import {
   runToCompletion,
-  entryWork,
   sortIncrementally,
-  type WorkMeter,
   type Incremental,
-} from '../incremental.js';
-import { compareKeys } from '../../backend/sorted-map.js';
+} from '../../../runtime/scheduler/incremental.js';
+import { entryWork, type WorkMeter } from '../work-meter.js';
 
 /** Throws 'compacted' or 'future-revision' if `revision` cannot be read. */
 export function checkRevision(

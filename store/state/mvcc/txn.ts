@@ -18,8 +18,9 @@ import type { KeyRecord } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
 import { forEachLiveKey, liveRecord, stopIteration } from './key-iterator.js';
 import { checkRevision, collectRange, type KeyValuesFilter } from './range.js';
-import { entryWork, chargeWork, type WorkMeter, type Incremental } from '../incremental.js';
 import { keyToString } from '../../backend/sorted-map.js';
+import type { Incremental } from '../../../runtime/scheduler/incremental.js';
+import { entryWork, chargeWork, type WorkMeter } from '../work-meter.js';
 
 export interface TxnContext {
   readonly keyspace: Keyspace;

@@ -5,7 +5,7 @@ import type { WatchEvent } from '../../kv.js';
 import { recordAt } from '../mvcc/key-index.js';
 import type { Keyspace } from '../mvcc/keyspace.js';
 import type { KeyChange } from '../mvcc/recent-revisions.js';
-import { entryWork } from '../incremental.js';
+import { entryWork } from '../work-meter.js';
 
 export interface ReadableState {
   readonly keyspace: Keyspace;

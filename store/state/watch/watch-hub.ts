@@ -12,10 +12,10 @@ import { PrevKvCache } from './prev-kv-cache.js';
 import type { KeyChange } from '../mvcc/recent-revisions.js';
 import { ReplayCache } from './replay-cache.js';
 import { parseRevisionKey, encodeRevisionKey } from '../mvcc/revision.js';
-import type { Incremental } from '../incremental.js';
 import { inRange } from '../../backend/sorted-map.js';
 import type { Backend } from '../../backend/backend.js';
 import { Watcher, type WatcherLimits, type WatcherSource } from './watcher.js';
+import type { Incremental } from '../../../runtime/scheduler/incremental.js';
 
 /** These limits keep one replay step to a few milliseconds. */
 const maxReplayEntries = 2_000;

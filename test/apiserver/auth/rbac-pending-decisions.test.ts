@@ -31,7 +31,7 @@ async function start(): Promise<{ rbac: RbacAuthorizer; tell: EmitChange }> {
       return Promise.resolve({ entries: [], stop: () => undefined });
     },
   });
-  const rbac = new RbacAuthorizer(clock);
+  const rbac = new RbacAuthorizer();
   rbac.start({
     catalog: { find: (_group: string, _version: string, plural: string) => plural },
     caches: { clock, for: cacheOf },

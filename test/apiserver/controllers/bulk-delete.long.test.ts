@@ -2,10 +2,10 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { startControllers } from '../../../apiserver/controllers/registry.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { defaultConcurrency, WorkBudget } from '../../../runtime/scheduler/work-budget.js';
 import type { KeyValueStore } from '../../../store/index.js';
 import { withStoreLatency } from '../../support/store-latency.js';
 import { CrdFixture, crd, crdResource } from './crd-fixture.js';
+import { defaultConcurrency } from '../../../runtime/in-parallel.js';
 
 const maps = { resource: 'configmaps', namespace: 'full' };
 const count = 130;
@@ -129,24 +129,5 @@ describe('objects are deleted concurrently', () => {
       fixture.deps.catalog.find('example.com', 'v1', 'widgets') === undefined;
     expect(await iterationsUntil(isGone)).toBeLessThan(maxIterations);
     expect(peakInFlight).toBeLessThan(defaultConcurrency + 5);
-  });
-});
-
-describe('the work budget', () => {
-  it('limits the bytes processed per event-loop iteration across all callers', async () => {
-    const slices = new WorkBudget();
-    let taken = 0;
-    const take = async (): Promise<void> => {
-      await slices.step(400_000);
-      taken += 1;
-    };
-    const all = Promise.all(Array.from({ length: 12 }, take));
-    const seen: number[] = [];
-    while (taken < 12) {
-      await new Promise((resolve) => setImmediate(resolve));
-      seen.push(taken);
-    }
-    await all;
-    expect(seen).toEqual([6, 9, 12]);
   });
 });

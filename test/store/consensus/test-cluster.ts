@@ -18,6 +18,7 @@ import type { BackendWrite } from '../../../store/backend/backend.js';
 import type { BackendStorage } from '../../../store/consensus/backend-storage.js';
 import type { Transport } from '../../../store/consensus/transport.js';
 import { nodeDisk, type WalDisk } from '../../../store/consensus/wal/disk.js';
+import { scheduler } from '../../../runtime/scheduler/scheduler.js';
 
 export interface TestMember {
   readonly id: bigint;
@@ -67,7 +68,7 @@ export class TestCluster {
       transport: this.#withActualUrls(cuttable(peers, network)),
       clock: systemClock,
       random: Math.random, // eslint-disable-line no-restricted-syntax -- the composition of a test
-      defer: setImmediate,
+      scheduler,
       fatal: (error) => fatal.push(error),
     };
     const identity = { clusterId, memberId: id };

@@ -2,12 +2,16 @@
 import { describe, expect, it } from '@jest/globals';
 import type { KeyValue, RangeQuery } from '../../../store/index.js';
 import { StateMachine } from '../../../store/state/state-machine.js';
-import { sortIncrementally } from '../../../store/state/incremental.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { all, bytes, deleteOp, putOp, rangeOp, text, txnOf } from '../../contracts/operations.js';
 import { apply, command, finishCompaction, withLmdb } from './machines.js';
 import { ManualClock } from './manual-clock.js';
 import { fill, keys, openSlow } from './slow-machine.js';
+import { sortIncrementally } from '../../../runtime/scheduler/incremental.js';
+import { Scheduler } from '../../../runtime/scheduler/scheduler.js';
+
+/** The scheduler defers this many tasks for each event-loop iteration. */
+const tasksPerIteration = 3;
 
 async function collect(machine: StateMachine, query: RangeQuery) {
   const kvs: KeyValue[] = [];
@@ -126,7 +130,8 @@ describe('a read over many keys', () => {
     const begun = slices;
     const yieldCount = await runDeferred(turns);
     await Promise.all(reads);
-    expect(slices - begun).toBeLessThanOrEqual(yieldCount);
+    expect(slices - begun).toBeLessThanOrEqual(yieldCount / tasksPerIteration);
+    void machine.reader.rangeTo(all, count);
     expect(machine.reader.whenBudgetAvailable).toBeDefined();
     await runDeferred(turns);
     expect(machine.reader.whenBudgetAvailable).toBeUndefined();
@@ -147,8 +152,10 @@ describe('a read over many keys', () => {
     fill(machine);
     const read = collect(machine, all);
     const closed = machine.close();
-    turns.shift()!();
-    await expect(read).rejects.toMatchObject({ code: 'stopped' });
+    await Promise.all([
+      expect(read).rejects.toMatchObject({ code: 'stopped' }),
+      runDeferred(turns),
+    ]);
     await closed;
   });
 });
@@ -172,7 +179,8 @@ describe('paginated reads', () => {
     }
     expect(seen).toEqual(many.slice(0, 20));
     expect(yieldCounts[0]).toBeGreaterThan(20);
-    expect(Math.max(...yieldCounts.slice(1))).toBe(0);
+    // Resetting the budget takes one iteration, whereas yielding takes at least two.
+    expect(Math.max(...yieldCounts.slice(1))).toBeLessThanOrEqual(tasksPerIteration);
   });
 });
 
@@ -205,10 +213,10 @@ describe('loading a large backend', () => {
       clock: new ManualClock(),
       quotaBytes: 0,
       sliceBudget: 100,
-      defer: (task) => {
+      scheduler: new Scheduler((task) => {
         yieldCount++;
         setImmediate(task);
-      },
+      }),
     });
     expect(yieldCount).toBeGreaterThan(10);
     expect(loaded.reader.range(all)).toEqual(machine.reader.range(all));
@@ -227,11 +235,13 @@ describe('StateMachine.load', () => {
       clock: new ManualClock(),
       quotaBytes: 0,
       sliceBudget: 100,
-      defer: (task) => turns.push(task),
+      scheduler: new Scheduler((task) => turns.push(task)),
       signal: stop.signal,
     });
     stop.abort();
-    turns.shift()!();
-    await expect(loading).rejects.toMatchObject({ code: 'stopped' });
+    await Promise.all([
+      expect(loading).rejects.toMatchObject({ code: 'stopped' }),
+      runDeferred(turns),
+    ]);
   });
 });

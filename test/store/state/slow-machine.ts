@@ -5,6 +5,7 @@ import { memoryBackend } from '../../../store/backend/backend.js';
 import { putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { ManualClock } from './manual-clock.js';
+import { Scheduler } from '../../../runtime/scheduler/scheduler.js';
 
 /** Opens a machine that yields every few keys, and returns it with its queue of deferred tasks. */
 export function openSlow(tables = memoryBackend()) {
@@ -13,7 +14,7 @@ export function openSlow(tables = memoryBackend()) {
   const machine = openMachine(tables, {
     clock,
     sliceBudget: 100,
-    defer: (task) => turns.push(task),
+    scheduler: new Scheduler((task) => turns.push(task)),
   });
   return { machine, clock, turns };
 }

@@ -6,9 +6,9 @@ import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import { quote } from '../../../apimachinery/api-error.js';
 import { equalJson } from '../../../apimachinery/json/json.js';
 import { parseApiVersion, type OwnerReference } from '../../../apimachinery/kube-object.js';
-import { WorkBudget } from '../../../../runtime/scheduler/work-budget.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import { admissionForbidden } from '../../plugin-helpers.js';
+import { yieldBeforeItem } from '../../../../runtime/scheduler/yield.js';
 
 type Owners = readonly OwnerReference[];
 /** The verb and resource of an authorization check. */
@@ -56,9 +56,8 @@ export const ownerReferences = (
       resource: { ...allResources, subresource: 'finalizers', namespace: '' },
     });
     if (allowed) return;
-    const budget = new WorkBudget();
     for (const owner of blocking) {
-      await budget.step();
+      await yieldBeforeItem();
       await requirePermission(
         finalizersCheck(request, owner, catalog),
         `cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on`,

@@ -1,17 +1,12 @@
 // The RBAC authorizer. It keeps an index of roles and bindings up to date with informers, so that a
 // decision does not read the store.
-import type { Clock } from '../../../../store/index.js';
 import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { mastersGroup, type UserInfo } from '../../../apimachinery/user-info.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
 import type { WatchCaches } from '../../../storage/cache/watch-cache-manager.js';
 import { startInformer, type InformerEvent } from '../../../storage/informer.js';
-import {
-  chargeIteration,
-  runNowOrIncrementally,
-  type AsyncIncremental,
-} from '../../../../runtime/scheduler/yield.js';
+import { chargeIteration, runNowOrIncrementally } from '../../../../runtime/scheduler/yield.js';
 import type {
   Attributes,
   Authorizer,
@@ -24,6 +19,7 @@ import { ruleAllows } from './policy-rule.js';
 import { estimateRulesSize } from './role-rule-cache.js';
 import type { RoleRef } from './binding-index.js';
 import { formatSubject, RbacIndex, type MatchedGrant as HeldGrant } from './rbac-index.js';
+import type { Incremental } from '../../../../runtime/scheduler/incremental.js';
 
 export const rbacGroup = 'rbac.authorization.k8s.io';
 
@@ -55,13 +51,9 @@ export interface AuthorizerInformerDeps {
 }
 
 export class RbacAuthorizer implements Authorizer, RuleResolver {
-  readonly #index: RbacIndex;
+  readonly #index = new RbacIndex();
   /** Pending until all roles and bindings have synced, and undefined afterwards. */
   #syncing: Promise<void> | undefined;
-
-  constructor(clock: Clock) {
-    this.#index = new RbacIndex(clock);
-  }
 
   /** Starts the informers. Decisions wait until they have synced. */
   start(deps: AuthorizerInformerDeps): void {
@@ -154,7 +146,7 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
    * Evaluates the user's roles, nearly always in one step. It can yield, because a user who can
    * write roles could bind thousands of rules to all users.
    */
-  *#evaluate(attributes: Attributes): AsyncIncremental<Decision> {
+  *#evaluate(attributes: Attributes): Incremental<Decision, Promise<void>> {
     const missing: RoleRef[] = [];
     const { user, resource } = attributes;
     const namespace = resource?.namespace ?? '';

@@ -1,6 +1,5 @@
 // Indexes roles and bindings by subject, so that an RBAC decision costs the same with ten bindings
 // as with ten thousand.
-import type { Clock } from '../../../../store/index.js';
 import {
   isJsonObject,
   type JsonObject,
@@ -34,12 +33,12 @@ const userKey = (name: string): string => `User ${name}`;
 const groupKey = (name: string): string => `Group ${name}`;
 
 export class RbacIndex {
-  readonly #clusterRoles: RoleRuleCache;
+  readonly #clusterRoles = new RoleRuleCache();
   /**
    * Roles have their own cache and parse queue, so that a user who can write Roles in one namespace
    * cannot evict or delay ClusterRoles.
    */
-  readonly #roles: RoleRuleCache;
+  readonly #roles = new RoleRuleCache();
   /** Bindings by namespace, with ClusterRoleBindings under ''. */
   readonly #scopes = new Map<string, BindingIndex>();
   /**
@@ -49,11 +48,6 @@ export class RbacIndex {
   readonly #bindings = new Map<string, Binding>();
   /** Incremented on every change to a role or binding. */
   changes = 0;
-
-  constructor(clock: Clock) {
-    this.#clusterRoles = new RoleRuleCache(clock);
-    this.#roles = new RoleRuleCache(clock);
-  }
 
   /**
    * Updates the role at `path`, which is `name` or `namespace/name`. `role` is undefined if it was

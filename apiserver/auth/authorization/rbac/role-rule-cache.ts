@@ -1,11 +1,12 @@
 // A size-limited cache of parsed role rules, filled on first use. Parsed rules take ten times the
 // memory of their JSON, and a user who can write roles could create gigabytes of them. Evicted
 // roles are parsed again when needed.
-import type { Clock } from '../../../../store/index.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
-import { namespaceOf } from '../../../storage/cache/entry.js';
-import { largeObjectBytes, yieldIfOverBudget } from '../../../../runtime/scheduler/yield.js';
-import { ThrottledQueue } from '../../../../runtime/scheduler/throttled-queue.js';
+import {
+  largeObjectBytes,
+  yieldIfOverBudget,
+  yieldToEventLoop,
+} from '../../../../runtime/scheduler/yield.js';
 import type { PolicyRule } from '../authorizer.js';
 import { readRules } from './policy-rule.js';
 
@@ -36,12 +37,10 @@ export class RoleRuleCache {
   readonly #cache = new Map<string, CacheEntry>();
   readonly #maxSize: number;
   #size = 0;
-  /** Throttles the parsing of large roles, which takes about 100 ms each. */
-  readonly #parseQueue: ThrottledQueue;
+  /** Large roles that wait to be parsed, which takes up to 100 ms each. */
   readonly #queued = new Map<string, Promise<void>>();
 
-  constructor(clock: Clock, max = defaultMaxSize) {
-    this.#parseQueue = new ThrottledQueue(clock);
+  constructor(max = defaultMaxSize) {
     this.#maxSize = max;
   }
 
@@ -67,7 +66,7 @@ export class RoleRuleCache {
     if (stored.sizeBytes <= largeObjectBytes) return yieldIfOverBudget(stored.sizeBytes);
     const parsing =
       this.#queued.get(path) ??
-      this.#parseQueue.run(namespaceOf(path), () => {
+      yieldToEventLoop().then(() => {
         this.#queued.delete(path);
         this.get(path);
       });

@@ -7,7 +7,6 @@ import { formatTime } from '../../../apimachinery/time.js';
 import { localClient } from '../../../rest/local-client.js';
 import type { RestDeps } from '../../../rest/rest-deps.js';
 import { sleep, systemClock, type Clock } from '../../../../runtime/clock.js';
-import { WorkBudget } from '../../../../runtime/scheduler/work-budget.js';
 import { controllerUser, isWebhookDenial } from '../client.js';
 import { stopOnAbort } from '../leader-election.js';
 import { WorkQueue } from '../work-queue.js';
@@ -18,13 +17,14 @@ import type { Event, Identity, Reconciler, Result, Watch } from './reconciler.js
 import { catchUp, observedKinds, startSharedInformers } from './shared-informers.js';
 import type { SimulatedClock } from './simulated-clock.js';
 import { sendWrite, type Write } from './writes.js';
+import { yieldBeforeItem } from '../../../../runtime/scheduler/yield.js';
 
 /** Reconcilers create no Pod while the cluster has this many, which bounds the server's memory. */
 export const maxPods = 20_000;
 const defaultConcurrency = 32;
 const maxBatchSize = 64;
-/** The share of a WorkBudget that lets 32 writes start per event loop iteration. */
-const writeCostBytes = 32 * 1024;
+/** The share of the scheduler's budget that lets 32 writes start per event loop iteration. */
+const writeCostBytes = 64 * 1024;
 /** A pass is followed by a pause of 1 ms per this many objects read, so that changes coalesce. */
 const readsPerPauseMs = 25;
 const minPauseMs = 8;
@@ -60,7 +60,6 @@ export class Runner {
   readonly #workers: Worker[] = [];
   readonly #watches = new Map<Kind, { readonly watch: Watch; readonly worker: Worker }[]>();
   readonly #clients = new Map<string, LocalClient>();
-  readonly #budget = new WorkBudget();
   readonly #recorder: EventRecorder;
   /** Errors that a reconciler has reported in an Event, and that are therefore not logged. */
   readonly #explained = new WeakSet<object>();
@@ -146,7 +145,7 @@ export class Runner {
     const { rest, clock, signal } = this.#deps;
     const { reconciler, queue } = worker;
     const { cache } = this;
-    await this.#budget.step();
+    await yieldBeforeItem();
     if (signal.aborted) return;
     const nowMs = clock.now();
     const { readCount } = cache;
@@ -211,7 +210,7 @@ export class Runner {
   }
 
   async #send<T>(request: () => Promise<T>): Promise<T> {
-    await this.#budget.step(writeCostBytes);
+    await yieldBeforeItem(writeCostBytes);
     this.#deps.signal.throwIfAborted();
     return request();
   }

@@ -10,8 +10,8 @@ import {
 } from '../../../../kinds/validation/field-accessors.js';
 import { ApiError, quote } from '../../../../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';
-import { WorkBudget } from '../../../../../runtime/scheduler/work-budget.js';
 import { getEntryOrThrow, type NodeRuleContext, type NodeRule } from './types.js';
+import { yieldBeforeItem } from '../../../../../runtime/scheduler/yield.js';
 
 export const checkToken: NodeRule = async (context) => {
   const { request, node, deny } = context;
@@ -87,9 +87,8 @@ async function searchCsiAudiences(
   audience: string,
 ): Promise<readonly string[] | undefined> {
   const missing = new Set<string>();
-  const budget = new WorkBudget();
   for (const volume of getObjects(pod, 'spec', 'volumes')) {
-    await budget.step();
+    await yieldBeforeItem();
     try {
       const driver = driverOf(await resolveVolumeSource(context, volume, pod));
       if (driver === '') continue;

@@ -6,9 +6,7 @@ import {
 } from '../../../../../apiserver/auth/authorization/rbac/role-rule-cache.js';
 import { RbacIndex } from '../../../../../apiserver/auth/authorization/rbac/rbac-index.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { SteppedClock } from '../../../../support/stepped-clock.js';
 
-const clock = new SteppedClock(0);
 const apiVersion = 'rbac.authorization.k8s.io/v1';
 
 /** A stored Role that counts how often it is read. */
@@ -34,7 +32,7 @@ it('parses a role once, and again only after eviction or an update', () => {
     new StoredRole('list'),
     new StoredRole('watch'),
   ];
-  const roles = new RoleRuleCache(clock, 20);
+  const roles = new RoleRuleCache(20);
   roles.set('first', first);
   roles.set('second', second);
   for (let round = 0; round < 3; round++)
@@ -55,7 +53,7 @@ it('parses a role once, and again only after eviction or an update', () => {
 });
 
 it('parses a role that exceeds the cache size, and treats an unreadable role as empty', () => {
-  const roles = new RoleRuleCache(clock, 5);
+  const roles = new RoleRuleCache(5);
   roles.set('large', new StoredRole('get', 'list', 'watch'));
   expect(roles.get('large')).toHaveLength(1);
   const read = (): never => {
@@ -66,7 +64,7 @@ it('parses a role that exceeds the cache size, and treats an unreadable role as 
 });
 
 it('accounts for the byte size of a role as well as its number of strings', () => {
-  const roles = new RoleRuleCache(clock, 20);
+  const roles = new RoleRuleCache(20);
   const [first, second] = [new StoredRole('get'), new StoredRole('list')];
   first.sizeBytes = second.sizeBytes = 600;
   roles.set('first', first);
@@ -75,31 +73,24 @@ it('accounts for the byte size of a role as well as its number of strings', () =
   expect([first.reads, second.reads]).toEqual([2, 1]);
 });
 
-it('parses large roles one at a time, with a pause, and once for all waiters', async () => {
+it('parses large roles one at a time, and once for all waiters', async () => {
   class Large extends StoredRole {
     override sizeBytes = 1_000_000;
-    override read(): KubeObject {
-      clock.advance(100);
-      return super.read();
-    }
   }
   const [first, second] = [new Large('get'), new Large('list')];
-  const roles = new RoleRuleCache(clock, 10);
+  const roles = new RoleRuleCache(10);
   roles.set('first', first);
   roles.set('second', second);
   const waiting = ['first', 'second', 'first', 'second'].map((path) => roles.prepare(path));
   for (const turn of [waiting[0], waiting[2]]) await turn;
   expect(roles.prepare('first')).toBeUndefined();
-  clock.advance(399);
-  for (let turns = 0; turns < 20; turns++) await new Promise(setImmediate);
   expect([first.reads, second.reads]).toEqual([1, 0]);
-  clock.advance(1);
   for (const turn of waiting) await turn;
   expect([first.reads, second.reads]).toEqual([1, 1]);
 });
 
 it('detects that a binding was revoked while a decision waited for its role', () => {
-  const index = new RbacIndex(clock);
+  const index = new RbacIndex();
   const roleRef = { kind: 'Role', name: 'a' };
   const binding = (name: string): KubeObject => ({
     apiVersion,
