@@ -4,6 +4,7 @@ import type { Txn } from '../../store/index.js';
 import { changedFields } from '../apimachinery/json/diff.js';
 import { parseYamlDocument } from '../apimachinery/yaml/yaml.js';
 import type { ConsoleEvent, FieldChange } from './events.js';
+import { protobufToJson } from '../storage/stored-protobuf.js';
 
 interface WriteDescription {
   readonly payload: Omit<Extract<ConsoleEvent, { type: 'asks' }>, 'type' | 'at' | 'member' | 'id'>;
@@ -64,7 +65,7 @@ export function defaultedFields(
 ): readonly FieldChange[] {
   if (sent === undefined || stored === undefined || method === 'PATCH') return [];
   if (sent.body.length > maxComparedBytes || stored.length > maxComparedBytes) return [];
-  const before = withoutManagedFields(parseJsonOrYaml(sent.body));
+  const before = withoutManagedFields(parseJsonOrYaml(protobufToJson(sent.body)));
   const after = withoutManagedFields(parseJsonOrYaml(stored));
   if (before === undefined || after === undefined) return [];
   const kind = 'kind' in after ? after.kind : undefined;

@@ -34,7 +34,7 @@ export function rejectOversizedObject(object: Json, bytes: number): void {
  * fields. Neither does punctuation inside its strings, which may hold both old and new values.
  */
 export function rejectOversizedBody(body: Uint8Array, mediaType: string): void {
-  if (body.length <= maxObjectBytes) return;
+  if (body.length <= maxObjectBytes || mediaType.endsWith('protobuf')) return;
   const isPatch = mediaType.endsWith('patch+json');
   // Newlines only count in YAML. For JSON, use a character that is counted anyway.
   const lineEnd = mediaType.endsWith('yaml') ? newline : brace;

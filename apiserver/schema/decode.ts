@@ -4,6 +4,8 @@ import { JsonSyntaxError, parseJson, type WholeFloat } from '../apimachinery/jso
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { decodeYamlText } from '../apimachinery/text-encoding.js';
 import { parseYamlDocument, YamlSyntaxError } from '../apimachinery/yaml/yaml.js';
+import { decodeProtobuf } from './protobuf/decode.js';
+import { protobufMediaType } from './protobuf/descriptors.js';
 import { duplicateFieldMessage } from './prune.js';
 
 export interface Decoded<T extends Json = Json> {
@@ -27,8 +29,10 @@ const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
  * @throws ApiError 415 for an unsupported media type, or 400 for an unparsable body.
  */
 export function decodeBody(bytes: Uint8Array, mediaType: string, kind = ''): Decoded<JsonObject> {
+  if (mediaType === protobufMediaType && bytes.length > 0)
+    return { value: decodeProtobuf(bytes), duplicates: [] };
   if (mediaType !== '' && !bodyMediaTypes.includes(mediaType))
-    throw unsupportedMediaType([...bodyMediaTypes, 'application/vnd.kubernetes.protobuf']);
+    throw unsupportedMediaType([...bodyMediaTypes, protobufMediaType]);
   return requireObjectBody(decodeValue(bytes, mediaType, kind), bytes, kind);
 }
 

@@ -2,7 +2,7 @@
 // and writes JSON, which kube-apiserver also reads.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
-import { ProtobufDecoder } from '../schema/protobuf/decode.js';
+import { decodeProtobuf } from '../schema/protobuf/decode.js';
 import { messageNameOf, protobufMagic } from '../schema/protobuf/descriptors.js';
 
 /**
@@ -27,14 +27,12 @@ function storedMessageName(apiVersion: string, kind: string): string | undefined
   return stable && messageNameOf(apiVersion.replace(/[^/]+$/, stable), kind);
 }
 
-const decoder = new ProtobufDecoder(storedMessageName);
-
 export const isProtobuf = (value: Uint8Array): boolean =>
   protobufMagic.every((byte, index) => value[index] === byte);
 
 /** Returns the object in the version in which it was stored. Throws if it cannot be decoded. */
 export function decodeStoredProtobuf(value: Uint8Array): JsonObject {
-  const object = decoder.decode(value);
+  const object = decodeProtobuf(value, storedMessageName);
   const { kind, spec } = object;
   // Protobuf has no type fields in embedded objects, and kube-apiserver restores these ones.
   const claims = kind === 'StatefulSet' && isJsonObject(spec) && spec['volumeClaimTemplates'];

@@ -22,6 +22,8 @@ export const decodeWireString = (bytes: Uint8Array): string =>
 
 export class WireReader {
   readonly #bytes: Uint8Array;
+  /** A view of the same bytes, for decoding strings. */
+  #buffer: Buffer | undefined;
   #at = 0;
   #end: number;
 
@@ -76,6 +78,15 @@ export class WireReader {
 
   bytes(): Uint8Array {
     return this.#take(this.number());
+  }
+
+  /** Reads a length-delimited field as text. */
+  string(encoding: 'utf8' | 'base64' = 'utf8'): string {
+    const length = this.number();
+    if (length === 0) return '';
+    if (length > this.#end - this.#at) throw new WireError('unexpected EOF');
+    this.#buffer ??= Buffer.from(this.#bytes.buffer, this.#bytes.byteOffset, this.#bytes.length);
+    return this.#buffer.toString(encoding, this.#at, (this.#at += length));
   }
 
   /** Reads a length-delimited field by calling `read` with the reader limited to its content. */

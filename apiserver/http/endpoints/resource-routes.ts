@@ -9,7 +9,6 @@ import { yieldIfOverBudget } from '../../../runtime/scheduler/yield.js';
 import type { Tracer } from '../../../store/index.js';
 import { recordReply } from '../audit/reply.js';
 import { contentTypeOf, receiveBody } from '../request-body.js';
-import { RequestBodyDecoder, type DecodedBody } from '../request-body-decoders.js';
 import type { RequestContext, Reply } from '../request-context.js';
 import { Negotiator } from '../response/negotiate.js';
 import { render, type RenderDeps } from '../response/render.js';
@@ -43,7 +42,6 @@ export class ResourceRoutes {
   readonly #deps: RenderDeps & { readonly trace: Tracer };
   readonly #onWarning: (text: string) => void;
   readonly #negotiator = new Negotiator();
-  readonly #bodyDecoder = new RequestBodyDecoder();
 
   /** @param onWarning receives each API warning, because many clients do not display them */
   constructor(
@@ -73,8 +71,7 @@ export class ResourceRoutes {
     // Bodies that arrive together would otherwise all be processed in one event-loop iteration.
     const yielded = yieldIfOverBudget(rawBody.length);
     if (yielded !== undefined) await yielded;
-    const decoded = this.#bodyDecoder.read(rawBody, contentTypeOf(context));
-    const body = decoded instanceof Promise ? await decoded : decoded;
+    const body = { bytes: rawBody, contentType: contentTypeOf(context) };
     if (context.isTraced && rawBody.length > 0) {
       const { bytes, contentType } = body;
       this.#deps.trace.mark?.('sent', { id: context.auditId, contentType, body: bytes });
@@ -159,7 +156,7 @@ function subresourceVerb(resource: Resource, info: ResourceInfo): Verb {
 interface ResolvedRequest {
   readonly resource: Resource;
   readonly verb: Verb;
-  readonly body: DecodedBody;
+  readonly body: { readonly bytes: Uint8Array; readonly contentType: string };
   readonly onWarning: (text: string) => void;
 }
 

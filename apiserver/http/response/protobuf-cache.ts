@@ -4,19 +4,9 @@
 import assert from 'node:assert/strict';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
 import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.js';
-import {
-  runIncrementally,
-  largeObjectBytes,
-  yieldToEventLoop,
-} from '../../../runtime/scheduler/yield.js';
-import {
-  encodeAs,
-  encodeInSteps,
-  encodeObject,
-  type Encoded,
-} from '../../schema/protobuf/encode.js';
+import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.js';
 
 /** The capacity of one cache, split evenly between its two generations. */
 const maxCachedBytes = 64 * 1024 * 1024;
@@ -25,8 +15,6 @@ const maxCachedBytes = 64 * 1024 * 1024;
 export interface EntryEncoder {
   readonly read: (json: Uint8Array) => JsonObject;
   readonly write: (object: JsonObject) => Encoded;
-  /** An incremental version of `write`. Absent if the result is never large. */
-  readonly writeInSteps?: (object: JsonObject) => Incremental<Encoded>;
 }
 
 /** A cache keyed by the identity of an entry's serialized JSON, which is immutable. */
@@ -73,11 +61,10 @@ export class ProtobufCache {
 
   async #encode(json: Uint8Array): Promise<Encoded> {
     await yieldToEventLoop();
-    const { read, write, writeInSteps } = this.#encoder;
+    const { read, write } = this.#encoder;
     const object = read(json);
     await yieldToEventLoop();
-    const encoded = writeInSteps ? await runIncrementally(writeInSteps(object)) : write(object);
-    return this.#store(json, encoded);
+    return this.#store(json, write(object));
   }
 
   #store(json: Uint8Array, encoded: Encoded): Encoded {
@@ -140,17 +127,7 @@ function writeObject(object: JsonObject): Encoded {
   return encoded;
 }
 
-function* writeObjectInSteps(object: JsonObject): Incremental<Encoded> {
-  const encoded = yield* encodeInSteps(object);
-  assert(encoded !== undefined, 'protobuf is negotiated only for kinds that support it');
-  return encoded;
-}
-
-export const fullObjectEncoder: EntryEncoder = {
-  read: readObject,
-  write: writeObject,
-  writeInSteps: writeObjectInSteps,
-};
+export const fullObjectEncoder: EntryEncoder = { read: readObject, write: writeObject };
 
 /** Encodes PartialObjectMetadata without parsing the rest of the object. */
 export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({

@@ -1,41 +1,13 @@
 // Encodes objects as application/vnd.kubernetes.protobuf. Fields without a descriptor are omitted,
 // as are the zeros that Go writes for unset fields, which readers treat as absent.
+import { getInternedJson } from '../../apimachinery/json/interned.js';
+import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { embeddedJson, plainForms } from './well-known-types.js';
-import {
-  isMessage,
-  messageNameOf,
-  getMessageDescriptor,
-  protobufMagic,
-  type FieldMark,
-} from './descriptors.js';
 import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
-
-/** Writes a field with its tag; null is its zero value. */
-type WriteField = (out: BackwardsWriter, number: number, value: Json) => void;
-
-/** A nested message. `form` converts a JSON scalar to its fields. */
-interface Nested {
-  readonly message: Message;
-  readonly form: (typeof plainForms)[string] | undefined;
-}
-
-interface Field {
-  readonly name: string;
-  readonly number: number;
-  readonly mark: FieldMark | undefined;
-  readonly write: WriteField;
-  /** The message of an `inline` field. */
-  readonly inner: Message | undefined;
-  readonly nested: Nested | undefined;
-}
-
-/** Highest number first: the writer goes backwards. */
-type Message = readonly Field[];
+import { messageNameOf, protobufMagic } from './descriptors.js';
+import { getMessage, nestedMessage, type Message, type MessageField } from './message.js';
 
 const writer = new BackwardsWriter(64 * 1024);
-const messages = new Map<string, Message>();
 
 /** An encoded object without its envelope. */
 export interface Encoded {
@@ -47,71 +19,10 @@ export interface Encoded {
 /** Returns undefined if the kind has no protobuf encoding. */
 export function encodeObject(object: JsonObject): Encoded | undefined {
   // Legacy discovery documents have no apiVersion.
-  const [apiVersion = '', kind = ''] = [object['apiVersion'], object['kind']].map(stringOrEmpty);
+  const apiVersion = stringOrEmpty(object['apiVersion']);
+  const kind = stringOrEmpty(object['kind']);
   const name = messageNameOf(apiVersion, kind);
   return name === undefined ? undefined : { apiVersion, kind, message: encodeAs(name, object) };
-}
-
-/** The incremental form of `encodeObject`, for large objects. */
-export function* encodeInSteps(object: JsonObject): Incremental<Encoded | undefined> {
-  const [apiVersion = '', kind = ''] = [object['apiVersion'], object['kind']].map(stringOrEmpty);
-  const name = messageNameOf(apiVersion, kind);
-  if (name === undefined) return undefined;
-  const out = new BackwardsWriter(bytesPerStep);
-  yield* writeInSteps({ out, lengthAtYield: 0 }, messageOf(name), object);
-  return { apiVersion, kind, message: out.take() };
-}
-
-/** The bytes encoded per step, which take a few milliseconds. */
-const bytesPerStep = 64 * 1024;
-
-interface WriteState {
-  readonly out: BackwardsWriter;
-  lengthAtYield: number;
-}
-
-function* writeInSteps(state: WriteState, message: Message, object: JsonObject): Incremental<void> {
-  const { out } = state;
-  for (const field of message) {
-    const { inner, mark, name, nested, number } = field;
-    const value = object[name];
-    if (inner !== undefined) {
-      const end = out.length;
-      yield* writeInSteps(state, inner, object);
-      if (out.length > end) out.opening(number, out.length - end);
-    } else if (value === undefined || value === null) continue;
-    else if (mark === 'list' && Array.isArray(value))
-      for (let i = value.length - 1; i >= 0; i--)
-        yield* writeValue(state, field, number, value[i] ?? null);
-    else if (mark === 'map' && isJsonObject(value))
-      for (const key of Object.keys(value).reverse()) {
-        const end = out.length;
-        yield* writeValue(state, field, 2, value[key] ?? null);
-        out.string(1, key);
-        out.opening(number, out.length - end);
-      }
-    else if (mark === undefined && nested) yield* writeValue(state, field, number, value);
-    else writeField(out, field, value);
-  }
-}
-
-function* writeValue(
-  state: WriteState,
-  { nested, write }: Field,
-  number: number,
-  value: Json,
-): Incremental<void> {
-  const { out } = state;
-  if (nested === undefined) write(out, number, value);
-  else {
-    const end = out.length;
-    const fields = fieldsOf(nested, value);
-    if (fields !== undefined) yield* writeInSteps(state, nested.message, fields);
-    out.opening(number, out.length - end);
-  }
-  if (out.length - state.lengthAtYield < bytesPerStep) return;
-  state.lengthAtYield = out.length;
-  yield;
 }
 
 const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
@@ -125,7 +36,7 @@ export function bodyOf({ apiVersion, kind, message }: Encoded): Uint8Array {
 /** `name` is a descriptor name, such as `meta.v1.ListMeta`. */
 export function encodeAs(name: string, object: JsonObject): Uint8Array {
   writer.clear();
-  writeFields(writer, messageOf(name), object);
+  writeFields(getMessage(name), object);
   return writer.take();
 }
 
@@ -149,99 +60,83 @@ export function envelopeOf(apiVersion: string, kind: string, length: number): En
 /** The empty contentEncoding and contentType. */
 const envelopeTail = Uint8Array.of(0x1a, 0, 0x22, 0);
 
-function messageOf(name: string): Message {
-  const known = messages.get(name);
-  if (known !== undefined) return known;
-  const fields: Field[] = [];
-  // Register before resolving the fields, because messages can be recursive.
-  messages.set(name, fields);
-  for (const [field, [number, type, mark]] of Object.entries(getMessageDescriptor(name) ?? {})) {
-    const inner = mark === 'inline' ? messageOf(type) : undefined;
-    fields.push({ name: field, number, mark, inner, write: writeOf(type), nested: nestedOf(type) });
-  }
-  fields.sort((a, b) => b.number - a.number);
-  return fields;
-}
-
-function writeFields(out: BackwardsWriter, message: Message, object: JsonObject): void {
-  for (const field of message) {
-    if (field.inner !== undefined) {
-      const end = out.length;
-      writeFields(out, field.inner, object);
-      if (out.length > end) out.opening(field.number, out.length - end);
-      continue;
+/** Visits only the fields that the object has, which are few of those that its type declares. */
+function writeFields({ byProperty }: Message, object: JsonObject): void {
+  const present: MessageField[] = [];
+  for (const name in object) {
+    const field = byProperty.get(name);
+    if (field === undefined || (field.mark === 'inline' && present.includes(field))) continue;
+    // An insertion sort puts the highest number first, because the writer goes backwards.
+    let at = present.length;
+    for (; at > 0; at--) {
+      const before = present[at - 1];
+      if (before === undefined || before.number > field.number) break;
+      present[at] = before;
     }
-    const value = object[field.name];
-    if (value !== undefined && value !== null) writeField(out, field, value);
+    present[at] = field;
   }
+  for (const field of present) writeField(field, object);
 }
 
-function writeField(out: BackwardsWriter, { number, mark, write }: Field, value: Json): void {
+function writeField(field: MessageField, object: JsonObject): void {
+  const { number, mark } = field;
+  if (mark === 'inline') {
+    const end = writer.length;
+    writeFields(nestedMessage(field), object);
+    if (writer.length > end) writer.opening(number, writer.length - end);
+    return;
+  }
+  const value = object[field.name];
+  if (value === undefined || value === null) return;
   if (mark === 'list') {
     const items = Array.isArray(value) ? value : [];
-    for (let i = items.length - 1; i >= 0; i--) write(out, number, items[i] ?? null);
+    for (let i = items.length - 1; i >= 0; i--) writeValue(field, number, items[i] ?? null);
   } else if (mark === 'map') {
     const map = isJsonObject(value) ? value : {};
     for (const key of Object.keys(map).reverse()) {
-      const end = out.length;
-      write(out, 2, map[key] ?? null);
-      out.string(1, key);
-      out.opening(number, out.length - end);
+      const end = writer.length;
+      writeValue(field, 2, map[key] ?? null);
+      writer.string(1, key);
+      writer.opening(number, writer.length - end);
     }
-  } else write(out, number, value);
+  } else writeValue(field, number, value);
 }
 
-const writeInteger: WriteField = (out, number, value) => {
-  out.integer(number, typeof value === 'number' || typeof value === 'bigint' ? value : 0);
-};
-
-const scalars: Readonly<Record<string, WriteField>> = {
-  string: (out, number, value) => {
-    out.string(number, stringOrEmpty(value));
-  },
-  bytes: (out, number, value) => {
-    const bytes = Buffer.from(stringOrEmpty(value), 'base64');
-    out.raw(bytes);
-    out.opening(number, bytes.length);
-  },
-  bool: (out, number, value) => {
-    out.integer(number, value === true ? 1 : 0);
-  },
-  double: (out, number, value) => {
-    out.double(number, Number(value));
-  },
-  int32: writeInteger,
-  int64: writeInteger,
-};
-
-const nestedOf = (type: string): Nested | undefined =>
-  isMessage(type) && !embeddedJson.types.has(type)
-    ? { message: messageOf(type), form: plainForms[type] }
-    : undefined;
-
-function writeOf(type: string): WriteField {
-  const scalar = scalars[type];
-  if (scalar !== undefined) return scalar;
-  if (!isMessage(type)) throw new Error(`protobuf table: unknown type ${type}`);
-  if (embeddedJson.types.has(type)) return embeddedWriter(type);
-  const nested = { message: messageOf(type), form: plainForms[type] };
-  return (out, number, value) => {
-    const end = out.length;
-    const fields = fieldsOf(nested, value);
-    if (fields !== undefined) writeFields(out, nested.message, fields);
-    out.opening(number, out.length - end);
-  };
+/** Writes one value of the field's type under the given number. Null is the zero value. */
+function writeValue(field: MessageField, number: number, value: Json): void {
+  const end = writer.length;
+  switch (field.kind) {
+    case 'string':
+      writer.string(number, stringOrEmpty(value));
+      return;
+    case 'message': {
+      const message = nestedMessage(field);
+      const { form } = message;
+      const fields = form === undefined || value === null ? value : form.toFields(value);
+      if (isJsonObject(fields)) writeFields(message, fields);
+      break;
+    }
+    case 'json':
+      writer.string(1, embeddedText(field, value));
+      break;
+    case 'bytes':
+      writer.raw(Buffer.from(stringOrEmpty(value), 'base64'));
+      break;
+    case 'bool':
+      writer.integer(number, value === true ? 1 : 0);
+      return;
+    case 'double':
+      writer.double(number, Number(value));
+      return;
+    default:
+      writer.integer(number, typeof value === 'number' || typeof value === 'bigint' ? value : 0);
+      return;
+  }
+  writer.opening(number, writer.length - end);
 }
 
-function fieldsOf({ form }: Nested, value: Json): JsonObject | undefined {
-  const fields = form === undefined || value === null ? value : form.toFields(value);
-  return isJsonObject(fields) ? fields : undefined;
+/** FieldsV1 may be passed as JSON text, to avoid parsing it and serializing it again. */
+function embeddedText({ type }: MessageField, value: Json): string {
+  if (typeof value === 'string' && type === 'meta.v1.FieldsV1') return value;
+  return (isJsonObject(value) ? getInternedJson(value) : undefined) ?? stringifyJson(value);
 }
-
-const embeddedWriter =
-  (type: string): WriteField =>
-  (out, number, value) => {
-    const end = out.length;
-    out.string(1, embeddedJson.textOf(type, value));
-    out.opening(number, out.length - end);
-  };

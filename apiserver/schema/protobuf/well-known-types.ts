@@ -1,9 +1,9 @@
 // Converts messages that are not objects in JSON: times, quantities, IntOrString and raw JSON.
-import { parseJson, stringifyJson } from '../../apimachinery/json/json.js';
+import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { decodeWireString, WireError, WireReader } from '../../../runtime/protobuf/wire-reader.js';
+import { WireError } from '../../../runtime/protobuf/wire-reader.js';
 
-interface PlainForm {
+export interface PlainForm {
   /**
    * Converts a message's fields to JSON. Returns undefined for unset values, such as an empty time.
    */
@@ -56,35 +56,12 @@ export const plainForms: Readonly<Record<string, PlainForm>> = {
   },
 };
 
-/** Messages whose first field holds JSON text: decoded as that, not as base64. */
-export const embeddedJson = {
-  types: new Set(['runtime.RawExtension', 'meta.v1.FieldsV1', 'apiextensions.v1.JSON']),
-
-  read(message: Uint8Array): Json | undefined {
-    const reader = new WireReader(message);
-    while (!reader.isAtEnd) {
-      const { field, wire } = reader.tag();
-      if (field !== 1) reader.skip(wire);
-      else return jsonOf(decodeWireString(reader.bytes()));
-    }
-    return undefined;
-  },
-
-  /**
-   * Returns the JSON text. FieldsV1 may be passed as a string, to avoid parsing and reserializing
-   * it.
-   */
-  textOf: (type: string, value: Json): string =>
-    type === 'meta.v1.FieldsV1' && typeof value === 'string' ? value : stringifyJson(value),
-};
-
-function jsonOf(text: string): Json {
-  try {
-    return parseJson(text);
-  } catch {
-    throw new WireError('embedded JSON is malformed');
-  }
-}
+/** Messages whose first field holds JSON text, which is not Base64-encoded in JSON. */
+export const embeddedJsonTypes: ReadonlySet<string> = new Set([
+  'runtime.RawExtension',
+  'meta.v1.FieldsV1',
+  'apiextensions.v1.JSON',
+]);
 
 /** RFC 3339. Go's zero time is an empty message; the first second of 1970 has both fields. */
 function formatTimestamp({ seconds, nanos }: JsonObject, digits: number): string | undefined {
@@ -101,11 +78,10 @@ function timeFields(text: Json, digits: number): JsonObject {
   if (typeof text !== 'string') return {};
   const ms = Date.parse(text);
   if (Number.isNaN(ms)) return {};
-  const fraction = digits === 0 ? '' : (/\.(\d+)/.exec(text)?.[1] ?? '');
-  return {
-    seconds: Math.floor(ms / 1000),
-    nanos: Number(fraction.slice(0, digits).padEnd(9, '0')),
-  };
+  const seconds = Math.floor(ms / 1000);
+  if (digits === 0) return { seconds, nanos: 0 };
+  const fraction = /\.(\d+)/.exec(text)?.[1] ?? '';
+  return { seconds, nanos: Number(fraction.slice(0, digits).padEnd(9, '0')) };
 }
 
 const integerOf = (value: Json | undefined): number | bigint =>

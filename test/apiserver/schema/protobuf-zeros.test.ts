@@ -1,11 +1,10 @@
 // Tests zero values that Go clients set explicitly. The bodies were written by k8s.io/api 0.37.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { ProtobufDecoder } from '../../../apiserver/schema/protobuf/decode.js';
+import { decodeProtobuf } from '../../../apiserver/schema/protobuf/decode.js';
 
-const decoder = new ProtobufDecoder();
 const decoded = (...lines: readonly string[]): unknown =>
-  decoder.decode(Buffer.from(lines.join(''), 'base64'));
+  decodeProtobuf(Buffer.from(lines.join(''), 'base64'));
 
 type MessageFields = Readonly<Record<string, readonly [number, string, string?]>>;
 

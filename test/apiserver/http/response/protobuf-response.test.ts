@@ -5,7 +5,7 @@ import {
   fullObjectEncoder,
 } from '../../../../apiserver/http/response/protobuf-cache.js';
 import { bodyOf } from '../../../../apiserver/schema/protobuf/encode.js';
-import { ProtobufDecoder } from '../../../../apiserver/schema/protobuf/decode.js';
+import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
 import { decodeWireString, WireReader } from '../../../../runtime/protobuf/wire-reader.js';
 import {
   configmap,
@@ -16,7 +16,6 @@ import {
 
 const protobuf = 'application/vnd.kubernetes.protobuf';
 const metadataOnly = `${protobuf};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;
-const decoder = new ProtobufDecoder();
 let server: TestServer;
 
 beforeAll(async () => {
@@ -43,7 +42,7 @@ function fieldsOf(message: Uint8Array): Uint8Array[][] {
 function itemsOf({ body }: HttpResponse, kind: string, field = 2): unknown[] {
   const [list = new Uint8Array()] = fieldsOf(body.subarray(4))[2] ?? [];
   return (fieldsOf(list)[field] ?? []).map((message) =>
-    decoder.decode(bodyOf({ apiVersion: 'v1', kind, message })),
+    decodeProtobuf(bodyOf({ apiVersion: 'v1', kind, message })),
   );
 }
 
@@ -52,7 +51,7 @@ describe('a protobuf response', () => {
     await server.post(configmaps, configmap('object', { a: 'ünï' }));
     const response = await getAs(`${configmaps}/object`);
     expect(response.headers['content-type']).toBe(protobuf);
-    expect(decoder.decode(response.body)).toEqual(
+    expect(decodeProtobuf(response.body)).toEqual(
       (await server.request(`${configmaps}/object`)).json,
     );
   });
@@ -61,7 +60,7 @@ describe('a protobuf response', () => {
     const missing = await getAs(`${configmaps}/nothing`);
     expect(missing.code).toBe(404);
     expect(missing.headers['content-type']).toBe(protobuf);
-    expect(decoder.decode(missing.body)).toMatchObject({
+    expect(decodeProtobuf(missing.body)).toMatchObject({
       kind: 'Status',
       apiVersion: 'v1',
       reason: 'NotFound',
@@ -116,7 +115,7 @@ describe('a protobuf response', () => {
     );
     expect(decodeWireString(type)).toBe('ADDED');
     const [body = new Uint8Array()] = fieldsOf(object)[1] ?? [];
-    expect(decoder.decode(body)).toEqual((await server.request(`${configmaps}/watched`)).json);
+    expect(decodeProtobuf(body)).toEqual((await server.request(`${configmaps}/watched`)).json);
   });
 
   it('for a large object is encoded once for concurrent requests', async () => {
@@ -141,6 +140,6 @@ describe('a protobuf response', () => {
   it('is available for discovery', async () => {
     const response = await getAs('/api/v1');
     const { json } = await server.request('/api/v1');
-    expect(decoder.decode(response.body)).toMatchObject({ groupVersion: json['groupVersion'] });
+    expect(decodeProtobuf(response.body)).toMatchObject({ groupVersion: json['groupVersion'] });
   });
 });

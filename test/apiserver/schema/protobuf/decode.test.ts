@@ -1,9 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { ProtobufDecoder } from '../../../../apiserver/schema/protobuf/decode.js';
-
-const decoder = new ProtobufDecoder();
+import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
 
 // A small writer of the wire format: number and string fields, and messages as lists of fields.
 type Value = number | bigint | string | Uint8Array | Field[];
@@ -46,7 +44,7 @@ const body = (apiVersion: string, kind: string, fields: readonly Field[]): Uint8
 
 const getDecodeError = (bytes: Uint8Array): unknown => {
   try {
-    decoder.decode(bytes);
+    decodeProtobuf(bytes);
   } catch (error) {
     return error;
   }
@@ -86,7 +84,7 @@ describe('a protobuf body', () => {
         ],
       ],
     ]);
-    expect(decoder.decode(bytes)).toEqual({
+    expect(decodeProtobuf(bytes)).toEqual({
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name: 'a', namespace: 'default', labels: { k: 'v' } },
@@ -96,7 +94,7 @@ describe('a protobuf body', () => {
   });
 
   it('keeps zeros that were set on purpose', () => {
-    const deployment = decoder.decode(
+    const deployment = decodeProtobuf(
       body('apps/v1', 'Deployment', [
         [
           2,
@@ -110,7 +108,7 @@ describe('a protobuf body', () => {
     );
     // replicas is a pointer in Go; minReadySeconds and paused are not.
     expect(deployment['spec']).toEqual({ replicas: 0 });
-    const scale = decoder.decode(body('autoscaling/v1', 'Scale', [[2, [[1, 0]]]]));
+    const scale = decodeProtobuf(body('autoscaling/v1', 'Scale', [[2, [[1, 0]]]]));
     expect(scale['spec']).toEqual({ replicas: 0 });
   });
 
@@ -122,7 +120,7 @@ describe('a protobuf body', () => {
       [41, 'name'],
       [42, 'map'],
     ];
-    const crd = decoder.decode(
+    const crd = decodeProtobuf(
       body('apiextensions.k8s.io/v1', 'CustomResourceDefinition', [
         [
           2,
@@ -191,7 +189,7 @@ describe('a protobuf body', () => {
         ],
       ],
     ];
-    const pod = decoder.decode(
+    const pod = decodeProtobuf(
       body('v1', 'Pod', [
         [
           2,
@@ -218,7 +216,7 @@ describe('a protobuf body', () => {
 
   it('converts times, integers beyond 2^53 and negative integers', () => {
     const seconds = BigInt(Date.parse('2026-03-04T05:06:07Z') / 1000);
-    const lease = decoder.decode(
+    const lease = decodeProtobuf(
       body('coordination.k8s.io/v1', 'Lease', [
         [
           2,
@@ -239,7 +237,7 @@ describe('a protobuf body', () => {
       leaseDurationSeconds: 0,
       renewTime: '2026-03-04T05:06:07.000008Z',
     });
-    const pod = decoder.decode(
+    const pod = decodeProtobuf(
       body('v1', 'Pod', [
         [
           2,
@@ -261,14 +259,14 @@ describe('a protobuf body', () => {
         [2, '\uFEFF<html>'],
       ],
     ];
-    expect(decoder.decode(body('v1', 'ConfigMap', [entry]))).toHaveProperty('data', {
+    expect(decodeProtobuf(body('v1', 'ConfigMap', [entry]))).toHaveProperty('data', {
       'page.html': '\uFEFF<html>',
     });
   });
 
   it('may be a policy/v1beta1 Eviction', () => {
     const sent = body('policy/v1beta1', 'Eviction', [[1, [[1, 'web']]]]);
-    expect(decoder.decode(sent)).toMatchObject({
+    expect(decodeProtobuf(sent)).toMatchObject({
       apiVersion: 'policy/v1beta1',
       kind: 'Eviction',
       metadata: { name: 'web' },
@@ -276,7 +274,7 @@ describe('a protobuf body', () => {
   });
 
   it('may be DeleteOptions under the API version of the target resource', () => {
-    expect(decoder.decode(body('policy/v1', 'DeleteOptions', [[1, 0]]))).toEqual({
+    expect(decodeProtobuf(body('policy/v1', 'DeleteOptions', [[1, 0]]))).toEqual({
       apiVersion: 'policy/v1',
       kind: 'DeleteOptions',
       gracePeriodSeconds: 0,

@@ -10,30 +10,14 @@ import {
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
 import { kubernetesTypes, refName } from '../../../../apiserver/schema/type-registry.js';
-import {
-  bodyOf,
-  encodeInSteps,
-  encodeObject,
-  type Encoded,
-} from '../../../../apiserver/schema/protobuf/encode.js';
-import { ProtobufDecoder } from '../../../../apiserver/schema/protobuf/decode.js';
+import { bodyOf, encodeObject } from '../../../../apiserver/schema/protobuf/encode.js';
+import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
 import { kinds } from '../../../support/kinds.js';
-
-const decoder = new ProtobufDecoder();
-
-function inSteps(object: JsonObject): Encoded | undefined {
-  const steps = encodeInSteps(object);
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
-}
 
 function roundTrip(object: JsonObject): JsonObject {
   const encoded = encodeObject(object);
   if (encoded === undefined) throw new Error('no protobuf');
-  expect(inSteps(object)).toEqual(encoded);
-  return decoder.decode(bodyOf(encoded));
+  return decodeProtobuf(bodyOf(encoded));
 }
 
 /** Sample values for types that have custom serialization. */
