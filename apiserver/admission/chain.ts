@@ -10,13 +10,14 @@ import type { WritePrecondition } from '../storage/preconditions.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Tracer } from '../../store/index.js';
 import { ReinvocationContext } from './reinvocation.js';
+import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 
 export interface AdmissionRequest {
   readonly operation: Operation;
   /** For an update, the verb that the request is authorized with. */
-  readonly verb?: string;
+  readonly verb?: string | undefined;
   readonly resource: Resource;
   readonly subresource: string | undefined;
   /** Undefined for cluster-scoped resources. */
@@ -57,6 +58,11 @@ export interface AdmissionRequest {
 export interface AdmissionPlugin {
   /** The name used in --enable-admission-plugins, such as `NamespaceLifecycle`. */
   readonly name: string;
+  /**
+   * The resources that the plugin is called for, such as `pods`, `pods/binding` or
+   * `ingresses.networking.k8s.io`. If unset, it is called for every request.
+   */
+  readonly resources?: readonly string[];
   /** Must be idempotent: it is reinvoked if a webhook or policy has changed the object. */
   readonly mutate?: (
     request: AdmissionRequest,
@@ -67,7 +73,15 @@ export interface AdmissionPlugin {
   readonly callsExternalService?: boolean;
 }
 
+interface SelectedPlugins {
+  readonly mutating: readonly AdmissionPlugin[];
+  readonly validating: readonly AdmissionPlugin[];
+}
+
+/** Both phases return a promise only if a plugin has to wait. */
 export class AdmissionChain {
+  /** By resource and subresource. */
+  private readonly selected = new WeakMap<Resource, Map<string | undefined, SelectedPlugins>>();
   private readonly plugins: readonly AdmissionPlugin[];
   private readonly trace: Tracer;
   /**
@@ -83,38 +97,64 @@ export class AdmissionChain {
     this.trace = trace;
   }
 
-  async mutate(request: AdmissionRequest): Promise<void> {
+  mutate(request: AdmissionRequest): MaybePromise<void> {
     const { guards, object } = request;
     const managedFields = object?.metadata.managedFields;
     const guardsBefore = guards.length;
     const reinvocation = new ReinvocationContext();
-    await this.runAll(request, reinvocation);
-    if (reinvocation.isChanged) {
+    const { mutating } = this.select(request);
+    const runPass = (): MaybePromise<void> =>
+      this.runAll(mutating, (plugin) => plugin.mutate?.(request, reinvocation));
+    const passes = andThen(runPass(), () => {
+      if (!reinvocation.isChanged) return undefined;
       // Drop the preconditions of the first pass. The second pass adds those that still apply.
       guards.length = guardsBefore;
-      await reinvocation.startSecondPass(object);
-      await this.runAll(request, reinvocation);
-    }
-    restoreInvalidManagedFields(request, managedFields);
-    this.markTrace('filled', request);
+      return reinvocation.startSecondPass(object).then(runPass);
+    });
+    return andThen(passes, () => {
+      restoreInvalidManagedFields(request, managedFields);
+      this.markTrace('filled', request);
+    });
   }
 
-  private async runAll(
-    request: AdmissionRequest,
-    reinvocation: ReinvocationContext,
-  ): Promise<void> {
-    for (const plugin of this.plugins) {
-      const running = plugin.mutate?.(request, reinvocation);
-      if (running !== undefined) await this.waitFor(plugin, running);
-    }
+  validate(request: AdmissionRequest): MaybePromise<void> {
+    const { validating } = this.select(request);
+    return andThen(
+      this.runAll(validating, (plugin) => plugin.validate?.(request)),
+      () => {
+        this.markTrace('checked', request);
+      },
+    );
   }
 
-  async validate(request: AdmissionRequest): Promise<void> {
-    for (const plugin of this.plugins) {
-      const running = plugin.validate?.(request);
-      if (running !== undefined) await this.waitFor(plugin, running);
+  private select({ resource, subresource }: AdmissionRequest): SelectedPlugins {
+    const known = this.selected.get(resource)?.get(subresource);
+    if (known !== undefined) return known;
+    const { plural, group } = resource;
+    const name =
+      (group === '' ? plural : `${plural}.${group}`) +
+      (subresource === undefined ? '' : `/${subresource}`);
+    const plugins = this.plugins.filter(({ resources }) => resources?.includes(name) ?? true);
+    const selected = {
+      mutating: plugins.filter(({ mutate }) => mutate !== undefined),
+      validating: plugins.filter(({ validate }) => validate !== undefined),
+    };
+    this.selected.set(resource, new Map(this.selected.get(resource)).set(subresource, selected));
+    return selected;
+  }
+
+  private runAll(
+    plugins: readonly AdmissionPlugin[],
+    run: (plugin: AdmissionPlugin) => MaybePromise<void>,
+  ): MaybePromise<void> {
+    let count = 0;
+    for (const plugin of plugins) {
+      count++;
+      const running = run(plugin);
+      if (running !== undefined)
+        return this.waitFor(plugin, running).then(() => this.runAll(plugins.slice(count), run));
     }
-    this.markTrace('checked', request);
+    return undefined;
   }
 
   private async waitFor({ callsExternalService = false }: AdmissionPlugin, work: Promise<void>) {

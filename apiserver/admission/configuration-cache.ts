@@ -9,6 +9,8 @@ import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WatchCaches } from '../storage/cache/watch-cache-manager.js';
 import { runIncrementally } from '../../runtime/scheduler/yield.js';
 
+const none: readonly never[] = [];
+
 export class ConfigurationCache<T> {
   readonly #catalog: ResourceRegistry;
   readonly #caches: WatchCaches;
@@ -35,6 +37,7 @@ export class ConfigurationCache<T> {
     assert(resource !== undefined, `${this.#plural} are served`);
     const cache = this.#caches.for(resource);
     const loading = cache.ready({ type: 'any' });
+    if (loading === undefined && cache.count(undefined, 1) === 0) return none;
     const readAll = (): readonly T[] | Promise<readonly T[]> => this.#compiled(cache.all());
     return loading === undefined ? readAll() : loading.then(readAll);
   }

@@ -102,8 +102,8 @@ function cacheOf(
 export function memoizeByEntry<T>(read: (object: KubeObject) => T): (entry: StoredEntry) => T {
   const cache = new WeakMap<StoredEntry, { readonly value: T }>();
   return (entry) => {
-    const cached = cache.get(entry) ?? { value: read(entry.read()) };
-    cache.set(entry, cached);
+    let cached = cache.get(entry);
+    if (cached === undefined) cache.set(entry, (cached = { value: read(entry.read()) }));
     return cached.value;
   };
 }

@@ -9,7 +9,7 @@ import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 export class ReinvocationContext {
   private generation = 0;
   /** The generation last seen by each webhook or policy that opted in to reinvocation. */
-  private readonly seenGenerations = new Map<unknown, number>();
+  private seenGenerations: Map<unknown, number> | undefined;
   /** The result of the first pass. `object` is undefined if no webhook or policy opted in. */
   private firstPass:
     { readonly generation: number; readonly object: KubeObject | undefined } | undefined;
@@ -20,7 +20,7 @@ export class ReinvocationContext {
   }
 
   async startSecondPass(object: KubeObject | undefined): Promise<void> {
-    const needsSnapshot = object !== undefined && this.seenGenerations.size > 0;
+    const needsSnapshot = object !== undefined && this.seenGenerations !== undefined;
     if (needsSnapshot) await yieldToEventLoop();
     this.firstPass = {
       generation: this.generation,
@@ -46,13 +46,13 @@ export class ReinvocationContext {
   shouldInvoke(key: unknown): boolean {
     return (
       this.firstPass === undefined ||
-      (this.seenGenerations.get(key) ?? this.generation) < this.generation
+      (this.seenGenerations?.get(key) ?? this.generation) < this.generation
     );
   }
 
   /** Opts `key` in to reinvocation if the object changes after the current generation. */
   markReinvocable(key: unknown): void {
-    this.seenGenerations.set(key, this.generation);
+    (this.seenGenerations ??= new Map()).set(key, this.generation);
   }
 
   recordMutation(): void {

@@ -1,9 +1,15 @@
 // Formats and parses metav1.Time and MicroTime: RFC 3339 in UTC, in seconds or microseconds. Times
 // are milliseconds since the epoch.
 
+/** The last result of `formatTime`, which every write calls with the current time. */
+let lastFormatted = { seconds: NaN, text: '' };
+
 /** `2026-01-02T03:04:05Z`; the part below a second is cut off. */
 export function formatTime(ms: number): string {
-  return `${new Date(Math.floor(ms / 1000) * 1000).toISOString().slice(0, 19)}Z`;
+  const seconds = Math.floor(ms / 1000);
+  if (seconds !== lastFormatted.seconds)
+    lastFormatted = { seconds, text: `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z` };
+  return lastFormatted.text;
 }
 
 /** `2026-01-02T03:04:05.678000Z`. */

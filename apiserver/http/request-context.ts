@@ -183,6 +183,10 @@ export class RequestContext {
     return this.#controller.signal;
   }
 
+  get isAborted(): boolean {
+    return this.#controller?.signal.aborted ?? this.response.destroyed;
+  }
+
   /**
    * Resets the stream or connection, when the client has stalled or the response cannot be
    * completed.

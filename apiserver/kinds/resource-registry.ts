@@ -13,7 +13,8 @@ export interface RegisteredGroup {
 export class ResourceRegistry {
   readonly #order: ReadonlyMap<string, number>;
   #resources: readonly Resource[] = [];
-  #byPlural = new Map<string, Resource>();
+  /** Nested by group, version and plural name, so that a lookup builds no string. */
+  #byPlural = new Map<string, Map<string, Map<string, Resource>>>();
   #byKind = new Map<string, Resource>();
   #groups: readonly RegisteredGroup[] = [];
   #generation = 0;
@@ -25,7 +26,7 @@ export class ResourceRegistry {
   }
 
   find(group: string, version: string, plural: string): Resource | undefined {
-    return this.#byPlural.get(`${group}/${version}/${plural}`);
+    return this.#byPlural.get(group)?.get(version)?.get(plural);
   }
 
   findKind(group: string, version: string, kind: string): Resource | undefined {
@@ -98,15 +99,19 @@ export class ResourceRegistry {
         compareVersions(a.version, b.version) ||
         compareStrings(a.plural, b.plural),
     );
-    this.#byPlural = new Map(resources.map((resource) => [resourceKey(resource), resource]));
     this.#byKind = this.#indexByKind(resources);
-    const groups = new Map<string, string[]>();
-    for (const resource of this.#resources) {
-      const versions = groups.get(resource.group) ?? [];
-      if (!versions.includes(resource.version)) versions.push(resource.version);
-      groups.set(resource.group, versions);
+    this.#byPlural = new Map();
+    for (const resource of resources) {
+      const versions =
+        this.#byPlural.get(resource.group) ?? new Map<string, Map<string, Resource>>();
+      const plurals = versions.get(resource.version) ?? new Map<string, Resource>();
+      plurals.set(resource.plural, resource);
+      this.#byPlural.set(resource.group, versions.set(resource.version, plurals));
     }
-    this.#groups = [...groups].map(([name, versions]) => ({ name, versions }));
+    this.#groups = [...this.#byPlural].map(([name, versions]) => ({
+      name,
+      versions: [...versions.keys()],
+    }));
     this.#generation += 1;
   }
 }

@@ -7,35 +7,36 @@ import type { KubeObject } from '../apimachinery/kube-object.js';
 import { readObjectInSteps } from '../schema/read-object.js';
 import { ownKind } from './read-body.js';
 import type { WriteContext } from './rest-deps.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 
 /** Validates an update against `old` and, only if that fails, against its normalized form. */
-export async function validateAgainstNormalizedOld(
+export function* validateAgainstNormalizedOld(
   write: WriteContext,
   old: KubeObject,
   validate: (old: KubeObject) => readonly FieldError[],
-): Promise<readonly FieldError[]> {
+): Incremental<readonly FieldError[]> {
   const errors = validate(old);
   if (errors.length === 0 || write.resource.isCustom === true) return errors;
-  await write.yielder.next();
-  const normalized = await normalize(write, old);
-  await write.yielder.next();
+  yield;
+  const normalized = yield* normalize(write, old);
+  yield;
   const remaining = normalized === undefined ? errors : validate(normalized);
   return remaining.length < errors.length ? remaining : errors;
 }
 
 /** Returns undefined if the stored object no longer fits its type. */
-async function normalize(
-  { rest, resource, yielder }: WriteContext,
+function* normalize(
+  { rest, resource }: WriteContext,
   old: KubeObject,
-): Promise<KubeObject | undefined> {
+): Incremental<KubeObject | undefined> {
   const { types, validator } = rest;
   const how = { fieldValidation: 'Ignore', warn: () => undefined } as const;
   const options = { ...ownKind(resource), ...how, types, validator };
   const copy = cloneJson(old);
-  await yielder.next();
+  yield;
   try {
-    const object = await yielder.run(readObjectInSteps(copy, [], options));
-    await yielder.next();
+    const object = yield* readObjectInSteps(copy, [], options);
+    yield;
     resource.strategy.applyDefaults?.(object);
     return object;
   } catch (error) {

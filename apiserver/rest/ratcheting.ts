@@ -9,6 +9,7 @@ import {
   type Ratchet,
 } from '../kinds/validation/ratcheting.js';
 import type { WriteContext } from './rest-deps.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 
 /** Validates an object. It is called on the old object only if the update has errors. */
 export type FindErrors = (object: KubeObject) => readonly FieldError[];
@@ -31,8 +32,8 @@ export class Ratcheting {
   }
 
   /** Returns the errors that are not ratcheted. */
-  async filter(errors: readonly FieldError[]): Promise<readonly FieldError[]> {
-    const { resource, call, yielder } = this.#write;
+  *filter(errors: readonly FieldError[]): Incremental<readonly FieldError[]> {
+    const { resource, call } = this.#write;
     if (errors.length === 0 || resource.isCustom === true) return errors;
     // The list was truncated, so further errors may be unreported.
     if (errors.length >= maxFieldErrors) return errors;
@@ -51,7 +52,7 @@ export class Ratcheting {
         this.#oldErrors === undefined &&
         fitting.some(({ toleratedIf }) => toleratedIf !== 'untouched')
       ) {
-        await yielder.next();
+        yield;
         this.#oldErrors = this.#find(this.#old);
       }
       if (!fitting.some((ratchet) => this.#isTolerated(ratchet, error))) counted.push(error);

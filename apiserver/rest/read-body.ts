@@ -11,13 +11,14 @@ import {
 import type { Incremental } from '../apimachinery/incremental.js';
 import type { Resource } from '../kinds/resource.js';
 import { decodeBody, requireObjectBody, type Decoded } from '../schema/decode.js';
-import { readObject, readObjectInSteps, type ReadOptions } from '../schema/read-object.js';
+import { readObjectInSteps } from '../schema/read-object.js';
 import { parseLargeYaml } from './yaml-worker-client.js';
 import type { FieldValidation } from './query-options.js';
 import type { RestDeps } from './rest-deps.js';
 import { sizeOf, type RestRequest } from './rest-request.js';
 import { rejectOversizedObject, rejectOversizedBody } from './size-limits.js';
 import { WriteYielder } from './write-yielder.js';
+import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 
 /** The expected kind of a body: the resource's own, or a subresource's such as Scale or Binding. */
 export interface BodyKind {
@@ -32,35 +33,51 @@ export const ownKind = ({ group, version, kind, schema }: Resource): BodyKind =>
   schemaName: schema,
 });
 
-export async function readBody(
+export function readBody(
   rest: RestDeps,
   call: RestRequest,
   kind: BodyKind,
   fieldValidation: FieldValidation,
-): Promise<KubeObject> {
-  const turns = new WriteYielder(sizeOf(call), call);
-  if (turns.isLarge) await turns.next();
-  rejectOversizedBody(call.body, call.contentType);
-  const { value, duplicates, wholeFloats } = await decodeCall(call, kind.gvk.kind);
-  if (turns.isLarge) await turns.next();
+): MaybePromise<KubeObject> {
+  const yielder = new WriteYielder(sizeOf(call), call);
+  const decoded = andThen(yielder.next(), () => {
+    rejectOversizedBody(call.body, call.contentType);
+    return decodeCall(call, kind.gvk.kind);
+  });
+  return andThen(decoded, (body) =>
+    yielder.run(convertBody(rest, call, kind, body, fieldValidation)),
+  );
+}
+
+function* convertBody(
+  rest: RestDeps,
+  call: RestRequest,
+  kind: BodyKind,
+  { value, duplicates, wholeFloats }: Decoded<JsonObject>,
+  fieldValidation: FieldValidation,
+): Incremental<KubeObject> {
+  yield;
   rejectOversizedObject(value, call.body.length);
-  const untyped = { value, duplicates, wholeFloats, fieldValidation };
-  const object = turns.isLarge
-    ? await turns.run(toTypedObjectIncrementally(rest, call, kind, untyped))
-    : toTypedObject(rest, call, kind, untyped);
-  if (turns.isLarge) await turns.next();
+  const object = yield* toTypedObject(rest, call, kind, {
+    value,
+    duplicates,
+    wholeFloats,
+    fieldValidation,
+  });
+  yield;
   call.noteBody?.(object);
   return object;
 }
 
 /** Decodes the body into an object that the caller may mutate. */
-export async function decodeCall(call: RestRequest, kind: string): Promise<Decoded<JsonObject>> {
+export function decodeCall(call: RestRequest, kind: string): MaybePromise<Decoded<JsonObject>> {
   const { value, body, contentType } = call;
   if (isJsonObject(value)) return { value: cloneJson(value), duplicates: [] };
-  const long = contentType === 'application/yaml' ? parseLargeYaml(call, kind) : undefined;
-  return long === undefined
-    ? decodeBody(body, contentType, kind)
-    : requireObjectBody(await long, body, kind);
+  const large = contentType === 'application/yaml' ? parseLargeYaml(call, kind) : undefined;
+  return (
+    large?.then((read) => requireObjectBody(read, body, kind)) ??
+    decodeBody(body, contentType, kind)
+  );
 }
 
 export interface Untyped {
@@ -73,39 +90,27 @@ export interface Untyped {
 }
 
 /** Converts JSON to a defaulted object of the kind. Mutates `value`. */
-export function toTypedObject(
-  rest: RestDeps,
-  call: RestRequest,
-  kind: BodyKind,
-  untyped: Untyped,
-): KubeObject {
-  const { value, duplicates } = untyped;
-  const object = readObject(value, duplicates, readOptions(rest, call, kind, untyped));
-  if (kind.schemaName === call.resource.schema) call.resource.strategy.applyDefaults?.(object);
-  return object;
-}
-
-/** The incremental form of `toTypedObject`, for large objects. */
-export function* toTypedObjectIncrementally(
-  rest: RestDeps,
-  call: RestRequest,
-  kind: BodyKind,
-  untyped: Untyped,
-): Incremental<KubeObject> {
-  const { value, duplicates } = untyped;
-  const options = readOptions(rest, call, kind, untyped);
-  const object = yield* readObjectInSteps(value, duplicates, options);
-  yield;
-  if (kind.schemaName === call.resource.schema) call.resource.strategy.applyDefaults?.(object);
-  return object;
-}
-
-const readOptions = (
+export function* toTypedObject(
   { types, validator }: RestDeps,
-  { warn }: RestRequest,
-  kind: BodyKind,
-  { fieldValidation, keepsNulls, wholeFloats }: Untyped,
-): ReadOptions => ({ ...kind, fieldValidation, keepsNulls, wholeFloats, warn, types, validator });
+  { warn, resource }: RestRequest,
+  { gvk, schemaName, olderVersion }: BodyKind,
+  { value, duplicates, fieldValidation, keepsNulls, wholeFloats }: Untyped,
+): Incremental<KubeObject> {
+  const object = yield* readObjectInSteps(value, duplicates, {
+    gvk,
+    schemaName,
+    olderVersion,
+    fieldValidation,
+    keepsNulls,
+    wholeFloats,
+    warn,
+    types,
+    validator,
+  });
+  yield;
+  if (schemaName === resource.schema) resource.strategy.applyDefaults?.(object);
+  return object;
+}
 
 /** Defaults the namespace from the URL and rejects a different one. */
 export function ensureNamespaceMatches(

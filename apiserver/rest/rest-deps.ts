@@ -156,19 +156,24 @@ export function storageTarget(
   const { converter } = resource;
   const { root } = rest.layout;
   const key = rest.layout.key(resource, namespace, name);
+  const cache = cacheOf(rest, resource);
   return {
     key,
-    codec: cacheOf(rest, resource).kind.codec,
+    codec: cache.kind.codec,
+    cachedBytes: (revision) => {
+      const entry = cache.at(key.slice(cache.kind.prefix.length));
+      return entry?.revision === revision ? entry.computedBytes : undefined;
+    },
     group: resource.group,
     plural: resource.plural,
     kind: resource.kind,
     name,
-    ...(converter && { conversion: conversionOf(rest, resource, converter, user) }),
+    conversion: converter && conversionOf(rest, resource, converter, user),
     claims:
       claims && ((object) => claims(object).map((claim) => ({ ...claim, key: root + claim.key }))),
     protobufBytes: resource.isCustom === true ? undefined : protobufBytes,
-    ...(claims &&
-      rest.layout.layout === 'kubernetes' && { mirrorClaims: bitmapMirror(rest, claims) }),
+    mirrorClaims:
+      claims && rest.layout.layout === 'kubernetes' ? bitmapMirror(rest, claims) : undefined,
     trackUsage: createUsageTracker(rest, resource, namespace, key),
     line: quotaLockKey(rest, resource, namespace),
   };

@@ -39,6 +39,8 @@ export interface RestRequest {
   readonly isAsStored?: boolean | undefined;
   /** Aborts when the client disconnects or the deadline passes. */
   readonly signal: AbortSignal;
+  /** If set, it tells whether `signal` has aborted without the cost of creating the signal. */
+  readonly isAborted?: boolean | undefined;
   /** Becomes a `Warning: 299 - "..."` header. */
   readonly warn: (text: string) => void;
   /** Adds an audit annotation. Undefined if the request is not audited. */
@@ -82,11 +84,9 @@ export const withRequestChanges = (
 export const sizeOf = ({ body, valueBytes, resource }: RestRequest): number =>
   (valueBytes ?? body.length) + (resource.storage.addedBytes?.() ?? 0);
 
-/** Returns a write's initial preconditions. Admission and allocation append to them. */
-export const initialPreconditions = async (
-  call: RestRequest,
-  current?: KubeObject,
-): Promise<WritePrecondition[]> => [...((await call.guards?.(current)) ?? [])];
+export function throwIfAborted(call: RestRequest): void {
+  if (call.isAborted !== false) call.signal.throwIfAborted();
+}
 
 export type RestReply =
   | {

@@ -8,24 +8,25 @@ import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
 import { validateObjectMetaUpdate } from '../apimachinery/validation/object-meta.js';
 import { restoreTimestampsIfNoOp } from '../patch/managed-fields/apply.js';
-import type { WritePrecondition } from '../storage/preconditions.js';
+import type { Incremental } from '../apimachinery/incremental.js';
 import { guardedBy, type Outcome, type StoredObject } from '../storage/object-store.js';
-import {
-  throwIfTooManyErrors,
-  throwIfInvalid,
-  ruleErrors,
-  structuralErrors,
-  warn,
-} from './validate.js';
-import { crdPreconditions } from './crd-precondition.js';
+import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { WriteAdmissionRequest } from './admission-request.js';
+import { throwIfTooManyErrors, ruleErrors, structuralErrors } from './validate.js';
 import { recordWrite } from './managed-fields.js';
 import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
 import { updateOtherVersionManagers } from './conversion/managed-fields.js';
 import { Ratcheting } from './ratcheting.js';
-import { toAdmissionOptions } from './query-options.js';
-import { initialPreconditions } from './rest-request.js';
-import { allocationContext, type WriteContext } from './rest-deps.js';
+import type { WriteContext } from './rest-deps.js';
 import { restoreStatusZeros } from './status-zeros.js';
+import {
+  addPreconditions,
+  allocate,
+  emitWarnings,
+  rejectIfInvalid,
+  type WriteAttempt,
+} from './write-stages.js';
+import type { Stage } from './write-yielder.js';
 
 /**
  * The object that admission sees when it differs from the stored one, such as a Scale or Binding.
@@ -64,101 +65,146 @@ export const mainRules: UpdateRules = {
   ownership: 'record',
 };
 
-export async function updateObject(
+interface UpdateAttempt extends WriteAttempt {
+  readonly old: KubeObject;
+  readonly rules: UpdateRules;
+  readonly sentVersion: string | undefined;
+  view: AdmissionView | undefined;
+  /** Created when the first error is found. */
+  ratcheting: Ratcheting | undefined;
+}
+
+const stages: readonly Stage<UpdateAttempt>[] = [
+  ({ write, object, old, rules }) => {
+    resetProtectedFields(write, object, old, rules);
+    return rules.ownership === 'record' ? recordWrite(write, old, object) : undefined;
+  },
+  ({ write, object, old, rules: { ownership } }) =>
+    ownership === 'none' || write.resource.converter === undefined
+      ? undefined
+      : updateOtherVersionManagers(write, old, object, ownership),
+  addPreconditions,
+  runMutatingAdmission,
+  prepare,
+  validateStructure,
+  validateKind,
+  validateRules,
+  rejectIfInvalid,
+  (attempt) => {
+    if (attempt.rules.isMain) emitWarnings(attempt);
+  },
+  ({ write, object, old, admission }) =>
+    withResourceVersion(object, old.metadata.resourceVersion, () =>
+      write.rest.admission.validate(admission),
+    ),
+  (attempt) => (attempt.rules.isMain ? allocate(attempt) : undefined),
+];
+
+export function updateObject(
   write: WriteContext,
   current: StoredObject,
-  next: KubeObject,
+  object: KubeObject,
   rules: UpdateRules,
-): Promise<Outcome> {
-  const { rest, call, resource, yielder } = write;
+): MaybePromise<Outcome> {
   const old = current.object;
-  yielder.expect(current.sizeBytes);
-  await yielder.next();
-  checkPreconditions(write, next, old);
-  const { resourceVersion } = next.metadata;
-  carryMetadata(next, old);
-  resetProtectedFields(write, next, old, rules);
-  if (rules.ownership === 'record') await yielder.run(recordWrite(write, old, next));
-  if (rules.ownership !== 'none')
-    await updateOtherVersionManagers(write, old, next, rules.ownership);
-  await yielder.next();
-  const guards = [...(await initialPreconditions(call, old)), ...crdPreconditions(rest, resource)];
-  const view = rules.viewOf?.(next, old);
-  const admitted = { ...admittedUpdate(write, old, next, guards), ...view?.request };
-  await withResourceVersion(next, resourceVersion, () => rest.admission.mutate(admitted));
-  view?.applyMutations();
-  // Reset again, because webhooks that mutate the spec are also called for /status.
-  resetProtectedFields(write, next, old, rules);
-  carry(next, old, 'creationTimestamp');
-  rules.prepare?.(write, next, old);
-  restoreStatusZeros(write, next);
-  if (rules.countsNothing !== true) updateGeneration(write, next, old, rules.isMain);
-  await yielder.next();
-  const updated = { subresource: call.subresource, old };
-  const ratcheting = new Ratcheting(write, next, old, (object) => [
-    ...structuralErrors(rest, resource, object, updated),
-    ...rules.validate(write, object, old),
-  ]);
-  const structural = await ratcheting.filter(structuralErrors(rest, resource, next, updated));
-  await yielder.next();
-  throwIfTooManyErrors(resource, next, structural);
-  const validate = (before: KubeObject) => rules.validate(write, next, before);
-  const found = await validateAgainstNormalizedOld(write, old, validate);
-  const violations = [
-    ...structural,
-    ...validateObjectMetaUpdate(next.metadata, old.metadata, 'metadata'),
-    ...(await ratcheting.filter(found)),
-  ];
-  const ruleViolations = await ratcheting.filter(await ruleErrors(write, next, old, structural));
-  throwIfInvalid(resource, next, [...violations, ...ruleViolations]);
-  if (rules.isMain) await warn(write, next, old);
-  const storedVersion = old.metadata.resourceVersion;
-  await withResourceVersion(next, storedVersion, () => rest.admission.validate(admitted));
-  if (yielder.isLarge) await yielder.next();
-  if (rules.isMain) {
-    const errors = await resource.strategy.allocate?.(next, old, allocationContext(write, guards));
-    throwIfInvalid(resource, next, errors ?? []);
-  }
-  await yielder.next();
-  const outcome = outcomeOf(next, old);
-  await yielder.next();
-  return guardedBy(guards, outcome);
+  write.yielder.expect(current.sizeBytes);
+  checkPreconditions(write, object, old);
+  const sentVersion = object.metadata.resourceVersion;
+  carryMetadata(object, old);
+  const admission = new WriteAdmissionRequest(write, object, old);
+  const attempt = {
+    write,
+    object,
+    old,
+    admission,
+    structuralErrors: [],
+    errors: [],
+    rules,
+    sentVersion,
+    view: undefined,
+    ratcheting: undefined,
+  };
+  return andThen(write.yielder.runStages(stages, attempt), () =>
+    guardedBy(admission.guards, outcomeOf(object, old)),
+  );
+}
+
+function runMutatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
+  const { write, object, old, rules, admission, sentVersion } = attempt;
+  attempt.view = rules.viewOf?.(object, old);
+  if (attempt.view !== undefined) Object.assign(admission, attempt.view.request);
+  return withResourceVersion(object, sentVersion, () => write.rest.admission.mutate(admission));
 }
 
 /** Sets resourceVersion while admission runs. The stored object must not contain it. */
-async function withResourceVersion(
+function withResourceVersion(
   { metadata }: KubeObject,
   version: string | undefined,
-  admit: () => Promise<void>,
-): Promise<void> {
+  admit: () => MaybePromise<void>,
+): MaybePromise<void> {
   if (version !== undefined) metadata.resourceVersion = version;
-  await admit();
-  delete metadata.resourceVersion;
+  return andThen(admit(), () => {
+    delete metadata.resourceVersion;
+  });
 }
 
-const admittedUpdate = (
-  { call, resource, parameters }: WriteContext,
-  old: KubeObject,
-  next: KubeObject,
-  guards: WritePrecondition[],
-): AdmissionRequest => ({
-  operation: 'UPDATE',
-  verb: call.verb,
-  resource,
-  subresource: call.subresource,
-  namespace: next.metadata.namespace,
-  name: next.metadata.name ?? '',
-  object: next,
-  oldObject: old,
-  user: call.user,
-  isDryRun: parameters.isDryRun,
-  options: () => toAdmissionOptions('UpdateOptions', call.query),
-  warn: call.warn,
-  annotate: call.annotate,
-  signal: call.signal,
-  id: call.id,
-  guards,
-});
+function prepare({ write, object, old, rules, view }: UpdateAttempt): void {
+  view?.applyMutations();
+  // Reset again, because webhooks that mutate the spec are also called for /status.
+  resetProtectedFields(write, object, old, rules);
+  carry(object, old, 'creationTimestamp');
+  rules.prepare?.(write, object, old);
+  restoreStatusZeros(write, object);
+  if (rules.countsNothing !== true) updateGeneration(write, object, old, rules.isMain);
+}
+
+const findStructuralErrors = ({ write, old }: UpdateAttempt, object: KubeObject): FieldError[] =>
+  structuralErrors(write.rest, write.resource, object, {
+    subresource: write.call.subresource,
+    old,
+  });
+
+function* validateStructure(attempt: UpdateAttempt): Incremental<void> {
+  const { write, object, old } = attempt;
+  const found = findStructuralErrors(attempt, object);
+  const errors = found.length === 0 ? found : yield* ratchet(attempt, found);
+  throwIfTooManyErrors(write.resource, object, errors);
+  attempt.structuralErrors = errors;
+  attempt.errors = errors.concat(
+    validateObjectMetaUpdate(object.metadata, old.metadata, 'metadata'),
+  );
+}
+
+function* validateKind(attempt: UpdateAttempt): Incremental<void> {
+  const { write, object, old, rules } = attempt;
+  const found = yield* validateAgainstNormalizedOld(write, old, (before) =>
+    rules.validate(write, object, before),
+  );
+  if (found.length > 0) yield* addErrors(attempt, found);
+}
+
+function validateRules(attempt: UpdateAttempt): MaybePromise<void> {
+  const { write, object, old } = attempt;
+  return andThen(ruleErrors(write, object, old, attempt.structuralErrors), (found) =>
+    found.length === 0 ? undefined : write.yielder.run(addErrors(attempt, found)),
+  );
+}
+
+function* addErrors(attempt: UpdateAttempt, found: readonly FieldError[]): Incremental<void> {
+  attempt.errors = attempt.errors.concat(yield* ratchet(attempt, found));
+}
+
+/** Returns the errors that are not tolerated because the old object has them too. */
+function ratchet(
+  attempt: UpdateAttempt,
+  errors: readonly FieldError[],
+): Incremental<readonly FieldError[]> {
+  const { write, object, old, rules } = attempt;
+  attempt.ratcheting ??= new Ratcheting(write, object, old, (candidate) =>
+    findStructuralErrors(attempt, candidate).concat(rules.validate(write, candidate, old)),
+  );
+  return attempt.ratcheting.filter(errors);
+}
 
 function resetProtectedFields(
   { resource }: WriteContext,
@@ -181,9 +227,7 @@ function keepStatus(next: KubeObject, old: KubeObject): void {
  */
 function outcomeOf(next: KubeObject, old: KubeObject): Outcome {
   if (isReadyForRemoval(next)) return { type: 'delete', object: next };
-  const metadata = { ...old.metadata };
-  delete metadata.resourceVersion;
-  if (restoreTimestampsIfNoOp({ ...old, metadata }, next)) return { type: 'unchanged' };
+  if (restoreTimestampsIfNoOp(old, next)) return { type: 'unchanged' };
   return { type: 'put', object: next };
 }
 

@@ -12,6 +12,7 @@ import { validateObjectMeta } from '../apimachinery/validation/object-meta.js';
 import type { Resource } from '../kinds/resource.js';
 import { runIncrementally } from '../../runtime/scheduler/yield.js';
 import type { RestDeps, WriteContext } from './rest-deps.js';
+import type { MaybePromise } from '../../runtime/maybe-promise.js';
 
 /** The old object and the endpoint of an update. */
 interface Updated {
@@ -26,15 +27,13 @@ export function structuralErrors(
   update?: Updated,
 ): FieldError[] {
   rejectWrongKind(resource, object);
-  return [
-    ...validateObjectMeta(object.metadata, {
-      namespaced: resource.scope === 'Namespaced',
-      nameKind: resource.strategy.name ?? 'dns-subdomain',
-      field: 'metadata',
-      anyFinalizer: !rest.types.isBuiltIn(resource.schema) || isExtensionGroup(resource),
-    }),
-    ...contentErrors(rest, resource, object, update),
-  ];
+  const metadataErrors = validateObjectMeta(object.metadata, {
+    namespaced: resource.scope === 'Namespaced',
+    nameKind: resource.strategy.name ?? 'dns-subdomain',
+    field: 'metadata',
+    anyFinalizer: !rest.types.isBuiltIn(resource.schema) || isExtensionGroup(resource),
+  });
+  return metadataErrors.concat(contentErrors(rest, resource, object, update));
 }
 
 function contentErrors(
@@ -64,12 +63,12 @@ const notChecked =
   'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
 
 /** Runs the kind's expensive rules incrementally, yielding to the event loop. */
-export async function ruleErrors(
+export function ruleErrors(
   { resource, call }: WriteContext,
   object: KubeObject,
   old: KubeObject | undefined,
   found: readonly FieldError[],
-): Promise<readonly FieldError[]> {
+): MaybePromise<readonly FieldError[]> {
   const { rules } = resource.strategy;
   if (rules === undefined) return [];
   const isCustom = resource.isCustom === true;
@@ -81,20 +80,6 @@ export async function ruleErrors(
     }),
     call.signal,
   );
-}
-
-/**
- * Emits the kind's warnings, even if the request is later rejected. They cost as much as
- * validation, so a large write yields around them.
- */
-export async function warn(
-  { resource, call, yielder }: WriteContext,
-  object: KubeObject,
-  old: KubeObject | undefined,
-): Promise<void> {
-  await yielder.next();
-  for (const text of resource.strategy.warnings?.(object, old) ?? []) call.warn(text);
-  await yielder.next();
 }
 
 /** In Kubernetes, separate servers handle these groups and do not restrict finalizer names. */

@@ -1,7 +1,14 @@
-// Yields to the event loop between the steps of a large write, and stops if the request was
-// aborted. Small writes never yield, because their steps cost less than yielding does.
+// Runs the stages of a write. A small write runs them all synchronously, unless one has to wait. A
+// large write yields to the event loop between them, and stops if the request was aborted.
 import type { Incremental } from '../apimachinery/incremental.js';
+import type { MaybePromise } from '../../runtime/maybe-promise.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+
+/**
+ * One stage of a write. It returns a promise only if it has to wait, for example for a webhook.
+ * Work that grows with the object is written as a generator.
+ */
+export type Stage<State> = (state: State) => MaybePromise<void> | Incremental<void>;
 
 export class WriteYielder {
   readonly #call: { readonly signal: AbortSignal };
@@ -13,12 +20,9 @@ export class WriteYielder {
     this.expect(bytes);
   }
 
+  /** Reports that the object may reach this size. */
   expect(bytes: number): void {
     if (bytes > largeObjectBytes) this.#isLarge = true;
-  }
-
-  get isLarge(): boolean {
-    return this.#isLarge;
   }
 
   /** Call between two steps. Returns undefined if there is no need to yield. */
@@ -26,16 +30,44 @@ export class WriteYielder {
     return this.#isLarge ? this.#yield() : undefined;
   }
 
+  /** Runs the stages in order, starting at index `from`. */
+  runStages<State>(stages: readonly Stage<State>[], state: State, from = 0): MaybePromise<void> {
+    for (let at = from; at < stages.length; at++) {
+      const result = stages[at]?.(state);
+      const pending = isIncremental(result) ? this.run(result) : result;
+      if (pending instanceof Promise || this.#isLarge)
+        return this.#resume(pending, () => this.runStages(stages, state, at + 1));
+    }
+    return undefined;
+  }
+
+  run<T>(steps: Incremental<T>): MaybePromise<T> {
+    for (;;) {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+      if (this.#isLarge) return this.#runInSlices(steps);
+    }
+  }
+
+  async #runInSlices<T>(steps: Incremental<T>): Promise<T> {
+    for (;;) {
+      await this.#yield();
+      const step = steps.next();
+      if (step.done === true) return step.value;
+    }
+  }
+
+  async #resume(pending: MaybePromise<void>, rest: () => MaybePromise<void>): Promise<void> {
+    await pending;
+    if (this.#isLarge) await this.#yield();
+    return rest();
+  }
+
   async #yield(): Promise<void> {
     await yieldToEventLoop();
     this.#call.signal.throwIfAborted();
   }
-
-  async run<T>(steps: Incremental<T>): Promise<T> {
-    for (;;) {
-      const step = steps.next();
-      if (step.done === true) return step.value;
-      if (this.#isLarge) await this.#yield();
-    }
-  }
 }
+
+const isIncremental = (result: ReturnType<Stage<never>>): result is Incremental<void> =>
+  typeof result === 'object' && Symbol.iterator in result;

@@ -1,13 +1,8 @@
 // Converts between objects, stored bytes and served bytes. Stored bytes are compact JSON with a
 // fixed prefix (`{"kind":..,"apiVersion":..,"metadata":{`) and no resourceVersion. Served bytes
 // insert the resourceVersion after that prefix, so a typical read neither parses nor serializes.
-import {
-  isJsonObject,
-  type JsonObject,
-  type KubeObject,
-  type ObjectMeta,
-} from '../apimachinery/kube-object.js';
-import { parseTrustedJson, stringifyJson } from '../apimachinery/json/json.js';
+import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
+import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/json.js';
 import { SplicedDefaults, type DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
 import { getInternedJson } from '../apimachinery/json/interned.js';
@@ -41,24 +36,6 @@ export interface ObjectForm {
   readonly addedBytes?: () => number;
 }
 
-/** Go's field order, so that raw output looks like kube-apiserver's. */
-const metadataOrder = [
-  'name',
-  'generateName',
-  'namespace',
-  'uid',
-  'generation',
-  'creationTimestamp',
-  'deletionTimestamp',
-  'deletionGracePeriodSeconds',
-  'labels',
-  'annotations',
-  'ownerReferences',
-  'finalizers',
-  'managedFields',
-] as const;
-
-const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 export class Codec {
@@ -99,7 +76,11 @@ export class Codec {
 
   /** Served object -> stored bytes. */
   encode(object: KubeObject): Uint8Array {
-    return serialize(ordered(this.toStored(object)));
+    const { toStored, trim, storedKind, storedApiVersion } = this.form;
+    if (toStored === undefined) trim?.(object);
+    return serialize(
+      ordered(toStored?.(object) ?? object, storedKind, storedApiVersion, undefined),
+    );
   }
 
   /** Converts stored bytes to a served object. `sharing` avoids copying large defaults. */
@@ -167,12 +148,8 @@ export class Codec {
 
   /** Served object -> served bytes, without passing through the store (dry run, nothing written). */
   print(object: KubeObject, revision: number | undefined, spliced?: SplicedDefaults): Uint8Array {
-    const metadata: ObjectMeta = { ...object.metadata };
-    if (revision === undefined) delete metadata.resourceVersion;
-    else metadata.resourceVersion = String(revision);
-    const shaped = ordered({ ...object, metadata });
-    shaped.kind = this.form.kind;
-    if (this.form.keepsVersion !== true) shaped.apiVersion = this.form.apiVersion;
+    const { kind, apiVersion, keepsVersion = false } = this.form;
+    const shaped = ordered(object, kind, keepsVersion ? object.apiVersion : apiVersion, revision);
     return spliced === undefined || spliced.count === 0
       ? serialize(shaped)
       : spliced.print(shaped, object);
@@ -189,20 +166,6 @@ export class Codec {
       Buffer.from(label + String(revision)),
       view.subarray(end),
     ]);
-  }
-
-  private toStored(object: KubeObject): KubeObject {
-    const { toStored, trim } = this.form;
-    if (toStored === undefined) trim?.(object);
-    const stored = toStored?.(object) ?? object;
-    const metadata = { ...stored.metadata };
-    delete metadata.resourceVersion;
-    return {
-      ...stored,
-      kind: this.form.storedKind,
-      apiVersion: this.form.storedApiVersion,
-      metadata,
-    };
   }
 
   private upgraded(stored: KubeObject): KubeObject {
@@ -233,17 +196,23 @@ function parseStored(stored: Uint8Array): KubeObject {
   }
 }
 
-/** Serializes an object. A new object's managedFields are half its size and usually interned. */
+/**
+ * Serializes the result of `ordered`, which it may modify. A new object's managedFields are half
+ * its size and usually interned.
+ */
 function serialize(object: KubeObject): Uint8Array {
-  const [entry, ...others] = object.metadata.managedFields ?? [];
+  const { metadata } = object;
+  const entry = metadata.managedFields?.length === 1 ? metadata.managedFields[0] : undefined;
   const fields = entry?.fieldsV1 === undefined ? undefined : getInternedJson(entry.fieldsV1);
-  if (fields === undefined || others.length > 0) return encoder.encode(stringifyJson(object));
-  const managedFields = [{ ...entry, fieldsV1: {} }];
-  const text = stringifyJson({ ...object, metadata: { ...object.metadata, managedFields } });
+  if (fields === undefined) return Buffer.from(stringifyJson(object));
+  const placeholder = { ...entry };
+  placeholder.fieldsV1 = {};
+  metadata.managedFields = [placeholder];
+  const text = stringifyJson(object);
   // The first match is the right one: metadata comes first, and quotes in strings are escaped.
   const gap = '"fieldsV1":{}';
   const at = text.indexOf(gap) + gap.length - 2;
-  return encoder.encode(text.slice(0, at) + fields + text.slice(at + 2));
+  return Buffer.from(text.slice(0, at) + fields + text.slice(at + 2));
 }
 
 const closingBrace = 0x7d;
@@ -252,15 +221,42 @@ const newline = 0x0a;
 const headOf = (kind: string, apiVersion: string): string =>
   `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},"metadata":{`;
 
-function ordered(object: KubeObject): KubeObject {
-  const { kind, apiVersion, metadata, ...rest } = object;
-  const sorted: JsonObject = {};
-  if (metadata.resourceVersion !== undefined) sorted['resourceVersion'] = metadata.resourceVersion;
-  for (const name of metadataOrder) {
-    if (metadata[name] !== undefined) sorted[name] = metadata[name];
+/** Returns a shallow copy with Go's field order, the given type and the given resourceVersion. */
+function ordered(
+  object: KubeObject,
+  kind: string,
+  apiVersion: string,
+  revision: number | undefined,
+): KubeObject {
+  const source = object.metadata;
+  // Naming every field gives all results one shape. Undefined fields are not serialized.
+  const metadata: JsonObject = {
+    resourceVersion: revision === undefined ? undefined : String(revision),
+    name: source.name,
+    generateName: source.generateName,
+    namespace: source.namespace,
+    uid: source.uid,
+    generation: source.generation,
+    creationTimestamp: source.creationTimestamp,
+    deletionTimestamp: source.deletionTimestamp,
+    deletionGracePeriodSeconds: source.deletionGracePeriodSeconds,
+    labels: source.labels,
+    annotations: source.annotations,
+    ownerReferences: source.ownerReferences,
+    finalizers: source.finalizers,
+    managedFields: source.managedFields,
+  };
+  const result: KubeObject = { kind, apiVersion, metadata };
+  copyOtherFields(source, metadata);
+  copyOtherFields(object, result);
+  return result;
+}
+
+function copyOtherFields(from: JsonObject, to: JsonObject): void {
+  for (const name in from) {
+    const value = from[name];
+    if (value !== undefined && !Object.hasOwn(to, name)) setKey(to, name, value);
   }
-  // The second spread appends the remaining fields without reordering the sorted ones.
-  return { kind, apiVersion, metadata: { ...sorted, ...metadata }, ...rest };
 }
 
 function startsWith(bytes: Uint8Array, head: Uint8Array): boolean {

@@ -14,6 +14,7 @@ import {
   type GuardedWrite,
   type HeldClaim,
   type FailedPrecondition,
+  type PreconditionFailure,
 } from './preconditions.js';
 import type { WritableStore } from './traced-store.js';
 import {
@@ -39,6 +40,7 @@ import {
   type Txn,
   type TxnResult,
 } from '../../store/index.js';
+import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 
 export type { Outcome, StoredObject, WriteResult } from './write-result.js';
 
@@ -47,7 +49,7 @@ export interface StorageTarget {
   readonly key: string;
   readonly codec: Codec;
   /** Undefined if the codec converts to the storage version itself. */
-  readonly conversion?: Conversion;
+  readonly conversion?: Conversion | undefined;
   readonly group: string;
   readonly plural: string;
   readonly kind: string;
@@ -55,10 +57,14 @@ export interface StorageTarget {
   readonly claims?: ((object: KubeObject) => readonly HeldClaim[]) | undefined;
   readonly trackUsage?: UsageTracker | undefined;
   /** Updates kube-apiserver's own record of the claims in the same transaction. */
-  readonly mirrorClaims?: (
-    before: KubeObject | undefined,
-    after: KubeObject | undefined,
-  ) => Promise<WritePrecondition | undefined>;
+  readonly mirrorClaims?:
+    | ((
+        before: KubeObject | undefined,
+        after: KubeObject | undefined,
+      ) => Promise<WritePrecondition | undefined>)
+    | undefined;
+  /** Returns the served bytes if the watch cache already holds them for this revision. */
+  readonly cachedBytes?: ((revision: number) => Uint8Array | undefined) | undefined;
   /** The size of the object in a real cluster's etcd, for kinds that it stores as protobuf. */
   readonly protobufBytes?: ((object: KubeObject) => number) | undefined;
   /** The lock key, if writes also update a shared object. Defaults to the object's key. */
@@ -76,10 +82,10 @@ export type UsageTracker = (
 ) => WritePrecondition | undefined | Promise<WritePrecondition | undefined>;
 
 /** Attaches preconditions to an outcome. */
-export const guardedBy = (guards: readonly WritePrecondition[], outcome: Outcome): Outcome => ({
-  ...outcome,
-  guards,
-});
+export const guardedBy = (
+  guards: readonly WritePrecondition[],
+  { type, object }: Outcome,
+): Outcome => ({ type, object, guards }) as Outcome; // Safe because type and object come from one outcome.
 
 /** `attempt` counts from 0, and increases after a conflict on the object or a precondition. */
 export type ChangeFunction = (
@@ -133,28 +139,34 @@ export class ObjectStore {
   /**
    * Throws 409 if the object exists. `make` is rerun only after a precondition or allocation fails.
    */
-  async create(
+  create(
     target: StorageTarget,
-    make: (attempt: number) => Promise<GuardedWrite> | GuardedWrite,
-    options: WriteOptions,
+    make: (attempt: number) => MaybePromise<GuardedWrite>,
+    { dryRun, request, user }: WriteOptions,
   ): Promise<WriteResult> {
-    const change: ChangeFunction = async (current, attempt) => {
+    const change: ChangeFunction = (current, attempt) => {
       if (current !== undefined) throw alreadyExists(target, target.name);
-      return { type: 'put', ...(await make(attempt)) };
+      return andThen(make(attempt), ({ object, guards }): Outcome => ({
+        type: 'put',
+        object,
+        guards,
+      }));
     };
-    const request = { target, change, options: { ...options, isInTurn: true } };
-    return this.withLock((lock) => this.write(request, lock, undefined));
+    const options = { dryRun, isInTurn: true, request, user };
+    return this.withLock((lock) => this.write({ target, change, options }, lock, undefined));
   }
 
-  async update(
+  update(
     target: StorageTarget,
     change: ChangeFunction,
     options: WriteOptions,
   ): Promise<WriteResult> {
     return this.withLock(async (lock) => {
-      if (options.isInTurn !== true && !options.dryRun)
-        await lock.acquireIfContended(lockKeyOf(target));
-      return this.write({ target, change, options }, lock, await this.read(target));
+      const key = lockKeyOf(target);
+      if (options.isInTurn !== true && !options.dryRun && lock.isHeldByOthers(key))
+        await lock.acquire(key);
+      const { found } = await this.fetchCurrent(target);
+      return await this.write({ target, change, options }, lock, found);
     });
   }
 
@@ -209,12 +221,17 @@ export class ObjectStore {
           target.conversion === undefined ? write : await asRead(target, write, revision);
         return committedResult(target, current, committed, revision);
       }
-      const losses = findFailedPreconditions(write.guards, result);
+      // If the object itself has changed, the preconditions are evaluated anew anyway.
+      const isObjectSame = (rangeOf(result, 0)?.modRevision ?? 0) === (current?.revision ?? 0);
+      const failure = isObjectSame
+        ? await mapStoreErrors(findFailedPreconditions(this.store, write.guards))
+        : { losses: [], revision: result.revision };
+      const { losses } = failure;
       if (losses.length > 0) {
         timesLost += 1;
         throwUnlessRetryable(losses, timesLost);
       }
-      const now = await this.nextTry(request, lock, result, losses);
+      const now = await this.nextTry(request, lock, result, failure);
       const lost = losses.map(({ guard }) => guard);
       renewed = now?.revision === current?.revision ? await renew(outcome, lost, also) : undefined;
       current = now;
@@ -227,7 +244,7 @@ export class ObjectStore {
     { target, options }: WriteRequest,
     lock: LockHandle,
     result: TxnResult,
-    losses: readonly FailedPrecondition[],
+    { losses, revision: lostAt }: PreconditionFailure,
   ): Promise<StoredObject | undefined> {
     const lost = losses[0]?.lost[0];
     const hasWaited =
@@ -237,7 +254,7 @@ export class ObjectStore {
     const { found, revision } = hasWaited
       ? await this.fetchCurrent(target)
       : { found: await toStored(target, rangeOf(result, 0)), revision: result.revision };
-    if (lost !== undefined) await this.caches.reached(revision);
+    if (lost !== undefined) await this.caches.reached(Math.max(revision, lostAt));
     return found;
   }
 
@@ -340,11 +357,9 @@ function planWrite(
   const { claims } = target;
   const held = current === undefined ? [] : (claims?.(current.object) ?? []);
   const desired = isPut ? (claims?.(outcome.object) ?? []) : [];
-  const guards = [
-    ...(outcome.guards ?? []),
-    ...(claims === undefined ? [] : [allocationPrecondition(target, held, desired)]),
-    ...others.filter((guard) => guard !== undefined),
-  ];
+  const guards = outcome.guards?.slice() ?? [];
+  if (claims !== undefined) guards.push(allocationPrecondition(target, held, desired));
+  for (const guard of others) if (guard !== undefined) guards.push(guard);
   const txn = guardedTxn(write, current?.revision ?? 0, guards);
   return { outcome, value, guards, txn };
 }
@@ -388,13 +403,15 @@ function toStored(
   } catch (error) {
     throw withStorageKey(error, key);
   }
-  const rest = { revision, value, sizeBytes: codec.servedBytes(value) };
-  if (conversion === undefined) return { object: read, ...rest };
+  const sizeBytes = codec.servedBytes(value);
+  if (conversion === undefined) return { object: read, revision, value, sizeBytes };
   // A conversion webhook may return a much larger object.
-  return conversion.fromStored(read).then((object) => {
-    const sizeBytes = isMarkedLarge(object) ? Infinity : rest.sizeBytes;
-    return { object, ...rest, sizeBytes };
-  });
+  return conversion.fromStored(read).then((object) => ({
+    object,
+    revision,
+    value,
+    sizeBytes: isMarkedLarge(object) ? Infinity : sizeBytes,
+  }));
 }
 
 function rangeOf(result: TxnResult, at: number): KeyValue | undefined {

@@ -5,7 +5,13 @@ import type { ApiError } from '../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { encodeKey } from './keys.js';
-import { prefixEnd, type Compare, type Op, type Txn, type TxnResult } from '../../store/index.js';
+import {
+  prefixEnd,
+  type Compare,
+  type KeyValueStore,
+  type Op,
+  type Txn,
+} from '../../store/index.js';
 
 /** Requires the key's mod revision to equal `revision`. 0 requires that the key does not exist. */
 export interface KeyCondition {
@@ -42,11 +48,13 @@ export interface GuardedWrite {
   readonly guards: readonly WritePrecondition[];
 }
 
+export const retry: WritePrecondition['lost'] = () => 'retry';
+
 /** Requires that the inputs of a decision are unchanged, and retries the write otherwise. */
 export const requireUnchanged = (...conditions: readonly Condition[]): WritePrecondition => ({
   conditions,
   also: [],
-  lost: () => 'retry',
+  lost: retry,
 });
 
 /** An allocation, such as a cluster IP or a node port, as the store needs it. */
@@ -95,7 +103,7 @@ const putOf = (key: string, value: JsonObject): Op => ({
 
 /**
  * Builds the transaction. `revision` is the object's mod revision as read, or 0 if it did not
- * exist. The failure branch reads what `findFailedPreconditions` needs.
+ * exist. The failure branch reads the object.
  */
 export function guardedTxn(
   write: Op & { readonly key: Uint8Array },
@@ -105,34 +113,27 @@ export function guardedTxn(
   const { key } = write;
   const compare: Compare[] = [{ key, target: 'mod', result: 'equal', number: revision }];
   const success: Op[] = [write];
-  const failure: Op[] = [{ type: 'range', key }];
   for (const { conditions, also } of guards) {
-    for (const condition of conditions) {
-      const [holds, probe] = toCompareAndProbe(condition);
-      compare.push(holds);
-      failure.push(probe);
-    }
+    for (const condition of conditions) compare.push(toCompare(condition));
     for (const op of also) success.push(op);
   }
-  return { compare, success, failure };
+  return { compare, success, failure: [{ type: 'range', key }] };
 }
 
-/** Returns the comparison for a condition, and a read that shows whether it failed. */
-function toCompareAndProbe(condition: Condition): [Compare, Op] {
+function toCompare(condition: Condition): Compare {
   const { revision } = condition;
-  if ('key' in condition) {
-    const key = encodeKey(condition.key);
-    return [
-      { key, target: 'mod', result: 'equal', number: revision },
-      { type: 'range', key, keysOnly: true },
-    ];
-  }
+  if ('key' in condition)
+    return { key: encodeKey(condition.key), target: 'mod', result: 'equal', number: revision };
   const key = encodeKey(condition.below);
-  const end = prefixEnd(key);
-  return [
-    { key, end, target: 'mod', result: 'less', number: revision + 1 },
-    { type: 'range', key, end, keysOnly: true, limit: 1, minModRevision: revision + 1 },
-  ];
+  return { key, end: prefixEnd(key), target: 'mod', result: 'less', number: revision + 1 };
+}
+
+/** Returns a read that shows whether the condition holds. */
+function toProbe(condition: Condition): Op {
+  const { key, end } = toCompare(condition);
+  return end === undefined
+    ? { type: 'range', key, keysOnly: true }
+    : { type: 'range', key, end, keysOnly: true, limit: 1, minModRevision: condition.revision + 1 };
 }
 
 export interface FailedPrecondition {
@@ -140,22 +141,34 @@ export interface FailedPrecondition {
   readonly lost: readonly Condition[];
 }
 
-/** Returns the preconditions that failed a transaction. It is empty if only the object changed. */
-export function findFailedPreconditions(
+export interface PreconditionFailure {
+  readonly losses: readonly FailedPrecondition[];
+  /** The store revision at which the preconditions were seen to fail. */
+  readonly revision: number;
+}
+
+/**
+ * Finds out which preconditions failed a transaction. These reads are not in its failure branch,
+ * because every write would then carry them through the Raft log. The result is empty if a failed
+ * condition holds again by now, in which case the caller simply retries.
+ */
+export async function findFailedPreconditions(
+  store: Pick<KeyValueStore, 'txn'>,
   guards: readonly WritePrecondition[],
-  { responses }: TxnResult,
-): FailedPrecondition[] {
+): Promise<PreconditionFailure> {
+  const success = guards.flatMap(({ conditions }) => conditions.map(toProbe));
+  const { responses, revision } = await store.txn({ compare: [], success, failure: [] });
   let at = 0;
-  return guards
+  const losses = guards
     .map((guard) => ({
       guard,
       lost: guard.conditions.filter((condition) => {
-        at += 1;
-        const seen = responses[at];
+        const seen = responses[at++];
         return seen?.type === 'range' && !holds(condition, seen.kvs[0]?.modRevision ?? 0);
       }),
     }))
     .filter(({ lost }) => lost.length > 0);
+  return { losses, revision };
 }
 
 /** `found` is the revision of the key or, for a range, of a key that was written too late. */

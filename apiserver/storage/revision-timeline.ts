@@ -22,8 +22,8 @@ const maxSamples = 100_000;
 
 export class Timeline {
   readonly #clock: Clock;
-  /** By revision, oldest first. */
-  readonly #authors = new Map<number, Author>();
+  /** A ring buffer, indexed by the revision modulo its size. */
+  #authors: ((Author & { readonly revision: number }) | undefined)[] = [];
   #samples: Sample[] = [];
 
   constructor(clock: Clock) {
@@ -38,7 +38,9 @@ export class Timeline {
   /** After a restore, later revisions are issued again for other changes. */
   #forgetAfter(revision: number): void {
     this.#samples = this.#samples.filter((sample) => sample.revision <= revision);
-    for (const known of this.#authors.keys()) if (known > revision) this.#authors.delete(known);
+    this.#authors = this.#authors.map((author) =>
+      author && author.revision <= revision ? author : undefined,
+    );
   }
 
   /** Records that the store has reached this revision. */
@@ -53,14 +55,12 @@ export class Timeline {
   }
 
   written(revision: number, user: string): void {
-    this.#authors.set(revision, { user, atMs: this.#clock.now() });
-    if (this.#authors.size <= maxAuthors) return;
-    const [oldest = 0] = this.#authors.keys();
-    this.#authors.delete(oldest);
+    this.#authors[revision % maxAuthors] = { revision, user, atMs: this.#clock.now() };
   }
 
   authorOf(revision: number): Author | undefined {
-    return this.#authors.get(revision);
+    const author = this.#authors[revision % maxAuthors];
+    return author?.revision === revision ? { user: author.user, atMs: author.atMs } : undefined;
   }
 
   /** The time of the oldest sample, in milliseconds since the epoch. */

@@ -40,10 +40,36 @@ interface ResponseEncoding {
   readonly codec: Codec;
   /** Set if the stored bytes are in another version and cannot be served directly. */
   readonly conversion?: unknown;
+  readonly cachedBytes?: ((revision: number) => Uint8Array | undefined) | undefined;
+}
+
+/** Serializes lazily, because controllers often ignore the response. */
+class CommittedResult implements WriteResult {
+  readonly type: WriteResult['type'];
+  readonly object: KubeObject;
+  readonly revision: number;
+  readonly #serialize: () => Uint8Array;
+  #bytes: Uint8Array | undefined;
+
+  constructor(
+    type: WriteResult['type'],
+    object: KubeObject,
+    revision: number,
+    serialize: () => Uint8Array,
+  ) {
+    this.type = type;
+    this.object = object;
+    this.revision = revision;
+    this.#serialize = serialize;
+  }
+
+  get bytes(): Uint8Array {
+    return (this.#bytes ??= this.#serialize());
+  }
 }
 
 export function committedResult(
-  { codec, conversion }: ResponseEncoding,
+  { codec, conversion, cachedBytes }: ResponseEncoding,
   current: StoredObject | undefined,
   {
     outcome,
@@ -52,22 +78,12 @@ export function committedResult(
   revision: number,
 ): WriteResult {
   const { object } = outcome;
-  if (outcome.type === 'delete') {
-    // Serialize lazily, because controllers delete many objects without reading the response.
-    const print = (): Uint8Array => codec.print(object, revision);
-    return {
-      type: 'deleted',
-      get bytes() {
-        return print();
-      },
-      object,
-      revision,
-    };
-  }
+  const print = (): Uint8Array => codec.print(object, revision);
+  if (outcome.type === 'delete') return new CommittedResult('deleted', object, revision, print);
   const type = current === undefined ? 'created' : 'updated';
   const isStored = conversion === undefined && !(type === 'created' && codec.completeNew(object));
-  const bytes = isStored ? codec.finishWritten(value, revision) : codec.print(object, revision);
-  return { type, bytes, object, revision };
+  const finish = (): Uint8Array => cachedBytes?.(revision) ?? codec.finishWritten(value, revision);
+  return new CommittedResult(type, object, revision, isStored ? finish : print);
 }
 
 export function uncommittedResult(

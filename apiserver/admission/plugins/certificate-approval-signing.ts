@@ -33,10 +33,10 @@ const signerChecks: readonly SignerCheck[] = [
 export const certificateApprovalAndSigning = (authorizer: Authorizer): readonly AdmissionPlugin[] =>
   signerChecks.map(({ plugin, subresource, verb, appliesTo }) => ({
     name: plugin,
+    resources: [`certificatesigningrequests.${group}/${subresource}`],
     validate: async (request) => {
       const { resource, user, oldObject } = request;
-      if (resource.group !== group || resource.plural !== 'certificatesigningrequests') return;
-      if (request.subresource !== subresource || !appliesTo(request)) return;
+      if (!appliesTo(request)) return;
       const signer = getString(oldObject, 'spec', 'signerName');
       for (const name of [signer, `${signer.split('/')[0] ?? ''}/*`]) {
         const target = {

@@ -11,6 +11,7 @@ const signer = 'kubernetes.io/kube-apiserver-client';
 
 export const certificateSubjectRestriction: AdmissionPlugin = {
   name: 'CertificateSubjectRestriction',
+  resources: ['certificatesigningrequests.certificates.k8s.io'],
   validate: (request) => {
     const csr = matchObject(request, 'certificates.k8s.io', 'certificatesigningrequests');
     if (getString(csr, 'spec', 'signerName') !== signer) return;

@@ -16,10 +16,10 @@ const plural = 'certificatesigningrequests';
 /** `authorizer` must also check the permissions of the impersonating user. */
 export const csrImpersonationCheck = (authorizer: Authorizer): AdmissionPlugin => ({
   name: 'CertificateOfAnother',
+  resources: [`${plural}.${group}`],
   validate: async (request) => {
     const { resource, operation, user, object } = request;
     if (user.impersonation === undefined || operation !== 'CREATE') return;
-    if (resource.group !== group || resource.plural !== plural) return;
     if (getString(object, 'spec', 'signerName') !== kubeletClientSigner) return;
     const pem = Buffer.from(getString(object, 'spec', 'request'), 'base64').toString('latin1');
     for (const subresource of csrApprovalSubresources(user.name, parseCsr(pem))) {

@@ -33,6 +33,7 @@ export function defaultTolerationSeconds(
   ];
   return {
     name: 'DefaultTolerationSeconds',
+    resources: ['pods'],
     mutate: (request) => {
       const pod = matchObject(request, '', 'pods', ['CREATE', 'UPDATE']);
       if (pod === undefined) return;

@@ -14,6 +14,11 @@ const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
 export const draAdminAccess = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'DeviceAdminAccess',
+  resources: [
+    'resourceclaims.resource.k8s.io',
+    'resourceclaims.resource.k8s.io/status',
+    'resourceclaimtemplates.resource.k8s.io',
+  ],
   validate: async (request) => {
     const { resource, object, namespace = '' } = request;
     if (resource.group !== 'resource.k8s.io' || object === undefined) return;

@@ -18,6 +18,7 @@ import { requireUnchanged } from '../../storage/preconditions.js';
 import { runNowOrIncrementally } from '../../../runtime/scheduler/yield.js';
 import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
 import type { ListerSnapshot, EntryLister } from '../listers.js';
+import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 
 const limitRanges = { group: '', version: 'v1', plural: 'limitranges' };
 
@@ -27,43 +28,48 @@ const workPerStep = 500;
 export function limitRanger(listObjects: EntryLister): AdmissionPlugin {
   const withRanges = (
     request: AdmissionRequest,
-    use: (limits: readonly JsonObject[], object: KubeObject) => void,
-    begin: (ranges: ListerSnapshot) => void = () => undefined,
-  ): Promise<void> | undefined => {
-    const { object } = request;
+    use: (ranges: ListerSnapshot, object: KubeObject) => MaybePromise<void>,
+  ): MaybePromise<void> => {
+    const { object, namespace = '' } = request;
     if (object === undefined || !isLimited(request)) return undefined;
-    const workPerRange =
-      1 + containerLists.flatMap(([list]) => getObjects(object, 'spec', list)).length;
-    const each = function* ({ entries }: ListerSnapshot): Incremental<void> {
-      for (const [index, entry] of entries.entries()) {
-        if (index > 0 && (index * workPerRange) % workPerStep < workPerRange) yield;
-        use(limitsOf(entry.read()), object);
-      }
-    };
-    const run = (found: ListerSnapshot): Promise<void> | undefined => {
-      begin(found);
-      return runNowOrIncrementally(each(found)) ?? undefined;
-    };
-    const found = listObjects(limitRanges, request.namespace ?? '');
-    return found instanceof Promise ? found.then(run) : run(found);
+    return andThen(listObjects(limitRanges, namespace), (ranges) => use(ranges, object));
   };
   return {
     name: 'LimitRanger',
+    resources: ['pods', 'pods/resize', 'persistentvolumeclaims'],
     mutate: (request) =>
-      withRanges(request, (limits, object) => {
-        if (request.resource.plural === 'pods') applyContainerDefaults(object, limits);
-      }),
-    validate: (request) =>
-      withRanges(
-        request,
-        (limits) => {
-          check(request, limits);
-        },
-        ({ unchanged: condition }) => {
-          request.guards.push(requireUnchanged(condition));
-        },
+      withRanges(request, ({ entries }, object) =>
+        entries.length === 0 || request.resource.plural !== 'pods'
+          ? undefined
+          : forEachRange(entries, object, (limits) => {
+              applyContainerDefaults(object, limits);
+            }),
       ),
+    validate: (request) =>
+      withRanges(request, ({ entries, unchanged }, object) => {
+        request.guards.push(requireUnchanged(unchanged));
+        if (entries.length === 0) return undefined;
+        return forEachRange(entries, object, (limits) => {
+          check(request, limits);
+        });
+      }),
   };
+}
+
+function forEachRange(
+  entries: ListerSnapshot['entries'],
+  object: KubeObject,
+  use: (limits: readonly JsonObject[]) => void,
+): MaybePromise<void> {
+  const workPerRange =
+    1 + containerLists.flatMap(([list]) => getObjects(object, 'spec', list)).length;
+  const steps = function* (): Incremental<void> {
+    for (const [index, entry] of entries.entries()) {
+      if (index > 0 && (index * workPerRange) % workPerStep < workPerRange) yield;
+      use(limitsOf(entry.read()));
+    }
+  };
+  return runNowOrIncrementally(steps());
 }
 
 /**

@@ -34,9 +34,9 @@ const features: Readonly<Record<string, (next: KubeObject, old: KubeObject) => b
 
 export const nodeDeclaredFeatures = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'NodeDeclaredFeatureValidator',
+  resources: ['pods', 'pods/resize'],
   validate: async (request) => {
-    const { resource, subresource = 'resize', operation, object, oldObject } = request;
-    if (resource.group !== '' || resource.plural !== 'pods' || subresource !== 'resize') return;
+    const { operation, object, oldObject } = request;
     if (operation !== 'UPDATE' || object === undefined || oldObject === undefined) return;
     const name = getString(object, 'spec', 'nodeName');
     if (name === '' || object.metadata.generation === oldObject.metadata.generation) return;

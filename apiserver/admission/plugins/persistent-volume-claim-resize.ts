@@ -13,6 +13,7 @@ const storageClasses = { group: 'storage.k8s.io', version: 'v1', plural: 'storag
 
 export const persistentVolumeClaimResize = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'PersistentVolumeClaimResize',
+  resources: ['persistentvolumeclaims'],
   validate: async (request) => {
     const pvc = matchObject(request, '', 'persistentvolumeclaims', ['UPDATE']);
     if (pvc === undefined || !isExpanded(pvc, request.oldObject)) return;

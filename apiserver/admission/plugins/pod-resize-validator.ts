@@ -28,10 +28,10 @@ const zero: Quantity = { nano: 0n, format: 'DecimalSI' };
 
 export const podResizeValidator = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'PodResizeValidator',
+  resources: ['pods/resize'],
   validate: async (request) => {
-    const { resource, subresource, operation, object, oldObject } = request;
-    if (resource.group !== '' || resource.plural !== 'pods') return;
-    if (subresource !== 'resize' || operation !== 'UPDATE' || object === undefined) return;
+    const { operation, object, oldObject } = request;
+    if (operation !== 'UPDATE' || object === undefined) return;
     const name = getString(object, 'spec', 'nodeName');
     if (name === '' || object.metadata.generation === oldObject?.metadata.generation) return;
     const node = await getEntry(nodes, name);

@@ -4,12 +4,14 @@ import { getObject, getString } from '../../kinds/validation/field-accessors.js'
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
+import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 
 const nodes = { group: '', version: 'v1', plural: 'nodes' };
 const keys = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 
 export const podTopologyLabels = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'PodTopologyLabels',
+  resources: ['pods', 'pods/binding'],
   mutate: (request) => {
     const { object } = request;
     const node = targetNodeName(request);
@@ -29,13 +31,13 @@ function targetNodeName({ operation, resource, subresource, object }: AdmissionR
     : '';
 }
 
-async function copyTopologyLabels(
+const copyTopologyLabels = (
   object: KubeObject,
   node: string,
   getEntry: EntryGetter,
-): Promise<void> {
-  const labels = (await getEntry(nodes, node))?.labels ?? {};
-  const copied = Object.entries(labels).filter(([key]) => keys.includes(key));
-  if (copied.length === 0) return;
-  object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(copied) };
-}
+): MaybePromise<void> =>
+  andThen(getEntry(nodes, node), (entry) => {
+    const copied = Object.entries(entry?.labels ?? {}).filter(([key]) => keys.includes(key));
+    if (copied.length === 0) return;
+    object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(copied) };
+  });

@@ -33,6 +33,9 @@ interface ParamAuthorizationDeps {
 
 export const policyParamAuthorization = (deps: ParamAuthorizationDeps): AdmissionPlugin => ({
   name: 'ParamRights',
+  resources: Object.entries(policyResourceByBinding)
+    .flat()
+    .map((plural) => `${plural}.${group}`),
   validate: async (request) => {
     const { resource, subresource, object } = request;
     if (resource.group !== group || subresource !== undefined || object === undefined) return;

@@ -48,6 +48,7 @@ const noPriorityClass: Omit<PriorityClass, 'isDefault'> = {
 export function priority(getEntry: EntryGetter, listObjects: EntryLister): AdmissionPlugin {
   return {
     name: 'Priority',
+    resources: ['pods', 'priorityclasses.scheduling.k8s.io'],
     mutate: (request) => {
       preserveOnUpdate(request);
       const pod = matchObject(request, '', 'pods');

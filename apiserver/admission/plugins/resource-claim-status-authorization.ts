@@ -21,11 +21,10 @@ import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 
 export const resourceClaimStatusAuthorization = (authorizer: Authorizer): AdmissionPlugin => ({
   name: 'ClaimStatusRights',
+  resources: ['resourceclaims.resource.k8s.io/status'],
   validate: (request) => {
-    const { resource, subresource, object, oldObject } = request;
-    if (resource.group !== 'resource.k8s.io' || resource.plural !== 'resourceclaims')
-      return undefined;
-    if (subresource !== 'status' || object === undefined) return undefined;
+    const { object, oldObject } = request;
+    if (object === undefined) return undefined;
     return authorizeStatusChanges(
       authorizer,
       request,

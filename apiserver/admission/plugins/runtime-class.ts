@@ -17,6 +17,7 @@ const runtimeClasses = { group: 'node.k8s.io', version: 'v1', plural: 'runtimecl
 export function runtimeClass(getEntry: EntryGetter): AdmissionPlugin {
   return {
     name: 'RuntimeClass',
+    resources: ['pods'],
     mutate: (request) => {
       const spec = specOfNewPod(request);
       if (spec === undefined) return undefined;

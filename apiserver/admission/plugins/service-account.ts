@@ -17,13 +17,14 @@ import { requireUnchanged } from '../../storage/preconditions.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { sleep, type Clock } from '../../../store/index.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
+import { memoizeByEntry, type EntryGetter } from '../listers.js';
 import {
   enforcesMountableSecrets,
   referencesSecrets,
   checkMountableSecrets,
 } from './mountable-secrets.js';
 import { matchObject, admissionForbidden, unclassifiedError } from '../plugin-helpers.js';
+import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 
 export interface ServiceAccountPluginDeps {
   readonly clock: Clock;
@@ -35,13 +36,14 @@ export interface ServiceAccountPluginDeps {
 const serviceAccounts = { group: '', version: 'v1', plural: 'serviceaccounts' };
 const defaultName = 'default';
 
-async function getServiceAccount(
+function getServiceAccount(
   getEntry: EntryGetter,
-  { clock, hasAccountController }: ServiceAccountPluginDeps,
+  deps: ServiceAccountPluginDeps,
   request: AdmissionRequest,
   spec: JsonObject,
-): Promise<KubeObject> {
-  const { namespace = '', signal, guards } = request;
+  waits = 0,
+): MaybePromise<KubeObject> {
+  const { namespace = '', guards } = request;
   const name = getString(spec, 'serviceAccountName');
   if (name === '')
     throw admissionForbidden(
@@ -49,24 +51,29 @@ async function getServiceAccount(
       `no service account specified for pod ${namespace}/${request.name}`,
     );
   const path = `${namespace}/${name}`;
-  let entry = await getEntry(serviceAccounts, path);
-  // The controller is going to create this ServiceAccount empty, so the Pod need not wait for it.
-  // The wait can last for a whole rolling upgrade, if the leader's version lacks the controller.
-  if (entry === undefined && name === defaultName && hasAccountController)
-    return { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } };
-  for (let waits = 0; entry === undefined && name === defaultName && waits < maxWaits; waits++) {
-    await sleep(clock, waitMs, signal);
-    signal.throwIfAborted();
-    entry = await getEntry(serviceAccounts, path);
-  }
-  if (entry === undefined) {
+  return andThen(getEntry(serviceAccounts, path), (entry) => {
+    if (entry !== undefined) {
+      // Both admission phases read the ServiceAccount, and one precondition is enough.
+      if (!guards.some(({ conditions }) => conditions[0] === entry))
+        guards.push(requireUnchanged(entry));
+      if (entry.sizeBytes <= largeObjectBytes) return readAccount(entry);
+      return yieldForLargeObject(request, entry.sizeBytes).then(() => entry.read());
+    }
+    // The controller is going to create this ServiceAccount empty, so the Pod need not wait for it.
+    // The wait can last for a whole rolling upgrade, if the leader's version lacks the controller.
+    if (name === defaultName && deps.hasAccountController)
+      return { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } };
+    if (name === defaultName && waits < maxWaits)
+      return sleep(deps.clock, waitMs, request.signal).then(() => {
+        request.signal.throwIfAborted();
+        return getServiceAccount(getEntry, deps, request, spec, waits + 1);
+      });
     const missing = `serviceaccount ${quote(name)} not found`;
     throw admissionForbidden(request, `error looking up service account ${path}: ${missing}`);
-  }
-  guards.push(requireUnchanged(entry));
-  if (entry.sizeBytes > largeObjectBytes) await yieldForLargeObject(request, entry.sizeBytes);
-  return entry.read();
+  });
 }
+
+const readAccount = memoizeByEntry((account) => account);
 
 export function serviceAccount(
   getEntry: EntryGetter,
@@ -74,43 +81,42 @@ export function serviceAccount(
 ): AdmissionPlugin {
   return {
     name: 'ServiceAccount',
-    mutate: async (request) => {
+    resources: ['pods', 'pods/ephemeralcontainers'],
+    mutate: (request) => {
       const pod = matchObject(request, '', 'pods');
-      if (pod === undefined) return;
+      if (pod === undefined) return undefined;
       if (isMirrorPod(pod)) {
         validateMirrorPod(request, pod);
-        return;
+        return undefined;
       }
       const spec = getOrCreateObject(pod, 'spec');
       spec['serviceAccountName'] =
         getString(spec, 'serviceAccountName') || getString(spec, 'serviceAccount') || defaultName;
       spec['serviceAccount'] = spec['serviceAccountName'];
-      const account = await getServiceAccount(getEntry, deps, request, spec);
-      applyServiceAccount(account, spec, deps.random);
-      enforceMountableSecrets(account, spec, initialContainerLists, (message) =>
-        admissionForbidden(request, message),
-      );
-    },
-    validate: async (request) => {
-      const { resource, subresource, object: pod } = request;
-      const isEphemeralUpdate =
-        subresource === 'ephemeralcontainers' &&
-        resource.group === '' &&
-        resource.plural === 'pods';
-      if (pod === undefined || !(isEphemeralUpdate || matchObject(request, '', 'pods') === pod))
-        return;
-      if (isMirrorPod(pod)) {
-        if (!isEphemeralUpdate) validateMirrorPod(request, pod);
-        return;
-      }
-      const spec = getOrCreateObject(pod, 'spec');
-      const account = await getServiceAccount(getEntry, deps, request, spec);
-      if (isEphemeralUpdate)
-        enforceMountableSecrets(account, spec, ['ephemeralContainers'], unclassifiedError);
-      else
+      return andThen(getServiceAccount(getEntry, deps, request, spec), (account) => {
+        applyServiceAccount(account, spec, deps.random);
         enforceMountableSecrets(account, spec, initialContainerLists, (message) =>
           admissionForbidden(request, message),
         );
+      });
+    },
+    validate: (request) => {
+      const { subresource, operation, object: pod } = request;
+      const isEphemeralUpdate = subresource === 'ephemeralcontainers';
+      if (pod === undefined || !(isEphemeralUpdate || operation === 'CREATE')) return undefined;
+      if (isMirrorPod(pod)) {
+        if (!isEphemeralUpdate) validateMirrorPod(request, pod);
+        return undefined;
+      }
+      const spec = getOrCreateObject(pod, 'spec');
+      return andThen(getServiceAccount(getEntry, deps, request, spec), (account) => {
+        if (isEphemeralUpdate)
+          enforceMountableSecrets(account, spec, ['ephemeralContainers'], unclassifiedError);
+        else
+          enforceMountableSecrets(account, spec, initialContainerLists, (message) =>
+            admissionForbidden(request, message),
+          );
+      });
     },
   };
 }
@@ -181,16 +187,13 @@ function applyServiceAccount(account: KubeObject, spec: JsonObject, random: () =
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 const volumePrefix = 'kube-api-access-';
 
+const isTokenMount = (mount: JsonObject): boolean => getString(mount, 'mountPath') === mountPath;
+
 /** Mounts the token volume. On reinvocation it reuses the volume that it added before. */
 function mountToken(spec: JsonObject, random: () => number): void {
-  const unmounted = initialContainerLists
-    .flatMap((list) => getObjects(spec, list))
-    .filter(
-      (container) =>
-        !getObjects(container, 'volumeMounts').some(
-          (mount) => getString(mount, 'mountPath') === mountPath,
-        ),
-    );
+  const unmounted = getObjects(spec, 'initContainers')
+    .concat(getObjects(spec, 'containers'))
+    .filter((container) => !getObjects(container, 'volumeMounts').some(isTokenMount));
   if (unmounted.length === 0) return;
   const volumes = getObjects(spec, 'volumes');
   const existingName = volumes

@@ -6,10 +6,14 @@ import type { AdmissionPlugin } from '../chain.js';
 
 export const storageObjectInUseProtection: AdmissionPlugin = {
   name: 'StorageObjectInUseProtection',
-  mutate: ({ resource, subresource, operation, object }) => {
-    if (operation !== 'CREATE' || subresource !== undefined || object === undefined) return;
-    const isStorageGroup = resource.group === '' || resource.group === 'storage.k8s.io';
-    const finalizer = isStorageGroup ? storageProtectionFinalizers[resource.plural] : undefined;
+  resources: [
+    'persistentvolumeclaims',
+    'persistentvolumes',
+    'volumeattributesclasses.storage.k8s.io',
+  ],
+  mutate: ({ resource, operation, object }) => {
+    if (operation !== 'CREATE' || object === undefined) return;
+    const finalizer = storageProtectionFinalizers[resource.plural];
     const { finalizers = [] } = object.metadata;
     if (finalizer !== undefined && !finalizers.includes(finalizer))
       object.metadata.finalizers = [...finalizers, finalizer];

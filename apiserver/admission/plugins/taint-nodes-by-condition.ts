@@ -12,6 +12,7 @@ const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
 
 export const taintNodesByCondition: AdmissionPlugin = {
   name: 'TaintNodesByCondition',
+  resources: ['nodes'],
   mutate: (request) => {
     const node = matchObject(request, '', 'nodes');
     if (node === undefined) return;

@@ -83,7 +83,7 @@ function runIfConfigured(
   if (isAdmissionConfigResource(request.resource)) return undefined;
   const all = configurations.all();
   const start = (found: readonly (readonly Webhook[])[]): Promise<void> | undefined => {
-    const hooks = found.flat();
+    const hooks = found.length === 0 ? [] : found.flat();
     return hooks.length === 0 ? undefined : work(hooks);
   };
   return all instanceof Promise ? all.then(start) : start(all);

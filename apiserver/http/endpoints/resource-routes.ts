@@ -1,5 +1,6 @@
 // Routes resource requests. It looks up the resource, checks the URL and method against it, calls
 // the REST layer and renders the result in the negotiated format.
+import { setImmediate } from 'node:timers/promises';
 import { ApiError, noSuchResource } from '../../apimachinery/api-error.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Resource, Verb } from '../../kinds/resource.js';
@@ -36,10 +37,15 @@ const verbs: ReadonlySet<string> = new Set<Verb>([
 const isVerb = (verb: string): verb is Verb => verbs.has(verb);
 const verbsWithBody = new Set<Verb>(['create', 'update', 'patch', 'delete', 'deletecollection']);
 
+export interface ResourceRoutesDeps extends RenderDeps {
+  readonly trace: Tracer;
+  readonly hasWatchers: (resource: Resource) => boolean;
+}
+
 export class ResourceRoutes {
   readonly #catalog: ResourceRegistry;
   readonly #rest: Rest;
-  readonly #deps: RenderDeps & { readonly trace: Tracer };
+  readonly #deps: ResourceRoutesDeps;
   readonly #onWarning: (text: string) => void;
   readonly #negotiator = new Negotiator();
 
@@ -47,7 +53,7 @@ export class ResourceRoutes {
   constructor(
     catalog: ResourceRegistry,
     rest: Rest,
-    deps: RenderDeps & { readonly trace: Tracer },
+    deps: ResourceRoutesDeps,
     onWarning: (text: string) => void,
   ) {
     this.#catalog = catalog;
@@ -79,6 +85,9 @@ export class ResourceRoutes {
     if (verb === 'watch') this.#countWatch(context, resource);
     const resolved = { resource, verb, body, onWarning: this.#onWarning };
     const reply = await this.#rest.handle(new HttpRestRequest(context, info, resolved));
+    // Let watchers hear of a write before its author does, so that controllers act on current
+    // caches. Their events are written in this event-loop iteration, unless they have fallen behind.
+    if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();
     if (context.record) recordReply(context.record, reply, resolved);
     const subresource = info.subresource === '' ? undefined : info.subresource;
     return render(context, reply, { resource, subresource, media }, this.#deps);
@@ -216,6 +225,10 @@ class HttpRestRequest implements RestRequest {
 
   get signal(): AbortSignal {
     return this.#context.signal;
+  }
+
+  get isAborted(): boolean {
+    return this.#context.isAborted;
   }
 
   get annotate(): RestRequest['annotate'] {

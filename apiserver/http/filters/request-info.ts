@@ -45,33 +45,32 @@ const verbs: ReadonlyMap<string, readonly [one: string, all: string]> = new Map(
 export function parseRequestInfo(method: string, rawPath: string, search: string): RequestInfo {
   const path = decodePath(rawPath);
   const segments = path.slice(1, path.endsWith('/') ? -1 : undefined).split('/');
-  const [root, group = ''] = segments[0] === 'api' ? ['api'] : segments;
-  const version = root === 'api' ? 1 : 2;
-  const prefix = prefixes.find((word) => word === segments[version + 1]);
+  const root = segments[0];
+  const versionAt = root === 'api' ? 1 : 2;
+  const afterVersion = segments[versionAt + 1];
+  // Legacy verb prefixes precede the resource in the path.
+  const prefix = afterVersion === 'watch' || afterVersion === 'proxy' ? afterVersion : undefined;
   // The index of the first segment after the version and any legacy prefix.
-  let index = version + (prefix === undefined ? 1 : 2);
+  let index = versionAt + (prefix === undefined ? 1 : 2);
   if ((root !== 'api' && root !== 'apis') || segments.length <= index)
     return { type: 'path', verb: method.toLowerCase(), path };
   const namespace = segments[index] === 'namespaces' ? (segments[index + 1] ?? '') : '';
   if (namespace !== '' && !isNamespaceSubresource(segments[index + 2])) index += 2;
-  const [plural = '', name = ''] = segments.slice(index, index + 2);
-  // Under /proxy/, everything after the name belongs to the proxied request.
-  const subresource = prefix === 'proxy' ? '' : (segments[index + 2] ?? '');
-  const rest = segments.slice(prefix === 'proxy' ? index + 2 : index + 3);
-  const verb = prefix ?? verbOf(method, name, search);
-  const resource = {
-    group,
-    version: segments[version] ?? '',
+  const name = segments[index + 1] ?? '';
+  return {
+    type: 'resource',
+    verb: prefix ?? verbOf(method, name, search),
+    path,
+    group: root === 'api' ? '' : (segments[1] ?? ''),
+    version: segments[versionAt] ?? '',
     namespace,
-    plural,
-    subresource,
+    plural: segments[index] ?? '',
+    // Under /proxy/, everything after the name belongs to the proxied request.
+    subresource: prefix === 'proxy' ? '' : (segments[index + 2] ?? ''),
     name,
+    rest: segments.slice(prefix === 'proxy' ? index + 2 : index + 3),
   };
-  return { type: 'resource', verb, path, ...resource, rest };
 }
-
-/** Legacy verb prefixes that precede the resource in the path. */
-const prefixes = ['watch', 'proxy'] as const;
 
 function verbOf(method: string, name: string, search: string): string {
   const [one, all] = verbs.get(method) ?? ['', ''];

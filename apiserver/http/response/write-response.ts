@@ -4,7 +4,6 @@ import { Readable } from 'node:stream';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import type { RequestContext, Headers, Reply } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
-import type { Ticket } from '../flow-control/priority-level.js';
 import { acceptsGzip, waitForDrain } from './util.js';
 import { WatchOutput, type OutputLimits } from './watch-stream.js';
 
@@ -43,13 +42,7 @@ export async function writeReply(
       ) {
         return writeCompressed(context, reply.code, reply.contentType, [reply.body]);
       }
-      allowsBody = writeHead(context, reply.code, {
-        ...(reply.code === 204 ? {} : { 'Content-Type': reply.contentType }),
-        // A 204 has no body, and the Content-Length of a 304 would describe a body that is not
-        // sent.
-        ...([204, 304].includes(reply.code) ? {} : { 'Content-Length': String(reply.body.length) }),
-        ...reply.headers,
-      });
+      allowsBody = writeHead(context, reply.code, bodyHeaders(reply));
       if (!allowsBody) return;
       if (reply.body.length > maxSingleWriteBytes)
         return writeChunks(context, splitBody(reply.body));
@@ -94,29 +87,28 @@ function writeHead(context: RequestContext, code: number, headers: Headers): boo
   const { request, response } = context;
   const isTooLong =
     !request.complete && !request.reset && declaredBytes(context) > maxDiscardedBytes;
-  const { ticket } = context;
-  response.writeHead(code, {
+  const all: Record<string, string | string[]> = {
     'Audit-Id': context.auditId,
     'Cache-Control': 'no-cache, private',
-    ...(ticket !== undefined && flowControlHeaders(ticket)),
-    ...(context.warnings.length > 0 && { Warning: context.warnings }),
-    ...(isTooLong && { Connection: 'close' }),
-    ...headers,
-  });
+  };
+  const { ticket, warnings } = context;
+  // A deleted mandatory APF object stays in effect, without a UID, until it is recreated.
+  if (ticket !== undefined && (ticket.flow.schema.uid ?? ticket.level.uid) !== undefined) {
+    all['X-Kubernetes-Pf-Flowschema-Uid'] = ticket.flow.schema.uid ?? '';
+    all['X-Kubernetes-Pf-Prioritylevel-Uid'] = ticket.level.uid ?? '';
+  }
+  if (warnings.length > 0) all['Warning'] = warnings;
+  if (isTooLong) all['Connection'] = 'close';
+  response.writeHead(code, Object.assign(all, headers));
   return !response.writableEnded;
 }
 
-/**
- * Builds the APF headers. A deleted mandatory object stays in effect, without a UID, until it is
- * recreated.
- */
-function flowControlHeaders({ flow, level }: Ticket): Headers {
-  const [schemaUid, levelUid] = [flow.schema.uid, level.uid];
-  if (schemaUid === undefined && levelUid === undefined) return {};
-  return {
-    'X-Kubernetes-Pf-Flowschema-Uid': schemaUid ?? '',
-    'X-Kubernetes-Pf-Prioritylevel-Uid': levelUid ?? '',
-  };
+function bodyHeaders({ code, contentType, body, headers }: Reply & { type: 'bytes' }): Headers {
+  // A 204 has no body, and the Content-Length of a 304 would describe a body that is not sent.
+  if (code === 204) return headers ?? {};
+  if (code === 304) return { 'Content-Type': contentType, ...headers };
+  const own = { 'Content-Type': contentType, 'Content-Length': String(body.length) };
+  return headers === undefined ? own : Object.assign(own, headers);
 }
 
 const declaredBytes = ({ request }: RequestContext): number =>

@@ -138,7 +138,7 @@ function* recordChanges(input: UpdateInput, managers: Managers): Incremental<voi
  * so that the write is detected as a no-op. Returns true if the objects are now equal.
  */
 export function restoreTimestampsIfNoOp(live: KubeObject, updated: KubeObject): boolean {
-  if (!equalJson(withoutManagedFields(live), withoutManagedFields(updated))) return false;
+  if (!hasSameContent(live, updated)) return false;
   const old = live.metadata.managedFields ?? [];
   const current = updated.metadata.managedFields ?? [];
   if (old.length !== current.length) return false;
@@ -148,6 +148,14 @@ export function restoreTimestampsIfNoOp(live: KubeObject, updated: KubeObject): 
   );
   if (isSame) setManagedFields(updated, live.metadata.managedFields);
   return isSame;
+}
+
+/** Ignores managedFields and resourceVersion. The status is compared first, as it changes most. */
+function hasSameContent(live: KubeObject, updated: KubeObject): boolean {
+  if (!equalJson(live['status'], updated['status'])) return false;
+  const { managedFields, resourceVersion } = updated.metadata;
+  const metadata = { ...live.metadata, managedFields, resourceVersion };
+  return equalJson({ ...live, metadata }, updated);
 }
 
 const entryKey = ({ manager, operation, apiVersion, subresource }: ManagedFieldsEntry): string =>

@@ -84,7 +84,9 @@ async function bind(
   const parameters = writeParameters(call.query, 'CreateOptions');
   const write = createWriteContext(
     rest,
-    withRequestChanges(call, { resource: pods, subresource: 'binding' }),
+    call.subresource === 'binding'
+      ? call
+      : withRequestChanges(call, { resource: pods, subresource: 'binding' }),
     parameters,
     pods,
   );
@@ -108,10 +110,12 @@ async function bind(
   };
   await rest.objects.update(
     storageTarget(rest, pods, call.namespace, name),
-    async (current) => {
+    (current) => {
       if (current === undefined) throw notFound(pods, name);
       checkPreconditions(pods, current.object, preconditions);
-      const next = cloneJson(current.object);
+      // The stages modify only the top level of the metadata and the spec.
+      const { object: old } = current;
+      const next = { ...old, metadata: { ...old.metadata }, spec: { ...getObject(old, 'spec') } };
       assign(next, nodeName, write.now);
       const { annotations } = binding.metadata;
       if (annotations !== undefined) {

@@ -3,21 +3,14 @@
 import { badRequest, methodNotSupported, notFound } from '../../apimachinery/api-error.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
 import { cloneJson, stringifyJson } from '../../apimachinery/json/json.js';
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-  type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import { applyJsonPatch, maxPatchedBytes } from '../../patch/json-patch.js';
-import { applyMergePatch } from '../../patch/merge-patch.js';
-import { requireObjectPatch } from '../../patch/patch-errors.js';
-import { applyStrategicMergePatch } from '../../patch/strategic-merge.js';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { maxPatchedBytes } from '../../patch/json-patch.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import { typeOf } from '../../schema/compile-type.js';
 import { findObject } from '../verbs/get.js';
-import { mapPatchErrors, readPatched } from '../verbs/patch-helpers.js';
+import { applyPatch, readPatched } from '../verbs/patch-helpers.js';
 import { applyTo, checkConfiguration } from '../verbs/apply.js';
-import { patchType, readPatch, type ReadPatch } from '../verbs/patch.js';
+import { patchType, readPatch, type PatchType, type ReadPatch } from '../verbs/patch.js';
 import { writeParameters } from '../query-options.js';
 import { checkName, readBody, ensureNamespaceMatches, toTypedObject } from '../read-body.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
@@ -68,9 +61,14 @@ async function patch(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const parameters = writeParameters(call.query, 'PatchOptions', type === 'apply');
   const write = createWriteContext(rest, call, parameters);
   const patching = await readPatch(call, type);
-  if (type !== 'apply') return change(write, (scaled) => patchScale(write, scaled, patching));
+  if (type !== 'apply')
+    return change(write, (scaled) => write.yielder.run(patchScale(write, scaled, type, patching)));
   checkConfiguration(call, patching.value, scaleKind);
-  return change(write, (scaled) => applyTo(write, scaled, patching, scaleKind), 'applied');
+  return change(
+    write,
+    (scaled) => write.yielder.run(applyTo(write, scaled, patching, scaleKind)),
+    'applied',
+  );
 }
 
 /** `toDesired` maps the current Scale to the one that the client requests. */
@@ -125,24 +123,18 @@ async function change(
   return reply(scaleOf({ ...object, metadata: { ...object.metadata, ...revision } }, resource));
 }
 
-async function patchScale(
+function* patchScale(
   { rest, call, yielder, parameters: { fieldValidation } }: WriteContext,
   scaled: KubeObject,
-  { type, value, duplicates }: ReadPatch,
-): Promise<KubeObject> {
+  type: Exclude<PatchType, 'apply'>,
+  { value, duplicates }: ReadPatch,
+): Incremental<KubeObject> {
   if (type === 'json') yielder.expect(maxPatchedBytes(value, call.body.length));
-  const result = await mapPatchErrors<Json>(() => {
-    if (type === 'json') return yielder.run(applyJsonPatch(scaled, value));
-    if (type !== 'strategic')
-      return yielder.run(applyMergePatch(scaled, requireObjectPatch(value, 'merge')));
-    const scaleType = typeOf(scaleKind.schemaName, rest.types);
-    return yielder.run(
-      applyStrategicMergePatch(scaled, requireObjectPatch(value, type), scaleType),
-    );
-  });
+  const result = yield* applyPatch(scaled, type, value, typeOf(scaleKind.schemaName, rest.types));
   const copy = cloneJson(result) as JsonObject; // Safe because the patched object is checked next.
   const patched = { target: scaled, isStrategic: type === 'strategic', patch: value, result: copy };
-  return readPatched(patched, () =>
+  return yield* readPatched(
+    patched,
     toTypedObject(rest, call, scaleKind, { value: copy, duplicates, fieldValidation }),
   );
 }

@@ -14,10 +14,11 @@ import { applyConfiguration } from '../../patch/managed-fields/apply.js';
 import { typeOf } from '../../schema/compile-type.js';
 import { mapPatchErrors } from './patch-helpers.js';
 import { ownableFields, managerApiVersions } from '../managed-fields.js';
-import { toTypedObject, toTypedObjectIncrementally, type BodyKind } from '../read-body.js';
+import { toTypedObject, type BodyKind } from '../read-body.js';
 import type { RestRequest } from '../rest-request.js';
 import type { WriteContext } from '../rest-deps.js';
 import { rejectOversizedObject } from '../size-limits.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 
 /** The applied configuration. */
 export interface Configuration {
@@ -53,14 +54,14 @@ export function checkConfiguration(call: RestRequest, value: Json, { gvk }: Body
 }
 
 /** Returns `live` merged with the configuration, with updated managedFields. */
-export async function applyTo(
+export function* applyTo(
   write: WriteContext,
   live: KubeObject | undefined,
   { value, duplicates }: Configuration,
   kind: BodyKind,
-): Promise<KubeObject> {
-  const { rest, call, parameters, manager, now, yielder } = write;
-  await yielder.next();
+): Incremental<KubeObject> {
+  const { rest, call, parameters, manager, now } = write;
+  yield;
   rejectOversizedObject(value, call.body.length);
   // Safe because checkConfiguration verified that the value is an object.
   const configuration = cloneJson(value) as JsonObject as KubeObject;
@@ -79,15 +80,13 @@ export async function applyTo(
     apiVersions: managerApiVersions(write),
     ...ownableFields(write),
   });
-  const merged = await mapPatchErrors(() => yielder.run(steps));
-  await yielder.next();
+  const merged = yield* mapPatchErrors(() => steps);
+  yield;
   const copy = cloneJson(merged);
-  await yielder.next();
+  yield;
   const { fieldValidation } = parameters;
   const untyped = { value: copy, duplicates: [], fieldValidation, keepsNulls: true };
-  return yielder.isLarge
-    ? yielder.run(toTypedObjectIncrementally(rest, call, kind, untyped))
-    : toTypedObject(rest, call, kind, untyped);
+  return yield* toTypedObject(rest, call, kind, untyped);
 }
 
 function reportDuplicates(

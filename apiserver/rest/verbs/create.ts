@@ -1,6 +1,5 @@
 // Handles POST, and the creation of a missing object by PUT or apply.
 import { requireAuthorized } from '../../auth/authorization/impersonation.js';
-import type { AdmissionRequest } from '../../admission/chain.js';
 import {
   ApiError,
   badRequest,
@@ -13,26 +12,28 @@ import { nameSuffix, suffixLength } from '../../apimachinery/generate-name.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { GuardedWrite } from '../../storage/preconditions.js';
 import type { WriteResult } from '../../storage/object-store.js';
-import {
-  throwIfTooManyErrors,
-  throwIfInvalid,
-  ruleErrors,
-  structuralErrors,
-  warn,
-} from '../validate.js';
-import { crdPreconditions } from '../crd-precondition.js';
+import { WriteAdmissionRequest } from '../admission-request.js';
+import { throwIfTooManyErrors, ruleErrors, structuralErrors } from '../validate.js';
 import { recordWrite } from '../managed-fields.js';
-import { toAdmissionOptions, writeParameters } from '../query-options.js';
+import { writeParameters } from '../query-options.js';
 import { ownKind, readBody, ensureNamespaceMatches } from '../read-body.js';
 import { restoreStatusZeros } from '../status-zeros.js';
-import { initialPreconditions, type RestRequest, type RestReply } from '../rest-request.js';
+import type { RestRequest, RestReply } from '../rest-request.js';
 import {
-  allocationContext,
   storageTarget,
   createWriteContext,
   type RestDeps,
   type WriteContext,
 } from '../rest-deps.js';
+import {
+  addPreconditions,
+  allocate,
+  emitWarnings,
+  rejectIfInvalid,
+  type WriteAttempt,
+} from '../write-stages.js';
+import type { Stage } from '../write-yielder.js';
+import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 
 export async function create(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const write = createWriteContext(rest, call, writeParameters(call.query, 'CreateOptions'));
@@ -40,11 +41,11 @@ export async function create(rest: RestDeps, call: RestRequest): Promise<RestRep
   return { type: 'object', code: 201, entry: written };
 }
 
-async function readNew({ rest, call, parameters }: WriteContext): Promise<KubeObject> {
-  const object = await readBody(rest, call, ownKind(call.resource), parameters.fieldValidation);
-  ensureNamespaceMatches(call, object);
-  return object;
-}
+const readNew: ReadNew = ({ rest, call, parameters }) =>
+  andThen(readBody(rest, call, ownKind(call.resource), parameters.fieldValidation), (object) => {
+    ensureNamespaceMatches(call, object);
+    return object;
+  });
 
 /** Returns a fresh copy of the request's object, because each attempt mutates its own. */
 export type ReadNew = (write: WriteContext) => Promise<KubeObject> | KubeObject;
@@ -65,13 +66,14 @@ export async function createObject(
     const { namespace, name = '', generateName = '' } = object.metadata;
     const isGenerated =
       cachedSuffix !== undefined && name === generatedName(generateName, cachedSuffix);
-    const make = async (attempt: number): Promise<GuardedWrite> => {
-      if (attempt === 0) return first;
+    const prepareAgain = async (): Promise<GuardedWrite> => {
       const next = await read(write);
       const prepared = await prepare(write, next, ownership, suffix);
       if (next.metadata.name === name) return prepared;
       throw conflict(resource, name, 'admission has given the object another name each time');
     };
+    const make = (attempt: number): MaybePromise<GuardedWrite> =>
+      attempt === 0 ? first : prepareAgain();
     const target = storageTarget(rest, resource, namespace, name, call.user);
     try {
       const options = { dryRun: parameters.isDryRun, request: call.id, user: call.user.name };
@@ -117,84 +119,66 @@ const maxNameLength = 63;
 const generatedName = (prefix: string, suffix: string): string =>
   prefix.slice(0, maxNameLength - suffixLength) + suffix;
 
-/**
- * Runs admission, validation and allocation, and returns the object with its write preconditions.
- * `suffix` returns the random suffix for generateName.
- */
-async function prepare(
+interface CreateAttempt extends WriteAttempt {
+  readonly admission: WriteAdmissionRequest;
+  readonly ownership: 'record' | 'applied';
+  /** Returns the random suffix for generateName. */
+  readonly suffix: () => string;
+  readonly sentVersion: string;
+}
+
+const stages: readonly Stage<CreateAttempt>[] = [
+  ({ write, object, ownership }) =>
+    ownership === 'record' ? recordWrite(write, undefined, object) : undefined,
+  addPreconditions,
+  ({ write, admission }) => {
+    rejectIfCrdTerminating(write.resource, admission.name);
+    return write.rest.admission.mutate(admission);
+  },
+  setServerFields,
+  validateStructure,
+  validateKind,
+  validateRules,
+  rejectIfInvalid,
+  emitWarnings,
+  ({ write, admission, object }) => {
+    admission.name ||= object.metadata.name ?? '';
+    return write.rest.admission.validate(admission);
+  },
+  rejectResourceVersion,
+  allocate,
+];
+
+/** Runs admission, validation and allocation, and returns the object with its preconditions. */
+function prepare(
   write: WriteContext,
   object: KubeObject,
   ownership: 'record' | 'applied',
   suffix: () => string,
-): Promise<GuardedWrite> {
-  const { rest, call, resource, parameters, yielder } = write;
-  const { strategy } = resource;
-  const version = object.metadata.resourceVersion ?? '';
+): MaybePromise<GuardedWrite> {
+  const sentVersion = object.metadata.resourceVersion ?? '';
   wipeMetadata(object);
-  await yielder.next();
-  if (ownership === 'record') await yielder.run(recordWrite(write, undefined, object));
-  const guards = await initialPreconditions(call, undefined);
-  const admitted = {
-    operation: 'CREATE' as const,
-    resource,
-    subresource: undefined,
-    namespace: object.metadata.namespace,
-    ...{ name: object.metadata.name ?? '', nameInPath: call.name },
+  const admission = new WriteAdmissionRequest(write, object, undefined);
+  const attempt = {
+    write,
     object,
-    oldObject: undefined,
-    user: call.user,
-    isDryRun: parameters.isDryRun,
-    options: () => toAdmissionOptions('CreateOptions', call.query),
-    warn: call.warn,
-    annotate: call.annotate,
-    signal: call.signal,
-    id: call.id,
-    guards,
+    old: undefined,
+    admission,
+    structuralErrors: [],
+    errors: [],
+    ownership,
+    suffix,
+    sentVersion,
   };
-  guards.push(...crdPreconditions(rest, resource));
-  rejectIfCrdTerminating(resource, admitted.name);
-  await mutate(write, admitted, suffix);
-  setServerFields(write, object);
-  await yielder.next();
-  const errors = structuralErrors(rest, resource, object);
-  await yielder.next();
-  throwIfTooManyErrors(resource, object, errors);
-  const violations = [
-    ...errors,
-    ...(strategy.validate?.(object) ?? []),
-    ...(strategy.validateCreate?.(object) ?? []),
-  ];
-  const ruleViolations = await ruleErrors(write, object, undefined, errors);
-  throwIfInvalid(resource, object, [...violations, ...ruleViolations]);
-  await warn(write, object, undefined);
-  await rest.admission.validate({
-    ...admitted,
-    name: admitted.name || (object.metadata.name ?? ''),
-  });
-  if (yielder.isLarge) await yielder.next();
-
-  // Upstream checks this in the storage layer, so it comes last and is skipped for dry runs.
-  if (version !== '' && version !== '0' && !parameters.isDryRun) {
-    throw badRequest('resourceVersion should not be set on objects to be created');
-  }
-  const allocation = allocationContext(write, guards);
-  const allocationErrors = await strategy.allocate?.(object, undefined, allocation);
-  throwIfInvalid(resource, object, allocationErrors ?? []);
-  await yielder.next();
-  return { object, guards };
+  return andThen(write.yielder.runStages(stages, attempt), () => ({
+    object,
+    guards: admission.guards,
+  }));
 }
 
-/**
- * Runs mutating admission, which cannot change the namespace or server-managed metadata. The UID,
- * creationTimestamp and generated name are assigned afterwards.
- */
-async function mutate(
-  { rest, call, now, yielder }: WriteContext,
-  admitted: AdmissionRequest & { readonly object: KubeObject },
-  suffix: () => string,
-): Promise<void> {
-  const { object } = admitted;
-  await rest.admission.mutate({ ...admitted, expectGrowth: yielder.expect.bind(yielder) });
+/** Runs after mutating admission, which cannot change the namespace or server-managed metadata. */
+function setServerFields({ write, object, suffix }: CreateAttempt): void {
+  const { rest, call, resource, context, now } = write;
   wipeMetadata(object);
   const { metadata } = object;
   metadata.uid = rest.newUid();
@@ -202,13 +186,38 @@ async function mutate(
   const { name = '', generateName = '' } = metadata;
   if (name === '' && generateName !== '') metadata.name = generatedName(generateName, suffix());
   ensureNamespaceMatches(call, object);
-}
-
-function setServerFields(write: WriteContext, object: KubeObject): void {
-  const { resource, context } = write;
   resource.strategy.prepareForCreate?.(object, context);
   restoreStatusZeros(write, object);
   if (resource.hasGeneration) object.metadata.generation = 1;
+}
+
+function validateStructure(attempt: CreateAttempt): void {
+  const { write, object } = attempt;
+  attempt.errors = structuralErrors(write.rest, write.resource, object);
+  attempt.structuralErrors = attempt.errors;
+  throwIfTooManyErrors(write.resource, object, attempt.errors);
+}
+
+function validateKind(attempt: CreateAttempt): void {
+  const { write, object, errors } = attempt;
+  const { strategy } = write.resource;
+  attempt.errors = errors.concat(
+    strategy.validate?.(object) ?? [],
+    strategy.validateCreate?.(object) ?? [],
+  );
+}
+
+function validateRules(attempt: CreateAttempt): MaybePromise<void> {
+  const { write, object } = attempt;
+  return andThen(ruleErrors(write, object, undefined, attempt.structuralErrors), (found) => {
+    attempt.errors = attempt.errors.concat(found);
+  });
+}
+
+/** Upstream checks this in the storage layer, so it comes late and is skipped for dry runs. */
+function rejectResourceVersion({ write, sentVersion }: CreateAttempt): void {
+  if (sentVersion !== '' && sentVersion !== '0' && !write.parameters.isDryRun)
+    throw badRequest('resourceVersion should not be set on objects to be created');
 }
 
 /** Rejects the creation of a custom resource whose CRD is terminating or deleted. */

@@ -14,7 +14,7 @@ import {
 } from '../../storage/object-store.js';
 import { crdPreconditions } from '../crd-precondition.js';
 import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
-import { initialPreconditions, type RestRequest, type RestReply } from '../rest-request.js';
+import type { RestRequest, RestReply } from '../rest-request.js';
 import { objectTimeMs, storageTarget, type RestDeps } from '../rest-deps.js';
 import { WriteYielder } from '../write-yielder.js';
 import { isReadyForRemoval } from '../update-pipeline.js';
@@ -64,7 +64,7 @@ export async function removeObject(
     target,
     async (current) => {
       if (current === undefined) throw notFound(resource, name);
-      const guards = await initialPreconditions(call, current.object);
+      const guards = [...((await call.guards?.(current.object)) ?? [])];
       const admitted = {
         operation: 'DELETE' as const,
         resource,
@@ -87,12 +87,12 @@ export async function removeObject(
       // Check preconditions first, so that validating admission only sees the intended object.
       checkPreconditions(resource, current.object, options);
       await rest.admission.validate(admitted);
-      const turns = new WriteYielder(current.sizeBytes, call);
-      await turns.next();
+      const yielder = new WriteYielder(current.sizeBytes, call);
+      await yielder.next();
       const nowMs = objectTimeMs(rest);
       const outcome = decideRemoval(resource, current, options, nowMs);
       if (outcome.type === 'put') onMarked?.(outcome.object, formatTime(nowMs));
-      await turns.next();
+      await yielder.next();
       const isKept = outcome.type === 'put';
       return guardedBy(isKept ? [...guards, ...crdPreconditions(rest, resource)] : guards, outcome);
     },

@@ -1,18 +1,24 @@
-// Maps patch errors to API responses and decodes the result of a patch.
+// Applies a patch, maps its errors to API responses and decodes the result.
 import { ApiError, badRequest } from '../../apimachinery/api-error.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { redactIfSecret } from '../../apimachinery/redacted.js';
 import { goValue } from '../../patch/managed-fields/go-format.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
+import type { Type } from '../../apimachinery/compiled-type.js';
+import { applyJsonPatch } from '../../patch/json-patch.js';
+import { applyMergePatch } from '../../patch/merge-patch.js';
+import { requireObjectPatch } from '../../patch/patch-errors.js';
+import { applyStrategicMergePatch } from '../../patch/strategic-merge.js';
 
 /**
  * kube-apiserver returns some invalid patches as 500 without a reason. They are client errors, so
  * this returns the same message as a 400.
  */
-export async function mapPatchErrors<T>(patching: () => Promise<T> | T): Promise<T> {
+export function* mapPatchErrors<T>(patching: () => Incremental<T>): Incremental<T> {
   try {
-    return await patching();
+    return yield* patching();
   } catch (error) {
     const isUnclassified = error instanceof ApiError && error.code === 500 && error.reason === '';
     throw isUnclassified ? badRequest(error.message) : error;
@@ -29,12 +35,12 @@ export interface Patched {
 }
 
 /** Decodes the result of a patch. As in upstream, errors are a 422 on the field `patch`. */
-export async function readPatched(
+export function* readPatched(
   { target, isStrategic, patch, result }: Patched,
-  read: () => Promise<KubeObject> | KubeObject,
-): Promise<KubeObject> {
+  read: Incremental<KubeObject>,
+): Incremental<KubeObject> {
   try {
-    return await read();
+    return yield* read;
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== 400) throw error;
     const why = error.message.replace(/^\S+ in version "[^"]*" cannot be handled as an? \S+: /, '');
@@ -44,3 +50,18 @@ export async function readPatched(
     throw invalidObject({ group: '', kind: '' }, '', [invalid('patch', badValue, why)]);
   }
 }
+
+/** Applies a patch of any type but apply. `type` describes the target for a strategic merge. */
+export const applyPatch = (
+  target: JsonObject,
+  patchType: 'json' | 'merge' | 'strategic',
+  patch: Json,
+  type: Type,
+): Incremental<Json> =>
+  mapPatchErrors<Json>(() => {
+    if (patchType === 'json') return applyJsonPatch(target, patch);
+    const object = requireObjectPatch(patch, patchType);
+    return patchType === 'merge'
+      ? applyMergePatch(target, object)
+      : applyStrategicMergePatch(target, object, type);
+  });

@@ -14,10 +14,8 @@ import {
   type KubeObject,
   type ObjectMeta,
 } from '../../apimachinery/kube-object.js';
-import { applyJsonPatch, maxPatchedBytes } from '../../patch/json-patch.js';
-import { applyMergePatch } from '../../patch/merge-patch.js';
-import { requireObjectPatch } from '../../patch/patch-errors.js';
-import { applyStrategicMergePatch } from '../../patch/strategic-merge.js';
+import { maxPatchedBytes } from '../../patch/json-patch.js';
+import type { Incremental } from '../../apimachinery/incremental.js';
 import { typeOf } from '../../schema/compile-type.js';
 import type { Resource } from '../../kinds/resource.js';
 import { decodeValue } from '../../schema/decode.js';
@@ -26,23 +24,18 @@ import { applyTo, checkConfiguration } from './apply.js';
 import { createMissing } from './create.js';
 import { parseLargeYaml } from '../yaml-worker-client.js';
 import { writeParameters } from '../query-options.js';
-import {
-  checkName,
-  ownKind,
-  ensureNamespaceMatches,
-  toTypedObject,
-  toTypedObjectIncrementally,
-} from '../read-body.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
+import { checkName, ownKind, ensureNamespaceMatches, toTypedObject } from '../read-body.js';
+import { throwIfAborted, type RestRequest, type RestReply } from '../rest-request.js';
 import {
   storageTarget,
   createWriteContext,
   type RestDeps,
   type WriteContext,
 } from '../rest-deps.js';
-import { mapPatchErrors, readPatched } from './patch-helpers.js';
+import { applyPatch, readPatched } from './patch-helpers.js';
 import { rejectOversizedObject, rejectOversizedBody } from '../size-limits.js';
 import { mainRules, updateObject, type UpdateRules } from '../update-pipeline.js';
+import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 
@@ -68,25 +61,23 @@ export interface ReadPatch {
   readonly duplicates: readonly string[];
 }
 
-export async function readPatch(call: RestRequest, type: PatchType): Promise<ReadPatch> {
-  const read = await decodePatch(call, type);
-  call.noteBody?.(read.value);
-  return read;
-}
+export const readPatch = (call: RestRequest, type: PatchType): MaybePromise<ReadPatch> =>
+  andThen(decodePatch(call, type), (read) => {
+    call.noteBody?.(read.value);
+    return read;
+  });
 
-async function decodePatch(call: RestRequest, type: PatchType): Promise<ReadPatch> {
+const decoder = new TextDecoder();
+
+function decodePatch(call: RestRequest, type: PatchType): MaybePromise<ReadPatch> {
   if (call.value !== undefined) return { type, value: call.value, duplicates: [] };
   if (type === 'apply') return readConfiguration(call);
   rejectOversizedBody(call.body, call.contentType);
   const seen = new Set<string>();
   try {
-    const text = new TextDecoder().decode(call.body);
-    const value = parseJson(text, { onDuplicate: (path) => seen.add(path) });
-    return {
-      type,
-      value,
-      duplicates: [...seen].map((path) => `duplicate field ${JSON.stringify(path)}`),
-    };
+    const value = parseJson(decoder.decode(call.body), { onDuplicate: (path) => seen.add(path) });
+    const duplicates = Array.from(seen, (path) => `duplicate field ${JSON.stringify(path)}`);
+    return { type, value, duplicates };
   } catch (error) {
     if (error instanceof JsonSyntaxError)
       throw badRequest(
@@ -118,11 +109,10 @@ export async function patch(
   const type = patchType(call, rest.types.isBuiltIn(resource.schema));
   const parameters = writeParameters(call.query, 'PatchOptions', type === 'apply');
   const write = createWriteContext(rest, call, parameters);
-  if (write.yielder.isLarge) await write.yielder.next();
-  const patching = await readPatch(call, type);
+  const { yielder } = write;
+  const patching = await andThen(yielder.next(), () => readPatch(call, type));
   const target = storageTarget(rest, resource, namespace, name, call.user);
   const isApply = type === 'apply';
-  await write.yielder.next();
   if (isApply) {
     checkConfiguration(call, patching.value, ownKind(resource));
     if (rules.isMain && (await rest.objects.read(target)) === undefined) {
@@ -132,19 +122,24 @@ export async function patch(
   }
   const written = await rest.objects.update(
     target,
-    async (current) => {
+    (current) => {
       // The request may have waited behind many other writes.
-      call.signal.throwIfAborted();
+      throwIfAborted(call);
       if (current === undefined) throw notFound(resource, name);
-      write.yielder.expect(current.sizeBytes);
-      const next = isApply
-        ? await applyTo(write, current.object, patching, ownKind(resource))
-        : await patched(write, current, patching);
-      ensureNamespaceMatches(call, next);
-      checkName(call, next);
-      return updateObject(write, current, next, {
-        ...rules,
-        ownership: isApply ? 'applied' : 'record',
+      yielder.expect(current.sizeBytes);
+      const steps =
+        type === 'apply'
+          ? applyTo(write, current.object, patching, ownKind(resource))
+          : patched(write, current, type, patching);
+      return andThen(yielder.run(steps), (next) => {
+        ensureNamespaceMatches(call, next);
+        checkName(call, next);
+        return updateObject(
+          write,
+          current,
+          next,
+          isApply ? { ...rules, ownership: 'applied' } : rules,
+        );
       });
     },
     { dryRun: parameters.isDryRun, request: call.id, user: call.user.name },
@@ -152,21 +147,23 @@ export async function patch(
   return { type: 'object', code: 200, entry: written };
 }
 
-async function patched(
-  write: WriteContext,
-  current: StoredObject,
-  { type, value: patch, duplicates }: ReadPatch,
-): Promise<KubeObject> {
-  const { rest, call, resource, parameters, yielder } = write;
-  await yielder.next();
-  if (type === 'json') yielder.expect(maxPatchedBytes(patch, current.sizeBytes + call.body.length));
-  const result = await mapPatchErrors(() => patchJson(write, current.object, type, patch));
-  await yielder.next();
+function* patched(
+  { rest, call, resource, parameters, yielder }: WriteContext,
+  { object: target, sizeBytes }: StoredObject,
+  type: Exclude<PatchType, 'apply'>,
+  { value: patch, duplicates }: ReadPatch,
+): Incremental<KubeObject> {
+  yield;
+  if (type === 'json') yielder.expect(maxPatchedBytes(patch, sizeBytes + call.body.length));
+  const isStrategic = type === 'strategic';
+  const applied = isStrategic && isJsonObject(patch) ? withoutKind(patch) : patch;
+  const result = yield* applyPatch(target, type, applied, typeOf(resource.schema, rest.types));
+  yield;
   if (!isJsonObject(result)) throw badRequest('the patched object is no JSON object');
   rejectOversizedObject(result, call.body.length);
   // The patch result shares unchanged values with the stored object, so copy it before mutating.
   // managedFields that the patch did not touch need no copying or decoding.
-  const owners = current.object.metadata.managedFields;
+  const owners = target.metadata.managedFields;
   const { metadata } = result;
   const keepsOwners =
     owners !== undefined && isJsonObject(metadata) && metadata['managedFields'] === owners;
@@ -174,30 +171,12 @@ async function patched(
     ? { ...result, metadata: { ...metadata, managedFields: undefined } }
     : result;
   const value = cloneJson<JsonObject>(copied);
-  await yielder.next();
+  yield;
   const untyped = { value, duplicates, fieldValidation: parameters.fieldValidation };
-  const kind = ownKind(resource);
-  const patchResult = { target: current.object, isStrategic: type === 'strategic', patch, result };
-  const next = await readPatched(patchResult, () =>
-    yielder.isLarge
-      ? yielder.run(toTypedObjectIncrementally(rest, call, kind, untyped))
-      : toTypedObject(rest, call, kind, untyped),
-  );
+  const read = toTypedObject(rest, call, ownKind(resource), untyped);
+  const next = yield* readPatched({ target, isStrategic, patch, result }, read);
   if (keepsOwners) next.metadata.managedFields = owners;
   return next;
-}
-
-function patchJson(
-  { rest, resource, yielder }: WriteContext,
-  target: JsonObject,
-  type: PatchType,
-  value: Json,
-): Promise<Json> | Json {
-  if (type === 'json') return yielder.run(applyJsonPatch(target, value));
-  if (type !== 'strategic')
-    return yielder.run(applyMergePatch(target, requireObjectPatch(value, 'merge')));
-  const patch = withoutKind(requireObjectPatch(value, type));
-  return yielder.run(applyStrategicMergePatch(target, patch, typeOf(resource.schema, rest.types)));
 }
 
 /** Drops kind and apiVersion, which Go ignores because it merges into a known type. */
@@ -217,7 +196,9 @@ async function createByApply(
   patching: ReadPatch,
 ): Promise<RestReply | undefined> {
   const make = async (): Promise<KubeObject> => {
-    const object = await applyTo(write, undefined, patching, ownKind(write.resource));
+    const object = await write.yielder.run(
+      applyTo(write, undefined, patching, ownKind(write.resource)),
+    );
     ensureNamespaceMatches(write.call, object);
     checkName(write.call, object);
     rejectUid(write.resource, object.metadata);

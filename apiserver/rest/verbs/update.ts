@@ -5,7 +5,7 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { createMissing } from './create.js';
 import { writeParameters } from '../query-options.js';
 import { checkName, ownKind, readBody, ensureNamespaceMatches } from '../read-body.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
+import { throwIfAborted, type RestRequest, type RestReply } from '../rest-request.js';
 import { storageTarget, createWriteContext, type RestDeps } from '../rest-deps.js';
 import { mainRules, uidMismatch, updateObject, type UpdateRules } from '../update-pipeline.js';
 
@@ -39,8 +39,8 @@ export async function update(
   const isSingleAttempt = hasResourceVersion && !hasOtherPreconditions;
   const written = await rest.objects.update(
     target,
-    async (current, attempt) => {
-      call.signal.throwIfAborted();
+    (current, attempt) => {
+      throwIfAborted(call);
       if (current === undefined) throw notFound(resource, name);
       // The pipeline mutates its input, so the body is used without copying only for a single
       // attempt.

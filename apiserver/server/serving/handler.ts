@@ -109,6 +109,7 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
       minWatchTimeoutMs: config.watchTimeoutMinMs,
       random: deps.random,
       trace: handlerDeps.trace,
+      hasWatchers: (resource) => deps.caches.for(resource).watcherCount > 0,
     },
     handlerDeps.onWarning,
   );

@@ -56,6 +56,11 @@ export class StoredEntry implements CacheEntry {
     return this.served ?? this.grown?.bytes ?? this.finish();
   }
 
+  /** The served bytes, if they have been computed and are retained. */
+  get computedBytes(): Uint8Array | undefined {
+    return this.served;
+  }
+
   /** The size of the served bytes, estimated if they are not computed yet. */
   get sizeBytes(): number {
     if (this.served !== undefined) return this.served.length;

@@ -77,6 +77,8 @@ export class WatchCaches implements CacheSource {
   /** Storage path -> the caches of the versions served from it (nearly always one). */
   private readonly byPath = new Map<string, WatchCache[]>();
   private readonly byResource = new Map<string, { row: CachedResource; cache: WatchCache }>();
+  /** The same caches by descriptor, which is the fastest lookup. */
+  private readonly byDescriptor = new Map<CachedResource, WatchCache>();
   private readonly retired = new WeakSet<CachedResource>();
   private readonly observers = new Set<KeyObserver>();
   private onRevision: (revision: number) => void = () => undefined;
@@ -111,14 +113,15 @@ export class WatchCaches implements CacheSource {
    * Returns the resource's cache. A changed CRD gets a new cache, and the old one's watches end.
    */
   for(resource: CachedResource): WatchCache {
+    const known = this.byDescriptor.get(resource);
+    if (known !== undefined) return known;
     const id = idOf(resource);
-    const known = this.byResource.get(id);
-    if (known?.row === resource) return known.cache;
     const cache = new WatchCache(this, cachedKind(resource, this.layout), this.limits);
     // A request that started with a replaced descriptor gets a temporary, unregistered cache.
     if (this.retired.has(resource)) return cache;
     const old = this.forget(id);
     this.byResource.set(id, { row: resource, cache });
+    this.byDescriptor.set(resource, cache);
     const path = this.layout.path(resource);
     this.byPath.set(path, [...(this.byPath.get(path) ?? []), cache]);
     // Reset last, because the old cache's listeners immediately request the new one.
@@ -202,6 +205,7 @@ export class WatchCaches implements CacheSource {
     const known = this.byResource.get(id);
     if (known === undefined) return undefined;
     this.byResource.delete(id);
+    this.byDescriptor.delete(known.row);
     const path = this.layout.path(known.row);
     const rest = (this.byPath.get(path) ?? []).filter((cache) => cache !== known.cache);
     if (rest.length === 0) this.byPath.delete(path);

@@ -14,7 +14,7 @@ import {
 } from '../../../apimachinery/kube-object.js';
 import { runNowOrIncrementally } from '../../../../runtime/scheduler/yield.js';
 import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../../chain.js';
-import type { EntryGetter, NamespaceIterator } from '../../listers.js';
+import { memoizeByEntry, type EntryGetter, type NamespaceIterator } from '../../listers.js';
 import {
   formatPolicyLabels,
   isStricter,
@@ -25,6 +25,7 @@ import {
 import { formatViolations, formatStandard, findViolations, type Standard } from './levels.js';
 import type { Violation } from './pod-view.js';
 import { defaultPodSecuritySettings, type PodSecuritySettings } from './settings.js';
+import { andThen, type MaybePromise } from '../../../../runtime/maybe-promise.js';
 
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 const pods = { group: '', version: 'v1', plural: 'pods' };
@@ -47,37 +48,50 @@ export function podSecurity(
   iterateNamespace: NamespaceIterator,
   settings: PodSecuritySettings = defaultPodSecuritySettings,
 ): AdmissionPlugin {
+  const standardsOf = memoizeByEntry(({ metadata }) =>
+    resolveStandards(metadata.labels ?? {}, settings.defaults),
+  );
   return {
     name: 'PodSecurity',
-    validate: async (request) => {
-      const { resource, subresource, namespace, object, operation } = request;
-      if (object === undefined || operation === 'CONNECT') return;
+    resources: ['namespaces', 'pods', 'pods/ephemeralcontainers', ...Object.keys(templates)],
+    validate: (request) => {
+      const { resource, namespace, object } = request;
+      if (object === undefined) return undefined;
+      if (resource.plural === 'namespaces')
+        return validateNamespace(request, object, { iterateNamespace, settings });
       const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
-      if (name === 'namespaces' && subresource === undefined) {
-        await validateNamespace(request, object, { iterateNamespace, settings });
-        return;
-      }
-      const isPod = name === 'pods';
-      const path = isPod ? [] : templates[name];
-      if (namespace === undefined || path === undefined) return;
-      if (subresource !== undefined && !(isPod && subresource === 'ephemeralcontainers')) return;
-      const podOrTemplate = valueAt(object, path);
-      if (!isJsonObject(podOrTemplate)) return;
+      const podOrTemplate = valueAt(object, templates[name] ?? []);
+      if (namespace === undefined || !isJsonObject(podOrTemplate)) return undefined;
       const exemption = settings.findExemption(request, podOrTemplate);
       if (exemption !== undefined) {
         request.annotate?.('pod-security.kubernetes.io/exempt', exemption);
-        return;
+        return undefined;
       }
-      const labels = (await getEntry(namespaces, namespace))?.labels ?? {};
-      const standards = resolveStandards(labels, settings.defaults);
-      // Only Pods skip unchanged updates. Reapplying a workload warns about the current policy.
-      if (isPod && !isChanged(podOrTemplate, request.oldObject)) return;
-      // Audit first, so that rejected Pods are recorded too.
-      await auditStandard(request, podOrTemplate, standards.audit);
-      if (isPod) await enforceStandard(request, podOrTemplate, standards.enforce);
-      await warn(request, podOrTemplate, standards.warn);
+      return andThen(getEntry(namespaces, namespace), (entry) => {
+        const standards =
+          entry === undefined ? resolveStandards({}, settings.defaults) : standardsOf(entry);
+        return checkStandards(request, podOrTemplate, standards);
+      });
     },
   };
+}
+
+function checkStandards(
+  request: AdmissionRequest,
+  pod: JsonObject,
+  standards: Standards,
+): MaybePromise<void> {
+  const { enforce, audit, warn: warned } = standards;
+  const isPrivileged =
+    enforce.level === 'privileged' && audit.level === 'privileged' && warned.level === 'privileged';
+  if (isPrivileged && request.annotate === undefined) return undefined;
+  const isPod = request.resource.plural === 'pods';
+  // Only Pods skip unchanged updates. Reapplying a workload warns about the current policy.
+  if (isPod && !isChanged(pod, request.oldObject)) return undefined;
+  // Audit first, so that rejected Pods are recorded too.
+  return auditStandard(request, pod, audit)
+    .then(() => (isPod ? enforceStandard(request, pod, enforce) : undefined))
+    .then(() => warn(request, pod, warned));
 }
 
 /**

@@ -4,14 +4,15 @@
 import { forbidden } from '../../../apimachinery/api-error.js';
 import { compareUtf8 } from '../../../apimachinery/utf8-compare.js';
 import { addQuantities, formatQuantity, type Quantity } from '../../../apimachinery/quantity.js';
-import { requireUnchanged, type WritePrecondition } from '../../../storage/preconditions.js';
+import type { WritePrecondition } from '../../../storage/preconditions.js';
 import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../../chain.js';
 import type { ListerSnapshot, EntryLister } from '../../listers.js';
-import { withoutQuotas } from './usage-tracker.js';
+import { quotaPrecondition } from './usage-tracker.js';
 import { checkQuotaCoverage, type LimitedResource } from './limited-resources.js';
 import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';
 import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.js';
 import { matchesScopes } from './scopes.js';
+import { andThen, type MaybePromise } from '../../../../runtime/maybe-promise.js';
 
 interface QuotaCheckDeps {
   readonly listObjects: EntryLister;
@@ -28,13 +29,9 @@ export function resourceQuota(
     validate: (request) => {
       const evaluator = getQuotaEvaluator(request.resource);
       if (evaluator === undefined || !isChecked(request, evaluator)) return undefined;
-      const precondition = checkQuotas(request, evaluator, { listObjects, limited });
-      if (precondition instanceof Promise)
-        return precondition.then((guard) => {
-          request.guards.push(guard);
-        });
-      request.guards.push(precondition);
-      return undefined;
+      return andThen(checkQuotas(request, evaluator, { listObjects, limited }), (guard) => {
+        request.guards.push(guard);
+      });
     },
   };
 }
@@ -47,13 +44,14 @@ function checkQuotas(
   request: AdmissionRequest,
   evaluator: QuotaEvaluator,
   deps: QuotaCheckDeps,
-): WritePrecondition | Promise<WritePrecondition> {
-  const decide = (found: ListerSnapshot): WritePrecondition => ({
-    ...check(request, evaluator, found, deps.limited),
-    renew: () => checkQuotas(request, evaluator, deps),
+): MaybePromise<WritePrecondition> {
+  return andThen(deps.listObjects(resourceQuotas, request.namespace ?? ''), (found) => {
+    const { entries, unchanged } = found;
+    const isWithoutQuotas = entries.length === 0;
+    if (!isWithoutQuotas || deps.limited.length > 0) check(request, evaluator, found, deps.limited);
+    const renew = (): MaybePromise<WritePrecondition> => checkQuotas(request, evaluator, deps);
+    return quotaPrecondition(unchanged, isWithoutQuotas, renew);
   });
-  const found = deps.listObjects(resourceQuotas, request.namespace ?? '');
-  return found instanceof Promise ? found.then(decide) : decide(found);
 }
 
 function isChecked(
@@ -68,9 +66,9 @@ function isChecked(
 function check(
   request: AdmissionRequest,
   evaluator: QuotaEvaluator,
-  { entries, unchanged: condition }: ListerSnapshot,
+  { entries }: ListerSnapshot,
   limited: readonly LimitedResource[],
-): WritePrecondition {
+): void {
   const { object, oldObject } = request;
   const newUsage = object && new ObjectUsage(evaluator, object, epochMs);
   const oldUsage = oldObject && new ObjectUsage(evaluator, oldObject, epochMs);
@@ -93,7 +91,6 @@ function check(
     const message = newUsage && checkQuota(getQuota(entry), evaluator, newUsage, oldUsage);
     if (message !== undefined) throw forbidden(request.resource, displayName(request), message);
   }
-  return entries.length === 0 ? withoutQuotas(condition) : requireUnchanged(condition);
 }
 
 /** Evaluating usage at time 0 means that no Pod is past its deletion grace period. */

@@ -11,6 +11,7 @@ import type { WatchCaches } from '../../../storage/cache/watch-cache-manager.js'
 import type { Codec } from '../../../storage/codec.js';
 import {
   requireUnchanged,
+  retry,
   type WritePrecondition,
   type RangeCondition,
 } from '../../../storage/preconditions.js';
@@ -70,17 +71,26 @@ export function quotaLockKey(
   return isQuota ? cacheKeyPrefix(caches.for(resource), namespace) : undefined;
 }
 
-interface WithoutQuotas extends WritePrecondition {
-  readonly isWithoutQuotas: true;
+interface QuotaPrecondition extends WritePrecondition {
+  /** A write to a namespace without quotas needs no usage tracking. */
+  readonly isWithoutQuotas: boolean;
 }
 
-/** A precondition that the namespace still has no quotas. Such a write needs no usage tracking. */
-export const withoutQuotas = (condition: RangeCondition): WithoutQuotas => ({
-  ...requireUnchanged(condition),
-  isWithoutQuotas: true,
+/** A precondition that the namespace's quotas are the ones that admission has checked. */
+export const quotaPrecondition = (
+  condition: RangeCondition,
+  isWithoutQuotas: boolean,
+  renew: NonNullable<WritePrecondition['renew']>,
+): QuotaPrecondition => ({
+  conditions: [condition],
+  also: [],
+  lost: retry,
+  renew,
+  isWithoutQuotas,
 });
 
-const isWithoutQuotas = (guard: WritePrecondition): boolean => 'isWithoutQuotas' in guard;
+const isWithoutQuotas = (guard: WritePrecondition): boolean =>
+  'isWithoutQuotas' in guard && guard.isWithoutQuotas === true;
 
 interface Write {
   readonly evaluator: QuotaEvaluator;

@@ -1,0 +1,67 @@
+// Describes a REST request to the admission chain.
+import type { AdmissionRequest, Operation } from '../admission/chain.js';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
+import type { UserInfo } from '../apimachinery/user-info.js';
+import type { Resource } from '../kinds/resource.js';
+import type { WritePrecondition } from '../storage/preconditions.js';
+import { toAdmissionOptions } from './query-options.js';
+import type { WriteContext } from './rest-deps.js';
+import type { RestRequest } from './rest-request.js';
+
+/**
+ * The admission request of a create or an update. It is a class so that `signal` can stay lazy:
+ * creating and aborting a signal is a noticeable part of a write, and few plugins read it.
+ */
+export class WriteAdmissionRequest implements AdmissionRequest {
+  readonly operation: Operation;
+  readonly verb: string | undefined;
+  readonly resource: Resource;
+  readonly subresource: string | undefined;
+  readonly namespace: string | undefined;
+  name: string;
+  readonly nameInPath: string | undefined;
+  readonly object: KubeObject;
+  readonly oldObject: KubeObject | undefined;
+  readonly user: UserInfo;
+  readonly isDryRun: boolean;
+  readonly warn: RestRequest['warn'];
+  readonly annotate: RestRequest['annotate'];
+  readonly id: string | undefined;
+  readonly guards: WritePrecondition[] = [];
+  readonly #write: WriteContext;
+
+  /** `oldObject` is undefined for a create. */
+  constructor(write: WriteContext, object: KubeObject, oldObject: KubeObject | undefined) {
+    const { call } = write;
+    const isCreate = oldObject === undefined;
+    this.operation = isCreate ? 'CREATE' : 'UPDATE';
+    this.verb = isCreate ? undefined : call.verb;
+    this.resource = write.resource;
+    this.subresource = isCreate ? undefined : call.subresource;
+    this.namespace = object.metadata.namespace;
+    this.name = object.metadata.name ?? '';
+    this.nameInPath = isCreate ? call.name : undefined;
+    this.object = object;
+    this.oldObject = oldObject;
+    this.user = call.user;
+    this.isDryRun = write.parameters.isDryRun;
+    this.warn = call.warn;
+    this.annotate = call.annotate;
+    this.id = call.id;
+    this.#write = write;
+  }
+
+  get signal(): AbortSignal {
+    return this.#write.call.signal;
+  }
+
+  readonly options = (): JsonObject =>
+    toAdmissionOptions(
+      this.operation === 'CREATE' ? 'CreateOptions' : 'UpdateOptions',
+      this.#write.call.query,
+    );
+
+  readonly expectGrowth = (bytes: number): void => {
+    this.#write.yielder.expect(bytes);
+  };
+}

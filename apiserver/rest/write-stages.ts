@@ -1,0 +1,52 @@
+// The state and the stages that the create and update pipelines share.
+import type { AdmissionRequest } from '../admission/chain.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { FieldError } from '../apimachinery/validation/field-error.js';
+import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { crdPreconditions } from './crd-precondition.js';
+import { allocationContext, type WriteContext } from './rest-deps.js';
+import { throwIfInvalid } from './validate.js';
+
+/** One attempt to write an object. The stages modify `object` and append to `errors`. */
+export interface WriteAttempt {
+  readonly write: WriteContext;
+  readonly object: KubeObject;
+  /** The stored object. Undefined for a create. */
+  readonly old: KubeObject | undefined;
+  readonly admission: AdmissionRequest;
+  /** The errors against the schema and the metadata rules. They are also in `errors`. */
+  structuralErrors: readonly FieldError[];
+  errors: readonly FieldError[];
+}
+
+/** Adds the caller's and the CRD's preconditions. Admission and allocation append to them. */
+export function addPreconditions({ write, old, admission }: WriteAttempt): MaybePromise<void> {
+  const { rest, call, resource } = write;
+  if (call.guards === undefined && resource.definition === undefined) return undefined;
+  return andThen(call.guards?.(old) ?? [], (guards) => {
+    admission.guards.push(...guards, ...crdPreconditions(rest, resource));
+  });
+}
+
+export function rejectIfInvalid({ write, object, errors }: WriteAttempt): void {
+  throwIfInvalid(write.resource, object, errors);
+}
+
+/** Emits the kind's warnings, even if the request is later rejected. */
+export function emitWarnings({ write, object, old }: WriteAttempt): void {
+  for (const text of write.resource.strategy.warnings?.(object, old) ?? []) write.call.warn(text);
+}
+
+/** Allocates cluster IPs and node ports. */
+export function allocate({ write, object, old, admission }: WriteAttempt): MaybePromise<void> {
+  const { resource } = write;
+  if (resource.strategy.allocate === undefined) return undefined;
+  const errors = resource.strategy.allocate(
+    object,
+    old,
+    allocationContext(write, admission.guards),
+  );
+  return andThen(errors, (found) => {
+    throwIfInvalid(resource, object, found);
+  });
+}
