@@ -1,5 +1,6 @@
 // Validates the status of a ResourceClaim: its allocation, its consumers (`reservedFor`) and the
 // device status that drivers report.
+import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { bindingConditions, poolName } from './device-attributes.js';
 import { nodeSelector } from '../core/pod/node-selector.js';
@@ -171,7 +172,7 @@ const deviceStatus = objectValidator({
   ...deviceIdFields,
   conditions: firstError(maxItems(8), metaConditions),
   data: ifSet((data, at) => {
-    if (Buffer.byteLength(JSON.stringify(data)) > maxDataBytes) at.tooLong('', maxDataBytes);
+    if (Buffer.byteLength(stringifyJson(data ?? null)) > maxDataBytes) at.tooLong('', maxDataBytes);
     else isObject(data, at);
   }),
   networkData: {

@@ -31,7 +31,7 @@ const driver = objectValidator(
     name: [csiDriverName, unique],
     nodeID: [
       mustBeNonEmpty(),
-      stringWhere((id) => id.length <= 256, 'must be 256 characters or less'),
+      stringWhere((id) => Buffer.byteLength(id) <= 256, 'must be 256 characters or less'),
     ],
     allocatable: { count: ifSet(notNegative) },
     // Errors are reported on the driver entry, not on the key.

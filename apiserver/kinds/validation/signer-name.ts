@@ -28,5 +28,5 @@ export const signerName: FieldValidator = mustBeNonEmpty((value, at) => {
   if (!domain.includes('.'))
     at.invalid('', domain, 'should be a domain with at least two segments separated by dots');
   reject(path, path, isDns1123Subdomain(path));
-  if (signer.length > maxSignerNameBytes) at.tooLong('', maxSignerNameBytes);
+  if (Buffer.byteLength(signer) > maxSignerNameBytes) at.tooLong('', maxSignerNameBytes);
 });

@@ -115,7 +115,7 @@ export const oneOf =
 
 export const maxBytes = (max: number): FieldValidator =>
   skipsAbsent((value, at) => {
-    if (asString(value).length > max) at.tooLong('', max);
+    if (Buffer.byteLength(asString(value)) > max) at.tooLong('', max);
   });
 
 export const maxItems = (max: number): FieldValidator =>

@@ -1,5 +1,5 @@
 // Correlates list items between an old and a new object. Only map lists can be correlated.
-import { equalJson } from '../../apimachinery/json/json.js';
+import { equalJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
@@ -13,7 +13,7 @@ export function itemsByKeys(
   const keys = node['x-kubernetes-list-map-keys'];
   if (node['x-kubernetes-list-type'] !== 'map' || keys === undefined) return undefined;
   const identity = (item: Json): string | undefined =>
-    isJsonObject(item) ? JSON.stringify(keys.map((key) => item[key] ?? null)) : undefined;
+    isJsonObject(item) ? stringifyJson(keys.map((key) => item[key] ?? null)) : undefined;
   let known: Map<string | undefined, Json> | undefined;
   return (item) => {
     known ??= new Map(old.map((each) => [identity(each), each]));

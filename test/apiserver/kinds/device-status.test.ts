@@ -72,6 +72,11 @@ describe('rejects', () => {
       'status.devices[0].data: Invalid value: "<value omitted>": must be a valid JSON object',
     ],
     [
+      'oversized data with an integer above 2^53',
+      withDeviceStatus({ data: { a: 'x'.repeat(11_000), b: 2n ** 60n } }),
+      'status.devices[0].data: Too long: may not be more than 10240 bytes',
+    ],
+    [
       'oversized data',
       withDeviceStatus({ data: { a: 'x'.repeat(11_000) } }),
       'status.devices[0].data: Too long: may not be more than 10240 bytes',

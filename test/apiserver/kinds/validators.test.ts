@@ -19,6 +19,7 @@ import {
 import { ValidationContext } from '../../../apiserver/kinds/validation/validation-context.js';
 import {
   atLeast,
+  maxBytes,
   maxItems,
   notNegative,
   oneOf,
@@ -137,5 +138,12 @@ it('immutable fields are compared semantically', () => {
   ).toEqual([]);
   expect(lines(checkImmutable(objectOf('Deployment', 'a'), old))).toEqual([
     'spec.selector: Invalid value: null: field is immutable',
+  ]);
+});
+
+it('maxBytes counts UTF-8 bytes', () => {
+  expect(validate(maxBytes(4), 'éé')).toEqual([]);
+  expect(validate(maxBytes(4), 'ééa')).toEqual([
+    expect.stringContaining('Too long: may not be more than 4 bytes'),
   ]);
 });

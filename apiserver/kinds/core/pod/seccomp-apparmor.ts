@@ -65,7 +65,8 @@ function parseAppArmorAnnotation(annotation: string): JsonObject | undefined {
   if (annotation === 'unconfined') return { type: 'Unconfined' };
   if (annotation === 'runtime/default') return { type: 'RuntimeDefault' };
   const name = annotation.slice(localhostProfilePrefix.length);
-  const isName = name !== '' && name.trim() === name && name.length <= maxProfileNameLength;
+  const isName =
+    name !== '' && name.trim() === name && Buffer.byteLength(name) <= maxProfileNameLength;
   return annotation.startsWith(localhostProfilePrefix) && isName
     ? { type: 'Localhost', localhostProfile: name }
     : undefined;

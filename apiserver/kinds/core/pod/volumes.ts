@@ -83,7 +83,7 @@ const volume = objectValidator<PodIdentity>(
     const name = getString(volume, 'name');
     const iscsi = getObject(volume, 'iscsi');
     const target = `${name}:${getString(iscsi, 'targetPortal')}`;
-    if (isSet(iscsi, 'initiatorName') && target.length > maxIscsiTargetLength)
+    if (isSet(iscsi, 'initiatorName') && Buffer.byteLength(target) > maxIscsiTargetLength)
       at.invalid(
         'name',
         name,

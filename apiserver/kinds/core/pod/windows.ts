@@ -34,7 +34,7 @@ function validateUserName(name: string): string[] {
       errors.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
   }
   if (user === '') errors.push("runAsUserName's User cannot be empty");
-  if (user.length > maxUserLength)
+  if (Buffer.byteLength(user) > maxUserLength)
     errors.push(`runAsUserName's User length must not be longer than ${maxUserLength} characters`);
   if (/^[. ]+$/.test(user))
     errors.push("runAsUserName's User cannot contain only periods or spaces");
