@@ -232,10 +232,13 @@ export class WatchCache {
   }
 
   private load(): Promise<void> {
-    this.loading ??= this.loadAll().finally(() => {
-      this.loading = undefined;
+    if (this.loading) return this.loading;
+    const loading = this.loadAll().finally(() => {
+      // After a reset, the field can belong to a newer load.
+      if (this.loading === loading) this.loading = undefined;
     });
-    return this.loading;
+    this.loading = loading;
+    return loading;
   }
 
   private async loadAll(): Promise<void> {

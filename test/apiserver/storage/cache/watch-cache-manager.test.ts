@@ -98,6 +98,25 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       });
     };
 
+    it('keeps the load that started after a reset when the earlier load ends', async () => {
+      const { inner } = connection;
+      const loads: (() => void)[] = [];
+      connection.store.range = async (query) => {
+        await new Promise<void>((resolve) => loads.push(resolve));
+        return inner.range(query);
+      };
+      const cache = caches.for(services);
+      const first = cache.ready({ type: 'any' });
+      cache.reset();
+      const second = cache.ready({ type: 'any' });
+      loads[0]!();
+      for (let i = 0; i < 5; i++) await new Promise(setImmediate);
+      expect(loads).toHaveLength(2);
+      loads[1]!();
+      await Promise.all([first, second]);
+      expect(cache.isLoaded).toBe(true);
+    });
+
     it('ends only the watches that reach an undecodable value, and names its key', async () => {
       const cache = caches.for(services);
       const watch = async (namespace: string) => {
