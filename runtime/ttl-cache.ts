@@ -1,5 +1,5 @@
-// A size-bounded TTL cache for expensive lookups, such as token authentication and webhook
-// responses. The oldest entries are evicted first.
+// The lru-cache settings for expensive lookups, such as token authentication and webhook responses.
+import { LRUCache } from 'lru-cache';
 import type { Clock } from './clock.js';
 
 const maxBytes = 8 * 1024 * 1024;
@@ -7,46 +7,19 @@ const maxBytes = 8 * 1024 * 1024;
 const maxEntryBytes = 256 * 1024;
 const entryOverheadBytes = 512;
 
-interface Entry<Value> {
-  readonly value: Value;
-  readonly bytes: number;
-  readonly expiresAtMs: number;
-}
-
-export class TtlCache<Value> {
-  readonly #clock: Pick<Clock, 'monotonic'>;
-  readonly #entries = new Map<string, Entry<Value>>();
-  #bytes = 0;
-
+export class TtlCache<Value extends object | string> extends LRUCache<string, Value> {
   constructor(clock: Pick<Clock, 'monotonic'>) {
-    this.#clock = clock;
-  }
-
-  get(key: string): Value | undefined {
-    const entry = this.#entries.get(key);
-    return entry !== undefined && entry.expiresAtMs > this.#clock.monotonic()
-      ? entry.value
-      : undefined;
+    // A resolution of 0 stops lru-cache from caching the time with a timer of its own.
+    const perf = { now: () => clock.monotonic() };
+    super({ maxSize: maxBytes, maxEntrySize: maxEntryBytes, perf, ttlResolution: 0 });
   }
 
   /**
    * `valueBytes` defaults to an estimate for a value derived from its key, like a token's claims.
    */
   add(key: string, value: Value, ttlMs: number, valueBytes = 2 * key.length): void {
-    const bytes = entryOverheadBytes + key.length + valueBytes;
-    if (ttlMs <= 0 || bytes > maxEntryBytes) return;
-    const nowMs = this.#clock.monotonic();
-    this.#drop(key);
-    this.#entries.set(key, { value, bytes, expiresAtMs: nowMs + ttlMs });
-    this.#bytes += bytes;
-    for (const [oldest, { expiresAtMs }] of this.#entries) {
-      if (expiresAtMs > nowMs && this.#bytes <= maxBytes) return;
-      this.#drop(oldest);
-    }
-  }
-
-  #drop(key: string): void {
-    this.#bytes -= this.#entries.get(key)?.bytes ?? 0;
-    this.#entries.delete(key);
+    // lru-cache still returns an entry at the instant of its expiry, and keeps a TTL of 0 forever.
+    const ttl = ttlMs - 0.001;
+    if (ttl > 0) this.set(key, value, { ttl, size: entryOverheadBytes + key.length + valueBytes });
   }
 }

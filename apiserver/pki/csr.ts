@@ -1,26 +1,17 @@
 // Parses certificate signing requests (PKCS #10, RFC 2986): a subject, a public key and optional
 // SANs, signed with that key.
-//
-//   SEQUENCE { SEQUENCE { version, subject, subjectPublicKeyInfo, [0] attributes },
-//              algorithm, signature }
 import { createPublicKey, verify } from 'node:crypto';
+import type { CertificationRequest } from '@peculiar/asn1-csr';
+import type { AttributeValue, GeneralName } from '@peculiar/asn1-x509';
 import { pemBlocks } from '../apimachinery/pem.js';
-import {
-  contentOf,
-  decodeOid,
-  eachElement,
-  parseElements,
-  DerError,
-  tag,
-  type DerElement,
-} from './der-reader.js';
+import { loadAsn1 } from './asn1.js';
 
 export type SanType = 'DNS' | 'Email' | 'IP' | 'URI' | 'other';
 
 export interface CertificateRequest {
   readonly commonName: string;
   readonly organizations: readonly string[];
-  /** The subject and public key, in their original DER encoding. */
+  /** The subject and public key, in DER. */
   readonly subject: Buffer;
   readonly publicKey: Buffer;
   /** The value of the subjectAltName extension. */
@@ -40,17 +31,20 @@ const hashes: Readonly<Record<string, string | null>> = {
   '1.3.101.112': null,
 };
 
-/**
- * Enough for a thousand hosts or the largest key. It bounds parsing, because every two zero bytes
- * parse as an element.
- */
-const maxPemLength = 64 * 1024;
-/** No legitimate subject is this long. */
-const maxSubjectBytes = 16 * 1024;
+const oids = {
+  commonName: '2.5.4.3',
+  organization: '2.5.4.10',
+  extensionRequest: '1.2.840.113549.1.9.14',
+  subjectAltName: '2.5.29.17',
+} as const;
+
+/** These limits bound the parsing time. They allow a thousand hosts and the largest key. */
+const maxBytes = 64 * 1024;
+const maxElements = 2_500;
 
 /** Returns undefined if the CSR is malformed, too long or not signed by its own key. */
 export function parseCsr(pem: string): CertificateRequest | undefined {
-  if (pem.length > maxPemLength) return undefined;
+  if (pem.length > maxBytes) return undefined;
   try {
     const [block] = pemBlocks(pem);
     return block?.label === 'CERTIFICATE REQUEST'
@@ -62,18 +56,15 @@ export function parseCsr(pem: string): CertificateRequest | undefined {
 }
 
 /**
- * Returns the organizations (groups) in a CSR, or undefined if its subject cannot be parsed. The
+ * Returns the organizations (groups) in a CSR, or undefined if it is malformed or too long. The
  * signature is not checked, because an external signer may accept algorithms that this server does
  * not.
  */
 export function csrOrganizations(pem: string): readonly string[] | undefined {
   try {
     const [block] = pemBlocks(pem);
-    // No size limit is needed, because nothing after the subject is parsed.
-    const [outer] = eachElement(Buffer.from(block?.content ?? '', 'base64'));
-    const [info] = eachElement(contentOf(outer, tag.sequence));
-    const [, subject] = eachElement(contentOf(info, tag.sequence));
-    return attributeValues(parseSubject(subject), organization);
+    const csr = parseRequest(Buffer.from(block?.content ?? '', 'base64'));
+    return readSubject(csr).organizations;
   } catch {
     return undefined;
   }
@@ -84,109 +75,90 @@ export function csrOrganizations(pem: string): readonly string[] | undefined {
  * parse here, are checked before a certificate is issued.
  */
 export function isCertificateRequest(der: Buffer): boolean {
-  if (der.length > maxPemLength) return true;
+  if (der.length > maxBytes) return true;
   try {
-    const [outer] = parseElements(der);
-    const [info] = parseElements(contentOf(outer, tag.sequence));
-    const [, subject, publicKey, attributes] = parseElements(contentOf(info, tag.sequence));
-    parseSubject(subject);
-    contentOf(publicKey, tag.sequence);
-    findSubjectAltNames(attributes);
+    const csr = parseRequest(der);
+    readSubject(csr);
+    findSubjectAltNames(csr);
     return true;
   } catch {
     return false;
   }
 }
 
+function parse<T>(der: ArrayBuffer | Buffer, type: new () => T): T {
+  if (der.byteLength > maxBytes) throw new Error('the request is too long');
+  const { AsnConvert } = loadAsn1('@peculiar/asn1-schema');
+  return AsnConvert.parse(der, type, { berOptions: { maxNodes: maxElements } });
+}
+
+const parseRequest = (der: Buffer): CertificationRequest =>
+  parse(der, loadAsn1('@peculiar/asn1-csr').CertificationRequest);
+
 function parseAndVerify(der: Buffer): CertificateRequest | undefined {
-  const [outer] = parseElements(der);
-  const [info, algorithm, signature] = parseElements(contentOf(outer, tag.sequence));
-  const [, subject, publicKey, attributes] = parseElements(contentOf(info, tag.sequence));
-  if (info === undefined || subject === undefined || publicKey === undefined) throw new DerError();
-  const [method] = parseElements(contentOf(algorithm, tag.sequence));
-  const hash = hashes[decodeOid(contentOf(method, tag.oid))];
-  const key = createPublicKey({ key: publicKey.whole, format: 'der', type: 'spki' });
-  // Skip the BIT STRING's count of unused bits, which is zero.
-  const signed = contentOf(signature, tag.bitString).subarray(1);
-  if (hash === undefined || !verify(hash, info.whole, key, signed)) return undefined;
-  const names = parseSubject(subject);
-  const subjectAltNames = findSubjectAltNames(attributes);
-  const kinds =
-    subjectAltNames === undefined
-      ? []
-      : parseElements(subjectAltNames).flatMap(({ content }) => parseElements(content));
+  const { AsnConvert } = loadAsn1('@peculiar/asn1-schema');
+  const { SubjectAlternativeName } = loadAsn1('@peculiar/asn1-x509');
+  const csr = parseRequest(der);
+  const { certificationRequestInfo: info, certificationRequestInfoRaw: signed } = csr;
+  const hash = hashes[csr.signatureAlgorithm.algorithm];
+  if (hash === undefined || signed === undefined) return undefined;
+  const publicKey = Buffer.from(AsnConvert.serialize(info.subjectPKInfo));
+  const key = createPublicKey({ key: publicKey, format: 'der', type: 'spki' });
+  if (!verify(hash, Buffer.from(signed), key, Buffer.from(csr.signature))) return undefined;
+  const subjectAltNames = findSubjectAltNames(csr);
+  const names = subjectAltNames ? [...parse(subjectAltNames, SubjectAlternativeName)] : [];
   return {
-    commonName: attributeValues(names, '2.5.4.3').at(-1) ?? '',
-    organizations: attributeValues(names, organization),
-    subject: subject.whole,
-    publicKey: publicKey.whole,
+    ...readSubject(csr),
+    // The subject is encoded again, so that a certificate has exactly the names that were checked.
+    subject: Buffer.from(AsnConvert.serialize(info.subject)),
+    publicKey,
     subjectAltNames,
-    sanTypes: new Set(kinds.map(({ type }) => sanTypeByTag[type] ?? 'other')),
+    sanTypes: new Set(names.map(sanTypeOf)),
   };
 }
 
-/** Maps GeneralName tags to SAN types. */
-const sanTypeByTag: Readonly<Record<number, SanType>> = {
-  0x81: 'Email',
-  0x82: 'DNS',
-  0x86: 'URI',
-  0x87: 'IP',
-};
+function sanTypeOf(name: GeneralName): SanType {
+  if (name.dNSName !== undefined) return 'DNS';
+  if (name.rfc822Name !== undefined) return 'Email';
+  if (name.iPAddress !== undefined) return 'IP';
+  return name.uniformResourceIdentifier === undefined ? 'other' : 'URI';
+}
 
-const organization = '2.5.4.10';
-
-/** The OID and value of one attribute of a distinguished name. */
-type NameAttribute = readonly [type: string, text: string];
-
-const attributeValues = (fields: readonly NameAttribute[], type: string): readonly string[] =>
-  fields.filter(([of]) => of === type).map(([, value]) => value);
-
-function parseSubject(subject: DerElement | undefined): readonly NameAttribute[] {
-  if (subject !== undefined && subject.whole.length > maxSubjectBytes) throw new DerError();
-  return parseElements(contentOf(subject, tag.sequence)).flatMap((set) =>
-    parseElements(contentOf(set, tag.set)).map((attribute): NameAttribute => {
-      const [type, value] = parseElements(contentOf(attribute, tag.sequence));
-      return [decodeOid(contentOf(type, tag.oid)), decodeString(value)];
-    }),
+function readSubject({
+  certificationRequestInfo: { subject },
+}: CertificationRequest): Pick<CertificateRequest, 'commonName' | 'organizations'> {
+  const attributes = [...subject].flatMap((set) =>
+    [...set].map(({ type, value }) => ({ type, text: decodeString(value) })),
   );
+  const valuesOf = (oid: string): string[] =>
+    attributes.filter(({ type }) => type === oid).map(({ text }) => text);
+  return {
+    commonName: valuesOf(oids.commonName).at(-1) ?? '',
+    organizations: valuesOf(oids.organization),
+  };
 }
 
-/**
- * Decodes every string type that a verifier may later accept, so that no encoding can hide a group.
- */
-function decodeString(element: DerElement | undefined): string {
-  const { type = 0, content = Buffer.alloc(0) } = element ?? {};
-  const encoding = encodings[type];
-  if (encoding === undefined) throw new DerError();
-  // A BMPString is big-endian, and Go drops a trailing NUL from it.
-  return type === tag.bmpString
-    ? Buffer.from(content).swap16().toString('utf16le').replace(/\0$/, '')
-    : content.toString(encoding);
+/** Throws for a value that it cannot decode, so that no encoding can hide a group. */
+function decodeString(value: AttributeValue): string {
+  // Go drops a trailing NUL from a BMPString.
+  if (value.bmpString !== undefined) return value.bmpString.replace(/\0$/, '');
+  if (value.anyValue === undefined) return value.toString();
+  const { NumericString, fromBER } = loadAsn1('asn1js');
+  const { result } = fromBER(value.anyValue);
+  if (result instanceof NumericString) return result.getValue();
+  throw new Error('unsupported string type');
 }
-
-const encodings: Readonly<Record<number, BufferEncoding>> = {
-  [tag.utf8String]: 'utf8',
-  [tag.numericString]: 'latin1',
-  [tag.printableString]: 'latin1',
-  [tag.teletexString]: 'latin1',
-  [tag.ia5String]: 'latin1',
-  [tag.bmpString]: 'utf16le',
-};
-
-const extensionRequest = '1.2.840.113549.1.9.14';
-const subjectAltName = '2.5.29.17';
 
 /** Returns the subjectAltName from the requested extensions. */
-function findSubjectAltNames(attributes: DerElement | undefined): Buffer | undefined {
-  for (const attribute of attributes === undefined ? [] : parseElements(attributes.content)) {
-    const [type, values] = parseElements(contentOf(attribute, tag.sequence));
-    if (decodeOid(contentOf(type, tag.oid)) !== extensionRequest) continue;
-    const [list] = parseElements(contentOf(values, tag.set));
-    for (const extension of parseElements(contentOf(list, tag.sequence))) {
-      const fields = parseElements(contentOf(extension, tag.sequence));
-      if (decodeOid(contentOf(fields[0], tag.oid)) === subjectAltName)
-        return contentOf(fields.at(-1), tag.octetString);
-    }
+function findSubjectAltNames({
+  certificationRequestInfo,
+}: CertificationRequest): Buffer | undefined {
+  const { Extensions } = loadAsn1('@peculiar/asn1-x509');
+  for (const { type, values } of certificationRequestInfo.attributes) {
+    if (type !== oids.extensionRequest) continue;
+    const extensions = parse(values[0] ?? new ArrayBuffer(0), Extensions);
+    const found = extensions.find(({ extnID }) => extnID === oids.subjectAltName);
+    if (found) return Buffer.from(found.extnValue.buffer);
   }
   return undefined;
 }
