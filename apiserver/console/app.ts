@@ -7,7 +7,7 @@ import { StoreError } from '../../store/index.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { bundlePath } from '../paths.js';
-import { ConcurrencyLimit, ConcurrencyLimitError } from './concurrency-limit.js';
+import { ConcurrencyLimiter } from '../../runtime/concurrency-limiter.js';
 import type { EventBuffer } from './event-buffer.js';
 import type { SessionAuth, Viewer } from './session-auth.js';
 import { EventStream } from './event-stream.js';
@@ -60,6 +60,17 @@ const maxStreams = 64;
  */
 const maxUserStreams = 48;
 const maxConcurrentReads = 8;
+
+class ConcurrencyLimitError extends Error {}
+
+const createReadLimiter = (): ConcurrencyLimiter =>
+  new ConcurrencyLimiter({
+    maxActive: maxConcurrentReads,
+    maxQueued: 0,
+    queueFullError: () =>
+      new ConcurrencyLimitError('too many concurrent requests: try again shortly'),
+  });
+
 const writeTimeoutMs = 60_000;
 
 type RouteHandler = (request: Request, response: Response, viewer: Viewer) => Promise<void> | void;
@@ -172,7 +183,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
       ).run();
     },
   '/keys': ({ registry: keyBrowser, permissions }) => {
-    const listings = new ConcurrencyLimit(maxConcurrentReads);
+    const listings = createReadLimiter();
     return async ({ query }, response, { user }) => {
       const revision = parseNonNegativeInt(query['revision']);
       const mayRead = permissions.keyFilter(user) ?? (() => true);
@@ -180,7 +191,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
     };
   },
   '/key': ({ registry: keyBrowser, permissions }) => {
-    const readings = new ConcurrencyLimit(maxConcurrentReads);
+    const readings = createReadLimiter();
     return async ({ query }, response, { user }) => {
       const key = typeof query['key'] === 'string' ? query['key'] : '';
       const isVisible =
@@ -195,7 +206,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
     };
   },
   '/table': ({ registry: keyBrowser, permissions, now }) => {
-    const tables = new ConcurrencyLimit(maxConcurrentReads);
+    const tables = createReadLimiter();
     return async ({ query }, response, { user }) => {
       const folder = typeof query['folder'] === 'string' ? query['folder'] : '';
       if (!folder.startsWith(`${keyBrowser.root}/`) || !folder.endsWith('/'))

@@ -1,12 +1,12 @@
 // Parses large YAML bodies in a worker thread (yaml-worker.ts), because js-yaml is synchronous and
 // takes up to 600 ms per megabyte. The worker returns JSON, which parses ten times faster.
 import { Worker } from 'node:worker_threads';
-import { badRequest } from '../apimachinery/api-error.js';
+import { badRequest, tooManyRequests } from '../apimachinery/api-error.js';
 import { parseJson } from '../apimachinery/json/json.js';
 import { fairnessKey } from '../apimachinery/user-info.js';
 import { parseJsonInYaml } from '../apimachinery/yaml/yaml.js';
 import type { Decoded } from '../schema/decode.js';
-import { ConcurrencyLimiter } from '../webhook-client/concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../../runtime/concurrency-limiter.js';
 import { bundlePath } from '../paths.js';
 import type { RestRequest } from './rest-request.js';
 import { rejectOversizedBody } from './size-limits.js';
@@ -24,7 +24,10 @@ export type YamlWorkerResponse =
   { readonly json: string; readonly duplicates: string[] } | { readonly refusal: string };
 
 /** One worker per process, because parsing one body can use hundreds of megabytes. */
-const limiter = new ConcurrencyLimiter(1);
+const limiter = new ConcurrencyLimiter({
+  maxActive: 1,
+  queueFullError: () => tooManyRequests('too many large YAML requests are queued', 1),
+});
 
 type YamlSource = Pick<RestRequest, 'body' | 'signal' | 'user'>;
 
@@ -42,7 +45,7 @@ export function parseLargeYaml(source: YamlSource, kind = ''): Promise<Decoded> 
 
 async function readInThread({ body, signal, user }: YamlSource, kind: string): Promise<Decoded> {
   const client = fairnessKey(user);
-  await limiter.acquire(signal, client);
+  await limiter.acquire({ signal, key: client });
   try {
     const response = await runWorker({ bytes: new Uint8Array(body), kind });
     if ('refusal' in response) throw badRequest(response.refusal);

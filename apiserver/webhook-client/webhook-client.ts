@@ -11,7 +11,8 @@ import type { Json } from '../apimachinery/kube-object.js';
 import { markLargeValue } from '../apimachinery/json/large-value-marker.js';
 import { maxResponseBytes, checkResponseBytes } from './response-limits.js';
 import { Http2Fallback, type WebhookRequest } from './http2-fallback.js';
-import { ConcurrencyLimiter } from './concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../../runtime/concurrency-limiter.js';
+import { queueFullError } from './queue-full.js';
 import { parseWebhookResponse, type WebhookResponse } from './response.js';
 import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.js';
 import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.js';
@@ -97,7 +98,9 @@ export class WebhookClient {
       ...endpoint.headers,
     };
     const wait = { bytes: bytes * retainedPerByte, maxWaitMs: timeoutMs * maxQueueShare };
-    await withAnySignal([signal], (ended) => pool.calls.acquire(ended, user, wait));
+    await withAnySignal([signal], (ended) =>
+      pool.calls.acquire({ signal: ended, key: user, ...wait }),
+    );
     const deadline = new Deadline(timeoutMs);
     const [response, body] = await withAnySignal([deadline.signal, signal], (ended) =>
       exchange({
@@ -157,8 +160,12 @@ function createPool(endpoint: WebhookEndpoint): Pool {
     address: endpoint.address,
     agent: new WebhookAgent(tls),
     http2: new Http2Fallback({ ...tls, ...endpoint.address }),
-    calls: new ConcurrencyLimiter(maxCalls, maxOverflowCalls),
-    largeResponses: new ConcurrencyLimiter(maxLargeResponses),
+    calls: new ConcurrencyLimiter({
+      maxActive: maxCalls,
+      maxOverflow: maxOverflowCalls,
+      queueFullError,
+    }),
+    largeResponses: new ConcurrencyLimiter({ maxActive: maxLargeResponses, queueFullError }),
   };
 }
 
@@ -301,7 +308,7 @@ async function readBody(response: WebhookResponse, call: CallContext): Promise<B
       size += chunk.length;
       checkResponseBytes(size, maxBytes);
       if (size > largeResponseBytes && !isLarge) {
-        await largeResponses.acquire(call.signal);
+        await largeResponses.acquire({ signal: call.signal });
         isLarge = true;
       }
       chunks.push(chunk);

@@ -38,7 +38,7 @@ import {
   type AdmissionResponse,
 } from './admission-review.js';
 import { isResponseTooLarge, admissionExtraValues } from '../../webhook-client/response-limits.js';
-import { isQueueFull } from '../../webhook-client/concurrency-limiter.js';
+import { isQueueFull } from '../../webhook-client/queue-full.js';
 import type { WebhookClient } from '../../webhook-client/webhook-client.js';
 import {
   resolveWebhookEndpoint,

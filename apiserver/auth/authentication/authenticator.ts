@@ -6,7 +6,7 @@ import { X509Authenticator } from './x509.js';
 import type { DistinctHeaders, FrontProxy } from './request-header.js';
 import type { ServiceAccountTokens } from './service-account/token-authenticator.js';
 import type { TokenAuthenticator, AudienceAwareAuthenticator, TokenNotes } from './bearer-token.js';
-import type { ClientId } from '../../webhook-client/fair-limiter.js';
+import type { ClientId } from './client-address.js';
 import { getClientAddress } from './client-address.js';
 import { offeredProtocols } from './websocket-token.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';

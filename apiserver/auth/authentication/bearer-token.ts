@@ -2,7 +2,7 @@
 // file has CSV lines of the form `token,user,uid,"group1,group2"`. Tokens are looked up by digest,
 // so that timing does not reveal them.
 import { hash } from 'node:crypto';
-import type { ClientId } from '../../webhook-client/fair-limiter.js';
+import type { ClientId } from './client-address.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { withAuthenticatedGroup } from './implied-groups.js';
 

@@ -2,7 +2,12 @@
 // authentication.
 import type { TLSSocket } from 'node:tls';
 import { networkOf } from '../../../runtime/net/network-of.js';
-import type { ClientId } from '../../webhook-client/fair-limiter.js';
+
+export interface ClientId {
+  readonly address: string;
+  /** A connection ID that is unique across all addresses. */
+  readonly connection: string;
+}
 
 export const getClientAddress = ({ remoteAddress = '', remotePort = 0 }: TLSSocket): ClientId => ({
   address: networkOf(remoteAddress),

@@ -14,12 +14,13 @@ import {
 } from '../../apimachinery/config-file.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency-limiter.js';
 import { TtlCache } from '../../../runtime/ttl-cache.js';
 import { checkResponseKind } from '../../webhook-client/response-kind.js';
 import { callWithRetry } from '../../webhook-client/retry.js';
-import { FairLimiter, type ClientId } from '../../webhook-client/fair-limiter.js';
 import type { WebhookClient, WebhookEndpoint } from '../../webhook-client/webhook-client.js';
 import type { Clock } from '../../../store/index.js';
+import type { ClientId } from './client-address.js';
 import { withAuthenticatedGroup } from './implied-groups.js';
 import type { AudienceAwareAuthenticator, TokenAuthResult } from './bearer-token.js';
 
@@ -76,7 +77,11 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
   readonly #failureCache: TtlCache<TokenAuthResult | 'unknown'>;
   /** Reviews in flight. Concurrent requests with the same token share one. */
   readonly #inFlight = new Map<string, Promise<TokenAuthResult | 'unknown'>>();
-  readonly #limiter = new FairLimiter(maxConcurrentReviews, maxQueuedReviews);
+  readonly #limiter = new ConcurrencyLimiter({
+    maxActive: maxConcurrentReviews,
+    maxQueued: maxQueuedReviews,
+    queueFullError: () => new Error('too many token reviews are queued for the webhook'),
+  });
 
   constructor(options: TokenWebhookOptions) {
     this.#options = options;
@@ -98,10 +103,12 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
 
   async #reviewAndCache(
     id: string,
-    sender: ClientId,
+    { address, connection }: ClientId,
     request: ReviewRequest,
   ): Promise<TokenAuthResult | 'unknown'> {
-    const pending = this.#inFlight.get(id) ?? this.#reviewWithLimit(sender, request);
+    const pending =
+      this.#inFlight.get(id) ??
+      this.#limiter.run(() => this.#review(request), { key: address, connection });
     this.#inFlight.set(id, pending);
     try {
       const result = await pending;
@@ -114,22 +121,6 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
       return { type: 'refused', why: error instanceof Error ? error.message : String(error) };
     } finally {
       this.#inFlight.delete(id);
-    }
-  }
-
-  async #reviewWithLimit(
-    sender: ClientId,
-    request: ReviewRequest,
-  ): Promise<TokenAuthResult | 'unknown'> {
-    try {
-      await this.#limiter.acquire(sender);
-    } catch (error) {
-      throw new Error('too many token reviews are queued for the webhook', { cause: error });
-    }
-    try {
-      return await this.#review(request);
-    } finally {
-      this.#limiter.release();
     }
   }
 

@@ -14,7 +14,7 @@ import { JsonLines } from './json-lines.js';
 import { messageFromJson, messageToJson } from './json-messages.js';
 import { JsonStreamSplitter } from './json-stream-splitter.js';
 import { writeStreamingJson } from './streaming-json.js';
-import { ConcurrencyLimit } from './concurrency-limit.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency-limiter.js';
 
 export interface GatewayOptions {
   /** etcd --max-request-bytes. */
@@ -41,7 +41,7 @@ export class Gateway {
   readonly #handlers: ReadonlyMap<string, MethodHandler>;
   readonly #maxCharacters: number;
   readonly #report: (error: unknown) => void;
-  readonly #limit: ConcurrencyLimit;
+  readonly #limiter: ConcurrencyLimiter;
   readonly #unreadMs: number;
 
   constructor(
@@ -50,7 +50,7 @@ export class Gateway {
     { maxRequestBytes, maxCalls, unreadMs, report }: GatewayOptions,
   ) {
     this.#report = report;
-    this.#limit = new ConcurrencyLimit(maxCalls);
+    this.#limiter = new ConcurrencyLimiter({ maxActive: maxCalls, maxQueued: Infinity });
     this.#unreadMs = unreadMs;
     this.#node = node;
     this.#handlers = new Map(served.map((each) => [each.method.path, each]));
@@ -70,13 +70,40 @@ export class Gateway {
       const message = 'Method Not Allowed';
       sendGatewayError(response, { code: statusCode.unimplemented, http: 405, message });
     } else {
-      this.#limit.acquire(response, () => {
+      this.#whenSlotIsFree(response, () => {
         abortOnSlowReader(response, this.#unreadMs, () => response.destroy());
         if (served.type === 'unary') void this.#runUnary(served, request, response);
         else this.#runStream(served, request, response);
       });
     }
     return true;
+  }
+
+  /** Skips `begin` if the client disconnects first. The slot is held until the response closes. */
+  #whenSlotIsFree(response: ServerResponse, begin: () => void): void {
+    const release = (): void => {
+      this.#limiter.release();
+    };
+    const start = (): void => {
+      response.once('close', release);
+      begin();
+    };
+    if (this.#limiter.tryAcquire()) {
+      start();
+      return;
+    }
+    const closed = new AbortController();
+    response.once('close', () => {
+      closed.abort();
+    });
+    this.#limiter.acquire({ signal: closed.signal }).then(
+      () => {
+        // The response can close between the admission and this callback.
+        if (closed.signal.aborted) release();
+        else start();
+      },
+      () => undefined,
+    );
   }
 
   async #runUnary(

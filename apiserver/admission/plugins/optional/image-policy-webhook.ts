@@ -14,7 +14,7 @@ import { fairnessKey } from '../../../apimachinery/user-info.js';
 import { TtlCache } from '../../../../runtime/ttl-cache.js';
 import { checkResponseKind } from '../../../webhook-client/response-kind.js';
 import { isResponseTooLarge } from '../../../webhook-client/response-limits.js';
-import { isQueueFull } from '../../../webhook-client/concurrency-limiter.js';
+import { isQueueFull } from '../../../webhook-client/queue-full.js';
 import { callWithRetry } from '../../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
 import type { Clock } from '../../../../store/index.js';

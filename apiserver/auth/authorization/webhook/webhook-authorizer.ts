@@ -8,7 +8,7 @@ import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import { fairnessKey } from '../../../apimachinery/user-info.js';
 import { TtlCache } from '../../../../runtime/ttl-cache.js';
 import { checkResponseKind } from '../../../webhook-client/response-kind.js';
-import { isQueueFull } from '../../../webhook-client/concurrency-limiter.js';
+import { isQueueFull } from '../../../webhook-client/queue-full.js';
 import { callWithRetry } from '../../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
 import { withAnySignal } from '../../../webhook-client/any-signal.js';

@@ -1,25 +1,40 @@
-// Limits concurrent webhook calls. Excess calls are queued per fairness key and served round-robin,
-// so a heavy user delays only itself. If no call finishes for a while, because one user's calls are
-// all slow, each key without an active call may use an overflow slot.
-import { ApiError, tooManyRequests } from '../apimachinery/api-error.js';
+// A concurrency limiter that queues fairly. Excess calls are queued per key, such as a user or a
+// client address, and the keys are served round-robin, so a heavy client delays only itself. When
+// the queue is full, the heaviest key's calls are rejected.
+import { FairQueue, type QueueItem } from './fair-queue.js';
 
 /** The memory limit for all queued calls, which legitimate load does not reach. */
 const maxQueuedBytes = 256 * 1024 * 1024;
-/** The fixed overhead charged for each queued call. */
-const callOverheadBytes = Math.floor(maxQueuedBytes / 10_000);
+const maxRememberedConnections = 10_000;
 /**
  * The limit on calls admitted after waiting too long. It is doubled for keys that have no such call
  * yet.
  */
 const maxOverdueCalls = 256;
-const retryAfterSeconds = 1;
 /**
  * The limiter counts as stuck if no slot was released for this long. Until then waiting is better,
  * because a released slot comes with an open connection.
  */
 const stuckMs = 1_000;
 
+export interface LimiterOptions {
+  readonly maxActive: number;
+  /**
+   * The number of overflow slots. If no call finishes for a while, because one key's calls are all
+   * slow, each key without an active call may use one.
+   */
+  readonly maxOverflow?: number;
+  /** The default is 10,000. Calls that retain memory count for more than one. */
+  readonly maxQueued?: number;
+  /** Creates the error for a call that is rejected because the queue is full. */
+  readonly queueFullError?: () => Error;
+}
+
 export interface AcquireOptions {
+  readonly key?: string;
+  /** A connection ID that is unique across keys. The connections of a key share its queue fairly. */
+  readonly connection?: string;
+  readonly signal?: AbortSignal;
   /** The memory that the call retains while it is queued. */
   readonly bytes?: number;
   /**
@@ -28,23 +43,10 @@ export interface AcquireOptions {
   readonly maxWaitMs?: number | undefined;
 }
 
-interface Waiter {
-  readonly bytes: number;
+interface Waiter extends QueueItem {
   readonly admit: () => void;
   readonly fail: (error: Error) => void;
 }
-
-interface WaitQueue {
-  readonly waiting: Set<Waiter>;
-  bytes: number;
-}
-
-/**
- * Returns true if a call was rejected because the queue was full. The webhook did not fail, so this
- * error must never fail open.
- */
-export const isQueueFull = (error: unknown): error is ApiError =>
-  error instanceof ApiError && error.reason === 'TooManyRequests';
 
 /** Counts active calls by fairness key. */
 class ActiveCalls {
@@ -66,6 +68,9 @@ class ActiveCalls {
 export class ConcurrencyLimiter {
   readonly #max: number;
   readonly #maxWithOverflow: number;
+  /** The share of `maxQueuedBytes` charged per call: `maxQueued` calls fit, and one more does not. */
+  readonly #callOverheadBytes: number;
+  readonly #queueFullError: () => Error;
   readonly #active = new ActiveCalls();
   /** Calls admitted after waiting too long. They use neither regular nor overflow slots. */
   readonly #overdue = new ActiveCalls();
@@ -76,51 +81,69 @@ export class ConcurrencyLimiter {
   #isStuck = false;
   /** Keys with a pending check for whether the limiter is stuck. */
   readonly #watched = new Set<string>();
-  /** The FIFO queue of each key. The first queue is served next. */
-  readonly #queues = new Map<string, WaitQueue>();
+  /** The queue of each key. The first queue is served next. */
+  readonly #queues = new Map<string, FairQueue<Waiter>>();
+  /** Recently served connections, least recent first. */
+  readonly #recentlyServed = new Set<string>();
 
-  /** `maxOverflow` is the number of overflow slots. Each key can use at most one. */
-  constructor(max: number, maxOverflow = 0) {
-    this.#max = max;
-    this.#maxWithOverflow = max + maxOverflow;
+  constructor({ maxActive, maxOverflow = 0, maxQueued = 10_000, queueFullError }: LimiterOptions) {
+    this.#max = maxActive;
+    this.#maxWithOverflow = maxActive + maxOverflow;
+    this.#callOverheadBytes = Math.floor(maxQueuedBytes / (maxQueued + 0.5));
+    this.#queueFullError = queueFullError ?? (() => new Error('too many calls are queued'));
   }
 
   get isEmpty(): boolean {
     return this.#active.count + this.#overdue.count === 0;
   }
 
+  /** Runs `task` in a slot. Rejects as `acquire` does. */
+  async run<T>(task: () => Promise<T>, options: AcquireOptions = {}): Promise<T> {
+    await this.acquire(options);
+    try {
+      return await task();
+    } finally {
+      this.release(options.key);
+    }
+  }
+
+  /** Acquires a slot if one is free. */
+  tryAcquire(key = ''): boolean {
+    const isFree = this.#active.count < this.#max || (this.#isStuck && this.#hasCapacityFor(key));
+    if (isFree) this.#active.change(key, 1);
+    return isFree;
+  }
+
   /**
    * Acquires a slot, which must be released exactly once with the same key. Rejects with the
-   * signal's reason, or with an `isQueueFull` error if the queues exceed their memory limit and
-   * this key holds the most.
+   * signal's reason, or with `queueFullError` if the queue overflows and this key holds the most of
+   * it, which can also happen while the call waits.
    */
-  async acquire(
-    signal: AbortSignal,
-    key = '',
-    { bytes = 0, maxWaitMs }: AcquireOptions = {},
-  ): Promise<void> {
-    signal.throwIfAborted();
-    if (this.#active.count < this.#max || (this.#isStuck && this.#hasCapacityFor(key))) {
-      this.#active.change(key, 1);
+  async acquire(options: AcquireOptions = {}): Promise<void> {
+    const { key = '', connection = '', signal, bytes = 0, maxWaitMs } = options;
+    signal?.throwIfAborted();
+    if (this.tryAcquire(key)) {
+      this.#remember(connection);
       return;
     }
     await new Promise<void>((resolve, reject) => {
       const onAbort = (): void => {
         this.#drop(key, waiting);
-        reject(signal.reason as Error); // Safe because this server aborts signals only with Errors.
+        reject(signal?.reason as Error); // Safe because this server aborts signals only with Errors.
       };
       const waiting: Waiter = {
-        bytes: bytes + callOverheadBytes,
+        connection,
+        bytes: bytes + this.#callOverheadBytes,
         admit: () => {
-          signal.removeEventListener('abort', onAbort);
+          signal?.removeEventListener('abort', onAbort);
           resolve();
         },
         fail: (error) => {
-          signal.removeEventListener('abort', onAbort);
+          signal?.removeEventListener('abort', onAbort);
           reject(error);
         },
       };
-      signal.addEventListener('abort', onAbort, { once: true });
+      signal?.addEventListener('abort', onAbort, { once: true });
       this.#add(key, waiting);
       if (maxWaitMs !== undefined) this.#scheduleOverdueAdmission(maxWaitMs, key, waiting);
       while (this.#waitingBytes > maxQueuedBytes) this.#rejectOne();
@@ -166,10 +189,10 @@ export class ConcurrencyLimiter {
     AbortSignal.timeout(stuckMs).addEventListener('abort', check, { once: true });
   }
 
-  /** Admits the first queued call of a key, if there is one. */
+  /** Admits the next queued call of a key, if there is one. */
   #admitNext(key: string): void {
     const queue = this.#queues.get(key);
-    const [first] = queue?.waiting ?? [];
+    const first = queue?.next();
     if (queue === undefined || first === undefined) return;
     this.#admit(key, first, this.#active);
     // Move the key to the back of the round-robin order.
@@ -179,7 +202,16 @@ export class ConcurrencyLimiter {
   #admit(key: string, waiting: Waiter, into: ActiveCalls): void {
     this.#drop(key, waiting);
     into.change(key, 1);
+    this.#remember(waiting.connection);
     waiting.admit();
+  }
+
+  #remember(connection: string): void {
+    if (connection === '') return;
+    this.#recentlyServed.delete(connection);
+    this.#recentlyServed.add(connection);
+    const [oldest = ''] = this.#recentlyServed;
+    if (this.#recentlyServed.size > maxRememberedConnections) this.#recentlyServed.delete(oldest);
   }
 
   /**
@@ -190,7 +222,7 @@ export class ConcurrencyLimiter {
     const before = this.#releaseCount;
     const checkAfter = (ms: number, isLast: boolean): void => {
       const check = (): void => {
-        if (this.#queues.get(key)?.waiting.has(waiting) !== true) return;
+        if (this.#queues.get(key)?.has(waiting) !== true) return;
         const max = this.#overdue.has(key) ? maxOverdueCalls : 2 * maxOverdueCalls;
         const hasCapacity = this.#overdue.count < max;
         if (hasCapacity && (isLast || this.#releaseCount === before))
@@ -204,33 +236,31 @@ export class ConcurrencyLimiter {
   }
 
   #add(key: string, waiting: Waiter): void {
-    const queue = this.#queues.get(key) ?? { waiting: new Set(), bytes: 0 };
+    const queue = this.#queues.get(key) ?? new FairQueue();
     this.#queues.set(key, queue);
-    queue.waiting.add(waiting);
-    queue.bytes += waiting.bytes;
+    queue.add(waiting, this.#recentlyServed.has(waiting.connection));
     this.#waitingBytes += waiting.bytes;
-    if (queue.waiting.size === 1) this.#scheduleStuckCheck(key);
+    if (queue.size === 1) this.#scheduleStuckCheck(key);
   }
 
   #drop(key: string, waiting: Waiter): void {
     const queue = this.#queues.get(key);
-    if (queue?.waiting.delete(waiting) !== true) return;
-    queue.bytes -= waiting.bytes;
+    if (queue?.delete(waiting) !== true) return;
     this.#waitingBytes -= waiting.bytes;
-    if (queue.waiting.size === 0) this.#queues.delete(key);
+    if (queue.size === 0) this.#queues.delete(key);
   }
 
-  /** Rejects the newest call in the queue that holds the most memory. */
+  /** Rejects a call from the queue that holds the most memory. */
   #rejectOne(): void {
-    const [key, { waiting }] = [...this.#queues].reduce((most, one) =>
+    const [key, queue] = [...this.#queues].reduce((most, one) =>
       one[1].bytes > most[1].bytes ? one : most,
     );
-    const last = [...waiting].at(-1);
+    const last = queue.nextToReject();
     if (last !== undefined) this.#reject(key, last);
   }
 
   #reject(key: string, waiting: Waiter): void {
     this.#drop(key, waiting);
-    waiting.fail(tooManyRequests('too many calls are queued for a webhook', retryAfterSeconds));
+    waiting.fail(this.#queueFullError());
   }
 }

@@ -1,18 +1,15 @@
-// Tests queueing and fairness for calls to a busy webhook.
+// Tests queueing and fairness under heavy load.
 import { setMaxListeners } from 'node:events';
 import { expect, it } from '@jest/globals';
-import {
-  isQueueFull,
-  ConcurrencyLimiter,
-} from '../../../apiserver/webhook-client/concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../../runtime/concurrency-limiter.js';
 
 it('rejects calls beyond 10,000 queued and keeps serving the queue', async () => {
   const end = new AbortController();
   setMaxListeners(0, end.signal);
-  const limiter = new ConcurrencyLimiter(1);
-  await limiter.acquire(end.signal);
-  const waiting = Array.from({ length: 10_000 }, () => limiter.acquire(end.signal));
-  await expect(limiter.acquire(end.signal)).rejects.toThrow('too many calls');
+  const limiter = new ConcurrencyLimiter({ maxActive: 1 });
+  await limiter.acquire({ signal: end.signal });
+  const waiting = Array.from({ length: 10_000 }, () => limiter.acquire({ signal: end.signal }));
+  await expect(limiter.acquire({ signal: end.signal })).rejects.toThrow('too many calls');
   limiter.release();
   await waiting[0];
   end.abort();
@@ -24,11 +21,11 @@ it('rejects calls beyond 10,000 queued and keeps serving the queue', async () =>
 it('serves clients round-robin and rejects the client with the most queued calls', async () => {
   const { signal } = new AbortController();
   setMaxListeners(0, signal);
-  const limiter = new ConcurrencyLimiter(1);
-  await limiter.acquire(signal);
+  const limiter = new ConcurrencyLimiter({ maxActive: 1 });
+  await limiter.acquire({ signal });
   const seen: string[] = [];
   const enter = (clientKey: string): Promise<unknown> =>
-    limiter.acquire(signal, clientKey).then(
+    limiter.acquire({ signal, key: clientKey }).then(
       () => seen.push(clientKey),
       () => seen.push(`not ${clientKey}`),
     );
@@ -43,10 +40,10 @@ it('serves clients round-robin and rejects the client with the most queued calls
 
 it('admits a client without active calls into spare capacity', async () => {
   const { signal } = new AbortController();
-  const limiter = new ConcurrencyLimiter(2, 2);
+  const limiter = new ConcurrencyLimiter({ maxActive: 2, maxOverflow: 2 });
   const seen: string[] = [];
   const enter = (clientKey: string): Promise<unknown> =>
-    limiter.acquire(signal, clientKey).then(() => seen.push(clientKey));
+    limiter.acquire({ signal, key: clientKey }).then(() => seen.push(clientKey));
   await Promise.all(['x', 'x', 'y', 'z'].map(enter));
   const waiting = ['x', 'y', 'a'].map(enter);
   limiter.release('z');
@@ -63,13 +60,13 @@ it('admits a client without active calls into spare capacity', async () => {
 
 it('admits a returning client immediately while the limiter is stalled', async () => {
   const { signal } = new AbortController();
-  const limiter = new ConcurrencyLimiter(1, 1);
+  const limiter = new ConcurrencyLimiter({ maxActive: 1, maxOverflow: 1 });
   const enter = async (clientKey: string): Promise<string> => {
     const atOnce = new Promise<string>((resolve) => setImmediate(resolve, 'waits'));
-    return Promise.race([limiter.acquire(signal, clientKey).then(() => 'is in'), atOnce]);
+    return Promise.race([limiter.acquire({ signal, key: clientKey }).then(() => 'is in'), atOnce]);
   };
-  await limiter.acquire(signal, 'x');
-  await limiter.acquire(signal, 'y');
+  await limiter.acquire({ signal, key: 'x' });
+  await limiter.acquire({ signal, key: 'y' });
   limiter.release('y');
   expect(await enter('y')).toBe('is in');
   limiter.release('y');
@@ -80,15 +77,17 @@ it('admits a returning client immediately while the limiter is stalled', async (
 
 it('limits queued calls to 256 MiB and rejects the client with the most bytes', async () => {
   const { signal } = new AbortController();
-  const limiter = new ConcurrencyLimiter(1);
-  await limiter.acquire(signal);
+  const limiter = new ConcurrencyLimiter({ maxActive: 1 });
+  await limiter.acquire({ signal });
   const mib = 1024 * 1024;
   const outcomes: string[] = [];
   const wait = (clientKey: string, bytes: number): Promise<unknown> =>
-    limiter.acquire(signal, clientKey, { bytes }).then(
+    limiter.acquire({ signal, key: clientKey, bytes }).then(
       () => outcomes.push(`${clientKey} is in`),
       (error: unknown) =>
-        outcomes.push(`${clientKey} ${isQueueFull(error) ? 'is turned away' : ''}`),
+        outcomes.push(
+          `${clientKey} ${String(error).includes('too many calls') ? 'is turned away' : ''}`,
+        ),
     );
   const much = Array.from({ length: 5 }, () => wait('x', 50 * mib));
   const few = wait('y', 100 * mib);
@@ -103,12 +102,14 @@ it('limits queued calls to 256 MiB and rejects the client with the most bytes', 
 it('admits calls whose queue timeout expired without using the slots of other clients', async () => {
   const { signal } = new AbortController();
   setMaxListeners(0, signal);
-  const limiter = new ConcurrencyLimiter(1, 1);
-  const much = Array.from({ length: 300 }, () => limiter.acquire(signal, 'x', { maxWaitMs: 1 }));
+  const limiter = new ConcurrencyLimiter({ maxActive: 1, maxOverflow: 1 });
+  const much = Array.from({ length: 300 }, () =>
+    limiter.acquire({ signal, key: 'x', maxWaitMs: 1 }),
+  );
   const outcomes = await Promise.allSettled(much);
   expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1 + 256);
-  await limiter.acquire(signal, 'y', { maxWaitMs: 1 });
-  await limiter.acquire(signal, 'z');
+  await limiter.acquire({ signal, key: 'y', maxWaitMs: 1 });
+  await limiter.acquire({ signal, key: 'z' });
   for (const clientKey of ['y', 'z']) limiter.release(clientKey);
   for (let left = 0; left < 1 + 256; left++) limiter.release('x');
   expect(limiter.isEmpty).toBe(true);
@@ -116,9 +117,9 @@ it('admits calls whose queue timeout expired without using the slots of other cl
 
 it('admits a queued call when stalled, since an active call may depend on it', async () => {
   const { signal } = new AbortController();
-  const limiter = new ConcurrencyLimiter(1);
-  await limiter.acquire(signal, 'x');
-  await limiter.acquire(signal, 'x', { maxWaitMs: 60_000 });
+  const limiter = new ConcurrencyLimiter({ maxActive: 1 });
+  await limiter.acquire({ signal, key: 'x' });
+  await limiter.acquire({ signal, key: 'x', maxWaitMs: 60_000 });
   for (let left = 0; left < 2; left++) limiter.release('x');
   expect(limiter.isEmpty).toBe(true);
 });
