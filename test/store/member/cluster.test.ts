@@ -1,9 +1,14 @@
 // Tests a three-member cluster as operators use it: membership, leadership, leases and reads
 // through any member.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import fs from 'node:fs';
 import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+import { FaultInjector } from '../../../store/fault-injection.js';
 import { openMember, type Member } from '../../../store/index.js';
-import { bytes, fastClock, put, TestNodes, until, valueOf, retryOn } from './test-nodes.js';
+import { memberWrite } from '../../../store/state/members.js';
+import { putOp, txnOf } from '../../contracts/operations.js';
+import { bytes, fastClock, put, retryOn, TestNodes, until, valueOf } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 
@@ -189,4 +194,165 @@ describe('a bootstrapped three-member cluster', () => {
     await leader.removed;
     await until(() => other.isLeader);
   });
+});
+
+describe('forcing a new cluster', () => {
+  let nodes: TestNodes;
+  afterEach(() => nodes.close());
+
+  it('forceNewCluster keeps all acknowledged writes on a lone survivor, which can then add members', async () => {
+    nodes = new TestNodes();
+    await nodes.bootstrap('a', 'b', 'c');
+    const follower = await nodes.follower();
+    for (const key of ['one', 'two', 'three']) await follower.store.txn(txnOf([putOp(key)]));
+    const { memberId, clusterId, revision } = follower.header();
+    const { name } = follower;
+    for (const other of ['a', 'b', 'c']) await nodes.stop(other);
+
+    const alone = await nodes.start(name, { forceNewCluster: true });
+    expect(alone.header()).toMatchObject({ memberId, clusterId, revision });
+    const members = await alone.cluster.members(true);
+    expect(members.map((member) => member.name)).toEqual([name]);
+    await alone.store.txn(txnOf([putOp('four')]));
+
+    // A restart finds the one-member cluster with or without the flag.
+    await nodes.stop(name);
+    await (await nodes.start(name, { forceNewCluster: true })).store.txn(txnOf([putOp('five')]));
+    await nodes.stop(name);
+    const again = await nodes.start(name);
+    expect(again.header().revision).toBe(revision + 2);
+
+    await nodes.allocateUrls('d');
+    await again.cluster.addMember([nodes.urlOf('d')], false);
+    const joining = {
+      initialCluster: nodes.cluster(name, 'd'),
+      initialClusterState: 'existing',
+    } as const;
+    const joined = await nodes.start('d', joining);
+    expect(joined.header().revision).toBe(revision + 2);
+    expect(nodes.failures).toEqual([]);
+  });
+});
+
+// A voter that lost its data has forgotten its votes and acknowledgements, so it must not rejoin
+// under its old member ID.
+describe('a member without its data', () => {
+  let nodes: TestNodes;
+  beforeEach(() => {
+    nodes = new TestNodes();
+  });
+  afterEach(() => nodes.close());
+
+  const loseData = (name: string): void => {
+    fs.rmSync(join(nodes.root, name), { recursive: true });
+  };
+
+  /** Starts three members that advertise no client URLs, like API servers. */
+  async function startThree(): Promise<Parameters<TestNodes['start']>[1]> {
+    await nodes.allocateUrls('a', 'b', 'c');
+    const options = { initialCluster: nodes.cluster('a', 'b', 'c'), clientUrls: [] };
+    await Promise.all(['a', 'b', 'c'].map((name) => nodes.start(name, options)));
+    return options;
+  }
+
+  it('a member that lost its data is rejected by its peers', async () => {
+    const options = await startThree();
+    await nodes.stop('c');
+    loseData('c');
+    await expect(nodes.start('c', options)).rejects.toThrow(/has already been bootstrapped/);
+  }, 30_000);
+
+  it('a member that lost its data is rejected even if it restarts first', async () => {
+    const options = await startThree();
+    await Promise.all(['a', 'b', 'c'].map((name) => nodes.stop(name)));
+    loseData('c');
+    const waiting = [nodes.start('c', options), nodes.start('b', options)];
+    const over = Promise.allSettled(waiting);
+    try {
+      await until(() => nodes.failures.length > 0);
+      expect(String(nodes.failures[0])).toMatch(/has already been bootstrapped/);
+    } finally {
+      await nodes.start('a', options);
+      await over;
+    }
+  }, 30_000);
+
+  it('a member fails to start without its backend, which holds the member list', async () => {
+    const options = await startThree();
+    await nodes.stop('c');
+    fs.rmSync(join(nodes.root, 'c', 'member', 'snap'), { recursive: true });
+    await expect(nodes.start('c', options)).rejects.toThrow(/the database is older than the log/);
+  }, 30_000);
+
+  it('a member that lost its data is rejected by peers that first recorded it under an earlier version', async () => {
+    const options = await startThree();
+    const { memberId } = nodes.member('c').header();
+    for (const name of ['a', 'b']) {
+      await nodes.stop(name);
+      const tables = await openLmdbBackend(join(nodes.root, name, 'member', 'snap'));
+      const [peerUrls, clientUrls] = [[nodes.urlOf('c')], []];
+      await tables.commit([
+        memberWrite({ id: memberId, name: 'c', peerUrls, clientUrls, isLearner: false }),
+      ]);
+      await tables.close();
+      await nodes.start(name, options);
+    }
+    await nodes.stop('c');
+    await nodes.start('c', options);
+    await nodes.stop('c');
+    loseData('c');
+    await expect(nodes.start('c', options)).rejects.toThrow(/has already been bootstrapped/);
+  }, 30_000);
+});
+
+// Tests requests that are forwarded to a leader just as it fails.
+describe('a lost leader', () => {
+  const nodes = new TestNodes();
+  afterAll(() => nodes.close());
+
+  it('a follower retries a lease renewal with the next leader', async () => {
+    await nodes.allocateUrls('a', 'b', 'c');
+    const faultInjectors = new Map(
+      ['a', 'b', 'c'].map((name) => [name, new FaultInjector(fastClock)]),
+    );
+    const initialCluster = nodes.cluster('a', 'b', 'c');
+    await Promise.all(
+      [...faultInjectors].map(([name, own]) =>
+        nodes.start(name, { initialCluster, faultInjector: own }),
+      ),
+    );
+    const [leader, other] = [await nodes.leader(), await nodes.follower()];
+    const { id } = await other.store.grantLease(600);
+    // The leader stops receiving requests, as if it had just died.
+    faultInjectors.get(leader.name)!.isCutOff = true;
+    expect(await other.store.keepLeaseAlive(id)).toMatchObject({ id, ttlSeconds: 600 });
+    expect(await other.store.leases()).toEqual([id]);
+  }, 60_000);
+});
+
+// Tests a member that returns with outdated peer URLs for the others.
+describe('changed peer URLs', () => {
+  let nodes: TestNodes;
+  beforeEach(() => {
+    nodes = new TestNodes();
+  });
+  afterEach(() => nodes.close());
+
+  it('a member rejoins after all its peers changed URLs while it was down', async () => {
+    await nodes.bootstrap('a', 'b', 'c');
+    await nodes.stop('a');
+    const away = nodes.urlOf('a');
+    for (const name of ['b', 'c']) {
+      const { cluster } = nodes.member(name);
+      const { memberId } = nodes.member(name).header();
+      await nodes.allocateUrls(name);
+      await cluster.updateMember(memberId, [nodes.urlOf(name)]);
+      await nodes.stop(name);
+      await nodes.start(name);
+    }
+    await put(nodes.member('b'), 'key', 'written meanwhile');
+    const back = await nodes.start('a', { peerUrls: [away] });
+    expect(await valueOf(back, 'key')).toBe('written meanwhile');
+    expect(nodes.failures).toEqual([]);
+  }, 60_000);
 });

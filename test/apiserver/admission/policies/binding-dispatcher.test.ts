@@ -1,0 +1,32 @@
+// A write during a store outage must fail without leaving an unhandled promise rejection, which
+// would terminate the server.
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { runIfBound } from '../../../../apiserver/admission/policies/binding-dispatcher.js';
+import { readBinding } from '../../../../apiserver/admission/policies/policy.js';
+import { ConfigurationCache } from '../../../../apiserver/admission/configuration-cache.js';
+import { StoreOutage } from '../../../support/interrupted-store.js';
+import { RestFixture } from '../../../support/rest-fixture.js';
+
+const interruption = new StoreOutage();
+let fixture: RestFixture;
+beforeAll(async () => {
+  fixture = await new RestFixture(undefined, interruption.decorate).open();
+});
+afterAll(async () => {
+  interruption.end();
+  await fixture.close();
+});
+
+it('does not start policy evaluation if the bindings cannot be read', async () => {
+  const { catalog, caches } = fixture.deps;
+  const plural = 'validatingadmissionpolicybindings';
+  const bindings = new ConfigurationCache(catalog, caches, plural, readBinding);
+  interruption.begin();
+  let startCount = 0;
+  const waiting = runIfBound({ bindings }, () => {
+    startCount += 1;
+    return Promise.resolve();
+  });
+  await expect(waiting).rejects.toThrow();
+  expect(startCount).toBe(0);
+});

@@ -1,0 +1,110 @@
+// Tests the denial reasons of the Node authorizer, which match kube-apiserver. `undefined` means
+// that the request is allowed.
+import { expect, it } from '@jest/globals';
+import { NodeGraph } from '../../../../../apiserver/auth/authorization/node/node-graph.js';
+import {
+  nodeRulesByResource,
+  type NodeRequest,
+} from '../../../../../apiserver/auth/authorization/node/rules.js';
+import { createLazySelectors } from '../../../../../apiserver/auth/authorization/request-selectors.js';
+
+const graph = new NodeGraph();
+const secret = (name: string) => ({ name, secret: { secretName: name } });
+graph.setPod('default/a', {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'a', namespace: 'default' },
+  spec: { nodeName: 'n', serviceAccountName: 'runner', volumes: [secret('mine')] },
+});
+graph.setPod('default/mirror', {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: {
+    name: 'mirror',
+    namespace: 'default',
+    annotations: { 'kubernetes.io/config.mirror': 'x' },
+  },
+  spec: { nodeName: 'n', volumes: [secret('wanted')] },
+});
+
+/** Authorizes a request written as `VERB PLURAL[/SUBRESOURCE] [NAMESPACE/]NAME ?fieldSelector`. */
+function denialReason(requestLine: string): string | undefined {
+  const [verb = '', kind = '', path = '', selector = ''] = requestLine.split(' ');
+  const [plural = '', subresource = ''] = kind.split('/');
+  const [name = '', namespace = ''] = path.split('/').reverse();
+  const selection = createLazySelectors(verb, selector.slice(1), '');
+  const place = { namespace, name: name === '-' ? '' : name };
+  const question: NodeRequest = {
+    node: 'n',
+    verb,
+    subresource,
+    graph,
+    selection,
+    ...place,
+    plural,
+  };
+  return nodeRulesByResource[plural]?.({ ...question, plural: plural.split('.')[0] ?? '' });
+}
+
+graph.setNodeScopedObject('resourceslices/devices', {
+  apiVersion: 'resource.k8s.io/v1',
+  kind: 'ResourceSlice',
+  metadata: { name: 'devices' },
+  spec: { nodeName: 'n' },
+});
+
+const unrelated = "no relationship found between node 'n' and this object";
+
+it.each([
+  ['get secrets default/mine', undefined],
+  ['watch secrets default/mine', undefined],
+  ['get secrets other/mine', unrelated],
+  ['get secrets default/wanted', unrelated],
+  ['list secrets default/-', 'No Object name found'],
+  ['list secrets -', 'can only read namespaced object of this type'],
+  ['update secrets default/mine', 'can only read resources of this type'],
+  ['get pods default/mirror', undefined],
+  ['list pods - ?spec.nodeName=n', undefined],
+  ['list pods - ?spec.nodeName!=m', 'can only list/watch pods with spec.nodeName field selector'],
+  ['create pods/exec default/a', ''],
+  ['create serviceaccounts/token default/runner', undefined],
+  ['create serviceaccounts/token default/other', unrelated],
+  ['list persistentvolumes -', 'can only get individual resources of this type'],
+  ['get nodes m', "node 'n' cannot read 'm', only its own Node object"],
+  ['delete nodes n', ''],
+  ['update leases.coordination.k8s.io kube-node-lease/n', undefined],
+  [
+    'get leases.coordination.k8s.io kube-node-lease/m',
+    'can only access node lease with the same name as the requesting node',
+  ],
+  ['create leases.coordination.k8s.io kube-node-lease/-', undefined],
+  [
+    'create leases.coordination.k8s.io default/-',
+    'can only access leases in the "kube-node-lease" system namespace',
+  ],
+  ['patch csinodes.storage.k8s.io n', undefined],
+  [
+    'get csinodes.storage.k8s.io m',
+    'can only access CSINode with the same name as the requesting node',
+  ],
+  [
+    'list csinodes.storage.k8s.io/status -',
+    'can only get, create, update, patch, or delete a CSINode',
+  ],
+  ['get csinodes.storage.k8s.io/status n', 'cannot authorize CSINode subresources'],
+  ['delete resourceslices.resource.k8s.io devices', undefined],
+  ['delete resourceslices.resource.k8s.io others', unrelated],
+  ['deletecollection resourceslices.resource.k8s.io - ?spec.nodeName=n', undefined],
+  [
+    'list resourceslices.resource.k8s.io - ?spec.nodeName=m',
+    'can only list/watch/deletecollection resourceslices with nodeName field selector',
+  ],
+  [
+    'list resourceslices.resource.k8s.io/status - ?spec.nodeName=n',
+    'cannot authorize ResourceSlice subresources',
+  ],
+  ['patch persistentvolumeclaims/status default/other', unrelated],
+  ['get persistentvolumeclaims/status default/a', 'can only get/update/patch this type'],
+])('%s: %s', (requestLine, reason) => {
+  expect(denialReason(requestLine)).toBe(reason);
+});

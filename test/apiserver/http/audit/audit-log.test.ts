@@ -1,0 +1,60 @@
+// Tests the audit log writer, including backpressure from a slow disk.
+import { IncomingMessage, ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
+import { Writable } from 'node:stream';
+import { TLSSocket } from 'node:tls';
+import { expect, it } from '@jest/globals';
+import { AuditLog } from '../../../../apiserver/http/audit/audit-log.js';
+import { compileAuditPolicy, defaultPolicy } from '../../../../apiserver/http/audit/policy.js';
+import { RequestContext } from '../../../../apiserver/http/request-context.js';
+import { audit } from '../../../../apiserver/http/filters/audit.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
+
+interface Event {
+  readonly responseObject?: { readonly data: string };
+  readonly annotations?: object;
+}
+
+it('truncates large objects under backpressure instead of dropping events', async () => {
+  const lines: string[] = [];
+  let resume = (): void => undefined;
+  const sink = new Writable({
+    decodeStrings: false,
+    write: (line: string, _encoding, done) => {
+      lines.push(line);
+      if (lines.length > 1) done();
+      else resume = done;
+    },
+  });
+  const auditing = { level: 'RequestResponse', omitted: ['RequestReceived'] } as const;
+  const log = new AuditLog(sink, () => ({ ...auditing, omitsManagedFields: false }));
+  const read = (data: string): void => {
+    const request = new IncomingMessage(new TLSSocket(new Socket()));
+    request.url = '/version';
+    const call = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
+    void audit(log)(call);
+    call.record?.recordResponse(Buffer.from(JSON.stringify({ data })));
+    call.response.emit('close');
+  };
+  for (let count = 0; count < 30; count++) read('x'.repeat(1_000_000));
+  read('short');
+  resume();
+  await log.close();
+  expect(log.dropped).toBe(0);
+  // Safe because each line is one audit event.
+  const events = lines.map((line) => JSON.parse(line) as Event);
+  expect(events).toHaveLength(31);
+  expect(events.at(-2)).not.toHaveProperty('responseObject');
+  expect(events.at(-2)?.annotations).toEqual({ 'audit.k8s.io/truncated': 'true' });
+  expect(events.at(-1)?.responseObject).toEqual({ data: 'short' });
+});
+
+it('gives events within one millisecond increasing timestamps', () => {
+  const log = new AuditLog(new Writable(), compileAuditPolicy(defaultPolicy));
+  expect([5, 5, 5, 6].map((ms) => log.stamp(ms).slice(-8))).toEqual([
+    '.005000Z',
+    '.005001Z',
+    '.005002Z',
+    '.006000Z',
+  ]);
+});

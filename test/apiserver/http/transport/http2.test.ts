@@ -1,0 +1,153 @@
+// Tests status codes that are outside the range that HTTP/2 allows.
+import { once } from 'node:events';
+import { connect, type ClientHttp2Session } from 'node:http2';
+import { connect as connectTls } from 'node:tls';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { textReply } from '../../../../apiserver/http/response/util.js';
+import { Listener } from '../../../../apiserver/http/transport/listener.js';
+import { createCa } from '../../../../apiserver/pki/certificates.js';
+import { systemClock } from '../../../../store/index.js';
+import { Http2Client } from '../../../support/http2-client.js';
+import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
+import { startWebhook } from '../../../support/webhook-server.js';
+
+it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {
+  const hook = await startWebhook(() => ({ allowed: false, status: { code: 700, message: 'no' } }));
+  const server = await TestServer.start(['--disable-http2-serving=false']);
+  const rule = {
+    operations: ['*'],
+    apiGroups: [''],
+    apiVersions: ['v1'],
+    resources: ['configmaps'],
+  };
+  await server.post('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
+    metadata: { name: 'odd' },
+    webhooks: [
+      {
+        name: 'odd.example.com',
+        clientConfig: { url: hook.url, caBundle: hook.caBundle },
+        admissionReviewVersions: ['v1'],
+        sideEffects: 'None',
+        rules: [rule],
+      },
+    ],
+  });
+  const client = await Http2Client.connect(server);
+  const body = JSON.stringify(configmap('a', {}));
+  const response = await client.request(configmaps, { method: 'POST', body });
+  expect(response).toMatchObject({ code: 599, json: { code: 700 } });
+  client.session.destroy();
+  await server.stop();
+  await hook.close();
+});
+
+// An idle HTTP/2 connection receives GOAWAY. A connection with an open stream stays open.
+describe('idle sessions', () => {
+  const nowMs = systemClock.now();
+  const day = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 };
+  const serving = createCa('test', day);
+  const config = {
+    bindAddress: '127.0.0.1',
+    port: 0,
+    serving,
+    clientCas: [],
+    maxConnections: 10,
+    requestTimeoutMs: 60_000,
+    maxHttp2Streams: 10,
+  };
+  let clock: SteppedClock;
+  let listener: Listener;
+  let client: ClientHttp2Session;
+  /** Sends the response to the latest request. */
+  let respond: () => void;
+  let onRequest: () => void = () => undefined;
+
+  beforeEach(async () => {
+    clock = new SteppedClock(0);
+    listener = await Listener.listen(
+      config,
+      () =>
+        new Promise((resolve) => {
+          respond = () => {
+            resolve(textReply(200, 'ok'));
+          };
+          onRequest();
+        }),
+      clock,
+      () => undefined,
+    );
+    client = connect(`https://127.0.0.1:${listener.port}`, { rejectUnauthorized: false });
+    await once(client, 'remoteSettings');
+  });
+  afterEach(async () => {
+    client.destroy();
+    const closed = listener.close();
+    clock.advance(1_000);
+    await closed;
+  });
+
+  it('sends GOAWAY after 90 seconds without a request', async () => {
+    const goaway = once(client, 'goaway');
+    clock.advance(89_000);
+    clock.advance(1_000);
+    expect((await goaway)[0]).toBe(0);
+  });
+
+  it('stays open during a request and restarts the idle timer afterwards', async () => {
+    let isOver = false;
+    client.once('goaway', () => (isOver = true));
+    const stream = client.request();
+    const done = once(stream, 'close');
+    stream.resume();
+    await new Promise<void>((resolve, reject) => {
+      client.ping((error) => {
+        if (error) reject(error);
+        else resolve();
+      });
+    });
+    clock.advance(100_000);
+    respond();
+    await done;
+    clock.advance(50_000);
+    expect(isOver).toBe(false);
+  });
+
+  it('closes a connection with an open stream if the client is unresponsive for five minutes', async () => {
+    const socket = connectTls({
+      host: '127.0.0.1',
+      port: listener.port,
+      rejectUnauthorized: false,
+      ALPNProtocols: ['h2'],
+    });
+    await once(socket, 'secureConnect');
+    const settings = [0, 0, 0, 4, 0, 0, 0, 0, 0];
+    // GET https://a/, encoded with the static table of RFC 7541.
+    const request = [0, 0, 6, 1, 5, 0, 0, 0, 1, 0x82, 0x84, 0x87, 0x01, 1, 0x61];
+    const requestReceived = new Promise<void>((resolve) => (onRequest = resolve));
+    socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+    socket.write(Buffer.from([...settings, ...request]));
+    await requestReceived;
+    const isClosed = once(socket.resume(), 'close');
+    clock.advance(150_000);
+    clock.advance(150_000);
+    await isClosed;
+  });
+
+  it('closes a connection that floods PING frames', async () => {
+    const closedByServer = once(client, 'close');
+    client.on('error', () => undefined);
+    let ackCount = 0;
+    const ping = (): void => {
+      if (client.destroyed) return;
+      client.ping((error) => {
+        if (error) return;
+        ackCount++;
+        ping();
+      });
+    };
+    ping();
+    await closedByServer;
+    expect(ackCount).toBeGreaterThanOrEqual(900);
+  });
+});

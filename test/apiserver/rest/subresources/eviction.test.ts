@@ -1,0 +1,158 @@
+// Tests the eviction subresource, which checks PodDisruptionBudgets before it deletes a Pod.
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { RestFixture } from '../../../support/rest-fixture.js';
+
+const pods = { resource: 'pods' };
+const merge = 'application/merge-patch+json';
+
+let fixture: RestFixture;
+beforeEach(async () => {
+  fixture = await new RestFixture().open();
+});
+afterEach(() => fixture.close());
+
+const pod = (name: string, spec: object = {}): Promise<KubeObject> =>
+  fixture.create({
+    ...pods,
+    body: {
+      metadata: { name, labels: { app: 'web' } },
+      spec: { containers: [{ name: 'c', image: 'i' }], ...spec },
+    },
+  });
+
+describe('eviction', () => {
+  const budgets = { resource: 'poddisruptionbudgets', group: 'policy' };
+  const eviction = { ...pods, name: 'p', subresource: 'eviction' };
+  const running = (name: string): Promise<unknown> =>
+    fixture.request('patch', {
+      ...pods,
+      name,
+      subresource: 'status',
+      body: { status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] } },
+      contentType: merge,
+    });
+
+  it('deletes a pod that no budget covers', async () => {
+    await pod('p');
+    expect(
+      (await fixture.request('create', { ...eviction, body: { metadata: { name: 'p' } } })).code,
+    ).toBe(201);
+    expect((await fixture.list(pods)).names).toEqual([]);
+  });
+
+  it('accepts policy/v1beta1', async () => {
+    await pod('p');
+    const body = { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: 'p' } };
+    expect((await fixture.request('create', { ...eviction, body })).code).toBe(201);
+    const other = await fixture.refusal('create', {
+      ...eviction,
+      body: { ...body, apiVersion: 'policy/v2' },
+    });
+    expect(other.code).toBe(400);
+  });
+
+  it('adds the DisruptionTarget condition to a scheduled Pod', async () => {
+    await pod('p');
+    const target = { target: { kind: 'Node', name: 'n' } };
+    const binding = { metadata: { name: 'p' }, ...target };
+    await fixture.request('create', { ...pods, name: 'p', subresource: 'binding', body: binding });
+    await fixture.request('create', { ...eviction, body: { metadata: { name: 'p' } } });
+    const { metadata, status } = await fixture.get({ ...pods, name: 'p' });
+    expect(metadata.deletionGracePeriodSeconds).toBe(30);
+    // Safe because this is a Pod status.
+    const { conditions } = status as { conditions: JsonObject[] };
+    expect(conditions.at(-1)).toMatchObject({
+      type: 'DisruptionTarget',
+      status: 'True',
+      reason: 'EvictionByEvictionAPI',
+    });
+  });
+
+  it('is rejected if no disruptions are allowed, and otherwise decrements disruptionsAllowed', async () => {
+    await pod('p');
+    await running('p');
+    const spec = { minAvailable: 1, selector: { matchLabels: { app: 'web' } } };
+    await fixture.create({ ...budgets, body: { metadata: { name: 'b' }, spec } });
+    const error = await fixture.refusal('create', {
+      ...eviction,
+      body: { metadata: { name: 'p' } },
+    });
+    expect([error.code, error.message, error.details?.causes?.[0]?.reason]).toEqual([
+      429,
+      "Cannot evict pod as it would violate the pod's disruption budget.",
+      'DisruptionBudget',
+    ]);
+    const status = {
+      disruptionsAllowed: 1,
+      currentHealthy: 2,
+      desiredHealthy: 1,
+      expectedPods: 2,
+      observedGeneration: 1,
+    };
+    await fixture.request('patch', {
+      ...budgets,
+      name: 'b',
+      subresource: 'status',
+      body: { status },
+      contentType: merge,
+    });
+    await fixture.request('create', { ...eviction, body: { metadata: { name: 'p' } } });
+    const budget = await fixture.get({ ...budgets, name: 'b' });
+    expect(budget['status']).toMatchObject({
+      disruptionsAllowed: 0,
+      disruptedPods: { p: '2026-01-01T00:00:00Z' },
+    });
+  });
+});
+
+describe('concurrent evictions', () => {
+  it('never exceed the budget and consume one disruption per evicted Pod', async () => {
+    const budgets = { resource: 'poddisruptionbudgets', group: 'policy' };
+    const names = Array.from({ length: 12 }, (_, index) => `p${index}`);
+    for (const name of names) {
+      await pod(name);
+      const conditions = [{ type: 'Ready', status: 'True' }];
+      const body = { status: { phase: 'Running', conditions } };
+      await fixture.request('patch', {
+        ...pods,
+        name,
+        subresource: 'status',
+        body,
+        contentType: merge,
+      });
+    }
+    const spec = { minAvailable: 8, selector: { matchLabels: { app: 'web' } } };
+    await fixture.create({ ...budgets, body: { metadata: { name: 'b' }, spec } });
+    const status = {
+      disruptionsAllowed: 4,
+      currentHealthy: 12,
+      desiredHealthy: 8,
+      expectedPods: 12,
+    };
+    const body = { status: { ...status, observedGeneration: 1 } };
+    const budget = { ...budgets, name: 'b' };
+    await fixture.request('patch', { ...budget, subresource: 'status', body, contentType: merge });
+    const results = await Promise.allSettled(
+      names.flatMap((name) =>
+        [1, 2].map(() =>
+          fixture.request('create', {
+            ...pods,
+            name,
+            subresource: 'eviction',
+            body: { metadata: { name } },
+          }),
+        ),
+      ),
+    );
+    const { names: left } = await fixture.list(pods);
+    expect(left).toHaveLength(8);
+    expect(results.filter((result) => result.status === 'fulfilled')).toHaveLength(4);
+    // Safe because the status was set above.
+    const spent = (await fixture.get(budget))['status'] as { disruptedPods: object };
+    expect(spent).toMatchObject({ disruptionsAllowed: 0 });
+    expect(Object.keys(spent.disruptedPods).sort()).toEqual(
+      names.filter((name) => !left.includes(name)).sort(),
+    );
+  });
+});

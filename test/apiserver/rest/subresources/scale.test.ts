@@ -1,0 +1,109 @@
+// Tests the scale subresource of workloads.
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { RestFixture, type TestRequest } from '../../../support/rest-fixture.js';
+
+const merge = 'application/merge-patch+json';
+
+let fixture: RestFixture;
+beforeEach(async () => {
+  fixture = await new RestFixture().open();
+});
+afterEach(() => fixture.close());
+
+describe('/scale', () => {
+  const deployments = { resource: 'deployments', group: 'apps' };
+  const scale = { ...deployments, name: 'web', subresource: 'scale' };
+  beforeEach(async () => {
+    await fixture.create({
+      ...deployments,
+      body: {
+        metadata: { name: 'web' },
+        spec: {
+          replicas: 2,
+          selector: { matchLabels: { app: 'web', tier: 'a' } },
+          template: {
+            metadata: { labels: { app: 'web', tier: 'a' } },
+            spec: { containers: [{ name: 'c', image: 'i' }] },
+          },
+        },
+      },
+    });
+  });
+
+  it('returns a Scale with the selector as a string', async () => {
+    const object = await fixture.get(scale);
+    expect(object).toMatchObject({
+      kind: 'Scale',
+      apiVersion: 'autoscaling/v1',
+      metadata: { name: 'web', namespace: 'default' },
+      spec: { replicas: 2 },
+      status: { replicas: 0, selector: 'app=web,tier=a' },
+    });
+  });
+
+  it('rejects a patch that produces an invalid Scale with 422', async () => {
+    const body = { spec: { replicas: 'many' } };
+    await expect(
+      fixture.request('patch', { ...scale, body, contentType: merge }),
+    ).rejects.toMatchObject({
+      code: 422,
+      message: expect.stringContaining('patch: Invalid value'),
+    });
+  });
+
+  it('updates the replicas of the parent through PUT and PATCH', async () => {
+    const current = await fixture.get(scale);
+    const put = await fixture.request('update', {
+      ...scale,
+      body: { ...current, spec: { replicas: 5 } },
+    });
+    expect(put.object['spec']).toEqual({ replicas: 5 });
+    const body = { spec: { replicas: 7 } };
+    await fixture.request('patch', { ...scale, body, contentType: merge });
+    const parent = await fixture.get({ ...deployments, name: 'web' });
+    expect([parent['spec'], parent.metadata.generation]).toMatchObject([{ replicas: 7 }, 3]);
+    const stale = await fixture.refusal('update', { ...scale, body: current });
+    expect(stale.code).toBe(409);
+    const negative = await fixture.refusal('patch', {
+      ...scale,
+      body: { spec: { replicas: -1 } },
+      contentType: merge,
+    });
+    expect(negative.message).toBe(
+      'Scale.autoscaling "web" is invalid: spec.replicas: Invalid value: -1: must be greater than or equal to 0',
+    );
+  });
+
+  it('supports server-side apply, with ownership of and conflicts on spec.replicas', async () => {
+    const apply = (manager: string, replicas: number, query = ''): TestRequest => ({
+      ...scale,
+      body: { apiVersion: 'autoscaling/v1', kind: 'Scale', spec: { replicas } },
+      contentType: 'application/apply-patch+yaml',
+      query: `fieldManager=${manager}${query}`,
+    });
+    const conflict = await fixture.refusal('patch', apply('hpa', 5));
+    expect(conflict.message).toBe(
+      'Apply failed with 1 conflict: conflict with "test" using autoscaling/v1: .spec.replicas',
+    );
+    const { object } = await fixture.request('patch', apply('hpa', 5, '&force=true'));
+    expect([object['spec'], object.metadata.managedFields]).toEqual([{ replicas: 5 }, undefined]);
+    const parent = await fixture.get({ ...deployments, name: 'web' });
+    expect([parent['spec'], parent.metadata.generation]).toMatchObject([{ replicas: 5 }, 2]);
+    expect(parent.metadata.managedFields).toMatchObject([
+      {
+        manager: 'hpa',
+        operation: 'Apply',
+        apiVersion: 'apps/v1',
+        subresource: 'scale',
+        fieldsV1: { 'f:spec': { 'f:replicas': {} } },
+      },
+      { manager: 'test', operation: 'Update' },
+    ]);
+    await fixture.request('patch', apply('hpa', 5));
+    expect(await fixture.get({ ...deployments, name: 'web' })).toEqual(parent);
+    const other = { ...apply('hpa', 5), body: { apiVersion: 'apps/v1', kind: 'Deployment' } };
+    expect((await fixture.refusal('patch', other)).message).toBe(
+      'invalid object type: apps/v1, Kind=Deployment',
+    );
+  });
+});

@@ -1,0 +1,89 @@
+// Tests the validation of status updates.
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { RestFixture } from '../../../support/rest-fixture.js';
+
+const empty = {
+  poddisruptionbudgets: ['policy', { spec: { minAvailable: 1 } }],
+  flowschemas: ['flowcontrol.apiserver.k8s.io', flowSchema()],
+  persistentvolumeclaims: ['', claim()],
+} as const;
+
+function flowSchema(): object {
+  return { spec: { priorityLevelConfiguration: { name: 'x' } } };
+}
+
+function claim(): object {
+  const resources = { requests: { storage: '1Gi' } };
+  return { spec: { accessModes: ['ReadWriteOnce'], resources } };
+}
+
+describe('a status', () => {
+  let fixture: RestFixture;
+  beforeEach(async () => {
+    fixture = await new RestFixture().open();
+  });
+  afterEach(() => fixture.close());
+
+  const statusUpdateError = async (
+    resource: keyof typeof empty,
+    status: object,
+  ): Promise<string> => {
+    const [group, object] = empty[resource];
+    const made = await fixture.create({
+      group,
+      resource,
+      body: { ...object, metadata: { name: 'a' } },
+    });
+    const call = { group, resource, name: 'a', subresource: 'status' };
+    const error = await fixture.refusal('update', { ...call, body: { ...made, status } });
+    return `${error.code} ${error.message}`;
+  };
+
+  it('is rejected if a condition lacks required fields', async () => {
+    const conditions = [{ type: 'A', status: 'True' }];
+    expect(await statusUpdateError('poddisruptionbudgets', { conditions })).toBe(
+      '422 PodDisruptionBudget.policy "a" is invalid: [status.conditions[0].lastTransitionTime: Required value, status.conditions[0].reason: Required value]',
+    );
+  });
+
+  it('is rejected if a condition has no type', async () => {
+    expect(await statusUpdateError('flowschemas', { conditions: [{ status: 'True' }] })).toBe(
+      '422 FlowSchema.flowcontrol.apiserver.k8s.io "a" is invalid: status.conditions[0].type: Required value',
+    );
+  });
+
+  it('of a PVC is rejected with an unknown resize state', async () => {
+    const allocatedResourceStatuses = { storage: 'Growing' };
+    expect(
+      await statusUpdateError('persistentvolumeclaims', { allocatedResourceStatuses }),
+    ).toContain(
+      'status.allocatedResourceStatuses: Unsupported value: "storage": supported values: "ControllerResizeInProgress"',
+    );
+  });
+
+  it('of a PVC is rejected with an unknown allocated resource', async () => {
+    expect(
+      await statusUpdateError('persistentvolumeclaims', { allocatedResources: { cpu: '1' } }),
+    ).toContain('status.allocatedResources: Unsupported value: "cpu": supported values: "storage"');
+  });
+
+  it('applied with a full object takes ownership of status fields only', async () => {
+    const container = { name: 'c', image: 'i:1' };
+    await fixture.create({
+      resource: 'pods',
+      body: { metadata: { name: 'a' }, spec: { containers: [container] } },
+    });
+    const spec = { containers: [{ ...container, image: 'i:2' }] };
+    const { object } = await fixture.request('patch', {
+      resource: 'pods',
+      name: 'a',
+      subresource: 'status',
+      query: 'fieldManager=kubelet',
+      body: { apiVersion: 'v1', kind: 'Pod', spec, status: { message: 'm' } },
+      contentType: 'application/apply-patch+yaml',
+    });
+    const theirs = object.metadata.managedFields?.find(({ manager }) => manager === 'kubelet');
+    expect(theirs?.fieldsV1).toEqual({ 'f:status': { 'f:message': {} } });
+    expect(object).toHaveProperty('spec.containers.0.image', 'i:1');
+  });
+});

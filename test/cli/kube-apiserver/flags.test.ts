@@ -1,0 +1,20 @@
+// Tests how `frontdesk kube-apiserver` handles upstream flags that it does not implement.
+import { expect, it } from '@jest/globals';
+import { readConfig } from '../../../cli/kube-apiserver/flags.js';
+
+it.each(['--tls-min-version=VersionTLS12', '--audit-log-mode=blocking', '--profiling=false'])(
+  'accepts %s, which matches the built-in behavior',
+  (flag) => {
+    expect(readConfig(['--etcd-servers=http://127.0.0.1:2379', flag])).toBeDefined();
+  },
+);
+
+it.each([
+  '--tls-min-version=VersionTLS13',
+  '--audit-log-mode=blocking-strict',
+  '--egress-selector-config-file=a',
+])('rejects %s, which is unsafe to ignore', (flag) => {
+  expect(() => readConfig(['--etcd-servers=http://127.0.0.1:2379', flag])).toThrow(
+    'not implemented',
+  );
+});

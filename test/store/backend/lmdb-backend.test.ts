@@ -1,0 +1,199 @@
+import fs from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { memoryBackend, type Backend, type BackendWrite } from '../../../store/backend/backend.js';
+import type { FileSteps } from '../../../store/backend/database-files.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+
+const key = (i: number): Uint8Array => Buffer.from(`key ${String(i).padStart(6, '0')}`);
+const value = Buffer.alloc(900, 'v');
+
+const put = (tables: Backend, from: number, count: number): Promise<void> =>
+  tables.commit(
+    Array.from({ length: count }, (_, i) => ({ table: 'key', key: key(from + i), value })),
+  );
+
+const remove = (tables: Backend, from: number, count: number): Promise<void> =>
+  tables.commit(Array.from({ length: count }, (_, i) => ({ table: 'key', key: key(from + i) })));
+
+const rowCount = ({ scan }: { scan: Backend['scan'] }): number => [...scan('key')].length;
+const countIn = (tables: Backend): number => rowCount({ scan: (name) => tables.scan(name) });
+
+describe('LMDB backend defragmentation', () => {
+  let dir: string;
+  let tables: Backend | undefined;
+  beforeEach(() => {
+    dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-defragment-'));
+  });
+  afterEach(async () => {
+    await tables?.close();
+    fs.rmSync(dir, { recursive: true });
+  });
+
+  const openWithHoles = async (files?: FileSteps): Promise<Backend> => {
+    tables = await openLmdbBackend(dir, files ? { files } : {});
+    await put(tables, 0, 4000);
+    await remove(tables, 100, 3900);
+    return tables;
+  };
+
+  it('reclaims free pages and preserves every entry', async () => {
+    const opened = await openWithHoles();
+    const before = opened.fileBytes();
+    expect(opened.bytesInUse()).toBeLessThan(before / 4);
+    await opened.defragment();
+    expect(opened.fileBytes()).toBeLessThan(before / 4);
+    expect(opened.fileBytes()).toBe(fs.statSync(join(dir, 'db')).size);
+    expect(countIn(opened)).toBe(100);
+  });
+
+  it('leaves files readable only by their owner', async () => {
+    const opened = await openWithHoles();
+    const modes = (): number[] =>
+      fs.readdirSync(dir).map((name) => fs.statSync(join(dir, name)).mode & 0o077);
+    expect(modes()).toEqual([0, 0]);
+    await opened.defragment();
+    expect(new Set(modes())).toEqual(new Set([0]));
+  });
+
+  it('accepts concurrent commits and preserves them across a restart', async () => {
+    const opened = await openWithHoles();
+    const work = [put(opened, 5000, 10), opened.defragment(), put(opened, 6000, 10)];
+    expect(opened.get('key', key(0))).toEqual(value); // Reads still work.
+    await Promise.all(work);
+    await Promise.all([put(opened, 7000, 10), opened.defragment(), opened.defragment()]);
+    expect(countIn(opened)).toBe(130);
+    await opened.close();
+    tables = await openLmdbBackend(dir);
+    expect(countIn(tables)).toBe(130);
+  });
+
+  it('does not affect views that are already open', async () => {
+    const opened = await openWithHoles();
+    const view = opened.view();
+    await opened.defragment();
+    await put(opened, 9000, 5);
+    expect([...view.scan('key')]).toHaveLength(100);
+    expect(view.get('key', key(9000))).toBeUndefined();
+    view.close();
+    expect(countIn(opened)).toBe(105);
+  });
+
+  it('keeps using the old file when the copy fails', async () => {
+    const opened = await openWithHoles();
+    fs.mkdirSync(join(dir, 'db.defrag')); // Makes the copy fail, like a full disk.
+    await expect(opened.defragment()).rejects.toBeDefined();
+    await put(opened, 9000, 5);
+    expect(countIn(opened)).toBe(105);
+    fs.rmdirSync(join(dir, 'db.defrag'));
+    await opened.defragment();
+    expect(countIn(opened)).toBe(105);
+  });
+
+  // Simulates a crash just before each step. The directory must then hold a complete store.
+  for (const step of ['remove', 'sync copy', 'rename', 'sync folder', 'remove lock']) {
+    it(`loses nothing when killed before: ${step}`, async () => {
+      const dead = `${dir}/as-it-was`;
+      let count = -Infinity; // Do not count the cleanup that opening performs.
+      const die = (name: string): void => {
+        if (count++ !== steps.indexOf(step)) return;
+        expect(name).toBe(step.split(' ')[0]);
+        fs.mkdirSync(dead);
+        for (const file of fs.readdirSync(dir))
+          if (file !== 'as-it-was') fs.copyFileSync(join(dir, file), join(dead, file));
+      };
+      const opened = await openWithHoles({
+        sync: () => {
+          die('sync');
+        },
+        rename: (from, to) => {
+          die('rename');
+          fs.renameSync(from, to);
+        },
+        remove: (path) => {
+          die('remove');
+          fs.rmSync(path, { force: true });
+        },
+      });
+      count = 0;
+      await opened.defragment();
+      await opened.close();
+      tables = undefined;
+      const revived = await openLmdbBackend(dead);
+      expect(countIn(revived)).toBe(100);
+      expect(fs.readdirSync(dead).sort()).toEqual(['db', 'db-lock']);
+      await put(revived, 8000, 10);
+      await revived.defragment();
+      expect(countIn(revived)).toBe(110);
+      await revived.close();
+    });
+  }
+});
+
+const steps = ['remove', 'sync copy', 'rename', 'sync folder', 'remove lock'];
+
+describe('appends', () => {
+  let dir: string;
+  beforeEach(async () => {
+    dir = await mkdtemp(join(tmpdir(), 'frontdesk-append-'));
+  });
+  afterEach(() => rm(dir, { recursive: true }));
+
+  const rowOf = (id: number, value: string): BackendWrite => ({
+    table: 'key',
+    key: Buffer.from(String(id).padStart(8, '0')),
+    value: Buffer.from(value),
+  });
+
+  const textsOf = (tables: Backend): string[] =>
+    [...tables.scan('key')].map(({ key, value }) => `${String(key)}=${String(value)}`);
+
+  describe('keys written in ascending order', () => {
+    it('fill their LMDB pages', async () => {
+      const tables = await openLmdbBackend(dir);
+      const value = 'v'.repeat(1_100);
+      for (let from = 0; from < 3_000; from += 300)
+        await tables.commit(Array.from({ length: 300 }, (_, index) => rowOf(from + index, value)));
+      // Appends fit three entries per page, whereas inserts leave two.
+      expect(tables.bytesInUse() / 3_000).toBeLessThan(1_500);
+      await tables.close();
+    });
+  });
+
+  describe('keys written in any order', () => {
+    it('match the in-memory backend', async () => {
+      const ids = fc.array(fc.array(fc.nat(50), { maxLength: 10 }), { maxLength: 10 });
+      await fc.assert(
+        fc.asyncProperty(ids, async (commits) => {
+          const [tables, twin] = [await openLmdbBackend(dir), memoryBackend()];
+          await tables.commit([...tables.scan('key')].map(({ key }) => ({ table: 'key', key })));
+          for (const [number, each] of commits.entries()) {
+            // Some writes are deletes, including of the last key.
+            const writes = each.map((id, index) => {
+              const { value, ...row } = rowOf(id, `${number}.${index}`);
+              return id % 5 === 0 || !value ? row : { ...row, value };
+            });
+            await tables.commit(writes);
+            await twin.commit(writes);
+          }
+          expect(textsOf(tables)).toEqual(textsOf(twin));
+          await tables.close();
+        }),
+        { numRuns: 20 },
+      );
+    });
+
+    it('are not lost when another handle has written a higher key', async () => {
+      const [tables, other] = [await openLmdbBackend(dir), await openLmdbBackend(dir)];
+      await tables.commit([rowOf(1, 'ours')]);
+      await other.commit([rowOf(9, 'theirs')]);
+      await tables.commit([rowOf(2, 'ours'), rowOf(3, 'ours')]);
+      expect(textsOf(tables)).toEqual([1, 2, 3, 9].map((id) => expect.stringContaining(`${id}=`)));
+      await other.close();
+      await tables.close();
+    });
+  });
+});

@@ -1,0 +1,76 @@
+// The backend commits in the background, so a commit can fail while no request is in flight.
+import { describe, expect, it } from '@jest/globals';
+import { memoryBackend } from '../../../store/backend/backend.js';
+import { memoryBackendStorage } from '../../../store/consensus/backend-storage.js';
+import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.js';
+import { put, TestCluster } from './test-cluster.js';
+
+it('a failed background commit is fatal even if no further write arrives', async () => {
+  const tables = memoryBackend();
+  const disk = { isFull: false };
+  const commit = tables.commit.bind(tables);
+  tables.commit = (writes) =>
+    disk.isFull ? Promise.reject(new Error('no space')) : commit(writes);
+  const cluster = new TestCluster([1n], { createStorage: () => memoryBackendStorage(tables) });
+  try {
+    await cluster.startAll();
+    const leader = await cluster.leader();
+    disk.isFull = true;
+    await put(leader, 'a');
+    await cluster.until(() => leader.fatal.length > 0);
+    expect(String(leader.fatal[0])).toMatch(/a commit failed: no space/);
+  } finally {
+    await cluster.stop().catch(() => undefined);
+  }
+});
+
+// WAL batches are saved one at a time, so that the core sees them complete in the order issued.
+describe('saves', () => {
+  const syncIterations = 5;
+
+  /** Delays each fsync by several event-loop iterations and records the peak concurrency. */
+  class SlowDisks {
+    maxConcurrent = 0;
+
+    of(disk: WalDisk): WalDisk {
+      let running = 0;
+      const slow = (file: WalFile): WalFile => {
+        const sync = file.sync.bind(file);
+        file.sync = async () => {
+          this.maxConcurrent = Math.max(this.maxConcurrent, ++running);
+          for (let turn = 0; turn < syncIterations; turn++) await new Promise(setImmediate);
+          await sync();
+          running--;
+        };
+        return file;
+      };
+      const create = disk.create.bind(disk);
+      const open = disk.open.bind(disk);
+      disk.create = (name, sizeBytes) => slow(create(name, sizeBytes));
+      disk.open = (name) => slow(open(name));
+      return disk;
+    }
+  }
+
+  it('saves one batch at a time, even if a write is proposed while a Ready is being processed', async () => {
+    const disks = new SlowDisks();
+    const cluster = new TestCluster([1n, 2n, 3n], { wrapDisk: (disk) => disks.of(disk) });
+    try {
+      await cluster.startAll();
+      const leader = await cluster.leader();
+      const { peers } = leader;
+      const send = peers.send.bind(peers);
+      const writes: Promise<unknown>[] = [];
+      // Re-enter the driver from send(), as a link to a dead member does when it reports a loss.
+      peers.send = (messages) => {
+        if (writes.length < 20) writes.push(put(leader, `k${writes.length}`));
+        send(messages);
+      };
+      await cluster.until(() => writes.length === 20);
+      await Promise.all(writes);
+      expect([disks.maxConcurrent, leader.fatal]).toEqual([1, []]);
+    } finally {
+      await cluster.stop();
+    }
+  });
+});
