@@ -11,15 +11,8 @@ import {
   type WatchEvent,
 } from '../../apiserver/index.js';
 import { freePorts } from '../support/free-ports.js';
-import {
-  configMap,
-  credentialsOf,
-  testCrd,
-  group,
-  namespaces,
-  start,
-  widgets,
-} from '../support/cluster-in-process.js';
+import { credentialsOf, group, namespaces, start, widgets } from '../support/cluster-in-process.js';
+import { configMap, crd } from '../support/objects.js';
 
 async function waitForDeletion(client: LocalClient, ref: ObjectLike): Promise<void> {
   const exists = async (): Promise<boolean> =>
@@ -37,7 +30,7 @@ describe('reset', () => {
     const before = await admin.list(namespaces);
     await admin.create({ ...namespaces, metadata: { name: 'later' } });
     await admin.delete(configMap('settings'));
-    await admin.create(testCrd('gadgets', 'Gadget'));
+    await admin.create(crd('gadgets', 'Gadget'));
     await cluster.reset();
     const after = await admin.list(namespaces);
     expect(after.items.map(({ metadata }) => metadata.name)).toEqual(

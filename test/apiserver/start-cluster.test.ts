@@ -10,15 +10,14 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { type Cluster, type LogLine } from '../../apiserver/index.js';
 import { systemClock } from '../../runtime/clock.js';
 import {
-  configMap,
   credentialsOf,
   group,
   namespaces,
   objects,
   start,
-  version,
   widgets,
 } from '../support/cluster-in-process.js';
+import { configMap, crdVersion } from '../support/objects.js';
 
 let tempDir = '';
 beforeAll(async () => {
@@ -178,7 +177,7 @@ describe('startCluster', () => {
     };
     const properties = { colour: { type: 'string', format: 'colour' } };
     const schema = { openAPIV3Schema: { type: 'object', properties } };
-    const versions = [{ ...version('v1'), schema }];
+    const versions = [{ ...crdVersion('v1'), schema }];
     const cluster = await start({ log, crds: { ...widgets, spec: { ...widgets.spec, versions } } });
     const endpoints = `${cluster.url}/api/v1/endpoints`;
     for (let count = 0; count < 2; count++)

@@ -68,16 +68,3 @@ export function useCli(options: ClusterOptions = {}) {
     kubeconfigPath: () => cluster.kubeconfigPath,
   };
 }
-
-export const configMap = (name: string, data?: object, metadata: object = {}) => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { name, ...metadata },
-  data,
-});
-
-export const namespace = (name: string) => ({
-  apiVersion: 'v1',
-  kind: 'Namespace',
-  metadata: { name },
-});

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { start } from '../support/cluster-in-process.js';
-import { configMap, input, namespace, useCli } from './in-process.js';
+import { configMap, namespace } from '../support/objects.js';
+import { input, useCli } from './in-process.js';
 
 const base = {
   crds: input('widget-crd.yaml'),

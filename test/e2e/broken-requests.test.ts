@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient } from '../support/api-client.js';
-import { startApi, type Api } from '../support/api-server.js';
+import { ServerProcess } from '../support/server-process.js';
 
-let server: Api;
+let server: ServerProcess;
 let api: ApiClient;
 
 beforeAll(async () => {
-  server = await startApi();
+  server = await ServerProcess.start(['--in-memory']);
   ({ api } = server);
 });
 

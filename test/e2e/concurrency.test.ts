@@ -1,8 +1,8 @@
 // Tests concurrent requests for the same object, name, cluster IP or node port.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiResponse, ApiClient, Json } from '../support/api-client.js';
-import { startApi, type Api } from '../support/api-server.js';
 import { expectFailure } from '../support/failure.js';
+import { ServerProcess } from '../support/server-process.js';
 
 const flags = [
   '--in-memory',
@@ -12,11 +12,11 @@ const flags = [
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const services = '/api/v1/namespaces/default/services';
 
-let server: Api;
+let server: ServerProcess;
 let api: ApiClient;
 
 beforeAll(async () => {
-  server = await startApi(flags);
+  server = await ServerProcess.start(flags);
   ({ api } = server);
 });
 
@@ -135,7 +135,7 @@ describe('concurrent requests', () => {
 
 describe('a Service IP range', () => {
   it('reports exhaustion and reuses released addresses', async () => {
-    const tiny = await startApi([
+    const tiny = await ServerProcess.start([
       '--in-memory',
       '--service-cluster-ip-range=10.0.0.0/29',
       '--service-node-port-range=30000-30002',

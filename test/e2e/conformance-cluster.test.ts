@@ -1,17 +1,17 @@
 // Tests the bootstrap objects of a new cluster, and RuntimeClass admission.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type Api, startApi } from '../support/api-server.js';
 import type { ApiClient, Json } from '../support/api-client.js';
 import { expectFailure } from '../support/failure.js';
+import { ServerProcess } from '../support/server-process.js';
 
 const pods = '/api/v1/namespaces/default/pods';
 const classes = '/apis/node.k8s.io/v1/runtimeclasses';
 
-let server: Api;
+let server: ServerProcess;
 let api: ApiClient;
 
 beforeAll(async () => {
-  server = await startApi();
+  server = await ServerProcess.start(['--in-memory']);
   ({ api } = server);
 });
 

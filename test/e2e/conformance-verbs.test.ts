@@ -1,14 +1,14 @@
 // Runs the API operations of the Kubernetes conformance tests on every kind: create, get, list,
 // watch, patch, update, conflict, Table, status, apply, delete and deletecollection.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type Api, startApi } from '../support/api-server.js';
 import type { ApiClient, Json } from '../support/api-client.js';
 import { expectFailure } from '../support/failure.js';
 import { everyKind, type KindCase } from '../support/every-kind.js';
+import { ServerProcess } from '../support/server-process.js';
 
 const namespace = 'verbs';
 const labelQuery = 'labelSelector=set%3Dverbs';
-let server: Api;
+let server: ServerProcess;
 let api: ApiClient;
 
 beforeAll(async () => {
@@ -20,7 +20,7 @@ beforeAll(async () => {
     'service-cidr-controller',
   ];
   const controllers = `--controllers=*,${writers.map((name) => `-${name}`).join()}`;
-  server = await startApi(['--in-memory', controllers]);
+  server = await ServerProcess.start(['--in-memory', controllers]);
   ({ api } = server);
   await api.post('/api/v1/namespaces', { metadata: { name: namespace } });
 });

@@ -2,22 +2,22 @@
 // object must be valid.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiResponse, ApiClient, Json } from '../support/api-client.js';
-import { startApi, type Api } from '../support/api-server.js';
 import { ManifestFuzzer } from '../support/manifest-fuzzer.js';
 import { manifests, type Manifest } from '../support/manifests.js';
+import { ServerProcess } from '../support/server-process.js';
 
 const seed = Number(process.env['SEED'] ?? '20260');
 const requests = 10_000;
 const parallel = 24;
 
-let server: Api;
+let server: ServerProcess;
 let api: ApiClient;
 const stderrChunks: string[] = [];
 
 beforeAll(async () => {
-  server = await startApi();
+  server = await ServerProcess.start(['--in-memory']);
   ({ api } = server);
-  server.server.child.stderr?.on('data', (chunk: Buffer) => stderrChunks.push(chunk.toString()));
+  server.child.stderr?.on('data', (chunk: Buffer) => stderrChunks.push(chunk.toString()));
   await api.post('/api/v1/namespaces', { metadata: { name: 'damage' } });
   for (const { collection, object } of manifests('damage', 'whole')) {
     expect((await api.post(collection, object)).code).toBe(201);

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { ApiClient, Json } from '../support/api-client.js';
-import { startApi, type Api } from '../support/api-server.js';
+import { ServerProcess } from '../support/server-process.js';
 
 const kills = 4;
 const writers = 12;
@@ -20,11 +20,11 @@ const configMaps = '/api/v1/namespaces/default/configmaps';
 const services = '/api/v1/namespaces/default/services';
 
 let dataDir: string;
-let running: Api;
+let running: ServerProcess;
 
 beforeEach(async () => {
   dataDir = await mkdtemp(join(tmpdir(), 'frontdesk-'));
-  running = await startApi(flags, dataDir);
+  running = await ServerProcess.start(flags, dataDir);
 });
 
 afterEach(async () => {
@@ -97,7 +97,7 @@ const addressOf = ({ spec }: Json): string => {
 };
 
 async function killDuringWrites(tracker: WriteTracker, round: number): Promise<void> {
-  const { api, server } = running;
+  const { api } = running;
   const target = tracker.acknowledged + writesPerRound;
   const jobs = Array.from({ length: writers }, (_, at) => {
     const writer = `r${String(round)}w${String(at)}`;
@@ -106,12 +106,12 @@ async function killDuringWrites(tracker: WriteTracker, round: number): Promise<v
   // Each writer ends with a connection error.
   const ended = Promise.allSettled(jobs);
   while (tracker.acknowledged < target) await new Promise((resolve) => setImmediate(resolve));
-  await server.kill();
+  await running.kill();
   for (const result of await ended) {
     if (result.status === 'rejected') expect(String(result.reason)).toMatch(/ECONN|socket|EPIPE/);
   }
   api.close();
-  running = await startApi(flags, dataDir);
+  running = await ServerProcess.start(flags, dataDir);
 }
 
 async function checkAll(tracker: WriteTracker): Promise<void> {

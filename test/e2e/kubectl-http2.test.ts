@@ -1,15 +1,15 @@
 // Tests kubectl over HTTP/2, which Go clients prefer when the server offers it.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { dirname } from 'node:path';
-import { startApi, type Api } from '../support/api-server.js';
 import { Kubectl } from '../support/kubectl.js';
+import { ServerProcess } from '../support/server-process.js';
 
-let running: Api;
+let running: ServerProcess;
 let kubectl: Kubectl;
 
 beforeAll(async () => {
-  running = await startApi(['--in-memory', '--disable-http2-serving=false']);
-  const { kubeconfigPath } = running.server;
+  running = await ServerProcess.start(['--in-memory', '--disable-http2-serving=false']);
+  const { kubeconfigPath } = running;
   kubectl = await Kubectl.find(kubeconfigPath, dirname(kubeconfigPath));
 });
 afterAll(() => running.stop());

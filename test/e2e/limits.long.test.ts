@@ -1,14 +1,13 @@
 // Tests the server's self-protection: slow watcher termination, the connection limit and prompt
 // shutdown.
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { startApi, type Api } from '../support/api-server.js';
-import { runCommand } from '../support/server-process.js';
+import { runCommand, ServerProcess } from '../support/server-process.js';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-let running: Api | undefined;
-const start = async (...flags: string[]): Promise<Api> =>
-  (running = await startApi(['--in-memory', ...flags]));
+let running: ServerProcess | undefined;
+const start = async (...flags: string[]): Promise<ServerProcess> =>
+  (running = await ServerProcess.start(['--in-memory', ...flags]));
 
 afterEach(async () => {
   await running?.stop();
@@ -56,7 +55,8 @@ describe('the server', () => {
   });
 
   it('stops promptly with watches, idle connections and a partial request open', async () => {
-    const { api, server } = await start();
+    const server = await start();
+    const { api } = server;
     const watches = await Promise.all(
       Array.from({ length: 100 }, () => api.watch('/api/v1/namespaces?watch=1')),
     );

@@ -6,16 +6,11 @@ import { ApiClient, type ApiResponse, type Json } from '../support/api-client.js
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
 import { EtcdProcess, etcdctl } from '../support/etcd-process.js';
 import { makeEtcdTls } from '../support/etcd-tls.js';
+import { configMap } from '../support/objects.js';
 import { runCommand, ServerProcess } from '../support/server-process.js';
 
 const configmaps = '/api/v1/namespaces/default/configmaps';
 const services = '/api/v1/namespaces/default/services';
-const configmap = (name: string, data: Record<string, string> = {}) => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { name },
-  data,
-});
 
 describeWithEtcd('API servers on a real etcd', () => {
   const cleanups: (() => Promise<unknown>)[] = [];
@@ -47,10 +42,10 @@ describeWithEtcd('API servers on a real etcd', () => {
     const { api } = await startServer(etcd);
     const resourceVersion = String(metadataOf((await api.get(configmaps)).json)['resourceVersion']);
     const watch = await api.watch(`${configmaps}?watch=1&resourceVersion=${resourceVersion}`);
-    expect((await api.post(configmaps, configmap('before'))).code).toBe(201);
+    expect((await api.post(configmaps, configMap('before'))).code).toBe(201);
     await etcd.kill();
     const [rejected, read, live, ready, metrics] = await Promise.all([
-      api.post(configmaps, configmap('meanwhile')),
+      api.post(configmaps, configMap('meanwhile')),
       api.get(`${configmaps}/before`),
       api.get('/livez'),
       api.get('/readyz?verbose'),
@@ -61,7 +56,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     expect(codes).toEqual([503, 503, 200, 500, 200]);
     expect(ready.text).toContain('[-]etcd failed');
     await etcd.restart();
-    const after = await retryOnServerError(() => api.post(configmaps, configmap('after')));
+    const after = await retryOnServerError(() => api.post(configmaps, configMap('after')));
     expect([201, 409]).toContain(after.code);
     expect((await api.get('/readyz')).code).toBe(200);
     const seen = await watch.until(({ object }) => metadataOf(object)['name'] === 'after');
@@ -109,7 +104,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     const etcd = await startEtcd();
     const [one, two] = [await startServer(etcd), await startServer(etcd)];
     const watch = await two.api.watch(`${configmaps}?watch=1`);
-    await one.api.post(configmaps, configmap('shared', { by: 'one' }));
+    await one.api.post(configmaps, configMap('shared', { by: 'one' }));
     await watch.until(({ object }) => metadataOf(object)['name'] === 'shared');
     watch.close();
     const read = await two.api.get(`${configmaps}/shared`);
@@ -140,7 +135,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     const namespaces = '/api/v1/namespaces';
     const metadata = { name: 'doomed' };
     await one.api.post(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata });
-    await two.api.post(`${namespaces}/doomed/configmaps`, configmap('x'));
+    await two.api.post(`${namespaces}/doomed/configmaps`, configMap('x'));
     await two.api.delete(`${namespaces}/doomed`);
     while ((await one.api.get(`${namespaces}/doomed`)).code !== 404);
   }, 60_000);
@@ -171,7 +166,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     const etcd = await startEtcd();
     const flags = ['--etcd-prefix=/other', '--storage-layout=kubernetes'];
     const [plain, prefixed] = [await startServer(etcd), await startServer(etcd, ...flags)];
-    await prefixed.api.post(configmaps, configmap('mine'));
+    await prefixed.api.post(configmaps, configMap('mine'));
     expect((await plain.api.get(`${configmaps}/mine`)).code).toBe(404);
     const key = '/other/configmaps/default/mine';
     const { stdout } = await etcdctl(['get', '--print-value-only', key], [etcd.endpoint]);
@@ -196,7 +191,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     const etcd = await startEtcd();
     const { api, server } = await startServer(etcd);
     await etcd.pause();
-    const pending = api.post(configmaps, configmap('x')).catch(() => undefined);
+    const pending = api.post(configmaps, configMap('x')).catch(() => undefined);
     const exit = await server.stop();
     expect(exit).toEqual({ code: 0, signal: null });
     await pending;
@@ -211,7 +206,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     const { ca, cert, key } = tls.clientFiles;
     const flags = [`--etcd-cafile=${ca}`, `--etcd-certfile=${cert}`, `--etcd-keyfile=${key}`];
     const { api } = await startServer(etcd, ...flags);
-    expect((await api.post(configmaps, configmap('x'))).code).toBe(201);
+    expect((await api.post(configmaps, configMap('x'))).code).toBe(201);
     expect((await api.get('/readyz')).code).toBe(200);
   });
 

@@ -3,19 +3,19 @@
 // same snapshot.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient, Json } from '../support/api-client.js';
-import { startApi, type Api } from '../support/api-server.js';
 import { ManifestFuzzer } from '../support/manifest-fuzzer.js';
+import { ServerProcess } from '../support/server-process.js';
 import type { ReceivedEvent, WatchStream } from '../support/watch-stream.js';
 
 const writers = 6;
 const writesEach = 120;
 const names = 25;
 
-let server: Api;
+let server: ServerProcess;
 let api: ApiClient;
 
 beforeAll(async () => {
-  server = await startApi();
+  server = await ServerProcess.start(['--in-memory']);
   ({ api } = server);
   for (const name of ['race-a', 'race-b'])
     await api.post('/api/v1/namespaces', { metadata: { name } });

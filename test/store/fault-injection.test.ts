@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { maxHoldMs, FaultInjector, type HeldWrite } from '../../store/index.js';
-import { ManualClock } from './state/manual-clock.js';
+import { SteppedClock } from '../support/stepped-clock.js';
 
-function setUp(): { clock: ManualClock; faults: FaultInjector; events: string[] } {
-  const clock = new ManualClock();
+function setUp(): { clock: SteppedClock; faults: FaultInjector; events: string[] } {
+  const clock = new SteppedClock();
   const faults = new FaultInjector(clock);
   const events: string[] = [];
   const record =

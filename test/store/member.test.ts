@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ManualClock } from './state/manual-clock.js';
 import { openMember, type Member, type MemberOptions } from '../../store/index.js';
+import { SteppedClock } from '../support/stepped-clock.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
@@ -131,7 +131,7 @@ describe('a durable member', () => {
   });
 
   it('compacts automatically according to the policy', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const autoCompaction = { mode: 'revision' as const, retentionRevisions: 10 };
     const starting = start({ clock, autoCompaction });
     const member = await starting;

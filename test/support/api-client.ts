@@ -29,7 +29,7 @@ export class ApiClient {
   private readonly admin: Agent;
   private readonly anonymous: Agent;
 
-  private constructor(url: string, kubeconfig: string) {
+  constructor(url: string, kubeconfig: string) {
     this.url = new URL(url);
     this.kubeconfig = kubeconfig;
     this.anonymous = new Agent({

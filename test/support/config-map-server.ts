@@ -2,8 +2,9 @@
 // after the last test.
 import { afterAll, beforeAll, expect } from '@jest/globals';
 import type { ApiClient } from './api-client.js';
-import { startApi, type Api } from './api-server.js';
 import type { Failure } from './failure.js';
+import { ownMapsOnly } from './flags.js';
+import { TestServer } from './running-server.js';
 
 export const configMaps = '/api/v1/namespaces/default/configmaps';
 
@@ -20,9 +21,9 @@ export type Case = readonly [what: string, failure: Failure, message: string];
 
 /** Call once at the top of a test file. `api` is available once the tests start. */
 export function servedConfigMaps(): { readonly api: ApiClient } {
-  let server: Api;
+  let server: TestServer;
   beforeAll(async () => {
-    server = await startApi();
+    server = await TestServer.start([ownMapsOnly]);
     await server.api.post(configMaps, configMap('taken'));
   });
   afterAll(async () => {

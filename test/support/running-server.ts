@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { parseFlags } from '../../apiserver/flags/config.js';
 import { logLine } from '../../cli/output/stderr-log.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
+import { ApiClient } from './api-client.js';
 
 export interface HttpResponse {
   readonly code: number;
@@ -29,6 +30,8 @@ export interface HttpRequestOptions {
 
 export class TestServer {
   readonly server: RunningServer;
+  /** A client with the admin's credentials. */
+  readonly api: ApiClient;
   readonly folder: string;
   readonly port: number;
   readonly authority: Buffer;
@@ -39,6 +42,7 @@ export class TestServer {
     const kubeconfigField = (name: string): Buffer =>
       Buffer.from(new RegExp(`${name}: (\\S+)`).exec(kubeconfig)?.[1] ?? '', 'base64');
     this.server = server;
+    this.api = new ApiClient(server.url, kubeconfig);
     this.folder = folder;
     this.port = Number(new URL(server.url).port);
     this.authority = kubeconfigField('certificate-authority-data');
@@ -107,6 +111,7 @@ export class TestServer {
   }
 
   async stop(): Promise<void> {
+    this.api.close();
     this.admin.destroy();
     this.anonymous.destroy();
     await this.server.stop();
@@ -116,9 +121,4 @@ export class TestServer {
 
 export const configmaps = '/api/v1/namespaces/default/configmaps';
 
-export const configmap = (name: string, data: Record<string, string> = {}) => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { name },
-  data,
-});
+export { configMap as configmap } from './objects.js';

@@ -2,10 +2,13 @@
 // line. It can be terminated (SIGTERM) or killed (SIGKILL).
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { ApiClient } from './api-client.js';
+import { ownMapsOnly } from './flags.js';
 import { program } from './program.js';
 
 export interface Exit {
@@ -13,16 +16,12 @@ export interface Exit {
   readonly signal: NodeJS.Signals | null;
 }
 
-/**
- * Disables the root CA publisher, so that a namespace has only the ConfigMaps that a test creates.
- */
-export const ownMapsOnly = '--controllers=*,-root-ca-certificate-publisher-controller';
-
 export class ServerProcess {
   readonly dataDir: string;
   readonly url: string;
   readonly kubeconfigPath: string;
   readonly child: ChildProcess;
+  #api: ApiClient | undefined;
   readonly #exited: Promise<Exit>;
   readonly #ownsDataDir: boolean;
 
@@ -55,10 +54,16 @@ export class ServerProcess {
     return new ServerProcess(dir, dataDir === undefined, ready, running);
   }
 
+  /** A client with the admin's credentials. It is closed when the server stops. */
+  get api(): ApiClient {
+    return (this.#api ??= new ApiClient(this.url, readFileSync(this.kubeconfigPath, 'utf8')));
+  }
+
   /** Sends the signal and resolves when the process has exited. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<Exit> {
     this.child.kill(signal);
     const exit = await this.#exited;
+    this.#api?.close();
     if (this.#ownsDataDir) await rm(this.dataDir, { recursive: true, force: true });
     return exit;
   }

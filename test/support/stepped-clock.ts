@@ -10,8 +10,12 @@ export class SteppedClock implements Clock {
   private nowMs: number;
   private tasks: Task[] = [];
 
-  constructor(startMs: number) {
+  constructor(startMs = 0) {
     this.nowMs = startMs;
+  }
+
+  get timerCount(): number {
+    return this.tasks.length;
   }
 
   now(): number {
@@ -31,7 +35,10 @@ export class SteppedClock implements Clock {
   }
 
   advance(ms: number): void {
-    const untilMs = this.nowMs + ms;
+    this.advanceTo(this.nowMs + ms);
+  }
+
+  advanceTo(untilMs: number): void {
     for (;;) {
       const [next] = this.tasks
         .filter((task) => task.dueMs <= untilMs)
@@ -42,5 +49,11 @@ export class SteppedClock implements Clock {
       next.run();
     }
     this.nowMs = untilMs;
+  }
+
+  /** Advances the clock, then waits one event-loop iteration for the work that timers started. */
+  async settle(ms: number): Promise<void> {
+    this.advance(ms);
+    await new Promise(setImmediate);
   }
 }

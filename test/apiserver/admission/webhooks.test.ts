@@ -2,6 +2,7 @@
 import { Socket } from 'node:net';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
+import { configMap } from '../../support/objects.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
 
 let hook: WebhookServer;
@@ -18,13 +19,6 @@ beforeEach(async () => {
   await cluster.reset();
   hook.respond = () => ({ allowed: true });
   hook.reviews.length = 0;
-});
-
-const configMap = (name: string, data: Record<string, string> = {}) => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { name },
-  data,
 });
 
 const rule = { operations: ['*'], apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'] };

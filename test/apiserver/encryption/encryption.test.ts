@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startServer } from '../../../apiserver/server/server.js';
 import { parseFlags } from '../../../apiserver/flags/config.js';
 import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
-import { configmap, configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects.js';
+import { configmaps, TestServer } from '../../support/running-server.js';
 
 const secretOf = (letter: string): string => Buffer.alloc(32, letter).toString('base64');
 const key = (name: string): string => `{name: ${name}, secret: ${secretOf(name)}}`;
@@ -59,7 +60,7 @@ async function stored(path: string): Promise<string> {
 describe('an object of an encrypted resource', () => {
   it('is encrypted in the store and decrypted on read', async () => {
     expect(await server.post(secrets, secret('plain'))).toMatchObject({ code: 201 });
-    await server.post(configmaps, configmap('boxed', { word: 'hush' }));
+    await server.post(configmaps, configMap('boxed', { word: 'hush' }));
     const [read, list] = [await server.request(`${secrets}/plain`), await server.request(secrets)];
     expect(read.json['data']).toEqual({ word: 'aHVzaA==' });
     expect(list.text).toContain('"word":"aHVzaA=="');

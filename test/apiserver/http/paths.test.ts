@@ -1,7 +1,8 @@
 // Tests non-resource endpoints and unknown paths.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { crd } from '../controllers/crd-fixture.js';
-import { configmap, configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects.js';
+import { configmaps, TestServer } from '../../support/running-server.js';
 
 let server: TestServer;
 
@@ -125,7 +126,7 @@ describe('/version', () => {
 
 describe('/inspect/v1/keys', () => {
   it('lists keys and their revision history', async () => {
-    await server.post(configmaps, configmap('shown', { v: '1' }));
+    await server.post(configmaps, configMap('shown', { v: '1' }));
     await server.request(`${configmaps}/shown`, {
       method: 'PATCH',
       headers: { 'Content-Type': 'application/merge-patch+json' },

@@ -6,7 +6,8 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { configmap, configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects.js';
+import { configmaps, TestServer } from '../../support/running-server.js';
 
 // Tests requests for a custom resource whose CRD is deleted while the body is being uploaded.
 describe('a CRD that is deleted during an upload', () => {
@@ -129,7 +130,7 @@ describe('stalled clients', () => {
       '--max-mutating-requests-inflight=10',
     ]);
     // A list of over 100 objects takes two seats. A one-seat request would be dispatched anyway.
-    for (let count = 0; count < 110; count++) await server.post(configmaps, configmap(`a${count}`));
+    for (let count = 0; count < 110; count++) await server.post(configmaps, configMap(`a${count}`));
   });
   afterEach(async () => {
     await server.stop();

@@ -4,7 +4,8 @@ import { request } from 'node:https';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
-import { configmap, configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects.js';
+import { configmaps, TestServer } from '../../support/running-server.js';
 
 let server: TestServer;
 
@@ -15,7 +16,7 @@ afterAll(() => server.stop());
 
 describe('a response', () => {
   beforeAll(async () => {
-    await server.post(configmaps, configmap('form', { a: '1' }));
+    await server.post(configmaps, configMap('form', { a: '1' }));
   });
 
   it('has the content type, cache control, audit ID and APF headers', async () => {
@@ -137,7 +138,7 @@ describe('a response', () => {
 
   it('is gzipped when it is large and the client accepts gzip', async () => {
     const big = Object.fromEntries(['a', 'b', 'c'].map((key) => [key, 'x'.repeat(60_000)]));
-    await server.post(configmaps, configmap('big', big));
+    await server.post(configmaps, configMap('big', big));
     const compressed = await server.request(`${configmaps}/big`, {
       headers: { 'Accept-Encoding': 'gzip' },
     });
@@ -205,7 +206,7 @@ describe('a request body', () => {
       }),
     );
     sent.on('error', () => undefined);
-    sent.write(JSON.stringify(configmap('half')).slice(0, 40));
+    sent.write(JSON.stringify(configMap('half')).slice(0, 40));
     await once(sent, 'socket');
     sent.destroy();
     expect((await server.request(`${configmaps}/half`)).code).toBe(404);

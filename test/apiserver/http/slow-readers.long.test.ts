@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { configmap, configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects.js';
+import { configmaps, TestServer } from '../../support/running-server.js';
 
 let server: TestServer;
 let dir: string;
@@ -23,7 +24,7 @@ beforeAll(async () => {
   ]);
   // In total, these exceed the socket buffers.
   const big = 'x'.repeat(1_000_000);
-  for (let i = 0; i < 16; i++) await server.post(configmaps, configmap(`big-${i}`, { big }));
+  for (let i = 0; i < 16; i++) await server.post(configmaps, configMap(`big-${i}`, { big }));
 });
 afterAll(async () => {
   await server.stop();

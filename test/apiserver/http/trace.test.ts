@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { selectRequestMarks, type TraceMark } from '../../../store/index.js';
-import { configmap, configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects.js';
+import { configmaps, TestServer } from '../../support/running-server.js';
 
 describe('trace', () => {
   let server: TestServer;
@@ -26,7 +27,7 @@ describe('trace', () => {
         if (marked.mark === 'ended') resolve();
       });
     });
-    await server.post(configmaps, configmap('seen'), { 'Audit-Id': 'create-1' });
+    await server.post(configmaps, configMap('seen'), { 'Audit-Id': 'create-1' });
     await ended;
     watching.destroy();
     const requestMarks = selectRequestMarks('create-1', marks);
@@ -149,14 +150,14 @@ describe('/debug/trace', () => {
 
   it('records each request, its stages and the disk activity', async () => {
     // Warm up, because the first request is slow.
-    await server.post(configmaps, configmap('before'));
+    await server.post(configmaps, configMap('before'));
     const response = await begin(2);
     const ended = once(response, 'end');
     let text = '';
     response.setEncoding('utf8').on('data', (part: string) => (text += part));
     await Promise.all(
       ['a', 'b', 'c'].map((name) =>
-        server.post(configmaps, configmap(name), { 'Audit-Id': `of-${name}` }),
+        server.post(configmaps, configMap(name), { 'Audit-Id': `of-${name}` }),
       ),
     );
     await ended;

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { pod as podManifest } from '../../support/objects.js';
 import { RestFixture } from '../../support/rest-fixture.js';
 
 const pods = { resource: 'pods' };
@@ -12,13 +13,7 @@ beforeEach(async () => {
 afterEach(() => fixture.close());
 
 const pod = (name: string, spec: object = {}): Promise<KubeObject> =>
-  fixture.create({
-    ...pods,
-    body: {
-      metadata: { name, labels: { app: 'web' } },
-      spec: { containers: [{ name: 'c', image: 'i' }], ...spec },
-    },
-  });
+  fixture.create({ ...pods, body: podManifest(name, spec, { labels: { app: 'web' } }) });
 
 describe('/status', () => {
   it('changes status and annotations, never spec; the main endpoint never changes status', async () => {

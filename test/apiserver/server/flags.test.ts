@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { configmap, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects.js';
+import { TestServer } from '../../support/running-server.js';
 
 let tempDir = '';
 beforeAll(async () => {
@@ -47,7 +48,7 @@ describe('--disable-admission-plugins', () => {
   it('without NamespaceLifecycle, objects go into namespaces that do not exist', async () => {
     const server = await TestServer.start(['--disable-admission-plugins=NamespaceLifecycle']);
     const path = '/api/v1/namespaces/nowhere/configmaps';
-    expect((await server.post(path, configmap('free'))).code).toBe(201);
+    expect((await server.post(path, configMap('free'))).code).toBe(201);
     await server.stop();
   });
 });

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type ClusterOptions } from '../../../apiserver/index.js';
 import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { configMap } from '../../support/objects.js';
 
 const running: Cluster[] = [];
 async function start(options?: ClusterOptions): Promise<Cluster> {
@@ -14,8 +15,6 @@ async function start(options?: ClusterOptions): Promise<Cluster> {
 afterEach(async () => {
   await Promise.all(running.splice(0).map((cluster) => cluster.stop()));
 });
-
-const configMap = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
 
 describe('startCluster', () => {
   it('reports an unreachable etcd', async () => {

@@ -1,13 +1,7 @@
 // Tests frontdesk/testing as its users run it, with jest's global hooks.
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { testCluster, type Framework } from '../../../apiserver/testing/index.js';
-
-const configMap = (name: string, data: Record<string, string> = {}) => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { name },
-  data,
-});
+import { configMap } from '../../support/objects.js';
 
 describe('testCluster', () => {
   const cluster = testCluster({ objects: [configMap('from-the-start')] });

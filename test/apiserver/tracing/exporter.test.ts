@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ApiClient } from '../../support/api-client.js';
-import { configmap, configmaps } from '../../support/running-server.js';
+import { configMap } from '../../support/objects.js';
+import { configmaps } from '../../support/running-server.js';
 import { runCommand, ServerProcess } from '../../support/server-process.js';
 import { Collector, type Span } from './collector.js';
 
@@ -47,7 +48,7 @@ describe('a request with a sampled traceparent', () => {
   beforeAll(async () => {
     spans = await spansOf('', async (api) => {
       const headers = { traceparent: sampled, tracestate: 'vendor=one', 'Audit-Id': 'traced' };
-      await api.post(configmaps, configmap('traced'), { headers });
+      await api.post(configmaps, configMap('traced'), { headers });
       await api.get(configmaps);
       await api.get(configmaps, { headers: { traceparent: sampled.replace(/01$/, '00') } });
       await api.get(configmaps, { headers: { traceparent: sampled.toUpperCase() } });

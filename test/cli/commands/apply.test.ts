@@ -5,7 +5,8 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { ObjectEndpoint } from '../../../cli/client/object-endpoint.js';
 import { widgets } from '../../support/cluster-in-process.js';
 import { Kubectl } from '../../support/kubectl.js';
-import { configMap, namespace, useCli } from '../in-process.js';
+import { useCli } from '../in-process.js';
+import { configMap, namespace } from '../../support/objects.js';
 
 const cli = useCli();
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { configMap, useCli } from '../in-process.js';
+import { useCli } from '../in-process.js';
+import { configMap } from '../../support/objects.js';
 
 const cli = useCli({ objects: [configMap('a'), configMap('b')] });
 const remaining = async (): Promise<string[]> =>

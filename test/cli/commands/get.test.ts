@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { ServerError } from '../../../cli/client/api-client.js';
 import { RestMapper } from '../../../cli/client/rest-mapper.js';
-import { configMap, useCli } from '../in-process.js';
+import { useCli } from '../in-process.js';
+import { configMap } from '../../support/objects.js';
 
 const crd = (kind: string, ...versions: string[]) => ({
   apiVersion: 'apiextensions.k8s.io/v1',

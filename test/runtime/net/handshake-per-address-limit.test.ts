@@ -17,12 +17,12 @@ import {
   freeCertificates,
 } from '../../../runtime/net/handshake-per-address-limit.js';
 import { createIntermediate } from '../../support/intermediate-ca.js';
-import { ManualClock } from '../../store/state/manual-clock.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 
 const here = '127.0.0.1';
 
 let server: Server;
-let clock: ManualClock;
+let clock: SteppedClock;
 let limiter: HandshakeLimiter;
 let capacityEvents: number;
 let accepted: Socket[];
@@ -30,7 +30,7 @@ let late: Socket[];
 beforeEach(async () => {
   capacityEvents = 0;
   accepted = [];
-  clock = new ManualClock();
+  clock = new SteppedClock();
   server = createServer();
   late = [];
   limiter = new HandshakeLimiter(

@@ -20,10 +20,10 @@ import {
   queueTimeoutMs,
   maxHandshakesPerIteration,
 } from '../../../runtime/net/handshake-queue.js';
-import { ManualClock } from '../../store/state/manual-clock.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 
 let server: Server;
-let clock: ManualClock;
+let clock: SteppedClock;
 let handshakes: HandshakeQueue;
 /** The number of handshakes started in each event-loop iteration. */
 let begun: number[];
@@ -33,7 +33,7 @@ beforeEach(async () => {
   begun = [0];
   onBegin = () => undefined;
   serve = (socket) => socket.destroy();
-  clock = new ManualClock();
+  clock = new SteppedClock();
   server = createServer((socket) => {
     begun[begun.length - 1] = (begun.at(-1) ?? 0) + 1;
     onBegin();

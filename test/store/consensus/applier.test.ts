@@ -8,7 +8,7 @@ import { Proposals } from '../../../store/consensus/proposals.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { deleteOp, putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from '../state/machines.js';
-import { ManualClock } from '../state/manual-clock.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 
 const limits = {
   maxRequestBytes: 1e6,
@@ -31,7 +31,7 @@ describe('a snapshot that supersedes queued entries', () => {
     const applier = new Applier(
       {
         machine,
-        proposals: new Proposals(limits, new ManualClock(), () => 0.5),
+        proposals: new Proposals(limits, new SteppedClock(), () => 0.5),
         confChanges: new ConfChanges(1_000),
         raft: {
           applyConfChange(change) {

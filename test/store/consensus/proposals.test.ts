@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { Proposals } from '../../../store/consensus/proposals.js';
 import { putOp } from '../../contracts/operations.js';
 import { command } from '../state/machines.js';
-import { ManualClock } from '../state/manual-clock.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 
 const limits = {
   maxRequestBytes: 1_000_000,
@@ -17,7 +17,7 @@ const big = command(putOp('k', 'v'.repeat(100_000)));
 
 describe('pending proposals', () => {
   it('are rejected above the byte limit until earlier ones settle', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const proposals = new Proposals(limits, clock, () => 0.5);
     const waiting = [proposals.add(big), proposals.add(big)];
     await expect(proposals.add(big)).rejects.toMatchObject({ code: 'too-many-requests' });
@@ -30,7 +30,7 @@ describe('pending proposals', () => {
   });
 
   it('do not time out together with an older one that waited for a leader', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const proposals = new Proposals(limits, clock, () => 0.5);
     const old = proposals.add(command(putOp('old')));
     clock.advance(900);

@@ -9,7 +9,7 @@ import { prepareHttp2Connection, preface } from '../../../store/etcd-server/http
 import { startEtcdApi } from '../../../store/etcd-api.js';
 import { openMember } from '../../../store/index.js';
 import { makeEtcdTls } from '../../support/etcd-tls.js';
-import { ManualClock } from '../state/manual-clock.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 
 const settings = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]);
 const settingsAck = Buffer.from([0, 0, 0, 4, 1, 0, 0, 0, 0]);
@@ -51,7 +51,7 @@ it('does not rescan earlier frames for each new byte', async () => {
     },
   });
   let isReady = false;
-  prepareHttp2Connection(stream, preface, new ManualClock(), () => (isReady = true));
+  prepareHttp2Connection(stream, preface, new SteppedClock(), () => (isReady = true));
   const frames = 20_000;
   stream.push(Buffer.concat(Array.from({ length: frames }, () => unknown)));
   for (const byte of Buffer.concat(Array.from({ length: 1_000 }, () => unknown))) {

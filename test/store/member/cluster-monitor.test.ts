@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import type { ClusterEvent, Member, MemberInfo, MemberOptions } from '../../../store/index.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
-import { TestNodes, until, retryOn } from './test-nodes.js';
+import { until } from '../../support/until.js';
+import { TestNodes, retryOn } from './test-nodes.js';
 
 let nodes: TestNodes;
 beforeEach(() => {

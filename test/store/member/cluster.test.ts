@@ -8,7 +8,8 @@ import { FaultInjector } from '../../../store/fault-injection.js';
 import { openMember, type Member } from '../../../store/index.js';
 import { memberWrite } from '../../../store/state/members.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
-import { bytes, fastClock, put, retryOn, TestNodes, until, valueOf } from './test-nodes.js';
+import { until } from '../../support/until.js';
+import { bytes, fastClock, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 

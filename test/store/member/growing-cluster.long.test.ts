@@ -2,7 +2,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { join } from 'node:path';
 import { Peers } from '../../../store/consensus/peers/peers.js';
-import { bytes, fastClock, put, TestNodes, until, valueOf, retryOn } from './test-nodes.js';
+import { until } from '../../support/until.js';
+import { bytes, fastClock, put, TestNodes, valueOf, retryOn } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 

@@ -3,7 +3,8 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
-import { bytes, put, until } from './test-nodes.js';
+import { until } from '../../support/until.js';
+import { bytes, put } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 

@@ -12,6 +12,7 @@ import {
 } from '../../../store/index.js';
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import { freePorts } from '../../support/free-ports.js';
+import { until } from '../../support/until.js';
 
 const speed = 10;
 const startMs = systemClock.now();
@@ -109,21 +110,6 @@ export class TestNodes {
   }
 }
 
-/** Polls until the condition holds or the timeout expires. */
-export async function until(
-  isTrue: () => boolean | Promise<boolean>,
-  timeoutMs = 20_000,
-): Promise<void> {
-  const deadline = systemClock.monotonic() + timeoutMs;
-  while (!(await isTrue())) {
-    if (systemClock.monotonic() > deadline) throw new Error('timed out waiting for the condition');
-    await new Promise<void>((resolve) => {
-      systemClock.after(10, resolve);
-      setImmediate(() => undefined); // The clock's timers do not keep the process alive.
-    });
-  }
-}
-
 /** Retries `run` while it fails with `code`, for up to 20 seconds. */
 export async function retryOn<T>(code: string, run: () => Promise<T>): Promise<T> {
   for (let deadline = systemClock.monotonic() + 20_000; ;) {
@@ -156,3 +142,5 @@ export async function valueOf(
   const [kv] = kvs;
   return kv && Buffer.from(kv.value).toString();
 }
+
+export { until } from '../../support/until.js';

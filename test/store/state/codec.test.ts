@@ -12,8 +12,8 @@ import {
 } from '../../../store/state/codec.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { bytes, deleteOp, putOp } from '../../contracts/operations.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { apply, command, openMachine, withLmdb } from './machines.js';
-import { ManualClock } from './manual-clock.js';
 
 const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
 const counter = fc.maxSafeNat();
@@ -100,7 +100,7 @@ describe('HashKV', () => {
     await withLmdb(async (open) => {
       const hashes = [];
       for (const tables of [memoryBackend(), await open()]) {
-        const clock = new ManualClock();
+        const clock = new SteppedClock();
         const machine = openMachine(tables, { clock });
         for (let i = 0; i < 50; i++)
           apply(machine, command(i % 7 === 3 ? deleteOp(`k${i % 5}`) : putOp(`k${i % 5}`, `${i}`)));

@@ -3,15 +3,15 @@ import { openInMemoryStore } from '../../support/in-memory-store.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { bytes, get, putOp, write } from '../../contracts/operations.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { apply, command, openMachine } from './machines.js';
-import { ManualClock } from './manual-clock.js';
 
 const grant = (machine: StateMachine, id: bigint, ttlSeconds: number) =>
   apply(machine, { type: 'lease-grant', id, ttlSeconds })[0];
 
 describe('leases', () => {
   it('have deadlines only on the primary', () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { leases, ...machine } = withLeases(clock);
     grant(machine.of, 1n, 10);
     clock.advance(20_000);
@@ -26,7 +26,7 @@ describe('leases', () => {
   });
 
   it('resume from their checkpoint on a new primary, extended by an election timeout', () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { leases, of } = withLeases(clock);
     grant(of, 1n, 100);
     grant(of, 2n, 100);
@@ -39,7 +39,7 @@ describe('leases', () => {
   });
 
   it('are renewed to their full TTL unless they have expired', () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
     grant(of, 1n, 10);
@@ -53,7 +53,7 @@ describe('leases', () => {
   });
 
   it('are reported as expired until revoked, oldest first', () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
     grant(of, 1n, 20);
@@ -65,7 +65,7 @@ describe('leases', () => {
   });
 
   it('report whether a checkpoint must be cleared before a renewal is acknowledged', () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { leases, of } = withLeases(clock);
     grant(of, 1n, 3_600);
     apply(of, { type: 'lease-checkpoint', id: 1n, remainingSeconds: 60 });
@@ -82,7 +82,7 @@ describe('leases', () => {
   });
 
   it('count as checkpointed as soon as a checkpoint is proposed, before it is applied', () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
     grant(of, 1n, 3_600);
@@ -95,7 +95,7 @@ describe('leases', () => {
   });
 
   it('are not checkpointed after expiry while awaiting revocation', () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
     grant(of, 1n, 301);
@@ -114,7 +114,7 @@ describe('leases', () => {
   });
 
   it('with a long TTL are checkpointed every five minutes, and renewal clears the checkpoint', () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
     grant(of, 1n, 3_600);
@@ -149,7 +149,7 @@ describe('leases', () => {
   });
 
   it('expire with their keys in the in-memory store unless kept alive', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const store = openInMemoryStore(clock);
     const short = await store.grantLease(1);
     expect(short.ttlSeconds).toBe(2); // etcd's minimum TTL.
@@ -171,7 +171,7 @@ describe('leases', () => {
   });
 });
 
-function withLeases(clock: ManualClock) {
+function withLeases(clock: SteppedClock) {
   const of = openMachine(memoryBackend(), { clock });
   return { of, leases: of.leases };
 }

@@ -4,8 +4,8 @@ import type { KeyValue, RangeQuery } from '../../../store/index.js';
 import { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { all, bytes, deleteOp, putOp, rangeOp, text, txnOf } from '../../contracts/operations.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { apply, command, finishCompaction, withLmdb } from './machines.js';
-import { ManualClock } from './manual-clock.js';
 import { fill, keys, openSlow } from './slow-machine.js';
 import { sortIncrementally } from '../../../runtime/scheduler/incremental.js';
 import { Scheduler } from '../../../runtime/scheduler/scheduler.js';
@@ -210,7 +210,7 @@ describe('loading a large backend', () => {
     await machine.flush();
     let yieldCount = 0;
     const loaded = await StateMachine.load(tables, {
-      clock: new ManualClock(),
+      clock: new SteppedClock(),
       quotaBytes: 0,
       sliceBudget: 100,
       scheduler: new Scheduler((task) => {
@@ -232,7 +232,7 @@ describe('StateMachine.load', () => {
     await machine.flush();
     const stop = new AbortController();
     const loading = StateMachine.load(tables, {
-      clock: new ManualClock(),
+      clock: new SteppedClock(),
       quotaBytes: 0,
       sliceBudget: 100,
       scheduler: new Scheduler((task) => turns.push(task)),

@@ -8,7 +8,7 @@ import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
 import type { Backend, BackendWrite } from '../../../store/backend/backend.js';
 import type { Op, RangeResult } from '../../../store/index.js';
 import { all, txnOf } from '../../contracts/operations.js';
-import { ManualClock } from './manual-clock.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 
 export const command = (...ops: Op[]): Command => ({ type: 'txn', txn: txnOf(ops) });
 
@@ -16,7 +16,7 @@ export function openMachine(
   tables: Backend,
   options: Partial<StateMachineOptions> = {},
 ): StateMachine {
-  return StateMachine.open(tables, { clock: new ManualClock(), quotaBytes: 2 ** 30, ...options });
+  return StateMachine.open(tables, { clock: new SteppedClock(), quotaBytes: 2 ** 30, ...options });
 }
 
 /** Applies the commands as the log's next entry. */
@@ -64,7 +64,7 @@ export function recordCommits(tables: Backend): { tables: Backend; commits: Back
 }
 
 /** Advances the clock until all scheduled compactions have finished. */
-export async function finishCompaction(machine: StateMachine, clock: ManualClock): Promise<void> {
+export async function finishCompaction(machine: StateMachine, clock: SteppedClock): Promise<void> {
   const compaction = { isDone: false };
   void machine.compactionDone().then(() => {
     compaction.isDone = true;

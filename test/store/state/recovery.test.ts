@@ -7,8 +7,8 @@ import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
 import { all, drain, plainBatch, plainRange } from '../../contracts/operations.js';
 import { step, type Step } from '../../contracts/random-cases.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { finishCompaction, openMachine, recordCommits, withLmdb } from './machines.js';
-import { ManualClock } from './manual-clock.js';
 
 function commandOf(of: Step): Command {
   switch (of.type) {
@@ -47,7 +47,7 @@ async function stateOf(machine: StateMachine) {
 }
 
 async function replayAll(tables: Backend, commands: readonly Command[]) {
-  const clock = new ManualClock();
+  const clock = new SteppedClock();
   const machine = openMachine(tables, { clock });
   for (const [i, each] of commands.entries()) machine.apply(i + 1, 1, [each]);
   await finishCompaction(machine, clock);
@@ -64,7 +64,7 @@ describe('recovery', () => {
     await fc.assert(
       fc.asyncProperty(steps, pauses, async (commands, waits) => {
         const { tables, commits } = recordCommits(memoryBackend());
-        const clock = new ManualClock();
+        const clock = new SteppedClock();
         // Most commits are split into several backend commits.
         const flush = { intervalMs: 100, maxOps: 2_000, maxChunkOps: 2 };
         const machine = openMachine(tables, { clock, compaction: pace, flush });

@@ -3,14 +3,14 @@
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { putOp } from '../../contracts/operations.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { apply, command, openMachine } from './machines.js';
-import { ManualClock } from './manual-clock.js';
 import { Scheduler } from '../../../runtime/scheduler/scheduler.js';
 
 /** Opens a machine that yields every few keys, and returns it with its queue of deferred tasks. */
 export function openSlow(tables = memoryBackend()) {
   const turns: (() => void)[] = [];
-  const clock = new ManualClock();
+  const clock = new SteppedClock();
   const machine = openMachine(tables, {
     clock,
     sliceBudget: 100,

@@ -13,6 +13,7 @@ import {
   txnOf,
 } from '../../contracts/operations.js';
 import { openInMemoryStore } from '../../support/in-memory-store.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import {
   apply,
   command,
@@ -23,7 +24,6 @@ import {
   recordCommits,
   withLmdb,
 } from './machines.js';
-import { ManualClock } from './manual-clock.js';
 
 /** A varied history, with one list of commands per log entry. */
 const history: readonly Command[][] = [
@@ -107,7 +107,7 @@ describe('StateMachine', () => {
 
   it('reaches the same state by replaying the log after a crash at any commit', async () => {
     const { tables, commits } = recordCommits(memoryBackend());
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const machine = openMachine(tables, { clock });
     for (const [i, commands] of history.entries()) {
       machine.apply(i + 1, 2, commands);
@@ -127,7 +127,7 @@ describe('StateMachine', () => {
   });
 
   it('commits in the background and reports the durable index', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const machine = openMachine(memoryBackend(), { clock });
     apply(machine, command(putOp('a', '1')));
     expect(contents(machine).count).toBe(1);
@@ -249,7 +249,7 @@ describe('StateMachine', () => {
   });
 
   it('raises a persistent NOSPACE alarm when a write would exceed the quota', async () => {
-    const store = openInMemoryStore(new ManualClock(), 10_000);
+    const store = openInMemoryStore(new SteppedClock(), 10_000);
     const big = txnOf([putOp('big', 'x'.repeat(6_000))]);
     await store.txn(big);
     expect(await codeOf(store.txn(big))).toBe('no-space');
@@ -261,7 +261,7 @@ describe('StateMachine', () => {
   });
 
   it('tracks its size as data is added and compacted', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const machine = openMachine(memoryBackend(), { clock });
     expect(machine.status().sizeBytes).toBe(0);
     apply(machine, command(putOp('small', 'v')), command(putOp('big', 'v'.repeat(10_000))));

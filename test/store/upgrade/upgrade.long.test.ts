@@ -10,7 +10,8 @@ import { openMember } from '../../../store/index.js';
 import { buildEarlier, hasHistory } from '../../support/earlier-build.js';
 import { freePorts } from '../../support/free-ports.js';
 import { program } from '../../support/program.js';
-import { put as putInto, until, valueOf } from '../member/test-nodes.js';
+import { put as putInto, valueOf } from '../member/test-nodes.js';
+import { until } from '../../support/until.js';
 import { allKeys, base64, fixturePath, startServer } from './server.js';
 
 let directory = '';

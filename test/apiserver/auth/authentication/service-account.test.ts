@@ -8,15 +8,12 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import type { Cluster, KubeObject } from '../../../../apiserver/index.js';
 import { systemClock } from '../../../../runtime/clock.js';
-import { configMap, start } from '../../../support/cluster-in-process.js';
+import { start } from '../../../support/cluster-in-process.js';
+import { configMap, pod as podManifest } from '../../../support/objects.js';
 
 const robot = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } };
-const pod = (name: string, spec: object = {}) => ({
-  apiVersion: 'v1',
-  kind: 'Pod',
-  metadata: { name },
-  spec: { serviceAccountName: 'robot', containers: [{ name: 'c', image: 'i' }], ...spec },
-});
+const pod = (name: string, spec: object = {}) =>
+  podManifest(name, { serviceAccountName: 'robot', ...spec });
 
 interface TokenRequest {
   readonly metadata: { readonly uid: string };

@@ -1,6 +1,7 @@
 // Tests authorization for /inspect/v1/changes and /inspect/v1/moment.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects.js';
+import { configmaps, TestServer } from '../../../support/running-server.js';
 
 const rbac = 'rbac.authorization.k8s.io';
 const bindings = `/apis/${rbac}/v1/namespaces/default/rolebindings`;
@@ -8,7 +9,7 @@ const bindings = `/apis/${rbac}/v1/namespaces/default/rolebindings`;
 let server: TestServer;
 beforeAll(async () => {
   server = await TestServer.start();
-  await server.post(configmaps, configmap('settings', { colour: 'green' }));
+  await server.post(configmaps, configMap('settings', { colour: 'green' }));
   await server.post(bindings, {
     metadata: { name: 'viewers' },
     roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'view' },

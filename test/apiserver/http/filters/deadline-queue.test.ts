@@ -1,48 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { DeadlineQueue } from '../../../../apiserver/http/filters/deadline-queue.js';
 import { SlotArray } from '../../../../apiserver/http/filters/slot-array.js';
-import type { Clock } from '../../../../store/index.js';
-
-/** A manually advanced clock that fires timers in time order. */
-class FakeClock implements Clock {
-  #nowMs = 0;
-  #timers: { atMs: number; task: () => void }[] = [];
-
-  now(): number {
-    return this.#nowMs;
-  }
-
-  monotonic(): number {
-    return this.#nowMs;
-  }
-
-  get timers(): number {
-    return this.#timers.length;
-  }
-
-  after(delayMs: number, task: () => void): () => void {
-    const timer = { atMs: this.#nowMs + delayMs, task };
-    this.#timers.push(timer);
-    return () => {
-      this.#timers = this.#timers.filter((other) => other !== timer);
-    };
-  }
-
-  moveTo(ms: number): void {
-    for (;;) {
-      const [next] = this.#timers.sort((a, b) => a.atMs - b.atMs);
-      if (next === undefined || next.atMs > ms) break;
-      this.#timers.shift();
-      this.#nowMs = next.atMs;
-      next.task();
-    }
-    this.#nowMs = ms;
-  }
-}
+import { SteppedClock } from '../../../support/stepped-clock.js';
 
 describe('DeadlineQueue', () => {
   it('expires each deadline at its own time, with one timer for all', () => {
-    const clock = new FakeClock();
+    const clock = new SteppedClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
     for (const [atMs, name] of [
@@ -50,50 +13,50 @@ describe('DeadlineQueue', () => {
       [10, 'b'],
       [60, 'c'],
     ] as const) {
-      clock.moveTo(atMs);
+      clock.advanceTo(atMs);
       queue.add(clock, () => expired.push(`${name} at ${clock.now()}`));
     }
-    expect(clock.timers).toBe(1);
-    clock.moveTo(120);
+    expect(clock.timerCount).toBe(1);
+    clock.advanceTo(120);
     expect(expired).toEqual(['a at 100', 'b at 110']);
-    clock.moveTo(1000);
+    clock.advanceTo(1000);
     expect(expired).toEqual(['a at 100', 'b at 110', 'c at 160']);
-    expect([queue.size, clock.timers]).toEqual([0, 0]);
+    expect([queue.size, clock.timerCount]).toEqual([0, 0]);
   });
 
   it('skips cancelled deadlines, and ignores late or repeated cancellation', () => {
-    const clock = new FakeClock();
+    const clock = new SteppedClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
     const cancelFirst = queue.add(clock, () => expired.push('first'));
     const cancelSecond = queue.add(clock, () => expired.push('second'));
     cancelFirst();
     cancelFirst();
-    clock.moveTo(200);
+    clock.advanceTo(200);
     cancelSecond();
     queue.add(clock, () => expired.push('third'));
     cancelSecond();
     cancelFirst();
-    clock.moveTo(400);
+    clock.advanceTo(400);
     expect(expired).toEqual(['second', 'third']);
   });
 
   it('skips a deadline cancelled by an expiry callback and still expires later ones', () => {
-    const clock = new FakeClock();
+    const clock = new SteppedClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
     queue.add(clock, () => {
       cancel();
     });
     const cancel = queue.add(clock, () => expired.push('cancelled'));
-    clock.moveTo(100);
+    clock.advanceTo(100);
     queue.add(clock, () => expired.push('next'));
-    clock.moveTo(200);
+    clock.advanceTo(200);
     expect(expired).toEqual(['next']);
   });
 
   it('expires existing deadlines on time when a callback adds a new one', () => {
-    const clock = new FakeClock();
+    const clock = new SteppedClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
     const again = (): void => {
@@ -101,9 +64,9 @@ describe('DeadlineQueue', () => {
       if (clock.now() < 200) queue.add(clock, again);
     };
     queue.add(clock, again);
-    clock.moveTo(10);
+    clock.advanceTo(10);
     queue.add(clock, () => expired.push(`other at ${clock.now()}`));
-    clock.moveTo(300);
+    clock.advanceTo(300);
     expect(expired).toEqual(['again at 100', 'other at 110', 'again at 200']);
   });
 });

@@ -1,6 +1,7 @@
 // Tests request metrics: upstream labels, no duplicate series and bounded cardinality.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects.js';
+import { configmaps, TestServer } from '../../../support/running-server.js';
 
 let server: TestServer;
 
@@ -13,8 +14,8 @@ const lines = async (start: string): Promise<string[]> =>
   (await server.request('/metrics')).text.split('\n').filter((line) => line.startsWith(start));
 
 it('counts requests by status code and times them across codes', async () => {
-  await server.post(configmaps, configmap('a'));
-  await server.post(configmaps, configmap('a'));
+  await server.post(configmaps, configMap('a'));
+  await server.post(configmaps, configMap('a'));
   const labels =
     'component="apiserver",dry_run="",group="",resource="configmaps",scope="resource",subresource="",verb="POST",version="v1"';
   expect(await lines('apiserver_request_total')).toEqual(

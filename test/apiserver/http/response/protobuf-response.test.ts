@@ -7,12 +7,8 @@ import {
 import { bodyOf } from '../../../../apiserver/schema/protobuf/encode.js';
 import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
 import { decodeWireString, WireReader } from '../../../../runtime/protobuf/wire-reader.js';
-import {
-  configmap,
-  configmaps,
-  TestServer,
-  type HttpResponse,
-} from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects.js';
+import { configmaps, TestServer, type HttpResponse } from '../../../support/running-server.js';
 
 const protobuf = 'application/vnd.kubernetes.protobuf';
 const metadataOnly = `${protobuf};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;
@@ -48,7 +44,7 @@ function itemsOf({ body }: HttpResponse, kind: string, field = 2): unknown[] {
 
 describe('a protobuf response', () => {
   it('has the same object as the JSON response', async () => {
-    await server.post(configmaps, configmap('object', { a: 'ünï' }));
+    await server.post(configmaps, configMap('object', { a: 'ünï' }));
     const response = await getAs(`${configmaps}/object`);
     expect(response.headers['content-type']).toBe(protobuf);
     expect(decodeProtobuf(response.body)).toEqual(
@@ -71,7 +67,7 @@ describe('a protobuf response', () => {
 
   it('encodes a list that spans several chunks, gzipped on request', async () => {
     const text = 'x'.repeat(20_000);
-    for (let i = 0; i < 10; i++) await server.post(configmaps, configmap(`list-${i}`, { text }));
+    for (let i = 0; i < 10; i++) await server.post(configmaps, configMap(`list-${i}`, { text }));
     const response = await getAs(`${configmaps}?limit=500`);
     expect(response.headers['content-length']).toBe(String(response.body.length));
     const { json } = await server.request(configmaps);
@@ -88,7 +84,7 @@ describe('a protobuf response', () => {
   });
 
   it('encodes PartialObjectMetadataList with the field numbers of the requested version', async () => {
-    await server.post(configmaps, configmap('meta', { a: 'b' }));
+    await server.post(configmaps, configMap('meta', { a: 'b' }));
     const expected = { metadata: { name: 'meta', namespace: 'default' } };
     const list = itemsOf(await getAs(configmaps, metadataOnly), 'PartialObjectMetadata');
     expect(list).toContainEqual(
@@ -103,7 +99,7 @@ describe('a protobuf response', () => {
     const { json } = await server.request(configmaps);
     // Safe because a list has metadata.
     const { resourceVersion } = json['metadata'] as { resourceVersion: string };
-    await server.post(configmaps, configmap('watched'));
+    await server.post(configmaps, configMap('watched'));
     const response = await getAs(
       `${configmaps}?watch=1&timeoutSeconds=1&resourceVersion=${resourceVersion}`,
     );
@@ -125,7 +121,7 @@ describe('a protobuf response', () => {
       return fullObjectEncoder.read(json);
     };
     const entries = new ProtobufCache({ ...fullObjectEncoder, read });
-    const large = Buffer.from(JSON.stringify(configmap('large', { text: 'x'.repeat(100_000) })));
+    const large = Buffer.from(JSON.stringify(configMap('large', { text: 'x'.repeat(100_000) })));
     const made = await Promise.all([1, 2, 3].map(() => entries.getIncrementally(large)));
     expect(new Set(made).size).toBe(1);
     expect(timesRead).toBe(1);

@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects.js';
+import { configmaps, TestServer } from '../../../support/running-server.js';
 
 let server: TestServer;
 
@@ -42,7 +43,7 @@ describe('a watch', () => {
     const { json } = await server.request(configmaps);
     const version = (json['metadata'] as { resourceVersion: string }).resourceVersion;
     const events = await open(`${configmaps}?watch=1&resourceVersion=${version}`);
-    await server.post(configmaps, configmap('watched'));
+    await server.post(configmaps, configMap('watched'));
     expect(await next(events)).toMatchObject({
       type: 'ADDED',
       object: { kind: 'ConfigMap', metadata: { name: 'watched' } },
@@ -53,7 +54,7 @@ describe('a watch', () => {
   });
 
   it('can stream Tables, with columns only in the first event', async () => {
-    await server.post(configmaps, configmap('row'));
+    await server.post(configmaps, configMap('row'));
     const events = await open(
       `${configmaps}?watch=1&fieldSelector=metadata.name%3Drow`,
       'application/json;as=Table;v=v1;g=meta.k8s.io',
@@ -71,7 +72,7 @@ describe('a watch', () => {
   });
 
   it('can stream PartialObjectMetadata under the legacy /watch path', async () => {
-    await server.post(configmaps, configmap('old', { secret: 'x' }));
+    await server.post(configmaps, configMap('old', { secret: 'x' }));
     const events = await open(
       '/api/v1/watch/namespaces/default/configmaps/old',
       'application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io',
@@ -88,7 +89,7 @@ describe('a watch', () => {
   it('delivers initial and live events that exceed the queue size', async () => {
     const big = 'x'.repeat(1_000_000);
     const make = (names: readonly string[]): Promise<unknown> =>
-      Promise.all(names.map((name) => server.post(configmaps, configmap(name, { big }))));
+      Promise.all(names.map((name) => server.post(configmaps, configMap(name, { big }))));
     await make(Array.from({ length: 18 }, (_, index) => `before-${index}`));
     const { json } = await server.request(configmaps);
     const existingCount = (json['items'] as unknown[]).length;

@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { expect, it } from '@jest/globals';
 import { handleClientError } from '../../../../apiserver/http/transport/client-error.js';
-import { ManualClock } from '../../../store/state/manual-clock.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
 
 it.each([
   ['HPE_INVALID_METHOD', 'HTTP/1.1 400 Bad Request'],
@@ -20,7 +20,12 @@ it.each([
       done();
     },
   });
-  handleClientError(Object.assign(new Error(code), { code }), socket, new ManualClock(), undefined);
+  handleClientError(
+    Object.assign(new Error(code), { code }),
+    socket,
+    new SteppedClock(),
+    undefined,
+  );
   expect(written.split('\r\n')[0]).toBe(statusLine);
   expect(socket.destroyed).toBe(statusLine === '');
 });
@@ -28,6 +33,6 @@ it.each([
 it('closes a connection that was never used without a response', () => {
   const socket = new Socket();
   const timeout = Object.assign(new Error('timeout'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' });
-  handleClientError(timeout, socket, new ManualClock(), undefined);
+  handleClientError(timeout, socket, new SteppedClock(), undefined);
   expect([socket.destroyed, socket.writableEnded]).toEqual([true, false]);
 });

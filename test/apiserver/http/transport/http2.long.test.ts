@@ -7,7 +7,8 @@ import { connect } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { Http2Client, readLines } from '../../../support/http2-client.js';
-import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects.js';
+import { configmaps, TestServer } from '../../../support/running-server.js';
 
 const withHttp2 = '--disable-http2-serving=false';
 let server: TestServer;
@@ -45,7 +46,7 @@ const closed = (connection: EventEmitter): Promise<void> =>
 describe('over HTTP/2', () => {
   it('an object is created, read, changed, watched and deleted', async () => {
     const path = `${configmaps}/verbs`;
-    expect((await client.post(configmaps, configmap('verbs', { v: '1' }))).code).toBe(201);
+    expect((await client.post(configmaps, configMap('verbs', { v: '1' }))).code).toBe(201);
     const read = await client.request(path);
     expect(read.text).toBe((await server.request(path)).text);
     const patched = await client.request(path, {
@@ -54,7 +55,7 @@ describe('over HTTP/2', () => {
       body: '{"data":{"v":"2"}}',
     });
     expect(patched.json['data']).toEqual({ v: '2' });
-    const changed = JSON.stringify(configmap('verbs', { v: '3' }));
+    const changed = JSON.stringify(configMap('verbs', { v: '3' }));
     expect((await client.request(path, { method: 'PUT', body: changed })).code).toBe(200);
     expect((await client.request(path, { method: 'HEAD' })).text).toBe('');
     expect((await client.request(path, { method: 'DELETE' })).code).toBe(200);
@@ -86,7 +87,7 @@ describe('over HTTP/2', () => {
   it('a long list matches HTTP/1.1, including gzip and protobuf', async () => {
     const text = 'ä'.repeat(2_000);
     const names = Array.from({ length: 200 }, (_, i) => `long-${i}`);
-    await Promise.all(names.map((name) => client.post(configmaps, configmap(name, { text }))));
+    await Promise.all(names.map((name) => client.post(configmaps, configMap(name, { text }))));
     // Pin the revision, because controllers keep writing and a list includes its resourceVersion.
     const { metadata } = (await server.request(configmaps)).json as {
       metadata: { resourceVersion: string };
@@ -127,7 +128,7 @@ describe('over HTTP/2', () => {
       client.begin(`${configmaps}?watch=true&fieldSelector=metadata.name=seen`),
     );
     await Promise.all(watches.map((watch) => once(watch, 'response')));
-    await server.post(configmaps, configmap('seen'));
+    await server.post(configmaps, configMap('seen'));
     const lines = await Promise.all(
       watches.map((watch) => readLines(watch, (text) => text.endsWith('\n'))),
     );
@@ -139,7 +140,7 @@ describe('over HTTP/2', () => {
 describe('an HTTP/2 client', () => {
   it('that does not read a response loses only that stream', async () => {
     const big = { text: 'x'.repeat(1_000_000) };
-    for (const name of ['a', 'b', 'c']) await client.post(configmaps, configmap(name, big));
+    for (const name of ['a', 'b', 'c']) await client.post(configmaps, configMap(name, big));
     const unread = client.begin(configmaps);
     unread.on('error', () => undefined);
     await once(unread, 'close');
@@ -147,7 +148,7 @@ describe('an HTTP/2 client', () => {
   });
 
   it('that does not read a watch loses only that stream', async () => {
-    await client.post(configmaps, configmap('grows'));
+    await client.post(configmaps, configMap('grows'));
     const field = 'fieldSelector=metadata.name=grows';
     const [unread, read] = [1, 2].map(() => client.begin(`${configmaps}?watch=true&${field}`));
     assert(unread && read);
@@ -155,7 +156,7 @@ describe('an HTTP/2 client', () => {
     const streamClosed = closed(unread);
     const lines = readLines(read, (text) => text.includes('4444'));
     for (let i = 0; i < 5; i++) {
-      const body = JSON.stringify(configmap('grows', { text: String(i).repeat(900_000) }));
+      const body = JSON.stringify(configMap('grows', { text: String(i).repeat(900_000) }));
       await client.request(`${configmaps}/grows`, { method: 'PUT', body });
     }
     await Promise.all([lines, streamClosed]);

@@ -8,7 +8,8 @@ import { Listener } from '../../../../apiserver/http/transport/listener.js';
 import { createCa } from '../../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../../store/index.js';
 import { Http2Client } from '../../../support/http2-client.js';
-import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects.js';
+import { configmaps, TestServer } from '../../../support/running-server.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 import { startWebhook } from '../../../support/webhook-server.js';
 
@@ -34,7 +35,7 @@ it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {
     ],
   });
   const client = await Http2Client.connect(server);
-  const body = JSON.stringify(configmap('a', {}));
+  const body = JSON.stringify(configMap('a', {}));
   const response = await client.request(configmaps, { method: 'POST', body });
   expect(response).toMatchObject({ code: 599, json: { code: 700 } });
   client.session.destroy();

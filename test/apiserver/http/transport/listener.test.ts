@@ -5,7 +5,8 @@ import { text } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects.js';
+import { configmaps, TestServer } from '../../../support/running-server.js';
 import { hasTcpKeepAlive } from '../../../support/system-connections.js';
 
 // Tests persistent HTTP/1.1 connections and streamed responses.
@@ -78,7 +79,7 @@ describe('connections', () => {
     beforeAll(async () => {
       await Promise.all(
         expected.map((name) =>
-          server.post(configmaps, configmap(name, { text: 'ä'.repeat(1000) })),
+          server.post(configmaps, configMap(name, { text: 'ä'.repeat(1000) })),
         ),
       );
     });
@@ -117,7 +118,7 @@ describe('graceful shutdown', () => {
   ])('%s that is being sent arrives complete', async (_what, path) => {
     const server = await TestServer.start();
     const big = 'x'.repeat(900_000);
-    for (const name of ['big-0', 'big-1']) await server.post(configmaps, configmap(name, { big }));
+    for (const name of ['big-0', 'big-1']) await server.post(configmaps, configMap(name, { big }));
     // Use a separate agent, because stopping the test server destroys its own client first.
     const agent = new Agent(server.admin.options);
     const clientRequest = request({ ...server.options(path), agent }).end();
@@ -153,7 +154,7 @@ describe('pipelining', () => {
 
   beforeAll(async () => {
     server = await TestServer.start();
-    await server.post(configmaps, configmap('big', { big: 'x'.repeat(1_000_000) }));
+    await server.post(configmaps, configMap('big', { big: 'x'.repeat(1_000_000) }));
   });
   afterAll(() => server.stop());
 
@@ -177,7 +178,7 @@ describe('pipelining', () => {
       await once(socket, 'readable');
       const names = ['first', 'second', 'third'].map((name) => `${name}-${how.length}`);
       for (const name of names) {
-        const text = request(`POST ${configmaps}`, JSON.stringify(configmap(name, { long })));
+        const text = request(`POST ${configmaps}`, JSON.stringify(configMap(name, { long })));
         const headLength = how === 'whole' ? text.length : text.indexOf('{');
         socket.write(text.slice(0, headLength));
         await server.request('/healthz');
@@ -216,7 +217,7 @@ describe('pipelining', () => {
     const before = await eventsSent();
     socket.write(request(`GET ${configmaps}?watch=1&resourceVersion=1`).repeat(20));
     while (!text.includes('"ADDED"')) await server.request('/healthz');
-    await server.post(configmaps, configmap('seen-by-all'));
+    await server.post(configmaps, configMap('seen-by-all'));
     while (!text.includes('seen-by-all')) await server.request('/healthz');
     expect((await eventsSent()) - before).toBe(text.split('"type":"ADDED"').length - 1);
     socket.destroy();

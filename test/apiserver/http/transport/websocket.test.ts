@@ -6,7 +6,8 @@ import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { expect, it } from '@jest/globals';
 import type { Cluster } from '../../../../apiserver/index.js';
-import { configMap, credentialsOf, start } from '../../../support/cluster-in-process.js';
+import { credentialsOf, start } from '../../../support/cluster-in-process.js';
+import { configMap } from '../../../support/objects.js';
 
 const watchPath = '/api/v1/namespaces/default/configmaps?watch=true&fieldSelector=metadata.name=a';
 const upgrade = {

@@ -1,6 +1,7 @@
 // Tests the eviction subresource, which checks PodDisruptionBudgets before it deletes a Pod.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { pod as podManifest } from '../../../support/objects.js';
 import { RestFixture } from '../../../support/rest-fixture.js';
 
 const pods = { resource: 'pods' };
@@ -13,13 +14,7 @@ beforeEach(async () => {
 afterEach(() => fixture.close());
 
 const pod = (name: string, spec: object = {}): Promise<KubeObject> =>
-  fixture.create({
-    ...pods,
-    body: {
-      metadata: { name, labels: { app: 'web' } },
-      spec: { containers: [{ name: 'c', image: 'i' }], ...spec },
-    },
-  });
+  fixture.create({ ...pods, body: podManifest(name, spec, { labels: { app: 'web' } }) });
 
 describe('eviction', () => {
   const budgets = { resource: 'poddisruptionbudgets', group: 'policy' };

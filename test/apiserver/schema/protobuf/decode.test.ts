@@ -317,10 +317,25 @@ describe('a protobuf body', () => {
     );
   });
 
-  it('with very deep nesting decodes or returns 400', () => {
-    let schema: Uint8Array = encode([[1, 'x']]);
-    for (let i = 0; i < 500; i++) schema = encode([[2, schema]]);
-    const crd = body('apiextensions.k8s.io/v1', 'CustomResourceDefinition', [[2, schema]]);
-    expect(getDecodeError(crd) ?? { code: 400 }).toMatchObject({ code: 400 });
+  /** Builds a CRD whose schema is nested `depth` times in `not`. */
+  function nestedCrd(depth: number): Uint8Array {
+    let schema = encode([[5, 'string']]);
+    for (let level = 0; level < depth; level++) schema = encode([[28, schema]]);
+    const version = encode([[4, [[1, schema]]]]);
+    return body('apiextensions.k8s.io/v1', 'CustomResourceDefinition', [[2, [[7, version]]]]);
+  }
+
+  // The schema itself is four messages below the CRD.
+  it('with 100 nested messages decodes', () => {
+    let schema = decodeProtobuf(nestedCrd(96)).spec.versions[0].schema.openAPIV3Schema;
+    for (let level = 0; level < 96; level++) schema = schema.not;
+    expect(schema).toEqual({ type: 'string' });
+  });
+
+  it.each([97, 500])('with a schema nested %i times returns 400', (depth) => {
+    expect(getDecodeError(nestedCrd(depth))).toMatchObject({
+      code: 400,
+      message: expect.stringContaining('nested too deeply'),
+    });
   });
 });

@@ -15,6 +15,7 @@ import { FaultyPort } from '../../../support/faulty-port.js';
 import { freePorts } from '../../../support/free-ports.js';
 import type { SnapshotMessage, TransportHandlers } from '../../../../store/consensus/transport.js';
 import { clientOf, serverOf, team } from '../../../support/ca-hierarchy.js';
+import { until } from '../../../support/until.js';
 
 let open: Peers[] = [];
 afterEach(async () => {
@@ -54,18 +55,6 @@ const start = async (
     ...handlers,
   });
   return { peers, heard, url: peers.urls[0]! };
-};
-
-const until = async (isTrue: () => boolean): Promise<void> => {
-  const deadline = performance.now() + 10_000;
-  while (!isTrue()) {
-    if (performance.now() > deadline) throw new Error(`timed out waiting for ${isTrue.toString()}`);
-    await new Promise((resolve) =>
-      systemClock.after(5, () => {
-        resolve(undefined);
-      }),
-    );
-  }
 };
 
 const heartbeat = (to: bigint): Message => ({

@@ -6,14 +6,14 @@ import type {
   WatchResponse,
 } from '../../../../store/etcd-server/messages.js';
 import { all, bytes, put, text } from '../../../contracts/operations.js';
-import { ManualClock } from '../../state/manual-clock.js';
 import { RawClient, type RawStream } from '../raw-client.js';
 import { runEtcd, type RunningEtcd } from '../running-etcd.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
 
 let etcd: RunningEtcd;
 let client: RawClient;
 let stream: RawStream<WatchRequest, WatchResponse>;
-const clock = new ManualClock();
+const clock = new SteppedClock();
 
 beforeEach(async () => {
   etcd = await runEtcd({ clock, watchProgressIntervalMs: 1000, maxRequestBytes: 1000 });

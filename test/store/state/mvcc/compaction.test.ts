@@ -12,7 +12,7 @@ import {
   recordCommits,
   withLmdb,
 } from '../machines.js';
-import { ManualClock } from '../manual-clock.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
 
 const revisionsIn = (tables: Backend): string[] =>
   [...tables.scan('key')].map(({ key }) => {
@@ -22,7 +22,7 @@ const revisionsIn = (tables: Backend): string[] =>
 
 describe('compaction', () => {
   it('removes exactly the key versions that no retained revision needs', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const tables = memoryBackend();
     const machine = openMachine(tables, { clock });
     apply(machine, command(putOp('old', '1'))); // 2: superseded at 6
@@ -40,7 +40,7 @@ describe('compaction', () => {
   });
 
   it('keeps a tombstone at the compacted revision until the next compaction', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const tables = memoryBackend();
     const machine = openMachine(tables, { clock });
     apply(machine, command(putOp('a', '1')), command(deleteOp('a')), command(putOp('b', '1')));
@@ -56,7 +56,7 @@ describe('compaction', () => {
   });
 
   it("runs in small, paced batches, even within one key's history", async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const tables = memoryBackend();
     const pace = { keysPerBatch: 3, rowsPerBatch: 10, pauseMs: 10 };
     const machine = openMachine(tables, { clock, compaction: pace });
@@ -75,7 +75,7 @@ describe('compaction', () => {
   });
 
   it('accepts another compaction while one is running', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const tables = memoryBackend();
     const machine = openMachine(tables, {
       clock,
@@ -92,7 +92,7 @@ describe('compaction', () => {
   });
 
   it('resumes after a crash at any commit without the revision regressing (#17780)', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const { tables, commits } = recordCommits(memoryBackend());
     const pace = { keysPerBatch: 1, rowsPerBatch: 2, pauseMs: 100 };
     const machine = openMachine(tables, { clock, compaction: pace });
@@ -118,7 +118,7 @@ describe('compaction', () => {
     for (let cut = firstCommitWithAll + 1; cut <= commits.length; cut++) {
       const rest = memoryBackend();
       for (const writes of commits.slice(0, cut)) await rest.commit(writes);
-      const clockAgain = new ManualClock();
+      const clockAgain = new SteppedClock();
       const again = openMachine(rest, { clock: clockAgain, compaction: pace });
       expect({ cut, applied: again.appliedIndex }).toEqual({ cut, applied: appliedIndex + 1 });
       expect(plainRange(contents(again))).toEqual(before);
@@ -135,7 +135,7 @@ describe('compaction', () => {
       for (let i = 0; i < 20; i++) apply(machine, command(putOp('a', `${i}`)));
       apply(machine, { type: 'compact', revision: 21 });
       await machine.close(); // Before any batch has run.
-      const clock = new ManualClock();
+      const clock = new SteppedClock();
       const tables = await open();
       const again = openMachine(tables, { clock });
       expect(() => again.reader.range({ key: Buffer.from('a'), revision: 20 })).toThrow(
@@ -149,7 +149,7 @@ describe('compaction', () => {
   });
 
   it('preserves HashKV at this and earlier compaction revisions', async () => {
-    const clock = new ManualClock();
+    const clock = new SteppedClock();
     const machine = openMachine(memoryBackend(), { clock });
     for (let i = 0; i < 20; i++) apply(machine, command(putOp(`k${i % 3}`, `${i}`)));
     apply(machine, command(deleteOp('k1')));

@@ -6,11 +6,11 @@ import { memoryBackend } from '../../../../store/backend/backend.js';
 import { all, bytes, deleteOp, plainBatch, putOp } from '../../../contracts/operations.js';
 import { collectGarbage } from '../../../support/garbage.js';
 import { apply, command, openMachine, withLmdb } from '../machines.js';
-import { ManualClock } from '../manual-clock.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
 
 const small = { maxQueueBatches: 3, maxQueueBytes: 1e6, maxWatchers: 10 };
 
-function openSmall(clock = new ManualClock()) {
+function openSmall(clock = new SteppedClock()) {
   const recent = { maxRevisions: 4, maxBytes: 1e6 };
   return { clock, machine: openMachine(memoryBackend(), { clock, recent, watchers: small }) };
 }

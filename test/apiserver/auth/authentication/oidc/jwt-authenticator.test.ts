@@ -2,7 +2,6 @@
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { configurationFromOidcFlags } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
 import { JwtAuthenticator } from '../../../../../apiserver/auth/authentication/oidc/jwt-authenticator.js';
@@ -12,6 +11,7 @@ import { parseFlags } from '../../../../../apiserver/flags/config.js';
 import { issuerKey, TestIssuer } from '../../../../support/issuer.js';
 import { SteppedClock } from '../../../../support/stepped-clock.js';
 import { systemClock } from '../../../../../runtime/clock.js';
+import { until } from '../../../../support/until.js';
 
 const api = ['api'];
 const options = {
@@ -48,11 +48,6 @@ function open(ca = issuer.authority): JwtAuthenticator {
     algorithms: ['RS256'],
     audiences: api,
   });
-}
-
-/** Polls the predicate once per event-loop iteration until it is true. */
-async function until(predicate: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await predicate())) await nextTurn();
 }
 
 const authenticates = async (issuers: JwtAuthenticator, token: string): Promise<boolean> =>

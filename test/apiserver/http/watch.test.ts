@@ -1,11 +1,15 @@
 // Tests watches over HTTP: their starting points, events and termination.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient, Json } from '../support/api-client.js';
-import { expectFailure } from '../support/failure.js';
-import { FakeTimerServer } from '../support/fake-timer-server.js';
-import type { ReceivedEvent, WatchStream } from '../support/watch-stream.js';
+import type { ApiClient, Json } from '../../support/api-client.js';
+import { compact } from '../../support/compact.js';
+import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
+import { expectFailure } from '../../support/failure.js';
+import { ownMapsOnly } from '../../support/flags.js';
+import { TestServer } from '../../support/running-server.js';
+import type { ReceivedEvent, WatchStream } from '../../support/watch-stream.js';
 
-let server: FakeTimerServer;
+const clock = new DeferredTimerClock();
+let server: TestServer;
 let api: ApiClient;
 let namespaces = 0;
 /** The ConfigMap collection path in the current test's namespace. */
@@ -13,7 +17,7 @@ let configMaps: string;
 const open: WatchStream[] = [];
 
 beforeAll(async () => {
-  server = await FakeTimerServer.start();
+  server = await TestServer.start([ownMapsOnly], { clock });
   ({ api } = server);
 });
 
@@ -154,7 +158,7 @@ describe('a watch', () => {
     const stream = await watch(`allowWatchBookmarks=true&resourceVersion=${versionOf(last ?? {})}`);
     const elsewhere = await api.post('/api/v1/namespaces', { metadata: { generateName: 'n-' } });
     await api.get(configMaps);
-    server.clock.pass(60_000);
+    clock.pass(60_000);
     const { type, object } = await stream.next();
     expect(type).toBe('BOOKMARK');
     expect(object).toMatchObject({ kind: 'ConfigMap', apiVersion: 'v1' });
@@ -163,7 +167,7 @@ describe('a watch', () => {
 
   it('from a compacted resourceVersion ends with a 410 ERROR event', async () => {
     const [first] = await setUp();
-    await server.compact(versionOf(first ?? {}));
+    await compact(api, clock, versionOf(first ?? {}));
     for (const accept of ['application/json', 'application/json;as=Table;g=meta.k8s.io;v=v1']) {
       const stream = await watch('resourceVersion=1', { Accept: accept });
       await stream.ended;

@@ -1,19 +1,23 @@
 // Tests lists over HTTP: consistent pagination during writes, remainingItemCount, past
 // resourceVersions and compaction.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiResponse, ApiClient, Json } from '../support/api-client.js';
-import { expectFailure } from '../support/failure.js';
-import { FakeTimerServer } from '../support/fake-timer-server.js';
+import type { ApiResponse, ApiClient, Json } from '../../support/api-client.js';
+import { compact } from '../../support/compact.js';
+import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
+import { expectFailure } from '../../support/failure.js';
+import { ownMapsOnly } from '../../support/flags.js';
+import { TestServer } from '../../support/running-server.js';
 
 const templates = '/api/v1/namespaces/default/podtemplates';
 const total = 40;
 const template = { spec: { containers: [{ name: 'c', image: 'i' }] } };
 
-let server: FakeTimerServer;
+const clock = new DeferredTimerClock();
+let server: TestServer;
 let api: ApiClient;
 
 beforeAll(async () => {
-  server = await FakeTimerServer.start();
+  server = await TestServer.start([ownMapsOnly], { clock });
   ({ api } = server);
   await Promise.all(
     Array.from({ length: total }, (_, at) =>
@@ -141,7 +145,7 @@ describe('a list at a resourceVersion', () => {
     const { continue: token, resourceVersion: then } = metadataOf(first);
     const added = 't-010-new';
     await api.post(templates, { metadata: { name: added }, template });
-    await server.compact(String(then));
+    await compact(api, clock, String(then));
     const expired = await api.get(`${templates}?limit=10&continue=${String(token)}`);
     expect(expired.code).toBe(410);
     expect(expired.json).toMatchObject({
@@ -163,7 +167,7 @@ describe('a list at a resourceVersion', () => {
   it('that was compacted is rejected with Exact', async () => {
     const { resourceVersion } = metadataOf(await api.get(templates));
     await api.patch(`${templates}/${nameOf(1)}`, 'merge', { metadata: { labels: { n: 'y' } } });
-    await server.compact(String(resourceVersion));
+    await compact(api, clock, String(resourceVersion));
     const exact = `resourceVersion=${String(resourceVersion)}&resourceVersionMatch=Exact`;
     const response = await api.get(`${templates}?${exact}`);
     expectFailure(response, '410 Expired', 'too old');

@@ -1,14 +1,15 @@
 // Tests that large integers, JavaScript property names and unusual strings round-trip through every
 // read and write path.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient } from '../support/api-client.js';
-import { startApi, type Api } from '../support/api-server.js';
+import type { ApiClient } from '../../support/api-client.js';
+import { ownMapsOnly } from '../../support/flags.js';
+import { TestServer } from '../../support/running-server.js';
 
-let server: Api;
+let server: TestServer;
 let api: ApiClient;
 
 beforeAll(async () => {
-  server = await startApi();
+  server = await TestServer.start([ownMapsOnly]);
   ({ api } = server);
 });
 

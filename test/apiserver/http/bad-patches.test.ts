@@ -1,24 +1,21 @@
 // Tests that invalid patches and deletes store nothing and get kube-apiserver's status, reason and
 // message. Errors that kube-apiserver leaves unclassified (a bare 500) are a 400 here.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient } from '../support/api-client.js';
-import { startApi, type Api } from '../support/api-server.js';
-import { expectFailure, type Failure } from '../support/failure.js';
+import type { ApiClient } from '../../support/api-client.js';
+import { expectFailure, type Failure } from '../../support/failure.js';
+import { ownMapsOnly } from '../../support/flags.js';
+import { pod as podManifest } from '../../support/objects.js';
+import { TestServer } from '../../support/running-server.js';
 
-let server: Api;
+let server: TestServer;
 let api: ApiClient;
 let before: string;
 
 const path = '/api/v1/namespaces/default/pods/target';
-const pod = {
-  apiVersion: 'v1',
-  kind: 'Pod',
-  metadata: { name: 'target', labels: { a: '1' } },
-  spec: { containers: [{ name: 'c', image: 'i' }] },
-};
+const pod = podManifest('target', {}, { labels: { a: '1' } });
 
 beforeAll(async () => {
-  server = await startApi();
+  server = await TestServer.start([ownMapsOnly]);
   ({ api } = server);
   expect((await api.post('/api/v1/namespaces/default/pods', pod)).code).toBe(201);
   before = (await api.get(path)).text;
