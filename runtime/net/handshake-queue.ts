@@ -9,6 +9,7 @@ import { setImmediate } from 'node:timers';
 import type { Clock } from '../clock.js';
 import { HandshakeLimiter } from './handshake-per-address-limit.js';
 import { networkOf } from './network-of.js';
+import { hasReceivedEnd, nativeHandleOf } from './socket-internals.js';
 
 /** Up to 12 ms in total. The limit is low because a store write takes several iterations. */
 export const maxHandshakesPerIteration = 3;
@@ -24,9 +25,7 @@ export const maxClientHelloBytes = 8 * 1024;
 
 /** Destroys a queued socket that sent too much, or whose client has left and needs no handshake. */
 function destroyIfInvalid(this: Socket): void {
-  // Safe because every Readable has this internal field.
-  const { ended } = (this as unknown as { _readableState: { ended: boolean } })._readableState;
-  if (ended || this.readableLength > maxClientHelloBytes) this.destroy();
+  if (hasReceivedEnd(this) || this.readableLength > maxClientHelloBytes) this.destroy();
 }
 
 export class HandshakeQueue {
@@ -116,7 +115,7 @@ export class HandshakeQueue {
    */
   #pause(socket: Socket): void {
     if (socket.destroyed) return;
-    handleOf(socket)?.readStop?.();
+    nativeHandleOf(socket)?.readStop?.();
     this.#paused.add(socket);
     this.#enqueue(socket, networkOf(socket.remoteAddress));
   }
@@ -183,7 +182,7 @@ export class HandshakeQueue {
       this.#batchStartedAtMs = nowMs;
       this.#limiter.add(socket);
       socket.off('readable', destroyIfInvalid);
-      if (this.#paused.delete(socket)) handleOf(socket)?.readStart?.();
+      if (this.#paused.delete(socket)) nativeHandleOf(socket)?.readStart?.();
       else this.#startHandshake(socket);
     }
     if (this.#batchStartedAtMs !== undefined || (this.#queues.size > 0 && !isBlocked))
@@ -217,13 +216,3 @@ interface AddressQueue {
   readonly address: string;
   readonly sockets: Set<Socket>;
 }
-
-interface Handle {
-  readStart?(): void;
-  readStop?(): void;
-}
-
-/** Returns the native handle that TLS reads from. */
-const handleOf = (socket: Socket): Handle | null | undefined =>
-  // Safe because this internal field is treated as optional.
-  (socket as { _handle?: Handle | null })._handle;

@@ -35,7 +35,8 @@ interface Connection extends QueuedResponses {
 export const hasActiveResponse = (socket: Socket): boolean => activeResponse(socket) !== undefined;
 
 const activeResponse = (socket: Socket): ServerResponse | undefined =>
-  // Safe because this internal field is treated as optional.
+  // Node.js has no public link from a socket to its response. The cast is safe because the
+  // private field is treated as optional.
   (socket as { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined;
 
 /**

@@ -20,9 +20,10 @@ export function ignoreAbortedStreams(server: Http2Server): Http2Server {
 
 /**
  * Returns the HTTP/2 servers that a grpc-js server has created for its own or injected connections.
+ * grpc-js has no public way to reach them, and their stream listeners must be wrapped.
  */
 export function http2ServersOf(grpc: object): readonly Http2Server[] {
-  // Safe because this private field exists in the bundled, tested version of grpc-js.
+  // Safe because this private field exists in the pinned version of grpc-js.
   const { http2Servers } = grpc as { readonly http2Servers: ReadonlyMap<Http2Server, unknown> };
   assert(http2Servers.size > 0, 'grpc-js has a server for HTTP/2');
   return [...http2Servers.keys()];

@@ -4,6 +4,10 @@
 // each, and as much again when the connection closes. A few hundred unauthenticated clients could
 // block the event loop for seconds and exhaust memory. Here, the excess stays unparsed until
 // earlier requests have their responses.
+//
+// This replaces `push` and `_read` on the socket, because no public API acts before the parser.
+// `maxRequestsPerSocket` limits the lifetime total of a connection and not its depth, and Node.js
+// parses the rest of a read even after a request handler has destroyed the socket.
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import {

@@ -2,6 +2,7 @@
 // OpenSSL nor Node.js limits them. One connection at 1 MB/s blocked the event loop for two seconds.
 import { setImmediate } from 'node:timers';
 import type { Server, TLSSocket } from 'node:tls';
+import { nativeHandleOf } from './socket-internals.js';
 
 /** A handshake derives five keys, and TLS needs new ones only after hundreds of gigabytes. */
 const maxKeys = 200;
@@ -13,10 +14,8 @@ export function limitKeyUpdates(server: Server): void {
     const keys = (keyCounts.get(socket) ?? 0) + 1;
     keyCounts.set(socket, keys);
     if (keys !== maxKeys) return;
-    // Stop reading, or another 500 KB would be processed in this iteration. The cast is safe
-    // because the internal field is treated as optional.
-    const { _handle: handle } = socket as { _handle?: { readStop?(): void } | null };
-    handle?.readStop?.();
+    // Stop reading, or another 500 KB would be processed in this iteration.
+    nativeHandleOf(socket)?.readStop?.();
     // Deferred, because OpenSSL is still processing this connection.
     setImmediate(() => socket.destroy());
   });

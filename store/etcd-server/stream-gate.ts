@@ -2,14 +2,9 @@
 // thousand requests, which would block the event loop. A connection is not read while it has queued
 // requests.
 import type { Http2Session, ServerHttp2Stream } from 'node:http2';
+import { nativeHandleOf } from '../../runtime/net/socket-internals.js';
 import { RequestGate } from '../../runtime/scheduler/request-gate.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-
-/** The native handle of a socket that Node's HTTP/2 reads directly. */
-interface Handle {
-  readStop?(): void;
-  readStart?(): void;
-}
 
 export class StreamGate {
   readonly #gate = new RequestGate();
@@ -52,9 +47,5 @@ export class StreamGate {
   }
 }
 
-function handleOf(session: Http2Session): Handle | undefined {
-  if (session.destroyed) return undefined;
-  // Safe because `_handle` is Node's own field, and it is treated as optional.
-  const { _handle: handle } = session.socket as { _handle?: Handle | null };
-  return handle ?? undefined;
-}
+const handleOf = (session: Http2Session) =>
+  session.destroyed ? undefined : nativeHandleOf(session.socket);

@@ -5,6 +5,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { tcpSocketOf } from '../../../runtime/net/socket-internals.js';
 import type { Clock } from '../../../store/index.js';
 import type { HttpResponse } from './types.js';
 
@@ -59,8 +60,7 @@ export function handleClientError(
   response: Pick<HttpResponse, 'headersSent' | 'req' | 'shouldKeepAlive'> | undefined,
 ): void {
   const { code = '' } = error;
-  // Safe because Node.js keeps the underlying TCP socket in `_parent`.
-  const { _parent: plain } = socket as { _parent?: Duplex };
+  const plain = tcpSocketOf(socket);
   if (code === plainHttpErrorCode && plain?.writable === true) {
     respondAndClose(
       plain,

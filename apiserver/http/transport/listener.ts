@@ -19,7 +19,7 @@ import {
 import type { KeyPair } from '../../pki/certificates.js';
 import { handleClientError, withHeaderLimit } from './client-error.js';
 import { RequestContext, type Handler } from '../request-context.js';
-import { skipEmptyBody } from './skip-empty-body.js';
+import { skipEmptyBody } from '../../../runtime/net/skip-empty-body.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { Http2Connections } from './http2.js';
 import { requestHeaderBytes } from '../request-headers.js';
