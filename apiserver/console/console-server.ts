@@ -16,6 +16,7 @@ import type { MemberProcesses } from './processes.js';
 import { KeyBrowser } from './key-browser.js';
 import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
 import type { ConsoleEvent, ControlCommand } from './events.js';
+import { withListenFlags } from '../../runtime/net/listen-error.js';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
@@ -96,6 +97,8 @@ export class ConsoleServer {
     await new Promise<void>((resolve, reject) => {
       server.#server.once('error', reject);
       server.#server.listen(options.port, '127.0.0.1', resolve);
+    }).catch((error: unknown) => {
+      throw withListenFlags(error, 'console-port');
     });
     // Safe because a server that listens on TCP has an AddressInfo.
     server.#auth.setPort((server.#server.address() as AddressInfo).port);

@@ -1,5 +1,10 @@
 // Translates startup errors for library users, replacing flag names such as `--tls-cert-file` with
 // option names such as `tlsCertFile`.
+import {
+  isListenError,
+  listenAddressOf,
+  type ListenError,
+} from '../../runtime/net/listen-error.js';
 import { DataDirError, EtcdUnreachableError } from '../../store/index.js';
 import { UsageError } from '../flags/parser/parse.js';
 import { inWordsOfOptions } from '../flags/library-options.js';
@@ -22,11 +27,11 @@ export class ClusterError extends Error {
   }
 }
 
-/** Maps a listen error code to the option to change and a description. */
-const optionsByCode: Readonly<Record<string, [option: string, words: string]>> = {
-  EADDRINUSE: ['securePort', 'is in use by another program'],
-  EADDRNOTAVAIL: ['bindAddress', 'is not an address of this machine'],
-  EACCES: ['securePort', 'cannot be bound: permission denied'],
+/** Maps a listen error code to the flag to change and a description. */
+const listenFailures: Readonly<Record<string, ['portFlag' | 'addressFlag', string]>> = {
+  EADDRINUSE: ['portFlag', 'is in use by another program'],
+  EADDRNOTAVAIL: ['addressFlag', 'is not an address of this machine'],
+  EACCES: ['portFlag', 'cannot be bound: permission denied'],
 };
 
 export function asClusterError(error: unknown): unknown {
@@ -41,17 +46,17 @@ export function asClusterError(error: unknown): unknown {
       cause: error,
     });
   }
-  // Safe because system errors have these fields, and they are undefined on other errors.
-  const {
-    code = '',
-    syscall,
-    address,
-    port,
-  } = error as NodeJS.ErrnoException & { address?: string; port?: number };
-  const found = syscall === 'listen' ? optionsByCode[code] : undefined;
+  return isListenError(error) ? fromListenError(error) : error;
+}
+
+function fromListenError(error: ListenError): Error {
+  const found = listenFailures[error.code ?? ''];
   if (found === undefined) return error;
-  const [option, description] = found;
-  return new ClusterError(`${option}: ${address ?? ''}:${port ?? ''} ${description}`, {
+  const [field, description] = found;
+  const flag = error[field];
+  const option = flag === undefined ? undefined : inWordsOfOptions(`--${flag}`, () => undefined);
+  const prefix = option === undefined ? '' : `${option}: `;
+  return new ClusterError(`${prefix}${listenAddressOf(error)} ${description}`, {
     option,
     cause: error,
   });

@@ -12,6 +12,7 @@ export const logMessages = {
   'API warning returned to client': 'warn',
   'request failed': 'error',
   'response failed': 'error',
+  'health check failed': 'warn',
   'controller failed': 'error',
   'workloads do not run without --simulated-nodes': 'info',
   'file reloaded': 'info',

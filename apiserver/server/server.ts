@@ -25,6 +25,7 @@ import type { RestDeps } from '../rest/rest-deps.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import { detectLayout } from '../storage/detect-layout.js';
 import { Timeline } from '../storage/revision-timeline.js';
+import { isListenError, withListenFlags } from '../../runtime/net/listen-error.js';
 import { systemClock, Trace } from '../../store/index.js';
 import { loadAdmissionSetup } from './admission/enabled-plugins.js';
 import { createApi } from './create-api.js';
@@ -142,8 +143,23 @@ export async function startServer(
     return await Promise.race([serve(config, context, controllers), opened.failed, removed]);
   } catch (error) {
     await lifetime.end();
-    throw error;
+    throw withUrlFlag(error, config);
   }
+}
+
+/** Names the flag whose URL cannot be bound. The store reports only the address. */
+function withUrlFlag(error: unknown, { store: { peers, clients } }: Config): unknown {
+  if (!isListenError(error)) return error;
+  const { address = '', port = -1 } = error;
+  const [flag] =
+    Object.entries({
+      'listen-peer-urls': peers.listenUrls,
+      'listen-client-urls': clients.listenUrls,
+      'listen-metrics-urls': clients.metricsUrls,
+    }).find(([, urls]) =>
+      urls.some((url) => url.replace(/\/$/, '').endsWith(port < 0 ? address : `:${port}`)),
+    ) ?? [];
+  return flag === undefined ? error : withListenFlags(error, flag);
 }
 
 /** Existing keys decide the layout. `--storage-layout` applies to a new store. */

@@ -1,4 +1,5 @@
 // Turns an error into one line for the user, without a stack trace, and an exit code.
+import { listenAddressOf, type ListenError } from '../../runtime/net/listen-error.js';
 import { DataDirError } from '../../store/index.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 
@@ -17,16 +18,13 @@ export function describeFailure(error: unknown): Failure {
 /** Describes the most common system errors. */
 function systemFailure(error: Error): string | undefined {
   // Safe because system errors have these fields and other errors leave them undefined.
-  const { code, path, syscall, address, port } = error as NodeJS.ErrnoException & {
-    address?: string;
-    port?: number;
-  };
-  const hostPort = `${address ?? ''}:${port ?? ''}`;
+  const { code, path, syscall, address, portFlag, addressFlag } = error as ListenError;
+  const hostPort = listenAddressOf(error);
   switch (code) {
     case 'EADDRINUSE':
-      return `${hostPort} is in use by another program; choose another with --secure-port`;
+      return `${hostPort} is in use by another program${suggest(portFlag)}`;
     case 'EADDRNOTAVAIL':
-      return `this machine has no address ${address ?? ''}; choose another with --bind-address`;
+      return `this machine has no address ${address ?? ''}${suggest(addressFlag)}`;
     case 'EACCES':
     case 'EPERM':
     case 'EROFS':
@@ -51,5 +49,8 @@ function systemFailure(error: Error): string | undefined {
       return undefined;
   }
 }
+
+const suggest = (flag: string | undefined): string =>
+  flag === undefined ? '' : `; choose another with --${flag}`;
 
 const oneLine = (text: string): string => text.replace(/\s*\n\s*/g, ' ').trim();

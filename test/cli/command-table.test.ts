@@ -151,7 +151,14 @@ describe('serve', () => {
     for (const [args, message] of [
       [['--nonsense'], 'unknown flag: --nonsense'],
       [['--secure-port=x'], 'invalid value "x" for --secure-port'],
-      [[data, '--in-memory', `--secure-port=${port}`], `127.0.0.1:${port} is in use`],
+      ...[
+        ['--secure-port', port],
+        ['--console-port', port],
+        ['--listen-peer-urls', `http://127.0.0.1:${port}`],
+      ].map(([flag, value]) => [
+        [data, '--secure-port=0', '--console', `${flag}=${value}`],
+        `127.0.0.1:${port} is in use by another program; choose another with ${flag}\n`,
+      ]),
       [[`--data-dir=${file}/x`, '--secure-port=0'], 'is not writable'],
       [[`--data-dir=${file}`, '--secure-port=0'], 'is not writable: ENOTDIR'],
       [['--data-dir=/proc/frontdesk', '--secure-port=0'], '/proc/frontdesk is not writable'],

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import type { Config } from '../../flags/config.js';
 import type { HealthCheck, HealthChecks } from '../../http/endpoints/healthz.js';
 import type { Clock, KeyValueStore } from '../../../store/index.js';
+import type { Log } from '../logger.js';
 
 export class ServerState {
   isStopping = false;
@@ -39,7 +40,7 @@ export function healthChecks(
     {
       name: 'shutdown',
       check: () => {
-        assert(!state.isStopping, 'stopping');
+        assert(!state.isStopping, 'the server is shutting down');
       },
     },
   ];
@@ -65,10 +66,33 @@ export function healthChecks(
   };
 }
 
+/**
+ * Logs why a check fails, because the response withholds the reason. Anonymous clients can run the
+ * checks, so a reason is logged again only after the check has passed or failed differently.
+ */
+export function withFailureLog({ livez, healthz, readyz }: HealthChecks, log: Log): HealthChecks {
+  const lastReasons = new Map<string, string>();
+  const wrap = ({ name, check }: HealthCheck): HealthCheck => ({
+    name,
+    check: async () => {
+      try {
+        await check();
+        lastReasons.delete(name);
+      } catch (error) {
+        const reason = error instanceof Error ? error.message : String(error);
+        if (lastReasons.get(name) !== reason) log('health check failed', { check: name, reason });
+        lastReasons.set(name, reason);
+        throw error;
+      }
+    },
+  });
+  return { livez: livez.map(wrap), healthz: healthz.map(wrap), readyz: readyz.map(wrap) };
+}
+
 function withTimeout(promise: Promise<unknown>, timeoutMs: number, clock: Clock): Promise<void> {
   return new Promise((resolve, reject) => {
     const cancel = clock.after(timeoutMs, () => {
-      reject(new Error('not in time'));
+      reject(new Error(`timed out after ${timeoutMs} ms`));
     });
     promise.then(
       () => {

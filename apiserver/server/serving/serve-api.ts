@@ -1,4 +1,5 @@
 // Builds the HTTP handler and starts the HTTPS listener.
+import { withListenFlags } from '../../../runtime/net/listen-error.js';
 import { Listener } from '../../http/transport/listener.js';
 import type { FailureLog } from '../../http/filters/error-to-status.js';
 import { RequestMetrics } from '../../http/filters/request-metrics.js';
@@ -12,7 +13,7 @@ import type { ServerContext } from '../server-context.js';
 import { openHistoricalApi, HistoricalApiCache } from '../time-travel/historical-api-cache.js';
 import { createFlowControl } from './flow-control.js';
 import { createHandler, createRoutes, type HandlerDeps } from './handler.js';
-import { healthChecks, ServerState } from './health-checks.js';
+import { healthChecks, ServerState, withFailureLog } from './health-checks.js';
 
 export interface ServedApi {
   readonly listener: Listener;
@@ -50,7 +51,7 @@ export async function serveApi(
     metrics,
     fairness: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(),
-    health: healthChecks(context, config, state),
+    health: withFailureLog(healthChecks(context, config, state), context.log),
     failures,
     address,
   };
@@ -74,7 +75,11 @@ export async function serveApi(
     serving: credentials.serving ?? pki.serving,
     clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
   };
-  const listener = await Listener.listen(listening, handler, clock, failures);
+  const listener = await Listener.listen(listening, handler, clock, failures).catch(
+    (error: unknown) => {
+      throw withListenFlags(error, 'secure-port', 'bind-address');
+    },
+  );
   bound.listener = listener;
   lifetime.defer(() => listener.close());
   return { listener, url: `https://${address()}`, ip, port: listener.port, metrics, state };
