@@ -178,6 +178,8 @@ export const mayImport = {
     ...apiBase,
     'apiserver/kinds',
     'apiserver/rest',
+    'apiserver/storage',
+    'apiserver/admission',
     'apiserver/controllers',
     'apiserver/http/endpoints/version',
   ],

@@ -13,9 +13,15 @@ import { keepProcessAlive } from './server/keep-process-alive.js';
 import { startServer, type RunningServer } from './server/server.js';
 import { configFromOptions, type FlagOptions } from './flags/library-options.js';
 import { bindMethods } from './apimachinery/bind-methods.js';
-import type { LocalClient } from './apimachinery/local-client-types.js';
+import type { LocalClient, ObjectRef } from './apimachinery/local-client-types.js';
 import { authenticatedGroup, mastersGroup, type UserInfo } from './apimachinery/user-info.js';
 import { adminName } from './pki/pki.js';
+import type {
+  PodBehavior,
+  PodBehaviorFunction,
+  PodBehaviorRule,
+  PodFailure,
+} from './simulated-nodes/behaviors/types.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
 import {
   aClock,
@@ -51,6 +57,7 @@ export type {
   WriteOptions,
 } from './apimachinery/local-client-types.js';
 export type { KubeObject, ObjectMeta } from './apimachinery/kube-object.js';
+export type * from './simulated-nodes/behaviors/types.js';
 export type { Clock, FlagOptions, LogLine, ManifestSource };
 
 /** The options of {@link startCluster}: one for each server flag, plus those below. */
@@ -80,6 +87,18 @@ export interface ClusterOptions extends FlagOptions {
    * Default: Math.random.
    */
   readonly random?: (() => number) | undefined;
+  /**
+   * With `simulatedNodes`, chooses what a Pod does. It takes precedence over the Pod's annotation.
+   * @example
+   *   podBehavior: (pod) => (pod.metadata.labels?.app === 'db' ? 'crash-loop' : undefined)
+   */
+  readonly podBehavior?: PodBehaviorFunction | undefined;
+  /**
+   * With `simulatedNodes`, rules for Pods that have no behavior annotation. The first match wins.
+   * @example
+   *   podBehaviorRules: [{ image: '*:broken', behavior: 'image-pull-error' }]
+   */
+  readonly podBehaviorRules?: readonly PodBehaviorRule[] | undefined;
   /** Cancels startup. startCluster then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -140,6 +159,42 @@ export interface Cluster {
    */
   advanceTime(ms: number): Promise<void>;
   /**
+   * Replaces the behavior of one simulated Pod, for example to move a `manual` Pod on. Resolves when
+   * the controllers have reacted. A string names a Pod in the namespace `default`.
+   * @throws ApiError if the behavior is invalid, or the Pod does not exist or has finished.
+   * @throws ClusterError if the cluster has no simulated nodes.
+   * @example
+   *   await cluster.setPodBehavior(pod, 'crash-loop');
+   */
+  setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void>;
+  /**
+   * Ends a Pod in the phase `Failed`, whatever its restart policy. Resolves when the controllers
+   * have reacted. A string names a Pod in the namespace `default`.
+   * @throws ApiError if an option is invalid, or the Pod does not exist or has finished.
+   * @throws ClusterError if the cluster has no simulated nodes.
+   * @example
+   *   await cluster.failPod(pod, { exitCode: 137, reason: 'Evicted' });
+   */
+  failPod(pod: ObjectRef | string, failure?: PodFailure): Promise<void>;
+  /**
+   * Takes a simulated Node down. It becomes unreachable and its Pods become not ready at once. They
+   * are evicted when their tolerations expire, by default after five minutes.
+   * @throws ApiError if the Node does not exist or is not simulated.
+   * @throws ClusterError if the cluster has no simulated nodes.
+   * @example
+   *   await cluster.stopNode('node-1');
+   *   await cluster.advanceTime(5 * 60_000);
+   */
+  stopNode(name: string): Promise<void>;
+  /**
+   * Brings back a Node that {@link Cluster.stopNode} took down, with the Pods that it still has.
+   * @throws ApiError if the Node does not exist or is not simulated.
+   * @throws ClusterError if the cluster has no simulated nodes.
+   * @example
+   *   await cluster.startNode('node-1');
+   */
+  startNode(name: string): Promise<void>;
+  /**
    * Ends all requests and watches, and removes temporary files. It can be called repeatedly and at
    * any time.
    */
@@ -159,7 +214,8 @@ export interface Cluster {
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   checkOptions(options);
-  const { crds = [], objects = [], log, clock = systemClock, random, signal, ...flags } = options;
+  const { crds = [], objects = [], log, clock = systemClock, random, signal, ...rest } = options;
+  const { podBehavior, podBehaviorRules, ...flags } = rest;
   const write = log ?? (() => undefined);
   const logger = createLogger(write, clock);
   let server: RunningServer | undefined;
@@ -167,6 +223,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     const starting = startServer(configFromOptions(flags), signal, {
       clock,
       ...(random && { random }),
+      podBehavior,
+      podBehaviorRules,
       log: logger,
       onWarning: deduplicate((warning) => {
         logger('API warning returned to client', { warning });
@@ -207,6 +265,7 @@ function checkOptions(options: unknown): void {
     log: aFunction,
     clock: aClock,
     random: aFunction,
+    podBehavior: aFunction,
     signal: aSignal,
   });
   if (problem !== undefined) throw new ClusterError(problem.message, { option: problem.option });
@@ -304,6 +363,22 @@ class LocalCluster implements Cluster {
         `advanceTime() expects milliseconds from 0 to ten years, not ${formatOptionValue(ms)}`,
       );
     await simulation.advanceTime(ms);
+  }
+
+  async setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
+    await this.#simulation('setPodBehavior').controls(this.client()).setPodBehavior(pod, behavior);
+  }
+
+  async failPod(pod: ObjectRef | string, failure: PodFailure = {}): Promise<void> {
+    await this.#simulation('failPod').controls(this.client()).failPod(pod, failure);
+  }
+
+  async stopNode(name: string): Promise<void> {
+    await this.#simulation('stopNode').controls(this.client()).setNodeStopped(name, true);
+  }
+
+  async startNode(name: string): Promise<void> {
+    await this.#simulation('startNode').controls(this.client()).setNodeStopped(name, false);
   }
 
   #simulation(method: string): NonNullable<RunningServer['simulation']> {

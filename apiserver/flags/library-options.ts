@@ -56,7 +56,16 @@ const libraryDefaults: Readonly<Record<string, string | undefined>> = {
 };
 
 /** The options of startCluster that are not flags. They are used for typo suggestions. */
-const nonFlagOptions = ['crds', 'objects', 'log', 'clock', 'random', 'signal'];
+const nonFlagOptions = [
+  'crds',
+  'objects',
+  'log',
+  'clock',
+  'random',
+  'signal',
+  'podBehavior',
+  'podBehaviorRules',
+];
 
 /** The flag definitions, indexed by option name. */
 export const optionRows: ReadonlyMap<string, OptionRow> = new Map(

@@ -70,6 +70,11 @@ export interface RestDeps {
 export interface SimulationHooks {
   /** The simulated time, which a test can advance. */
   readonly clock: Clock;
+  /**
+   * Answers a request for a Pod's log, exec, attach, portforward or proxy subresource. Resolves to
+   * undefined if the Pod's Node is not simulated.
+   */
+  connectToPod(rest: RestDeps, call: RestRequest, pod: KubeObject): Promise<RestReply | undefined>;
 }
 
 /** Returns the time for the timestamps of objects. Credentials always use the server's clock. */

@@ -100,6 +100,8 @@ export type RestReply =
   | { readonly type: 'status'; readonly code: number; readonly status: Status }
   /** 204 No Content. */
   | { readonly type: 'nothing' }
+  /** A plain-text stream, such as a container's log. */
+  | { readonly type: 'text'; readonly start: (sink: TextSink) => void }
   | {
       readonly type: 'watch';
       /** Undefined selects the server's default of 30 to 60 minutes. */
@@ -107,6 +109,13 @@ export type RestReply =
       /** Starts sending events to the sink. The response headers have been sent by then. */
       readonly start: (sink: WatchSink) => Stop;
     };
+
+export interface TextSink {
+  write(bytes: Uint8Array): unknown;
+  end(): void;
+  /** Registers a task that runs when the stream has ended or the client has disconnected. */
+  onClose(task: () => void): void;
+}
 
 /** One object as wire-ready JSON, in the requested version and with its resourceVersion. */
 export type ReplyEntry = Pick<CacheEntry, 'bytes'>;

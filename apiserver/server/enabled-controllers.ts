@@ -1,9 +1,11 @@
 // Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one. The
 // simulated controllers also need --simulated-nodes, and are loaded only on demand.
+import { parseYamlDocument } from '../apimachinery/yaml/yaml.js';
 import { UsageError, type Config } from '../flags/config.js';
 import type { Controller } from '../controllers/framework/types.js';
 import { optionalControllers } from '../controllers/registry.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
+import { readFlagFile } from './flag-files.js';
 import type { ServerDeps } from './server-context.js';
 
 export interface SelectedControllers {
@@ -14,10 +16,10 @@ export interface SelectedControllers {
 export const isControllerEnabled = (list: readonly string[], name: string): boolean =>
   !list.includes(`-${name}`) && (list.includes('*') || list.includes(name));
 
-/** @throws UsageError if a name is unknown. */
+/** @throws UsageError if a name is unknown or a Pod behavior rule is invalid. */
 export async function selectControllers(
   { controllers: list, simulation: config }: Config,
-  { clock }: ServerDeps,
+  { clock, podBehavior, podBehaviorRules = [] }: ServerDeps,
 ): Promise<SelectedControllers> {
   const isEnabled = ({ name }: { readonly name: string }): boolean =>
     isControllerEnabled(list, name);
@@ -30,7 +32,8 @@ export async function selectControllers(
       .find((name) => !known.has(name));
   if (config.nodeCount === 0 && findUnknown() === undefined) return { controllers };
 
-  const { Simulation, simulatedControllers } = await import('../simulated-nodes/simulation.js');
+  const { Simulation, simulatedControllers, parseRules } =
+    await import('../simulated-nodes/simulation.js');
   for (const { name } of simulatedControllers) known.add(name);
   const unknown = findUnknown();
   if (unknown !== undefined) {
@@ -39,6 +42,18 @@ export async function selectControllers(
     );
   }
   if (config.nodeCount === 0) return { controllers };
-  const simulation = new Simulation(config, simulatedControllers.filter(isEnabled), clock);
+  const rules = [];
+  try {
+    rules.push(...parseRules(podBehaviorRules));
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new UsageError(`podBehaviorRules: ${reason}`, 'podBehaviorRules');
+  }
+  if (config.behaviorFile !== undefined) {
+    const read = (text: string) => parseRules(parseYamlDocument(text) ?? []);
+    rules.push(...(await readFlagFile('pod-behavior-file', config.behaviorFile, read)));
+  }
+  const settings = { ...config, behaviors: { podBehavior, rules } };
+  const simulation = new Simulation(settings, simulatedControllers.filter(isEnabled), clock);
   return { controllers, simulation };
 }

@@ -1,5 +1,6 @@
 // Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
 import type { Clock, ClusterEvent, FaultInjector, Trace } from '../../store/index.js';
+import type { PodBehaviorFunction, PodBehaviorRule } from '../simulated-nodes/behaviors/types.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import type { Timeline } from '../storage/revision-timeline.js';
 import type { AdmissionSetup } from './admission/enabled-plugins.js';
@@ -21,6 +22,9 @@ export interface ServerDeps {
   readonly onWarning: (text: string) => void;
   /** The console's fault injector, if fault injection is enabled. */
   readonly faultInjector?: FaultInjector | undefined;
+  readonly podBehavior?: PodBehaviorFunction | undefined;
+  /** They precede the rules of --pod-behavior-file. */
+  readonly podBehaviorRules?: readonly PodBehaviorRule[] | undefined;
 }
 
 export interface ServerContext extends OpenStore, ServerDeps {

@@ -1,6 +1,13 @@
 // The settings that simulated controllers receive.
+import type { Pod } from '../controllers/framework/reconcile/objects.js';
+import type { BehaviorSources } from './behaviors/plan.js';
+import type { ContainerUsage } from './kubelet/usage.js';
+
 export interface SimulationSettings {
   readonly nodeCount: number;
-  /** Whether work that no container does, such as creating a Secret, blocks as on a real cluster. */
+  /** Whether work that no container does, such as creating a Secret, blocks as in a real cluster. */
   readonly isStrict: boolean;
+  readonly behaviors: BehaviorSources;
+  /** Returns the CPU and memory use of each running container. */
+  readonly podUsage: (pod: Pod) => ContainerUsage[];
 }

@@ -1,6 +1,7 @@
 // The entry point of simulated workloads, which is loaded only if --simulated-nodes is above 0. It
 // runs the simulated controllers while this server leads, and owns the simulated clock.
 import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { LocalClient } from '../apimachinery/local-client-types.js';
 import { formatTime } from '../apimachinery/time.js';
 import { runWhileLeader, type Leadership } from '../controllers/framework/leader-election.js';
 import type { ClusterView } from '../controllers/framework/reconcile/object-cache.js';
@@ -9,10 +10,15 @@ import { catchUp } from '../controllers/framework/reconcile/shared-informers.js'
 import { SimulatedClock, type Timer } from '../controllers/framework/reconcile/simulated-clock.js';
 import type { SimulationHooks } from '../rest/rest-deps.js';
 import type { Clock } from '../../runtime/clock.js';
+import { podBehaviorAdmission } from './behaviors/admission.js';
+import { Controls } from './controls.js';
+import { connectToPod } from './kubelet/connect.js';
+import { podUsage } from './kubelet/usage.js';
 import { buildNode, kubeletRoleBinding } from './nodes.js';
 import type { SimulatedController } from './registry.js';
 import type { SimulationSettings } from './settings.js';
 
+export { parseRules } from './behaviors/parse.js';
 export { simulatedControllers } from './registry.js';
 
 export interface SimulationDeps extends Pick<RunnerDeps, 'rest' | 'signal' | 'report'> {
@@ -29,6 +35,7 @@ export interface PendingWork {
 export class Simulation implements SimulationHooks {
   readonly settings: SimulationSettings;
   readonly clock: SimulatedClock;
+  readonly admissionPlugins = [podBehaviorAdmission];
   readonly #controllers: readonly SimulatedController[];
   #deps: SimulationDeps | undefined;
   #runner: Runner | undefined;
@@ -37,11 +44,11 @@ export class Simulation implements SimulationHooks {
   #onPauseChange = (): void => undefined;
 
   constructor(
-    settings: SimulationSettings,
+    settings: Omit<SimulationSettings, 'podUsage'>,
     controllers: readonly SimulatedController[],
     clock: Clock,
   ) {
-    this.settings = settings;
+    this.settings = { ...settings, podUsage: (pod) => podUsage(pod, settings.behaviors) };
     this.clock = new SimulatedClock(clock);
     this.#controllers = controllers;
   }
@@ -59,6 +66,15 @@ export class Simulation implements SimulationHooks {
   /** The observed objects. Undefined unless this server leads. */
   get cluster(): ClusterView | undefined {
     return this.#runner?.cache;
+  }
+
+  readonly connectToPod: SimulationHooks['connectToPod'] = (rest, call, pod) =>
+    connectToPod({ rest, clock: this.clock, behaviors: this.settings.behaviors }, call, pod);
+
+  /** Returns the calls that change Pods and Nodes through `client`. */
+  controls(client: LocalClient): Controls {
+    const { settings, clock } = this;
+    return new Controls({ client, settings, nowMs: () => clock.now(), idle: () => this.idle() });
   }
 
   start(deps: SimulationDeps): void {

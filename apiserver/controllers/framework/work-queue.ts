@@ -15,6 +15,8 @@ interface QueueContext extends Pick<ControllerContext, 'signal' | 'report'> {
   readonly clock: Pick<ControllerContext['clock'], 'after'>;
   /** Called whenever the last key has been processed. Retries may still be scheduled. */
   readonly onIdle?: () => void;
+  /** Waiting keys with a higher priority are processed first. Default: 0. */
+  readonly priority?: (key: string) => number;
 }
 
 export class WorkQueue<T> {
@@ -22,6 +24,8 @@ export class WorkQueue<T> {
   private readonly context: QueueContext;
   private readonly maxConcurrency: number;
   private readonly waiting = new Map<string, T>();
+  /** The waiting keys by priority, each set in order of arrival. No set is empty. */
+  private readonly levels = new Map<number, Set<string>>();
   private readonly processing = new Map<string, T | undefined>();
   private readonly failures = new Map<string, number>();
   private readonly timers = new Map<string, () => void>();
@@ -38,6 +42,7 @@ export class WorkQueue<T> {
     const stop = (): void => {
       this.isStopped = true;
       this.waiting.clear();
+      this.levels.clear();
       for (const cancel of this.timers.values()) cancel();
     };
     stopOnAbort(context.signal, stop);
@@ -53,14 +58,24 @@ export class WorkQueue<T> {
       this.processing.set(key, item);
       return;
     }
+    const isWaiting = this.waiting.has(key);
     this.waiting.set(key, item);
+    if (isWaiting) return;
+    const priority = this.context.priority?.(key) ?? 0;
+    this.levels.set(priority, (this.levels.get(priority) ?? new Set<string>()).add(key));
     if (this.processing.size < this.maxConcurrency) void Promise.resolve().then(() => this.next());
   }
 
   private async next(): Promise<void> {
-    const [first] = this.waiting;
-    if (first === undefined || this.processing.size >= this.maxConcurrency) return;
-    const [key, item] = first;
+    if (this.processing.size >= this.maxConcurrency) return;
+    const priority = Math.max(...this.levels.keys());
+    const level = this.levels.get(priority);
+    if (level === undefined) return;
+    const [key = ''] = level;
+    // Safe because every key in `levels` is also in `waiting`.
+    const item = this.waiting.get(key) as T;
+    level.delete(key);
+    if (level.size === 0) this.levels.delete(priority);
     this.waiting.delete(key);
     this.processing.set(key, undefined);
     try {

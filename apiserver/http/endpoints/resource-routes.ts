@@ -90,7 +90,8 @@ export class ResourceRoutes {
     if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();
     if (context.record) recordReply(context.record, reply, resolved);
     const subresource = info.subresource === '' ? undefined : info.subresource;
-    return render(context, reply, { resource, subresource, media }, this.#deps);
+    const { objectClock } = this.#deps;
+    return render(context, reply, { resource, subresource, media, objectClock }, this.#deps);
   }
 
   #countWatch(context: RequestContext, { group, version, plural }: Resource): void {

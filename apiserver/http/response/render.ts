@@ -46,12 +46,15 @@ export interface RenderDeps {
   readonly metrics: RequestMetrics;
   readonly protobuf: ProtobufRenderer;
   readonly minWatchTimeoutMs: number;
+  readonly objectClock?: RenderTarget['objectClock'];
   /** Returns a uniform random number in [0, 1). */
   readonly random: () => number;
 }
 
 /** The resource being returned, which determines the kinds and table columns. */
 export interface RenderTarget {
+  /** The clock against which tables show ages. Default: the server's. */
+  readonly objectClock?: RequestContext['clock'] | undefined;
   readonly resource: Resource;
   readonly subresource: string | undefined;
   readonly media: MediaChoice;
@@ -81,6 +84,8 @@ export function render(
   deps: RenderDeps,
 ): Reply | Promise<Reply> {
   if (reply.type === 'nothing') return noContent;
+  if (reply.type === 'text')
+    return { type: 'stream', code: 200, contentType: 'text/plain', start: reply.start };
   if (target.media.format === 'protobuf' && reply.type !== 'watch')
     return deps.protobuf.render(context, reply, target);
   switch (reply.type) {
@@ -242,7 +247,12 @@ function jsonWatchEncoder(context: RequestContext, target: RenderTarget): WatchE
     case 'Table': {
       const { version, includeObject, subresource } = tableOptions(context, target);
       return (event: WatchFrameEvent, isFirst) => {
-        const options = { version, includeObject, subresource, nowMs: context.clock.now() };
+        const options = {
+          version,
+          includeObject,
+          subresource,
+          nowMs: (target.objectClock ?? context.clock).now(),
+        };
         return tableOfEvent(resource, event, options, isFirst);
       };
     }
@@ -257,11 +267,11 @@ function jsonWatchEncoder(context: RequestContext, target: RenderTarget): WatchE
 
 const tableOptions = (
   context: RequestContext,
-  { media, subresource }: RenderTarget,
+  { media, subresource, objectClock = context.clock }: RenderTarget,
 ): TableOptions => ({
   version: media.version,
   includeObject: parseIncludeObject(context.query.get('includeObject')),
-  nowMs: context.clock.now(),
+  nowMs: objectClock.now(),
   subresource,
 });
 

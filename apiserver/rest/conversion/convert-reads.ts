@@ -1,5 +1,6 @@
 // Serves reads of custom resources that use a conversion webhook. The read runs in the storage
 // version and the response is converted. Each converted object is cached for all clients.
+import type { WatchSink } from '../../storage/cache/watch-cache-types.js';
 import { ApiError, tooManyRequests } from '../../apimachinery/api-error.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
@@ -71,10 +72,14 @@ export async function handleConvertedRead(
         return converting;
       };
       const conversion = { codec, convert: convertAndTrack, selects };
-      return { ...reply, start: (sink) => reply.start(new ConvertingSink(sink, conversion)) };
+      return {
+        ...reply,
+        start: (sink: WatchSink) => reply.start(new ConvertingSink(sink, conversion)),
+      };
     }
     case 'status':
     case 'nothing':
+    case 'text':
       return reply;
   }
 }

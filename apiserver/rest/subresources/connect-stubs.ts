@@ -1,5 +1,6 @@
 // Stubs for log, exec, attach, portforward and proxy. There is no kubelet or endpoint behind this
-// server, so they return the errors that kube-apiserver returns when it cannot reach one.
+// server, so they return the errors that kube-apiserver returns when it cannot reach one. Pods
+// on simulated nodes are passed to the simulation.
 import { authorizationError } from '../../auth/authorization/authorizer.js';
 import { withImpersonatorCheck } from '../../auth/authorization/impersonation.js';
 import type { AdmissionRequest } from '../../admission/chain.js';
@@ -43,6 +44,8 @@ export async function connect(rest: RestDeps, call: RestRequest): Promise<RestRe
     if (subresource === 'log') return { type: 'nothing' };
     throw badRequest(`pod ${name} does not have a host assigned`);
   }
+  const simulated = await rest.simulation?.connectToPod(rest, call, object);
+  if (simulated !== undefined) return simulated;
   throw new ApiError(
     500,
     'InternalError',

@@ -58,7 +58,10 @@ const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
 export function createAdmission(
   config: Config,
-  context: Pick<ServerContext, 'log' | 'trace' | 'clock' | 'random' | 'admissionSetup'>,
+  context: Pick<
+    ServerContext,
+    'log' | 'trace' | 'clock' | 'random' | 'admissionSetup' | 'simulation'
+  >,
   deps: AdmissionSetupDeps,
 ): AdmissionChain {
   const { log, trace, admissionSetup: choice, clock, random } = context;
@@ -109,7 +112,11 @@ export function createAdmission(
   );
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
   return new AdmissionChain(
-    [...plugins, ...mandatoryPlugins({ ...deps, authorizer }, look)],
+    [
+      ...plugins,
+      ...mandatoryPlugins({ ...deps, authorizer }, look),
+      ...(context.simulation?.admissionPlugins ?? []),
+    ],
     trace,
   );
 }

@@ -106,6 +106,7 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
     {
       metrics,
       protobuf: handlerDeps.protobuf,
+      objectClock: deps.simulation?.clock,
       minWatchTimeoutMs: config.watchTimeoutMinMs,
       random: deps.random,
       trace: handlerDeps.trace,

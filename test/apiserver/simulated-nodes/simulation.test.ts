@@ -1,5 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { start } from '../../support/cluster-in-process.js';
+import { get } from 'node:https';
+import { text } from 'node:stream/consumers';
+import { credentialsOf, start } from '../../support/cluster-in-process.js';
 import { eventsOf, pod, simulatedCluster } from '../../support/reconcile.js';
 
 const nodes = { apiVersion: 'v1', kind: 'Node' };
@@ -57,6 +59,140 @@ describe('a cluster with simulated nodes', () => {
   });
 });
 
+describe('simulated Pods', () => {
+  const cluster = simulatedCluster({
+    simulationStrict: true,
+    authorizationMode: ['Node', 'RBAC'],
+    enableAdmissionPlugins: ['NodeRestriction'],
+    podBehavior: ({ metadata }) => (metadata.name === 'held' ? 'manual' : undefined),
+  });
+  const create = (object) => cluster.client().create(object);
+  const read = async (name) => {
+    await cluster.advanceTime(0);
+    return cluster.client().get(pod(name));
+  };
+  const behaving = (behavior) => ({ annotations: { 'frontdesk.test/behavior': behavior } });
+  const request = (path) =>
+    new Promise((resolve) => {
+      const options = { ...credentialsOf(cluster.kubeconfig), rejectUnauthorized: false };
+      get(`${cluster.url}/api/v1/namespaces/default/pods/${path}`, options, resolve);
+    });
+  const fetchText = async (path) => text(await request(path));
+
+  it('get distinct addresses when many start at once', async () => {
+    await Promise.all(Array.from({ length: 30 }, (_, at) => create(pod(`web-${at}`))));
+    await cluster.advanceTime(0);
+    const { items } = await cluster.client().list({ apiVersion: 'v1', kind: 'Pod' });
+    expect(new Set(items.filter(isReady).map(({ status }) => status.podIP)).size).toBe(30);
+    expect(await eventsOf(cluster, items[0])).toEqual([
+      expect.stringMatching(/^Scheduled: Successfully assigned default.web-0 to node-\d$/),
+      'Pulled: Container image "nginx:1.27" already present on machine',
+      'Created: Created container: app',
+      'Started: Started container app',
+    ]);
+  });
+
+  it('are scheduled in priority order when capacity is freed', async () => {
+    const containers = [{ name: 'app', image: 'a', resources: { requests: { cpu: '20' } } }];
+    const spec = { containers, nodeSelector: { 'kubernetes.io/hostname': 'node-1' } };
+    await create(pod('first', spec));
+    await read('first');
+    await create(pod('low', spec));
+    await create(pod('high', { ...spec, priorityClassName: 'system-cluster-critical' }));
+    expect((await read('high')).status.conditions[0].reason).toBe('Unschedulable');
+    await cluster.failPod('first', { reason: 'Evicted' });
+    expect((await read('first')).status).toMatchObject({ phase: 'Failed', reason: 'Evicted' });
+    expect([(await read('high')).status.phase, (await read('low')).status.phase]).toEqual([
+      'Running',
+      'Pending',
+    ]);
+  });
+
+  it('restart with back-off as time advances, and repeat one Event', async () => {
+    const crashing = await create(pod('web', {}, behaving('crash-loop')));
+    await cluster.advanceTime(100_000);
+    expect((await read('web')).status.containerStatuses[0].restartCount).toBe(4);
+    const { items } = await cluster
+      .client()
+      .list({ apiVersion: 'v1', kind: 'Event' }, { fieldSelector: 'reason=BackOff' });
+    expect(items).toMatchObject([{ count: 4, involvedObject: { uid: crashing.metadata.uid } }]);
+  });
+
+  it('stay untouched while manual, until setPodBehavior moves them on', async () => {
+    await create(pod('held', { restartPolicy: 'Never' }));
+    expect((await read('held')).status.containerStatuses).toBeUndefined();
+    await cluster.setPodBehavior('held', 'ready');
+    expect(isReady(await read('held'))).toBe(true);
+    await cluster.setPodBehavior('held', 'complete');
+    expect((await read('held')).status.phase).toBe('Succeeded');
+    await expect(cluster.failPod('held')).rejects.toThrow('pod "held" has already finished');
+    await expect(cluster.setPodBehavior('held', 'up')).rejects.toThrow('unknown behavior "up"');
+  });
+
+  it('are not ready while their Node is stopped', async () => {
+    await create(pod('web', { nodeName: 'node-2' }));
+    await read('web');
+    const taints = async () =>
+      (await cluster.client().get({ ...nodes, name: 'node-2' })).spec.taints;
+    await cluster.stopNode('node-2');
+    expect(isReady(await read('web'))).toBe(false);
+    expect((await taints()).map(({ key, effect }) => `${key}:${effect}`)).toEqual([
+      'node.kubernetes.io/unreachable:NoSchedule',
+      'node.kubernetes.io/unreachable:NoExecute',
+    ]);
+    await cluster.startNode('node-2');
+    expect([isReady(await read('web')), await taints()]).toEqual([true, undefined]);
+  });
+
+  it('start in strict mode once a missing ConfigMap is created', async () => {
+    await create(pod('web', { volumes: [{ name: 'v', configMap: { name: 'settings' } }] }));
+    expect((await read('web')).status.phase).toBe('Pending');
+    await create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' } });
+    expect((await read('web')).status.phase).toBe('Running');
+  });
+
+  it.each([
+    ['crashloop', 'unknown behavior "crashloop"'],
+    ['{"container":"db"}', 'unknown container "db"; there are app'],
+  ])('are rejected with the annotation %s', async (behavior, message) => {
+    await expect(create(pod('web', {}, behaving(behavior)))).rejects.toThrow(message);
+    const { spec } = pod('web', { restartPolicy: 'Never' });
+    const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'a' } };
+    await expect(
+      create({ ...job, spec: { template: { metadata: behaving(behavior), spec } } }),
+    ).rejects.toThrow(message);
+  });
+
+  it('have logs that can be followed, cut and read after a restart', async () => {
+    const command = ['sh', '-c', 'echo a; echo b; sleep 60; echo c; sleep 60; exit 1'];
+    await create(pod('web', { containers: [{ name: 'app', image: 'a', command }] }));
+    await read('web');
+    expect(await fetchText('web/log')).toBe('a\nb\n');
+    expect(await fetchText('web/log?limitBytes=3')).toBe('a\nb');
+    expect(await fetchText('web/log?previous=true')).toContain('previous terminated container');
+    const following = await request('web/log?follow=true&tailLines=1');
+    await cluster.advanceTime(125_000);
+    expect(await text(following)).toBe('b\nc\n');
+    expect(await fetchText('web/log?previous=true&container=app')).toBe('a\nb\nc\n');
+  });
+
+  it.each(['exec', 'attach', 'portforward', 'proxy'])('refuse %s', async (subresource) => {
+    await create(pod('web'));
+    await read('web');
+    expect(await fetchText(`web/${subresource}`)).toContain(
+      'is not supported: pod web is simulated',
+    );
+  });
+
+  it('leave nothing behind after a reset under load', async () => {
+    await Promise.all(Array.from({ length: 30 }, (_, at) => create(pod(`web-${at}`))));
+    await cluster.reset();
+    await cluster.advanceTime(0);
+    for (const kind of ['Pod', 'Event'])
+      expect((await cluster.client().list({ apiVersion: 'v1', kind })).items).toEqual([]);
+  });
+});
+
 describe('the switch', () => {
   it('leaves the cluster without Nodes by default, and logs one hint', async () => {
     const lines = [];
@@ -70,6 +206,12 @@ describe('the switch', () => {
       { message: 'workloads do not run without --simulated-nodes', workload: 'Pod default/a' },
     ]);
     await expect(cluster.advanceTime(1)).rejects.toThrow('requires the option simulatedNodes');
+  });
+
+  it('names an invalid rule', async () => {
+    await expect(
+      start({ simulatedNodes: 1, podBehaviorRules: [{ behavior: 'up' }] }),
+    ).rejects.toThrow('podBehaviorRules: rule 1: unknown behavior "up"');
   });
 
   it('does not run a part that --controllers disables', async () => {

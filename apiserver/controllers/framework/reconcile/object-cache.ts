@@ -161,7 +161,7 @@ const labelKeys = (
 const byNamespace: Index<Observed> = ({ metadata }) => [metadata.namespace ?? ''];
 const byLabel: Index<Observed> = ({ metadata }) => labelKeys(metadata.namespace, metadata.labels);
 const byNode: Index<Pod> = ({ spec }) => [spec.nodeName ?? ''];
-const byController: Index<Observed> = (object) => [
+export const byController: Index<Observed> = (object) => [
   keyFor(object.metadata.namespace, controllerOf(object)?.uid ?? ''),
 ];
 

@@ -13,7 +13,7 @@ import type { ObjectMeta, OwnerReference } from '../../../apimachinery/kube-obje
 
 /** Makes a type of `kubernetes-types` assignable to `Json`, and lets optional fields be undefined. */
 export type Api<T> = T extends object
-  ? { [K in keyof T]: Api<T[K]> | (undefined extends T[K] ? undefined : never) }
+  ? { -readonly [K in keyof T]: Api<T[K]> | (undefined extends T[K] ? undefined : never) }
   : T;
 
 /** A cached object. It is shared, so it must not be mutated, and it has no managedFields. */

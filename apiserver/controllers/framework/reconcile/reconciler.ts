@@ -80,6 +80,8 @@ export interface Reconciler {
   readonly reconcile: (key: string, context: ReconcileContext) => Result;
   /** The number of keys that are reconciled concurrently. Default: 32. */
   readonly concurrency?: number;
+  /** Queued keys with a higher priority are reconciled first. Default: 0. */
+  readonly priority?: (key: string, cluster: ClusterView) => number;
   /** Marks periodic upkeep. Its timers ignore advances of the clock and do not count as work. */
   readonly isHeartbeat?: boolean;
   /** Reconciles a key again at once, even after a pass that read many objects. */

@@ -120,9 +120,10 @@ export class Runner {
     const onError = (error: unknown, key?: string): void => {
       if (!(error instanceof ApiError && this.#explained.has(error))) report(name, error, key);
     };
+    const priority = (key: string): number => reconciler.priority?.(key, this.cache) ?? 0;
     const queue: WorkQueue<string> = new WorkQueue(
       (key) => this.#process(worker, key),
-      { clock, signal, report: onError, onIdle: this.#notify },
+      { clock, signal, report: onError, onIdle: this.#notify, priority },
       reconciler.concurrency ?? defaultConcurrency,
     );
     const worker: Worker = { name, reconciler, queue, timers: new Map() };

@@ -1,0 +1,56 @@
+// Rejects an invalid behavior annotation on a Pod or a Pod template, so that the client sees the
+// error when it applies the manifest.
+import type { AdmissionPlugin } from '../../admission/chain.js';
+import type { JsonObject } from '../../apimachinery/kube-object.js';
+import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
+import {
+  getObject,
+  getObjects,
+  getString,
+  valueAt,
+} from '../../kinds/validation/field-accessors.js';
+import { BehaviorError, parseBehaviorAnnotation } from './parse.js';
+import { behaviorAnnotation, overrideAnnotation } from './plan.js';
+
+const template = ['spec', 'template'];
+const podPaths = new Map<string, readonly string[]>([
+  ['Pod', []],
+  ['CronJob', ['spec', 'jobTemplate', ...template]],
+  ...['DaemonSet', 'Deployment', 'Job', 'ReplicaSet', 'ReplicationController', 'StatefulSet'].map(
+    (kind) => [kind, template] as const,
+  ),
+]);
+
+export const podBehaviorAdmission: AdmissionPlugin = {
+  name: 'PodBehavior',
+  validate: ({ resource, object, oldObject, name }) => {
+    const path = resource.isCustom === true ? undefined : podPaths.get(resource.kind);
+    if (path === undefined) return;
+    for (const annotation of [behaviorAnnotation, overrideAnnotation]) {
+      const field = [...path, 'metadata', 'annotations'];
+      const text = valueAt(object, [...field, annotation]);
+      if (typeof text !== 'string' || text === valueAt(oldObject, [...field, annotation])) continue;
+      const spec = getObject({ spec: valueAt(object, [...path, 'spec']) }, 'spec');
+      const problem = findProblem(text, spec);
+      if (problem !== undefined)
+        throw invalidObject(resource, name, [
+          invalid(`${field.join('.')}[${annotation}]`, text, problem),
+        ]);
+    }
+  },
+};
+
+function findProblem(text: string, spec: JsonObject | undefined): string | undefined {
+  const names = ['initContainers', 'containers', 'ephemeralContainers']
+    .flatMap((list) => getObjects(spec, list))
+    .map((container) => getString(container, 'name'));
+  try {
+    const unknown = parseBehaviorAnnotation(text)
+      .map(({ container }) => container)
+      .find((container) => container !== undefined && !names.includes(container));
+    return unknown && `unknown container "${unknown}"; there are ${names.join(', ')}`;
+  } catch (error) {
+    if (error instanceof BehaviorError) return error.message;
+    throw error;
+  }
+}

@@ -1,0 +1,185 @@
+// Validates behaviors and rules. Each error names the value that is wrong.
+import { inspect } from 'node:util';
+import { parseGoDuration } from '../../apimachinery/duration.js';
+import { parseQuantity, quantityMilliValue } from '../../apimachinery/quantity.js';
+import type { PodBehaviorName } from './types.js';
+
+export class BehaviorError extends Error {}
+
+const behaviorNames: readonly PodBehaviorName[] = [
+  'ready',
+  'never-ready',
+  'pending',
+  'complete',
+  'fail',
+  'crash-loop',
+  'image-pull-error',
+  'oom-kill',
+  'slow-terminate',
+  'manual',
+];
+
+/** A validated PodBehaviorOptions. */
+export interface Behavior {
+  readonly name?: PodBehaviorName | undefined;
+  readonly delayMs?: number | undefined;
+  readonly exitCode?: number | undefined;
+  readonly failures?: number | undefined;
+  readonly logs?: readonly string[] | undefined;
+  readonly cpuMillis?: number | undefined;
+  readonly memoryBytes?: number | undefined;
+  readonly container?: string | undefined;
+}
+
+/** A validated PodBehaviorRule. */
+export interface Rule {
+  readonly namespace: string | undefined;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly image: string | undefined;
+  readonly command: string | undefined;
+  readonly behaviors: readonly Behavior[];
+}
+
+/** Describes a valid value, and converts one. `read` returns undefined for an invalid value. */
+type Field<T> = readonly [expected: string, read: (value: unknown) => T | undefined];
+
+const isString = (value: unknown): value is string => typeof value === 'string';
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+const show = (value: unknown): string =>
+  isString(value) ? JSON.stringify(value) : inspect(value, { breakLength: Infinity });
+
+const string: Field<string> = ['a string', (value) => (isString(value) ? value : undefined)];
+const lines: Field<string[]> = [
+  'a list of strings',
+  (value) => (Array.isArray(value) && value.every(isString) ? value : undefined),
+];
+const stringMap: Field<Record<string, string>> = [
+  'a map of strings',
+  // Safe because each value is checked.
+  (value) =>
+    isRecord(value) && Object.values(value).every(isString)
+      ? (value as Record<string, string>)
+      : undefined,
+];
+const integer = (min: number, max: number): Field<number> => [
+  `an integer from ${min} to ${max}`,
+  (value) =>
+    Number.isInteger(value) && Number(value) >= min && Number(value) <= max
+      ? Number(value)
+      : undefined,
+];
+const duration: Field<number> = [
+  'a duration such as "30s", or a number of milliseconds',
+  (value) => {
+    const ms = isString(value) ? parseGoDuration(value) : value;
+    return typeof ms === 'number' && ms >= 0 ? ms : undefined;
+  },
+];
+const quantityIn = (millisPerUnit: number): Field<number> => [
+  'a quantity such as "250m" or "64Mi"',
+  (value) => {
+    const quantity =
+      isString(value) || typeof value === 'number' ? parseQuantity(String(value)) : undefined;
+    if (quantity === undefined || quantity.nano < 0n) return undefined;
+    return Math.ceil(Number(quantityMilliValue(quantity)) / millisPerUnit);
+  },
+];
+
+/** Checks that `input` is an object with only these keys, and returns a reader for its fields. */
+function fieldsOf(input: unknown, what: string, keys: readonly string[]) {
+  if (!isRecord(input) || input instanceof Promise)
+    throw new BehaviorError(`expected a ${what}, not ${show(input)}`);
+  const unknown = Object.keys(input).find((key) => !keys.includes(key));
+  if (unknown !== undefined)
+    throw new BehaviorError(`unknown field ${show(unknown)}; a ${what} has ${keys.join(', ')}`);
+  return <T>(key: string, [expected, read]: Field<T>): T | undefined => {
+    if (input[key] === undefined) return undefined;
+    const value = read(input[key]);
+    if (value !== undefined) return value;
+    throw new BehaviorError(`invalid ${key} ${show(input[key])}: expected ${expected}`);
+  };
+}
+
+const behaviorKeys = [
+  'name',
+  'delay',
+  'exitCode',
+  'failures',
+  'logs',
+  'cpu',
+  'memory',
+  'container',
+];
+
+/** @throws BehaviorError if `input` is not a PodBehavior. */
+export const parseBehavior = (input: unknown): Behavior[] =>
+  [input].flat().map((item) => {
+    const field = fieldsOf(isString(item) ? { name: item } : item, 'behavior', behaviorKeys);
+    const text = field('name', string);
+    const name = behaviorNames.find((known) => known === text);
+    if (name !== text)
+      throw new BehaviorError(
+        `unknown behavior ${show(text)}; there are ${behaviorNames.join(', ')}`,
+      );
+    return {
+      name,
+      delayMs: field('delay', duration),
+      exitCode: field('exitCode', integer(1, 255)),
+      failures: field('failures', integer(0, 1_000_000)),
+      logs: field('logs', lines),
+      cpuMillis: field('cpu', quantityIn(1)),
+      memoryBytes: field('memory', quantityIn(1000)),
+      container: field('container', string),
+    };
+  });
+
+/** Parses a name or JSON. @throws BehaviorError if it is not a PodBehavior. */
+export function parseBehaviorAnnotation(text: string): Behavior[] {
+  if (!/^\s*[[{"]/.test(text)) return parseBehavior(text.trim());
+  try {
+    return parseBehavior(JSON.parse(text));
+  } catch (error) {
+    throw error instanceof SyntaxError
+      ? new BehaviorError(`invalid JSON: ${error.message}`)
+      : error;
+  }
+}
+
+/** @throws BehaviorError if `input` is not a list of PodBehaviorRules. */
+export function parseRules(input: unknown): Rule[] {
+  if (!Array.isArray(input))
+    throw new BehaviorError(`expected a list of rules, not ${show(input)}`);
+  return input.map((item, at) => {
+    try {
+      const field = fieldsOf(item, 'rule', ['namespace', 'labels', 'image', 'command', 'behavior']);
+      const behaviors = field('behavior', ['a behavior', parseBehavior]);
+      if (behaviors === undefined) throw new BehaviorError('behavior is required');
+      return {
+        namespace: field('namespace', string),
+        labels: field('labels', stringMap) ?? {},
+        image: field('image', string),
+        command: field('command', string),
+        behaviors,
+      };
+    } catch (error) {
+      throw error instanceof BehaviorError
+        ? new BehaviorError(`rule ${at + 1}: ${error.message}`)
+        : error;
+    }
+  });
+}
+
+/** @throws BehaviorError if `input` is not a PodFailure. */
+export function parseFailure(input: unknown): {
+  readonly exitCode: number;
+  readonly reason: string | undefined;
+  readonly message: string | undefined;
+} {
+  const field = fieldsOf(input, 'failure', ['exitCode', 'reason', 'message']);
+  return {
+    exitCode: field('exitCode', integer(1, 255)) ?? 1,
+    reason: field('reason', string),
+    message: field('message', string),
+  };
+}

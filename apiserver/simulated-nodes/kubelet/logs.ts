@@ -1,0 +1,131 @@
+// Serves pods/log. Lines are derived from the container's plan and status, so none are stored.
+import { badRequest } from '../../apimachinery/api-error.js';
+import { formatMicroTime } from '../../apimachinery/time.js';
+import { keyOf, type Pod } from '../../controllers/framework/reconcile/objects.js';
+import type { TextSink } from '../../rest/rest-request.js';
+import type { WatchCache } from '../../storage/cache/watch-cache.js';
+import type { Clock } from '../../../runtime/clock.js';
+import { planPod, type BehaviorSources } from '../behaviors/plan.js';
+import { timeOf, type ContainerStatus, type Terminated } from './container.js';
+import { containerStatusOf } from './pod-status.js';
+
+export interface LogDeps {
+  readonly behaviors: BehaviorSources;
+  readonly clock: Clock;
+  readonly pods: WatchCache;
+}
+
+/** One run of a container. It has no `finishedAt` while it lasts. */
+type LoggedRun = Pick<Terminated, 'startedAt' | 'finishedAt' | 'containerID'>;
+
+const isSet = (query: URLSearchParams, name: string): boolean =>
+  !/^(0|false)$/i.test(query.get(name) ?? 'false');
+
+/**
+ * Returns a function that writes the log to a sink.
+ * @throws ApiError 400 if the container has no such log.
+ */
+export function openLog(pod: Pod, query: URLSearchParams, deps: LogDeps): (sink: TextSink) => void {
+  const { clock } = deps;
+  const name = query.get('container') || (pod.spec.containers[0]?.name ?? '');
+  const run = selectRun(pod, name, isSet(query, 'previous'));
+  const plan = planPod(pod, deps.behaviors).containers.find(
+    ({ container }) => container.name === name,
+  );
+  const sinceMs = query.has('sinceSeconds')
+    ? clock.now() - Number(query.get('sinceSeconds')) * 1000
+    : timeOf(query.get('sinceTime') ?? undefined);
+  const lines = (plan?.logs ?? [])
+    .map(({ afterMs, text }) => ({ atMs: timeOf(run.startedAt) + afterMs, text }))
+    .filter(({ atMs }) => atMs >= sinceMs);
+  /** `finishedAt` is rounded down, so the lines of its whole second belong to the run. */
+  const countLogged = ({ finishedAt }: LoggedRun): number =>
+    lines.filter(({ atMs }) => atMs <= (finishedAt ? timeOf(finishedAt) + 999 : clock.now()))
+      .length;
+  lines.splice(0, countLogged(run) - Number(query.get('tailLines') ?? Infinity));
+  let bytesLeft = Number(query.get('limitBytes') ?? Infinity);
+
+  return (sink) => {
+    let cancelTimer = (): void => undefined;
+    /** Returns true if more lines may follow. */
+    const flush = (current: LoggedRun): boolean => {
+      cancelTimer();
+      for (const { atMs, text } of lines.splice(0, countLogged(current))) {
+        const prefix = isSet(query, 'timestamps')
+          ? `${formatMicroTime(atMs).replace('Z', '000Z')} `
+          : '';
+        const bytes = Buffer.from(`${prefix}${text}\n`).subarray(0, bytesLeft);
+        bytesLeft -= bytes.length;
+        if (bytes.length > 0) sink.write(bytes);
+      }
+      if (current.finishedAt !== undefined || bytesLeft === 0 || !isSet(query, 'follow')) {
+        lines.length = 0;
+        sink.end();
+        return false;
+      }
+      const [next] = lines;
+      if (next !== undefined) cancelTimer = clock.after(next.atMs - clock.now(), () => flush(run));
+      return true;
+    };
+    if (!flush(run)) return;
+    const stop = onRunEnd({ pod, name, run }, deps, flush);
+    sink.onClose(() => {
+      cancelTimer();
+      stop();
+    });
+  };
+}
+
+const waitingExplanations: Readonly<Record<string, string>> = {
+  ErrImagePull: "image can't be pulled",
+  ImagePullBackOff: 'trying and failing to pull image',
+};
+
+function selectRun(pod: Pod, name: string, isPrevious: boolean): LoggedRun {
+  const { state, lastState, containerID }: Partial<ContainerStatus> =
+    containerStatusOf(pod, name) ?? {};
+  const subject = `container "${name}" in pod "${pod.metadata.name}"`;
+  const last = lastState?.terminated;
+  if (isPrevious) {
+    if (last === undefined) throw badRequest(`previous terminated ${subject} not found`);
+    return last;
+  }
+  const run = state?.running ? { ...state.running, containerID } : (state?.terminated ?? last);
+  if (run?.startedAt !== undefined) return run;
+  if (state?.terminated !== undefined) throw badRequest(`${subject} is terminated`);
+  const reason = state?.waiting?.reason ?? 'ContainerCreating';
+  throw badRequest(`${subject} is waiting to start: ${waitingExplanations[reason] ?? reason}`);
+}
+
+/** Calls `onEnd` once, when the run has ended or the Pod is gone. Returns a function that cancels. */
+function onRunEnd(
+  { pod, name, run }: { readonly pod: Pod; readonly name: string; readonly run: LoggedRun },
+  { pods, clock }: LogDeps,
+  onEnd: (run: LoggedRun) => void,
+): () => void {
+  const path = keyOf(pod);
+  let isOver = false;
+  const end = (): void => {
+    if (!isOver) onEnd({ ...run, finishedAt: formatMicroTime(clock.now() - 999) });
+    isOver = true;
+  };
+  const check = (): void => {
+    // Safe because the cache holds Pods.
+    const current = pods.at(path)?.read() as Pod | undefined;
+    const status = current && containerStatusOf(current, name);
+    if (status?.state?.running === undefined || status.containerID !== run.containerID) end();
+  };
+  const following = pods.follow({
+    changed: (change) => {
+      if (change.path === path) check();
+    },
+    lost: end,
+  });
+  following.then(check, end);
+  return () => {
+    isOver = true;
+    following.then(({ stop }) => {
+      stop();
+    }, end);
+  };
+}
