@@ -37,7 +37,7 @@ export class FairQueue<Item extends QueueItem> {
     return true;
   }
 
-  /** Advances the rotation and returns the item to serve, which stays queued until it is deleted. */
+  /** Advances the rotation and returns the item to serve, which the caller must delete. */
   next(): Item | undefined {
     const phase = this.#rotation++ % 3;
     const isFreshNext = this.#fresh.size > 0 && (phase !== 2 || this.#served.size === 0);
