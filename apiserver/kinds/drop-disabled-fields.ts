@@ -20,14 +20,23 @@ const field = (name: string, owners: GatedField['owners'] = (spec) => [spec]): G
   remove: (owner) => Reflect.deleteProperty(owner, name),
 });
 
+/** Returns the items of the same list in each parent. It is faster than `flatMap`. */
+function itemsIn(parents: readonly JsonObject[], key: string, ...path: string[]): JsonObject[] {
+  const items: JsonObject[] = [];
+  for (const parent of parents)
+    for (const item of getObjects(parent, key, ...path)) items.push(item);
+  return items;
+}
+
 const projections: GatedField['owners'] = (spec) =>
-  getObjects(spec, 'volumes').flatMap((volume) => getObjects(volume, 'projected', 'sources'));
+  itemsIn(getObjects(spec, 'volumes'), 'projected', 'sources');
 
 const stopSignal: GatedField = {
-  owners: (spec) =>
-    ['containers', 'initContainers', 'ephemeralContainers'].flatMap((list) =>
-      getObjects(spec, list),
-    ),
+  owners: (spec) => [
+    ...getObjects(spec, 'containers'),
+    ...getObjects(spec, 'initContainers'),
+    ...getObjects(spec, 'ephemeralContainers'),
+  ],
   has: (container) => isSet(getObject(container, 'lifecycle'), 'stopSignal'),
   remove: (container) => {
     const lifecycle = getObject(container, 'lifecycle');
@@ -81,9 +90,14 @@ const resourceSliceFields: readonly GatedField[] = [
 const podStatusFields: readonly GatedField[] = [
   field('nodeAllocatableResourceClaimStatuses'),
   field('volumeStatus', (status) =>
-    ['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses']
-      .flatMap((list) => getObjects(status, list))
-      .flatMap((container) => getObjects(container, 'volumeMounts')),
+    itemsIn(
+      [
+        ...getObjects(status, 'containerStatuses'),
+        ...getObjects(status, 'initContainerStatuses'),
+        ...getObjects(status, 'ephemeralContainerStatuses'),
+      ],
+      'volumeMounts',
+    ),
   ),
 ];
 
@@ -157,9 +171,9 @@ function dropFields(
   next: JsonObject | undefined,
   old: JsonObject | undefined,
 ): void {
-  if (next === undefined) return;
+  if (next === undefined || next === old) return;
   for (const { owners, has, remove } of fields) {
-    if (old !== undefined && owners(old).some(has)) continue;
-    for (const owner of owners(next)) if (has(owner)) remove(owner);
+    const found = owners(next).filter(has);
+    if (found.length > 0 && (old === undefined || !owners(old).some(has))) found.forEach(remove);
   }
 }

@@ -83,7 +83,11 @@ const wildcardShape = shape(
 /** Gives a specific message for a value that is a valid subdomain but not a valid label. */
 const dottedShape: Shape = { expression: labelShape.expression, message: 'must not contain dots' };
 export const isDns1123Label: NameCheck = (value) =>
-  checkShape(value, subdomainShape.expression.test(value) ? dottedShape : labelShape, 63);
+  checkShape(
+    value,
+    value.includes('.') && subdomainShape.expression.test(value) ? dottedShape : labelShape,
+    63,
+  );
 export const isDns1123Subdomain: NameCheck = (value) => checkShape(value, subdomainShape, 253);
 /** For DNS search paths and the like, where `_` is tolerated. */
 export const isDns1123SubdomainWithUnderscore: NameCheck = (value) =>

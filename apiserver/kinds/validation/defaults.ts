@@ -111,7 +111,7 @@ function compileSpec(spec: DefaultsSpec): (object: JsonObject) => unknown {
   const unconditional = entries.filter(({ fill }) => fill.skipsAbsent !== true);
   return (object) => {
     let present = 0;
-    for (const field of Object.keys(object)) {
+    for (const field in object) {
       const entry = byField.get(field);
       if (entry === undefined) continue;
       present |= entry.bit;

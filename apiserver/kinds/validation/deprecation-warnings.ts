@@ -2,8 +2,8 @@
 import { ownValue } from '../../apimachinery/json/json.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isIntegerQuantity } from '../../apimachinery/quantity.js';
-import { getObject, getObjects, isSet, getString, getStringMap } from './field-accessors.js';
-import { quantityEntries } from './quantities.js';
+import { getObject, getObjects, isSet, getString } from './field-accessors.js';
+import { asQuantity } from './quantities.js';
 
 const deprecatedNodeLabels: Readonly<Record<string, string>> = {
   'beta.kubernetes.io/arch': 'deprecated since v1.14; use "kubernetes.io/arch" instead',
@@ -58,10 +58,13 @@ export function annotationWarnings(
   deprecated: Readonly<Record<string, string>>,
   path = '',
 ): string[] {
-  const annotations = getStringMap(object, 'metadata', 'annotations');
-  return Object.entries(deprecated).flatMap(([key, message]) =>
-    Object.hasOwn(annotations, key) ? [`${path}metadata.annotations[${key}]: ${message}`] : [],
-  );
+  const annotations = getObject(object, 'metadata', 'annotations');
+  const warnings: string[] = [];
+  if (annotations === undefined) return warnings;
+  for (const key in deprecated)
+    if (isSet(annotations, key))
+      warnings.push(`${path}metadata.annotations[${key}]: ${deprecated[key] ?? ''}`);
+  return warnings;
 }
 
 type DeprecatedSource = readonly [field: string, shown: string, since: string];
@@ -142,23 +145,28 @@ export const fractionalResourceWarnings = (
   resources: JsonObject | undefined,
   path: string,
   byteResources: readonly string[],
-): string[] =>
-  ['limits', 'requests'].flatMap((kind) =>
-    fractionalByteWarnings(getObject(resources, kind), `${path}.${kind}`, byteResources),
-  );
+): string[] => [
+  ...fractionalByteWarnings(getObject(resources, 'limits'), `${path}.limits`, byteResources),
+  ...fractionalByteWarnings(getObject(resources, 'requests'), `${path}.requests`, byteResources),
+];
 
 /** Warns about fractional byte values in the ResourceList at `path`. */
-export const fractionalByteWarnings = (
+export function fractionalByteWarnings(
   list: JsonObject | undefined,
   path: string,
   byteResources: readonly string[],
-): string[] =>
-  quantityEntries(list)
-    .filter(([name, value]) => byteResources.includes(name) && !isIntegerQuantity(value))
-    .map(([name]) => {
-      const formatted = JSON.stringify(list?.[name]);
-      return `${path}[${name}]: fractional byte value ${formatted} is invalid, must be an integer`;
-    });
+): string[] {
+  const warnings: string[] = [];
+  for (const name in list) {
+    const quantity = byteResources.includes(name) ? asQuantity(list[name]) : undefined;
+    if (quantity === undefined || isIntegerQuantity(quantity)) continue;
+    const value = JSON.stringify(list[name]);
+    warnings.push(
+      `${path}[${name}]: fractional byte value ${value} is invalid, must be an integer`,
+    );
+  }
+  return warnings;
+}
 
 /** Warns about fractional storage values in the PVC spec at `path`. */
 export const fractionalPvcWarnings = (spec: JsonObject | undefined, path: string): string[] =>

@@ -1,5 +1,5 @@
 // Formats a human-readable diff of two JSON values as `- path: old` and `+ path: new` lines.
-import { ownValue } from '../../apimachinery/json/json.js';
+import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import { isJsonObject } from '../../apimachinery/kube-object.js';
 import { comparatorForField, semanticDeepEqual } from './field-accessors.js';
@@ -18,6 +18,7 @@ export function formatDiff(
   after: Json | undefined,
   ignore: DiffIgnore = {},
 ): string {
+  if (equalJson(before, after)) return '';
   const lines: string[] = [];
   compare('', before, after, ignore, lines);
   return lines.slice(0, maxLines).join('\n');

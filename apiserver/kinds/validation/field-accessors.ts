@@ -13,15 +13,18 @@ const noObjects: readonly JsonObject[] = [];
 const noStrings: readonly string[] = [];
 const noEntries: Readonly<Record<string, string>> = {};
 
-export function valueAt(parent: Parent, path: readonly string[]): Json | undefined {
-  let value: Json | undefined = parent;
-  for (const key of path) value = isJsonObject(value) ? value[key] : undefined;
+export function valueAt(parent: Json | undefined, path: readonly string[]): Json | undefined {
+  let value = parent;
+  for (const key of path) {
+    if (!isJsonObject(value)) return undefined;
+    value = value[key];
+  }
   return value;
 }
 
 /** Skips the path traversal in the common case of a single key. */
 const read = (parent: Parent, key: string, path: readonly string[]): Json | undefined =>
-  path.length === 0 ? parent?.[key] : valueAt(getObject(parent, key), path);
+  path.length === 0 ? parent?.[key] : valueAt(parent?.[key], path);
 
 export const asString = (value: Json | undefined): string =>
   typeof value === 'string' ? value : '';
@@ -85,9 +88,7 @@ export const getStringMap = (
 
 export function asStringMap(value: Json | undefined): Readonly<Record<string, string>> {
   if (!isJsonObject(value)) return noEntries;
-  for (const key of Object.keys(value)) {
-    if (typeof value[key] !== 'string') return pickStrings(value);
-  }
+  for (const key in value) if (typeof value[key] !== 'string') return pickStrings(value);
   return value as Record<string, string>; // Safe because the loop checked every value.
 }
 
@@ -190,9 +191,8 @@ export const quantitiesEqual = (a: Json | undefined, b: Json | undefined): boole
   (typeof a === 'string' && typeof b === 'string' && differsOnlyByRounding(a, b));
 
 function objectsEqual(a: JsonObject, b: JsonObject, isSame: Comparator): boolean {
-  for (const key of Object.keys(a)) if (!isSame(a[key], ownValue(b, key), key)) return false;
-  for (const key of Object.keys(b))
-    if (!Object.hasOwn(a, key) && !isNilOrEmptyCollection(b[key])) return false;
+  for (const key in a) if (!isSame(a[key], ownValue(b, key), key)) return false;
+  for (const key in b) if (!Object.hasOwn(a, key) && !isNilOrEmptyCollection(b[key])) return false;
   return true;
 }
 

@@ -58,7 +58,11 @@ export function canonicalResourceList(list: Json | undefined): Json | undefined 
   if (!isJsonObject(list)) return list;
   const names = Object.keys(list);
   throwIfTooManyItems(names.length, maxResourceListEntries);
-  for (const name of names) list[name] = parseCached(list[name])?.rounded ?? list[name];
+  for (const name of names) {
+    const value = list[name];
+    const rounded = parseCached(value)?.rounded ?? value;
+    if (rounded !== value) list[name] = rounded;
+  }
   return list;
 }
 
@@ -72,9 +76,8 @@ export function addMissingResources(list: JsonObject, other: JsonObject = {}): J
 /** Returns the entries of a ResourceList that are valid quantities, in order. */
 export function quantityEntries(list: JsonObject | undefined): [name: string, value: Quantity][] {
   const entries: [string, Quantity][] = [];
-  if (list === undefined) return entries;
-  for (const [name, value] of Object.entries(list)) {
-    const quantity = asQuantity(value);
+  for (const name in list) {
+    const quantity = asQuantity(list[name]);
     if (quantity !== undefined) entries.push([name, quantity]);
   }
   return entries;

@@ -64,18 +64,23 @@ export function exactlyOneOf<Scope>(
   fields: ValidatorTable<Scope>,
   { none, more, reportedAs = {} }: UnionMessages,
 ): ObjectValidator<Scope> {
-  const members = Object.entries(fields).map(([field, spec]) => ({
-    field,
-    fact: toValidator(spec),
-  }));
+  const members = new Map(
+    Object.entries(fields).map(([field, spec], rank) => [
+      field,
+      { field, rank, validator: toValidator(spec) },
+    ]),
+  );
   return (object, at) => {
-    let isFound = false;
-    for (const { field, fact: validator } of members) {
-      if (!isJsonObject(object[field])) continue;
-      if (isFound) at.forbidden(reportedAs[field] ?? field, more);
-      else at.check(field, object[field], validator);
-      isFound = true;
+    const present = [];
+    for (const field in object) {
+      const member = members.get(field);
+      if (member !== undefined && isJsonObject(object[field])) present.push(member);
     }
-    if (!isFound) at.required('', none);
+    if (present.length === 0) at.required('', none);
+    if (present.length > 1) present.sort((a, b) => a.rank - b.rank);
+    present.forEach(({ field, validator }, index) => {
+      if (index === 0) at.check(field, object[field], validator);
+      else at.forbidden(reportedAs[field] ?? field, more);
+    });
   };
 }

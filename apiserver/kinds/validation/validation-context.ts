@@ -79,10 +79,11 @@ export class ValidationContext<Scope = unknown> {
   ): void {
     const outerSeen = this.seen;
     this.seen = undefined;
-    for (const [index, item] of items.entries()) {
+    let index = 0;
+    for (const item of items) {
       if (this.isFull) break;
       this.enter(index);
-      check(item, this, index);
+      check(item, this, index++);
       this.leave();
     }
     this.seen = outerSeen;

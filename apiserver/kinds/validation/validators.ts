@@ -36,10 +36,14 @@ export interface FieldValidator<Scope = unknown> {
   readonly skipsAbsent?: boolean;
 }
 /** Validates several fields of an object together. */
-export type ObjectValidator<Scope = unknown> = (
-  object: JsonObject,
-  at: ValidationContext<Scope>,
-) => void;
+export interface ObjectValidator<Scope = unknown> {
+  (object: JsonObject, at: ValidationContext<Scope>): void;
+  /** The validator is skipped if the object has none of these fields. See `ifAnySet`. */
+  readonly triggers?: readonly string[];
+  /** The arguments of `objectValidator`, which an enclosing one merges with its own. */
+  readonly parts?: readonly ObjectPart<Scope>[];
+}
+type ObjectPart<Scope> = ValidatorTable<Scope> | ObjectValidator<Scope>;
 /** A validator, an array of specs that all apply, or a table of nested fields. */
 export type ValidatorSpec<Scope = unknown> =
   FieldValidator<Scope> | readonly ValidatorSpec<Scope>[] | ValidatorTable<Scope>;
@@ -52,32 +56,77 @@ export interface ValidatorTable<Scope = unknown> {
  * unset object is valid.
  */
 export function objectValidator<Scope = unknown>(
-  ...args: readonly (ValidatorTable<Scope> | ObjectValidator<Scope>)[]
+  ...parts: readonly ObjectPart<Scope>[]
 ): FieldValidator<Scope> {
-  const steps = args.flatMap(compileSteps);
-  return skipsAbsent((object, at) => {
+  let plan: Plan<Scope> | undefined;
+  const validator: FieldValidator<Scope> = (object, at) => {
     if (!isJsonObject(object)) return;
-    for (const { field, check } of steps) {
+    const { bits, steps } = (plan ??= compilePlan(parts));
+    let present = always;
+    if (bits.size > 0) for (const field in object) present |= bits.get(field) ?? 0;
+    for (const { field, check, mask } of steps) {
+      if ((mask & present) === 0) continue;
       if (field === undefined) check(object, at);
       else {
         const value = object[field];
-        if (value !== undefined || check.skipsAbsent !== true) at.check(field, value, check);
+        if (value !== undefined || mask === always) at.check(field, value, check);
       }
     }
-  });
+  };
+  return Object.assign(validator, { skipsAbsent: true, parts });
+}
+
+/** Declares that a cross-field check accepts any object that has none of these fields. */
+export const ifAnySet = <Scope>(
+  triggers: readonly string[],
+  check: ObjectValidator<Scope>,
+): ObjectValidator<Scope> => Object.assign(check, { triggers });
+
+/**
+ * An object omits most fields of its type, and looking up a missing property is slower than listing
+ * the existing ones. So each optional field has a bit, and the object's keys select the steps to
+ * run. Fields of a large type share bits, which only costs a needless step.
+ */
+interface Plan<Scope> {
+  readonly bits: ReadonlyMap<string, number>;
+  readonly steps: readonly Step<Scope>[];
 }
 
 interface Step<Scope> {
   /** Undefined for a cross-field check. */
   readonly field: string | undefined;
   readonly check: FieldValidator<Scope>;
+  /** The bits of the fields that make the step run. */
+  readonly mask: number;
 }
 
-const compileSteps = <Scope>(arg: ValidatorTable<Scope> | ObjectValidator<Scope>): Step<Scope>[] =>
-  typeof arg === 'function'
-    ? // Safe because it is only called with objects.
-      [{ field: undefined, check: arg as FieldValidator<Scope> }]
-    : Object.entries(arg).map(([field, spec]) => ({ field, check: toValidator(spec) }));
+/** The mask of a step that runs for every object. The bits of fields are the 29 above it. */
+const always = 1;
+
+function compilePlan<Scope>(parts: readonly ObjectPart<Scope>[]): Plan<Scope> {
+  const bits = new Map<string, number>();
+  const steps: Step<Scope>[] = [];
+  const addBit = (mask: number, field: string): number => {
+    const bit = bits.get(field) ?? 2 << (bits.size % 29);
+    bits.set(field, bit);
+    return mask | bit;
+  };
+  const add = (part: ObjectPart<Scope>): void => {
+    if (typeof part !== 'function')
+      for (const [field, spec] of Object.entries(part)) {
+        const check = toValidator(spec);
+        steps.push({ field, check, mask: check.skipsAbsent === true ? addBit(0, field) : always });
+      }
+    else if (part.parts) part.parts.forEach(add);
+    else {
+      // Safe because it is only called with objects.
+      const check = part as FieldValidator<Scope>;
+      steps.push({ field: undefined, check, mask: part.triggers?.reduce(addBit, 0) ?? always });
+    }
+  };
+  parts.forEach(add);
+  return { bits, steps };
+}
 
 /** Marks a validator that accepts unset fields, so that it can be skipped for them. */
 export const skipsAbsent = <Scope>(validator: FieldValidator<Scope>): FieldValidator<Scope> =>

@@ -1,6 +1,7 @@
 // Converts messages that are not objects in JSON: times, quantities, IntOrString and raw JSON.
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { formatTime } from '../../apimachinery/time.js';
 import { WireError } from '../../../runtime/protobuf/wire-reader.js';
 
 export interface PlainForm {
@@ -68,9 +69,9 @@ function formatTimestamp({ seconds, nanos }: JsonObject, digits: number): string
   if (seconds === undefined && nanos === undefined) return undefined;
   const ms = Number(integerOf(seconds)) * 1000;
   if (Math.abs(ms) > 8.64e15) throw new WireError('time out of range');
-  const text = new Date(ms).toISOString().slice(0, 19);
-  if (digits === 0) return `${text}Z`;
-  return `${text}.${String(integerOf(nanos)).padStart(9, '0').slice(0, digits)}Z`;
+  const text = formatTime(ms);
+  if (digits === 0) return text;
+  return `${text.slice(0, -1)}.${String(integerOf(nanos)).padStart(9, '0').slice(0, digits)}Z`;
 }
 
 function timeFields(text: Json, digits: number): JsonObject {

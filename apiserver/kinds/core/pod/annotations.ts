@@ -24,6 +24,14 @@ export const seccompContainerPrefix = 'container.seccomp.security.alpha.kubernet
 export const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
 export const localhostProfilePrefix = 'localhost/';
 
+/** Returns true if the Pod or template has a legacy seccomp or AppArmor annotation. */
+export function hasProfileAnnotation(pod: JsonObject): boolean {
+  for (const key in getObject(pod, 'metadata', 'annotations'))
+    if (profileAnnotation.test(key)) return true;
+  return false;
+}
+const profileAnnotation = /^(?:container\.)?(?:seccomp|apparmor)\./;
+
 /** Like kube-apiserver, rejects non-canonical forms such as "+1" and "01". */
 const int32 = stringWhere(
   (text) => /^(?:0|-?[1-9]\d{0,9})$/.test(text) && Number(text) === (Number(text) | 0),
@@ -95,8 +103,8 @@ const annotatedContainers = objectValidator<AnnotationScope>(
 
 /** Requires a legacy annotation to match its field if both are set. Checked only on create. */
 export const annotationsMatchFields: ObjectValidator = (pod, at) => {
+  if (!hasProfileAnnotation(pod)) return;
   const annotations = getStringMap(pod, 'metadata', 'annotations');
-  if (Object.keys(annotations).length === 0) return;
   const context = getObject(pod, 'spec', 'securityContext');
   const spec = at.with({ annotations, appArmorProfile: getObject(context, 'appArmorProfile') });
   spec.check('spec', pod['spec'], (value, specContext) => {

@@ -5,6 +5,7 @@ import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
   reportAtList,
   type FieldValidator,
+  ifAnySet,
   objectValidator,
   ifSet,
   firstError,
@@ -100,13 +101,13 @@ const container = objectValidator<PodScope>(
 /** Validates a container's `restartPolicy` and the exit code rules that override it (KEP-5307). */
 const restartRules = objectValidator(
   { restartPolicy: ifSet(oneOf('Always', 'Never', 'OnFailure')) },
-  (container, at) => {
+  ifAnySet(['restartPolicyRules'], (container, at) => {
     if (
       getObjects(container, 'restartPolicyRules').length > 0 &&
       getString(container, 'restartPolicy') === ''
     )
       at.required('restartPolicy', 'must specify restartPolicy when restart rules are used');
-  },
+  }),
   {
     restartPolicyRules: [
       maxItems(20),
@@ -214,7 +215,7 @@ const ephemeralContainer = objectValidator<EphemeralScope>(
   },
 );
 
-const checkEphemeral: ObjectValidator<PodScope> = (spec, at) => {
+const checkEphemeral: ObjectValidator<PodScope> = ifAnySet(['ephemeralContainers'], (spec, at) => {
   const containers = getObjects(spec, 'ephemeralContainers');
   if (containers.length === 0) return;
   const targets = new Set<Json | undefined>(at.scope.containerNames);
@@ -222,7 +223,7 @@ const checkEphemeral: ObjectValidator<PodScope> = (spec, at) => {
   inner.each('ephemeralContainers', containers, (container) => {
     ephemeralContainer(container, inner);
   });
-};
+});
 
 export const containers = objectValidator<PodScope>(
   {
@@ -237,7 +238,7 @@ export const containers = objectValidator<PodScope>(
     initContainers: list(initContainer),
   },
   checkEphemeral,
-  (spec, at) => {
+  ifAnySet(['hostNetwork'], (spec, at) => {
     if (getBool(spec, 'hostNetwork')) hostNetworkPorts(spec, at);
-  },
+  }),
 );

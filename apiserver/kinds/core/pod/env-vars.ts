@@ -3,6 +3,7 @@ import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   reportAtList,
   type FieldValidator,
+  ifAnySet,
   objectValidator,
   ifNonEmpty,
   mustBeNonEmpty,
@@ -43,7 +44,7 @@ const multipleSourcesMessage = 'may not have more than one field specified at a 
 
 export const envVar = objectValidator<PodScope>(
   { name: mustBeNonEmpty(envVarName), valueFrom: objectValidator(valueSources) },
-  (variable, at) => {
+  ifAnySet(['valueFrom'], (variable, at) => {
     const source = getObject(variable, 'valueFrom');
     if (source === undefined) return;
     const count = countSetFields(source, valueSources);
@@ -56,7 +57,7 @@ export const envVar = objectValidator<PodScope>(
     else if (getString(variable, 'value') !== '')
       at.invalid('valueFrom', '', 'may not be specified when `value` is not empty');
     else if (count > 1) at.invalid('valueFrom', '', multipleSourcesMessage);
-  },
+  }),
 );
 
 const objectReference = objectValidator({ name: mustBeNonEmpty(subdomain) });

@@ -2,6 +2,7 @@
 import { isDns1123SubdomainWithUnderscore } from '../../../apimachinery/validation/names.js';
 import {
   type FieldValidator,
+  ifAnySet,
   objectValidator,
   ifSet,
   list,
@@ -25,12 +26,12 @@ import {
   subdomain,
 } from '../../validation/value-validators.js';
 
-const checkOverride: ObjectValidator = (spec, at) => {
+const checkOverride: ObjectValidator = ifAnySet(['hostnameOverride'], (spec, at) => {
   if (!isSet(spec, 'hostnameOverride')) return;
   for (const field of ['setHostnameAsFQDN', 'hostNetwork'])
     if (getBool(spec, field))
       at.forbidden('hostnameOverride', `may not be specified when ${field} is true`);
-};
+});
 
 export const hostnameFields = objectValidator(
   {

@@ -16,8 +16,10 @@ const affinityLists = [
 
 export function mergeLabelKeys(pod: JsonObject): void {
   const spec = getObject(pod, 'spec');
-  const labels = getStringMap(pod, 'metadata', 'labels');
   const affinity = getObject(spec, 'affinity');
+  const constraints = getObjects(spec, 'topologySpreadConstraints');
+  if (affinity === undefined && constraints.length === 0) return;
+  const labels = getStringMap(pod, 'metadata', 'labels');
   for (const kind of ['podAffinity', 'podAntiAffinity'])
     for (const list of affinityLists)
       for (const term of getObjects(affinity, kind, list)) {
@@ -25,8 +27,7 @@ export function mergeLabelKeys(pod: JsonObject): void {
         addExpressions(inner, 'matchLabelKeys', 'In', labels);
         addExpressions(inner, 'mismatchLabelKeys', 'NotIn', labels);
       }
-  for (const constraint of getObjects(spec, 'topologySpreadConstraints'))
-    addExpressions(constraint, 'matchLabelKeys', 'In', labels);
+  for (const constraint of constraints) addExpressions(constraint, 'matchLabelKeys', 'In', labels);
 }
 
 function addExpressions(

@@ -4,6 +4,7 @@ import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   reportAtList,
   type FieldValidator,
+  ifAnySet,
   objectValidator,
   ifNonEmpty,
   mustBeNonEmpty,
@@ -14,13 +15,16 @@ import type { ValidationContext } from '../../validation/validation-context.js';
 import { descendingPath } from './paths.js';
 import type { PodScope } from './validation-context.js';
 
-export const checkMounts: ObjectValidator<PodScope> = (container, at) => {
-  const mounts = getObjects(container, 'volumeMounts');
-  const devices = getObjects(container, 'volumeDevices');
-  const isPrivileged = getBool(container, 'securityContext', 'privileged');
-  if (mounts.length > 0) checkVolumeMounts(mounts, pathsByName(devices), isPrivileged, at);
-  if (devices.length > 0) checkDevices(devices, pathsByName(mounts), at);
-};
+export const checkMounts: ObjectValidator<PodScope> = ifAnySet(
+  ['volumeMounts', 'volumeDevices'],
+  (container, at) => {
+    const mounts = getObjects(container, 'volumeMounts');
+    const devices = getObjects(container, 'volumeDevices');
+    const isPrivileged = getBool(container, 'securityContext', 'privileged');
+    if (mounts.length > 0) checkVolumeMounts(mounts, pathsByName(devices), isPrivileged, at);
+    if (devices.length > 0) checkDevices(devices, pathsByName(mounts), at);
+  },
+);
 
 const pathsByName = (list: readonly JsonObject[]): ReadonlyMap<string, string> =>
   new Map(

@@ -10,6 +10,7 @@ import {
 import { noneOf } from '../../validation/union-validators.js';
 import {
   type FieldValidator,
+  ifAnySet,
   objectValidator,
   firstError,
   type ObjectValidator,
@@ -123,14 +124,16 @@ export function computeQosClass(spec: JsonObject): 'Guaranteed' | 'Burstable' | 
   const containers = isSet(spec, 'resources')
     ? [spec]
     : [...getObjects(spec, 'containers'), ...getObjects(spec, 'initContainers')];
-  const pairs = containers.flatMap((container) =>
-    podLevelNames.map((name) => ({
-      limit: getNanoValue(container, 'limits', name),
-      request: getNanoValue(container, 'requests', name),
-    })),
-  );
-  if (pairs.every(({ limit, request }) => limit <= 0n && request <= 0n)) return 'BestEffort';
-  const isGuaranteed = pairs.every(({ limit, request }) => limit > 0n && limit === request);
+  let isBestEffort = true;
+  let isGuaranteed = true;
+  for (const container of containers)
+    for (const name of podLevelNames) {
+      const limit = getNanoValue(container, 'limits', name);
+      const request = getNanoValue(container, 'requests', name);
+      isBestEffort &&= limit <= 0n && request <= 0n;
+      isGuaranteed &&= limit > 0n && limit === request;
+    }
+  if (isBestEffort) return 'BestEffort';
   return isGuaranteed ? 'Guaranteed' : 'Burstable';
 }
 
@@ -144,7 +147,7 @@ const podLevelResources = objectValidator(
   resourceRequirements(firstError(resourceName, podLevelName)),
 );
 
-export const checkPodLevelResources: ObjectValidator = (spec, at) => {
+export const checkPodLevelResources: ObjectValidator = ifAnySet(['resources'], (spec, at) => {
   const resources = getObject(spec, 'resources');
   if (resources === undefined) return;
   if (getString(spec, 'os', 'name') === 'windows') {
@@ -172,4 +175,4 @@ export const checkPodLevelResources: ObjectValidator = (spec, at) => {
         `must be less than or equal to pod limits of ${formatQuantity(podLimit)}`,
       );
     }
-};
+});

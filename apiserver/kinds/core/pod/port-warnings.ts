@@ -15,12 +15,12 @@ export const maxWarnings = 100;
 const maxCompared = 10;
 
 export function portWarnings(containers: readonly ContainerWithPath[]): string[] {
-  const ports = containers.flatMap(({ container, path }) =>
-    getObjects(container, 'ports').map((port, index) => ({
-      port,
-      path: `${path}.ports[${index}]`,
-    })),
-  );
+  const ports: NamedPort[] = [];
+  for (const { container, path } of containers)
+    getObjects(container, 'ports').forEach((port, index) => {
+      ports.push({ port, path: `${path}.ports[${index}]` });
+    });
+  if (ports.length < 2) return hostIpWarnings(ports);
   return [
     ...hostIpWarnings(ports),
     ...duplicateNumberWarnings(ports),

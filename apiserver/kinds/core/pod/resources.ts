@@ -5,6 +5,7 @@ import { isJsonObject } from '../../../apimachinery/kube-object.js';
 import { compareQuantities, formatQuantity } from '../../../apimachinery/quantity.js';
 import {
   type FieldValidator,
+  ifAnySet,
   objectValidator,
   type ObjectValidator,
 } from '../../validation/validators.js';
@@ -20,11 +21,11 @@ export const resourceRequirements = (validateName: FieldValidator): FieldValidat
     { limits: resourceList(validateName), requests: resourceList(validateName) },
     checkWithinLimits,
     (resources, at) => {
-      const has = (predicate: (name: string) => boolean): boolean =>
-        ['limits', 'requests'].some((key) =>
-          Object.keys(getObject(resources, key) ?? {}).some(predicate),
-        );
-      if (has(isHugePages) && !has((name) => name === 'cpu' || name === 'memory'))
+      const names = [
+        ...Object.keys(getObject(resources, 'limits') ?? {}),
+        ...Object.keys(getObject(resources, 'requests') ?? {}),
+      ];
+      if (names.some(isHugePages) && !names.includes('cpu') && !names.includes('memory'))
         at.forbidden('', 'HugePages require cpu or memory');
     },
   );
@@ -83,9 +84,9 @@ const containerRequirements = resourceRequirements(containerResourceName);
 
 export const containerResources = objectValidator<ResourceClaimScope>(
   containerRequirements,
-  (resources, at) => {
+  ifAnySet(['claims'], (resources, at) => {
     if (resources['claims'] !== undefined) checkClaims(resources, at);
-  },
+  }),
 );
 
 /** Validates a ResourceList, such as `overhead`, like the limits of a container. */

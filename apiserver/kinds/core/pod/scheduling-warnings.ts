@@ -18,8 +18,18 @@ import { maxWarnings } from './port-warnings.js';
 const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
 
+/** Most Pods have none of these fields. */
+const checkedFields: ReadonlySet<string> = new Set([
+  'affinity',
+  'topologySpreadConstraints',
+  'hostAliases',
+  'imagePullSecrets',
+  'dnsConfig',
+]);
+
 /** `path` is the field path of the Pod spec. */
 export function schedulingWarnings(spec: JsonObject, path: string): string[] {
+  if (!Object.keys(spec).some((field) => checkedFields.has(field))) return [];
   const secrets = getObjects(spec, 'imagePullSecrets');
   const affinity = getObject(spec, 'affinity') ?? {};
   return [

@@ -4,6 +4,7 @@ import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isLabelValue } from '../../../apimachinery/validation/names.js';
 import {
   reportAtList,
+  ifAnySet,
   objectValidator,
   ifSet,
   list,
@@ -161,19 +162,25 @@ const spreadOptions = objectValidator(
  * Among constraints with the same `topologyKey` and `whenUnsatisfiable`, all but the last are
  * reported as duplicates.
  */
-export const checkTopologySpread: ObjectValidator = (spec, at) => {
-  const constraints = getObjects(spec, 'topologySpreadConstraints');
-  if (constraints.length === 0) return;
-  const constraintKey = (constraint: JsonObject): string =>
-    ['topologyKey', 'whenUnsatisfiable'].map((field) => getString(constraint, field)).join(', ');
-  const last = new Map(constraints.map((constraint, index) => [constraintKey(constraint), index]));
-  at.each('topologySpreadConstraints', constraints, (constraint, _at, index) => {
-    const domain = constraintKey(constraint);
-    spreadDomain(constraint, at);
-    if (last.get(domain) !== index) at.duplicate('{topologyKey, whenUnsatisfiable}', `{${domain}}`);
-    spreadOptions(constraint, at);
-  });
-};
+export const checkTopologySpread: ObjectValidator = ifAnySet(
+  ['topologySpreadConstraints'],
+  (spec, at) => {
+    const constraints = getObjects(spec, 'topologySpreadConstraints');
+    if (constraints.length === 0) return;
+    const constraintKey = (constraint: JsonObject): string =>
+      ['topologyKey', 'whenUnsatisfiable'].map((field) => getString(constraint, field)).join(', ');
+    const last = new Map(
+      constraints.map((constraint, index) => [constraintKey(constraint), index]),
+    );
+    at.each('topologySpreadConstraints', constraints, (constraint, _at, index) => {
+      const domain = constraintKey(constraint);
+      spreadDomain(constraint, at);
+      if (last.get(domain) !== index)
+        at.duplicate('{topologyKey, whenUnsatisfiable}', `{${domain}}`);
+      spreadOptions(constraint, at);
+    });
+  },
+);
 
 export const gateFields = {
   schedulingGates: list(

@@ -11,6 +11,7 @@ import {
 } from '../../validation/field-accessors.js';
 import {
   appArmorPrefix,
+  hasProfileAnnotation,
   localhostProfilePrefix,
   seccompContainerPrefix,
   seccompPodAnnotation,
@@ -24,6 +25,7 @@ const appArmorDeprecation = 'deprecated since v1.30; use the "appArmorProfile" f
  * Sets `appArmorProfile` in each container that has only the annotation. Not applied to templates.
  */
 export function applyAppArmorAnnotations(pod: KubeObject, warn?: (text: string) => void): void {
+  if (!hasProfileAnnotation(pod)) return;
   const spec = getObject(pod, 'spec');
   if (spec === undefined || getString(spec, 'os', 'name') === 'windows') return;
   for (const { container, key, profile } of annotationOnlyContainers(pod, spec)) {
@@ -46,7 +48,6 @@ function annotationOnlyContainers(
   spec: JsonObject,
 ): readonly AnnotatedContainer[] {
   const annotations = getStringMap(pod, 'metadata', 'annotations');
-  if (!Object.keys(annotations).some((key) => key.startsWith(appArmorPrefix))) return [];
   const podProfile = getObject(spec, 'securityContext', 'appArmorProfile');
   return containersWithPaths(spec, '').flatMap(({ container }) => {
     const key = appArmorPrefix + getString(container, 'name');
@@ -74,9 +75,9 @@ function parseAppArmorAnnotation(annotation: string): JsonObject | undefined {
 
 /** `path` is '' for a Pod, and the field path with a trailing dot for a template. */
 export function profileWarnings(pod: JsonObject, path = ''): readonly string[] {
-  const annotations = getStringMap(pod, 'metadata', 'annotations');
   const spec = getObject(pod, 'spec');
-  if (spec === undefined || Object.keys(annotations).length === 0) return [];
+  if (spec === undefined || !hasProfileAnnotation(pod)) return [];
+  const annotations = getStringMap(pod, 'metadata', 'annotations');
   const formatWarning = (key: string, message: string): string =>
     `${path}metadata.annotations[${key}]: ${message}`;
   const isIgnored = (key: string, owner: JsonObject): boolean =>

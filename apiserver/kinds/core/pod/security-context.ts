@@ -3,6 +3,7 @@
 import { noneOf } from '../../validation/union-validators.js';
 import {
   type FieldValidator,
+  ifAnySet,
   objectValidator,
   ifSet,
   firstError,
@@ -122,7 +123,7 @@ const noVolumeDevices = objectValidator(
 const hostNamespaces = { hostNetwork: 'hostNetwork', hostPID: 'HostPID', hostIPC: 'HostIPC' };
 
 export const podSecurity = objectValidator<PodScope>(
-  (spec, at) => {
+  ifAnySet(['shareProcessNamespace', 'hostUsers'], (spec, at) => {
     if (getBool(spec, 'shareProcessNamespace') && getBool(spec, 'hostPID'))
       at.invalid(
         'securityContext.shareProcessNamespace',
@@ -132,10 +133,8 @@ export const podSecurity = objectValidator<PodScope>(
     if (getOptionalBool(spec, 'hostUsers') !== false) return;
     for (const [field, reportedName] of Object.entries(hostNamespaces))
       if (getBool(spec, field)) at.forbidden(reportedName, userNamespaceMessage);
-  },
-  (spec, at) => {
-    if (getOptionalBool(spec, 'hostUsers') === false) noVolumeDevices(spec, at);
-  },
+    noVolumeDevices(spec, at);
+  }),
   { securityContext: podContext },
 );
 
@@ -217,9 +216,9 @@ const linuxPod = objectValidator({
 /** Forbids fields that do not apply to the Pod's `os.name`. */
 export const osSpecificFields = objectValidator(
   { os: { name: mustBeNonEmpty('cannot be empty') } },
-  (spec, at) => {
+  ifAnySet(['os'], (spec, at) => {
     const name = getString(spec, 'os', 'name');
     if (name === 'windows') windowsPod(spec, at);
     else if (name === 'linux') linuxPod(spec, at);
-  },
+  }),
 );

@@ -3,6 +3,7 @@
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import {
   type FieldValidator,
+  ifAnySet,
   objectValidator,
   ifSet,
   isRepeated,
@@ -11,6 +12,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../../validation/validators.js';
+import type { ValidationContext } from '../../validation/validation-context.js';
 import {
   asString,
   getObject,
@@ -24,48 +26,67 @@ import {
   dnsLabel,
   oneOf,
   subdomain,
-  stringWhere,
 } from '../../validation/value-validators.js';
 
-const claimStatusValidator = (names: ReadonlySet<string>): FieldValidator =>
-  objectValidator({
-    name: [
-      stringWhere(
-        (name) => names.has(name),
-        'must match the name of an entry in `spec.resourceClaims`',
-      ),
-      unique,
-    ],
-    resourceClaimName: ifSet(subdomain),
+/** The validators in this file have the Pod's spec as their scope. */
+type SpecScope = JsonObject | undefined;
+
+/** Runs a validator with data that is derived from the spec only if the field is set. */
+const withScope = <Scope>(
+  derive: (spec: SpecScope) => Scope,
+  validator: FieldValidator<Scope>,
+): FieldValidator<SpecScope> =>
+  ifSet((value, at: ValidationContext<SpecScope>) => {
+    validator(value, at.with(derive(at.scope)));
   });
 
-type Containers = ReadonlyMap<string, JsonObject>;
+type Named = ReadonlyMap<string, JsonObject>;
+
+/** Indexes the items of the spec's lists by name. */
+const itemsOf =
+  (...lists: readonly string[]) =>
+  (spec: SpecScope): Named => {
+    const items = new Map<string, JsonObject>();
+    for (const list of lists)
+      for (const item of getObjects(spec, list)) items.set(getString(item, 'name'), item);
+    return items;
+  };
+
+const knownClaim: FieldValidator<Named> = (value, at) => {
+  const name = asString(value);
+  if (!at.scope.has(name))
+    at.invalid('', name, 'must match the name of an entry in `spec.resourceClaims`');
+};
+
+const claimStatus = objectValidator({
+  name: [knownClaim, unique],
+  resourceClaimName: ifSet(subdomain),
+});
 
 /** Validates a mapping from a container's extended resource to a request of the ResourceClaim. */
-const requestMappingValidator = (containers: Containers): FieldValidator =>
-  objectValidator((mapping, at) => {
-    const [name, resource] = [
-      getString(mapping, 'containerName'),
-      getString(mapping, 'resourceName'),
-    ];
-    const container = containers.get(name);
-    if (container === undefined)
-      at.invalid(
-        'containerName',
-        name,
-        'must match the name of an entry in spec.initContainers.name or spec.containers.name',
-      );
-    else if (!isSet(container, 'resources', 'requests', resource))
-      at.invalid(
-        'resourceName',
-        resource,
-        'must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests',
-      );
-    at.check('requestName', mapping['requestName'], dnsLabel);
-    if (isRepeated(`${name}\n${resource}\n${getString(mapping, 'requestName')}`, at))
-      for (const field of ['containerName', 'resourceName', 'requestName'])
-        at.duplicate(field, getString(mapping, field));
-  });
+const requestMapping = objectValidator<Named>((mapping, at) => {
+  const [name, resource] = [
+    getString(mapping, 'containerName'),
+    getString(mapping, 'resourceName'),
+  ];
+  const container = at.scope.get(name);
+  if (container === undefined)
+    at.invalid(
+      'containerName',
+      name,
+      'must match the name of an entry in spec.initContainers.name or spec.containers.name',
+    );
+  else if (!isSet(container, 'resources', 'requests', resource))
+    at.invalid(
+      'resourceName',
+      resource,
+      'must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests',
+    );
+  at.check('requestName', mapping['requestName'], dnsLabel);
+  if (isRepeated(`${name}\n${resource}\n${getString(mapping, 'requestName')}`, at))
+    for (const field of ['containerName', 'resourceName', 'requestName'])
+      at.duplicate(field, getString(mapping, field));
+});
 
 const id = between(0, 2 ** 31 - 1);
 const user = objectValidator({ linux: { uid: id, gid: id, supplementalGroups: list(id) } });
@@ -85,9 +106,10 @@ function isRequested(container: JsonObject, name: string): boolean {
   });
 }
 
-const containerStatusValidator = (containers: Containers): FieldValidator =>
-  objectValidator({ user }, (status, at) => {
-    const container = containers.get(getString(status, 'name'));
+const containerStatus = objectValidator<Named>(
+  { user },
+  ifAnySet(['allocatedResourcesStatus'], (status, at) => {
+    const container = at.scope.get(getString(status, 'name'));
     at.each(
       'allocatedResourcesStatus',
       getObjects(status, 'allocatedResourcesStatus'),
@@ -104,27 +126,25 @@ const containerStatusValidator = (containers: Containers): FieldValidator =>
         at.check('resources', resourceStatus['resources'], health);
       },
     );
-  });
+  }),
+);
 
-const indexByName = (containers: readonly JsonObject[]): Containers =>
-  new Map(containers.map((container) => [getString(container, 'name'), container]));
-
-export const checkStatusReferences: ObjectValidator<KubeObject> = (pod, at) => {
-  const [spec, status] = [getObject(pod, 'spec'), getObject(pod, 'status') ?? {}];
-  const [regular, init] = [getObjects(spec, 'containers'), getObjects(spec, 'initContainers')];
-  const claims = getObjects(spec, 'resourceClaims').map(({ name }) => asString(name));
-  const validators: Record<string, FieldValidator> = {
-    resourceClaimStatuses: list(claimStatusValidator(new Set(claims))),
-    extendedResourceClaimStatus: objectValidator({
+const statusReferences = objectValidator<SpecScope>({
+  resourceClaimStatuses: withScope(itemsOf('resourceClaims'), list(claimStatus)),
+  extendedResourceClaimStatus: withScope(
+    itemsOf('initContainers', 'containers'),
+    objectValidator({
       requestMappings: mustBeNonEmpty(
         'at least one request mapping is required',
-        list(requestMappingValidator(indexByName([...init, ...regular]))),
+        list(requestMapping),
       ),
       resourceClaimName: mustBeNonEmpty(subdomain),
     }),
-    containerStatuses: list(containerStatusValidator(indexByName(regular))),
-    initContainerStatuses: list(containerStatusValidator(indexByName(init))),
-  };
-  for (const [field, validator] of Object.entries(validators))
-    if (isSet(status, field)) at.check(`status.${field}`, status[field], validator);
+  ),
+  containerStatuses: withScope(itemsOf('containers'), list(containerStatus)),
+  initContainerStatuses: withScope(itemsOf('initContainers'), list(containerStatus)),
+});
+
+export const checkStatusReferences: ObjectValidator<KubeObject> = (pod, at) => {
+  at.with(getObject(pod, 'spec')).check('status', pod['status'], statusReferences);
 };

@@ -2,7 +2,7 @@
 import { parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import {
-  all,
+  ifSet,
   objectValidator,
   isRepeated,
   list,
@@ -17,6 +17,7 @@ import {
   getString,
 } from '../../validation/field-accessors.js';
 import { checkStatusReferences } from './status-references.js';
+import { isSidecar } from './validation-context.js';
 import { atLeast, ip, qualifiedName, subdomain } from '../../validation/value-validators.js';
 
 const systemConditions = new Set(['PodScheduled', 'Ready', 'Initialized']);
@@ -28,11 +29,9 @@ export function preparePodStatus(pod: KubeObject, old: KubeObject): void {
   if (getString(status, 'qosClass') === '') copyIfSet('qosClass', status, before);
   keepObservedGeneration(status, before);
   // If several conditions have the same type, the first one is used.
-  const oldConditions = new Map(
-    getObjects(before, 'conditions')
-      .toReversed()
-      .map((condition) => [getString(condition, 'type'), condition]),
-  );
+  const oldConditions = new Map<string, JsonObject>();
+  for (const condition of getObjects(before, 'conditions').toReversed())
+    oldConditions.set(getString(condition, 'type'), condition);
   for (const condition of getObjects(status, 'conditions'))
     keepObservedGeneration(condition, oldConditions.get(getString(condition, 'type')));
 }
@@ -57,7 +56,7 @@ const conditionTypes = objectValidator({
 });
 
 /** Validates `podIPs` and `hostIPs`, which may have one address per IP family. */
-const addresses = all(
+const addresses = ifSet(
   list(
     objectValidator((item, at) => {
       ip(item['ip'], at);
@@ -66,6 +65,7 @@ const addresses = all(
   ),
   (value, at) => {
     const ips = getObjects({ value: value ?? null }, 'value').map((item) => getString(item, 'ip'));
+    if (ips.length < 2) return;
     const families = new Set(ips.map((address) => parseIp(address)?.family));
     if (families.size < ips.length)
       at.invalid(
@@ -102,6 +102,8 @@ export const checkPodStatus: ObjectValidator<KubeObject> = (pod, at) => {
     at.invalid('status.hostIPs[0].ip', getString(first, 'ip'), 'must be equal to `hostIP`');
 };
 
+const statusLists = ['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses'];
+
 /**
  * A terminated container must stay terminated, unless it is a sidecar or the Pod's restart policy
  * restarts it.
@@ -109,18 +111,15 @@ export const checkPodStatus: ObjectValidator<KubeObject> = (pod, at) => {
 const checkTransitions: ObjectValidator<KubeObject> = (status, at) => {
   const spec = getObject(at.scope, 'spec');
   const policy = getString(spec, 'restartPolicy');
-  const sidecars = new Set(
-    getObjects(spec, 'initContainers')
-      .filter((container) => getString(container, 'restartPolicy') === 'Always')
-      .map((container) => getString(container, 'name')),
-  );
-  const lists = {
-    containerStatuses: policy,
-    initContainerStatuses: policy,
-    ephemeralContainerStatuses: 'Never',
-  };
-  for (const [list, restartPolicy] of Object.entries(lists)) {
-    if (restartPolicy === 'Always') continue;
+  for (const list of statusLists) {
+    const restartPolicy = list === 'ephemeralContainerStatuses' ? 'Never' : policy;
+    const before = restartPolicy === 'Always' ? [] : getObjects(at.scope, 'status', list);
+    if (before.length === 0) continue;
+    const sidecars = new Set(
+      getObjects(spec, 'initContainers')
+        .filter(isSidecar)
+        .map((container) => getString(container, 'name')),
+    );
     const notTerminated = new Set(
       getObjects(status, list)
         .filter(
@@ -128,7 +127,7 @@ const checkTransitions: ObjectValidator<KubeObject> = (status, at) => {
         )
         .map((containerStatus) => getString(containerStatus, 'name')),
     );
-    at.each(list, getObjects(at.scope, 'status', list), (old) => {
+    at.each(list, before, (old) => {
       const terminated = getObject(old, 'state', 'terminated');
       const name = getString(old, 'name');
       if (terminated === undefined || (list === 'initContainerStatuses' && sidecars.has(name)))

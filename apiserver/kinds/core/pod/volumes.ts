@@ -5,6 +5,7 @@ import { pvcTemplate } from '../persistent-volume-claim/claim-spec.js';
 import { exactlyOneOf } from '../../validation/union-validators.js';
 import {
   reportAbove,
+  ifAnySet,
   objectValidator,
   list,
   ifNonEmpty,
@@ -79,7 +80,7 @@ const maxIscsiTargetLength = 64;
 
 const volume = objectValidator<PodIdentity>(
   exactlyOneOf(sources, volumeSourceMessages),
-  (volume, at) => {
+  ifAnySet(['iscsi', 'ephemeral', 'image'], (volume, at) => {
     const name = getString(volume, 'name');
     const iscsi = getObject(volume, 'iscsi');
     const target = `${name}:${getString(iscsi, 'targetPortal')}`;
@@ -94,7 +95,7 @@ const volume = objectValidator<PodIdentity>(
       for (const detail of isDns1123Subdomain(pvcName))
         at.invalid('name', name, `PVC name ${JSON.stringify(pvcName)}: ${detail}`);
     if (at.scope.isPod) at.check('image', volume['image'], podImage);
-  },
+  }),
   { name: mustBeNonEmpty(dnsLabel) },
 );
 const podImage = objectValidator({ reference: mustBeNonEmpty() });
@@ -106,6 +107,7 @@ export function checkVolumes(
 ): Map<string, JsonObject> {
   const usable = new Map<string, JsonObject>();
   const volumes = getObjects(spec, 'volumes');
+  if (volumes.length === 0) return usable;
   const podName = at.scope.name;
   const ephemeralPvcNames = new Set(
     volumes

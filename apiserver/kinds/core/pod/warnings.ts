@@ -93,13 +93,15 @@ function specWarnings(spec: JsonObject, path: string): string[] {
 }
 
 function warnDuplicates(container: JsonObject, path: string, warnings: string[]): void {
+  const variables = getObjects(container, 'env');
+  if (variables.length < 2) return;
   const names = new Set<string>();
-  getObjects(container, 'env').forEach((variable, index) => {
+  variables.forEach((variable, index) => {
     const name = getString(variable, 'name');
     // A value such as `PATH=$(PATH):/more` extends the earlier definition instead of hiding it.
-    const extendsEarlier =
+    const extendsEarlier = (): boolean =>
       !isSet(variable, 'valueFrom') && extendsVariable(getString(variable, 'value'), `$(${name})`);
-    if (names.has(name) && !extendsEarlier)
+    if (names.has(name) && !extendsEarlier())
       warnings.push(
         `${path}.env[${index}]: hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`,
       );
