@@ -94,6 +94,8 @@ describe('fields that validators read', () => {
   /** Generates pseudo-random objects of a type, with about half of the fields set. */
   class ObjectGenerator {
     readonly unknown = new Set<string>();
+    /** Maps the probe key of each type to a function that records a field of that type. */
+    readonly probes: Record<string, (field: string) => void> = {};
     #state = 7;
 
     #below(limit: number): number {
@@ -129,11 +131,17 @@ describe('fields that validators read', () => {
         if (depth < 2 || (depth < maxDepth && this.#below(2) === 0))
           object[field] = this.make(node, type, depth + 1);
       if (Object.keys(properties).length === 0) return object;
-      const known = new Set<string | symbol>([...Object.keys(properties), 'toJSON']);
+      const name = type.split('.').pop() ?? '';
+      const probe = `probe:${type}`;
+      const known = new Set([...Object.keys(properties), 'toJSON', probe]);
+      const record = (field: string): void => {
+        if (!known.has(field)) this.unknown.add(`${name}.${field}`);
+      };
+      this.probes[probe] = record;
+      object[probe] = undefined;
       return new Proxy(object, {
         get: (target, field) => {
-          if (typeof field === 'string' && !known.has(field) && !(field in target))
-            this.unknown.add(`${type.split('.').pop() ?? ''}.${field}`);
+          if (typeof field === 'string' && !(field in target)) record(field);
           return Reflect.get(target, field) as unknown;
         },
       });
@@ -142,18 +150,29 @@ describe('fields that validators read', () => {
 
   it('no validator reads a field that is not in the schema', () => {
     const generator = new ObjectGenerator();
-    for (const { schema, strategy } of builtInResources(kinds))
-      for (let run = 0; run < 10; run++) {
-        // Safe because the objects are generated from the schema of a kind.
-        const [object, old] = [1, 2].map(() => generator.make({ $ref: schema }, '')) as [
-          KubeObject,
-          KubeObject,
-        ];
-        strategy.validate?.(object);
-        strategy.validateCreate?.(object);
-        strategy.validateUpdate?.(object, old);
-        strategy.validateStatusUpdate?.(object, old);
-      }
+    // Validator tables look an object's keys up in a Map of their fields. The probe key reveals it.
+    const get = Reflect.get(Map.prototype, 'get') as (key: unknown) => unknown;
+    Map.prototype.get = function (this: Map<string, unknown>, key: unknown) {
+      if (typeof key === 'string' && key.startsWith('probe:'))
+        for (const field of this.keys()) generator.probes[key]?.(field);
+      return get.call(this, key);
+    };
+    try {
+      for (const { schema, strategy } of builtInResources(kinds))
+        for (let run = 0; run < 10; run++) {
+          // Safe because the objects are generated from the schema of a kind.
+          const [object, old] = [1, 2].map(() => generator.make({ $ref: schema }, '')) as [
+            KubeObject,
+            KubeObject,
+          ];
+          strategy.validate?.(object);
+          strategy.validateCreate?.(object);
+          strategy.validateUpdate?.(object, old);
+          strategy.validateStatusUpdate?.(object, old);
+        }
+    } finally {
+      Map.prototype.get = get;
+    }
     expect([...generator.unknown].sort()).toEqual(shared);
   });
 });
