@@ -5,8 +5,9 @@ const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
 export const suffixLength = 5;
 
 /** `random` must be uniform in [0, 1). */
-export const nameSuffix = (random: () => number): string =>
-  Array.from(
-    { length: suffixLength },
-    () => alphabet[Math.floor(random() * alphabet.length)] ?? 'x',
-  ).join('');
+export function nameSuffix(random: () => number): string {
+  let suffix = '';
+  while (suffix.length < suffixLength)
+    suffix += alphabet[Math.floor(random() * alphabet.length)] ?? 'x';
+  return suffix;
+}

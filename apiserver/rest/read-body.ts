@@ -87,6 +87,8 @@ export interface Untyped {
   readonly fieldValidation: FieldValidation;
   /** See `ReadOptions.keepsNulls`. */
   readonly keepsNulls?: boolean;
+  /** Replaces the spec after decoding and before defaulting, because status defaults may read it. */
+  readonly storedSpec?: JsonObject | undefined;
 }
 
 /** Converts JSON to a defaulted object of the kind. Mutates `value`. */
@@ -94,7 +96,7 @@ export function* toTypedObject(
   { types, validator }: RestDeps,
   { warn, resource }: RestRequest,
   { gvk, schemaName, olderVersion }: BodyKind,
-  { value, duplicates, fieldValidation, keepsNulls, wholeFloats }: Untyped,
+  { value, duplicates, fieldValidation, keepsNulls, wholeFloats, storedSpec }: Untyped,
 ): Incremental<KubeObject> {
   const object = yield* readObjectInSteps(value, duplicates, {
     gvk,
@@ -108,6 +110,7 @@ export function* toTypedObject(
     validator,
   });
   yield;
+  if (storedSpec !== undefined) object['spec'] = storedSpec;
   if (schemaName === resource.schema) resource.strategy.applyDefaults?.(object);
   return object;
 }

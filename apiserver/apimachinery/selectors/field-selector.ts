@@ -31,13 +31,17 @@ export function parseFieldSelector(text: string): FieldSelector {
     .map((term) => readTerm(term, text))
     // A lone `=` is ignored, like an empty term.
     .filter(({ path, value }) => path !== '' || value !== '');
-  const absent = Object.fromEntries(requirements.map(({ path }) => [path, '']));
+  const paths = [...new Set(requirements.map(({ path }) => path))];
+  const absent = Object.fromEntries(paths.map((path) => [path, '']));
   const matches = createLabelMatcher(
     requirements.map(({ path, operator, value }) => ({ key: path, operator, values: [value] })),
   );
   return {
     requirements,
-    matches: (fields) => matches({ ...absent, ...fields }),
+    matches: (fields) =>
+      matches(
+        paths.every((path) => Object.hasOwn(fields, path)) ? fields : { ...absent, ...fields },
+      ),
     empty: requirements.length === 0,
   };
 }

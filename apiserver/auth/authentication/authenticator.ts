@@ -11,6 +11,7 @@ import { getClientAddress } from './client-address.js';
 import { offeredProtocols } from './websocket-token.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { systemTimeMs } from '../../../store/index.js';
+import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 
 export type Identity =
   | { readonly type: 'user'; readonly user: UserInfo; readonly notes?: TokenNotes | undefined }
@@ -94,7 +95,7 @@ export class Authenticator {
     const { headers } = request;
     const token = bearerToken(headers.authorization ?? '') || webSocketToken(headers);
     if (token === undefined) return identity;
-    return token === '' ? refused : this.#identityOfToken(token, getClientAddress(socket));
+    return token === '' ? refused : this.#identityOfToken(token, socket);
   }
 
   /** Returns the user named in a front proxy's request headers, or undefined if they name none. */
@@ -119,22 +120,43 @@ export class Authenticator {
     const audiences = requestedAudiences.filter((one) =>
       this.#serviceAccounts.rules.audiences.includes(one),
     );
-    for (const tokens of audiences.length === 0 ? [] : this.#tokens) {
-      const user = await tokens.authenticateToken(token);
-      if (user !== undefined) return { user, audiences, errors: [] };
-    }
+    const user = audiences.length === 0 ? undefined : await this.#userOfPlainToken(token);
+    if (user !== undefined) return { user, audiences, errors: [] };
+    return this.#reviewWithAudiences(token, requestedAudiences, clientAddress);
+  }
+
+  /** Tries the authenticators of tokens without audiences. Static tokens need no promise. */
+  #userOfPlainToken(token: string, index = 0): MaybePromise<UserInfo | undefined> {
+    if (index === this.#tokens.length) return undefined;
+    return andThen(
+      this.#tokens[index]?.authenticateToken(token),
+      (user) => user ?? this.#userOfPlainToken(token, index + 1),
+    );
+  }
+
+  async #reviewWithAudiences(
+    token: string,
+    audiences: readonly string[],
+    clientAddress: ClientId | undefined,
+  ): Promise<TokenReviewResult> {
     const errors: string[] = [];
     for (const authenticator of [this.#serviceAccounts, ...this.#externalAuthenticators]) {
-      const result = await authenticator.authenticate(token, requestedAudiences, clientAddress);
+      const result = await authenticator.authenticate(token, audiences, clientAddress);
       if (result?.type === 'user') return { ...result, errors: [] };
       if (result !== undefined) errors.push(result.why);
     }
     return { user: undefined, audiences: [], errors };
   }
 
-  async #identityOfToken(token: string, clientAddress: ClientId): Promise<Identity> {
-    const { user, notes } = await this.review(token, undefined, clientAddress);
-    return user === undefined ? refused : { type: 'user', user, notes };
+  #identityOfToken(token: string, socket: TLSSocket): MaybePromise<Identity> {
+    const { audiences } = this.#serviceAccounts.rules;
+    const found = audiences.length === 0 ? undefined : this.#userOfPlainToken(token);
+    return andThen(found, (plainUser): MaybePromise<Identity> => {
+      if (plainUser !== undefined) return { type: 'user', user: plainUser };
+      return this.#reviewWithAudiences(token, audiences, getClientAddress(socket)).then(
+        ({ user, notes }) => (user === undefined ? refused : { type: 'user', user, notes }),
+      );
+    });
   }
 }
 

@@ -39,6 +39,8 @@ class GarbageCollector {
   private readonly client: LocalClient;
   private readonly graph = new OwnerGraph();
   private readonly queue: WorkQueue<Dependent>;
+  /** The UIDs of cached owners. The value is undefined if the owner is being deleted. */
+  private readonly liveUids = new WeakMap<StoredEntry, string | undefined>();
   /** The UIDs of owners in foreground deletion whose dependents have all been queued. */
   private readonly dependentsQueued = new Set<string>();
   /** The watched storage paths. All versions of a resource share one. */
@@ -111,10 +113,12 @@ class GarbageCollector {
     }
   }
 
-  /** Handles an added or updated object. Decodes it only if it may have owners or GC finalizers. */
+  /** Handles an added or updated object. Decodes it only if it may have owners or be terminating. */
   private onUpsert(resource: Resource, entry: StoredEntry, before?: StoredEntry): void {
+    const mayHaveHadOwners = before !== undefined && !this.graph.isEmpty;
     const isRelevant =
-      mayHaveGcMetadata(entry) || (before !== undefined && mayHaveGcMetadata(before));
+      mayHaveGcMetadata(entry) ||
+      (mayHaveHadOwners && this.graph.has(this.toItem(resource, entry)));
     if (!isRelevant) return;
     const { metadata } = entry;
     const item = this.toItem(resource, entry);
@@ -122,7 +126,22 @@ class GarbageCollector {
       item,
       (metadata.ownerReferences ?? []).map((reference) => reference.uid),
     );
-    this.queue.add(item.id, item);
+    // The deletion of a live owner queues its dependents, so nothing needs to be read until then.
+    const isSettled =
+      metadata.deletionTimestamp === undefined &&
+      (metadata.ownerReferences ?? []).every((owner) => this.isCachedAsLive(owner, item.namespace));
+    if (!isSettled) this.queue.add(item.id, item);
+  }
+
+  private isCachedAsLive(reference: OwnerReference, namespace: string | undefined): boolean {
+    const owner = this.resolveOwner(reference, namespace);
+    const entry = owner && this.cached(owner);
+    if (entry === undefined) return false;
+    if (!this.liveUids.has(entry)) {
+      const { uid, deletionTimestamp } = entry.metadata;
+      this.liveUids.set(entry, deletionTimestamp === undefined ? uid : undefined);
+    }
+    return this.liveUids.get(entry) === reference.uid;
   }
 
   private enqueueDependents(ownerUid: string): void {
@@ -237,14 +256,14 @@ class GarbageCollector {
    * an object has few owners but may have 100,000 dependents.
    */
   private async dependsOn(object: KubeObject, uid: string | undefined): Promise<boolean> {
-    const onUpsert = new Set<string>();
+    const visited = new Set<string>();
     const pending = [object];
     for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
       const { ownerReferences = [], namespace } = current.metadata;
       for (const reference of ownerReferences) {
         if (reference.uid === uid) return true;
-        if (onUpsert.has(reference.uid)) continue;
-        onUpsert.add(reference.uid);
+        if (visited.has(reference.uid)) continue;
+        visited.add(reference.uid);
         const item = this.resolveOwner(reference, namespace);
         const entry = item && this.cached(item);
         await yieldBeforeItem(entry?.sizeBytes);

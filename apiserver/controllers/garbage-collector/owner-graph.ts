@@ -30,6 +30,10 @@ export class OwnerGraph {
     }
   }
 
+  has({ id }: Dependent): boolean {
+    return this.owners.has(id);
+  }
+
   /** True if no object has an owner. */
   get isEmpty(): boolean {
     return this.owners.size === 0;

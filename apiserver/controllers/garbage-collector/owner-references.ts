@@ -7,17 +7,16 @@ import type { StoredEntry } from '../../storage/cache/entry.js';
 export const orphanFinalizer = 'orphan';
 export const foregroundFinalizer = 'foregroundDeletion';
 
-const markers = ['"ownerReferences"', `"${orphanFinalizer}"`, `"${foregroundFinalizer}"`].map(
-  (text) => Buffer.from(text),
-);
+const ownersMarker = Buffer.from('"ownerReferences"');
+const deletionMarker = Buffer.from('"deletionTimestamp"');
 
 /**
- * Returns true if the object may have ownerReferences or a GC finalizer, by searching its
+ * Returns true if the object may have ownerReferences or is being deleted, by searching its
  * serialized JSON. Unless the object is large, the bytes stay cached for later list requests.
  */
 export const mayHaveGcMetadata = ({ text: bytes }: StoredEntry): boolean => {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  return markers.some((marker) => text.includes(marker));
+  return text.includes(ownersMarker) || text.includes(deletionMarker);
 };
 
 export const isInForegroundDeletion = ({ metadata }: KubeObject): boolean =>

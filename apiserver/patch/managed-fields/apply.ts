@@ -17,6 +17,7 @@ import { pruneFields } from './prune-fields.js';
 import { difference, emptySet, equalSets, isEmpty, unionOf, type FieldSet } from './field-set.js';
 import { kubectlManager, fieldsOfLastApplied, refreshLastApplied } from './last-applied.js';
 import {
+  createManager,
   managerId,
   decodeStoredManagers,
   withFields,
@@ -110,7 +111,7 @@ class ApplyOperation {
     const writerId = managerId(this.#writer);
     const last = this.#managers.get(writerId);
     const fields = this.#filter(yield* appliedFieldsIncrementally(this.#type, applied));
-    this.#managers.set(writerId, { ...this.#writer, time: last?.time, fields });
+    this.#managers.set(writerId, createManager(this.#writer, last?.time, fields));
     yield;
     const merged = yield* mergeIncrementally(this.#type, this.#live ?? {}, applied);
     yield;
@@ -131,7 +132,7 @@ class ApplyOperation {
     const time = equalJson(this.#live, result) ? last?.time : now;
     this.#managers.set(
       writerId,
-      hasSameFields && time === last.time ? last : { ...this.#writer, time, fields: owned },
+      hasSameFields && time === last.time ? last : createManager(this.#writer, time, owned),
     );
     yield;
     return yield* this.#finish(result);

@@ -33,14 +33,24 @@ export const maxUpdateManagers = 10;
 const ancientName = 'ancient-changes';
 
 /** Returns the same identifier string as kube-apiserver, because conflicts are sorted by it. */
-export function managerId(manager: Omit<Manager, 'time' | 'fields' | 'entry'>): string {
+export function managerId(manager: Writer): string {
   const { name, operation, apiVersion, subresource } = manager;
-  const members = [`"operation":"${operation}"`];
-  if (name !== '') members.unshift(`"manager":${quote(name)}`);
-  if (operation === 'Update') members.push(`"apiVersion":${quote(apiVersion)}`);
-  if (subresource !== '') members.push(`"subresource":${quote(subresource)}`);
-  return `{${members.join(',')}}`;
+  const first = name === '' ? '' : `"manager":${quote(name)},`;
+  const version = operation === 'Update' ? `,"apiVersion":${quote(apiVersion)}` : '';
+  const last = subresource === '' ? '' : `,"subresource":${quote(subresource)}`;
+  return `{${first}"operation":"${operation}"${version}${last}}`;
 }
+
+/** The part of a manager that identifies it. */
+export type Writer = Omit<Manager, 'time' | 'fields' | 'entry'>;
+
+/** Names each field, because spreading an object and adding fields is slow in V8. */
+export const createManager = (
+  { name, operation, apiVersion, subresource }: Writer,
+  time: string | undefined,
+  fields: FieldSet,
+  entry?: ManagedFieldsEntry,
+): Manager => ({ name, operation, apiVersion, subresource, time, fields, entry });
 
 /**
  * Decodes entries sent by a client.
@@ -61,7 +71,7 @@ export function decodeClientManagers(entries: readonly ManagedFieldsEntry[] | un
     // Stored entries are trusted later, so one with unknown or non-canonical elements is
     // re-encoded.
     const reusableEntry = equalJson(entry.fieldsV1, fields) ? entry : undefined;
-    add(managers, { ...entryMetadata(entry), operation, apiVersion, fields, entry: reusableEntry });
+    add(managers, entry, { operation, apiVersion }, fields, reusableEntry);
   }
   return managers;
 }
@@ -73,31 +83,33 @@ export function decodeStoredManagers(entries: readonly ManagedFieldsEntry[] | un
     const { operation, apiVersion, fieldsV1 } = entry;
     if (operation === undefined || apiVersion === undefined || !isJsonObject(fieldsV1)) continue;
     // Safe because a stored fieldsV1 consists only of nested objects.
-    add(managers, { ...entryMetadata(entry), operation, apiVersion, fields: fieldsV1 as FieldSet });
+    add(managers, entry, { operation, apiVersion }, fieldsV1 as FieldSet, entry);
   }
   return managers;
 }
 
-function entryMetadata(
+function add(
+  managers: Managers,
   entry: ManagedFieldsEntry,
-): Pick<Manager, 'name' | 'subresource' | 'time' | 'entry'> {
-  return {
+  { operation, apiVersion }: Pick<Manager, 'operation' | 'apiVersion'>,
+  fields: FieldSet,
+  reusableEntry: ManagedFieldsEntry | undefined,
+): void {
+  const writer = {
     name: stringOrEmpty(entry.manager),
+    operation,
+    apiVersion,
     subresource: stringOrEmpty(entry.subresource),
-    time: stringOrEmpty(entry.time) || undefined,
-    entry,
   };
+  const time = stringOrEmpty(entry.time) || undefined;
+  managers.set(managerId(writer), createManager(writer, time, fields, reusableEntry));
 }
-
-const add = (managers: Managers, manager: Manager): void => {
-  managers.set(managerId(manager), manager);
-};
 
 const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 
 /** Returns the manager with a different field set. */
 export function withFields(manager: Manager, fields: FieldSet): Manager {
-  return fields === manager.fields ? manager : { ...manager, fields, entry: undefined };
+  return fields === manager.fields ? manager : createManager(manager, manager.time, fields);
 }
 
 /** Like `encodeManagers`, but yields while encoding large field sets. */
@@ -160,6 +172,7 @@ export function buildManagedFieldsEntry(
  * first of each version joins the existing ancient-changes entry, or becomes it.
  */
 export function* capUpdateManagers(managers: Managers): Incremental<void> {
+  if (managers.size <= maxUpdateManagers) return;
   const updates = [...managers].filter(([, { operation }]) => operation === 'Update');
   let excess = updates.length - maxUpdateManagers;
   if (excess <= 0) return;

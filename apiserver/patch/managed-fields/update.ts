@@ -9,12 +9,13 @@ import { getCreatedFields } from './field-set-cache.js';
 import {
   capUpdateManagers,
   buildManagedFieldsEntry,
+  createManager,
   managerId,
   decodeClientManagers,
   decodeStoredManagers,
   encodeManagersIncrementally,
-  type Manager,
   type Managers,
+  type Writer,
 } from './managers.js';
 import {
   changesBetween,
@@ -99,14 +100,10 @@ function* managedFieldsForCreate(
   const fields = yield* getCreatedFields(input, input.updated);
   return isEmpty(fields)
     ? undefined
-    : [buildManagedFieldsEntry({ ...writerOf(input), time: input.now }, fields)];
+    : [buildManagedFieldsEntry(createManager(writerOf(input), input.now, fields), fields)];
 }
 
-const writerOf = ({
-  manager,
-  updated,
-  subresource,
-}: UpdateInput): Omit<Manager, 'time' | 'fields'> => ({
+const writerOf = ({ manager, updated, subresource }: UpdateInput): Writer => ({
   name: manager === '' ? 'unknown' : manager,
   operation: 'Update',
   apiVersion: updated.apiVersion,
@@ -126,7 +123,7 @@ function* recordChanges(input: UpdateInput, managers: Managers): Incremental<voi
     const writer = writerOf(input);
     const id = managerId(writer);
     const owned = union(fields, managers.get(id)?.fields ?? {});
-    managers.set(id, { ...writer, time: now, fields: owned });
+    managers.set(id, createManager(writer, now, owned));
   }
   yield;
   yield* capUpdateManagers(managers);

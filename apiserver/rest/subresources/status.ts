@@ -28,18 +28,19 @@ export function statusRules(rest: RestDeps, resource: Resource): UpdateRules {
 
 /** Resets every top-level field except metadata and `fields` to its old value. */
 export function resetAllExcept(next: KubeObject, old: KubeObject, fields: readonly string[]): void {
-  for (const name of new Set([...Object.keys(next), ...Object.keys(old)])) {
-    if (name === 'metadata' || fields.includes(name)) continue;
-    if (old[name] === undefined) Reflect.deleteProperty(next, name);
-    else next[name] = old[name];
-  }
+  const isReset = (name: string): boolean => name !== 'metadata' && !fields.includes(name);
+  for (const name in next)
+    if (old[name] === undefined && isReset(name)) Reflect.deleteProperty(next, name);
+  for (const name in old) if (old[name] !== undefined && isReset(name)) next[name] = old[name];
 }
 
 /** Resets the metadata to its old value, except for managedFields. */
 export function resetMetadata(next: KubeObject, old: KubeObject): void {
   const { managedFields } = next.metadata;
-  next.metadata = { ...old.metadata };
-  delete next.metadata.resourceVersion;
+  next.metadata = {};
+  for (const name in old.metadata)
+    if (name !== 'resourceVersion' && name !== 'managedFields')
+      setOrDelete(next, name, old.metadata[name]);
   setOrDelete(next, 'managedFields', managedFields);
 }
 

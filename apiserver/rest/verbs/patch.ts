@@ -162,17 +162,19 @@ function* patched(
   if (!isJsonObject(result)) throw badRequest('the patched object is no JSON object');
   rejectOversizedObject(result, call.body.length);
   // The patch result shares unchanged values with the stored object, so copy it before mutating.
-  // managedFields that the patch did not touch need no copying or decoding.
+  // Untouched managedFields need no copying or decoding, and neither does the spec on /status.
   const owners = target.metadata.managedFields;
-  const { metadata } = result;
+  const { metadata, spec } = result;
   const keepsOwners =
     owners !== undefined && isJsonObject(metadata) && metadata['managedFields'] === owners;
-  const copied = keepsOwners
-    ? { ...result, metadata: { ...metadata, managedFields: undefined } }
-    : result;
-  const value = cloneJson<JsonObject>(copied);
+  const keepsSpec = call.subresource === 'status' && isJsonObject(spec) && spec === target['spec'];
+  const changed = { ...result };
+  if (keepsOwners) changed['metadata'] = { ...metadata, managedFields: undefined };
+  if (keepsSpec) changed['spec'] = {};
+  const value = cloneJson<JsonObject>(changed);
   yield;
-  const untyped = { value, duplicates, fieldValidation: parameters.fieldValidation };
+  const { fieldValidation } = parameters;
+  const untyped = { value, duplicates, fieldValidation, storedSpec: keepsSpec ? spec : undefined };
   const read = toTypedObject(rest, call, ownKind(resource), untyped);
   const next = yield* readPatched({ target, isStrategic, patch, result }, read);
   if (keepsOwners) next.metadata.managedFields = owners;
