@@ -148,7 +148,9 @@ if (process.argv.includes('--tests')) {
   const stamp = 'dist/.compiled';
   buildIfOutdated(stamp, transpiledDirectories, () => {
     for (const directory of transpiledDirectories) removeOrphans(directory);
-    const sinceMs = isOutdated(stamp, []) ? 0 : lastModifiedMs(stamp);
+    // A change to the transpiler or its settings affects every file.
+    const settingsMs = Math.max(...['scripts/transpile.mjs', 'tsconfig.json'].map(lastModifiedMs));
+    const sinceMs = lastModifiedMs(stamp) < settingsMs ? 0 : lastModifiedMs(stamp);
     const args = ['scripts/transpile.mjs', String(sinceMs), ...transpiledDirectories];
     runStep('transpiling', [process.execPath, ...args]);
   });
