@@ -1,9 +1,9 @@
 // Implements `npm run examples`. Copies each project in docs/examples, installs the packed
 // frontdesk and the project's dependencies, and runs its tests. An example whose toolchain is
 // missing is reported as skipped. `npm run examples -- jest go` runs only the named examples.
-import { spawnSync } from 'node:child_process';
+import { exec } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -60,41 +60,45 @@ try {
   mkdirSync(command);
   const environment = {
     ...process.env,
-    FRONTDESK: join(workDir, packTarball()),
+    FRONTDESK: join(workDir, await packTarball()),
     // Provides the `frontdesk` command, which the examples in other languages start.
     PATH: [join(command, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
   };
-  const failure = run(install, command, environment);
+  const failure = await run(install, command, environment);
   if (failure !== undefined) throw new Error(failure);
   const named = process.argv.slice(2);
-  const results = examples
-    .filter(({ folder }) => named.length === 0 || named.includes(folder))
-    .map((example) => runExample(example, environment));
+  const queue = examples.filter(({ folder }) => named.length === 0 || named.includes(folder));
+  const results: string[] = [];
+  // Most examples wait for a registry or use one core, so several run at a time.
+  const workers = Array.from({ length: availableParallelism() }, async () => {
+    for (let next; (next = queue.shift());) results.push(await runExample(next, environment));
+  });
+  await Promise.all(workers);
   process.exitCode = results.includes('failed') ? 1 : 0;
 } finally {
   rmSync(workDir, { recursive: true, force: true });
 }
 
-function packTarball(): string {
-  const failure = run(`npm pack --silent --pack-destination="${workDir}"`, root, process.env);
+async function packTarball(): Promise<string> {
+  const failure = await run(`npm pack --silent --pack-destination="${workDir}"`, root, process.env);
   if (failure !== undefined) throw new Error(failure);
   const [file] = readdirSync(workDir).filter((name) => name.endsWith('.tgz'));
   if (file === undefined) throw new Error('npm pack left no file');
   return file;
 }
 
-function runExample(
+async function runExample(
   { folder, needs, steps, stepMaxMs }: Example,
   environment: NodeJS.ProcessEnv,
-): string {
+): Promise<string> {
   const startMs = performance.now();
-  if (needs !== undefined && run(needs.probe, root, environment) !== undefined) {
+  if (needs !== undefined && (await run(needs.probe, root, environment)) !== undefined) {
     return report(folder, 'skipped', `${needs.name} is not installed`);
   }
   const copy = join(workDir, folder);
   cpSync(join(root, 'docs/examples', folder), copy, { recursive: true });
   for (const step of steps) {
-    const failure = run(step, copy, environment, stepMaxMs);
+    const failure = await run(step, copy, environment, stepMaxMs);
     if (failure !== undefined) return report(folder, 'failed', `${step}\n${failure}`);
   }
   return report(folder, 'passed', `${((performance.now() - startMs) / 1000).toFixed(1)} s`);
@@ -111,14 +115,13 @@ function run(
   cwd: string,
   env: NodeJS.ProcessEnv,
   timeout = defaultStepTimeoutMs,
-): string | undefined {
-  const { status, error, stdout, stderr } = spawnSync(command, {
-    cwd,
-    env,
-    shell: true,
-    encoding: 'utf8',
-    timeout,
-    killSignal: 'SIGKILL',
+): Promise<string | undefined> {
+  const options = { cwd, env, timeout, killSignal: 'SIGKILL', maxBuffer: 2 ** 26 } as const;
+  return new Promise((resolve) => {
+    // The error's message includes stderr.
+    const child = exec(command, options, (error, stdout) => {
+      resolve(error === null ? undefined : `${error.message}${stdout}`);
+    });
+    child.stdin?.end();
   });
-  return status === 0 ? undefined : `${error?.message ?? ''}${stdout}${stderr}`;
 }
