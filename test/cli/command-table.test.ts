@@ -1,16 +1,17 @@
-// Tests the CLI by running it as a child process.
+// Tests the CLI against a server process. Client commands run in this process, unless the test is
+// about the process itself.
 import { spawn } from 'node:child_process';
-import { request } from 'node:https';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { runCommand, ServerProcess } from '../support/server-process.js';
 import { program as main } from '../support/program.js';
+import { until } from '../support/until.js';
+import { runCli } from './in-process.js';
 
 let dir = '';
 let server: ServerProcess;
@@ -24,7 +25,7 @@ afterAll(async () => {
   await rm(dir, { recursive: true, force: true });
 });
 
-const run = (...args: string[]) => runCommand([...args, '--kubeconfig', server.kubeconfigPath]);
+const run = (...args: string[]) => runCli([...args, '--kubeconfig', server.kubeconfigPath]);
 
 const manifest = `
 apiVersion: v1
@@ -115,7 +116,7 @@ describe('apply, get, delete', () => {
       `$1${ca}`,
     );
     await writeFile(file, foreign);
-    expect((await runCommand(['get', 'cm', '--kubeconfig', file])).stderr).toContain(
+    expect((await runCli(['get', 'cm', '--kubeconfig', file])).stderr).toContain(
       "is it another server's kubeconfig?\n",
     );
     expect((await run('get', 'podz')).stderr).toContain('"podz"; did you mean pods?\n');
@@ -240,11 +241,6 @@ describe('a command whose stdout pipe is closed', () => {
   });
 });
 
-/** Polls until a condition holds, for state that lives in another process. */
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await delay(20);
-}
-
 const isRunning = (pid: number): boolean => {
   try {
     return process.kill(pid, 0);
@@ -253,24 +249,12 @@ const isRunning = (pid: number): boolean => {
   }
 };
 
-async function waitForWatch(running: ServerProcess): Promise<void> {
-  const kubeconfig = await readFile(running.kubeconfigPath, 'utf8');
-  const part = (name: string): Buffer =>
-    Buffer.from(new RegExp(`${name}: (\\S+)`).exec(kubeconfig)?.[1] ?? '', 'base64');
-  const credentials = {
-    ca: part('certificate-authority-data'),
-    cert: part('client-certificate-data'),
-    key: part('client-key-data'),
-  };
-  await until(async () => {
-    const sent = request(`${running.url}/metrics`, credentials);
-    sent.end();
-    const [response] = (await once(sent, 'response')) as [AsyncIterable<Buffer>];
-    let text = '';
-    for await (const chunk of response) text += chunk.toString();
-    return /apiserver_longrunning_requests\{[^}]*resource="configmaps"[^}]*\} 1/.test(text);
-  });
-}
+const waitForWatch = ({ api }: ServerProcess): Promise<void> =>
+  until(async () =>
+    /apiserver_longrunning_requests\{[^}]*resource="configmaps"[^}]*\} 1/.test(
+      (await api.get('/metrics')).text,
+    ),
+  );
 
 /**
  * Starts a server from a shell that exits once the server is ready, and returns the server's PID.

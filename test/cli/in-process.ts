@@ -5,16 +5,32 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, jest } from '@jest/globals';
 import { startCluster, type Cluster, type ClusterOptions } from '../../apiserver/index.js';
-import { apply } from '../../cli/commands/apply.js';
-import { deleteObjects } from '../../cli/commands/delete.js';
-import { describeFailure } from '../../cli/output/error-message.js';
-import { get } from '../../cli/commands/get.js';
-
-const commands = { apply, delete: deleteObjects, get };
+import { program } from '../../cli/program.js';
 
 /** Returns the path of a file in test/cli/inputs. */
 export const input = (name: string): string =>
   fileURLToPath(new URL(`../../../test/cli/inputs/${name}`, import.meta.url));
+
+/** Runs a client command and returns its exit code and output. */
+export async function runCli(args: readonly string[]) {
+  const result = { code: 0, stdout: '', stderr: '' };
+  const spies = (['stdout', 'stderr'] as const).map((stream) =>
+    jest.spyOn(process[stream], 'write').mockImplementation((text) => {
+      result[stream] += String(text);
+      return true;
+    }),
+  );
+  // The program's handler for a broken pipe would outlive the command and exit this process.
+  spies.push(jest.spyOn(process.stdout, 'on').mockReturnThis());
+  const { noDeprecation } = process;
+  try {
+    result.code = await program(args);
+  } finally {
+    for (const spy of spies) spy.mockRestore();
+    process.noDeprecation = noDeprecation;
+  }
+  return result;
+}
 
 /** Provides one cluster per test file, which is reset before each test. */
 export function useCli(options: ClusterOptions = {}) {
@@ -30,25 +46,7 @@ export function useCli(options: ClusterOptions = {}) {
     await rm(directory, { recursive: true });
   });
 
-  async function run(command: keyof typeof commands, ...args: string[]) {
-    const result = { code: 0, stdout: '', stderr: '' };
-    const spies = (['stdout', 'stderr'] as const).map((stream) =>
-      jest.spyOn(process[stream], 'write').mockImplementation((text) => {
-        result[stream] += String(text);
-        return true;
-      }),
-    );
-    try {
-      result.code = await commands[command]([...args, '--kubeconfig', cluster.kubeconfigPath]);
-    } catch (error) {
-      const { code, line } = describeFailure(error);
-      result.code = code;
-      result.stderr += `frontdesk: ${line}\n`;
-    } finally {
-      for (const spy of spies) spy.mockRestore();
-    }
-    return result;
-  }
+  const run = (...args: string[]) => runCli([...args, '--kubeconfig', cluster.kubeconfigPath]);
 
   /** Writes one YAML document per argument and returns the file's path. */
   async function write(name: string, ...documents: (object | string)[]): Promise<string> {

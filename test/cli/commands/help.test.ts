@@ -4,6 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { commands } from '../../../cli/command-table.js';
 import { describeCommand } from '../../../cli/commands/describe-command.js';
 import { runCommand } from '../../support/server-process.js';
+import { runCli } from '../in-process.js';
 
 describe('help', () => {
   it('lists every command and fits on one screen', async () => {
@@ -24,19 +25,19 @@ describe('help', () => {
     }
     const { serve } = commands;
     const expected = serve && (await describeCommand('serve', serve));
-    expect((await runCommand(['serve', '--help'])).stdout).toBe(expected);
+    expect((await runCli(['serve', '--help'])).stdout).toBe(expected);
   });
 
   it('shows short flags next to long ones, and lists rejected flags separately', async () => {
-    expect((await runCommand(['help', 'get'])).stdout).toContain('  -n, --namespace NAME ');
-    const { stdout } = await runCommand(['help', 'etcd']);
+    expect((await runCli(['help', 'get'])).stdout).toContain('  -n, --namespace NAME ');
+    const { stdout } = await runCli(['help', 'etcd']);
     expect(stdout).toMatch(/\nNot implemented \(rejected if set\):\n {2}--discovery, /);
   });
 
   it('lists only the output formats that the command supports', async () => {
-    const { stdout } = await runCommand(['help', 'inspect']);
+    const { stdout } = await runCli(['help', 'inspect']);
     expect(stdout).toMatch(/--output FORMAT +Output format: yaml or json\./);
-    expect(await runCommand(['inspect', '-o', 'wide'])).toMatchObject({
+    expect(await runCli(['inspect', '-o', 'wide'])).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('yaml, json'),
     });
@@ -47,7 +48,7 @@ describe('help', () => {
       code: 2,
       stderr: 'frontdesk: unknown command "servr"; did you mean serve?\n',
     });
-    expect(await runCommand(['nonsense'])).toMatchObject({
+    expect(await runCli(['nonsense'])).toMatchObject({
       code: 2,
       stderr: 'frontdesk: unknown command "nonsense"; see frontdesk help\n',
     });
@@ -55,15 +56,15 @@ describe('help', () => {
 });
 
 it('--version prints the same output as the version command', async () => {
-  const { stdout } = await runCommand(['--version']);
+  const { stdout } = await runCli(['--version']);
   expect(stdout).toMatch(/^frontdesk \d+\.\d+\.\d+\nKubernetes API v1\.\d+\.\d+\n$/);
-  expect((await runCommand(['version'])).stdout).toBe(stdout);
+  expect((await runCli(['version'])).stdout).toBe(stdout);
 });
 
 describe('completion', () => {
   /** Returns bash's completions for the last of the given words. */
   async function complete(...words: string[]): Promise<string[]> {
-    const { stdout: script } = await runCommand(['completion', 'bash']);
+    const { stdout: script } = await runCli(['completion', 'bash']);
     const line = ['frontdesk', ...words].map((word) => `'${word}'`).join(' ');
     const query = `COMP_WORDS=(${line}); COMP_CWORD=${words.length}; _frontdesk; printf '%s\\n' "\${COMPREPLY[@]}"`;
     return new Promise((resolve) => {
@@ -83,9 +84,9 @@ describe('completion', () => {
   });
 
   it('supports zsh and fish, and rejects an unknown shell', async () => {
-    expect((await runCommand(['completion', 'zsh'])).stdout).toMatch(/^#compdef frontdesk\n/);
-    expect((await runCommand(['completion', 'fish'])).stdout).toContain('-l in-memory');
-    expect(await runCommand(['completion', 'dos'])).toMatchObject({
+    expect((await runCli(['completion', 'zsh'])).stdout).toMatch(/^#compdef frontdesk\n/);
+    expect((await runCli(['completion', 'fish'])).stdout).toContain('-l in-memory');
+    expect(await runCli(['completion', 'dos'])).toMatchObject({
       code: 2,
       stderr: 'frontdesk: specify a shell: bash, zsh, fish\n',
     });
