@@ -37,9 +37,8 @@ export const watch: Case = {
     const run = async (): Promise<Measurement[]> => {
       const { metadata } = JSON.parse(await client.getText(`${paths.configMaps}?limit=1`));
       const path = `${paths.configMaps}?watch=1&resourceVersion=${metadata.resourceVersion}`;
-      const watches = await Promise.all(
-        Array.from({ length: watcherCount }, () => client.watch(path, writeCount)),
-      );
+      const watches: { received: Promise<void> }[] = [];
+      while (watches.length < watcherCount) watches.push(await client.watch(path, writeCount));
       const { cpuMs } = await server.measure(async () => {
         await client.sendAll(writeCount, () => createConfigMap(next++), 1);
         await Promise.all(watches.map(({ received }) => received));
