@@ -15,6 +15,7 @@ import type { Clock } from '../../../store/index.js';
 import { maxHeaderCount } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { Http2Request, toHttpResponse } from './http2-adapter.js';
+import { bridgeSocket } from './socket-bridge.js';
 import { DeadlineQueue } from '../filters/deadline-queue.js';
 
 export interface Http2Limits {
@@ -35,8 +36,8 @@ const connectionWindowBytes = 1024 * 1024;
 /** The memory limit per session, including pending output. Above it, new streams are refused. */
 const maxSessionMemoryMb = 64;
 /**
- * The keepalive ping interval, which is also the ping timeout. Node.js may never notice a client
- * that disappears during a two-way transfer, and its requests would then run forever.
+ * The keepalive ping interval, which is also the ping timeout. It ends the requests of a client
+ * that has disappeared without closing its connection.
  */
 const pingIntervalMs = 150_000;
 /**
@@ -93,7 +94,7 @@ export class Http2Connections {
 
   #accept(socket: TLSSocket): void {
     const { maxStreamsPerConnection: maxConcurrentStreams, maxHeaderBytes } = this.#limits;
-    const session = performServerHandshake(socket, {
+    const session = performServerHandshake(bridgeSocket(socket), {
       maxSessionMemory: maxSessionMemoryMb,
       maxHeaderListPairs: maxHeaderCount,
       settings: {
