@@ -2,6 +2,7 @@
 // The flags are defined in server-flags.ts.
 import { join } from 'node:path';
 import { isGateEnabled } from './feature-gates.js';
+import { servesHttp2ByDefault } from './http2-default.js';
 import { requireFlag, parseArguments, UsageError, type FlagValues } from './parser/parse.js';
 import { auditConfig, type AuditConfig } from './audit-flags.js';
 import { admissionConfig, type AdmissionConfig } from './admission-flags.js';
@@ -129,6 +130,14 @@ export interface ExitWith {
  */
 const defaultMaxHttp2Streams = 500;
 
+function maxHttp2Streams(values: FlagValues<typeof flags>): number {
+  const isDisabled =
+    values['disable-http2-serving'] ??
+    !servesHttp2ByDefault(requireFlag(values, 'bind-address'), process.versions.node);
+  if (isDisabled) return 0;
+  return requireFlag(values, 'http2-max-streams-per-connection') || defaultMaxHttp2Streams;
+}
+
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** @throws UsageError for an unknown, invalid or conflicting flag. */
@@ -201,9 +210,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     },
     isFair: requireFlag(values, 'enable-priority-and-fairness'),
     maxConnections: requireFlag(values, 'max-connections'),
-    maxHttp2Streams: requireFlag(values, 'disable-http2-serving')
-      ? 0
-      : requireFlag(values, 'http2-max-streams-per-connection') || defaultMaxHttp2Streams,
+    maxHttp2Streams: maxHttp2Streams(values),
     requestTimeoutMs: requireFlag(values, 'request-timeout'),
     watchTimeoutMinMs: requireFlag(values, 'min-request-timeout') * 1000,
     admissionPlugins: admissionConfig(values),

@@ -155,8 +155,8 @@ export const flags = {
   },
   'disable-http2-serving': {
     value: 'BOOL',
-    fallback: 'true',
-    help: 'Serve only HTTP/1.1. If false, clients may use HTTP/2, which multiplexes many watches on one connection but costs more per request.',
+    fallback: undefined,
+    help: 'Serve only HTTP/1.1. Default: false, but true on Node.js before 24 unless --bind-address is a loopback address.',
     parse: boolean,
   },
   'http2-max-streams-per-connection': {

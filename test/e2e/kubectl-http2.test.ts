@@ -8,7 +8,7 @@ let running: ServerProcess;
 let kubectl: Kubectl;
 
 beforeAll(async () => {
-  running = await ServerProcess.start(['--in-memory', '--disable-http2-serving=false']);
+  running = await ServerProcess.start(['--in-memory']);
   const { kubeconfigPath } = running;
   kubectl = await Kubectl.find(kubeconfigPath, dirname(kubeconfigPath));
 });

@@ -10,12 +10,11 @@ import { Http2Client, readLines } from '../../../support/http2-client.js';
 import { configMap } from '../../../support/objects.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
 
-const withHttp2 = '--disable-http2-serving=false';
 let server: TestServer;
 let client: Http2Client;
 
 beforeAll(async () => {
-  server = await TestServer.start([withHttp2, '--request-timeout=2s']);
+  server = await TestServer.start(['--request-timeout=2s']);
 });
 afterAll(() => server.stop());
 beforeEach(async () => {
@@ -213,7 +212,7 @@ describe('an HTTP/2 client', () => {
 
 describe('server shutdown', () => {
   it('ends watches and sends GOAWAY', async () => {
-    const stopping = await TestServer.start([withHttp2]);
+    const stopping = await TestServer.start();
     const last = await Http2Client.connect(stopping);
     const watch = last.begin(`${configmaps}?watch=true`);
     await once(watch, 'response');
@@ -227,8 +226,8 @@ describe('server shutdown', () => {
 });
 
 describe('HTTP/2', () => {
-  it('is disabled by default', async () => {
-    const plain = await TestServer.start();
+  it('is not offered with --disable-http2-serving', async () => {
+    const plain = await TestServer.start(['--disable-http2-serving=true']);
     await expect(Http2Client.connect(plain)).rejects.toThrow();
     await plain.stop();
   });
