@@ -6,7 +6,7 @@ import {
   maxFieldErrors,
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
-import { setKey } from '../../apimachinery/json/json.js';
+import { ownValue, setKey } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
@@ -19,6 +19,7 @@ import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { objectMeta } from '../compile-type.js';
 import { findDecodeError } from '../decode-error.js';
 import { identityOf } from '../unique-items.js';
+import { uniformNode } from './uniform-node.js';
 import { checkValue } from './value-validation/validate.js';
 
 /** Returns all errors, stopping soon after maxFieldErrors. `path` is '' for a whole object. */
@@ -33,65 +34,68 @@ export function validateCustomResource(
   // Ratcheting: if the old object already had duplicates, they do not block the update.
   if (repeated.length > 0 && (old === undefined || duplicateErrors(old, schema, path).length === 0))
     errors.push(...repeated);
-  visit(value, schema, path, (inner, node, at) => {
-    if (embeds(node) && isJsonObject(inner)) errors.push(...validateEmbeddedResource(inner, at));
+  visitEmbedded(value, schema, path, (inner, _node, at) => {
+    if (isJsonObject(inner)) errors.push(...validateEmbeddedResource(inner, at));
     return errors.length < maxFieldErrors;
   });
   return errors;
 }
 
 const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
-const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resource'] === true;
 
 /** Returns false to stop the traversal. */
 type Visitor = (value: Json, node: SchemaNode, path: string) => boolean;
 
+type Traversal = (value: Json, node: SchemaNode, path: string, visitor: Visitor) => boolean;
+
 /**
- * Visits the nodes that may contain sets, map lists or embedded resources. Returns false if
- * stopped.
+ * Creates a traversal of the values whose schema matches. It enters only the subtrees that have a
+ * match, which most do not, and returns false if the visitor stopped it.
  */
-function visit(value: Json, node: SchemaNode, path: string, visitor: Visitor): boolean {
-  if (typeof value !== 'object' || value === null || !needsVisit(node)) return true;
-  if (!visitor(value, node, path)) return false;
-  const { additionalProperties, items, properties } = node;
-  if (Array.isArray(value)) {
-    if (items === undefined || !needsVisit(items)) return true;
-    return value.every((item, index) => visit(item, items, `${path}[${index}]`, visitor));
-  }
-  for (const key of Object.keys(value)) {
-    const property = value[key];
-    const isDeclared = properties !== undefined && Object.hasOwn(properties, key);
-    const child = isDeclared ? properties[key] : additionalProperties;
-    if (property === undefined || typeof child !== 'object') continue;
-    if (!visit(property, child, join(path, key), visitor)) return false;
-  }
-  return true;
+function createTraversal(matches: (node: SchemaNode) => boolean): Traversal {
+  const cache = new WeakMap<SchemaNode, boolean>();
+  const hasMatch = (node: SchemaNode): boolean => {
+    const known = cache.get(node);
+    if (known !== undefined) return known;
+    const { additionalProperties, items, properties = {} } = node;
+    const found =
+      matches(node) ||
+      (items !== undefined && hasMatch(items)) ||
+      (typeof additionalProperties === 'object' && hasMatch(additionalProperties)) ||
+      Object.values(properties).some(hasMatch);
+    cache.set(node, found);
+    return found;
+  };
+  const visit: Traversal = (value, schema, path, visitor) => {
+    if (typeof value !== 'object' || value === null || !hasMatch(schema)) return true;
+    const node = uniformNode(schema);
+    if (matches(node) && !visitor(value, node, path)) return false;
+    const { additionalProperties, items, properties } = node;
+    if (Array.isArray(value)) {
+      if (items === undefined || !hasMatch(items)) return true;
+      return value.every((item, index) => visit(item, items, `${path}[${index}]`, visitor));
+    }
+    for (const key in value) {
+      const property = value[key];
+      if (typeof property !== 'object') continue;
+      const child = (properties && ownValue(properties, key)) ?? additionalProperties;
+      if (typeof child === 'object' && !visit(property, child, join(path, key), visitor))
+        return false;
+    }
+    return true;
+  };
+  return visit;
 }
 
-const needsVisitCache = new WeakMap<SchemaNode, boolean>();
-
-/** Returns whether the subtree has a set, a map list or an embedded resource. Most do not. */
-function needsVisit(node: SchemaNode): boolean {
-  const known = needsVisitCache.get(node);
-  if (known !== undefined) return known;
-  const { additionalProperties, items, properties = {} } = node;
-  const found =
-    embeds(node) ||
-    isDistinct(node['x-kubernetes-list-type']) ||
-    (items !== undefined && needsVisit(items)) ||
-    (typeof additionalProperties === 'object' && needsVisit(additionalProperties)) ||
-    Object.values(properties).some(needsVisit);
-  needsVisitCache.set(node, found);
-  return found;
-}
-
-const isDistinct = (listType: string | undefined): boolean =>
-  listType === 'set' || listType === 'map';
+const visitEmbedded = createTraversal((node) => node['x-kubernetes-embedded-resource'] === true);
+const visitDistinctLists = createTraversal(
+  ({ 'x-kubernetes-list-type': type }) => type === 'set' || type === 'map',
+);
 
 function duplicateErrors(value: Json, schema: SchemaNode, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  visit(value, schema, path, (inner, node, at) => {
-    if (Array.isArray(inner)) repeatedItems(inner, node, at, errors);
+  visitDistinctLists(value, schema, path, (inner, node, at) => {
+    if (Array.isArray(inner) && inner.length > 1) repeatedItems(inner, node, at, errors);
     return errors.length < maxFieldErrors;
   });
   return errors;
@@ -107,7 +111,6 @@ function repeatedItems(
   errors: FieldError[],
 ): void {
   const type = node['x-kubernetes-list-type'];
-  if (!isDistinct(type)) return;
   const keys = new Set(node['x-kubernetes-list-map-keys']);
   const compared = (item: Json): Json =>
     type === 'map' && isJsonObject(item) ? pick(item, keys) : item;
@@ -146,8 +149,8 @@ export interface Embedded {
 /** Returns the embedded resources at any depth, without copying them. */
 export function embeddedResources(value: Json, node: SchemaNode): Embedded[] {
   const found: Embedded[] = [];
-  visit(value, node, '', (resource, at, path) => {
-    if (embeds(at) && isJsonObject(resource)) found.push({ resource, path });
+  visitEmbedded(value, node, '', (resource, _node, path) => {
+    if (isJsonObject(resource)) found.push({ resource, path });
     return true;
   });
   return found;

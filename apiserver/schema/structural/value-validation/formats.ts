@@ -2,7 +2,7 @@
 // Source of the list: kube-openapi's strfmt and apiextensions' supported formats.
 import { parseCidr, parseIp } from '../../../apimachinery/ip.js';
 import { isDns1123Label, isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
-import { parseTime } from '../../../apimachinery/time.js';
+import { isRfc3339 } from '../../../apimachinery/time.js';
 import { isRequestUri } from '../../../apimachinery/go-url.js';
 
 type Check = (text: string) => boolean;
@@ -20,8 +20,7 @@ const uuid = (version: string, variant = '[0-9a-f]'): Check =>
     ),
   );
 
-const date: Check = (text) =>
-  /^\d{4}-\d\d-\d\d$/.test(text) && parseTime(`${text}T00:00:00Z`) !== undefined;
+const date: Check = (text) => /^\d{4}-\d\d-\d\d$/.test(text) && isRfc3339(`${text}T00:00:00Z`);
 
 /**
  * Strips hyphens and spaces. Callers check the digit count first, because the input may be huge.
@@ -76,8 +75,8 @@ const formats: Readonly<Record<string, Check>> = {
   cidr: (text) => parseCidr(text) !== undefined,
   creditcard: creditCard,
   date,
-  'date-time': (text) => parseTime(text) !== undefined,
-  datetime: (text) => parseTime(text) !== undefined,
+  'date-time': isRfc3339,
+  datetime: isRfc3339,
   duration,
   email: shape(/^[^\s@<>()[\],;:"]+@[^\s@<>()[\],;:"]+$/),
   hexcolor: shape(/^#?([0-9a-f]{3}|[0-9a-f]{6})$/i),

@@ -17,10 +17,18 @@ function walkBranch(value: Json, node: SchemaNode, path: string, { steps, check 
   return branch;
 }
 
+interface Junctors {
+  readonly anyOf?: readonly SchemaNode[];
+  readonly oneOf?: readonly SchemaNode[];
+  readonly allOf?: readonly SchemaNode[];
+  readonly not?: SchemaNode;
+}
+
 export function checkJunctors(value: Json, node: SchemaNode, path: string, walk: Walk): void {
   const { errors } = walk;
-  const anyOf = branches(node, 'anyOf');
-  if (anyOf.length > 0) {
+  // Safe because the schema was decoded as JSONSchemaProps.
+  const { anyOf, oneOf, allOf, not } = node as Junctors;
+  if (anyOf !== undefined && anyOf.length > 0) {
     const { valid, best } = tryBranches(value, anyOf, path, walk, 1);
     if (valid === 0) {
       errors.push(
@@ -29,8 +37,7 @@ export function checkJunctors(value: Json, node: SchemaNode, path: string, walk:
       );
     }
   }
-  const oneOf = branches(node, 'oneOf');
-  if (oneOf.length > 0) {
+  if (oneOf !== undefined && oneOf.length > 0) {
     const { valid, best } = tryBranches(value, oneOf, path, walk);
     const found = valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`;
     if (valid !== 1) {
@@ -38,8 +45,7 @@ export function checkJunctors(value: Json, node: SchemaNode, path: string, walk:
       errors.push(pathlessError(`${quote(path)} ${why}`), ...(valid === 0 ? best : []));
     }
   }
-  const allOf = branches(node, 'allOf');
-  if (allOf.length > 0) {
+  if (allOf !== undefined && allOf.length > 0) {
     let failed = 0;
     for (const branch of allOf) {
       if (isOver(walk)) return;
@@ -52,16 +58,9 @@ export function checkJunctors(value: Json, node: SchemaNode, path: string, walk:
     if (failed > 0)
       errors.push(pathlessError(`${quote(path)} must validate all the schemas (allOf)${none}`));
   }
-  // Safe because the schema was decoded as JSONSchemaProps.
-  const not = node['not'] as SchemaNode | undefined;
   if (not !== undefined && walkBranch(value, not, path, walk).errors.length === 0)
     errors.push(pathlessError(`${quote(path)} must not validate the schema (not)`));
 }
-
-const noBranches: readonly SchemaNode[] = [];
-const branches = (node: SchemaNode, keyword: 'allOf' | 'anyOf' | 'oneOf'): readonly SchemaNode[] =>
-  // Safe because the schema was decoded as JSONSchemaProps.
-  (node[keyword] as readonly SchemaNode[] | undefined) ?? noBranches;
 
 /** Returns the number of matching branches and the errors of the closest one. */
 function tryBranches(

@@ -7,7 +7,7 @@ import {
   maxFieldErrors,
   type FieldError,
 } from '../../../apimachinery/validation/field-error.js';
-import { equalJson } from '../../../apimachinery/json/json.js';
+import { equalJson, ownValue } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
 import { checkJunctors } from './junctors.js';
@@ -25,6 +25,7 @@ import {
 } from './context.js';
 import { MatchBudget } from '../../regex/re2.js';
 import { isUnchanged, itemsByKeys } from '../list-map-keys.js';
+import { uniformNode } from '../uniform-node.js';
 
 /**
  * Validates the value at `path`, which is '' for a whole object. Stops soon after maxFieldErrors
@@ -53,7 +54,7 @@ function check(value: Json, node: SchemaNode, path: string, walk: Walk, old?: Js
   if (isOver(walk) || (old !== undefined && equalJson(value, old))) return;
   const { errors, changed } = walk;
   const before = errors.length;
-  checkChanged(value, node, path, walk, old);
+  checkChanged(value, uniformNode(node), path, walk, old);
   if (old === undefined || errors.length === before || walk.changed > changed) return;
   if (isUnchanged(value, old, node)) errors.length = before;
   else walk.changed++;
@@ -83,21 +84,17 @@ function countChecks(value: Json, { type, format }: SchemaNode): number {
 
 /** A type mismatch does not suppress the value's other errors. */
 function checkType(value: Json, node: SchemaNode, path: string, { errors }: Walk): void {
-  const types = typesOf(node);
-  if (types.length === 0 || (value === null && node['nullable'] === true)) return;
+  const expected = node['x-kubernetes-int-or-string'] === true ? intOrString : node.type;
+  if (expected === undefined || (value === null && node['nullable'] === true)) return;
   const found = jsonType(value);
-  if (types.includes(found) || (found === 'integer' && types.includes('number'))) return;
+  if (found === expected || (found === 'integer' && expected === 'number')) return;
+  if (expected === intOrString && (found === 'integer' || found === 'string')) return;
   errors.push(
-    typeInvalid(path, found, `${path} in body must be of type ${types.join(',')}: ${quote(found)}`),
+    typeInvalid(path, found, `${path} in body must be of type ${expected}: ${quote(found)}`),
   );
 }
 
-const intOrString = ['integer', 'string'];
-
-function typesOf(node: SchemaNode): readonly string[] {
-  if (node['x-kubernetes-int-or-string'] === true) return intOrString;
-  return node.type === undefined ? [] : [node.type];
-}
+const intOrString = 'integer,string';
 
 function jsonType(value: Json): string {
   if (value === null) return 'null';
@@ -145,9 +142,7 @@ function checkProperties(
   old: Json | undefined,
 ): void {
   const { errors } = walk;
-  const before = isJsonObject(old) ? old : {};
-  const hadBefore = (key: string): boolean =>
-    Object.hasOwn(before, key) && !(path === '' && typeMetaFields.has(key));
+  const before = isJsonObject(old) ? old : undefined;
   const { additionalProperties, minProperties, maxProperties, properties } = node;
   const keys = Object.keys(object);
   chargeFields(walk, keys.length);
@@ -160,14 +155,15 @@ function checkProperties(
     errors.push(tooMany(path, keys.length, maxProperties));
     return;
   }
-  for (const key of keys) {
+  for (const key in object) {
     if (isOver(walk)) return;
     const value = object[key];
-    const isDeclared = properties !== undefined && Object.hasOwn(properties, key);
-    const child = isDeclared ? properties[key] : additionalProperties;
-    const name = isDeclared ? join(path, key) : `${path}.${key}`;
-    if (value !== undefined && typeof child === 'object')
-      check(value, child, name, walk, hadBefore(key) ? before[key] : undefined);
+    const declared = properties && ownValue(properties, key);
+    const child = declared ?? additionalProperties;
+    if (value === undefined || typeof child !== 'object') continue;
+    const isRatcheted = before !== undefined && !(path === '' && typeMetaFields.has(key));
+    const name = declared ? join(path, key) : `${path}.${key}`;
+    check(value, child, name, walk, isRatcheted ? ownValue(before, key) : undefined);
   }
   for (const key of node.required ?? [])
     if (!Object.hasOwn(object, key) && errors.push(required(join(path, key))) >= maxFieldErrors)
