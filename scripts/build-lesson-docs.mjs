@@ -36,7 +36,7 @@ const codeBlock = (command) => `\`\`\`sh\n${command}\n\`\`\``;
 
 /** @param {Lesson} lesson */
 function formatLesson(lesson) {
-  const { title, minutes, goal, about, steps, recap, realCluster, again } = lesson;
+  const { title, minutes, goal, about, steps, recap, realCluster, cleanup } = lesson;
   const next = lessons[lessons.indexOf(lesson) + 1];
   return [
     `# ${title}`,
@@ -48,9 +48,9 @@ function formatLesson(lesson) {
     '## Recap',
     recap,
     `**In a real cluster:** ${realCluster}`,
-    ...(again === undefined
+    ...(cleanup === undefined
       ? []
-      : ['To delete the objects that this lesson created:', codeBlock(again)]),
+      : ['To delete the objects that this lesson created:', codeBlock(cleanup)]),
     ...(next === undefined ? [] : [`Next: ${linkTo(next)}`]),
   ].join('\n\n');
 }

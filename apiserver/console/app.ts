@@ -104,7 +104,11 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
     };
   for (const path of Object.keys(files)) app.get(path, requireSession(sendFile));
   for (const [path, open] of Object.entries(routes)) app.get(path, requireSession(open(deps)));
-  app.post('/orders', express.json({ limit: 4096 }), requireSession(controlHandler(deps)));
+  app.post(
+    ['/commands', '/orders'],
+    express.json({ limit: 4096 }),
+    requireSession(controlHandler(deps)),
+  );
   app.use((_request: Request, response: Response) => {
     response.status(404).json({ message: 'page not found' });
   });

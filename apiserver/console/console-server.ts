@@ -180,7 +180,7 @@ export class ConsoleServer {
     this.#recording = recording;
     this.#eventBuffer.publish(this.#commands.unhealthyStates);
     const stops = this.#options.links.map((link) =>
-      link.follow((events) => {
+      link.subscribe((events) => {
         for (const event of events) this.#commands.handleEvent(event);
         this.#eventBuffer.publish(events);
       }),

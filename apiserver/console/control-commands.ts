@@ -21,7 +21,7 @@ export class ControlCommands {
   readonly #armed = new Map<Breakpoint, string>();
   #leader: string | undefined;
   /** The paused requests by ID, with their member and breakpoint. */
-  readonly #held = new Map<string, { readonly member: string; readonly gate: Breakpoint }>();
+  readonly #held = new Map<string, { readonly member: string; readonly breakpoint: Breakpoint }>();
   /**
    * Set while a leader (`by`) parks its followers' replies. It also names the paused request and
    * the member that received it.
@@ -60,24 +60,24 @@ export class ControlCommands {
   get unhealthyStates(): readonly ConsoleEvent[] {
     const at = this.#now();
     return [...this.#states]
-      .filter(([, state]) => state !== 'runs')
+      .filter(([, state]) => state !== 'running')
       .map(([member, state]) => ({ type: 'state', at, member, state }));
   }
 
   /** Clears all breakpoints. Called when no viewer is left to release a paused write. */
   disarmAll(): void {
-    for (const gate of this.armed) this.#disarm(gate);
+    for (const breakpoint of this.armed) this.#disarm(breakpoint);
   }
 
   /** Updates the command state. Every member event passes through here before it is published. */
   handleEvent(event: ConsoleEvent): void {
     switch (event.type) {
-      case 'pulse':
-        if (event.role === 'leads') this.#leader = event.member;
+      case 'status':
+        if (event.role === 'leader') this.#leader = event.member;
         return;
       case 'held':
-        this.#disarm(event.gate);
-        this.#onWritePaused(event.id, event.member, event.gate);
+        this.#disarm(event.breakpoint);
+        this.#onWritePaused(event.id, event.member, event.breakpoint);
         return;
       case 'state':
         this.#onMemberState(event.member, event.state);
@@ -86,7 +86,7 @@ export class ControlCommands {
         this.#held.delete(event.id);
         this.#updateDeadlineSuspension();
         return;
-      case 'answered':
+      case 'response':
       case 'ended':
         // The client may have disconnected.
         if (this.#parked?.id === event.id) this.#unpark();
@@ -98,12 +98,12 @@ export class ControlCommands {
   execute(command: ControlCommand): void {
     switch (command.type) {
       case 'hold':
-        this.#armed.set(command.gate, command.client);
-        this.#broadcast({ type: 'arm', gate: command.gate, client: command.client });
+        this.#armed.set(command.breakpoint, command.client);
+        this.#broadcast({ type: 'arm', breakpoint: command.breakpoint, client: command.client });
         this.#publishBreakpoints();
         return;
       case 'unhold':
-        this.#disarm(command.gate);
+        this.#disarm(command.breakpoint);
         return;
       case 'release':
         this.#release(command.id);
@@ -112,7 +112,7 @@ export class ControlCommands {
         this.#lastFaultTargets.set(command.member, this.#resolveMember(command.member));
         this.#injectFault(this.#resolveMember(command.member), command.fault);
         return;
-      case 'mend':
+      case 'heal':
         for (const member of command.member === 'all'
           ? this.#links.keys()
           : [this.#resolveHealTarget(command.member)])
@@ -124,19 +124,19 @@ export class ControlCommands {
     }
   }
 
-  #broadcast(command: Parameters<MemberLink['order']>[0]): void {
-    for (const link of this.#links.values()) link.order(command);
+  #broadcast(command: Parameters<MemberLink['sendCommand']>[0]): void {
+    for (const link of this.#links.values()) link.sendCommand(command);
   }
 
-  #disarm(gate: Breakpoint): void {
-    this.#armed.delete(gate);
-    this.#broadcast({ type: 'disarm', gate });
+  #disarm(breakpoint: Breakpoint): void {
+    this.#armed.delete(breakpoint);
+    this.#broadcast({ type: 'disarm', breakpoint });
     this.#publishBreakpoints();
   }
 
   #publishBreakpoints(): void {
     const [client = ''] = [...this.#armed.values()].slice(-1);
-    this.#onEvent({ type: 'armed', at: this.#now(), member: '', gates: this.armed, client });
+    this.#onEvent({ type: 'armed', at: this.#now(), member: '', breakpoints: this.armed, client });
   }
 
   /**
@@ -144,16 +144,16 @@ export class ControlCommands {
    * paused writes of a dead member are dropped.
    */
   #onMemberState(member: string, state: MemberState): void {
-    const isRestarted = state === 'runs' && this.#isStopped(member);
+    const isRestarted = state === 'running' && this.#isStopped(member);
     this.#states.set(member, state);
 
-    if (state === 'gone') {
+    if (state === 'down') {
       for (const [id, held] of this.#held) if (held.member === member) this.#held.delete(id);
       if (this.#parked?.by === member || this.#parked?.member === member) this.#unpark();
     }
     if (isRestarted)
-      for (const [gate, client] of this.#armed)
-        this.#links.get(member)?.order({ type: 'arm', gate, client });
+      for (const [breakpoint, client] of this.#armed)
+        this.#links.get(member)?.sendCommand({ type: 'arm', breakpoint, client });
     this.#updateDeadlineSuspension();
   }
 
@@ -162,12 +162,12 @@ export class ControlCommands {
    * deadlines.
    */
   #isStopped(member: string): boolean {
-    return ['gone', 'paused', 'starts'].includes(this.#states.get(member) ?? 'runs');
+    return ['down', 'paused', 'starting'].includes(this.#states.get(member) ?? 'running');
   }
 
-  #onWritePaused(id: string, member: string, gate: Breakpoint): void {
-    if (gate !== 'followers') {
-      this.#held.set(id, { member, gate });
+  #onWritePaused(id: string, member: string, breakpoint: Breakpoint): void {
+    if (breakpoint !== 'followers') {
+      this.#held.set(id, { member, breakpoint });
       this.#updateDeadlineSuspension();
       return;
     }
@@ -175,14 +175,14 @@ export class ControlCommands {
     // release it.
     const by = this.#leader ?? member;
     this.#parked = { by, id, member };
-    this.#links.get(by)?.order({ type: 'park', isParked: true });
+    this.#links.get(by)?.sendCommand({ type: 'park', isParked: true });
     this.#updateDeadlineSuspension();
-    this.#links.get(member)?.order({ type: 'release', id });
+    this.#links.get(member)?.sendCommand({ type: 'release', id });
   }
 
   #release(id: string): void {
     const held = this.#held.get(id);
-    if (held) this.#links.get(held.member)?.order({ type: 'release', id });
+    if (held) this.#links.get(held.member)?.sendCommand({ type: 'release', id });
     else if (this.#parked !== undefined) this.#unpark();
     else throw new ConsoleRequestError('this request is not paused');
   }
@@ -190,14 +190,16 @@ export class ControlCommands {
   #unpark(): void {
     const parked = this.#parked;
     this.#parked = undefined;
-    if (parked) this.#links.get(parked.by)?.order({ type: 'park', isParked: false });
+    if (parked) this.#links.get(parked.by)?.sendCommand({ type: 'park', isParked: false });
     this.#updateDeadlineSuspension();
   }
 
   #updateDeadlineSuspension(): void {
     const holders = [this.#parked?.by, ...[...this.#held.values()].map(({ member }) => member)];
-    const isPatient = holders.some((member) => member !== undefined && !this.#isStopped(member));
-    this.#broadcast({ type: 'wait', isPatient });
+    const suspendsDeadlines = holders.some(
+      (member) => member !== undefined && !this.#isStopped(member),
+    );
+    this.#broadcast({ type: 'wait', suspendsDeadlines });
   }
 
   #getLink(member: string): MemberLink {
@@ -211,7 +213,7 @@ export class ControlCommands {
     if (member === 'leader' && this.#leader !== undefined) return this.#leader;
     if (member !== 'follower') return member;
     const isRunningFollower = (name: string): boolean =>
-      name !== this.#leader && (this.#states.get(name) ?? 'runs') === 'runs';
+      name !== this.#leader && (this.#states.get(name) ?? 'running') === 'running';
     return [...this.#links.keys()].reverse().find(isRunningFollower) ?? member;
   }
 
@@ -227,12 +229,12 @@ export class ControlCommands {
     const link = this.#getLink(member);
     switch (fault) {
       case 'cut off':
-        link.order({ type: 'cut', isCutOff: true });
+        link.sendCommand({ type: 'cut', isCutOff: true });
         this.#faulted.add(member);
         this.#publishState(member, fault);
         return;
       case 'slow disk':
-        link.order({ type: 'slow', syncDelayMs: slowDiskMs });
+        link.sendCommand({ type: 'slow', syncDelayMs: slowDiskMs });
         this.#faulted.add(member);
         this.#publishState(member, fault);
         return;
@@ -246,11 +248,11 @@ export class ControlCommands {
 
   #heal(member: string): void {
     const link = this.#getLink(member);
-    link.order({ type: 'cut', isCutOff: false });
-    link.order({ type: 'slow', syncDelayMs: 0 });
+    link.sendCommand({ type: 'cut', isCutOff: false });
+    link.sendCommand({ type: 'slow', syncDelayMs: 0 });
     // Process state changes are reported by the supervisor, so only injected faults are reported
     // here.
-    if (this.#faulted.delete(member)) this.#publishState(member, 'runs');
+    if (this.#faulted.delete(member)) this.#publishState(member, 'running');
     this.#processes?.start(member);
   }
 

@@ -91,7 +91,7 @@ export class EventStream {
       this.#queue = [];
       this.#queuedCharacters = 0;
       for (const batch of batches) {
-        if (!this.#send('facts', this.#serializeForViewer(batch)))
+        if (!this.#send('events', this.#serializeForViewer(batch)))
           await waitForDrain(this.#response);
         sinceYield += batch.text.length;
         if (sinceYield > charactersPerYield) {

@@ -8,14 +8,14 @@ export type Time = number;
  * The stages of a request before it reaches the Raft log, in order. Later stages are derived from
  * log and watch events.
  */
-export const requestStages = ['client', 'permission', 'admission', 'rules', 'transaction'] as const;
+export const requestStages = ['client', 'auth', 'admission', 'validation', 'transaction'] as const;
 export type RequestStage = (typeof requestStages)[number];
 
 /**
  * The breakpoints at which a write can be paused. Each is named after the step that it precedes.
  */
-export const gates = ['admission', 'transaction', 'disk', 'followers'] as const;
-export type Breakpoint = (typeof gates)[number];
+export const breakpoints = ['admission', 'transaction', 'disk', 'followers'] as const;
+export type Breakpoint = (typeof breakpoints)[number];
 
 export const faults = ['kill', 'pause', 'cut off', 'slow disk'] as const;
 export type Fault = (typeof faults)[number];
@@ -78,15 +78,15 @@ export type ConsoleEvent = EventBase &
         };
       }
     /** The request has passed this stage. */
-    | { readonly type: 'passed'; readonly id: string; readonly station: RequestStage }
+    | { readonly type: 'passed'; readonly id: string; readonly stage: RequestStage }
     /** The fields that defaulting and admission changed, up to 200. */
-    | { readonly type: 'filled'; readonly id: string; readonly changes: readonly FieldChange[] }
+    | { readonly type: 'defaulted'; readonly id: string; readonly changes: readonly FieldChange[] }
     /**
      * The request submits its store transaction. `expected` is the required mod revision, or 0 if
      * the key must not exist.
      */
     | {
-        readonly type: 'asks';
+        readonly type: 'txn';
         readonly id: string;
         readonly key: string;
         readonly expected: number;
@@ -95,10 +95,14 @@ export type ConsoleEvent = EventBase &
         readonly others: number;
       }
     /** The request is paused at a breakpoint until a `released` event follows. */
-    | { readonly type: 'held'; readonly id: string; readonly gate: Breakpoint }
-    | { readonly type: 'released'; readonly id: string; readonly gate: Breakpoint }
+    | { readonly type: 'held'; readonly id: string; readonly breakpoint: Breakpoint }
+    | { readonly type: 'released'; readonly id: string; readonly breakpoint: Breakpoint }
     /** The breakpoints that will pause this client's next write. All viewers share them. */
-    | { readonly type: 'armed'; readonly gates: readonly Breakpoint[]; readonly client: string }
+    | {
+        readonly type: 'armed';
+        readonly breakpoints: readonly Breakpoint[];
+        readonly client: string;
+      }
     /**
      * An entry was appended to this member's log but is not persisted yet. `ids` lists this
      * member's requests in it.
@@ -131,7 +135,7 @@ export type ConsoleEvent = EventBase &
       }
     /** The change was delivered to these watches, which are identified by their request IDs. */
     | {
-        readonly type: 'told';
+        readonly type: 'delivered';
         readonly revision: number;
         readonly ids: readonly string[];
         readonly more: number;
@@ -141,7 +145,7 @@ export type ConsoleEvent = EventBase &
      * client's copy in a conflict.
      */
     | {
-        readonly type: 'answered';
+        readonly type: 'response';
         readonly id: string;
         readonly code: number;
         readonly message?: string;
@@ -149,51 +153,51 @@ export type ConsoleEvent = EventBase &
       }
     | { readonly type: 'ended'; readonly id: string }
     /**
-     * A member's Raft status, polled ten times per second and emitted when it changes. `heardMs` is
-     * the time since the last contact with the leader, and `patienceMs` is the election timeout.
+     * A member's Raft status, polled ten times per second and emitted when it changes. `sinceHeartbeatMs` is
+     * the time since the last contact with the leader, and `electionTimeoutMs` is the election timeout.
      */
     | {
-        readonly type: 'pulse';
-        readonly role: 'leads' | 'follows' | 'asks';
+        readonly type: 'status';
+        readonly role: 'leader' | 'follower' | 'candidate';
         readonly leader?: string;
         readonly term: number;
         readonly saved: number;
         readonly committed: number;
         readonly applied: number;
-        readonly heardMs: number;
-        readonly patienceMs: number;
+        readonly sinceHeartbeatMs: number;
+        readonly electionTimeoutMs: number;
         readonly revision: number;
         /** The compaction revision. Absent if the store has never been compacted. */
         readonly compacted?: number;
       }
     /** A snapshot is being taken at this revision. */
-    | { readonly type: 'copied'; readonly revision: number }
+    | { readonly type: 'snapshot'; readonly revision: number }
     /** The members were restarted from a snapshot. */
     | { readonly type: 'restored'; readonly revision: number }
     /** A member's process or fault injection state changed. */
     | {
         readonly type: 'state';
-        readonly state: 'runs' | 'gone' | 'paused' | 'cut off' | 'slow disk' | 'starts';
+        readonly state: 'running' | 'down' | 'paused' | 'cut off' | 'slow disk' | 'starting';
       }
     /** Request counts for an interval in which more requests arrived than were sampled. */
     | {
         readonly type: 'rate';
         readonly requests: number;
         readonly writes: number;
-        readonly followed: number;
+        readonly sampled: number;
         readonly overMs: number;
       }
   );
 
 /** A command that a viewer can send if the console runs in control mode. */
 export type ControlCommand =
-  | { readonly type: 'hold'; readonly gate: Breakpoint; readonly client: string }
-  | { readonly type: 'unhold'; readonly gate: Breakpoint }
+  | { readonly type: 'hold'; readonly breakpoint: Breakpoint; readonly client: string }
+  | { readonly type: 'unhold'; readonly breakpoint: Breakpoint }
   | { readonly type: 'release'; readonly id: string }
   /** `member` is a member name, `leader`, or `follower` for any running follower. */
   | { readonly type: 'fault'; readonly member: string; readonly fault: Fault }
   /** `member` is a member name or `all`. */
-  | { readonly type: 'mend'; readonly member: string }
+  | { readonly type: 'heal'; readonly member: string }
   /** Revision 0 means the current revision. */
   | { readonly type: 'compact'; readonly revision: number }
   /** Restarts all members from this snapshot file on the server's machine. */
@@ -206,19 +210,23 @@ const isOneOf = <T extends string>(values: readonly T[], value: unknown): value 
 export function parseControlCommand(value: unknown): ControlCommand | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const fields = value as Record<string, unknown>; // Safe because it is a non-null object.
-  const { type, gate, client, id, member, fault, revision, file } = fields;
+  // `gate` and `mend` are aliases of `breakpoint` and `heal`.
+  const { gate, breakpoint = gate, client, id, member, fault, revision, file } = fields;
+  const type = fields['type'] === 'mend' ? 'heal' : fields['type'];
   const isShortString = (text: unknown): text is string =>
     typeof text === 'string' && text.length <= 1024;
   switch (type) {
     case 'hold':
-      return isOneOf(gates, gate) && isShortString(client) ? { type, gate, client } : undefined;
+      return isOneOf(breakpoints, breakpoint) && isShortString(client)
+        ? { type, breakpoint, client }
+        : undefined;
     case 'unhold':
-      return isOneOf(gates, gate) ? { type, gate } : undefined;
+      return isOneOf(breakpoints, breakpoint) ? { type, breakpoint } : undefined;
     case 'release':
       return isShortString(id) ? { type, id } : undefined;
     case 'fault':
       return isShortString(member) && isOneOf(faults, fault) ? { type, member, fault } : undefined;
-    case 'mend':
+    case 'heal':
       return isShortString(member) ? { type, member } : undefined;
     case 'compact':
       return Number.isSafeInteger(revision) ? { type, revision: Number(revision) } : undefined;

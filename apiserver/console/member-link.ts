@@ -1,18 +1,18 @@
 // The console server's connection to one member. This file implements it for a member in the same
 // process, and cli/learn for other processes.
-import type { gates, FaultInjector } from '../../store/index.js';
+import type { FaultInjector } from '../../store/index.js';
 import { Recorder, type RecorderSource } from './recorder.js';
-import type { ConsoleEvent } from './events.js';
+import type { Breakpoint, ConsoleEvent } from './events.js';
 
 /** A fault injection command for one member. It may be sent to another process. */
 export type MemberControlCommand =
-  | { readonly type: 'arm'; readonly gate: (typeof gates)[number]; readonly client: string }
-  | { readonly type: 'disarm'; readonly gate: (typeof gates)[number] }
+  | { readonly type: 'arm'; readonly breakpoint: Breakpoint; readonly client: string }
+  | { readonly type: 'disarm'; readonly breakpoint: Breakpoint }
   | { readonly type: 'release'; readonly id: string }
   /** While parked, a leader does not process its followers' acknowledgments. */
   | { readonly type: 'park'; readonly isParked: boolean }
   /** Suspends request deadlines while a write is paused on any member. */
-  | { readonly type: 'wait'; readonly isPatient: boolean }
+  | { readonly type: 'wait'; readonly suspendsDeadlines: boolean }
   | { readonly type: 'cut'; readonly isCutOff: boolean }
   | { readonly type: 'slow'; readonly syncDelayMs: number };
 
@@ -22,8 +22,8 @@ export interface MemberLink {
    * Subscribes to the member's events, which arrive in order and in batches. Only one subscriber is
    * supported at a time.
    */
-  follow(onEvents: (events: readonly ConsoleEvent[]) => void): () => void;
-  order(order: MemberControlCommand): void;
+  subscribe(onEvents: (events: readonly ConsoleEvent[]) => void): () => void;
+  sendCommand(command: MemberControlCommand): void;
 }
 
 /** A link to a member in this process. */
@@ -36,16 +36,16 @@ export class LocalMemberLink implements MemberLink {
     this.#source = source;
   }
 
-  follow(onEvents: (events: readonly ConsoleEvent[]) => void): () => void {
+  subscribe(onEvents: (events: readonly ConsoleEvent[]) => void): () => void {
     const recorder = new Recorder(this.#source, onEvents);
     return () => {
       recorder.stop();
     };
   }
 
-  order(order: MemberControlCommand): void {
+  sendCommand(command: MemberControlCommand): void {
     const { faultInjector } = this.#source;
-    if (faultInjector) applyMemberCommand(faultInjector, order);
+    if (faultInjector) applyMemberCommand(faultInjector, command);
   }
 }
 
@@ -55,10 +55,10 @@ export function applyMemberCommand(
 ): void {
   switch (command.type) {
     case 'arm':
-      faultInjector.arm(command.gate, (agent) => agent.startsWith(command.client));
+      faultInjector.arm(command.breakpoint, (agent) => agent.startsWith(command.client));
       return;
     case 'disarm':
-      faultInjector.disarm(command.gate);
+      faultInjector.disarm(command.breakpoint);
       return;
     case 'release':
       faultInjector.release(command.id);
@@ -67,7 +67,7 @@ export function applyMemberCommand(
       faultInjector.parksReplies = command.isParked;
       return;
     case 'wait':
-      faultInjector.isPatient = command.isPatient;
+      faultInjector.isPatient = command.suspendsDeadlines;
       return;
     case 'cut':
       faultInjector.isCutOff = command.isCutOff;

@@ -1,8 +1,8 @@
-// Polls a member's Raft status ten times per second and emits a `pulse` event whenever it changes.
+// Polls a member's Raft status ten times per second and emits a `status` event whenever it changes.
 import type { Clock, MemberRaftStatus, MemberApi } from '../../store/index.js';
 import type { ConsoleEvent } from './events.js';
 
-export type MemberStatusEvent = Omit<Extract<ConsoleEvent, { type: 'pulse' }>, 'at' | 'member'>;
+export type MemberStatusEvent = Omit<Extract<ConsoleEvent, { type: 'status' }>, 'at' | 'member'>;
 
 const pollIntervalMs = 100;
 /**
@@ -11,19 +11,17 @@ const pollIntervalMs = 100;
  */
 const lateHeartbeats = 3;
 
-const roles = { leader: 'leads', follower: 'follows', candidate: 'asks' } as const;
-
 /** Starts polling and returns a function that stops it. */
 export function pollMemberStatus(
   node: MemberApi,
   clock: Clock,
-  onStatus: (pulse: MemberStatusEvent) => void,
+  onStatus: (raftStatus: MemberStatusEvent) => void,
 ): () => void {
   let last = '';
   const poll = (): void => {
-    const pulse = toStatusEvent(node, node.raftStatus());
-    const text = JSON.stringify(pulse);
-    if (text !== last) onStatus(pulse);
+    const raftStatus = toStatusEvent(node, node.raftStatus());
+    const text = JSON.stringify(raftStatus);
+    if (text !== last) onStatus(raftStatus);
     last = text;
     cancel = clock.after(pollIntervalMs, poll);
   };
@@ -33,20 +31,20 @@ export function pollMemberStatus(
   };
 }
 
-function toStatusEvent(node: MemberApi, pulse: MemberRaftStatus): MemberStatusEvent {
-  const { role, term, leader, lastIndex, commitIndex, appliedIndex, electionTimeoutMs } = pulse;
-  const isLate = role !== 'leader' && pulse.electionElapsedMs >= lateHeartbeats * pollIntervalMs;
+function toStatusEvent(node: MemberApi, raftStatus: MemberRaftStatus): MemberStatusEvent {
+  const { role, term, leader, lastIndex, commitIndex, appliedIndex } = raftStatus;
+  const isLate = role !== 'leader' && raftStatus.electionElapsedMs >= lateHeartbeats * pollIntervalMs;
   return {
-    type: 'pulse',
-    role: roles[role],
+    type: 'status',
+    role,
     ...(leader !== 0n && { leader: node.nameOf(leader) }),
     term,
     saved: lastIndex,
     committed: commitIndex,
     applied: appliedIndex,
-    heardMs: isLate ? pulse.electionElapsedMs : 0,
-    patienceMs: isLate ? electionTimeoutMs : 0,
+    sinceHeartbeatMs: isLate ? raftStatus.electionElapsedMs : 0,
+    electionTimeoutMs: isLate ? raftStatus.electionTimeoutMs : 0,
     revision: node.header().revision,
-    ...(pulse.compactRevision > 0 && { compacted: pulse.compactRevision }),
+    ...(raftStatus.compactRevision > 0 && { compacted: raftStatus.compactRevision }),
   };
 }

@@ -57,7 +57,7 @@ export class PerfettoFile {
       this.#collector.handleEvent(event);
       if (event.type === 'entry') this.#onLogEntry(event);
       else if (event.type === 'saved') this.#onPersisted(event);
-      else if (event.type === 'pulse') this.#onMemberStatus(event);
+      else if (event.type === 'status') this.#onMemberStatus(event);
     }
     return this.#flush();
   }
@@ -164,7 +164,7 @@ export class PerfettoFile {
     role,
     term,
     at,
-  }: Extract<ConsoleEvent, { type: 'pulse' }>): void {
+  }: Extract<ConsoleEvent, { type: 'status' }>): void {
     const member = this.#member(name);
     const { pid } = member;
     const now = `${role} in term ${term}`;

@@ -41,7 +41,7 @@ interface RecordedRequest extends Pick<Received, 'method' | 'parent'> {
 }
 
 /** Maps a completed filter of the request pipeline to the stage that it ends. */
-const stageByFilter: Readonly<Record<string, RequestStage>> = { authorization: 'permission' };
+const stageByFilter: Readonly<Record<string, RequestStage>> = { authorization: 'auth' };
 
 /**
  * As in kube-apiserver, only these groups continue the client's trace. Otherwise any client could
@@ -81,18 +81,18 @@ export class Recorder {
     if (faultInjector)
       this.#stops.push(
         faultInjector.listen({
-          held: ({ id, gate }) => {
-            this.#emit({ type: 'held', id, gate });
+          held: ({ id, gate: breakpoint }) => {
+            this.#emit({ type: 'held', id, breakpoint });
           },
-          released: ({ id, gate }) => {
-            this.#emit({ type: 'released', id, gate });
+          released: ({ id, gate: breakpoint }) => {
+            this.#emit({ type: 'released', id, breakpoint });
           },
         }),
       );
     if (node && filter === undefined)
       this.#stops.push(
-        pollMemberStatus(node, clock, (pulse) => {
-          this.#emit(pulse);
+        pollMemberStatus(node, clock, (raftStatus) => {
+          this.#emit(raftStatus);
         }),
       );
   }
@@ -148,12 +148,12 @@ export class Recorder {
         this.#emit({ type: 'applied', index: marked.index, revision: marked.revision }, atMs);
         return;
       case 'copied':
-        this.#emit({ type: 'copied', revision: marked.revision }, atMs);
+        this.#emit({ type: 'snapshot', revision: marked.revision }, atMs);
         return;
       case 'watched': {
         const { revision, ids, watchers } = marked;
         if (watchers > 0)
-          this.#emit({ type: 'told', revision, ids, more: watchers - ids.length }, atMs);
+          this.#emit({ type: 'delivered', revision, ids, more: watchers - ids.length }, atMs);
       }
     }
   }
@@ -186,32 +186,32 @@ export class Recorder {
     switch (marked.mark) {
       case 'passed': {
         if (marked.name === 'authentication') this.#onAuthenticated(id, request, marked);
-        const station = stageByFilter[marked.name];
-        if (station) this.#emit({ type: 'passed', id, station }, atMs);
+        const stage = stageByFilter[marked.name];
+        if (stage) this.#emit({ type: 'passed', id, stage }, atMs);
         return;
       }
       case 'sent':
         request.sent = marked;
         return;
       case 'filled':
-        this.#emit({ type: 'passed', id, station: 'admission' }, atMs);
+        this.#emit({ type: 'passed', id, stage: 'admission' }, atMs);
         return;
       case 'checked':
-        this.#emit({ type: 'passed', id, station: 'rules' }, atMs);
+        this.#emit({ type: 'passed', id, stage: 'validation' }, atMs);
         return;
       case 'asked': {
         const write = describeWrite(marked.txn);
         if (write === undefined) return;
         if (request.recordsDetails) {
           const changes = defaultedFields(request.method, request.sent, write.value);
-          if (changes.length > 0) this.#emit({ type: 'filled', id, changes }, atMs);
+          if (changes.length > 0) this.#emit({ type: 'defaulted', id, changes }, atMs);
         }
-        this.#emit({ type: 'asks', id, ...write.payload }, atMs);
+        this.#emit({ type: 'txn', id, ...write.payload }, atMs);
         return;
       }
       case 'answered': {
         const { code, message } = marked;
-        this.#emit({ type: 'answered', id, code, ...(message !== undefined && { message }) }, atMs);
+        this.#emit({ type: 'response', id, code, ...(message !== undefined && { message }) }, atMs);
         return;
       }
       case 'ended':

@@ -7,7 +7,7 @@ import type { ConsoleEvent, FieldChange } from './events.js';
 import { protobufToJson } from '../storage/stored-protobuf.js';
 
 interface WriteDescription {
-  readonly payload: Omit<Extract<ConsoleEvent, { type: 'asks' }>, 'type' | 'at' | 'member' | 'id'>;
+  readonly payload: Omit<Extract<ConsoleEvent, { type: 'txn' }>, 'type' | 'at' | 'member' | 'id'>;
   /** The value to store, or undefined for a delete. */
   readonly value: Uint8Array | undefined;
 }

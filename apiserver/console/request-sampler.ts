@@ -8,7 +8,7 @@ type ReceivedRequest = Pick<
   Extract<TraceMark, { mark: 'received' }>,
   'method' | 'search' | 'userAgent' | 'atMs'
 >;
-export type RequestRate = Pick<Rate, 'requests' | 'writes' | 'followed' | 'overMs'>;
+export type RequestRate = Pick<Rate, 'requests' | 'writes' | 'sampled' | 'overMs'>;
 
 const maxSampledPerSecond = 50;
 /**
@@ -50,8 +50,8 @@ export class RequestSampler {
   }
 
   #startWindow(atMs: number): void {
-    const rate = { requests: this.#requests, writes: this.#writes, followed: this.#sampled };
-    if (rate.requests > rate.followed)
+    const rate = { requests: this.#requests, writes: this.#writes, sampled: this.#sampled };
+    if (rate.requests > rate.sampled)
       this.#onRate({ ...rate, overMs: atMs - this.#startedMs }, atMs);
     this.#startedMs = atMs;
     this.#requests = 0;

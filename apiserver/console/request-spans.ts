@@ -33,9 +33,9 @@ type OpenTrace = { -readonly [Member in keyof RequestTrace]: RequestTrace[Member
 
 const stepNameByStage: Readonly<Record<RequestStage, string>> = {
   client: 'client',
-  permission: 'authentication and authorization',
+  auth: 'authentication and authorization',
   admission: 'defaults and admission',
-  rules: 'validation',
+  validation: 'validation',
   transaction: 'transaction',
 };
 
@@ -82,10 +82,10 @@ export class RequestSpanCollector {
         return;
       case 'user':
       case 'passed':
-      case 'asks':
+      case 'txn':
       case 'held':
       case 'released':
-      case 'answered':
+      case 'response':
       case 'ended': {
         const requestTrace = this.#open.get(event.id);
         if (requestTrace) this.#onRequestEvent(requestTrace, event);
@@ -111,7 +111,7 @@ export class RequestSpanCollector {
 
   #onRequestEvent(
     requestTrace: OpenTrace,
-    event: EventOfType<'user' | 'passed' | 'asks' | 'held' | 'released' | 'answered' | 'ended'>,
+    event: EventOfType<'user' | 'passed' | 'txn' | 'held' | 'released' | 'response' | 'ended'>,
   ): void {
     switch (event.type) {
       case 'user':
@@ -119,18 +119,18 @@ export class RequestSpanCollector {
         if (event.trace) requestTrace.trace = event.trace;
         return;
       case 'passed':
-        addStep(requestTrace, stepNameByStage[event.station], event.at);
+        addStep(requestTrace, stepNameByStage[event.stage], event.at);
         return;
-      case 'asks':
+      case 'txn':
         requestTrace.key = event.key;
         return;
       case 'held':
-        addStep(requestTrace, `up to ${event.gate}`, event.at);
+        addStep(requestTrace, `up to ${event.breakpoint}`, event.at);
         return;
       case 'released':
-        addStep(requestTrace, `held before ${event.gate}`, event.at);
+        addStep(requestTrace, `held before ${event.breakpoint}`, event.at);
         return;
-      case 'answered':
+      case 'response':
         addStep(requestTrace, 'answer', event.at);
         requestTrace.code = event.code;
         if (event.message !== undefined) requestTrace.message = event.message;

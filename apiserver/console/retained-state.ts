@@ -9,7 +9,7 @@ const maxRequests = 1_000;
 const maxEventsPerRequest = 20;
 
 type RequestEvent = Extract<ConsoleEvent, { id: string; type: 'request' | RequestEventType }>;
-type RequestEventType = 'user' | 'passed' | 'asks' | 'held' | 'released' | 'answered';
+type RequestEventType = 'user' | 'passed' | 'txn' | 'held' | 'released' | 'response';
 
 export class RetainedState {
   /** The latest status and state event of each member. */
@@ -35,22 +35,22 @@ export class RetainedState {
 
   #retainEvent(event: ConsoleEvent): void {
     switch (event.type) {
-      case 'pulse':
+      case 'status':
         this.#members.set(`pulse ${event.member}`, event);
         return;
       case 'state':
         this.#members.set(`state ${event.member}`, event);
-        if (event.state === 'gone') this.#dropRequestsOf(event.member);
+        if (event.state === 'down') this.#dropRequestsOf(event.member);
         return;
       case 'request':
         if (this.#requests.size < maxRequests) this.#requests.set(event.id, [event]);
         return;
       case 'user':
       case 'passed':
-      case 'asks':
+      case 'txn':
       case 'held':
       case 'released':
-      case 'answered': {
+      case 'response': {
         const known = this.#requests.get(event.id);
         if (known && known.length < maxEventsPerRequest) known.push(event);
         return;

@@ -65,14 +65,14 @@ export class ViewerPermissions {
         const changes = event.changes.filter(({ key }) => mayRead(key));
         return { ...event, changes, more: event.more + event.changes.length - changes.length };
       }
-      case 'asks':
+      case 'txn':
         return mayRead(event.key) ? event : undefined;
       // These events describe other users and their requests, and may name objects that the viewer
       // cannot read.
       case 'request':
       case 'user':
-      case 'filled':
-      case 'answered':
+      case 'defaulted':
+      case 'response':
         return undefined;
       default:
         return event;

@@ -13,13 +13,13 @@ export const createMemberLinks = (
 ): readonly MemberLink[] =>
   members.map((member) => ({
     name: member.name,
-    order: (order) => {
-      member.order(order);
+    sendCommand: (command) => {
+      member.sendCommand(command);
     },
-    follow: (onEvents) =>
-      member.follow((events) => {
+    subscribe: (onEvents) =>
+      member.subscribe((events) => {
         for (const event of events)
-          if (event.type === 'pulse' && event.role === 'leads') onLeader(event.member);
+          if (event.type === 'status' && event.role === 'leader') onLeader(event.member);
         onEvents(events);
       }),
   }));

@@ -23,17 +23,17 @@ const fault =
 interface Subcommand {
   /** The kind of arguments. The command is sent once per argument, or once if it takes none. */
   readonly takes: 'members' | 'file' | 'nothing';
-  readonly order: (word: string) => ControlCommand;
+  readonly command: (word: string) => ControlCommand;
 }
 
 const subcommands: Readonly<Record<string, Subcommand>> = {
-  kill: { takes: 'members', order: fault('kill') },
-  pause: { takes: 'members', order: fault('pause') },
-  'cut-off': { takes: 'members', order: fault('cut off') },
-  'slow-disk': { takes: 'members', order: fault('slow disk') },
-  heal: { takes: 'members', order: (member) => ({ type: 'mend', member }) },
-  compact: { takes: 'nothing', order: () => ({ type: 'compact', revision: 0 }) },
-  restore: { takes: 'file', order: (file) => ({ type: 'restore', file: resolve(file) }) },
+  kill: { takes: 'members', command: fault('kill') },
+  pause: { takes: 'members', command: fault('pause') },
+  'cut-off': { takes: 'members', command: fault('cut off') },
+  'slow-disk': { takes: 'members', command: fault('slow disk') },
+  heal: { takes: 'members', command: (member) => ({ type: 'heal', member }) },
+  compact: { takes: 'nothing', command: () => ({ type: 'compact', revision: 0 }) },
+  restore: { takes: 'file', command: (file) => ({ type: 'restore', file: resolve(file) }) },
 };
 
 const usage = `expected one of ${Object.keys(subcommands).join(', ')}`;
@@ -56,7 +56,7 @@ export async function runControlCommand([
   if (!isValid[subcommand.takes]) throw new UsageError(argumentErrors[subcommand.takes]);
   const address = await readConsoleAddress();
   for (const word of subcommand.takes === 'nothing' ? [''] : args)
-    await sendCommand(address, subcommand.order(word));
+    await sendCommand(address, subcommand.command(word));
   return 0;
 }
 
@@ -71,10 +71,13 @@ async function readConsoleAddress(): Promise<ConsoleAddress> {
   }
 }
 
-async function sendCommand({ url, cookie }: ConsoleAddress, order: ControlCommand): Promise<void> {
+async function sendCommand(
+  { url, cookie }: ConsoleAddress,
+  command: ControlCommand,
+): Promise<void> {
   const headers = { 'Content-Type': 'application/json', Cookie: cookie };
-  const request = { method: 'POST', headers, body: JSON.stringify(order) };
-  const response = await fetch(new URL('orders', url), request).catch((cause: unknown) => {
+  const request = { method: 'POST', headers, body: JSON.stringify(command) };
+  const response = await fetch(new URL('commands', url), request).catch((cause: unknown) => {
     throw new Error('frontdesk learn is no longer running', { cause });
   });
   if (response.ok) return;

@@ -74,7 +74,7 @@ async function startLearnCluster(
   });
   cleanUpOnExit(members, flags['data-dir'] === undefined ? dir : undefined);
   await Promise.all(members.map((member) => member.start()));
-  const endpoints = members.map(({ places }) => places.clientUrl);
+  const endpoints = members.map(({ addresses }) => addresses.clientUrl);
   const store = await connectEtcd({ endpoints, connectMaxMs });
   cleanups.push(() => store.close());
   let leader = '';
@@ -121,11 +121,11 @@ async function startProxies(
   leader: () => string,
   cleanups: (() => void)[],
 ): Promise<{ readonly securePort: number; readonly clientPort: number }> {
-  const toLeader = async (portOf: (places: MemberAddresses) => number): Promise<number> => {
+  const toLeader = async (portOf: (addresses: MemberAddresses) => number): Promise<number> => {
     const proxy = await TcpProxy.listen(() => {
-      const running = members.filter(({ state }) => state === 'runs');
-      const chosen = running.find(({ name }) => name === leader()) ?? running[0];
-      return chosen && portOf(chosen.places);
+      const running = members.filter(({ state }) => state === 'running');
+      const selection = running.find(({ name }) => name === leader()) ?? running[0];
+      return selection && portOf(selection.addresses);
     });
     cleanups.push(() => {
       proxy.close();
@@ -133,7 +133,7 @@ async function startProxies(
     return proxy.port;
   };
   return {
-    securePort: await toLeader((places) => places.securePort),
+    securePort: await toLeader((addresses) => addresses.securePort),
     clientPort: await toLeader(({ clientUrl }) => Number(new URL(clientUrl).port)),
   };
 }
@@ -171,10 +171,10 @@ async function createMembers(
   count: number,
   onStateChange: (name: string, state: MemberProcess['state']) => void,
 ): Promise<readonly MemberProcess[]> {
-  const places = await loadMemberAddresses(dir, count);
-  const initialCluster = places.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
+  const addresses = await loadMemberAddresses(dir, count);
+  const initialCluster = addresses.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
   const [, program = ''] = process.argv;
-  return places.map(
+  return addresses.map(
     (address) =>
       new MemberProcess(
         address,
@@ -209,15 +209,15 @@ async function loadMemberAddresses(
   const known = await readFile(file, 'utf8').catch(() => undefined);
   if (known !== undefined) {
     // Safe because this function wrote the file.
-    const places = JSON.parse(known) as readonly MemberAddresses[];
-    if (places.length !== count)
+    const addresses = JSON.parse(known) as readonly MemberAddresses[];
+    if (addresses.length !== count)
       throw new UsageError(
-        `${dir} holds a cluster of ${places.length}: --members=${places.length}`,
+        `${dir} holds a cluster of ${addresses.length}: --members=${addresses.length}`,
       );
-    return places.map((address) => ({ ...address, dataDir: join(dir, address.name) }));
+    return addresses.map((address) => ({ ...address, dataDir: join(dir, address.name) }));
   }
   const ports = await freePorts(3 * count);
-  const places = Array.from({ length: count }, (_, at): MemberAddresses => {
+  const addresses = Array.from({ length: count }, (_, at): MemberAddresses => {
     const [securePort = 0, peerPort = 0, clientPort = 0] = ports.slice(3 * at, 3 * at + 3);
     const name = `member-${at + 1}`;
     return {
@@ -228,8 +228,8 @@ async function loadMemberAddresses(
       clientUrl: `http://127.0.0.1:${clientPort}`,
     };
   });
-  await writeFile(file, `${JSON.stringify(places, undefined, 2)}\n`);
-  return places;
+  await writeFile(file, `${JSON.stringify(addresses, undefined, 2)}\n`);
+  return addresses;
 }
 
 /** Copies the first member's kubeconfig and points it at the proxy. */
@@ -240,9 +240,9 @@ async function writeKubeconfig(
 ): Promise<string> {
   const [first] = members;
   if (first === undefined) throw new Error('there is no member');
-  const text = await readFile(join(first.places.dataDir, 'kubeconfig'), 'utf8');
+  const text = await readFile(join(first.addresses.dataDir, 'kubeconfig'), 'utf8');
   const path = join(dir, 'kubeconfig');
-  const own = `127.0.0.1:${first.places.securePort}`;
+  const own = `127.0.0.1:${first.addresses.securePort}`;
   await writeFile(path, text.replaceAll(own, `127.0.0.1:${port}`), { mode: 0o600 });
   return path;
 }

@@ -22,33 +22,33 @@ const maxLogTailLength = 4_000;
 const maxBufferedEvents = 1_000;
 
 export class MemberProcess implements MemberLink {
-  readonly places: MemberAddresses;
+  readonly addresses: MemberAddresses;
   readonly #argv: readonly string[];
   readonly #onStateChange: (state: MemberState) => void;
   #child: ChildProcess | undefined;
-  #onEvents: ((facts: readonly ConsoleEvent[]) => void) | undefined;
+  #onEvents: ((events: readonly ConsoleEvent[]) => void) | undefined;
   /**
    * Events received before the console subscribed. They are buffered because some, such as the
    * leader's identity, are sent only once.
    */
   #bufferedEvents: ConsoleEvent[] = [];
-  #state: MemberState = 'gone';
+  #state: MemberState = 'down';
   #log = '';
   /** Active fault commands, which are sent again to a restarted process. */
   readonly #activeFaults = new Map<MemberControlCommand['type'], MemberControlCommand>();
 
   constructor(
-    places: MemberAddresses,
+    addresses: MemberAddresses,
     argv: readonly string[],
     onStateChange: (state: MemberState) => void,
   ) {
-    this.places = places;
+    this.addresses = addresses;
     this.#argv = argv;
     this.#onStateChange = onStateChange;
   }
 
   get name(): string {
-    return this.places.name;
+    return this.addresses.name;
   }
 
   get state(): MemberState {
@@ -65,7 +65,7 @@ export class MemberProcess implements MemberLink {
   async start(): Promise<void> {
     if (this.#state === 'paused') {
       this.#child?.kill('SIGCONT');
-      this.#setState('runs');
+      this.#setState('running');
       return;
     }
     if (this.#child !== undefined) return;
@@ -73,11 +73,11 @@ export class MemberProcess implements MemberLink {
     const child = fork(program, argv, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     this.#child = child;
     this.#log = '';
-    this.#setState('starts');
+    this.#setState('starting');
     child.on('message', (message: FromMember) => {
-      if (this.#onEvents) this.#onEvents(message.facts);
+      if (this.#onEvents) this.#onEvents(message.events);
       else
-        this.#bufferedEvents = [...this.#bufferedEvents, ...message.facts].slice(
+        this.#bufferedEvents = [...this.#bufferedEvents, ...message.events].slice(
           -maxBufferedEvents,
         );
     });
@@ -86,7 +86,7 @@ export class MemberProcess implements MemberLink {
     });
     const exited = once(child, 'exit').then(() => {
       this.#child = undefined;
-      this.#setState('gone');
+      this.#setState('down');
     });
     const ready = new Promise<'ready'>((resolve) => {
       child.stdout?.once('data', () => {
@@ -99,8 +99,8 @@ export class MemberProcess implements MemberLink {
         `${this.name} exited during startup: ${this.#log.trim().split('\n').at(-1) ?? ''}`,
       );
     this.#send({ type: 'follow' });
-    for (const order of this.#activeFaults.values()) this.#send({ type: 'order', order });
-    this.#setState('runs');
+    for (const command of this.#activeFaults.values()) this.#send({ type: 'command', command });
+    this.#setState('running');
   }
 
   /** Simulates a crash: the process gets no chance to clean up. */
@@ -110,7 +110,7 @@ export class MemberProcess implements MemberLink {
 
   /** Suspends the process. Its sockets stay open but do not respond. */
   pause(): void {
-    if (this.#state !== 'runs') return;
+    if (this.#state !== 'running') return;
     if (process.platform === 'win32') throw new Error('Windows cannot pause a process');
     this.#child?.kill('SIGSTOP');
     this.#setState('paused');
@@ -128,7 +128,7 @@ export class MemberProcess implements MemberLink {
     clearTimeout(killTimer);
   }
 
-  follow(onEvents: (facts: readonly ConsoleEvent[]) => void): () => void {
+  subscribe(onEvents: (events: readonly ConsoleEvent[]) => void): () => void {
     this.#onEvents = onEvents;
     onEvents(this.#bufferedEvents);
     this.#bufferedEvents = [];
@@ -137,9 +137,10 @@ export class MemberProcess implements MemberLink {
     };
   }
 
-  order(order: MemberControlCommand): void {
-    if (order.type === 'cut' || order.type === 'slow') this.#activeFaults.set(order.type, order);
-    this.#send({ type: 'order', order });
+  sendCommand(command: MemberControlCommand): void {
+    if (command.type === 'cut' || command.type === 'slow')
+      this.#activeFaults.set(command.type, command);
+    this.#send({ type: 'command', command });
   }
 
   #send(message: ToMember): void {

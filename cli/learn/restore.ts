@@ -23,7 +23,10 @@ export async function restoreAll(
   const saved = await statusOfBackup(file);
   const { revision } = await store.status();
   const bumpRevision = Math.max(0, revision - saved.revision) + revisionMargin;
-  const initialCluster = members.map(({ name, places }) => ({ name, peerUrls: [places.peerUrl] }));
+  const initialCluster = members.map(({ name, addresses }) => ({
+    name,
+    peerUrls: [addresses.peerUrl],
+  }));
   try {
     // Restore into staging directories first, so that an invalid snapshot stops no member.
     for (const member of members) {
@@ -40,7 +43,7 @@ export async function restoreAll(
     }
     await Promise.all(members.map((member) => member.stop()));
     for (const member of members) {
-      const old = join(member.places.dataDir, 'member');
+      const old = join(member.addresses.dataDir, 'member');
       await rm(old, { recursive: true, force: true });
       await rename(join(stagingDir(member), 'member'), old);
     }
@@ -54,4 +57,4 @@ export async function restoreAll(
   return { revision: saved.revision + bumpRevision, at };
 }
 
-const stagingDir = ({ places }: MemberProcess): string => `${places.dataDir}.restored`;
+const stagingDir = ({ addresses }: MemberProcess): string => `${addresses.dataDir}.restored`;

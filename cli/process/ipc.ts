@@ -4,8 +4,9 @@ import type { MemberLink, MemberControlCommand } from '../../apiserver/console/m
 import type { ConsoleEvent } from '../../apiserver/console/events.js';
 
 export type ToMember =
-  { readonly type: 'follow' } | { readonly type: 'order'; readonly order: MemberControlCommand };
-export type FromMember = { readonly type: 'facts'; readonly facts: readonly ConsoleEvent[] };
+  | { readonly type: 'follow' }
+  | { readonly type: 'command'; readonly command: MemberControlCommand };
+export type FromMember = { readonly type: 'events'; readonly events: readonly ConsoleEvent[] };
 
 /** Limits unsent event batches. If the parent stops reading, events are dropped to bound memory. */
 const maxUnsentBatches = 500;
@@ -13,19 +14,19 @@ const maxUnsentBatches = 500;
 export function connectToParent(link: MemberLink): void {
   let unsent = 0;
   let isSubscribed = false;
-  const sendEvents = (facts: readonly ConsoleEvent[]): void => {
+  const sendEvents = (events: readonly ConsoleEvent[]): void => {
     if (!process.connected || unsent > maxUnsentBatches) return;
     unsent++;
-    const message: FromMember = { type: 'facts', facts };
+    const message: FromMember = { type: 'events', events };
     process.send?.(message, undefined, {}, () => {
       unsent--;
     });
   };
   process.on('message', (message: Partial<ToMember>) => {
-    if (message.type === 'order' && message.order) link.order(message.order);
+    if (message.type === 'command' && message.command) link.sendCommand(message.command);
     if (message.type !== 'follow' || isSubscribed) return;
     isSubscribed = true;
-    link.follow(sendEvents);
+    link.subscribe(sendEvents);
   });
   // The channel must not keep the process alive.
   process.channel?.unref();

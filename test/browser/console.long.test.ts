@@ -54,7 +54,7 @@ describeWithBrowser('the console', (executablePath) => {
     kubectl.run(['create', 'configmap', name, '--from-literal=greeting=hello']);
   /** Locates the row of a key or a member. */
   const findRow = (name: string | RegExp): Locator =>
-    page.locator('#score .pick').filter({ hasText: name }).first();
+    page.locator('#diagram .clickable').filter({ hasText: name }).first();
 
   it('shows the store and the leader', async () => {
     await waitForHeading('How Kubernetes stores its data');

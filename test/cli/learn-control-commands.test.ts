@@ -22,8 +22,8 @@ it.each(['heal', 'mend'])('learn %s heals the named member, or all by default', 
     await runControlCommand([name, 'member-2']);
     await runControlCommand([name]);
     expect(received).toEqual([
-      { type: 'mend', member: 'member-2' },
-      { type: 'mend', member: 'all' },
+      { type: 'heal', member: 'member-2' },
+      { type: 'heal', member: 'all' },
     ]);
   } finally {
     env.restore();

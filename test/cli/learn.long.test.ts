@@ -69,18 +69,18 @@ describe('learn', () => {
     const create = (name: string) => kubectl.run(['create', 'configmap', name]);
     expect(await create('first')).toMatchObject({ code: 0 });
     const viewer = await Viewer.login(session.link);
-    const sight = await viewer.look();
-    expect(sight.hello).toMatchObject({ members: ['member-1', 'member-2', 'member-3'] });
+    const stream = await viewer.look();
+    expect(stream.hello).toMatchObject({ members: ['member-1', 'member-2', 'member-3'] });
 
-    await viewer.sendCommand({ type: 'hold', gate: 'transaction', client: 'kubectl' });
+    await viewer.sendCommand({ type: 'hold', breakpoint: 'transaction', client: 'kubectl' });
     const waiting = create('held');
-    const { member } = await sight.fact('held');
+    const { member } = await stream.event('held');
     await viewer.sendCommand({ type: 'fault', member, fault: 'kill' });
-    await sight.fact('state', (fact) => fact.member === member && fact.state === 'gone');
+    await stream.event('state', (event) => event.member === member && event.state === 'down');
     expect((await waiting).code).not.toBe(0);
     expect(await create('after')).toMatchObject({ code: 0 });
-    await viewer.sendCommand({ type: 'mend', member });
-    await sight.fact('state', (fact) => fact.member === member && fact.state === 'runs');
+    await viewer.sendCommand({ type: 'heal', member });
+    await stream.event('state', (event) => event.member === member && event.state === 'running');
     viewer.disconnect();
 
     const [sessionDir = ''] = (await readdir(dir)).filter((name) =>

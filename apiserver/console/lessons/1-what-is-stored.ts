@@ -10,7 +10,7 @@ export const whatIsStored: Lesson = {
     {
       before: `Start with a read. List the [namespaces](${links.namespace}), the named groups that objects are organized in.`,
       command: 'kubectl get namespaces',
-      until: { type: 'answered', verb: 'list', plural: 'namespaces', code: 200 },
+      until: { type: 'response', verb: 'list', plural: 'namespaces', code: 200 },
       after: 'Each namespace in the output is one key in the store. A read changes nothing.',
     },
     {
@@ -23,7 +23,7 @@ export const whatIsStored: Lesson = {
     {
       before: 'Read the key from the store.',
       command: 'frontdesk inspect /registry/configmaps/default/notes',
-      until: { type: 'answered', path: '/inspect/v1/keys', code: 200 },
+      until: { type: 'response', path: '/inspect/v1/keys', code: 200 },
       after: `The value is the object as JSON. The store numbers its changes, and each number is a [revision](${links.revision}). \`create\` is the revision that created this key, \`mod\` is the revision that last modified it, and \`version\` counts the writes to it.`,
     },
     {

@@ -23,7 +23,7 @@ export const onePodOneKey: Lesson = {
     {
       before: 'List the Pods.',
       command: 'kubectl get pods',
-      until: { type: 'answered', verb: 'list', plural: 'pods', code: 200 },
+      until: { type: 'response', verb: 'list', plural: 'pods', code: 200 },
       after:
         'Keys are sorted, and these all have the prefix `/registry/pods/default/`. A list is therefore a range read: it returns every key with that prefix.',
     },

@@ -17,7 +17,7 @@ export const backupAndRestore: Lesson = {
     {
       before: 'Save a snapshot.',
       command: 'frontdesk snapshot save backup.db',
-      until: { type: 'copied' },
+      until: { type: 'snapshot' },
       after: '`backup.db` contains the whole store as it is now, in etcd’s snapshot format.',
     },
     {
@@ -37,12 +37,12 @@ export const backupAndRestore: Lesson = {
     {
       before: 'Check that the object is back.',
       command: 'kubectl get configmap treasure -o yaml',
-      until: { type: 'answered', verb: 'get', plural: 'configmaps', code: 200 },
+      until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
       after: 'It is back. Any write that was made after the snapshot is lost.',
     },
   ],
   recap:
     'A restore returns the whole store to the time of the snapshot. Take snapshots regularly, and test that you can restore them.',
   realCluster: `You save a snapshot with \`etcdctl snapshot save\`. To [restore it](${links.recovery}), you stop the API servers and etcd, run \`etcdutl snapshot restore\` for each member, and start them again.`,
-  again: 'kubectl delete configmap treasure',
+  cleanup: 'kubectl delete configmap treasure',
 };

@@ -4,7 +4,7 @@ import type { ConsoleEvent, Time } from '../events.js';
 
 export type LessonAction = { readonly at: Time } & (
   | {
-      readonly type: 'answered';
+      readonly type: 'response';
       readonly verb: string;
       readonly plural: string;
       /** The path without its query string. */
@@ -20,16 +20,16 @@ export type LessonAction = { readonly at: Time } & (
       readonly bytes: number;
     }
   /** A watch received an event. */
-  | { readonly type: 'told' }
+  | { readonly type: 'delivered' }
   | {
       readonly type: 'member';
       readonly state: Extract<ConsoleEvent, { type: 'state' }>['state'];
-      readonly led: boolean;
+      readonly wasLeader: boolean;
       /** The number of unhealthy members after this change. */
-      readonly away: number;
+      readonly unhealthy: number;
     }
   | { readonly type: 'compacted' }
-  | { readonly type: 'copied' }
+  | { readonly type: 'snapshot' }
   | { readonly type: 'restored' }
 );
 
@@ -53,7 +53,7 @@ export class ActionDetector {
         if (this.#openRequests.size > maxOpenRequests) this.#openRequests.delete(oldest);
         return [];
       }
-      case 'answered':
+      case 'response':
         return this.#onResponse(event);
       case 'ended':
         this.#openRequests.delete(event.id);
@@ -63,13 +63,13 @@ export class ActionDetector {
           const [, , plural = ''] = key.split('/');
           return { type, at, plural, version, bytes };
         });
-      case 'told':
-        return event.ids.length > 0 ? [{ type: 'told', at }] : [];
+      case 'delivered':
+        return event.ids.length > 0 ? [{ type: 'delivered', at }] : [];
       case 'state':
         return [this.#onMemberState(event)];
-      case 'pulse':
+      case 'status':
         return this.#onMemberStatus(event);
-      case 'copied':
+      case 'snapshot':
       case 'restored':
         return [{ type: event.type, at }];
       default:
@@ -85,18 +85,24 @@ export class ActionDetector {
     id,
     code,
     at,
-  }: Extract<ConsoleEvent, { type: 'answered' }>): readonly LessonAction[] {
+  }: Extract<ConsoleEvent, { type: 'response' }>): readonly LessonAction[] {
     const request = this.#openRequests.get(id);
     if (request === undefined) return [];
     const { verb, plural, path } = request;
     const ms = at - request.at;
-    return [{ type: 'answered', at, verb, plural, path: path.replace(/\?.*/, ''), code, ms }];
+    return [{ type: 'response', at, verb, plural, path: path.replace(/\?.*/, ''), code, ms }];
   }
 
   #onMemberState({ member, state, at }: Extract<ConsoleEvent, { type: 'state' }>): LessonAction {
-    if (state === 'runs') this.#unhealthy.delete(member);
+    if (state === 'running') this.#unhealthy.delete(member);
     else this.#unhealthy.add(member);
-    return { type: 'member', at, state, led: member === this.#leader, away: this.#unhealthy.size };
+    return {
+      type: 'member',
+      at,
+      state,
+      wasLeader: member === this.#leader,
+      unhealthy: this.#unhealthy.size,
+    };
   }
 
   /** Detects a compaction once, although every member reports it. */
@@ -104,7 +110,7 @@ export class ActionDetector {
     leader,
     compacted = 0,
     at,
-  }: Extract<ConsoleEvent, { type: 'pulse' }>): readonly LessonAction[] {
+  }: Extract<ConsoleEvent, { type: 'status' }>): readonly LessonAction[] {
     // Keep the last leader during an election, so that its failure can be attributed to the leader.
     this.#leader = leader ?? this.#leader;
     const before = this.#compacted;

@@ -21,7 +21,7 @@ export interface Lesson {
   /** Set if the UI shows write latency during the lesson. */
   readonly measures?: true;
   /** A command that deletes the lesson's objects, so that it can be repeated. */
-  readonly again?: string;
+  readonly cleanup?: string;
 }
 
 /** One step of a lesson. Its texts may use Markdown `code` and [links](https://…). */
@@ -31,7 +31,7 @@ export interface LessonStep {
   /** A one-line shell command. */
   readonly command: string;
   /** The equivalent control command, which the UI offers as a button. */
-  readonly order?: ControlCommand;
+  readonly control?: ControlCommand;
   readonly until: ActionMatcher;
   /** Explains the result. It must be true however the step was completed. */
   readonly after: string;

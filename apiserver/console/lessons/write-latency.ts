@@ -28,7 +28,7 @@ export class WriteLatencyTracker {
       case 'request':
         setBounded(this.#receivedAt, event.id, event.at);
         return;
-      case 'asks': {
+      case 'txn': {
         const receivedAt = this.#receivedAt.get(event.id);
         if (receivedAt !== undefined)
           setBounded(this.#writes, event.id, { bytes: event.bytes, receivedAt });
@@ -47,7 +47,7 @@ export class WriteLatencyTracker {
             write.committedAt ??= event.at;
         }
         return;
-      case 'answered':
+      case 'response':
         this.#onResponse(event.id, event.at);
         return;
       default:

@@ -38,7 +38,7 @@ function ErrorBanner({ app }: { readonly app: AppState }) {
     : app.errorMessage.value;
   if (text === '') return null;
   return (
-    <p id="complaint" role="alert">
+    <p id="error-banner" role="alert">
       {text}
     </p>
   );
@@ -78,7 +78,7 @@ function KeyFilter({ app }: { readonly app: AppState }) {
           type="button"
           style={{ left: `${left - 78}px`, top: `${ruler - 11}px`, fontSize: `${text - 1}px` }}
           onClick={() => {
-            app.choose({ type: 'table', folder: prefix });
+            app.select({ type: 'table', folder: prefix });
           }}
         >
           As a table

@@ -34,8 +34,8 @@ afterAll(async () => {
 
 const create = (name: string, agent = 'kubectl/v1.36.0'): Promise<HttpResponse> =>
   server.post(configmaps, configmap(name), { 'User-Agent': agent, 'Audit-Id': `create-${name}` });
-const setBreakpoint = (gate: Breakpoint) =>
-  viewer.sendCommand({ type: 'hold', gate, client: 'kubectl' });
+const setBreakpoint = (breakpoint: Breakpoint) =>
+  viewer.sendCommand({ type: 'hold', breakpoint, client: 'kubectl' });
 
 it('denies control commands to a viewer that authenticated with an API token', async () => {
   const { json } = await server.post(
@@ -53,16 +53,16 @@ it('denies control commands to a viewer that authenticated with an API token', a
 describe('a breakpoint on the next kubectl write', () => {
   it.each(['admission', 'transaction', 'disk'] as const)(
     'pauses the write before %s until released, without blocking other clients',
-    async (gate) => {
-      expect(await setBreakpoint(gate)).toMatchObject({ code: 204 });
-      expect(await create(`other-${gate}`, 'controller/v1')).toMatchObject({ code: 201 });
-      const created = create(gate);
-      const { id } = await stream.fact('held', (fact) => fact.gate === gate);
-      expect(id).toBe(`create-${gate}`);
-      expect(await server.request(`${configmaps}/${gate}`)).toMatchObject({ code: 404 });
+    async (breakpoint) => {
+      expect(await setBreakpoint(breakpoint)).toMatchObject({ code: 204 });
+      expect(await create(`other-${breakpoint}`, 'controller/v1')).toMatchObject({ code: 201 });
+      const created = create(breakpoint);
+      const { id } = await stream.event('held', (event) => event.breakpoint === breakpoint);
+      expect(id).toBe(`create-${breakpoint}`);
+      expect(await server.request(`${configmaps}/${breakpoint}`)).toMatchObject({ code: 404 });
       expect(await viewer.sendCommand({ type: 'release', id })).toMatchObject({ code: 204 });
       expect(await created).toMatchObject({ code: 201 });
-      await stream.fact('released', (fact) => fact.id === id);
+      await stream.event('released', (event) => event.id === id);
     },
   );
 
@@ -71,12 +71,12 @@ describe('a breakpoint on the next kubectl write', () => {
     ['transaction', 'late'],
   ] as const)(
     'discards the write if the client disconnects while paused before %s',
-    async (gate, name) => {
-      await setBreakpoint(gate);
+    async (breakpoint, name) => {
+      await setBreakpoint(breakpoint);
       const left = startAbortableCreate(name);
-      const { id } = await stream.fact('held', (fact) => fact.id === `create-${name}`);
+      const { id } = await stream.event('held', (event) => event.id === `create-${name}`);
       left.destroy();
-      await stream.fact('released', (fact) => fact.id === id);
+      await stream.event('released', (event) => event.id === id);
       expect(await create(`after-${name}`)).toMatchObject({ code: 201 });
       expect(await server.request(`${configmaps}/${name}`)).toMatchObject({ code: 404 });
       expect(logged).not.toContain('request failed');
@@ -95,12 +95,12 @@ describe('request timeouts', () => {
     const secondConsole = await pausedServer.server.openConsole({ port: 0, mayControl: true });
     const secondViewer = await Viewer.login(secondConsole.newLink());
     const seen = await secondViewer.look();
-    await secondViewer.sendCommand({ type: 'hold', gate: 'disk', client: 'kubectl' });
+    await secondViewer.sendCommand({ type: 'hold', breakpoint: 'disk', client: 'kubectl' });
     const agent = { 'User-Agent': 'kubectl/v1.36.0' };
     const held = pausedServer.post(configmaps, configmap('held'), agent);
-    const { id } = await seen.fact('held');
+    const { id } = await seen.event('held');
     const behind = pausedServer.post(configmaps, configmap('behind'), { 'Audit-Id': 'behind' });
-    await seen.fact('asks', (fact) => fact.id === 'behind');
+    await seen.event('txn', (event) => event.id === 'behind');
     // Advance by four times the request timeout.
     clock.advance(4 * 60_000);
     await secondViewer.sendCommand({ type: 'release', id });
@@ -115,11 +115,13 @@ describe('conflicting commands from two viewers', () => {
     const other = await Viewer.login(page.newLink());
     const theirs = await other.look();
     await setBreakpoint('admission');
-    await theirs.fact('armed', ({ gates }) => gates.includes('admission'));
-    const since = stream.facts.length;
-    await other.sendCommand({ type: 'unhold', gate: 'admission' });
+    await theirs.event('armed', ({ breakpoints }) => breakpoints.includes('admission'));
+    const since = stream.events.length;
+    await other.sendCommand({ type: 'unhold', breakpoint: 'admission' });
     await stream.until(() =>
-      stream.facts.slice(since).some((fact) => fact.type === 'armed' && fact.gates.length === 0),
+      stream.events
+        .slice(since)
+        .some((event) => event.type === 'armed' && event.breakpoints.length === 0),
     );
     expect(await create('free')).toMatchObject({ code: 201 });
     other.disconnect();
@@ -128,11 +130,11 @@ describe('conflicting commands from two viewers', () => {
 
 describe('control commands', () => {
   it.each([
-    [{ type: 'hold', gate: 'nowhere', client: 'kubectl' }, 'invalid control command'],
+    [{ type: 'hold', breakpoint: 'nowhere', client: 'kubectl' }, 'invalid control command'],
     [{ type: 'fault', member: 'nobody', fault: 'cut off' }, 'member nobody not found'],
     [{ type: 'fault', member: 'default', fault: 'kill' }, 'cannot stop itself'],
-  ])('rejects %j: %s', async (order, why) => {
-    expect(await viewer.sendCommand(order)).toMatchObject({
+  ])('rejects %j: %s', async (command, why) => {
+    expect(await viewer.sendCommand(command)).toMatchObject({
       code: 400,
       text: expect.stringContaining(why),
     });

@@ -31,8 +31,8 @@ function cluster(): {
   const orders = new ControlCommands(
     links,
     undefined,
-    (fact) => {
-      emitted.push(fact);
+    (event) => {
+      emitted.push(event);
     },
     () => clock.now(),
   );
@@ -50,14 +50,14 @@ function cluster(): {
     faultInjectors,
     emitted,
     hold() {
-      orders.execute({ type: 'hold', gate: 'transaction', client: 'kubectl' });
+      orders.execute({ type: 'hold', breakpoint: 'transaction', client: 'kubectl' });
       first?.track('write', 'kubectl/v1');
       void first?.at('transaction', 'write')?.catch(() => undefined);
     },
   };
 }
 
-const state = (member: string, now: 'gone' | 'paused' | 'runs'): ConsoleEvent => ({
+const state = (member: string, now: 'down' | 'paused' | 'running'): ConsoleEvent => ({
   type: 'state',
   at: 0,
   member,
@@ -71,10 +71,14 @@ describe('a paused write', () => {
     expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([true, true, true]);
     expect(faultInjectors.map(({ armed }) => armed)).toEqual([[], [], []]);
     orders.execute({ type: 'release', id: 'write' });
-    expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([false, false, false]);
+    expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([
+      false,
+      false,
+      false,
+    ]);
   });
 
-  it.each(['gone', 'paused'] as const)(
+  it.each(['down', 'paused'] as const)(
     'no longer suspends timeouts once its member is %s',
     (now) => {
       const { orders, faultInjectors, hold } = cluster();
@@ -87,10 +91,10 @@ describe('a paused write', () => {
 
 it('restores breakpoints on a member that restarts', () => {
   const { orders, faultInjectors } = cluster();
-  orders.execute({ type: 'hold', gate: 'disk', client: 'kubectl' });
-  orders.handleEvent(state('member-2', 'gone'));
+  orders.execute({ type: 'hold', breakpoint: 'disk', client: 'kubectl' });
+  orders.handleEvent(state('member-2', 'down'));
   faultInjectors[1]?.disarm('disk');
-  orders.handleEvent(state('member-2', 'runs'));
+  orders.handleEvent(state('member-2', 'running'));
   expect(faultInjectors[1]?.armed).toEqual(['disk']);
 });
 
@@ -99,24 +103,30 @@ it('broadcasts an event when a fault is injected or healed', () => {
   orders.execute({ type: 'fault', member: 'member-2', fault: 'cut off' });
   orders.execute({ type: 'fault', member: 'member-3', fault: 'slow disk' });
   expect([faultInjectors[1]?.isCutOff, faultInjectors[2]?.syncDelayMs]).toEqual([true, 400]);
-  orders.execute({ type: 'mend', member: 'member-2' });
+  orders.execute({ type: 'heal', member: 'member-2' });
   expect(faultInjectors[1]?.isCutOff).toBe(false);
   expect(
-    emitted.map((fact) => (fact.type === 'state' ? `${fact.member} ${fact.state}` : '')),
-  ).toEqual(['member-2 cut off', 'member-3 slow disk', 'member-2 runs']);
+    emitted.map((event) => (event.type === 'state' ? `${event.member} ${event.state}` : '')),
+  ).toEqual(['member-2 cut off', 'member-3 slow disk', 'member-2 running']);
 });
 
 it('heals the former leader by the name "leader" after leadership has moved', () => {
   const { orders, faultInjectors } = cluster();
   const progress = { term: 1, saved: 1, committed: 1, applied: 1, revision: 1 };
   const reportLeader = (member: string): void => {
-    const pulse = { type: 'pulse', role: 'leads', heardMs: 0, patienceMs: 0, ...progress } as const;
-    orders.handleEvent({ at: 0, member, ...pulse });
+    const raftStatus = {
+      type: 'status',
+      role: 'leader',
+      sinceHeartbeatMs: 0,
+      electionTimeoutMs: 0,
+      ...progress,
+    } as const;
+    orders.handleEvent({ at: 0, member, ...raftStatus });
   };
   reportLeader('member-2');
   orders.execute({ type: 'fault', member: 'leader', fault: 'cut off' });
   expect(faultInjectors[1]?.isCutOff).toBe(true);
   reportLeader('member-3');
-  orders.execute({ type: 'mend', member: 'leader' });
+  orders.execute({ type: 'heal', member: 'leader' });
   expect(faultInjectors.map(({ isCutOff }) => isCutOff)).toEqual([false, false, false]);
 });

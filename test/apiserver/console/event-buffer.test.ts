@@ -22,15 +22,15 @@ function overflowBuffer(chronicle: EventBuffer): void {
   for (let at = 0; at < 5_000; at++) {
     const id = `passing-${at}`;
     const message = 'x'.repeat(1_000);
-    const answered: ConsoleEvent = { ...of, type: 'answered', id, code: 409, message };
-    chronicle.publish([request(id, 'create'), answered, { ...of, type: 'ended', id }]);
+    const response: ConsoleEvent = { ...of, type: 'response', id, code: 409, message };
+    chronicle.publish([request(id, 'create'), response, { ...of, type: 'ended', id }]);
   }
 }
 
 const retainedTypes = (chronicle: EventBuffer, id: string): readonly string[] =>
   chronicle.buffered
     .flatMap(({ events }) => events)
-    .filter((fact) => 'id' in fact && fact.id === id)
+    .filter((event) => 'id' in event && event.id === id)
     .map(({ type }) => type);
 
 describe('after the event buffer overflows', () => {
@@ -40,10 +40,10 @@ describe('after the event buffer overflows', () => {
       request('held', 'create'),
       { ...of, type: 'user', id: 'held', user: 'ada' },
     ]);
-    chronicle.publish([{ ...of, type: 'held', id: 'held', gate: 'admission' }]);
+    chronicle.publish([{ ...of, type: 'held', id: 'held', breakpoint: 'admission' }]);
     overflowBuffer(chronicle);
     expect(retainedTypes(chronicle, 'held')).toEqual(['request', 'user', 'held']);
-    chronicle.publish([{ ...of, type: 'released', id: 'held', gate: 'admission' }]);
+    chronicle.publish([{ ...of, type: 'released', id: 'held', breakpoint: 'admission' }]);
     chronicle.publish([{ ...of, type: 'ended', id: 'held' }]);
     overflowBuffer(chronicle);
     expect(retainedTypes(chronicle, 'held')).toEqual([]);
@@ -54,7 +54,7 @@ describe('after the event buffer overflows', () => {
     chronicle.publish([request('watch', 'watch')]);
     overflowBuffer(chronicle);
     expect(retainedTypes(chronicle, 'watch')).toEqual(['request']);
-    chronicle.publish([{ ...of, type: 'state', state: 'gone' }]);
+    chronicle.publish([{ ...of, type: 'state', state: 'down' }]);
     overflowBuffer(chronicle);
     expect(retainedTypes(chronicle, 'watch')).toEqual([]);
   });

@@ -30,7 +30,7 @@ afterAll(async () => {
 
 const text = 'x'.repeat(100_000);
 const largeEvent = (id: string): ConsoleEvent => ({
-  type: 'answered',
+  type: 'response',
   id,
   code: 200,
   message: text,
@@ -44,13 +44,13 @@ it('a slow client does not block others and is resynchronized when it resumes', 
   const quick = await viewer.look();
   for (let at = 0; at < 400; at++) {
     chronicle.publish([largeEvent(`${at}`)]);
-    await quick.fact('answered', ({ id }) => id === `${at}`);
+    await quick.event('response', ({ id }) => id === `${at}`);
   }
   expect(quick.hellos).toBe(1);
   // Although 40 MB were emitted, the backlog of the slow client is not buffered.
   expect(responses[0]?.writableLength).toBeLessThan(1_000_000);
   slow.response.resume();
-  await slow.fact('answered', ({ id }) => id === '399');
+  await slow.event('response', ({ id }) => id === '399');
   expect(slow.hellos).toBe(2);
-  expect(slow.facts.length).toBeLessThan(300);
+  expect(slow.events.length).toBeLessThan(300);
 });

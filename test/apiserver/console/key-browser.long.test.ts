@@ -47,7 +47,7 @@ const at = (key: string, more = ''): string =>
 
 describe('key details', () => {
   it('include the object as YAML and its change history', async () => {
-    await server.post(configmaps, configmap('told', { greeting: 'hello' }));
+    await server.post(configmaps, configmap('delivered', { greeting: 'hello' }));
     const patch = { method: 'PATCH', headers: { 'Content-Type': 'application/merge-patch+json' } };
     await server.request(`${configmaps}/told`, { ...patch, body: '{"data":{"greeting":"bye"}}' });
     const { value, history } = await viewer.json<Key>(at('configmaps/default/told'));
@@ -70,7 +70,7 @@ describe('key details', () => {
   });
 
   it('quote shell metacharacters in the etcdctl command', async () => {
-    const role = { kind: 'ClusterRole', metadata: { name: 'x;touch ${IFS}here' }, rules: [] };
+    const role = { kind: 'ClusterRole', metadata: { name: 'x;touch ${IFS}here' }, validation: [] };
     await server.post('/apis/rbac.authorization.k8s.io/v1/clusterroles', role);
     const { etcdctl } = await viewer.json<Key>(at('clusterroles/x;touch ${IFS}here'));
     expect(etcdctl).toBe("etcdctl get '/registry/clusterroles/x;touch ${IFS}here'");
@@ -229,8 +229,10 @@ describe('a viewer with limited permissions', () => {
       kind: 'Secret',
     });
     await server.post(configmaps, configmap('open'));
-    await stream.fact('changed', ({ changes }) => changes.some(({ key }) => key.endsWith('/open')));
-    const serializedEvents = JSON.stringify(stream.facts);
+    await stream.event('changed', ({ changes }) =>
+      changes.some(({ key }) => key.endsWith('/open')),
+    );
+    const serializedEvents = JSON.stringify(stream.events);
     expect(serializedEvents).not.toContain('secrets');
     expect(serializedEvents).not.toContain('system:masters');
     const { keys } = await theirs.json<Keys>('/keys');
@@ -238,7 +240,7 @@ describe('a viewer with limited permissions', () => {
       new Set(['configmaps']),
     );
     expect(await theirs.get(at('secrets/default/hid'))).toMatchObject({ code: 404 });
-    expect(await theirs.sendCommand({ type: 'mend', member: recorded.name })).toMatchObject({
+    expect(await theirs.sendCommand({ type: 'heal', member: recorded.name })).toMatchObject({
       code: 403,
     });
     theirs.disconnect();

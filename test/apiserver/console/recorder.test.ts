@@ -15,22 +15,22 @@ afterAll(() => server.stop());
 function startRecorder(): {
   clock: ManualClock;
   trace: Trace;
-  facts: ConsoleEvent[];
+  events: ConsoleEvent[];
   stop: () => void;
 } {
   const clock = new ManualClock();
   const trace = new Trace(clock);
-  const facts: ConsoleEvent[] = [];
+  const events: ConsoleEvent[] = [];
   const recorder = new Recorder(
     { name: 'one', clock, trace, node: undefined, faultInjector: undefined, nameOf: String },
     (some) => {
-      facts.push(...some);
+      events.push(...some);
     },
   );
   return {
     clock,
     trace,
-    facts,
+    events,
     stop() {
       recorder.stop();
     },
@@ -46,25 +46,25 @@ const receiveRequest = (
   trace.mark?.('received', { id, method: 'GET', path: '/api/v1/pods', search, userAgent });
 
 it('records 50 requests per second in detail and only counts the rest', () => {
-  const { clock, trace, facts, stop } = startRecorder();
+  const { clock, trace, events, stop } = startRecorder();
   clock.advance(1_000);
-  const followed = Array.from({ length: 200 }, (_, index) => receiveRequest(trace, `r${index}`));
-  expect(followed.filter((isFollowed) => isFollowed === true)).toHaveLength(50);
+  const sampled = Array.from({ length: 200 }, (_, index) => receiveRequest(trace, `r${index}`));
+  expect(sampled.filter((isFollowed) => isFollowed === true)).toHaveLength(50);
   clock.advance(1_000);
   receiveRequest(trace, 'next');
   clock.advance(100);
-  expect(facts.filter(({ type }) => type === 'request')).toHaveLength(51);
-  expect(facts.find(({ type }) => type === 'rate')).toMatchObject({ requests: 200, followed: 50 });
+  expect(events.filter(({ type }) => type === 'request')).toHaveLength(51);
+  expect(events.find(({ type }) => type === 'rate')).toMatchObject({ requests: 200, sampled: 50 });
   stop();
   expect(trace.mark).toBeUndefined();
 });
 
 it('limits the number of recorded watches', () => {
   const { trace, stop } = startRecorder();
-  const followed = Array.from({ length: 500 }, (_, index) =>
+  const sampled = Array.from({ length: 500 }, (_, index) =>
     receiveRequest(trace, `w${index}`, 'anybody', 'watch=1'),
   );
-  expect(followed.filter((isFollowed) => isFollowed === true)).toHaveLength(100);
+  expect(sampled.filter((isFollowed) => isFollowed === true)).toHaveLength(100);
   stop();
 });
 
@@ -78,24 +78,24 @@ it('records kubectl requests and watches even above the sampling limit', () => {
 });
 
 it('records the fields set by defaulting and admission, but no Secret values', async () => {
-  const facts: ConsoleEvent[] = [];
+  const events: ConsoleEvent[] = [];
   let onEvents: () => void = () => undefined;
-  const stop = server.server.link.follow((some) => {
-    facts.push(...some);
+  const stop = server.server.link.subscribe((some) => {
+    events.push(...some);
     onEvents();
   });
   const ended = (id: string): Promise<void> =>
     new Promise((resolve) => {
       onEvents = () => {
-        if (facts.some((fact) => fact.type === 'ended' && fact.id === id)) resolve();
+        if (events.some((event) => event.type === 'ended' && event.id === id)) resolve();
       };
       onEvents();
     });
-  await server.post(configmaps, configmap('told'), { 'Audit-Id': 'plain' });
+  await server.post(configmaps, configmap('delivered'), { 'Audit-Id': 'plain' });
   await ended('plain');
-  expect(facts).toContainEqual(
+  expect(events).toContainEqual(
     expect.objectContaining({
-      type: 'filled',
+      type: 'defaulted',
       id: 'plain',
       changes: expect.arrayContaining([{ path: 'metadata.namespace', new: 'default' }]) as unknown,
     }),
@@ -104,7 +104,7 @@ it('records the fields set by defaulting and admission, but no Secret values', a
   const path = '/api/v1/namespaces/default/secrets';
   await server.post(path, secret, { 'Audit-Id': 'secret' });
   await ended('secret');
-  const serializedEvents = JSON.stringify(facts);
+  const serializedEvents = JSON.stringify(events);
   expect(serializedEvents).toContain('/registry/secrets/default/hidden');
   expect(serializedEvents).not.toContain('sesame');
   expect(serializedEvents).not.toContain(Buffer.from('sesame').toString('base64'));

@@ -92,8 +92,8 @@ describe('console authentication', () => {
 
   it('is read-only unless control is enabled', async () => {
     const viewer = await Viewer.login(page.newLink());
-    const order = { type: 'hold', gate: 'admission', client: 'kubectl' };
-    expect(await viewer.sendCommand(order)).toMatchObject({ code: 403 });
+    const command = { type: 'hold', breakpoint: 'admission', client: 'kubectl' };
+    expect(await viewer.sendCommand(command)).toMatchObject({ code: 403 });
     expect(await viewer.sendCommand(null)).toMatchObject({ code: 400 });
   });
 

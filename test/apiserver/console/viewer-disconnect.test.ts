@@ -47,7 +47,7 @@ async function leave(viewer: Viewer, { response }: ViewerStream): Promise<void> 
 
 /** Sets a breakpoint and pauses a kubectl write at it. */
 async function pauseWrite(viewer: Viewer): Promise<{ readonly held: Promise<void> }> {
-  await viewer.sendCommand({ type: 'hold', gate: 'admission', client: 'kubectl' });
+  await viewer.sendCommand({ type: 'hold', breakpoint: 'admission', client: 'kubectl' });
   faultInjector.track('write', 'kubectl/v1');
   const held = faultInjector.at('admission', 'write') ?? Promise.resolve();
   // Events are batched, so flush the batch.
@@ -75,7 +75,7 @@ it('resumes timeouts when a paused write ends after the last viewer disconnected
 it('clears breakpoints after the last viewer disconnects', async () => {
   const viewer = await Viewer.login(page.newLink());
   const stream = await viewer.look();
-  await viewer.sendCommand({ type: 'hold', gate: 'admission', client: 'kubectl' });
+  await viewer.sendCommand({ type: 'hold', breakpoint: 'admission', client: 'kubectl' });
   expect(faultInjector.armed).toEqual(['admission']);
   await leave(viewer, stream);
   clock.advance(2 * viewerCheckMs);
@@ -89,6 +89,6 @@ it('shows a reconnecting viewer that a member is still partitioned', async () =>
   await leave(viewer, stream);
   clock.advance(2 * viewerCheckMs);
   const later = await viewer.look();
-  await later.fact('state', ({ state }) => state === 'cut off');
+  await later.event('state', ({ state }) => state === 'cut off');
   viewer.disconnect();
 });

@@ -17,11 +17,11 @@ it.each(['at once', 'later'])(
         return when === 'later' ? Promise.resolve(verdict) : verdict;
       },
     };
-    const sight = new ViewerPermissions({ authorizer, resourceOf }, () => clock.monotonic());
+    const stream = new ViewerPermissions({ authorizer, resourceOf }, () => clock.monotonic());
     const canReadPod = async (): Promise<boolean | undefined> => {
-      sight.keyFilter(ada)?.('/registry/pods/default/web');
+      stream.keyFilter(ada)?.('/registry/pods/default/web');
       await new Promise(setImmediate);
-      return sight.keyFilter(ada)?.('/registry/pods/default/web');
+      return stream.keyFilter(ada)?.('/registry/pods/default/web');
     };
     expect(await canReadPod()).toBe(true);
     allowed = false;

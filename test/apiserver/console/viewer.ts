@@ -40,7 +40,7 @@ export class Viewer {
 
   sendCommand(command: ControlCommand | object | null): Promise<ConsoleResponse> {
     const headers = { cookie: this.#cookie, 'content-type': 'application/json' };
-    return requestConsole(new URL('/orders', this.url), {
+    return requestConsole(new URL('/commands', this.url), {
       method: 'POST',
       headers,
       body: JSON.stringify(command),
@@ -80,7 +80,7 @@ export class Viewer {
 /** Collects the events received on one stream. */
 export class ViewerStream {
   readonly response: IncomingMessage;
-  readonly facts: ConsoleEvent[] = [];
+  readonly events: ConsoleEvent[] = [];
   hello: Record<string, unknown> | undefined;
   hellos = 0;
   #text = '';
@@ -110,15 +110,15 @@ export class ViewerStream {
     });
   }
 
-  async fact<Type extends ConsoleEvent['type']>(
+  async event<Type extends ConsoleEvent['type']>(
     type: Type,
-    predicate: (fact: Extract<ConsoleEvent, { type: Type }>) => boolean = () => true,
+    predicate: (event: Extract<ConsoleEvent, { type: Type }>) => boolean = () => true,
   ): Promise<Extract<ConsoleEvent, { type: Type }>> {
     const find = (): Extract<ConsoleEvent, { type: Type }> | undefined =>
-      this.facts.find(
-        (fact): fact is Extract<ConsoleEvent, { type: Type }> =>
+      this.events.find(
+        (event): event is Extract<ConsoleEvent, { type: Type }> =>
           // Safe because the type field was just checked.
-          fact.type === type && predicate(fact as Extract<ConsoleEvent, { type: Type }>),
+          event.type === type && predicate(event as Extract<ConsoleEvent, { type: Type }>),
       );
     await this.until(() => find() !== undefined);
     const found = find();
@@ -132,9 +132,9 @@ export class ViewerStream {
       // Safe because the hello message is a JSON object.
       this.hello = JSON.parse(data) as Record<string, unknown>;
       this.hellos++;
-    } else if (name === 'facts') {
+    } else if (name === 'events') {
       // Safe because the server sends this type.
-      for (const fact of JSON.parse(data) as ConsoleEvent[]) this.facts.push(fact);
+      for (const event of JSON.parse(data) as ConsoleEvent[]) this.events.push(event);
     }
   }
 }

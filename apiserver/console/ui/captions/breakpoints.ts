@@ -22,28 +22,30 @@ const breakpointLabels: Readonly<Record<string, string>> = {
 
 export const pausedCaption: RequestCaptionTemplate = {
   scene: 'held',
-  say: ({ request }) =>
-    `Held ${breakpointLabels[request.holds.at(-1)?.gate ?? ''] ?? 'in progress'}.`,
-  more: (context) =>
+  headline: ({ request }) =>
+    `Held ${breakpointLabels[request.holds.at(-1)?.breakpoint ?? ''] ?? 'in progress'}.`,
+  description: (context) =>
     `${requesterName(context.request)} is waiting. The write resumes after five minutes at most. ${describeQueue(context)}`,
-  evidence: (context) => pausedPanel(context),
+  panel: (context) => pausedPanel(context),
 };
 
 export const disconnectedCaption: RequestCaptionTemplate = {
-  scene: 'left',
-  say: ({ request }) => `${subjectOf(request)} disconnected.`,
-  more: ({ request }) =>
-    ['disk', 'followers'].includes(request.holds.at(-1)?.gate ?? '')
+  scene: 'disconnected',
+  headline: ({ request }) => `${subjectOf(request)} disconnected.`,
+  description: ({ request }) =>
+    ['disk', 'followers'].includes(request.holds.at(-1)?.breakpoint ?? '')
       ? 'The write was already submitted to Raft, so it continues without the client.'
       : 'The request is canceled. Nothing was written.',
-  evidence: ({ request }) => terminal(request, dim('^C')),
+  panel: ({ request }) => terminal(request, dim('^C')),
 };
 
 /** Builds the detail panel for the request's state at its breakpoint. */
 function pausedPanel({ eventStore, request, frame }: RequestCaptionContext): DetailPanel {
-  switch (request.holds.at(-1)?.gate) {
+  switch (request.holds.at(-1)?.breakpoint) {
     case 'transaction':
-      return request.filled ? inColumns(formatYamlDiff(request.filled)) : transactionPanel(request);
+      return request.defaulted
+        ? inColumns(formatYamlDiff(request.defaulted))
+        : transactionPanel(request);
     case 'disk':
       return transactionPanel(request);
     case 'followers':
@@ -61,14 +63,15 @@ function pausedPanel({ eventStore, request, frame }: RequestCaptionContext): Det
  * and overtake one that is paused earlier.
  */
 function describeQueue({ eventStore, request, frame: { real } }: RequestCaptionContext): string {
-  const gate = request.holds.at(-1)?.gate;
-  if (gate === 'admission' || gate === 'transaction') return 'Other writes are not blocked.';
+  const breakpoint = request.holds.at(-1)?.breakpoint;
+  if (breakpoint === 'admission' || breakpoint === 'transaction')
+    return 'Other writes are not blocked.';
   const waiting = [...eventStore.requests.values()].filter(
-    ({ id, asks, answered, endedAt }) =>
+    ({ id, txn, response, endedAt }) =>
       id !== request.id &&
-      asks !== undefined &&
-      asks.at <= real &&
-      (answered?.at ?? endedAt ?? Infinity) > real,
+      txn !== undefined &&
+      txn.at <= real &&
+      (response?.at ?? endedAt ?? Infinity) > real,
   ).length;
   return waiting === 0
     ? 'Later writes queue behind it.'

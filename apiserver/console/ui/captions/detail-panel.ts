@@ -6,7 +6,7 @@ import type { EventStore } from '../state/event-store.js';
 import { formatDuration, shortKey, formatBytes } from './format.js';
 import type { RequestRecord } from '../state/records.js';
 
-export type Tone = 'plain' | 'new' | 'no' | 'dim';
+export type Tone = 'plain' | 'new' | 'error' | 'dim';
 
 export interface PanelLine {
   readonly text: string;
@@ -21,7 +21,7 @@ export interface DetailPanel {
 export const plain = (text: string): PanelLine => ({ text, tone: 'plain' });
 export const dim = (text: string): PanelLine => ({ text, tone: 'dim' });
 export const added = (text: string): PanelLine => ({ text, tone: 'new' });
-export const errorLine = (text: string): PanelLine => ({ text, tone: 'no' });
+export const errorLine = (text: string): PanelLine => ({ text, tone: 'error' });
 
 export const big = (...lines: readonly PanelLine[]): DetailPanel => ({
   size: 'big',
@@ -85,20 +85,20 @@ export function formatYamlDiff(changes: readonly FieldChange[]): readonly PanelL
 }
 
 export function transactionPanel({
-  asks,
-  answered,
+  txn,
+  response,
   plural,
   namespace,
   name,
 }: RequestRecord): DetailPanel {
   // A stale resourceVersion is rejected before any transaction is sent, so fall back to the
   // response.
-  const expected = asks?.expected ?? answered?.expected ?? 0;
-  const key = shortKey(asks?.key ?? `${plural}/${namespace}/${name}`);
+  const expected = txn?.expected ?? response?.expected ?? 0;
+  const key = shortKey(txn?.key ?? `${plural}/${namespace}/${name}`);
   const condition = expected === 0 ? 'does not exist' : `is still at revision ${expected}`;
   const act =
-    asks?.deletes === true ? 'delete it' : `put it${asks ? `, ${formatBytes(asks.bytes)}` : ''}`;
-  const others = asks && asks.others > 0 ? `, and ${asks.others} more` : '';
+    txn?.deletes === true ? 'delete it' : `put it${txn ? `, ${formatBytes(txn.bytes)}` : ''}`;
+  const others = txn && txn.others > 0 ? `, and ${txn.others} more` : '';
   const otherwise = expected === 0 ? 'else 409 AlreadyExists' : 'else 409 Conflict';
   return big(plain(`if   ${key}  ${condition}`), plain(`then ${act}${others}`), dim(otherwise));
 }

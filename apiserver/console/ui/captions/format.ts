@@ -64,8 +64,8 @@ export function subjectOf(request: RequestRecord): string {
  * Returns the object's name. A create has no name in its URL, so the name comes from the key that
  * it writes.
  */
-export const nameOf = ({ name, asks }: RequestRecord): string =>
-  name === '' && asks !== undefined ? asks.key.slice(asks.key.lastIndexOf('/') + 1) : name;
+export const nameOf = ({ name, txn }: RequestRecord): string =>
+  name === '' && txn !== undefined ? txn.key.slice(txn.key.lastIndexOf('/') + 1) : name;
 
 export const describeObject = (request: RequestRecord): string =>
   nameOf(request) === '' ? request.plural : `${kindOf(request.plural)} ${nameOf(request)}`;
@@ -88,7 +88,7 @@ const numbers = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'e
 export const numberWord = (value: number): string => numbers[value] ?? String(value);
 export const sentenceCase = capitalize;
 
-const stateLabels: Readonly<Record<string, string>> = { gone: 'down', starts: 'starting' };
+const stateLabels: Readonly<Record<string, string>> = { down: 'down', starting: 'starting' };
 
 /** Returns the display text for a member's state. */
 export const stateLabel = (state: string): string => stateLabels[state] ?? state;

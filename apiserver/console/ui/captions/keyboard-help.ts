@@ -16,7 +16,7 @@ const keys: readonly (readonly [string, string])[] = [
 ];
 
 export const helpCaption: SelectionCaption = {
-  say: 'Keyboard shortcuts',
-  more: 'Click any item for details. Drag the timeline to the right to go back in time.',
-  evidence: inColumns(keys.map(([key, description]) => plain(`${key.padEnd(9)} ${description}`))),
+  headline: 'Keyboard shortcuts',
+  description: 'Click any item for details. Drag the timeline to the right to go back in time.',
+  panel: inColumns(keys.map(([key, description]) => plain(`${key.padEnd(9)} ${description}`))),
 };

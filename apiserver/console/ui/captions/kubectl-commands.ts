@@ -83,16 +83,16 @@ const resultByVerb: Readonly<Record<string, string>> = {
 
 /** Returns the line that the client prints for the response. */
 export function formatOutcome(request: RequestRecord): string {
-  const { answered, verb, plural, path } = request;
+  const { response, verb, plural, path } = request;
   const name = nameOf(request);
-  if (answered === undefined) return '';
-  if (answered.code >= 400) return `${answered.code} ${statusReasons[answered.code] ?? 'Error'}`;
+  if (response === undefined) return '';
+  if (response.code >= 400) return `${response.code} ${statusReasons[response.code] ?? 'Error'}`;
   if (!isInteractive(request))
-    return `${answered.code} ${answered.code === 201 ? 'Created' : 'OK'}`;
+    return `${response.code} ${response.code === 201 ? 'Created' : 'OK'}`;
   const result = isScale(path)
     ? 'scaled'
     : (resultByFieldManager[getFieldManager(path)] ?? resultByVerb[verb]);
-  if (result === undefined) return `${answered.code} OK`;
+  if (result === undefined) return `${response.code} OK`;
   if (verb === 'delete') return `${typeOf(request)} "${name}" deleted`;
   return name === '' ? `${kindOf(plural)} ${result}` : `${typeOf(request)}/${name} ${result}`;
 }

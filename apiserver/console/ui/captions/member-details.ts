@@ -5,7 +5,11 @@ import { plain } from './detail-panel.js';
 import { formatDuration, stateLabel } from './format.js';
 import type { SelectionCaption } from './selection.js';
 
-const roles = { leads: 'is the leader', follows: 'is a follower', asks: 'is a candidate' } as const;
+const roles = {
+  leader: 'is the leader',
+  follower: 'is a follower',
+  candidate: 'is a candidate',
+} as const;
 
 export function memberCaption(
   eventStore: EventStore,
@@ -15,8 +19,8 @@ export function memberCaption(
   const members = membersAt(eventStore, real);
   const member = members.find((each) => each.name === name);
   if (member === undefined)
-    return { say: name, more: 'This member has not reported its status yet.' };
-  const { state, role, term, silenceMs, patienceMs } = member;
+    return { headline: name, description: 'This member has not reported its status yet.' };
+  const { state, role, term, silenceMs, electionTimeoutMs } = member;
   const record = eventStore.member(name);
   const steps = [
     ['received', record.received],
@@ -32,18 +36,18 @@ export function memberCaption(
     : `is ${stateLabel(state)}`;
   const heartbeatNote =
     silenceMs > 0
-      ? `No heartbeat for ${formatDuration(silenceMs)}. Its election timeout is ${formatDuration(patienceMs)}.`
-      : role === 'leads'
+      ? `No heartbeat for ${formatDuration(silenceMs)}. Its election timeout is ${formatDuration(electionTimeoutMs)}.`
+      : role === 'leader'
         ? 'It sends heartbeats to the followers.'
         : leader
           ? `The leader is ${leader.name}.`
           : 'There is no leader.';
   return {
-    say: `${name} ${status}.`,
-    more: isResponsive(member)
+    headline: `${name} ${status}.`,
+    description: isResponsive(member)
       ? `Term ${term}. ${heartbeatNote}`
       : 'It keeps the log entries on its disk.',
-    evidence: {
+    panel: {
       size: 'big',
       columns: [
         steps.flatMap(([what, entries]) => {

@@ -4,13 +4,13 @@ import { isResponsive, quorumSize } from '../view-model/members.js';
 import { numberWord, pluralize, sentenceCase, stateLabel } from './format.js';
 import type { MemberCaptionTemplate, CaptionContext } from './types.js';
 
-const stateOf = ({ members, beat }: CaptionContext): string =>
-  members.find(({ name }) => name === beat.member)?.state ?? 'runs';
+const stateOf = ({ members, cue }: CaptionContext): string =>
+  members.find(({ name }) => name === cue.member)?.state ?? 'running';
 
 /** Returns true if the member was the leader when the event happened. */
-function wasLeader({ eventStore, beat }: CaptionContext): boolean {
-  const pulses = eventStore.member(beat.member ?? '').pulses;
-  return pulses.findLast(({ at }) => at <= beat.at)?.role === 'leads';
+function wasLeader({ eventStore, cue }: CaptionContext): boolean {
+  const raftStatuses = eventStore.member(cue.member ?? '').raftStatuses;
+  return raftStatuses.findLast(({ at }) => at <= cue.at)?.role === 'leader';
 }
 
 const describeQuorum = ({ members }: CaptionContext): string => {
@@ -39,98 +39,98 @@ const logPanel = ({ members }: CaptionContext) => {
 export const memberCaptions: readonly MemberCaptionTemplate[] = [
   {
     scene: 'fault',
-    when: (context) => stateOf(context) === 'gone' && wasLeader(context),
-    say: () => 'The leader is down.',
-    more: (context) =>
-      `${context.beat.member ?? ''} has stopped. It keeps the log entries on its disk.\n${describeQuorum(context)}`,
-    evidence: logPanel,
+    when: (context) => stateOf(context) === 'down' && wasLeader(context),
+    headline: () => 'The leader is down.',
+    description: (context) =>
+      `${context.cue.member ?? ''} has stopped. It keeps the log entries on its disk.\n${describeQuorum(context)}`,
+    panel: logPanel,
   },
   {
     scene: 'fault',
-    when: (context) => stateOf(context) === 'gone',
-    say: ({ beat }) => `${beat.member ?? 'A member'} is down.`,
-    more: (context) => describeQuorum(context),
-    evidence: logPanel,
+    when: (context) => stateOf(context) === 'down',
+    headline: ({ cue }) => `${cue.member ?? 'A member'} is down.`,
+    description: (context) => describeQuorum(context),
+    panel: logPanel,
   },
   {
     scene: 'fault',
     when: (context) => stateOf(context) === 'slow disk',
-    say: ({ beat }) => `${beat.member ?? 'A member'} has a slow disk.`,
-    more: () => 'A write is committed as soon as the fastest quorum has it on disk.',
-    evidence: logPanel,
+    headline: ({ cue }) => `${cue.member ?? 'A member'} has a slow disk.`,
+    description: () => 'A write is committed as soon as the fastest quorum has it on disk.',
+    panel: logPanel,
   },
   {
     scene: 'fault',
     when: (context) => stateOf(context) === 'cut off',
-    say: ({ beat }) => `${beat.member ?? 'A member'} is cut off.`,
-    more: (context) =>
+    headline: ({ cue }) => `${cue.member ?? 'A member'} is cut off.`,
+    description: (context) =>
       `A network partition separates it from the other members. ${describeQuorum(context)}`,
-    evidence: logPanel,
+    panel: logPanel,
   },
   {
     scene: 'fault',
-    say: ({ beat }) => `${beat.member ?? 'A member'} is paused.`,
-    more: (context) =>
+    headline: ({ cue }) => `${cue.member ?? 'A member'} is paused.`,
+    description: (context) =>
       `To the other members, a paused process looks like a crashed one. ${describeQuorum(context)}`,
-    evidence: logPanel,
+    panel: logPanel,
   },
   {
-    scene: 'silence',
-    say: () => 'No heartbeat from a leader.',
-    more: () =>
+    scene: 'no heartbeat',
+    headline: () => 'No heartbeat from a leader.',
+    description: () =>
       'Each follower has a randomized election timeout. The first one to time out starts an election.',
-    evidence: logPanel,
+    panel: logPanel,
   },
   {
-    scene: 'vote',
-    say: ({ beat }) => `${beat.member ?? 'A member'} starts an election.`,
-    more: ({ members }) =>
+    scene: 'election',
+    headline: ({ cue }) => `${cue.member ?? 'A member'} starts an election.`,
+    description: ({ members }) =>
       `This candidate needs ${numberWord(quorumSize(members.length))} of ${numberWord(members.length)} votes, including its own. Each member votes once per term.`,
-    evidence: logPanel,
+    panel: logPanel,
   },
   {
-    scene: 'leads',
-    say: ({ beat }) => `${beat.member ?? 'A member'} is the new leader.`,
-    more: ({ members, beat }) => {
-      const term = members.find(({ name }) => name === beat.member)?.term ?? 0;
+    scene: 'elected',
+    headline: ({ cue }) => `${cue.member ?? 'A member'} is the new leader.`,
+    description: ({ members, cue }) => {
+      const term = members.find(({ name }) => name === cue.member)?.term ?? 0;
       return `A quorum elected it for term ${term}. Waiting requests can continue.`;
     },
-    evidence: logPanel,
+    panel: logPanel,
   },
   {
-    scene: 'returns',
-    say: ({ beat, members }) => {
+    scene: 'recovered',
+    headline: ({ cue, members }) => {
       const last = Math.max(...members.map(({ saved }) => saved));
-      const own = members.find(({ name }) => name === beat.member)?.saved ?? last;
+      const own = members.find(({ name }) => name === cue.member)?.saved ?? last;
       const behind =
         last === own
           ? ''
           : `, ${numberWord(last - own)} ${last - own === 1 ? 'entry' : 'entries'} behind`;
-      return `${beat.member ?? 'A member'} recovered${behind}.`;
+      return `${cue.member ?? 'A member'} recovered${behind}.`;
     },
-    more: () => 'The leader replicates any entries that a member is missing.',
-    evidence: logPanel,
+    description: () => 'The leader replicates any entries that a member is missing.',
+    panel: logPanel,
   },
   {
     scene: 'caught up',
     when: ({ members }) => !members.every(isResponsive),
-    say: ({ beat }) => `${beat.member ?? 'A member'} has caught up.`,
-    more: () => 'It has received the log entries that it missed.',
-    evidence: logPanel,
+    headline: ({ cue }) => `${cue.member ?? 'A member'} has caught up.`,
+    description: () => 'It has received the log entries that it missed.',
+    panel: logPanel,
   },
   {
     scene: 'caught up',
-    say: () => 'Replication has caught up.',
-    more: () => 'Drag the timeline to the right to review what happened.',
-    evidence: logPanel,
+    headline: () => 'Replication has caught up.',
+    description: () => 'Drag the timeline to the right to review what happened.',
+    panel: logPanel,
   },
   {
     scene: 'busy',
-    say: ({ frame: { stream } }) =>
+    headline: ({ frame: { stream } }) =>
       stream
         ? `${stream.perSecond.toLocaleString('en')} requests per second.`
         : 'Too many requests to show each.',
-    more: ({ frame: { stream } }) =>
+    description: ({ frame: { stream } }) =>
       stream
         ? `Writes per second: ${stream.writesPerSecond.toLocaleString('en')}. The timeline is condensed. Pause to inspect it.`
         : 'The timeline was condensed. Drag it to the right to inspect it.',

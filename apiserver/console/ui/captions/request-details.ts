@@ -11,9 +11,9 @@ import type { SelectionCaption } from './selection.js';
 
 const stageLabels: Readonly<Record<RequestStage, string>> = {
   client: 'received',
-  permission: 'authentication, authorization',
+  auth: 'authentication, authorization',
   admission: 'defaults and admission',
-  rules: 'validation',
+  validation: 'validation',
   transaction: 'transaction',
 };
 
@@ -23,17 +23,17 @@ interface Milestone {
 }
 
 function listMilestones(eventStore: EventStore, request: RequestRecord): readonly Milestone[] {
-  const { passed, answered, asks, holds } = request;
+  const { passed, response, txn, holds } = request;
   const column = eventStore.column(request.place ?? Infinity);
   const index = column?.index;
   const milestones: { what: string; at: number | undefined }[] = [
-    ...requestStages.map((station) => ({ what: stageLabels[station], at: passed[station] })),
-    { what: 'sent to the store', at: asks?.at },
-    ...holds.flatMap(({ gate, from, to }) => [
-      { what: `held: ${gate}`, at: from },
-      { what: 'released', at: gate === 'followers' ? undefined : to },
+    ...requestStages.map((stage) => ({ what: stageLabels[stage], at: passed[stage] })),
+    { what: 'sent to the store', at: txn?.at },
+    ...holds.flatMap(({ breakpoint, from, to }) => [
+      { what: `held: ${breakpoint}`, at: from },
+      { what: 'released', at: breakpoint === 'followers' ? undefined : to },
     ]),
-    { what: `response ${answered?.code ?? ''}`, at: answered?.at },
+    { what: `response ${response?.code ?? ''}`, at: response?.at },
   ];
   if (index !== undefined) {
     milestones.push({ what: `entry ${index} in the log`, at: column?.at });
@@ -44,15 +44,18 @@ function listMilestones(eventStore: EventStore, request: RequestRecord): readonl
       at: column?.appliedAt,
     });
   }
-  milestones.push({ what: 'watch events sent', at: revisionOf(eventStore, request)?.told?.at });
+  milestones.push({
+    what: 'watch events sent',
+    at: revisionOf(eventStore, request)?.delivered?.at,
+  });
   return milestones
     .filter((milestone): milestone is Milestone => milestone.at !== undefined)
     .sort((a, b) => a.at - b.at);
 }
 
-function watcherLines(eventStore: EventStore, { told }: RevisionRecord): readonly PanelLine[] {
-  if (told === undefined) return [dim('no watch received this change')];
-  const names = [...told.ids].map((id) => {
+function watcherLines(eventStore: EventStore, { delivered }: RevisionRecord): readonly PanelLine[] {
+  if (delivered === undefined) return [dim('no watch received this change')];
+  const names = [...delivered.ids].map((id) => {
     const watch = eventStore.requests.get(id);
     return watch ? `${requesterName(watch)} watches ${watch.plural}` : 'a watch opened earlier';
   });
@@ -61,11 +64,11 @@ function watcherLines(eventStore: EventStore, { told }: RevisionRecord): readonl
   const lines = [...counts].map(([name, count]) =>
     plain(count > 1 ? `${name} (${count} times)` : name),
   );
-  return told.more > 0 ? [...lines, dim(`and ${told.more} more`)] : lines;
+  return delivered.more > 0 ? [...lines, dim(`and ${delivered.more} more`)] : lines;
 }
 
 export function requestCaption(eventStore: EventStore, request: RequestRecord): SelectionCaption {
-  const { at, answered, asks, filled = [], member, path, method, agent, user } = request;
+  const { at, response, txn, defaulted = [], member, path, method, agent, user } = request;
   const column = eventStore.column(request.place ?? Infinity);
   const record = revisionOf(eventStore, request);
   const milestones = listMilestones(eventStore, request);
@@ -87,19 +90,19 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
           plain(`entry ${column.index}, term ${column.term}`),
           plain(`revision ${record?.revision ?? 'none yet'}`),
         ];
-  const written = asks ? [...transactionPanel(request).columns.flat(), dim(' '), ...entry] : [];
+  const written = txn ? [...transactionPanel(request).columns.flat(), dim(' '), ...entry] : [];
   return {
-    say: formatCommand(request),
-    more: answered
-      ? `${formatOutcome(request)}, after ${formatDuration(answered.at - at)}.`
+    headline: formatCommand(request),
+    description: response
+      ? `${formatOutcome(request)}, after ${formatDuration(response.at - at)}.`
       : 'There is no response yet.',
     sheet: {
       lists: [
         { title: 'Timing', lines: times },
         { title: 'HTTP request', lines: call.map(plain) },
         ...(written.length > 0 ? [{ title: 'Store transaction', lines: written }] : []),
-        ...(filled.length > 0
-          ? [{ title: 'Defaults and admission', lines: formatYamlDiff(filled) }]
+        ...(defaulted.length > 0
+          ? [{ title: 'Defaults and admission', lines: formatYamlDiff(defaulted) }]
           : []),
         ...(record ? [{ title: 'Watches notified', lines: watcherLines(eventStore, record) }] : []),
       ],

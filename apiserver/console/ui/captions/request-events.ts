@@ -45,112 +45,114 @@ const describeHttpRequest = (context: RequestCaptionContext): string => {
 
 export const requestCaptions: readonly RequestCaptionTemplate[] = [
   {
-    scene: 'asks for',
+    scene: 'request',
     when: (context) => !isInteractive(context.request) && isStatus(context),
-    say: () => 'A controller updates a status.',
-    more: ({ request }) =>
+    headline: () => 'A controller updates a status.',
+    description: ({ request }) =>
       `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
-    evidence: (context) => big(plain(formatRequestLine(context))),
+    panel: (context) => big(plain(formatRequestLine(context))),
   },
   {
-    scene: 'asks for',
+    scene: 'request',
     when: ({ request }) => !isInteractive(request),
-    say: ({ request }) =>
+    headline: ({ request }) =>
       `A controller ${verbPhrases[request.verb] ?? 'updates'} ${describeTarget(request)}.`,
-    more: ({ request }) =>
+    description: ({ request }) =>
       `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
-    evidence: (context) => big(plain(formatRequestLine(context))),
+    panel: (context) => big(plain(formatRequestLine(context))),
   },
   {
-    scene: 'asks for',
+    scene: 'request',
     when: ({ request, summary }) => request.verb === 'create' && /^\d+ × /.test(summary),
-    say: ({ request, summary }) => `${subjectOf(request)} requests ${summary.split(',')[0] ?? ''}.`,
-    more: describeHttpRequest,
-    evidence: ({ request }) => terminal(request),
+    headline: ({ request, summary }) =>
+      `${subjectOf(request)} requests ${summary.split(',')[0] ?? ''}.`,
+    description: describeHttpRequest,
+    panel: ({ request }) => terminal(request),
   },
   {
-    scene: 'asks for',
-    say: ({ request }) =>
+    scene: 'request',
+    headline: ({ request }) =>
       `${subjectOf(request)} ${verbPhrases[request.verb] ?? 'updates'} ${describeTarget(request)}.`,
-    more: describeHttpRequest,
-    evidence: ({ request }) => terminal(request),
+    description: describeHttpRequest,
+    panel: ({ request }) => terminal(request),
   },
   {
-    scene: 'may',
-    say: () => 'Authentication and authorization',
-    more: ({ request }) =>
+    scene: 'auth',
+    headline: () => 'Authentication and authorization',
+    description: ({ request }) =>
       `The API server identifies the user, \`${request.user ?? 'unknown'}\`, and checks the permission to ${request.verb} ${request.plural}.`,
-    evidence: ({ request }) => terminal(request),
+    panel: ({ request }) => terminal(request),
   },
   {
-    scene: 'filled',
-    say: () => 'Defaults and admission',
-    more: () =>
+    scene: 'defaulted',
+    headline: () => 'Defaults and admission',
+    description: () =>
       'Omitted fields get default values. Admission plugins can then change or reject the object.',
-    evidence: ({ request }) => inColumns(formatYamlDiff(request.filled ?? [])),
+    panel: ({ request }) => inColumns(formatYamlDiff(request.defaulted ?? [])),
   },
   {
-    scene: 'rules',
-    say: () => 'Validation',
-    more: () => 'The API server checks that the object’s fields have allowed values.',
-    evidence: ({ request }) => inColumns(formatYamlDiff(request.filled ?? [])),
+    scene: 'validation',
+    headline: () => 'Validation',
+    description: () => 'The API server checks that the object’s fields have allowed values.',
+    panel: ({ request }) => inColumns(formatYamlDiff(request.defaulted ?? [])),
   },
   {
     scene: 'compare',
-    say: () => 'Write only if the key is unchanged.',
-    more: () =>
+    headline: () => 'Write only if the key is unchanged.',
+    description: () =>
       'The store compares and writes in one transaction. This is called compare-and-swap.',
-    evidence: ({ request }) => transactionPanel(request),
+    panel: ({ request }) => transactionPanel(request),
   },
   {
-    scene: 'written',
+    scene: 'appended',
     when: ({ members }) => members.length > 1,
-    say: () => 'The leader replicates the write.',
-    more: ({ leader }) =>
+    headline: () => 'The leader replicates the write.',
+    description: ({ leader }) =>
       `${leader?.name ?? 'The leader'} appends an entry to its Raft log and sends it to the followers.`,
-    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
-    scene: 'written',
-    say: () => 'The write is added to the log.',
-    more: () => 'The entry is saved to disk before it is applied.',
-    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    scene: 'appended',
+    headline: () => 'The write is added to the log.',
+    description: () => 'The entry is saved to disk before it is applied.',
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
-    scene: 'enough',
+    scene: 'committed',
     when: ({ members }) => members.length > 1,
-    say: describeCommit,
-    more: ({ members }) => {
+    headline: describeCommit,
+    description: ({ members }) => {
       const spare = members.length - quorumSize(members.length);
       const failures = `${numberWord(spare)} member${spare === 1 ? '' : 's'}`;
       return `A quorum (a majority) has the entry on disk. The cluster tolerates the failure of ${failures}.`;
     },
-    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
-    scene: 'enough',
-    say: () => 'Committed: the entry is on disk.',
-    more: () => 'A single member is its own quorum. A cluster of three tolerates one failure.',
-    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    scene: 'committed',
+    headline: () => 'Committed: the entry is on disk.',
+    description: () =>
+      'A single member is its own quorum. A cluster of three tolerates one failure.',
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
     scene: 'revision',
-    say: ({ revision }) => `Applied as revision ${revision}.`,
-    more: ({ members }) =>
+    headline: ({ revision }) => `Applied as revision ${revision}.`,
+    description: ({ members }) =>
       members.length > 1
         ? 'Each member applies the entry to its own copy of the key-value store.'
         : 'The entry is applied to the key-value store.',
-    evidence: (context) =>
+    panel: (context) =>
       big(
-        plain(`$ etcdctl get ${shellQuote(context.request.asks?.key ?? '')}`),
+        plain(`$ etcdctl get ${shellQuote(context.request.txn?.key ?? '')}`),
         dim(`revision ${context.revision}  ${context.summary}`),
       ),
   },
   {
-    scene: 'told',
-    say: () => 'Watches receive an event.',
-    more: () => 'A watch delivers each matching change, in revision order.',
-    evidence: ({ frame }) =>
+    scene: 'delivered',
+    headline: () => 'Watches receive an event.',
+    description: () => 'A watch delivers each matching change, in revision order.',
+    panel: ({ frame }) =>
       big(
         ...frame.watchers.map(({ name, last }) =>
           last === '' ? dim(name) : plain(`${name}: ${last}`),
@@ -158,54 +160,55 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
       ),
   },
   {
-    scene: 'answered',
-    say: ({ request }) =>
-      `${subjectOf(request)} gets a response in ${formatDuration((request.answered?.at ?? 0) - request.at)}.`,
-    more: () => 'The request is complete. Each change to a key is a dot in the store’s history.',
-    evidence: ({ request }) => terminal(request, added(formatOutcome(request))),
+    scene: 'response',
+    headline: ({ request }) =>
+      `${subjectOf(request)} gets a response in ${formatDuration((request.response?.at ?? 0) - request.at)}.`,
+    description: () =>
+      'The request is complete. Each change to a key is a dot in the store’s history.',
+    panel: ({ request }) => terminal(request, added(formatOutcome(request))),
   },
   {
     scene: 'read',
-    when: ({ request }) => request.verb === 'watch' && (request.answered?.code ?? 0) >= 400,
-    say: ({ request }) => `${subjectOf(request)} asks to watch ${request.plural}.`,
-    more: () => 'A watch can name a resourceVersion to receive the changes after it.',
-    evidence: ({ request }) => terminal(request),
+    when: ({ request }) => request.verb === 'watch' && (request.response?.code ?? 0) >= 400,
+    headline: ({ request }) => `${subjectOf(request)} asks to watch ${request.plural}.`,
+    description: () => 'A watch can name a resourceVersion to receive the changes after it.',
+    panel: ({ request }) => terminal(request),
   },
   {
     scene: 'read',
     when: ({ request }) => request.verb === 'watch',
-    say: ({ request }) => `${subjectOf(request)} watches ${request.plural}.`,
-    more: () => 'The request stays open, and the API server sends an event for each change.',
-    evidence: ({ request }) => terminal(request),
+    headline: ({ request }) => `${subjectOf(request)} watches ${request.plural}.`,
+    description: () => 'The request stays open, and the API server sends an event for each change.',
+    panel: ({ request }) => terminal(request),
   },
   {
     scene: 'read',
-    say: ({ request }) => `${subjectOf(request)} reads ${describeObject(request)}.`,
-    more: () => 'A read adds no log entry and creates no revision.',
-    evidence: ({ request }) => terminal(request),
+    headline: ({ request }) => `${subjectOf(request)} reads ${describeObject(request)}.`,
+    description: () => 'A read adds no log entry and creates no revision.',
+    panel: ({ request }) => terminal(request),
   },
   pausedCaption,
   disconnectedCaption,
   {
-    scene: 'waits',
-    say: ({ request }) => `${subjectOf(request)} waits for a leader.`,
-    more: ({ members }) =>
+    scene: 'no leader',
+    headline: ({ request }) => `${subjectOf(request)} waits for a leader.`,
+    description: ({ members }) =>
       `The request cannot continue until a quorum of ${numberWord(quorumSize(members.length))} members elects a leader.`,
-    evidence: ({ request }) => terminal(request, dim('▏')),
+    panel: ({ request }) => terminal(request, dim('▏')),
   },
   {
-    scene: 'no majority',
-    say: () => 'No quorum: the write must wait.',
-    more: ({ members }) =>
+    scene: 'no quorum',
+    headline: () => 'No quorum: the write must wait.',
+    description: ({ members }) =>
       `The entry is not committed until more than half of the ${members.length} members have it on disk.`,
-    evidence: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
   },
   {
-    scene: 'lost',
-    say: ({ request }) => `${subjectOf(request)} gets no response.`,
-    more: ({ request }) =>
+    scene: 'connection lost',
+    headline: ({ request }) => `${subjectOf(request)} gets no response.`,
+    description: ({ request }) =>
       `The connection to ${request.member} closed. The client cannot tell whether the write was committed.`,
-    evidence: ({ request }) => terminal(request, errorLine('error: the connection was closed')),
+    panel: ({ request }) => terminal(request, errorLine('error: the connection was closed')),
   },
   ...rejectionCaptions,
 ];
@@ -227,10 +230,10 @@ function describeTarget({ verb, plural, name }: RequestRecord): string {
  * Builds the quorum caption. More members than a quorum may have persisted the entry by the time it
  * commits.
  */
-function describeCommit({ eventStore, request, members, beat }: RequestCaptionContext): string {
+function describeCommit({ eventStore, request, members, cue }: RequestCaptionContext): string {
   const index = eventStore.column(request.place ?? Infinity)?.index ?? Infinity;
   const disks = [...eventStore.members.values()].filter(
-    ({ saved }) => (saved.whenReached(index) ?? Infinity) <= beat.at,
+    ({ saved }) => (saved.whenReached(index) ?? Infinity) <= cue.at,
   );
   return `Committed: ${disks.length} of ${members.length} members have it.`;
 }

@@ -14,11 +14,11 @@ const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hel
 
 /** The caption before any event, which explains the view and suggests a first command. */
 const introCaption = (frame: Frame, kubeconfig?: string): Caption => ({
-  say: 'How Kubernetes stores its data',
-  more:
+  headline: 'How Kubernetes stores its data',
+  description:
     'Requests pass through the API server (right) into an etcd-compatible store.\n' +
     'A dot is a change to a key. A square is a Raft log entry. To start, open Lessons.',
-  evidence:
+  panel:
     kubeconfig === undefined
       ? big(plain('$ ▏'), dim(pluralize(frame.others.count + frame.rows.length, 'key')))
       : inColumns([plain(`$ export KUBECONFIG=${kubeconfig}`), plain(`$ ${firstCommand}`)]),
@@ -26,44 +26,44 @@ const introCaption = (frame: Frame, kubeconfig?: string): Caption => ({
 
 /** `kubeconfig` is the path to show in the suggested command. */
 export function selectCaption(eventStore: EventStore, frame: Frame, kubeconfig?: string): Caption {
-  const { beat } = frame;
+  const { cue } = frame;
   if (frame.real === 0 && frame.revision > 0 && frame.shown < 0) return historyCaption(frame);
-  if (beat === undefined) return introCaption(frame, kubeconfig);
+  if (cue === undefined) return introCaption(frame, kubeconfig);
   const members = membersAt(eventStore, frame.real);
-  const context: CaptionContext = { eventStore, beat, frame, members, leader: leaderOf(members) };
-  const request = eventStore.requests.get(beat.request ?? '');
+  const context: CaptionContext = { eventStore, cue, frame, members, leader: leaderOf(members) };
+  const request = eventStore.requests.get(cue.request ?? '');
   if (request === undefined) {
     const template = memberCaptions.find(
-      ({ scene, when }) => scene === beat.scene && (!when || when(context)),
+      ({ scene, when }) => scene === cue.scene && (!when || when(context)),
     );
     return template === undefined ? introCaption(frame) : renderCaption(template, context);
   }
   const { revision = 0, changes = [] } = revisionOf(eventStore, request) ?? {};
   const summary =
-    (changes.find(({ key }) => key === request.asks?.key) ?? changes[0])?.summary ?? '';
+    (changes.find(({ key }) => key === request.txn?.key) ?? changes[0])?.summary ?? '';
   const captionContext: RequestCaptionContext = { ...context, request, revision, summary };
   const template = requestCaptions.find(
-    ({ scene, when }) => scene === beat.scene && (!when || when(captionContext)),
+    ({ scene, when }) => scene === cue.scene && (!when || when(captionContext)),
   );
   return template === undefined ? introCaption(frame) : renderCaption(template, captionContext);
 }
 
 const renderCaption = <Context>(
-  { say, more, evidence }: CaptionTemplate<Context>,
+  { headline, description, panel }: CaptionTemplate<Context>,
   captionContext: Context,
 ): Caption => ({
-  say: say(captionContext),
-  more: more(captionContext),
-  evidence: evidence?.(captionContext),
+  headline: headline(captionContext),
+  description: description(captionContext),
+  panel: panel?.(captionContext),
 });
 
 export const historyCaption = ({ revision }: Frame, oldest = 0): Caption => ({
-  say: `The store at revision ${revision}.`,
-  more:
+  headline: `The store at revision ${revision}.`,
+  description:
     revision > oldest
       ? 'Later changes are not shown.'
       : 'This is the oldest available revision. To keep more history before compaction, raise `--history-bytes`.',
-  evidence: big(
+  panel: big(
     dim('To read this revision with kubectl:'),
     plain(`$ eval "$(frontdesk at ${revision})"`),
   ),

@@ -35,13 +35,13 @@ export interface SheetContent {
 export interface SelectionCaption extends Caption {
   readonly sheet?: SheetContent;
   /** Related items that can be selected next. */
-  readonly next?: readonly { readonly label: string; readonly chosen: SelectedItem }[];
+  readonly next?: readonly { readonly label: string; readonly selection: SelectedItem }[];
 }
 
 const requestOf = (column: Column | undefined): NonNullable<SelectionCaption['next']> =>
   column?.request === undefined
     ? []
-    : [{ label: 'Show the request', chosen: { type: 'request', id: column.request } }];
+    : [{ label: 'Show the request', selection: { type: 'request', id: column.request } }];
 
 /** The maximum number of diff lines per change. */
 const maxDiffLines = 10;
@@ -89,17 +89,17 @@ export function changeCaption(
     lines.length > 0
       ? lines
       : [plain(state?.isDeleted === true ? 'deleted' : `created: ${state?.summary ?? ''}`)];
-  const evidence = inColumns([
+  const panel = inColumns([
     ...known.slice(0, 11),
     dim(' '),
     plain(`$ etcdctl get --rev=${revision} ${shellQuote(key)}`),
   ]);
   return {
-    say: `${nameOf(key)} at revision ${revision}`,
-    more: describeEntry(eventStore, column),
-    next: [{ label: 'Show the key', chosen: { type: 'key', key } }, ...requestOf(column)],
+    headline: `${nameOf(key)} at revision ${revision}`,
+    description: describeEntry(eventStore, column),
+    next: [{ label: 'Show the key', selection: { type: 'key', key } }, ...requestOf(column)],
     // A short diff uses one column, so that the command stays on one line.
-    evidence: known.length > 5 ? evidence : { ...evidence, columns: [evidence.columns.flat()] },
+    panel: known.length > 5 ? panel : { ...panel, columns: [panel.columns.flat()] },
   };
 }
 
@@ -108,8 +108,8 @@ export function keyCaption(
   key: string,
   details: KeyResponse | undefined,
 ): SelectionCaption {
-  const say = shortKey(key);
-  if (details === undefined) return { say, more: 'Loading…' };
+  const headline = shortKey(key);
+  if (details === undefined) return { headline, description: 'Loading…' };
   const { version, create, mod, bytes, lease, etcdctl, value, isHidden, history } = details;
   const leased = lease === undefined ? '' : ` It is attached to lease ${lease}.`;
   const attribution = (revision: number): string => {
@@ -124,9 +124,9 @@ export function keyCaption(
     return { revision, what: `${what}${attribution(revision)}`, lines };
   });
   return {
-    say,
-    more: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leased}`,
-    evidence: big(plain(`$ ${etcdctl}`)),
+    headline,
+    description: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leased}`,
+    panel: big(plain(`$ ${etcdctl}`)),
     sheet: {
       text:
         isHidden === true
@@ -149,17 +149,17 @@ export function columnCaption(eventStore: EventStore, place: number): SelectionC
     signs[type](`${type === 'delete' ? '-' : version === 1 ? '+' : '~'} ${shortKey(key)}`),
   );
   const rest = record && record.more > 0 ? [dim(`… ${record.more} more`)] : [];
-  const evidence = inColumns([...command, ...keys, ...rest]);
+  const panel = inColumns([...command, ...keys, ...rest]);
   if (revision === undefined) {
     return {
-      say: `Entry ${column?.index ?? ''} changes no key.`,
-      more: `It belongs to term ${column?.term ?? 0}. Some entries create no revision, such as a new leader’s first entry.`,
+      headline: `Entry ${column?.index ?? ''} changes no key.`,
+      description: `It belongs to term ${column?.term ?? 0}. Some entries create no revision, such as a new leader’s first entry.`,
     };
   }
   return {
-    say: `Revision ${revision}`,
-    more: describeEntry(eventStore, column),
-    evidence,
+    headline: `Revision ${revision}`,
+    description: describeEntry(eventStore, column),
+    panel,
     next: requestOf(column),
   };
 }

@@ -7,38 +7,35 @@ import type { RequestPosition } from '../view-model/request-position.js';
 
 const titles: Readonly<Record<RequestStage, string>> = {
   client: 'Client',
-  permission: 'Authentication, authorization',
+  auth: 'Authentication, authorization',
   admission: 'Defaults and admission',
-  rules: 'Validation',
+  validation: 'Validation',
   transaction: 'Store transaction',
 };
 
-export const stageTitle = (station: RequestStage, thread?: RequestPosition): string =>
-  station === 'client' && thread ? requesterName(thread.request) : titles[station];
+export const stageTitle = (stage: RequestStage, active?: RequestPosition): string =>
+  stage === 'client' && active ? requesterName(active.request) : titles[stage];
 
 export function stageNote(
-  station: RequestStage,
-  { request, isAnswered, isRefused, to }: RequestPosition,
+  stage: RequestStage,
+  { request, hasResponse, isRejected, to }: RequestPosition,
 ): string {
-  const { asks, answered, filled = [], verb, plural, passed } = request;
+  const { txn, response, defaulted = [], verb, plural, passed } = request;
   // A rejected request has not passed the stage that rejected it.
-  const isRejectedHere = isRefused && answered !== undefined && passed[station] === undefined;
-  switch (station) {
+  const isRejectedHere = isRejected && response !== undefined && passed[stage] === undefined;
+  switch (stage) {
     case 'client':
-      return isAnswered ? formatOutcome(request) : formatCommand(request);
-    case 'permission':
+      return hasResponse ? formatOutcome(request) : formatCommand(request);
+    case 'auth':
       if (isRejectedHere) return `denied: ${verb} ${plural}`;
-      return to === 'permission'
-        ? `checking ${requesterName(request)}`
-        : `allowed: ${verb} ${plural}`;
+      return to === 'auth' ? `checking ${requesterName(request)}` : `allowed: ${verb} ${plural}`;
     case 'admission':
       if (isRejectedHere) return 'rejected';
-      return filled.length === 0 ? 'no changes' : `${pluralize(filled.length, 'field')} set`;
-    case 'rules':
-      return isRejectedHere ? 'failed' : to === 'rules' ? 'checking' : 'passed';
+      return defaulted.length === 0 ? 'no changes' : `${pluralize(defaulted.length, 'field')} set`;
+    case 'validation':
+      return isRejectedHere ? 'failed' : to === 'validation' ? 'checking' : 'passed';
     case 'transaction':
-      if (asks === undefined)
-        return answered?.expected ? `if at revision ${answered.expected}` : '';
-      return `${asks.expected === 0 ? 'if the key is absent' : `if at revision ${asks.expected}`}: ${asks.deletes ? 'delete' : 'put'}`;
+      if (txn === undefined) return response?.expected ? `if at revision ${response.expected}` : '';
+      return `${txn.expected === 0 ? 'if the key is absent' : `if at revision ${txn.expected}`}: ${txn.deletes ? 'delete' : 'put'}`;
   }
 }

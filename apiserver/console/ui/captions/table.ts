@@ -21,16 +21,20 @@ export function tableCaption(
   revision: number,
   table: TableResponse | undefined,
 ): SelectionCaption {
-  const say = `${shortKey(prefix)} at revision ${revision}`;
-  if (table === undefined) return { say, more: 'Loading…' };
+  const headline = `${shortKey(prefix)} at revision ${revision}`;
+  if (table === undefined) return { headline, description: 'Loading…' };
   const { columns, rows, count } = table;
   const [plural = ''] = shortKey(prefix).split('/');
   if (count === 0)
-    return { say, more: 'No objects at this revision.', sheet: { text: '', lists: [] } };
+    return {
+      headline,
+      description: 'No objects at this revision.',
+      sheet: { text: '', lists: [] },
+    };
   const rest = count > rows.length ? ` The first ${rows.length} are shown.` : '';
   return {
-    say,
-    more: `${pluralize(count, 'object')}, as \`kubectl get ${plural}\` would show.${rest} Move the time slider for other revisions.`,
+    headline,
+    description: `${pluralize(count, 'object')}, as \`kubectl get ${plural}\` would show.${rest} Move the time slider for other revisions.`,
     sheet: { text: alignColumns([columns, ...rows]), isBig: true, lists: [] },
   };
 }

@@ -8,15 +8,15 @@ import type { CaptionCue, Scene } from '../playback/schedule.js';
 import type { RequestRecord } from '../state/records.js';
 
 export interface Caption {
-  readonly say: string;
-  readonly more: string;
-  readonly evidence?: DetailPanel | undefined;
+  readonly headline: string;
+  readonly description: string;
+  readonly panel?: DetailPanel | undefined;
 }
 
 /** A lesson's replacement for the caption, with the command to show at the prompt. */
 export interface LessonCaption {
-  readonly say: string;
-  readonly more: string;
+  readonly headline: string;
+  readonly description: string;
   readonly command?: string;
   readonly isDone: boolean;
 }
@@ -24,7 +24,7 @@ export interface LessonCaption {
 /** The data that a caption is built from. */
 export interface CaptionContext {
   readonly eventStore: EventStore;
-  readonly beat: CaptionCue;
+  readonly cue: CaptionCue;
   readonly frame: Frame;
   readonly members: readonly MemberView[];
   readonly leader: MemberView | undefined;
@@ -40,9 +40,9 @@ export interface RequestCaptionContext extends CaptionContext {
 export interface CaptionTemplate<Context> {
   readonly scene: Scene;
   readonly when?: (context: Context) => boolean;
-  readonly say: (context: Context) => string;
-  readonly more: (context: Context) => string;
-  readonly evidence?: (context: Context) => DetailPanel;
+  readonly headline: (context: Context) => string;
+  readonly description: (context: Context) => string;
+  readonly panel?: (context: Context) => DetailPanel;
 }
 
 export type RequestCaptionTemplate = CaptionTemplate<RequestCaptionContext>;

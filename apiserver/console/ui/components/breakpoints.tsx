@@ -1,6 +1,6 @@
 // The state of the write breakpoints, shared by both views. A breakpoint is unset, armed for the
 // next write, or holding a paused write.
-import { gates, type Breakpoint } from '../../events.js';
+import { breakpoints, type Breakpoint } from '../../events.js';
 import type { AppState } from '../state/app-state.js';
 import type { TimelineContext } from './timeline/context.js';
 
@@ -12,11 +12,11 @@ export const breakpointNames: Readonly<Record<Breakpoint, string>> = {
 };
 
 export interface BreakpointState {
-  readonly gate: Breakpoint;
+  readonly breakpoint: Breakpoint;
   /** True if the narrated write is paused here. */
   readonly isHeld: boolean;
-  readonly isShut: boolean;
-  readonly words: string;
+  readonly isBlocking: boolean;
+  readonly label: string;
 }
 
 /** Returns no breakpoints if the console is read-only. */
@@ -27,37 +27,37 @@ export function getBreakpointStates({
 }: TimelineContext): readonly BreakpointState[] {
   if (app.hello.value?.mayControl !== true) return [];
   const { members } = layout;
-  const hasNoLeader = members.length > 0 && !frame.members.some(({ role }) => role === 'leads');
+  const hasNoLeader = members.length > 0 && !frame.members.some(({ role }) => role === 'leader');
   const minMembers = { admission: 0, transaction: 0, disk: 1, followers: 2 };
-  return gates
-    .filter((gate) => members.length >= minMembers[gate])
-    .map((gate) => {
-      const isHeld = frame.thread?.gate === gate;
-      const isArmed = app.armed.value.has(gate);
+  return breakpoints
+    .filter((breakpoint) => members.length >= minMembers[breakpoint])
+    .map((breakpoint) => {
+      const isHeld = frame.active?.breakpoint === breakpoint;
+      const isArmed = app.armed.value.has(breakpoint);
       // Without a leader, no write gets past this point, even if no breakpoint is set.
-      const isClosed = gate === 'disk' && hasNoLeader && frame.real > 0;
-      const isShut = isHeld || isArmed || isClosed;
+      const isClosed = breakpoint === 'disk' && hasNoLeader && frame.real > 0;
+      const isBlocking = isHeld || isArmed || isClosed;
       const open = isClosed ? 'no leader' : 'hold here';
-      const words = isHeld ? 'release' : isArmed ? 'holds the next write' : open;
-      return { gate, isHeld, isShut, words };
+      const label = isHeld ? 'release' : isArmed ? 'holds the next write' : open;
+      return { breakpoint, isHeld, isBlocking, label };
     });
 }
 
 /** Returns the props that make an SVG group behave like a button. */
 export const breakpointButtonProps = (
   app: AppState,
-  { gate, isHeld, isShut }: BreakpointState,
+  { breakpoint, isHeld, isBlocking }: BreakpointState,
 ) => ({
-  class: `gate ${isShut ? 'shut' : ''} ${isHeld ? 'held' : ''}`,
+  class: `breakpoint ${isBlocking ? 'closed' : ''} ${isHeld ? 'held' : ''}`,
   role: 'button' as const,
   tabIndex: 0,
-  'aria-pressed': isShut,
-  'aria-label': isHeld ? 'release' : `hold before ${breakpointNames[gate]}`,
-  onClick: () => void app.toggleBreakpoint(gate),
+  'aria-pressed': isBlocking,
+  'aria-label': isHeld ? 'release' : `hold before ${breakpointNames[breakpoint]}`,
+  onClick: () => void app.toggleBreakpoint(breakpoint),
   onKeyDown: (event: KeyboardEvent) => {
     if (event.key !== 'Enter' && event.key !== ' ') return;
     event.preventDefault();
     event.stopPropagation();
-    void app.toggleBreakpoint(gate);
+    void app.toggleBreakpoint(breakpoint);
   },
 });

@@ -23,22 +23,27 @@ import { requestCaption } from '../captions/request-details.js';
 
 function selectionCaption(app: AppState): SelectionCaption | undefined {
   const { eventStore } = app.scheduler;
-  const chosen = app.chosen.value;
-  switch (chosen?.type) {
+  const selection = app.selection.value;
+  switch (selection?.type) {
     case 'change':
-      return changeCaption(eventStore, chosen.key, chosen.revision, getKeyDetails(chosen.key));
+      return changeCaption(
+        eventStore,
+        selection.key,
+        selection.revision,
+        getKeyDetails(selection.key),
+      );
     case 'key':
-      return keyCaption(eventStore, chosen.key, getKeyDetails(chosen.key));
+      return keyCaption(eventStore, selection.key, getKeyDetails(selection.key));
     case 'table':
-      return tableCaption(chosen.folder, app.revision.value, getTable(chosen.folder));
+      return tableCaption(selection.folder, app.revision.value, getTable(selection.folder));
     case 'help':
       return helpCaption;
     case 'column':
-      return columnCaption(eventStore, chosen.place);
+      return columnCaption(eventStore, selection.place);
     case 'member':
-      return memberCaption(eventStore, chosen.name, app.frame.value.real);
+      return memberCaption(eventStore, selection.name, app.frame.value.real);
     case 'request': {
-      const request = eventStore.requests.get(chosen.id);
+      const request = eventStore.requests.get(selection.id);
       return request && requestCaption(eventStore, request);
     }
     case undefined:
@@ -49,41 +54,42 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
 function currentCaption(app: AppState): SelectionCaption {
   const { eventStore } = app.scheduler;
   const frame = app.frame.value;
-  const chosen = selectionCaption(app);
-  if (chosen) return chosen;
+  const selection = selectionCaption(app);
+  if (selection) return selection;
   const filter = app.filter.value;
   if (filter !== undefined) {
     const count = eventStore.registry.countAt(frame.revision).toLocaleString('en');
     const below = app.registry.more(app.layout.value.keyRows);
     const scroll = below === 0 ? '' : ` Scroll for ${pluralize(below, 'more row')}.`;
     return {
-      say: `${count} keys at revision ${frame.revision}.`,
-      more:
+      headline: `${count} keys at revision ${frame.revision}.`,
+      description:
         frame.rows.length === 0
           ? `No key contains \`${filter}\`.`
           : `Type to filter the keys, or click a prefix to open it.${scroll}`,
     };
   }
   const lesson = app.lesson.value;
-  if (lesson && !frame.thread && app.isLive.value) {
-    const { say, more, command, isDone } = lesson;
-    if (command === undefined) return { say, more };
+  if (lesson && !frame.active && app.isLive.value) {
+    const { headline, description, command, isDone } = lesson;
+    if (command === undefined) return { headline, description };
     const line: PanelLine = isDone ? { text: `✓ ${command}`, tone: 'new' } : plain(`$ ${command}`);
-    return { say, more, evidence: { size: 'big', columns: [[line]] } };
+    return { headline, description, panel: { size: 'big', columns: [[line]] } };
   }
-  const isPast = !app.isPlaying.value && frame.beat === undefined && frame.revision > 0;
+  const isPast = !app.isPlaying.value && frame.cue === undefined && frame.revision > 0;
   return isPast
     ? historyCaption(frame, app.hello.value?.oldestRevision)
     : selectCaption(eventStore, frame, app.hello.value?.kubeconfig);
 }
 
 export function CaptionArea({ app }: { readonly app: AppState }) {
-  const { pad, places, now, say, more, isNarrow, width, bar, ruler, watchers } = app.layout.value;
+  const { pad, places, now, headline, description, isNarrow, width, bar, ruler, watchers } =
+    app.layout.value;
   useKeyDetails(app);
   const caption = currentCaption(app);
   const top = isNarrow ? 18 : places.client - 22;
   const hasSheet = caption.sheet !== undefined;
-  const showsFlow = app.isFlowView.value && !app.chosen.value;
+  const showsFlow = app.isFlowView.value && !app.selection.value;
   const isOpen = app.filter.value !== undefined;
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
   // marker.
@@ -95,21 +101,21 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
     width: `${captionWidth}px`,
     height: `${end - 12 - top}px`,
   };
-  const hasPanel = app.chosen.value !== undefined || (!isOpen && !showsFlow && !isNarrow);
+  const hasPanel = app.selection.value !== undefined || (!isOpen && !showsFlow && !isNarrow);
   return (
     <>
-      <section id="tell" class={hasSheet ? 'long' : ''} style={style}>
-        <h1 aria-live="polite" style={{ fontSize: `${hasSheet ? say * 0.7 : say}px` }}>
-          {caption.say}
+      <section id="caption" class={hasSheet ? 'long' : ''} style={style}>
+        <h1 aria-live="polite" style={{ fontSize: `${hasSheet ? headline * 0.7 : headline}px` }}>
+          {caption.headline}
         </h1>
-        <p style={{ fontSize: `${more}px` }}>
-          <InlineCode text={detailsError.value?.message ?? caption.more} />
+        <p style={{ fontSize: `${description}px` }}>
+          <InlineCode text={detailsError.value?.message ?? caption.description} />
         </p>
         {!hasSheet && <PausedWriteControls app={app} />}
-        {hasPanel && caption.evidence && <DetailPanelView app={app} evidence={caption.evidence} />}
+        {hasPanel && caption.panel && <DetailPanelView app={app} panel={caption.panel} />}
         <SelectionActions app={app} caption={caption} />
         {caption.sheet && <DetailsSheet app={app} sheet={caption.sheet} />}
-        {app.chosen.value && (
+        {app.selection.value && (
           <button
             id="close"
             type="button"
@@ -121,7 +127,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
           </button>
         )}
       </section>
-      {showsFlow && caption.evidence && <FlowDetailPanel app={app} evidence={caption.evidence} />}
+      {showsFlow && caption.panel && <FlowDetailPanel app={app} panel={caption.panel} />}
     </>
   );
 }
@@ -129,21 +135,15 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
 /**
  * The detail panel of the request flow view. It omits the command, which that view already shows.
  */
-function FlowDetailPanel({
-  app,
-  evidence,
-}: {
-  readonly app: AppState;
-  readonly evidence: DetailPanel;
-}) {
+function FlowDetailPanel({ app, panel }: { readonly app: AppState; readonly panel: DetailPanel }) {
   const layout = app.layout.value;
-  const { top, width, height } = computeFlowLayout(layout).evidence;
-  const request = app.frame.value.thread?.request;
+  const { top, width, height } = computeFlowLayout(layout).panel;
+  const request = app.frame.value.active?.request;
   const command = request ? `$ ${formatCommand(request)}` : '';
-  const columns = evidence.columns.map((lines) => lines.filter(({ text }) => text !== command));
+  const columns = panel.columns.map((lines) => lines.filter(({ text }) => text !== command));
   return (
     <div
-      class="below"
+      class="flow-panel"
       style={{
         left: `${layout.pad}px`,
         top: `${top}px`,
@@ -151,7 +151,7 @@ function FlowDetailPanel({
         height: `${height}px`,
       }}
     >
-      <DetailPanelView app={app} evidence={{ size: 'small', columns }} />
+      <DetailPanelView app={app} panel={{ size: 'small', columns }} />
     </div>
   );
 }
@@ -167,20 +167,14 @@ function InlineCode({ text }: { readonly text: string }) {
   );
 }
 
-function DetailPanelView({
-  app,
-  evidence,
-}: {
-  readonly app: AppState;
-  readonly evidence: DetailPanel;
-}) {
+function DetailPanelView({ app, panel }: { readonly app: AppState; readonly panel: DetailPanel }) {
   const { code, terminal } = app.layout.value;
   return (
     <div
-      class={`proof ${evidence.size}`}
-      style={{ fontSize: `${evidence.size === 'small' ? code : terminal}px` }}
+      class={`panel ${panel.size}`}
+      style={{ fontSize: `${panel.size === 'small' ? code : terminal}px` }}
     >
-      {evidence.columns.map((lines, n) => (
+      {panel.columns.map((lines, n) => (
         <Lines key={n} lines={lines} />
       ))}
     </div>
@@ -194,10 +188,10 @@ interface SelectionActionsProps {
 
 /** Actions for the selected item, such as replaying a request. */
 function SelectionActions({ app, caption }: SelectionActionsProps) {
-  const chosen = app.chosen.value;
-  if (chosen === undefined) return null;
-  if (chosen.type === 'member') {
-    const member = app.frame.value.members.find(({ name }) => name === chosen.name);
+  const selection = app.selection.value;
+  if (selection === undefined) return null;
+  if (selection.type === 'member') {
+    const member = app.frame.value.members.find(({ name }) => name === selection.name);
     return <div class="next">{member && <FaultButtons app={app} member={member} />}</div>;
   }
   const oldest = detailsError.value?.oldest;
@@ -215,16 +209,16 @@ function SelectionActions({ app, caption }: SelectionActionsProps) {
       </div>
     );
   }
-  const mayReplay = chosen.type === 'request' && app.threadOf(chosen.id) !== undefined;
-  if (chosen.type !== 'request' && (caption.next ?? []).length === 0) return null;
+  const mayReplay = selection.type === 'request' && app.trackOf(selection.id) !== undefined;
+  if (selection.type !== 'request' && (caption.next ?? []).length === 0) return null;
   return (
     <div class="next">
-      {caption.next?.map(({ label, chosen: other }) => (
+      {caption.next?.map(({ label, selection: other }) => (
         <button
           key={label}
           type="button"
           onClick={() => {
-            app.choose(other);
+            app.select(other);
           }}
         >
           {label}
@@ -234,13 +228,13 @@ function SelectionActions({ app, caption }: SelectionActionsProps) {
         <button
           type="button"
           onClick={() => {
-            app.follow(chosen.id);
+            app.follow(selection.id);
           }}
         >
           Replay the request
         </button>
       )}
-      {chosen.type === 'request' && (
+      {selection.type === 'request' && (
         <a href="trace?seconds=60" download title="Open the file at ui.perfetto.dev">
           Save the last minute as a trace
         </a>

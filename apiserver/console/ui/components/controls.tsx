@@ -12,7 +12,7 @@ export class Controls {
   async send(command: ControlCommand): Promise<void> {
     const headers = { 'Content-Type': 'application/json' };
     const init = { method: 'POST', headers, body: JSON.stringify(command) };
-    const response = await fetch('orders', init).catch(() => undefined);
+    const response = await fetch('commands', init).catch(() => undefined);
     if (response?.ok === true) this.errorMessage.value = '';
     else if (response === undefined) this.errorMessage.value = 'The server is not responding.';
     // Safe because the server's errors have a human-readable `message`.
@@ -20,27 +20,30 @@ export class Controls {
   }
 
   /** Sets or clears a breakpoint. The server then broadcasts the new state to all viewers. */
-  toggle(gate: Breakpoint): Promise<void> {
-    const isArmed = this.armed.value.has(gate);
+  toggle(breakpoint: Breakpoint): Promise<void> {
+    const isArmed = this.armed.value.has(breakpoint);
     return this.send(
-      isArmed ? { type: 'unhold', gate } : { type: 'hold', gate, client: this.client.value },
+      isArmed
+        ? { type: 'unhold', breakpoint }
+        : { type: 'hold', breakpoint, client: this.client.value },
     );
   }
 
   /** Applies the current breakpoints to another client. */
   async setClient(client: string): Promise<void> {
     this.client.value = client;
-    for (const gate of this.armed.value) await this.send({ type: 'hold', gate, client });
+    for (const breakpoint of this.armed.value)
+      await this.send({ type: 'hold', breakpoint, client });
   }
 
   handleEvent({
-    gates,
+    breakpoints,
     client,
   }: {
-    readonly gates: readonly Breakpoint[];
+    readonly breakpoints: readonly Breakpoint[];
     readonly client?: string;
   }): void {
-    this.armed.value = new Set(gates);
+    this.armed.value = new Set(breakpoints);
     if (client !== undefined && client !== '') this.client.value = client;
   }
 }

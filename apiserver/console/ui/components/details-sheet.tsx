@@ -15,8 +15,8 @@ export const Lines = ({ lines }: { readonly lines: readonly PanelLine[] }) => (
 );
 
 export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly sheet: Sheets }) {
-  const chosen = app.chosen.value;
-  const isHidden = chosen?.type === 'key' && getKeyDetails(chosen.key)?.isHidden === true;
+  const selection = app.selection.value;
+  const isHidden = selection?.type === 'key' && getKeyDetails(selection.key)?.isHidden === true;
   const { text, isBig } = sheet;
   const { code, terminal } = app.layout.value;
   const size = isBig === true ? terminal : code;
@@ -29,7 +29,7 @@ export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly 
             <button
               type="button"
               onClick={() => {
-                reveal(app, chosen.key);
+                reveal(app, selection.key);
               }}
             >
               Show the value
@@ -45,8 +45,8 @@ export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly 
               <button
                 type="button"
                 onClick={() => {
-                  if (chosen?.type === 'key')
-                    app.choose({ type: 'change', key: chosen.key, revision });
+                  if (selection?.type === 'key')
+                    app.select({ type: 'change', key: selection.key, revision });
                 }}
               >
                 {revision}

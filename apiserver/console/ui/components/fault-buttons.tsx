@@ -7,7 +7,7 @@ import type { MemberView } from '../view-model/members.js';
 
 /** Rendered as HTML over the SVG, so that the buttons are reachable by keyboard. */
 export function FaultControls({ app, layout, frame }: TimelineContext) {
-  if (app.hello.value === undefined || layout.isNarrow || app.chosen.value) return null;
+  if (app.hello.value === undefined || layout.isNarrow || app.selection.value) return null;
   const line = app.isFlowView.value ? computeFlowLayout(layout) : undefined;
   // There is no space between more than three logs. Clicking a member's name also shows the
   // buttons.
@@ -31,38 +31,38 @@ interface MemberControlsProps {
 }
 
 function MemberControls({ app, member, place }: MemberControlsProps) {
-  const { name, state, role, silenceMs, patienceMs } = member;
-  const isHealthy = state === 'runs';
+  const { name, state, role, silenceMs, electionTimeoutMs } = member;
+  const isHealthy = state === 'running';
   if (isHealthy && silenceMs > 0) {
-    const share = Math.min(1, silenceMs / (patienceMs || 1000));
+    const progress = Math.min(1, silenceMs / (electionTimeoutMs || 1000));
     return (
-      <div class="beside silence shown" style={place}>
+      <div class="member-controls election-timer shown" style={place}>
         no heartbeat for {Math.round(silenceMs)} ms
-        <progress value={share} max={1} aria-label={`Election timeout of ${name}`} />
+        <progress value={progress} max={1} aria-label={`Election timeout of ${name}`} />
       </div>
     );
   }
   return (
-    <div class={`beside ${role === 'leads' || !isHealthy ? 'shown' : ''}`} style={place}>
+    <div class={`member-controls ${role === 'leader' || !isHealthy ? 'shown' : ''}`} style={place}>
       <FaultButtons app={app} member={member} />
     </div>
   );
 }
 
-const restartLabels = { gone: 'restart', starts: 'starting…' } as const;
+const restartLabels = { down: 'restart', starting: 'starting…' } as const;
 
 export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'place'>) {
   const { name, state } = member;
   const hello = app.hello.value;
   if (hello?.mayControl !== true) return null;
-  if (state !== 'runs') {
-    const label = state === 'gone' || state === 'starts' ? restartLabels[state] : 'heal';
+  if (state !== 'running') {
+    const label = state === 'down' || state === 'starting' ? restartLabels[state] : 'heal';
     return (
       <button
         type="button"
         aria-label={`${label}: ${name}`}
-        disabled={state === 'starts'}
-        onClick={() => void app.sendCommand({ type: 'mend', member: name })}
+        disabled={state === 'starting'}
+        onClick={() => void app.sendCommand({ type: 'heal', member: name })}
       >
         {label}
       </button>

@@ -17,21 +17,21 @@ const isHandledByInput = (target: EventTarget | null, key: string): boolean =>
  */
 function navigateChanges(app: AppState, pressed: string): boolean {
   const rows = app.frame.value.rows.filter(({ dots }) => dots.length > 0);
-  const chosen = app.chosen.value;
-  const at = chosen?.type === 'change' ? rows.findIndex(({ key }) => key === chosen.key) : -1;
+  const selection = app.selection.value;
+  const at = selection?.type === 'change' ? rows.findIndex(({ key }) => key === selection.key) : -1;
   const down = { ArrowUp: -1, ArrowDown: 1 }[pressed];
   const on = { ArrowLeft: -1, ArrowRight: 1 }[pressed];
   if (down === undefined && (on === undefined || at < 0)) return false;
   const row = rows[Math.min(rows.length - 1, Math.max(0, at < 0 ? 0 : at + (down ?? 0)))];
   if (row === undefined) return false;
   const dot = row.dots.findIndex(
-    ({ revision }) => chosen?.type === 'change' && revision === chosen.revision,
+    ({ revision }) => selection?.type === 'change' && revision === selection.revision,
   );
   const last = row.dots.length - 1;
   const next = row.dots[on === undefined ? last : Math.min(last, Math.max(0, dot + on))];
   if (next === undefined) return false;
   app.isPlaying.value = false;
-  app.chosen.value = { type: 'change', key: row.key, revision: next.revision };
+  app.selection.value = { type: 'change', key: row.key, revision: next.revision };
   return true;
 }
 
@@ -78,14 +78,14 @@ const keyActions: Readonly<Record<string, (app: AppState) => void>> = {
     app.isFlowView.value = !app.isFlowView.value;
   },
   '?': (app) => {
-    app.choose({ type: 'help' });
+    app.select({ type: 'help' });
   },
   '/': (app) => {
     app.open('');
   },
   Enter: (app) => {
-    const chosen = app.chosen.value;
-    if (chosen?.type === 'change') app.chosen.value = { type: 'key', key: chosen.key };
+    const selection = app.selection.value;
+    if (selection?.type === 'change') app.selection.value = { type: 'key', key: selection.key };
   },
 };
 
@@ -94,12 +94,12 @@ export function installKeyboardHandlers(app: AppState, lessons: LessonsState): v
     const { key, target } = event;
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (key === 'Escape') {
-      if (app.chosen.value) app.close();
+      if (app.selection.value) app.close();
       else if (app.isFlowView.value) app.isFlowView.value = false;
       else app.open(undefined);
       return;
     }
-    if (app.filter.value !== undefined && !app.chosen.value && navigateKeyBrowser(app, key)) {
+    if (app.filter.value !== undefined && !app.selection.value && navigateKeyBrowser(app, key)) {
       event.preventDefault();
       return;
     }
@@ -108,7 +108,7 @@ export function installKeyboardHandlers(app: AppState, lessons: LessonsState): v
     if (key === 'l') lessons.toggle();
     else if (!navigateChanges(app, key)) {
       const member = app.frame.value.members[Number(key) - 1];
-      if (member) app.choose({ type: 'member', name: member.name });
+      if (member) app.select({ type: 'member', name: member.name });
       const action = keyActions[key];
       if (action === undefined) return;
       action(app);
@@ -124,9 +124,9 @@ export function installPointerHandlers(app: AppState): void {
   let drag: { readonly x: number; readonly position: number; isDragging: boolean } | undefined;
   const position = (): number => positionAt(app.scheduler.schedule, app.shown.value);
   const isInTimeline = (target: EventTarget | null): target is Element =>
-    target instanceof Element && target.closest('#score') !== null;
+    target instanceof Element && target.closest('#diagram') !== null;
   addEventListener('pointerdown', ({ target, clientX }) => {
-    if (!isInTimeline(target) || target.closest('.pick, .dot, .gate')) return;
+    if (!isInTimeline(target) || target.closest('.clickable, .dot, .breakpoint')) return;
     drag = { x: clientX, position: position(), isDragging: false };
   });
   addEventListener('pointermove', ({ clientX }) => {

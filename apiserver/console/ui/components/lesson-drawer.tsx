@@ -51,7 +51,7 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
         <button
           type="button"
           onClick={() => {
-            lessons.choose(undefined);
+            lessons.select(undefined);
           }}
         >
           All lessons
@@ -83,7 +83,7 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
           <button
             type="button"
             onClick={() => {
-              lessons.choose(title);
+              lessons.select(title);
             }}
           >
             <b>{title}</b>
@@ -120,7 +120,7 @@ function LessonView({ app, lessons }: DrawerProps) {
         />
       ))}
       {isUnsupported && (
-        <p class="no">
+        <p class="error">
           This lesson needs a three-member cluster started by <code>frontdesk learn</code>.
         </p>
       )}
@@ -147,10 +147,10 @@ function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
           </p>
         </>
       )}
-      {lesson?.again !== undefined && (
+      {lesson?.cleanup !== undefined && (
         <>
           <p>To delete the objects that this lesson created:</p>
-          <CopyableCommand text={lesson.again} />
+          <CopyableCommand text={lesson.cleanup} />
         </>
       )}
       {next && (
@@ -158,7 +158,7 @@ function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
           <button
             type="button"
             onClick={() => {
-              lessons.choose(next.title);
+              lessons.select(next.title);
             }}
           >
             Next: {next.title}

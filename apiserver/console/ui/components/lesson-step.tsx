@@ -14,7 +14,7 @@ interface CurrentStepProps {
 
 export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const { mayControl = false, canKill = false } = app.hello.value ?? {};
-  const { order, command, before } = step;
+  const { control, command, before } = step;
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
   // button is offered.
   const showsCommand = canKill || !command.startsWith('frontdesk learn');
@@ -24,15 +24,15 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
         <InlineMarkdown text={before} />
       </p>
       {showsCommand && <CopyableCommand text={command} />}
-      {order && !mayControl && (
-        <p class="no">
+      {control && !mayControl && (
+        <p class="error">
           This console is read-only. To enable its controls, start the server with
           --console=control.
         </p>
       )}
-      <p class="also">
-        {order && mayControl && (
-          <button type="button" class="here" onClick={() => void app.sendCommand(order)}>
+      <p class="step-actions">
+        {control && mayControl && (
+          <button type="button" class="here" onClick={() => void app.sendCommand(control)}>
             {showsCommand ? 'or run it from here' : 'Run it from here'}
           </button>
         )}

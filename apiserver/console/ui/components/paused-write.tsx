@@ -6,17 +6,17 @@ import { breakpointNames } from './breakpoints.js';
 import { breakpointAt } from '../view-model/request-position.js';
 
 export function PausedWriteControls({ app }: { readonly app: AppState }) {
-  const { thread } = app.frame.value;
+  const { active } = app.frame.value;
   const mayControl = app.hello.value?.mayControl === true;
   // When playback is in the past, it may show a write that has since been released.
   const isOpen =
-    thread && breakpointAt(app.scheduler.eventStore, thread.request, Infinity) !== undefined;
-  const gate = isOpen === true ? thread.gate : undefined;
-  if (!mayControl || app.chosen.value || app.filter.value !== undefined) return null;
-  if (gate !== undefined) {
+    active && breakpointAt(app.scheduler.eventStore, active.request, Infinity) !== undefined;
+  const breakpoint = isOpen === true ? active.breakpoint : undefined;
+  if (!mayControl || app.selection.value || app.filter.value !== undefined) return null;
+  if (breakpoint !== undefined) {
     return (
-      <div class="holding">
-        <button type="button" class="go" onClick={() => void app.toggleBreakpoint(gate)}>
+      <div class="hold-controls">
+        <button type="button" class="active" onClick={() => void app.toggleBreakpoint(breakpoint)}>
           Release
         </button>
       </div>
@@ -25,7 +25,7 @@ export function PausedWriteControls({ app }: { readonly app: AppState }) {
   const [armed] = app.armed.value;
   if (armed === undefined) return null;
   return (
-    <div class="holding">
+    <div class="hold-controls">
       The next write from <ClientSelect app={app} /> will be held before {breakpointNames[armed]}.
     </div>
   );

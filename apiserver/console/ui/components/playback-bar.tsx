@@ -79,9 +79,9 @@ export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
 const SpeedSelect = ({ app }: Pick<PlaybackBarProps, 'app'>) => (
   <select
     aria-label="Speed"
-    value={playbackSpeeds.indexOf(app.pace.value)}
+    value={playbackSpeeds.indexOf(app.speed.value)}
     onChange={({ currentTarget }) => {
-      app.pace.value = playbackSpeeds[Number(currentTarget.value)] ?? app.pace.value;
+      app.speed.value = playbackSpeeds[Number(currentTarget.value)] ?? app.speed.value;
       currentTarget.blur();
     }}
   >

@@ -25,17 +25,17 @@ function titleOf(
 ): string | undefined {
   const request = eventStore.requests.get(id ?? '');
   switch (scene) {
-    case 'asks for':
+    case 'request':
       return request && isInteractive(request) ? nameOf(request) || request.plural : undefined;
-    case 'refused':
-      return request?.answered?.code === 409 ? 'Conflict' : 'Rejected';
+    case 'rejected':
+      return request?.response?.code === 409 ? 'Conflict' : 'Rejected';
     case 'fault': {
       const wasLeader =
-        eventStore.member(member ?? '').pulses.findLast((pulse) => pulse.at <= at)?.role ===
-        'leads';
+        eventStore.member(member ?? '').raftStatuses.findLast((raftStatus) => raftStatus.at <= at)
+          ?.role === 'leader';
       return wasLeader ? 'Leader fault' : `${member ?? ''} fault`;
     }
-    case 'returns':
+    case 'recovered':
       return 'Recovery';
     case 'busy':
       return 'Busy';
@@ -45,28 +45,29 @@ function titleOf(
 }
 
 /** Member events take priority over users' commands. */
-const isMemberEvent = ({ scene }: CaptionCue): boolean => scene === 'fault' || scene === 'returns';
+const isMemberEvent = ({ scene }: CaptionCue): boolean =>
+  scene === 'fault' || scene === 'recovered';
 
 export function chapters(
-  { beats }: Schedule,
+  { cues }: Schedule,
   eventStore: EventStore,
   range: SliderRange,
 ): readonly Chapter[] {
   const { first, end, width } = range;
-  const newest = beats.slice(-500).reverse();
+  const newest = cues.slice(-500).reverse();
   const found: (Chapter & { readonly x: number; readonly labelWidth: number })[] = [];
-  for (const beat of [
+  for (const cue of [
     ...newest.filter(isMemberEvent),
     ...newest.filter((other) => !isMemberEvent(other)),
   ]) {
-    const title = titleOf(beat, eventStore);
+    const title = titleOf(cue, eventStore);
     if (title === undefined) continue;
-    const x = ((beat.from - first) / (end - first)) * width;
+    const x = ((cue.from - first) / (end - first)) * width;
     const labelWidth = title.length * letterWidth + gap;
     const isFree = found.every(
       (other) => x + labelWidth <= other.x || other.x + other.labelWidth <= x,
     );
-    if (isFree && x + labelWidth <= width) found.push({ from: beat.from, title, x, labelWidth });
+    if (isFree && x + labelWidth <= width) found.push({ from: cue.from, title, x, labelWidth });
   }
   return found.sort((a, b) => a.from - b.from);
 }

@@ -54,8 +54,8 @@ export class PlaybackCursor {
     this.#backlogSeconds += seconds;
   }
 
-  beat(beat: Omit<CaptionCue, 'from' | 'at'>): void {
-    this.schedule.beats.push({ ...beat, from: this.shown, at: this.#eventTime });
+  addCue(cue: Omit<CaptionCue, 'from' | 'at'>): void {
+    this.schedule.cues.push({ ...cue, from: this.shown, at: this.#eventTime });
   }
 
   /** Gives the key its own row from now on. */

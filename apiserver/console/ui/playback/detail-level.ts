@@ -17,21 +17,21 @@ export type DetailLevel = 'first' | 'later' | 'hurried' | 'brief' | 'read';
  * the previous caption stays.
  */
 const dwellSeconds: Partial<Record<Scene, readonly [number, number]>> = {
-  'asks for': [2.4, 1.6],
-  may: [1.9, 0.45],
-  filled: [2.8, 1.8],
-  rules: [1.7, 0.4],
+  request: [2.4, 1.6],
+  auth: [1.9, 0.45],
+  defaulted: [2.8, 1.8],
+  validation: [1.7, 0.4],
   compare: [2.4, 1.6],
-  written: [2, 0.5],
-  enough: [2.5, 1.7],
+  appended: [2, 0.5],
+  committed: [2.5, 1.7],
   revision: [2.2, 1.4],
-  told: [2, 0.5],
-  answered: [2.4, 1.6],
+  delivered: [2, 0.5],
+  response: [2.4, 1.6],
 };
 const minReadableSeconds = 1;
 /** Returns the dwell time for each member's disk write. */
-export const diskDwellSeconds = (manner?: DetailLevel): number =>
-  manner === 'brief' || manner === 'hurried' ? 0.12 : 0.35;
+export const diskDwellSeconds = (detailLevel?: DetailLevel): number =>
+  detailLevel === 'brief' || detailLevel === 'hurried' ? 0.12 : 0.35;
 /** The fraction of the dwell time that is used at the `brief` level. */
 const briefFactor = 0.4;
 const maxBacklogSeconds = { whole: 12, program: 16, brief: 25 };
@@ -42,9 +42,9 @@ const maxBacklogSeconds = { whole: 12, program: 16, brief: 25 };
 export const sameCommandMs = 110;
 
 export interface NarratedRequest {
-  readonly thread: RequestTrack;
+  readonly track: RequestTrack;
   readonly request: RequestRecord;
-  readonly manner: DetailLevel;
+  readonly detailLevel: DetailLevel;
   /**
    * The steps that have been narrated. Later entries cause the same steps, so only the first of
    * each belongs to this request.
@@ -54,8 +54,8 @@ export interface NarratedRequest {
 
 /** The only scenes that get a caption at these detail levels. */
 const captionedScenes: Partial<Record<DetailLevel, readonly Scene[]>> = {
-  hurried: ['asks for', 'answered'],
-  brief: ['asks for'],
+  hurried: ['request', 'response'],
+  brief: ['request'],
 };
 
 /** The dwell for the admission step if no fields were changed. */
@@ -63,14 +63,15 @@ export const emptyDwell = { seconds: 0.5, isReadable: false };
 
 export function getDwell(
   scene: Scene,
-  manner: DetailLevel,
+  detailLevel: DetailLevel,
 ): { readonly seconds: number; readonly isReadable: boolean } {
   const [first, later] = dwellSeconds[scene] ?? [2, 2];
-  const seconds = manner === 'first' ? first : later;
+  const seconds = detailLevel === 'first' ? first : later;
   const isReadable =
-    seconds >= minReadableSeconds && (captionedScenes[manner]?.includes(scene) ?? true);
-  if (manner === 'hurried') return { seconds: isReadable ? seconds : seconds * 0.2, isReadable };
-  return { seconds: manner === 'brief' ? seconds * briefFactor : seconds, isReadable };
+    seconds >= minReadableSeconds && (captionedScenes[detailLevel]?.includes(scene) ?? true);
+  if (detailLevel === 'hurried')
+    return { seconds: isReadable ? seconds : seconds * 0.2, isReadable };
+  return { seconds: detailLevel === 'brief' ? seconds * briefFactor : seconds, isReadable };
 }
 
 export interface NarrationContext {
@@ -120,9 +121,9 @@ const simultaneousMs = 40;
 /** Returns true if the request was paused at this breakpoint at about the time `now`. */
 export function isPausedAt(
   request: RequestRecord | undefined,
-  gate: Breakpoint,
+  breakpoint: Breakpoint,
   now: Time,
 ): boolean {
   const hold = request?.holds.at(-1);
-  return hold?.gate === gate && Math.abs(hold.from - now) < simultaneousMs;
+  return hold?.breakpoint === breakpoint && Math.abs(hold.from - now) < simultaneousMs;
 }

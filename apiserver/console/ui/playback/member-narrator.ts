@@ -30,37 +30,39 @@ export class MemberNarrator {
   }
 
   /** Returns true if a status event is worth narrating. Most are not. */
-  isNoteworthy({ role, term, heardMs, patienceMs, leader }: MemberStatus): boolean {
-    if (role !== 'follows') return role === 'asks' || term > this.#term;
-    const isLeaderHealthy = this.#stateOf(leader) === 'runs';
+  isNoteworthy({ role, term, sinceHeartbeatMs, electionTimeoutMs, leader }: MemberStatus): boolean {
+    if (role !== 'follower') return role === 'candidate' || term > this.#term;
+    const isLeaderHealthy = this.#stateOf(leader) === 'running';
     return (
-      heardMs >
-      (isLeaderHealthy ? Math.max(minSilenceMs, patienceMs * lateHeartbeatFraction) : minSilenceMs)
+      sinceHeartbeatMs >
+      (isLeaderHealthy
+        ? Math.max(minSilenceMs, electionTimeoutMs * lateHeartbeatFraction)
+        : minSilenceMs)
     );
   }
 
   #stateOf(member: string | undefined): string {
     const record = this.#eventStore.members.get(member ?? '');
-    return record?.states.findLast(({ at }) => at <= this.#cursor.now)?.state ?? 'runs';
+    return record?.states.findLast(({ at }) => at <= this.#cursor.now)?.state ?? 'running';
   }
 
-  pulse({ role, term, member, at }: MemberStatus): void {
-    if (role === 'leads') {
+  raftStatus({ role, term, member, at }: MemberStatus): void {
+    if (role === 'leader') {
       const isFirst = this.#term === 0;
       this.#term = term;
       this.#isSilent = false;
       this.#silenceShown = 0;
-      if (!isFirst) this.#narrate('leads', member, 2.6);
+      if (!isFirst) this.#narrate('elected', member, 2.6);
       return;
     }
-    if (role === 'asks') {
-      if (this.#silentUntil < at) this.#narrate('vote', member, 2.4);
+    if (role === 'candidate') {
+      if (this.#silentUntil < at) this.#narrate('election', member, 2.4);
       this.#silentUntil = at + 1000;
       return;
     }
     if (!this.#isSilent) {
       this.#isSilent = true;
-      this.#narrate('silence', member, 1.6);
+      this.#narrate('no heartbeat', member, 1.6);
     } else if (this.#silenceShown < maxSilenceSeconds) {
       this.#silenceShown += 0.1 * silenceStretch;
       this.#cursor.dwell(0.1 * silenceStretch);
@@ -70,13 +72,13 @@ export class MemberNarrator {
   state({ state, member }: Extract<ConsoleEvent, { type: 'state' }>): void {
     const { states } = this.#eventStore.member(member);
     const before = states.findLast(({ at }) => at < this.#cursor.now)?.state;
-    if (before === undefined && state === 'runs') return;
-    if (state === 'starts' || before === state) return;
-    if (state !== 'runs') {
+    if (before === undefined && state === 'running') return;
+    if (state === 'starting' || before === state) return;
+    if (state !== 'running') {
       this.#narrate('fault', member, 3);
       return;
     }
-    this.#narrate('returns', member, 2.8);
+    this.#narrate('recovered', member, 2.8);
     const newest = Math.max(...this.#persistedIndexes().map((saved) => saved ?? 0));
     const own = this.#eventStore.member(member).saved.valueAt(this.#cursor.now) ?? 0;
     if (newest - own >= minLagEntries) this.#recovering.set(member, newest);
@@ -98,7 +100,7 @@ export class MemberNarrator {
   }
 
   #narrate(scene: Scene, member: string, seconds: number): void {
-    this.#cursor.beat({ scene, member });
+    this.#cursor.addCue({ scene, member });
     this.#cursor.dwell(seconds);
   }
 }

@@ -17,8 +17,8 @@ export class PlaybackState {
   readonly shown = signal(0);
   readonly isPlaying = signal(true);
   readonly isLive = signal(true);
-  readonly pace = signal<PlaybackSpeed>(
-    playbackSpeeds[0] ?? { label: '1×', of: 'story', factor: 1 },
+  readonly speed = signal<PlaybackSpeed>(
+    playbackSpeeds[0] ?? { label: '1×', of: 'narration', factor: 1 },
   );
   /** The underlying position, which advances smoothly even when the displayed position jumps. */
   #at = 0;
@@ -28,7 +28,7 @@ export class PlaybackState {
 
   /** Advances playback and returns true if it has reached the end of the schedule. */
   run(schedule: Schedule, seconds: number): boolean {
-    const mode = { pace: this.pace.value, isLive: this.isLive.value };
+    const mode = { speed: this.speed.value, isLive: this.isLive.value };
     const next = advancePlayback(schedule, this.#at, seconds, mode);
     if (next >= this.#stopAt) {
       this.#seek(this.#stopAt);

@@ -5,15 +5,15 @@ import { lastIndexAtMost } from '../state/monotonic-series.js';
 
 export interface PlaybackSpeed {
   readonly label: string;
-  /** Whether `factor` scales playback time (`story`) or real time (`real`). */
-  readonly of: 'story' | 'real';
+  /** Whether `factor` scales playback time (`narration`) or real time (`real`). */
+  readonly of: 'narration' | 'real';
   readonly factor: number;
 }
 
 export const playbackSpeeds: readonly PlaybackSpeed[] = [
-  { label: '1×', of: 'story', factor: 1 },
-  { label: '2×', of: 'story', factor: 2 },
-  { label: '½×', of: 'story', factor: 0.5 },
+  { label: '1×', of: 'narration', factor: 1 },
+  { label: '2×', of: 'narration', factor: 2 },
+  { label: '½×', of: 'narration', factor: 0.5 },
   { label: 'real time', of: 'real', factor: 1 },
   { label: '1/10', of: 'real', factor: 1 / 10 },
   { label: '1/100', of: 'real', factor: 1 / 100 },
@@ -31,15 +31,15 @@ export function advancePlayback(
   schedule: Schedule,
   shown: number,
   seconds: number,
-  { pace, isLive }: { readonly pace: PlaybackSpeed; readonly isLive: boolean },
+  { speed, isLive }: { readonly speed: PlaybackSpeed; readonly isLive: boolean },
 ): number {
   const catchUpRate = isLive
     ? Math.max(0, schedule.end - shown - maxLagSeconds) / catchUpSeconds
     : 0;
-  if (pace.of === 'story' || shown < schedule.start) {
-    return Math.min(schedule.end, shown + seconds * (pace.factor + catchUpRate));
+  if (speed.of === 'narration' || shown < schedule.start) {
+    return Math.min(schedule.end, shown + seconds * (speed.factor + catchUpRate));
   }
-  const real = schedule.realAt(shown) + seconds * 1000 * pace.factor;
+  const real = schedule.realAt(shown) + seconds * 1000 * speed.factor;
   return Math.min(schedule.end, Math.max(shown, schedule.shownAt(real)));
 }
 
@@ -49,17 +49,17 @@ export function advancePlayback(
 const beforeNext = 0.05;
 
 /** Returns the end of the current caption, or of the next one if playback is already there. */
-export function stepForward({ beats, end }: Schedule, shown: number): number {
-  const index = lastIndexAtMost(beats, shown, ({ from }) => from);
-  const endOf = (beat: number): number => Math.max(0, (beats[beat + 1]?.from ?? end) - beforeNext);
+export function stepForward({ cues, end }: Schedule, shown: number): number {
+  const index = lastIndexAtMost(cues, shown, ({ from }) => from);
+  const endOf = (cue: number): number => Math.max(0, (cues[cue + 1]?.from ?? end) - beforeNext);
   const here = endOf(index);
-  return here - shown > beforeNext ? here : endOf(Math.min(index + 1, beats.length - 1));
+  return here - shown > beforeNext ? here : endOf(Math.min(index + 1, cues.length - 1));
 }
 
 /** Returns the end of the previous caption. Before the first caption, it steps back one column. */
-export function stepBack({ beats, start }: Schedule, shown: number): number {
-  const index = lastIndexAtMost(beats, shown, ({ from }) => from);
-  const from = beats[index]?.from;
+export function stepBack({ cues, start }: Schedule, shown: number): number {
+  const index = lastIndexAtMost(cues, shown, ({ from }) => from);
+  const from = cues[index]?.from;
   if (from === undefined) return shown <= start ? Math.ceil(shown - 1.001) : start;
   return from - beforeNext;
 }

@@ -55,56 +55,56 @@ export class RequestNarrator {
     const request = this.#eventStore.requests.get(id);
     const isOwnWrite = request !== undefined && isInteractive(request) && isWrite(request);
     // `kubectl scale` reads and then immediately writes, and the write is the interesting part.
-    if (isOwnWrite && this.#current?.manner === 'read') this.#close();
+    if (isOwnWrite && this.#current?.detailLevel === 'read') this.#close();
     if (request === undefined || this.#current !== undefined) return;
-    const manner = chooseDetailLevel(request, {
+    const detailLevel = chooseDetailLevel(request, {
       eventStore: this.#eventStore,
       behind: this.#cursor.behind,
       rows: this.#cursor.schedule.rows.at(-1)?.keys ?? [],
       isBusy,
       isFirst: !this.#hasNarratedWrite,
     });
-    if (manner === undefined) return;
-    this.#startNarration(request, manner);
+    if (detailLevel === undefined) return;
+    this.#startNarration(request, detailLevel);
     // A watch stays open, so only its start is narrated, like any other read.
     if (request.verb === 'watch') this.#closesAt = this.#cursor.now + afterResponseMs;
-    if (manner === 'first') this.#hasNarratedWrite = true;
-    this.#narrate(manner === 'read' ? 'read' : 'asks for');
+    if (detailLevel === 'first') this.#hasNarratedWrite = true;
+    this.#narrate(detailLevel === 'read' ? 'read' : 'request');
   }
 
-  #startNarration(request: RequestRecord, manner: DetailLevel): void {
+  #startNarration(request: RequestRecord, detailLevel: DetailLevel): void {
     const { shown } = this.#cursor;
     const path: RequestTrack['path'] = [{ from: shown, place: 'client' }];
-    const thread: RequestTrack = { request: request.id, from: shown, until: Infinity, path };
-    this.#cursor.schedule.threads.push(thread);
-    this.#current = { thread, request, manner, done: new Set() };
+    const track: RequestTrack = { request: request.id, from: shown, until: Infinity, path };
+    this.#cursor.schedule.tracks.push(track);
+    this.#current = { track, request, detailLevel, done: new Set() };
   }
 
   /** Switches to a paused write, which takes priority over the current request. */
   #switchToPausedWrite(request: RequestRecord): void {
     this.#close();
     this.#startNarration(request, 'later');
-    for (const station of requestStages) if (request.passed[station]) this.#moveTo(station);
+    for (const stage of requestStages) if (request.passed[stage]) this.#moveTo(stage);
   }
 
   handleEvent(event: Extract<ConsoleEvent, { id: string }>): void {
-    if (event.id !== this.#current?.thread.request) {
+    if (event.id !== this.#current?.track.request) {
       // A key that a user writes gets its own row, even if the request is not narrated.
       const request = this.#eventStore.requests.get(event.id);
-      if (event.type === 'asks' && request && isInteractive(request)) this.#cursor.touch(event.key);
+      if (event.type === 'txn' && request && isInteractive(request)) this.#cursor.touch(event.key);
       if (event.type !== 'held' || request === undefined) return;
       this.#switchToPausedWrite(request);
     }
-    const { manner, request } = this.#current ?? {};
+    const { detailLevel, request } = this.#current ?? {};
     switch (event.type) {
       case 'user':
-        this.#moveTo('permission');
-        if (manner !== 'read') this.#narrate('may');
+        this.#moveTo('auth');
+        if (detailLevel !== 'read') this.#narrate('auth');
         else this.#cursor.dwell(0.7);
         return;
       case 'passed': {
-        const next = nextLocation[event.station];
-        if (next === undefined || manner === 'read') return;
+        const next = nextLocation[event.stage];
+        if (next === undefined || detailLevel === 'read') return;
         const [place] = next;
         if (
           (place === 'admission' || place === 'transaction') &&
@@ -115,33 +115,33 @@ export class RequestNarrator {
         this.#narrate(next[1]);
         return;
       }
-      case 'asks':
+      case 'txn':
         this.#onTransaction(event.key);
         return;
       case 'held':
         // For this breakpoint, the write continues into the leader's log and waits there.
-        if (event.gate === 'followers') return;
-        this.#moveTo(`gate:${event.gate}`);
-        this.#cursor.beat({ scene: 'held', request: event.id });
+        if (event.breakpoint === 'followers') return;
+        this.#moveTo(`before:${event.breakpoint}`);
+        this.#cursor.addCue({ scene: 'held', request: event.id });
         this.#cursor.dwell(1.5);
         return;
       case 'released':
-        if (event.gate === 'admission') {
+        if (event.breakpoint === 'admission') {
           this.#moveTo('admission');
-          this.#narrate('filled');
-        } else if (event.gate === 'transaction') {
+          this.#narrate('defaulted');
+        } else if (event.breakpoint === 'transaction') {
           this.#moveTo('transaction');
           this.#narrate('compare');
           this.#moveTo('key');
           this.#cursor.dwell(0.7);
         }
         return;
-      case 'answered':
+      case 'response':
         this.#onResponse(event);
         return;
       case 'ended':
         // The request ended without a response, because the client disconnected.
-        if (this.#closesAt === Infinity) this.#stop('left');
+        if (this.#closesAt === Infinity) this.#stop('disconnected');
         return;
       default:
     }
@@ -152,43 +152,45 @@ export class RequestNarrator {
     // The transaction is known before the breakpoint, but is only submitted after the release.
     if (isPausedAt(this.#current?.request, 'transaction', this.#cursor.now)) return;
     this.#moveTo('key');
-    this.#cursor.dwell(this.#current?.manner === 'first' ? 1.5 : 0.7);
+    this.#cursor.dwell(this.#current?.detailLevel === 'first' ? 1.5 : 0.7);
     const members = membersAt(this.#eventStore, this.#cursor.now);
     const writtenAt = this.#eventStore.column(this.place ?? Infinity)?.at ?? Infinity;
     const isSoon = writtenAt - this.#cursor.now < sameCommandMs;
-    if (this.#eventStore.hasLog && !leaderOf(members) && !isSoon) this.#showWaiting('waits');
+    if (this.#eventStore.hasLog && !leaderOf(members) && !isSoon) this.#showWaiting('no leader');
   }
 
   #showWaiting(scene: Scene): void {
     this.#cursor.moveTo(this.#cursor.now);
-    if (scene === 'waits') this.#moveTo('gate:disk');
-    this.#cursor.beat({ scene, request: this.#current?.thread.request ?? '' });
+    if (scene === 'no leader') this.#moveTo('before:disk');
+    this.#cursor.addCue({ scene, request: this.#current?.track.request ?? '' });
     this.#cursor.dwell(2.4);
   }
 
   /** Called when the request's entry first appears in a log. */
   written(): void {
-    const last = this.#current?.thread.path.at(-1)?.place;
+    const last = this.#current?.track.path.at(-1)?.place;
     if (last === 'log') return;
     this.#moveTo('log');
-    this.#narrate('written');
-    if (this.#current?.request.holds.some(({ gate }) => gate === 'followers') === true) {
-      this.#cursor.beat({ scene: 'held', request: this.#current.thread.request });
+    this.#narrate('appended');
+    if (
+      this.#current?.request.holds.some(({ breakpoint }) => breakpoint === 'followers') === true
+    ) {
+      this.#cursor.addCue({ scene: 'held', request: this.#current.track.request });
       this.#cursor.dwell(1.5);
       return;
     }
     const members = membersAt(this.#eventStore, this.#cursor.now);
     const alive = members.filter(isResponsive).length;
-    if (alive < quorumSize(members.length)) this.#showWaiting('no majority');
+    if (alive < quorumSize(members.length)) this.#showWaiting('no quorum');
   }
 
   saved(by: string): void {
     if (this.#isDone(by)) return;
-    this.#cursor.dwell(diskDwellSeconds(this.#current?.manner));
+    this.#cursor.dwell(diskDwellSeconds(this.#current?.detailLevel));
   }
 
   committed(): void {
-    if (!this.#isDone('committed')) this.#narrate('enough');
+    if (!this.#isDone('committed')) this.#narrate('committed');
   }
 
   applied(): void {
@@ -198,7 +200,7 @@ export class RequestNarrator {
   }
 
   deliveredToWatchers(): void {
-    if (!this.#isDone('told')) this.#narrate('told');
+    if (!this.#isDone('delivered')) this.#narrate('delivered');
   }
 
   #isDone(step: string): boolean {
@@ -208,21 +210,21 @@ export class RequestNarrator {
     return false;
   }
 
-  #onResponse({ code, at }: Extract<ConsoleEvent, { type: 'answered' }>): void {
+  #onResponse({ code, at }: Extract<ConsoleEvent, { type: 'response' }>): void {
     if (this.#current === undefined) return;
-    const { thread, manner } = this.#current;
+    const { track, detailLevel } = this.#current;
     if (code < 400) {
       this.#moveTo('client');
-      if (manner === 'read') this.#cursor.dwell(1.8);
-      else this.#narrate('answered');
+      if (detailLevel === 'read') this.#cursor.dwell(1.8);
+      else this.#narrate('response');
     } else {
       const { shown } = this.#cursor;
-      const isRead = manner === 'read';
+      const isRead = detailLevel === 'read';
       // A conflict is shown at the key. Any other rejection is shown at the current stage.
       if (code === 409) this.#moveTo('key');
-      thread.refusedFrom = shown + (isRead ? 0 : 0.8);
-      thread.path.push({ from: shown + (isRead ? 1 : 3), place: 'client' });
-      this.#cursor.beat({ scene: 'refused', request: thread.request });
+      track.rejectedFrom = shown + (isRead ? 0 : 0.8);
+      track.path.push({ from: shown + (isRead ? 1 : 3), place: 'client' });
+      this.#cursor.addCue({ scene: 'rejected', request: track.request });
       this.#cursor.dwell(isRead ? 3 : 5.5);
     }
     this.#closesAt = at + afterResponseMs;
@@ -230,34 +232,35 @@ export class RequestNarrator {
 
   /** Ends the narration if the request's member has died, which also closed the connection. */
   onMemberLost(member: string): void {
-    if (this.#current?.request.member === member && this.#closesAt === Infinity) this.#stop('lost');
+    if (this.#current?.request.member === member && this.#closesAt === Infinity)
+      this.#stop('connection lost');
   }
 
   #stop(scene: Scene): void {
     if (this.#current === undefined) return;
-    this.#cursor.beat({ scene, request: this.#current.thread.request });
-    this.#current.thread.refusedFrom = this.#cursor.shown;
+    this.#cursor.addCue({ scene, request: this.#current.track.request });
+    this.#current.track.rejectedFrom = this.#cursor.shown;
     this.#cursor.dwell(2.4);
     this.#closesAt = this.#cursor.now;
   }
 
   #close(): void {
-    if (this.#current) this.#current.thread.until = this.#cursor.shown;
+    if (this.#current) this.#current.track.until = this.#cursor.shown;
     this.#current = undefined;
     this.#closesAt = Infinity;
   }
 
   #moveTo(place: MarkerLocation): void {
-    const path = this.#current?.thread.path;
+    const path = this.#current?.track.path;
     if (path && path.at(-1)?.place !== place) path.push({ from: this.#cursor.shown, place });
   }
 
   #narrate(scene: Scene): void {
     if (this.#current === undefined) return;
-    const { manner, thread, request } = this.#current;
-    const isFilled = scene !== 'filled' || (request.filled?.length ?? 0) > 0;
-    const { seconds, isReadable } = isFilled ? getDwell(scene, manner) : emptyDwell;
-    if (isReadable) this.#cursor.beat({ scene, request: thread.request });
+    const { detailLevel, track, request } = this.#current;
+    const hasDefaults = scene !== 'defaulted' || (request.defaulted?.length ?? 0) > 0;
+    const { seconds, isReadable } = hasDefaults ? getDwell(scene, detailLevel) : emptyDwell;
+    if (isReadable) this.#cursor.addCue({ scene, request: track.request });
     this.#cursor.dwell(seconds);
   }
 }

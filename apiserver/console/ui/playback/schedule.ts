@@ -6,14 +6,14 @@ import { lastIndexAtMost } from '../state/monotonic-series.js';
 /** The locations of a request's marker, from top to bottom. */
 export type MarkerLocation =
   | 'client'
-  | 'permission'
-  | 'gate:admission'
+  | 'auth'
+  | 'before:admission'
   | 'admission'
-  | 'rules'
-  | 'gate:transaction'
+  | 'validation'
+  | 'before:transaction'
   | 'transaction'
   | 'key'
-  | 'gate:disk'
+  | 'before:disk'
   | 'log';
 
 /** The animation path of a narrated request. */
@@ -24,41 +24,41 @@ export interface RequestTrack {
   until: number;
   readonly path: { readonly from: number; readonly place: MarkerLocation }[];
   /** The playback time from which the request is drawn as rejected. */
-  refusedFrom?: number;
+  rejectedFrom?: number;
 }
 
 export type Scene =
   | 'start'
-  | 'asks for'
-  | 'may'
-  | 'filled'
-  | 'rules'
+  | 'request'
+  | 'auth'
+  | 'defaulted'
+  | 'validation'
   | 'compare'
-  | 'written'
-  | 'enough'
+  | 'appended'
+  | 'committed'
   | 'revision'
-  | 'told'
-  | 'answered'
-  | 'refused'
+  | 'delivered'
+  | 'response'
+  | 'rejected'
   | 'read'
   | 'held'
-  | 'waits'
-  | 'no majority'
-  | 'lost'
-  | 'left'
+  | 'no leader'
+  | 'no quorum'
+  | 'connection lost'
+  | 'disconnected'
   | 'fault'
-  | 'silence'
-  | 'vote'
-  | 'leads'
-  | 'returns'
+  | 'no heartbeat'
+  | 'election'
+  | 'elected'
+  | 'recovered'
   | 'caught up'
   | 'busy';
 
 /** The next location after each stage, and the scene that is narrated there. */
 export const nextLocation: Partial<Record<RequestStage, readonly [MarkerLocation, Scene]>> = {
-  permission: ['admission', 'filled'],
-  admission: ['rules', 'rules'],
-  rules: ['transaction', 'compare'],
+  auth: ['admission', 'defaulted'],
+  admission: ['validation', 'validation'],
+  validation: ['transaction', 'compare'],
 };
 
 /** The start of one caption. */
@@ -90,8 +90,8 @@ export const currentOf = <T extends { readonly from: number }>(
 ): T | undefined => items[lastIndexAtMost(items, shown, fromOf)];
 
 export class Schedule {
-  readonly beats: CaptionCue[] = [];
-  readonly threads: RequestTrack[] = [];
+  readonly cues: CaptionCue[] = [];
+  readonly tracks: RequestTrack[] = [];
   readonly shifts: Shift[] = [];
   /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];

@@ -67,7 +67,7 @@ export class PlaybackScheduler {
   }
 
   #scheduleEvent(event: ConsoleEvent): void {
-    if (event.type === 'pulse' && !this.#memberNarrator.isNoteworthy(event)) return;
+    if (event.type === 'status' && !this.#memberNarrator.isNoteworthy(event)) return;
     this.#cursor.moveTo(event.at);
     if (this.#requestNarrator.closeIfFinished(event.at)) this.#advanceTimeline();
     switch (event.type) {
@@ -84,25 +84,25 @@ export class PlaybackScheduler {
         if (!this.eventStore.hasLog)
           this.#onColumnApplied(this.eventStore.placeOfRevision(event.revision));
         return;
-      case 'told': {
+      case 'delivered': {
         const place = this.eventStore.placeOfRevision(event.revision);
         if (place !== undefined && place === this.#requestNarrator.place)
           this.#requestNarrator.deliveredToWatchers();
         return;
       }
       case 'rate':
-        if (!this.#isBusy) this.#cursor.beat({ scene: 'busy' });
+        if (!this.#isBusy) this.#cursor.addCue({ scene: 'busy' });
         this.#busyUntil = event.at + busyMs;
         return;
       case 'state':
         this.#memberNarrator.state(event);
-        if (event.state === 'gone') this.#requestNarrator.onMemberLost(event.member);
+        if (event.state === 'down') this.#requestNarrator.onMemberLost(event.member);
         return;
-      case 'pulse':
-        this.#memberNarrator.pulse(event);
+      case 'status':
+        this.#memberNarrator.raftStatus(event);
         return;
       case 'armed':
-      case 'copied':
+      case 'snapshot':
       case 'restored':
         return;
       default:

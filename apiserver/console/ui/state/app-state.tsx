@@ -31,8 +31,8 @@ export class AppState {
   readonly shown = this.#playback.shown;
   readonly isPlaying = this.#playback.isPlaying;
   readonly isLive = this.#playback.isLive;
-  readonly pace = this.#playback.pace;
-  readonly chosen = signal<SelectedItem | undefined>(undefined);
+  readonly speed = this.#playback.speed;
+  readonly selection = signal<SelectedItem | undefined>(undefined);
   /**
    * True for the request flow view, which shows one request from left to right, and false for the
    * timeline.
@@ -94,26 +94,26 @@ export class AppState {
   }
 
   open(filter: string | undefined): void {
-    this.chosen.value = undefined;
+    this.selection.value = undefined;
     this.isFlowView.value = false;
     this.registry.open(filter);
   }
 
-  choose(chosen: SelectedItem): void {
+  select(selection: SelectedItem): void {
     this.#playback.suspend();
-    this.chosen.value = chosen;
+    this.selection.value = selection;
   }
 
   close(): void {
-    this.chosen.value = undefined;
+    this.selection.value = undefined;
     this.#playback.resume();
   }
 
   /** Opens a key prefix, a key, or one change to a key. */
   openKey(key: string, revision?: number): void {
     if (key.endsWith('/')) this.open(shortKey(key));
-    else if (revision === undefined) this.choose({ type: 'key', key });
-    else this.choose({ type: 'change', key, revision });
+    else if (revision === undefined) this.select({ type: 'key', key });
+    else this.select({ type: 'change', key, revision });
   }
 
   /** Resets the state for a new event stream. It does not depend on a server connection. */
@@ -124,7 +124,7 @@ export class AppState {
     this.hello.value = hello;
     this.#clockOffsetMs = hello.now === undefined ? -Infinity : hello.now - performance.now();
     this.#isReplaying = true;
-    this.controls.handleEvent({ gates: hello.armed ?? [] });
+    this.controls.handleEvent({ breakpoints: hello.armed ?? [] });
     this.isLive.value = true;
   }
 
@@ -172,19 +172,19 @@ export class AppState {
     this.#followPausedWrite();
     // Keep rendering at the end of playback while a timer is displayed, as for a paused write or a
     // silent leader.
-    const { thread, members } = this.frame.value;
-    if (isAtEnd && (thread || members.some(({ silenceMs }) => silenceMs > 0)))
+    const { active, members } = this.frame.value;
+    if (isAtEnd && (active || members.some(({ silenceMs }) => silenceMs > 0)))
       this.#version.value++;
   }
 
   /** Switches to the request flow view for a paused write, until that request completes. */
   #followPausedWrite(): void {
-    const { thread } = this.frame.value;
-    const id = thread?.gate === undefined ? undefined : thread.request.id;
+    const { active } = this.frame.value;
+    const id = active?.breakpoint === undefined ? undefined : active.request.id;
     if (id !== undefined && id !== this.#pausedRequestId) {
       this.isFlowView.value = this.filter.value === undefined;
       this.#pausedRequestId = id;
-    } else if (thread === undefined && this.#pausedRequestId !== undefined) {
+    } else if (active === undefined && this.#pausedRequestId !== undefined) {
       this.isFlowView.value = false;
       this.#pausedRequestId = undefined;
     }
@@ -192,24 +192,24 @@ export class AppState {
 
   play(isPlaying = !this.isPlaying.value): void {
     this.#playback.play(isPlaying);
-    if (isPlaying) this.chosen.value = undefined;
+    if (isPlaying) this.selection.value = undefined;
   }
 
-  threadOf(request: string): RequestTrack | undefined {
-    return this.scheduler.schedule.threads.findLast((thread) => thread.request === request);
+  trackOf(request: string): RequestTrack | undefined {
+    return this.scheduler.schedule.tracks.findLast((active) => active.request === request);
   }
 
   /** Replays a request from its start in the request flow view. */
   follow(request: string): void {
-    const thread = this.threadOf(request);
-    if (thread === undefined) return;
-    this.goTo(thread.from, true);
+    const active = this.trackOf(request);
+    if (active === undefined) return;
+    this.goTo(active.from, true);
     this.isFlowView.value = true;
   }
 
   goTo(shown: number, isPlaying = false): void {
     this.#playback.goTo(this.scheduler, shown, isPlaying);
-    if (isPlaying) this.chosen.value = undefined;
+    if (isPlaying) this.selection.value = undefined;
   }
 
   goLive(): void {
@@ -224,23 +224,25 @@ export class AppState {
   /** Jumps to a revision and keeps the selected key. */
   goToRevision(revision: number): void {
     const { eventStore } = this.scheduler;
-    const chosen = this.chosen.value;
+    const selection = this.selection.value;
     this.scrollToColumn((eventStore.placeOfRevision(revision) ?? eventStore.firstPlace) + 1);
-    this.chosen.value = chosen && 'key' in chosen ? { type: 'key', key: chosen.key } : undefined;
+    this.selection.value =
+      selection && 'key' in selection ? { type: 'key', key: selection.key } : undefined;
   }
 
   step(direction: 1 | -1): void {
-    this.chosen.value = undefined;
+    this.selection.value = undefined;
     this.#playback.step(this.scheduler, direction);
   }
 
   /** Releases the write that is paused at this breakpoint, or else toggles the breakpoint. */
-  async toggleBreakpoint(gate: Breakpoint): Promise<void> {
-    const thread = this.frame.value.thread;
-    if (thread?.gate === gate) await this.sendCommand({ type: 'release', id: thread.request.id });
+  async toggleBreakpoint(breakpoint: Breakpoint): Promise<void> {
+    const active = this.frame.value.active;
+    if (active?.breakpoint === breakpoint)
+      await this.sendCommand({ type: 'release', id: active.request.id });
     else {
       this.goLive();
-      await this.controls.toggle(gate);
+      await this.controls.toggle(breakpoint);
     }
   }
 

@@ -18,12 +18,12 @@ export function revisionsIn(eventStore: EventStore, column: Column): readonly Re
 /** Returns the revision that the request wrote. */
 export function revisionOf(
   eventStore: EventStore,
-  { place, asks }: RequestRecord,
+  { place, txn }: RequestRecord,
 ): RevisionRecord | undefined {
   const column = eventStore.column(place ?? Infinity);
   const records = column ? revisionsIn(eventStore, column) : [];
   return (
-    records.find(({ changes }) => changes.some(({ key }) => key === asks?.key)) ?? records.at(-1)
+    records.find(({ changes }) => changes.some(({ key }) => key === txn?.key)) ?? records.at(-1)
   );
 }
 

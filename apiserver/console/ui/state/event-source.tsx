@@ -16,7 +16,7 @@ export function connectEventSource(app: AppState, lessons: LessonsState): void {
     app.isConnected.value = true;
     void loadKeys(app);
   });
-  source.addEventListener('facts', (event: MessageEvent<string>) => {
+  source.addEventListener('events', (event: MessageEvent<string>) => {
     const events = JSON.parse(event.data) as ConsoleEvent[];
     app.handleEvents(events);
     lessons.handleEvents(events);

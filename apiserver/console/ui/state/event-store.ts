@@ -42,7 +42,7 @@ export class EventStore {
   /** The number of members to draw, which is zero if no Raft log is visible. */
   get memberCount(): number {
     const [first] = this.members.values();
-    const isKnown = this.hasLog || this.members.size > 1 || (first?.pulses.length ?? 0) > 0;
+    const isKnown = this.hasLog || this.members.size > 1 || (first?.raftStatuses.length ?? 0) > 0;
     return isKnown ? this.members.size : 0;
   }
 
@@ -129,10 +129,10 @@ export class EventStore {
       case 'changed':
         this.#onChanged(event);
         return;
-      case 'told':
+      case 'delivered':
         this.#onWatchDelivery(event);
         return;
-      case 'pulse':
+      case 'status':
         this.hasLog = true;
         recordMemberStatus(this.member(event.member), event);
         return;
@@ -140,7 +140,7 @@ export class EventStore {
         this.member(event.member).states.push(event);
         return;
       case 'armed':
-      case 'copied':
+      case 'snapshot':
       case 'restored':
         return;
       case 'rate':
@@ -243,13 +243,18 @@ export class EventStore {
     if (request) request.place = column.place;
   }
 
-  #onWatchDelivery({ revision, ids, more, at }: Extract<ConsoleEvent, { type: 'told' }>): void {
+  #onWatchDelivery({
+    revision,
+    ids,
+    more,
+    at,
+  }: Extract<ConsoleEvent, { type: 'delivered' }>): void {
     // A watch delivery can be reported before the change itself.
     const placeholder: RevisionRecord = { revision, changes: [], more: 0, at, member: '' };
     const known = this.revisions.get(revision) ?? placeholder;
     this.revisions.set(revision, known);
-    known.told ??= { at, ids: new Set(), more: 0 };
-    for (const id of ids) known.told.ids.add(id);
-    known.told.more += more;
+    known.delivered ??= { at, ids: new Set(), more: 0 };
+    for (const id of ids) known.delivered.ids.add(id);
+    known.delivered.more += more;
   }
 }

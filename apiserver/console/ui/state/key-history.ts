@@ -21,7 +21,7 @@ export class KeyHistoryIndex {
     for (const { key, create, mod, version, bytes, summary } of listed) {
       const known = this.keys.get(key);
       if (known && (known.states[0]?.revision ?? Infinity) <= mod) continue;
-      const history: KeyRecord = known ?? { key, states: [], isThere: true };
+      const history: KeyRecord = known ?? { key, states: [], exists: true };
       const last: KeyState = { revision: mod, isDeleted: false, version, bytes, summary };
       // The key's row starts at its create revision. The value at that revision is fetched on
       // demand.
@@ -34,7 +34,7 @@ export class KeyHistoryIndex {
   }
 
   change(revision: number, { key, type, version, bytes, summary }: KeyChange): void {
-    const history: KeyRecord = this.keys.get(key) ?? { key, states: [], isThere: false };
+    const history: KeyRecord = this.keys.get(key) ?? { key, states: [], exists: false };
     this.keys.set(key, history);
     const isDeleted = type === 'delete';
     const at = lastIndexAtMost(history.states, revision, revisionOf) + 1;
@@ -42,9 +42,9 @@ export class KeyHistoryIndex {
     history.states.splice(at, 0, { revision, isDeleted, version, bytes, summary });
     if (history.states.length > maxStatesPerKey) history.states.splice(0, maxStatesPerKey >> 1);
     // A key that existed before its first event counts as created at revision 0.
-    if (!history.isThere) insert(this.#creations, version === 1 && !isDeleted ? revision : 0);
+    if (!history.exists) insert(this.#creations, version === 1 && !isDeleted ? revision : 0);
     if (isDeleted) insert(this.#deletions, revision);
-    history.isThere = !isDeleted;
+    history.exists = !isDeleted;
   }
 
   countAt(revision: number): number {

@@ -68,7 +68,7 @@ export class LessonsState {
   }
 
   /** Opens a lesson, or returns to the list if `title` is undefined. */
-  choose(title: string | undefined): void {
+  select(title: string | undefined): void {
     const lesson = lessons.find((each) => each.title === title);
     this.#show(lesson && LessonProgress.begin(lesson, this.#latest));
   }

@@ -8,12 +8,12 @@ export interface RequestRecord extends Omit<EventOfType<'request'>, 'type'> {
   user?: string;
   /** The time at which the request passed each stage. */
   readonly passed: Partial<Record<RequestStage, Time>>;
-  filled?: readonly FieldChange[];
-  asks?: EventOfType<'asks'>;
-  readonly holds: { readonly gate: Breakpoint; readonly from: Time; to?: Time }[];
+  defaulted?: readonly FieldChange[];
+  txn?: EventOfType<'txn'>;
+  readonly holds: { readonly breakpoint: Breakpoint; readonly from: Time; to?: Time }[];
   /** The position of the column that the request wrote. */
   place?: number;
-  answered?: EventOfType<'answered'>;
+  response?: EventOfType<'response'>;
   endedAt?: Time;
 }
 
@@ -61,14 +61,14 @@ export interface KeyRecord {
   readonly key: string;
   /** Sorted by revision. */
   readonly states: KeyState[];
-  isThere: boolean;
+  exists: boolean;
 }
 
 export interface RevisionRecord extends Omit<EventOfType<'changed'>, 'type'> {
-  told?: { readonly at: Time; readonly ids: Set<string>; more: number };
+  delivered?: { readonly at: Time; readonly ids: Set<string>; more: number };
 }
 
-export type MemberStatus = EventOfType<'pulse'>;
+export type MemberStatus = EventOfType<'status'>;
 export type MemberState = EventOfType<'state'>['state'];
 
 /** A member's history. The series hold Raft log indexes. */
@@ -78,7 +78,7 @@ export interface MemberRecord {
   readonly saved: MonotonicSeries;
   readonly committed: MonotonicSeries;
   readonly applied: MonotonicSeries;
-  readonly pulses: MemberStatus[];
+  readonly raftStatuses: MemberStatus[];
   readonly states: { readonly at: Time; readonly state: MemberState }[];
 }
 
@@ -88,20 +88,20 @@ export const newMember = (name: string): MemberRecord => ({
   saved: new MonotonicSeries(),
   committed: new MonotonicSeries(),
   applied: new MonotonicSeries(),
-  pulses: [],
+  raftStatuses: [],
   states: [],
 });
 
 const maxStatuses = 20_000;
 
-export function recordMemberStatus(member: MemberRecord, pulse: MemberStatus): void {
-  const { pulses, saved, committed, applied } = member;
-  pulses.push(pulse);
-  if (pulses.length > 2 * maxStatuses) pulses.splice(0, maxStatuses);
+export function recordMemberStatus(member: MemberRecord, raftStatus: MemberStatus): void {
+  const { raftStatuses, saved, committed, applied } = member;
+  raftStatuses.push(raftStatus);
+  if (raftStatuses.length > 2 * maxStatuses) raftStatuses.splice(0, maxStatuses);
   // The status also covers progress from before recording began.
-  saved.reach(pulse.saved, pulse.at);
-  committed.reach(pulse.committed, pulse.at);
-  applied.reach(pulse.applied, pulse.at);
+  saved.reach(raftStatus.saved, raftStatus.at);
+  committed.reach(raftStatus.committed, raftStatus.at);
+  applied.reach(raftStatus.applied, raftStatus.at);
 }
 
 /** A key as returned by GET /keys. */

@@ -11,24 +11,24 @@ export function applyRequestEvent(
       request.user = event.user;
       return;
     case 'passed':
-      request.passed[event.station] = event.at;
+      request.passed[event.stage] = event.at;
       return;
-    case 'filled':
-      request.filled = event.changes;
+    case 'defaulted':
+      request.defaulted = event.changes;
       return;
-    case 'asks':
-      request.asks = event;
+    case 'txn':
+      request.txn = event;
       return;
     case 'held':
-      request.holds.push({ gate: event.gate, from: event.at });
+      request.holds.push({ breakpoint: event.breakpoint, from: event.at });
       return;
     case 'released': {
-      const hold = request.holds.findLast(({ gate }) => gate === event.gate);
+      const hold = request.holds.findLast(({ breakpoint }) => breakpoint === event.breakpoint);
       if (hold) hold.to = event.at;
       return;
     }
-    case 'answered':
-      request.answered = event;
+    case 'response':
+      request.response = event;
       return;
     case 'ended':
       request.endedAt = event.at;

@@ -7,12 +7,12 @@ const updateIntervalMs = 300;
 
 /** Builds the URL fragment. It includes the point in time only while playback is paused. */
 function buildFragment(app: AppState): string {
-  const { chosen, filter, isFlowView, isPlaying, scheduler, frame } = app;
+  const { selection, filter, isFlowView, isPlaying, scheduler, frame } = app;
   const query = new URLSearchParams(
     isPlaying.value ? '' : buildPermalink(scheduler.eventStore, frame.value),
   );
   if (filter.value !== undefined) query.set('open', filter.value);
-  if (chosen.value?.type === 'key') query.set('key', chosen.value.key);
+  if (selection.value?.type === 'key') query.set('key', selection.value.key);
   if (isFlowView.value) query.set('follow', '1');
   return `#${query.toString()}`;
 }
@@ -27,7 +27,7 @@ export function restoreFromUrl(app: AppState): void {
   if (linked !== undefined) app.goTo(linked);
   const [open, key] = [query.get('open'), query.get('key')];
   if (open !== null) app.open(open);
-  if (key !== null) app.choose({ type: 'key', key });
+  if (key !== null) app.select({ type: 'key', key });
   app.isFlowView.value = query.get('follow') === '1';
 }
 

@@ -39,26 +39,34 @@ async function fetchDetails(
   details.value = isRead ? { of, is: body } : undefined;
 }
 
-function fetchSelection(chosen: SelectedItem, revision: number, at: number, reveal: boolean): void {
+function fetchSelection(
+  selection: SelectedItem,
+  revision: number,
+  at: number,
+  reveal: boolean,
+): void {
   const params = { revision: String(revision), ...(reveal && { reveal: '1' }) };
-  if (chosen.type === 'table')
-    void fetchDetails(chosen.folder, 'table', {
+  if (selection.type === 'table')
+    void fetchDetails(selection.folder, 'table', {
       ...params,
-      folder: chosen.folder,
+      folder: selection.folder,
       at: at.toFixed(0),
     });
-  else if (chosen.type === 'change')
-    void fetchDetails(chosen.key, 'key', { key: chosen.key, revision: String(chosen.revision) });
-  else if (chosen.type === 'key')
-    void fetchDetails(chosen.key, 'key', { ...params, key: chosen.key });
+  else if (selection.type === 'change')
+    void fetchDetails(selection.key, 'key', {
+      key: selection.key,
+      revision: String(selection.revision),
+    });
+  else if (selection.type === 'key')
+    void fetchDetails(selection.key, 'key', { ...params, key: selection.key });
 }
 
 export function useKeyDetails(app: AppState): void {
   useSignalEffect(() => {
-    const chosen = app.chosen.value;
+    const selection = app.selection.value;
     const revision = app.revision.value;
     detailsError.value = undefined;
-    if (chosen) fetchSelection(chosen, revision, app.frame.peek().real, false);
+    if (selection) fetchSelection(selection, revision, app.frame.peek().real, false);
   });
 }
 

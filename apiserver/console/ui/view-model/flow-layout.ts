@@ -4,7 +4,7 @@ import type { RequestStage } from '../../events.js';
 import type { Layout } from './timeline-layout.js';
 import { clamp, lerp } from '../playback/animation.js';
 
-export type FlowStop = RequestStage | 'gate:admission' | 'gate:transaction' | 'gate:disk';
+export type FlowStop = RequestStage | 'before:admission' | 'before:transaction' | 'before:disk';
 
 export interface FlowLayout {
   readonly width: number;
@@ -24,7 +24,7 @@ export interface FlowLayout {
   readonly watchersX: number;
   readonly watchers: readonly number[];
   readonly commandY: number;
-  readonly evidence: { readonly top: number; readonly width: number; readonly height: number };
+  readonly panel: { readonly top: number; readonly width: number; readonly height: number };
   readonly table: { readonly x: number; readonly y: number; readonly rows: number };
   readonly text: number;
   readonly small: number;
@@ -35,13 +35,13 @@ const widthOnPhone = 1180;
 /** The position of each stop, as a fraction of the distance from the left edge to the logs. */
 const stopFractions: Readonly<Record<FlowStop, number>> = {
   client: 0.015,
-  permission: 0.2,
-  'gate:admission': 0.31,
+  auth: 0.2,
+  'before:admission': 0.31,
   admission: 0.42,
-  rules: 0.63,
-  'gate:transaction': 0.73,
+  validation: 0.63,
+  'before:transaction': 0.73,
   transaction: 0.83,
-  'gate:disk': 0.97,
+  'before:disk': 0.97,
 };
 
 export function computeFlowLayout(layout: Layout): FlowLayout {
@@ -73,7 +73,7 @@ export function computeFlowLayout(layout: Layout): FlowLayout {
     watchersX: pad + inner * 0.872,
     watchers: [y - apart * 0.62, y + apart * 0.62],
     commandY: isNarrow ? 216 : top - 2,
-    evidence: {
+    panel: {
       top: below,
       width: isNarrow ? layout.width - 2 * pad : logFrom - pad - 24,
       height: bar - 16 - below,

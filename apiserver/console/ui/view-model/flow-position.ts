@@ -29,25 +29,25 @@ function pointOf(line: FlowLayout, frame: Frame, place: MarkerLocation, isWritte
   const { y, stops, next, revision, members } = line;
   if (place === 'key') return { x: isWritten ? revision : stops.transaction, y };
   if (isStop(place, line)) return { x: stops[place], y };
-  const leader = frame.members.findIndex(({ role }) => role === 'leads');
+  const leader = frame.members.findIndex(({ role }) => role === 'leader');
   return { x: next, y: members[Math.max(0, leader)] ?? y };
 }
 
 export function getFlowPosition(
   line: FlowLayout,
   frame: Frame,
-  thread: RequestPosition,
+  active: RequestPosition,
 ): FlowPosition {
-  const { from, to, share, been, isAnswered, isRefused } = thread;
-  const wasWritten = been.has('log') || (line.members.length === 0 && isAnswered);
+  const { from, to, progress, visited, hasResponse, isRejected } = active;
+  const wasWritten = visited.has('log') || (line.members.length === 0 && hasResponse);
   const start = pointOf(line, frame, from, wasWritten && to !== 'log');
   const end = pointOf(line, frame, to, wasWritten);
-  const at = { x: lerp(start.x, end.x, share), y: lerp(start.y, end.y, share) };
-  const farthest = [...been].map((place) => pointOf(line, frame, place, false).x);
-  const isSmall = to === 'log' || (wasWritten && to === 'key') || (isAnswered && !isRefused);
+  const at = { x: lerp(start.x, end.x, progress), y: lerp(start.y, end.y, progress) };
+  const farthest = [...visited].map((place) => pointOf(line, frame, place, false).x);
+  const isSmall = to === 'log' || (wasWritten && to === 'key') || (hasResponse && !isRejected);
   return {
     ...at,
-    isCapsule: isSmall ? clamp(from === 'log' || isAnswered ? 0 : 1 - share) : 1,
-    deepest: isAnswered ? at.x : Math.max(at.x, ...farthest),
+    isCapsule: isSmall ? clamp(from === 'log' || hasResponse ? 0 : 1 - progress) : 1,
+    deepest: hasResponse ? at.x : Math.max(at.x, ...farthest),
   };
 }

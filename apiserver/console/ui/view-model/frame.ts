@@ -35,10 +35,10 @@ export interface Frame {
   readonly watcherCount: number;
   readonly members: readonly MemberView[];
   readonly deaths: readonly MemberDeath[];
-  readonly thread: RequestPosition | undefined;
+  readonly active: RequestPosition | undefined;
   /** Aggregate throughput, set when there are too many requests to show individually. */
   readonly stream: Throughput | undefined;
-  readonly beat: CaptionCue | undefined;
+  readonly cue: CaptionCue | undefined;
 }
 
 export interface PlaybackData {
@@ -61,14 +61,14 @@ export function computeFrame(
   const density = densityAt(schedule, shown);
   const step = stepFor(density);
   const first = Math.max(eventStore.firstPlace, Math.floor(position - view.columns * density));
-  const thread = requestPositionAt(eventStore, schedule, shown);
+  const active = requestPositionAt(eventStore, schedule, shown);
   const members = membersAt(eventStore, real);
   const columns = columnsAt(eventStore, {
     ...{ first, position, real, step },
-    own: thread?.request.place,
+    own: active?.request.place,
   });
   const revision = revisionAt(eventStore, Math.ceil(position), real);
-  const rows = rowsAt(eventStore, schedule, { shown, revision, first, view, thread, step });
+  const rows = rowsAt(eventStore, schedule, { shown, revision, first, view, active, step });
   const { watchers, count } = watchersAt(eventStore, {
     real,
     columns,
@@ -87,12 +87,12 @@ export function computeFrame(
       ...rows,
       watchers,
       members,
-      thread,
+      active,
     },
     watcherCount: count,
     stream: throughputAt(eventStore, real),
     deaths: deathsAt(eventStore, columns, real),
-    beat: currentOf(schedule.beats, shown),
+    cue: currentOf(schedule.cues, shown),
   };
 }
 
@@ -164,7 +164,7 @@ function deathsAt(
   const next = (columns.at(-1)?.column.place ?? 0) + 1;
   for (const [member, { states }] of [...eventStore.members.values()].entries()) {
     for (const { state, at } of states) {
-      if (state !== 'gone' || at > real || at < first.column.at) continue;
+      if (state !== 'down' || at > real || at < first.column.at) continue;
       const after = columns.find(({ column }) => column.at > at)?.column.place ?? next;
       deaths.push({ member, place: after - 0.5 });
     }

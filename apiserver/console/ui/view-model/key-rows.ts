@@ -44,7 +44,7 @@ interface RowContext {
   readonly revision: number;
   readonly first: number;
   readonly view: View;
-  readonly thread: RequestPosition | undefined;
+  readonly active: RequestPosition | undefined;
   readonly step: number;
 }
 
@@ -54,7 +54,7 @@ export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowC
   const { shown, revision, first, view, step } = context;
   const sizes = sizesAt(schedule, shown, view);
   const pendingKey =
-    context.thread?.comparesFor === undefined ? '' : context.thread.request.asks?.key;
+    context.active?.comparesFor === undefined ? '' : context.active.request.txn?.key;
   const rows = view.listed
     ? view.listed.map((listed) =>
         listed.key.endsWith('/')
@@ -180,7 +180,7 @@ export function initialRows(eventStore: EventStore, max: number): readonly strin
   const names =
     /^\/registry\/(?:pods|deployments|configmaps|services|secrets|statefulsets|jobs)\/default\/(?!kube)/;
   return [...eventStore.registry.keys.values()]
-    .filter(({ key, isThere }) => isThere && names.test(key))
+    .filter(({ key, exists }) => exists && names.test(key))
     .sort((a, b) => (b.states.at(-1)?.revision ?? 0) - (a.states.at(-1)?.revision ?? 0))
     .slice(0, max)
     .map(({ key }) => key);

@@ -7,18 +7,18 @@ import { lastIndexAtMost } from '../state/monotonic-series.js';
 export interface MemberView {
   readonly name: string;
   readonly state: MemberState;
-  readonly role: 'leads' | 'follows' | 'asks' | undefined;
+  readonly role: 'leader' | 'follower' | 'candidate' | undefined;
   readonly term: number;
   /** The time since the last contact with the leader, or 0 if heartbeats are arriving. */
   readonly silenceMs: number;
-  readonly patienceMs: number;
+  readonly electionTimeoutMs: number;
   /** The index of the last persisted entry. */
   readonly saved: number;
 }
 
 /** Returns true if the member responds to its peers, even if its disk is slow. */
 export const isResponsive = ({ state }: MemberView): boolean =>
-  state === 'runs' || state === 'slow disk';
+  state === 'running' || state === 'slow disk';
 
 /**
  * While there is a leader, a heartbeat delay below this fraction of the election timeout is
@@ -27,20 +27,21 @@ export const isResponsive = ({ state }: MemberView): boolean =>
 export const lateHeartbeatFraction = 0.85;
 
 function memberAt(member: MemberRecord, at: Time): MemberView {
-  const { name, pulses, states, saved } = member;
+  const { name, raftStatuses, states, saved } = member;
   const change = lastIndexAtMost(states, at, (item) => item.at);
-  const state = states[change]?.state ?? 'runs';
-  const last = pulses[lastIndexAtMost(pulses, at, (item) => item.at)];
+  const state = states[change]?.state ?? 'running';
+  const last = raftStatuses[lastIndexAtMost(raftStatuses, at, (item) => item.at)];
   // Ignore a status that the member reported before it was restarted.
-  const lastDeath = states.findLast((item, n) => n <= change && item.state === 'gone');
-  const pulse = state !== 'gone' && last && last.at < (lastDeath?.at ?? 0) ? undefined : last;
-  const isSilent = pulse !== undefined && pulse.heardMs > 0 && pulse.role !== 'leads';
-  const silenceMs = isSilent ? pulse.heardMs + Math.min(1000, at - pulse.at) : 0;
+  const lastDeath = states.findLast((item, n) => n <= change && item.state === 'down');
+  const raftStatus = state !== 'down' && last && last.at < (lastDeath?.at ?? 0) ? undefined : last;
+  const isSilent =
+    raftStatus !== undefined && raftStatus.sinceHeartbeatMs > 0 && raftStatus.role !== 'leader';
+  const silenceMs = isSilent ? raftStatus.sinceHeartbeatMs + Math.min(1000, at - raftStatus.at) : 0;
   return {
     ...{ name, state, silenceMs },
-    role: pulse?.role,
-    term: pulse?.term ?? 0,
-    patienceMs: pulse?.patienceMs ?? 0,
+    role: raftStatus?.role,
+    term: raftStatus?.term ?? 0,
+    electionTimeoutMs: raftStatus?.electionTimeoutMs ?? 0,
     saved: saved.valueAt(at) ?? 0,
   };
 }
@@ -53,32 +54,37 @@ export function membersAt(eventStore: EventStore, at: Time): readonly MemberView
   const all = [...eventStore.members.values()].map((member) => memberAt(member, at));
   const hasLeader = leaderOf(all) !== undefined;
   const members = all.map((member) =>
-    hasLeader && member.silenceMs < member.patienceMs * lateHeartbeatFraction
+    hasLeader && member.silenceMs < member.electionTimeoutMs * lateHeartbeatFraction
       ? { ...member, silenceMs: 0 }
       : member,
   );
   const leader = leaderOf(members)?.name ?? reportedLeader(eventStore, at);
   return members.map((member) => {
-    if (member.role === 'leads' && member.name !== leader) return { ...member, role: undefined };
+    if (member.role === 'leader' && member.name !== leader) return { ...member, role: undefined };
     // The role of a member that sends no events is inferred from the other members' reports.
-    const sendsNoEvents = eventStore.members.get(member.name)?.pulses.length === 0;
+    const sendsNoEvents = eventStore.members.get(member.name)?.raftStatuses.length === 0;
     if (!sendsNoEvents || leader === undefined) return member;
-    return { ...member, role: member.name === leader ? 'leads' : 'follows' };
+    return { ...member, role: member.name === leader ? 'leader' : 'follower' };
   });
 }
 
 function reportedLeader(eventStore: EventStore, at: Time): string | undefined {
   const statuses = [...eventStore.members.values()].flatMap(
-    ({ pulses }) => pulses[lastIndexAtMost(pulses, at, (pulse) => pulse.at)] ?? [],
+    ({ raftStatuses }) =>
+      raftStatuses[lastIndexAtMost(raftStatuses, at, (raftStatus) => raftStatus.at)] ?? [],
   );
-  const { leader, member, heardMs = 0 } = statuses.sort((a, b) => b.term - a.term)[0] ?? {};
-  const sendsNoEvents = eventStore.members.get(leader ?? '')?.pulses.length === 0;
-  return leader !== member && heardMs === 0 && sendsNoEvents ? leader : undefined;
+  const {
+    leader,
+    member,
+    sinceHeartbeatMs = 0,
+  } = statuses.sort((a, b) => b.term - a.term)[0] ?? {};
+  const sendsNoEvents = eventStore.members.get(leader ?? '')?.raftStatuses.length === 0;
+  return leader !== member && sinceHeartbeatMs === 0 && sendsNoEvents ? leader : undefined;
 }
 
 export const leaderOf = (members: readonly MemberView[]): MemberView | undefined =>
   members
-    .filter((member) => member.role === 'leads' && isResponsive(member))
+    .filter((member) => member.role === 'leader' && isResponsive(member))
     .sort((a, b) => b.term - a.term)[0];
 
 export const quorumSize = (members: number): number => Math.floor(members / 2) + 1;

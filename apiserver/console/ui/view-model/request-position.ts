@@ -13,22 +13,22 @@ import type { RequestRecord } from '../state/records.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 
 export interface RequestPosition {
-  readonly thread: RequestTrack;
+  readonly track: RequestTrack;
   readonly request: RequestRecord;
   readonly from: MarkerLocation;
   readonly to: MarkerLocation;
   /** The marker's progress, from 0 at `from` to 1 at `to`. */
-  readonly share: number;
+  readonly progress: number;
   /** The locations visited so far. */
-  readonly been: ReadonlySet<MarkerLocation>;
+  readonly visited: ReadonlySet<MarkerLocation>;
   readonly ms: number;
-  readonly isRefused: boolean;
+  readonly isRejected: boolean;
   /** The breakpoint at which the request is paused. */
-  readonly gate: Breakpoint | undefined;
+  readonly breakpoint: Breakpoint | undefined;
   /** True once the response is on its way to the client or has arrived. */
-  readonly isAnswered: boolean;
+  readonly hasResponse: boolean;
   /** The opacity, which fades to 0 after the narration ends. */
-  readonly presence: number;
+  readonly opacity: number;
   /**
    * The seconds of playback since the transaction was submitted, which animate the revision
    * comparison.
@@ -45,31 +45,31 @@ export function requestPositionAt(
   schedule: Schedule,
   shown: number,
 ): RequestPosition | undefined {
-  const thread = currentOf(schedule.threads, shown);
-  if (thread === undefined || shown > thread.until + fadeSeconds) return undefined;
-  const request = eventStore.requests.get(thread.request);
+  const track = currentOf(schedule.tracks, shown);
+  if (track === undefined || shown > track.until + fadeSeconds) return undefined;
+  const request = eventStore.requests.get(track.request);
   if (request === undefined) return undefined;
-  const { path } = thread;
+  const { path } = track;
   const at = lastIndexAtMost(path, shown, ({ from }) => from);
-  const here = path[at] ?? { from: thread.from, place: 'client' as const };
+  const here = path[at] ?? { from: track.from, place: 'client' as const };
   const before = path[at - 1] ?? here;
-  const { answered } = request;
+  const { response } = request;
   const real = schedule.realAt(shown);
-  const end = answered === undefined ? real : Math.min(real, answered.at);
+  const end = response === undefined ? real : Math.min(real, response.at);
   const submittedAt = path.find(({ place }) => place === 'key')?.from;
   return {
-    ...{ thread, request, shown, from: before.place, to: here.place },
-    share: easedProgress(shown, here.from, here.from + moveSeconds),
-    been: new Set(path.slice(0, at + 1).map(({ place }) => place)),
+    ...{ track, request, shown, from: before.place, to: here.place },
+    progress: easedProgress(shown, here.from, here.from + moveSeconds),
+    visited: new Set(path.slice(0, at + 1).map(({ place }) => place)),
     ms: Math.max(0, end - request.at),
-    gate: breakpointAt(eventStore, request, real),
-    isRefused: thread.refusedFrom !== undefined && shown >= thread.refusedFrom,
-    isAnswered: at > 0 && here.place === 'client',
-    presence:
-      easedProgress(shown, thread.from - 0.3, thread.from) *
-      (thread.until === Infinity
+    breakpoint: breakpointAt(eventStore, request, real),
+    isRejected: track.rejectedFrom !== undefined && shown >= track.rejectedFrom,
+    hasResponse: at > 0 && here.place === 'client',
+    opacity:
+      easedProgress(shown, track.from - 0.3, track.from) *
+      (track.until === Infinity
         ? 1
-        : 1 - easedProgress(shown, thread.until, thread.until + fadeSeconds)),
+        : 1 - easedProgress(shown, track.until, track.until + fadeSeconds)),
     comparesFor: submittedAt === undefined || shown < submittedAt ? undefined : shown - submittedAt,
   };
 }
@@ -85,11 +85,12 @@ export function breakpointAt(
   real: Time,
 ): Breakpoint | undefined {
   const hold = request.holds.findLast(({ from }) => from <= real);
-  if (hold === undefined || (request.answered?.at ?? Infinity) < real) return undefined;
-  if (hold.gate !== 'followers') return (hold.to ?? Infinity) >= real ? hold.gate : undefined;
+  if (hold === undefined || (request.response?.at ?? Infinity) < real) return undefined;
+  if (hold.breakpoint !== 'followers')
+    return (hold.to ?? Infinity) >= real ? hold.breakpoint : undefined;
   const index = eventStore.column(request.place ?? Infinity)?.index ?? Infinity;
   const isCommitted = [...eventStore.members.values()].some(
     ({ committed }) => (committed.valueAt(real) ?? 0) >= index,
   );
-  return isCommitted ? undefined : hold.gate;
+  return isCommitted ? undefined : hold.breakpoint;
 }

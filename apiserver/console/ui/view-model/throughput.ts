@@ -35,21 +35,21 @@ export function throughputAt(eventStore: EventStore, real: Time): Throughput | u
 
 function mediansOf(samples: readonly RequestRecord[]): Throughput['medians'] {
   const medians: Partial<Record<RequestStage | 'answer', number>> = {};
-  for (const station of requestStages) {
+  for (const stage of requestStages) {
     const found = median(
       samples.flatMap(({ passed }) => {
-        const at = passed[station];
+        const at = passed[stage];
         const before = requestStages
-          .slice(0, requestStages.indexOf(station))
+          .slice(0, requestStages.indexOf(stage))
           .map((earlier) => passed[earlier])
           .findLast((time) => time !== undefined);
         return at === undefined || before === undefined ? [] : [at - before];
       }),
     );
-    if (found !== undefined) medians[station] = found;
+    if (found !== undefined) medians[stage] = found;
   }
   const answer = median(
-    samples.flatMap(({ at, answered }) => (answered ? [answered.at - at] : [])),
+    samples.flatMap(({ at, response }) => (response ? [response.at - at] : [])),
   );
   if (answer !== undefined) medians.answer = answer;
   return medians;
@@ -68,7 +68,7 @@ function ratesUntil({ rates, members }: EventStore, at: Time): EventStore['rates
 function requestsUntil({ requests }: EventStore, at: Time): readonly RequestRecord[] {
   const found: RequestRecord[] = [];
   for (const request of [...requests.values()].slice(-2000).reverse()) {
-    if ((request.answered?.at ?? Infinity) <= at && request.verb !== 'watch') found.push(request);
+    if ((request.response?.at ?? Infinity) <= at && request.verb !== 'watch') found.push(request);
     if (found.length >= maxSamples) break;
   }
   return found;

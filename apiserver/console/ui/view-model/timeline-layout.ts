@@ -17,8 +17,8 @@ export interface Layout {
   readonly text: number;
   readonly small: number;
   readonly dot: number;
-  readonly say: number;
-  readonly more: number;
+  readonly headline: number;
+  readonly description: number;
   readonly code: number;
   readonly terminal: number;
   readonly places: Readonly<Record<Exclude<MarkerLocation, 'key' | 'log'>, number>>;
@@ -72,7 +72,7 @@ function wideLayout({
     members > 3 ? byHeight(25, 32) : isProjector ? byHeight(33, 38) : byHeight(28, 34);
   const firstMember = bar - byHeight(40, 56) - memberHeight * (members - 1);
   const log = members === 0 ? bar - 20 : firstMember - byHeight(27, 32);
-  const gate = log - byHeight(26, 32);
+  const breakpoint = log - byHeight(26, 32);
   const ruler = isOpen ? client + byHeight(80, 96) : byHeight(336, 424);
   const keys = ruler + byHeight(isProjector ? 38 : 34, isProjector ? 44 : 40);
   const keyHeight = isProjector ? byHeight(36, 42) : byHeight(29, 35);
@@ -80,25 +80,25 @@ function wideLayout({
     ...{ width, height, scale, isNarrow: false, pad, left, now, right: now + 32 },
     column: (now - left) / 9.4,
     ...(isProjector
-      ? { text: 21, small: 19, say: byHeight(46, 56), more: 23, code: 18, terminal: 23 }
+      ? { text: 21, small: 19, headline: byHeight(46, 56), description: 23, code: 18, terminal: 23 }
       : {
           text: byHeight(15, 16),
           small: 15,
-          say: byHeight(38, 46),
-          more: byHeight(17, 19),
+          headline: byHeight(38, 46),
+          description: byHeight(17, 19),
           code: 15,
           terminal: byHeight(19, 21),
         }),
     dot: byHeight(8, 9),
     places: {
       client,
-      permission: client + stageHeight,
-      'gate:admission': client + stageHeight * 1.5,
+      auth: client + stageHeight,
+      'before:admission': client + stageHeight * 1.5,
       admission: client + stageHeight * 2,
-      rules: client + stageHeight * 3,
-      'gate:transaction': client + stageHeight * 3.5,
+      validation: client + stageHeight * 3,
+      'before:transaction': client + stageHeight * 3.5,
       transaction: client + stageHeight * 4,
-      'gate:disk': gate,
+      'before:disk': breakpoint,
     },
     watchers: isOpen
       ? []
@@ -106,7 +106,7 @@ function wideLayout({
         ? [byHeight(292, 372)]
         : [byHeight(276, 352), byHeight(300, 380)],
     ...{ ruler, keys, keyHeight, log, bar },
-    keyRows: Math.max(1, Math.floor((gate - 24 - keys) / keyHeight) + 1),
+    keyRows: Math.max(1, Math.floor((breakpoint - 24 - keys) / keyHeight) + 1),
     members: Array.from({ length: members }, (_, n) => firstMember + memberHeight * n),
   };
 }
@@ -126,16 +126,16 @@ function narrowLayout({ width, height: outerHeight, members, isOpen }: Viewport)
   return {
     ...{ width, height, scale: outerHeight / height, isNarrow: true, pad, left: pad, now },
     ...{ right: now + 14, column: (now - pad) / 7.2, text: 14, small: 13, dot: 7 },
-    ...{ say: 27, more: 15, code: 12, terminal: 13 },
+    ...{ headline: 27, description: 15, code: 12, terminal: 13 },
     places: {
       client,
-      permission: client + stageHeight,
-      'gate:admission': client + stageHeight * 1.5,
+      auth: client + stageHeight,
+      'before:admission': client + stageHeight * 1.5,
       admission: client + stageHeight * 2,
-      rules: client + stageHeight * 3,
-      'gate:transaction': client + stageHeight * 3.5,
+      validation: client + stageHeight * 3,
+      'before:transaction': client + stageHeight * 3.5,
       transaction: client + stageHeight * 4,
-      'gate:disk': log - 14,
+      'before:disk': log - 14,
     },
     watchers: isOpen ? [] : [watchersY, watchersY + 30],
     ...{ ruler, keys, keyHeight: 33, log, bar },

@@ -14,7 +14,7 @@ export interface Watcher {
   readonly name: string;
   readonly does: string;
   /** The columns that were delivered to the watch. */
-  readonly told: readonly { readonly place: number; readonly at: Time }[];
+  readonly delivered: readonly { readonly place: number; readonly at: Time }[];
   /** The last event that was delivered. */
   readonly last: string;
 }
@@ -45,8 +45,8 @@ export function watchersAt(eventStore: EventStore, context: WatcherContext) {
         weight: weightOf(watch, context),
       });
   }
-  const chosen = [...groups.values()].sort((a, b) => b.weight - a.weight).slice(0, context.max);
-  const watchers = chosen.map((group) => watcherOf(eventStore, group, context));
+  const selection = [...groups.values()].sort((a, b) => b.weight - a.weight).slice(0, context.max);
+  const watchers = selection.map((group) => watcherOf(eventStore, group, context));
   return { watchers, count: groups.size };
 }
 
@@ -60,14 +60,14 @@ function watcherOf(
   { first, ids }: Group,
   { columns, real }: WatcherContext,
 ): Watcher {
-  const told: { place: number; at: Time }[] = [];
+  const delivered: { place: number; at: Time }[] = [];
   let last = '';
   for (const { column } of columns) {
     const record = revisionsIn(eventStore, column).find((each) =>
-      [...ids].some((id) => each.told?.ids.has(id) === true),
+      [...ids].some((id) => each.delivered?.ids.has(id) === true),
     );
-    if (record?.told === undefined || record.told.at > real) continue;
-    told.push({ place: column.place, at: record.told.at });
+    if (record?.delivered === undefined || record.delivered.at > real) continue;
+    delivered.push({ place: column.place, at: record.delivered.at });
     const change = record.changes.find(({ key }) => key.includes(`/${first.plural}/`));
     if (change === undefined) continue;
     const type = change.type === 'delete' ? 'DELETED' : change.version === 1 ? 'ADDED' : 'MODIFIED';
@@ -77,7 +77,7 @@ function watcherOf(
   // Omit the verb after a long name, which already identifies a controller.
   const watches = name.length > 12 ? first.plural : `watches ${first.plural}`;
   const does = isInteractive(first) ? `get ${first.plural} -w` : watches;
-  return { id: first.id, name, does, told, last };
+  return { id: first.id, name, does, delivered, last };
 }
 
 const maxWatches = 1000;

@@ -17,7 +17,7 @@ export class LearnProcess {
   readonly #events: AbortController;
   readonly #kubectl: string;
   #terminals: ChildProcess[] = [];
-  #listener: (fact: ConsoleEvent) => void = () => undefined;
+  #listener: (event: ConsoleEvent) => void = () => undefined;
   /** The timestamp of the latest event. */
   latest = 0;
 
@@ -52,7 +52,7 @@ export class LearnProcess {
   }
 
   /** Sets the event listener, replacing the previous one. */
-  onEvent(listener: (fact: ConsoleEvent) => void): void {
+  onEvent(listener: (event: ConsoleEvent) => void): void {
     this.#listener = listener;
   }
 
@@ -101,11 +101,11 @@ export class LearnProcess {
       rest = events.pop() ?? '';
       for (const event of events) {
         const [name, data = ''] = event.split('\ndata: ');
-        if (name !== 'event: facts') continue;
+        if (name !== 'event: events') continue;
         // Safe because the server sends this type.
-        for (const fact of JSON.parse(data) as ConsoleEvent[]) {
-          this.latest = Math.max(this.latest, fact.at);
-          this.#listener(fact);
+        for (const event of JSON.parse(data) as ConsoleEvent[]) {
+          this.latest = Math.max(this.latest, event.at);
+          this.#listener(event);
         }
       }
     }

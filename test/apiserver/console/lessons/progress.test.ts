@@ -16,10 +16,10 @@ const lessonOf = (...wanted: readonly ActionMatcher[]): Lesson => ({
 });
 
 /** Returns the number of steps that the events complete. */
-function countCompletedSteps(lesson: Lesson, facts: readonly ConsoleEvent[], since = 0): number {
+function countCompletedSteps(lesson: Lesson, events: readonly ConsoleEvent[], since = 0): number {
   const [detector, progress] = [new ActionDetector(), LessonProgress.begin(lesson, since)];
-  for (const fact of facts)
-    for (const action of detector.handleEvent(fact)) progress.handleAction(action);
+  for (const event of events)
+    for (const action of detector.handleEvent(event)) progress.handleAction(action);
   return progress.place.step;
 }
 
@@ -47,7 +47,7 @@ describe('a lesson step', () => {
   });
 
   it('can be skipped, and earlier events do not count toward the next step', () => {
-    const progress = LessonProgress.begin(lessonOf({ type: 'copied' }, { type: 'restored' }), 0);
+    const progress = LessonProgress.begin(lessonOf({ type: 'snapshot' }, { type: 'restored' }), 0);
     progress.skip(5);
     expect(progress.handleAction({ type: 'restored', at: 5 })).toBe(false);
     expect(progress.handleAction({ type: 'restored', at: 6 })).toBe(true);
@@ -66,24 +66,32 @@ describe('a lesson step', () => {
 it('counts two responses for a watch that fails in its stream', () => {
   const watch = { method: 'GET', path: '/api/v1/pods?watch=1', agent: 'curl/8', verb: 'watch' };
   const about = { plural: 'pods', namespace: '', name: '' };
-  const facts: readonly ConsoleEvent[] = [
+  const events: readonly ConsoleEvent[] = [
     { type: 'request', at: 1, member, id: 'a', ...watch, ...about },
-    { type: 'answered', at: 2, member, id: 'a', code: 200 },
-    { type: 'answered', at: 3, member, id: 'a', code: 410 },
+    { type: 'response', at: 2, member, id: 'a', code: 200 },
+    { type: 'response', at: 3, member, id: 'a', code: 410 },
   ];
-  const lesson = lessonOf({ type: 'answered', code: 200 }, { type: 'answered', code: 410 });
-  expect(countCompletedSteps(lesson, facts)).toBe(2);
+  const lesson = lessonOf({ type: 'response', code: 200 }, { type: 'response', code: 410 });
+  expect(countCompletedSteps(lesson, events)).toBe(2);
 });
 
 it('matches a stopped member by the role that it last had', () => {
-  const pulse = { leader: member, term: 2, saved: 1, committed: 1, applied: 1, revision: 1 };
-  const facts: readonly ConsoleEvent[] = [
-    { type: 'pulse', at: 1, member, role: 'leads', heardMs: 0, patienceMs: 0, ...pulse },
-    { type: 'state', at: 2, member: 'member-2', state: 'gone' },
-    { type: 'state', at: 3, member, state: 'gone' },
+  const raftStatus = { leader: member, term: 2, saved: 1, committed: 1, applied: 1, revision: 1 };
+  const events: readonly ConsoleEvent[] = [
+    {
+      type: 'status',
+      at: 1,
+      member,
+      role: 'leader',
+      sinceHeartbeatMs: 0,
+      electionTimeoutMs: 0,
+      ...raftStatus,
+    },
+    { type: 'state', at: 2, member: 'member-2', state: 'down' },
+    { type: 'state', at: 3, member, state: 'down' },
   ];
-  const leader = lessonOf({ type: 'member', state: 'gone', led: true });
-  expect(countCompletedSteps(leader, facts.slice(0, 2))).toBe(0);
-  expect(countCompletedSteps(leader, facts)).toBe(1);
-  expect(countCompletedSteps(lessonOf({ type: 'member', away: 2 }), facts)).toBe(1);
+  const leader = lessonOf({ type: 'member', state: 'down', wasLeader: true });
+  expect(countCompletedSteps(leader, events.slice(0, 2))).toBe(0);
+  expect(countCompletedSteps(leader, events)).toBe(1);
+  expect(countCompletedSteps(lessonOf({ type: 'member', unhealthy: 2 }), events)).toBe(1);
 });

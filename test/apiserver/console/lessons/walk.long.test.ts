@@ -27,8 +27,8 @@ it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
 async function runLesson(lesson: Lesson): Promise<void> {
   const progress = LessonProgress.begin(lesson, learn.latest);
   let moved = (): void => undefined;
-  learn.onEvent((fact) => {
-    for (const action of detector.handleEvent(fact)) if (progress.handleAction(action)) moved();
+  learn.onEvent((event) => {
+    for (const action of detector.handleEvent(event)) if (progress.handleAction(action)) moved();
   });
   for (const [n, { command }] of lesson.steps.entries()) {
     expect({ command, step: progress.place.step }).toEqual({ command, step: n });
@@ -38,6 +38,6 @@ async function runLesson(lesson: Lesson): Promise<void> {
     await learn.run(command);
     await seen;
   }
-  if (lesson.again !== undefined) await learn.run(lesson.again);
+  if (lesson.cleanup !== undefined) await learn.run(lesson.cleanup);
   expect(progress.isOver).toBe(true);
 }

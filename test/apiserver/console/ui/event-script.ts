@@ -21,13 +21,13 @@ export interface Write {
   readonly query?: string;
   readonly subresource?: string;
   readonly summary: string;
-  readonly filled?: readonly FieldChange[];
+  readonly defaulted?: readonly FieldChange[];
 }
 
 const kubectl = 'kubectl/v1.36.0 (linux/amd64) kubernetes/1a2b3c4';
 
 export class EventScript {
-  readonly facts: ConsoleEvent[] = [];
+  readonly events: ConsoleEvent[] = [];
   readonly #versions = new Map<string, number>();
   readonly #alive = new Set<string>(names);
   #at = scenarioStartMs;
@@ -45,30 +45,34 @@ export class EventScript {
 
   emit(afterMs: number, untimed: UntimedEvent): void {
     this.#at += afterMs;
-    this.facts.push({ ...untimed, at: this.#at });
+    this.events.push({ ...untimed, at: this.#at });
   }
 
-  pulses(): void {
+  raftStatuses(): void {
     for (const member of this.#alive) {
-      const role = member === this.#leader ? 'leads' : 'follows';
-      this.#pulse(member, role, 0);
+      const role = member === this.#leader ? 'leader' : 'follower';
+      this.#raftStatus(member, role, 0);
     }
   }
 
-  #pulse(member: string, role: 'leads' | 'follows' | 'asks', heardMs: number): void {
+  #raftStatus(
+    member: string,
+    role: 'leader' | 'follower' | 'candidate',
+    sinceHeartbeatMs: number,
+  ): void {
     const index = this.#index;
     const [leader, term, revision] = [this.#leader, this.#term, this.#revision];
     const logs = { saved: index, committed: index, applied: index };
-    const patienceMs = member === names[0] ? 700 : 910;
+    const electionTimeoutMs = member === names[0] ? 700 : 910;
     this.emit(0.05, {
-      type: 'pulse',
+      type: 'status',
       member,
       role,
       leader,
       term,
       ...logs,
-      heardMs,
-      patienceMs,
+      sinceHeartbeatMs,
+      electionTimeoutMs,
       revision,
     });
   }
@@ -151,19 +155,19 @@ export class EventScript {
     const member = names[0];
     this.emit(1, { type: 'request', member, id, ...about });
     this.emit(0.4, { type: 'user', member, id, user: who });
-    this.emit(0.8, { type: 'passed', member, id, station: 'permission' });
-    this.emit(1.7, { type: 'passed', member, id, station: 'admission' });
-    this.emit(1.1, { type: 'passed', member, id, station: 'rules' });
+    this.emit(0.8, { type: 'passed', member, id, stage: 'auth' });
+    this.emit(1.7, { type: 'passed', member, id, stage: 'admission' });
+    this.emit(1.1, { type: 'passed', member, id, stage: 'validation' });
     return id;
   }
 
-  requestTxn(id: string, { plural, name, filled = [] }: Write): void {
+  requestTxn(id: string, { plural, name, defaulted = [] }: Write): void {
     const key = `/registry/${plural}/default/${name}`;
     const member = names[0];
     const expected = this.#versions.has(key) ? this.#revision : 0;
-    if (filled.length > 0) this.emit(0.4, { type: 'filled', member, id, changes: filled });
+    if (defaulted.length > 0) this.emit(0.4, { type: 'defaulted', member, id, changes: defaulted });
     this.emit(0.2, {
-      type: 'asks',
+      type: 'txn',
       member,
       id,
       key,
@@ -180,8 +184,8 @@ export class EventScript {
       this.#changes([{ key: `/registry/${plural}/default/${name}`, summary }], id);
       const ids = plural === 'deployments' ? this.#watches : [];
       if (ids.length > 0)
-        this.emit(0.5, { type: 'told', member, revision: this.#revision, ids, more: 0 });
-      this.emit(0.6, { type: 'answered', member, id, code: verb === 'create' ? 201 : 200 });
+        this.emit(0.5, { type: 'delivered', member, revision: this.#revision, ids, more: 0 });
+      this.emit(0.6, { type: 'response', member, id, code: verb === 'create' ? 201 : 200 });
     });
     this.emit(0.3, { type: 'ended', member, id });
   }
@@ -193,7 +197,7 @@ export class EventScript {
     const about = { method: 'GET', path, agent, verb: 'get', plural, namespace: 'default', name };
     this.emit(1, { type: 'request', member, id, ...about });
     this.emit(0.4, { type: 'user', member, id, user: 'ada' });
-    this.emit(0.8, { type: 'answered', member, id, code });
+    this.emit(0.8, { type: 'response', member, id, code });
     this.emit(0.2, { type: 'ended', member, id });
   }
 
@@ -208,36 +212,36 @@ export class EventScript {
     const message =
       'Operation cannot be fulfilled on deployments.apps "web": the object has been modified; ' +
       'please apply your changes to the latest version and try again';
-    this.emit(0.4, { type: 'answered', member: names[0], id, code: 409, message, expected });
+    this.emit(0.4, { type: 'response', member: names[0], id, code: 409, message, expected });
     this.emit(0.2, { type: 'ended', member: names[0], id });
   }
 
   kill(): void {
     this.#alive.delete(this.#leader);
-    this.emit(0, { type: 'state', member: this.#leader, state: 'gone' });
+    this.emit(0, { type: 'state', member: this.#leader, state: 'down' });
   }
 
   /** Emits status events without heartbeats from the leader for the given time. */
   silence(ms: number): void {
     for (let heard = 300; heard < ms; heard += 100) {
       this.wait(100);
-      for (const member of this.#alive) this.#pulse(member, 'follows', heard);
+      for (const member of this.#alive) this.#raftStatus(member, 'follower', heard);
     }
   }
 
   elect(): void {
     this.#term++;
-    this.#pulse(names[0], 'asks', 0);
+    this.#raftStatus(names[0], 'candidate', 0);
     this.wait(6);
     this.#leader = names[0];
-    this.pulses();
+    this.raftStatuses();
     this.entry([], () => undefined, false);
   }
 
   rejoin(member: string): void {
     const missed = this.#index;
-    this.emit(0, { type: 'state', member, state: 'starts' });
-    this.emit(900, { type: 'state', member, state: 'runs' });
+    this.emit(0, { type: 'state', member, state: 'starting' });
+    this.emit(900, { type: 'state', member, state: 'running' });
     this.#alive.add(member);
     for (let index = missed - 3; index <= missed; index++) {
       const { term } = { term: this.#term };
@@ -245,7 +249,7 @@ export class EventScript {
       this.emit(2, { type: 'saved', member, index, by: member });
       this.emit(0.5, { type: 'applied', member, index });
     }
-    this.pulses();
+    this.raftStatuses();
   }
 }
 
@@ -260,7 +264,7 @@ export const web: Write = {
   },
   query: '?fieldManager=kubectl-client-side-apply&fieldValidation=Strict',
   summary: '3 × nginx:1.29',
-  filled: [
+  defaulted: [
     ['spec.progressDeadlineSeconds', '600'],
     ['spec.revisionHistoryLimit', '10'],
     ['spec.strategy', '{"type":"RollingUpdate"}'],
@@ -307,7 +311,7 @@ const simple = (plural: string, name: string, summary: string): Write => ({
  */
 export function buildFullScenario(): EventScript {
   const script = new EventScript();
-  script.pulses();
+  script.raftStatuses();
   const own = (count: number, name: string): void => {
     const keys = Array.from({ length: count }, (_, n) => `/registry/${name}/${name}-${n}`);
     script.wait(20).own(...keys.map((key) => ({ key, summary: '' })));

@@ -51,9 +51,9 @@ function KeyTableRow({
   const { key, state } = row;
   const { text, width, pad, table } = line;
   const right = width - pad;
-  const { thread, revision } = frame;
-  const isOwn = key === thread?.request.asks?.key && thread.been.has('log');
-  const tone = isOwn && state?.revision === revision ? 'go' : '';
+  const { active, revision } = frame;
+  const isOwn = key === active?.request.txn?.key && active.visited.has('log');
+  const tone = isOwn && state?.revision === revision ? 'active' : '';
   const [folders, name] = truncateKey(
     shortKey(key),
     right - 3.2 * columnSpacing * text - table.x,
@@ -64,9 +64,9 @@ function KeyTableRow({
     : [];
   return (
     <g
-      class={`pick ${state ? '' : 'faint'}`}
+      class={`clickable ${state ? '' : 'faint'}`}
       onClick={() => {
-        app.choose({ type: 'key', key });
+        app.select({ type: 'key', key });
       }}
     >
       <text x={table.x} y={y} font-size={text}>

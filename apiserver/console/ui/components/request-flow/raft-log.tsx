@@ -10,7 +10,7 @@ import type { ColumnView, EntryState } from '../../view-model/types.js';
 const cellTones: Readonly<Record<EntryState, string>> = {
   sent: 'sent',
   'on disk': 'disk',
-  committed: 'won',
+  committed: 'committed',
 };
 
 export function FlowRaftLogs(all: FlowContext) {
@@ -19,26 +19,26 @@ export function FlowRaftLogs(all: FlowContext) {
   const own = frame.columns.find(({ isNew }) => isNew);
   const squares = own?.squares ?? [];
   // A breakpoint is withholding the followers' acknowledgments from the leader.
-  const areRepliesParked = frame.thread?.gate === 'followers';
+  const areRepliesParked = frame.active?.breakpoint === 'followers';
   const disks = squares.filter((square) => square !== undefined && square !== 'sent').length;
   const saved = areRepliesParked ? Math.min(1, disks) : disks;
   const hasQuorum = saved >= quorumSize(frame.members.length) && squares.includes('committed');
-  const presence = frame.thread?.presence ?? 0;
+  const opacity = frame.active?.opacity ?? 0;
   const half = 12 + 9 * frame.members.length;
   return (
     <g>
       {frame.members.map((member, n) => (
         <Track key={member.name} {...all} member={member} n={n} own={own} />
       ))}
-      <line class="way" x1={line.quorum} x2={line.revision} y1={line.y} y2={line.y} />
+      <line class="path" x1={line.quorum} x2={line.revision} y1={line.y} y2={line.y} />
       {hasQuorum && (
         <line
-          class="way go"
+          class="path active"
           x1={line.quorum}
           x2={line.revision}
           y1={line.y}
           y2={line.y}
-          opacity={presence}
+          opacity={opacity}
         />
       )}
       <rect
@@ -52,15 +52,15 @@ export function FlowRaftLogs(all: FlowContext) {
       {frame.members.map(({ name }, n) => (
         <circle
           key={name}
-          class={n < saved && presence > 0.2 ? 'fill-go' : 'lamp'}
+          class={n < saved && opacity > 0.2 ? 'fill-active' : 'acknowledgment'}
           cx={line.quorum}
           cy={line.y + (n - (frame.members.length - 1) / 2) * 18}
           r={5}
         />
       ))}
-      {own && presence > 0.2 && (
+      {own && opacity > 0.2 && (
         <text
-          class={hasQuorum ? 'go strong' : 'muted'}
+          class={hasQuorum ? 'active strong' : 'muted'}
           x={line.quorum}
           y={line.y + half + 18}
           font-size={line.text}
@@ -79,24 +79,30 @@ function Track(all: TrackProps) {
   const { line, frame, member, n, own } = all;
   const y = line.members[n] ?? line.y;
   const [status, tone] = memberStatusLabel(member);
-  const isDead = tone === 'no';
+  const isDead = tone === 'error';
   const square = own?.squares[n];
-  const isAcknowledged = frame.thread?.gate !== 'followers' || member.role === 'leads';
+  const isAcknowledged = frame.active?.breakpoint !== 'followers' || member.role === 'leader';
   const isCounted = isAcknowledged && (square === 'committed' || square === 'on disk');
   const end = `M${line.logTo} ${y}C${line.logTo + 34} ${y} ${line.quorum - 30} ${line.y} ${line.quorum} ${line.y}`;
   const size = line.cell;
   return (
     <g>
-      <line class={`way ${isDead ? 'dead' : ''}`} x1={line.logFrom} x2={line.logTo} y1={y} y2={y} />
-      <path class={`way ${isDead ? 'dead' : ''}`} d={end} />
-      {isCounted && <path class="way go" d={end} opacity={frame.thread?.presence ?? 0} />}
+      <line
+        class={`path ${isDead ? 'dead' : ''}`}
+        x1={line.logFrom}
+        x2={line.logTo}
+        y1={y}
+        y2={y}
+      />
+      <path class={`path ${isDead ? 'dead' : ''}`} d={end} />
+      {isCounted && <path class="path active" d={end} opacity={frame.active?.opacity ?? 0} />}
       <text
-        class="pick"
+        class="clickable"
         x={line.logFrom + 6}
         y={y - size / 2 - 17}
         font-size={line.text + 1}
         onClick={() => {
-          all.app.choose({ type: 'member', name: member.name });
+          all.app.select({ type: 'member', name: member.name });
         }}
       >
         <tspan class="strong">{member.name}</tspan>
@@ -128,7 +134,7 @@ function Cells({ line, frame, n, y }: TrackProps & { readonly y: number }) {
         const square = squares[n];
         const x = line.next - (shift - column.place) * line.apart;
         if (square === undefined || x < line.logFrom) return null;
-        const isFresh = isNew && (frame.thread?.presence ?? 0) > 0.2;
+        const isFresh = isNew && (frame.active?.opacity ?? 0) > 0.2;
         const look = isFresh || square !== 'committed' ? cellTones[square] : '';
         return (
           <g key={column.place} opacity={easedProgress(x, line.logFrom, line.logFrom + size)}>
@@ -141,7 +147,7 @@ function Cells({ line, frame, n, y }: TrackProps & { readonly y: number }) {
               rx={4}
             />
             <text
-              class={look === 'won' ? 'on strong' : 'strong'}
+              class={look === 'committed' ? 'on strong' : 'strong'}
               x={x}
               y={y}
               font-size={String(column.index ?? '').length > 3 ? line.small - 3 : line.text}

@@ -18,9 +18,9 @@ import type { RequestPosition } from '../../view-model/request-position.js';
 
 const titles: Readonly<Record<RequestStage, string>> = {
   client: '',
-  permission: 'auth',
+  auth: 'auth',
   admission: 'admit',
-  rules: 'validate',
+  validation: 'validate',
   transaction: 'store',
 };
 
@@ -28,17 +28,17 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
   const all = createTimelineContext(app);
   const { layout, frame } = all;
   const line = computeFlowLayout(layout);
-  const { thread } = frame;
-  const at = thread && getFlowPosition(line, frame, thread);
+  const { active } = frame;
+  const at = active && getFlowPosition(line, frame, active);
   const flowContext: FlowContext = { ...all, line, at };
   const { width, height } = layout;
   // On a narrow screen, pan to keep the request visible.
   const pan = clamp(width * 0.45 - (at?.x ?? 0), Math.min(0, width - line.width), 0);
   const end = layout.members.length === 0 ? line.revision - 30 : line.logFrom;
   return (
-    <svg id="score" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Request flow">
+    <svg id="diagram" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Request flow">
       <g transform={`translate(${pan})`}>
-        <line class="way" x1={line.stops.client} x2={end} y1={line.y} y2={line.y} />
+        <line class="path" x1={line.stops.client} x2={end} y1={line.y} y2={line.y} />
         {frame.stream && (
           <line
             class="stream"
@@ -51,21 +51,21 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
         )}
         <FlowRaftLogs {...flowContext} />
         <FlowResult {...flowContext} />
-        {thread && at && (
+        {active && at && (
           <line
-            class={`way ${thread.isRefused ? 'no' : 'go'}`}
+            class={`path ${active.isRejected ? 'error' : 'active'}`}
             x1={line.stops.client}
             x2={Math.min(at.deepest, end)}
             y1={line.y}
             y2={line.y}
-            opacity={thread.presence}
+            opacity={active.opacity}
           />
         )}
-        {requestStages.map((station) => (
-          <FlowStage key={station} {...flowContext} station={station} />
+        {requestStages.map((stage) => (
+          <FlowStage key={stage} {...flowContext} stage={stage} />
         ))}
         <FlowBreakpoints {...flowContext} />
-        {thread && at && <Capsule {...flowContext} thread={thread} at={at} />}
+        {active && at && <Capsule {...flowContext} active={active} at={at} />}
       </g>
       <Command {...flowContext} />
     </svg>
@@ -73,19 +73,19 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
 }
 
 function Command({ app, layout, line, frame }: FlowContext) {
-  const { thread } = frame;
-  const request = thread?.request;
+  const { active } = frame;
+  const request = active?.request;
   const { pad, width, isNarrow, terminal } = layout;
   const maxWidth = (isNarrow ? width : line.logFrom - 20) - pad;
   const text = request ? `$ ${formatCommand(request)}` : '$ ▏';
   return (
     <text
-      class="mono pick"
+      class="mono clickable"
       x={pad}
       y={line.commandY}
       font-size={terminal - 1}
       onClick={() => {
-        if (request) app.choose({ type: 'request', id: request.id });
+        if (request) app.select({ type: 'request', id: request.id });
       }}
     >
       {truncateToWidth(text, maxWidth, (terminal - 1) * 1.14)}
@@ -98,46 +98,41 @@ function Command({ app, layout, line, frame }: FlowContext) {
  * stage.
  */
 function stageDurationMs(
-  { request, been }: RequestPosition,
-  station: RequestStage,
+  { request, visited }: RequestPosition,
+  stage: RequestStage,
   real: number,
 ): number | undefined {
-  const { passed, asks } = request;
-  const left = station === 'transaction' ? asks?.at : passed[station];
-  if (left === undefined || left > real || !been.has(station)) return undefined;
+  const { passed, txn } = request;
+  const left = stage === 'transaction' ? txn?.at : passed[stage];
+  if (left === undefined || left > real || !visited.has(stage)) return undefined;
   const before = requestStages
-    .slice(0, requestStages.indexOf(station))
+    .slice(0, requestStages.indexOf(stage))
     .map((earlier) => passed[earlier])
     .findLast((at) => at !== undefined && at <= left);
   return left - (before ?? request.at);
 }
 
-function FlowStage({
-  app,
-  line,
-  frame,
-  station,
-}: FlowContext & { readonly station: RequestStage }) {
-  const { thread } = frame;
-  const [x, y] = [line.stops[station], line.y];
-  const isReached = thread?.been.has(station) === true;
+function FlowStage({ app, line, frame, stage }: FlowContext & { readonly stage: RequestStage }) {
+  const { active } = frame;
+  const [x, y] = [line.stops[stage], line.y];
+  const isReached = active?.visited.has(stage) === true;
   const isHere =
     isReached &&
-    (thread.to === station ||
-      (station === 'transaction' && thread.to === 'key' && !thread.been.has('log')));
-  const tone = !isReached ? 'rest' : thread.isRefused ? 'no' : 'go';
-  const ms = thread && stageDurationMs(thread, station, frame.real);
+    (active.to === stage ||
+      (stage === 'transaction' && active.to === 'key' && !active.visited.has('log')));
+  const tone = !isReached ? 'rest' : active.isRejected ? 'error' : 'active';
+  const ms = active && stageDurationMs(active, stage, frame.real);
   return (
     <g
-      class={thread ? 'pick' : ''}
+      class={active ? 'clickable' : ''}
       text-anchor="middle"
       onClick={() => {
-        if (thread) app.choose({ type: 'request', id: thread.request.id });
+        if (active) app.select({ type: 'request', id: active.request.id });
       }}
     >
-      <circle class={`halt ${tone}`} cx={x} cy={y} r={8} />
+      <circle class={`stage ${tone}`} cx={x} cy={y} r={8} />
       <text class={isHere ? 'strong' : 'muted'} x={x} y={y - 33} font-size={line.text + 1}>
-        {titles[station]}
+        {titles[stage]}
       </text>
       {ms !== undefined && (
         <text class="muted" x={x} y={y + 32} font-size={line.small}>
@@ -150,19 +145,21 @@ function FlowStage({
 
 function FlowBreakpoints(all: FlowContext) {
   const { app, line, frame } = all;
-  const isQuiet = frame.thread === undefined;
+  const isQuiet = frame.active === undefined;
   return (
     <>
-      {getBreakpointStates(all).map((gate) => {
-        const isLast = gate.gate === 'followers';
+      {getBreakpointStates(all).map((breakpoint) => {
+        const isLast = breakpoint.breakpoint === 'followers';
         // Safe because the other breakpoints are stops.
-        const x = isLast ? line.logTo + 16 : line.stops[`gate:${gate.gate}` as FlowStop];
+        const x = isLast
+          ? line.logTo + 16
+          : line.stops[`before:${breakpoint.breakpoint}` as FlowStop];
         const ys = isLast ? line.members : [line.y];
         const top = Math.min(...ys);
         return (
-          <g key={gate.gate} {...breakpointButtonProps(app, gate)}>
+          <g key={breakpoint.breakpoint} {...breakpointButtonProps(app, breakpoint)}>
             <rect
-              class="nothing"
+              class="hit-area"
               x={x - 14}
               y={top - 26}
               width={28}
@@ -171,15 +168,15 @@ function FlowBreakpoints(all: FlowContext) {
             {ys.map((y) => (
               <line key={y} x1={x} x2={x} y1={y - 13} y2={y + 13} />
             ))}
-            {!gate.isHeld && (
+            {!breakpoint.isHeld && (
               <text
-                class={`halo ${isQuiet ? 'seen' : ''}`}
+                class={`halo ${isQuiet ? 'visible' : ''}`}
                 x={x}
                 y={isLast ? Math.max(...ys) + 30 : top - 56}
                 font-size={line.text - 1}
                 text-anchor={isLast ? 'start' : 'middle'}
               >
-                {gate.words}
+                {breakpoint.label}
               </text>
             )}
           </g>
@@ -194,26 +191,26 @@ const capsuleHeight = 32;
 function Capsule({
   line,
   frame,
-  thread,
+  active,
   at,
-}: FlowContext & { thread: RequestPosition; at: FlowPosition }) {
-  const isWaiting = thread.gate !== undefined || thread.to === 'gate:disk';
-  const name = truncateToWidth(nameOf(thread.request) || thread.request.plural, 96, line.text, 600);
-  const label = isWaiting ? `${name} ${formatDuration(thread.ms)}` : name;
+}: FlowContext & { active: RequestPosition; at: FlowPosition }) {
+  const isWaiting = active.breakpoint !== undefined || active.to === 'before:disk';
+  const name = truncateToWidth(nameOf(active.request) || active.request.plural, 96, line.text, 600);
+  const label = isWaiting ? `${name} ${formatDuration(active.ms)}` : name;
   const full = widthOf(label, 200, line.text) + 26;
   const width = 16 + (full - 16) * at.isCapsule;
   const height = 16 + (capsuleHeight - 16) * at.isCapsule;
-  const tone = thread.isRefused ? 'no' : 'go';
+  const tone = active.isRejected ? 'error' : 'active';
   // Draw a paused request in front of the breakpoint instead of on top of it.
   const before = isWaiting && at.isCapsule > 0.9 ? at.x - width / 2 - 8 : at.x;
   const x = Math.max(before, line.pad + width / 2);
   const isEntry =
-    frame.columns.some(({ isNew }) => isNew) && thread.to === 'log' && thread.share > 0.9;
+    frame.columns.some(({ isNew }) => isNew) && active.to === 'log' && active.progress > 0.9;
   if (isEntry) return null;
   return (
-    <g class="bead" opacity={thread.presence}>
+    <g class="marker" opacity={active.opacity}>
       <rect
-        class={isWaiting ? 'waits' : `fill-${tone}`}
+        class={isWaiting ? 'waiting' : `fill-${tone}`}
         x={x - width / 2}
         y={at.y - height / 2}
         width={width}

@@ -10,15 +10,20 @@ const flySeconds = 0.7;
 export function FlowResult(all: FlowContext) {
   const { line, frame } = all;
   const isNew = frame.columns.some((each) => each.isNew && each.isApplied);
-  const isShown = isNew && (frame.thread?.presence ?? 0) > 0.2;
+  const isShown = isNew && (frame.active?.opacity ?? 0) > 0.2;
   const digits = String(frame.revision).length;
   const radius = 26 + Math.max(0, digits - 3) * 5;
   return (
     <g>
       {frame.watchers.map((_, n) => (
-        <path key={n} class="way" d={toWatcher(all, n)} />
+        <path key={n} class="path" d={toWatcher(all, n)} />
       ))}
-      <circle class={`revision ${isShown ? 'go' : ''}`} cx={line.revision} cy={line.y} r={radius} />
+      <circle
+        class={`revision ${isShown ? 'active' : ''}`}
+        cx={line.revision}
+        cy={line.y}
+        r={radius}
+      />
       <text
         class="muted"
         x={line.revision}
@@ -29,7 +34,7 @@ export function FlowResult(all: FlowContext) {
         revision
       </text>
       <text
-        class={`strong ${isShown ? 'go' : ''}`}
+        class={`strong ${isShown ? 'active' : ''}`}
         x={line.revision}
         y={line.y}
         font-size={line.text + 5}
@@ -53,33 +58,33 @@ function Watchers({ app, layout, line, frame }: FlowContext) {
   const maxWidth = line.width - line.pad - line.watchersX;
   return (
     <>
-      {frame.watchers.map(({ id, name, does, told, last }, n) => {
+      {frame.watchers.map(({ id, name, does, delivered, last }, n) => {
         const y = line.watchers[n] ?? line.y;
-        const newest = told.at(-1);
+        const newest = delivered.at(-1);
         const from = newest ? schedule.shownAt(newest.at) : Infinity;
-        const share = newest ? easedProgress(frame.shown, from, from + flySeconds) : 0;
-        const isFresh = newest !== undefined && newest.place === frame.thread?.request.place;
+        const progress = newest ? easedProgress(frame.shown, from, from + flySeconds) : 0;
+        const isFresh = newest !== undefined && newest.place === frame.active?.request.place;
         return (
           <g key={id}>
-            {isFresh && share > 0 && (
+            {isFresh && progress > 0 && (
               <circle
-                class="fill-go"
-                cx={lerp(line.revision, line.watchersX - 14, share)}
-                cy={lerp(line.y, y, share)}
+                class="fill-active"
+                cx={lerp(line.revision, line.watchersX - 14, progress)}
+                cy={lerp(line.y, y, progress)}
                 r={8}
-                opacity={frame.thread.presence}
+                opacity={frame.active.opacity}
               />
             )}
             <text class="strong" x={line.watchersX} y={y - 10} font-size={layout.text + 1}>
               {truncateToWidth(name, maxWidth, layout.text + 1, 600)}
             </text>
             <text
-              class={isFresh && share === 1 ? 'go' : 'muted'}
+              class={isFresh && progress === 1 ? 'active' : 'muted'}
               x={line.watchersX}
               y={y + 11}
               font-size={layout.text}
             >
-              {truncateToWidth(isFresh && share === 1 ? last : does, maxWidth, layout.text)}
+              {truncateToWidth(isFresh && progress === 1 ? last : does, maxWidth, layout.text)}
             </text>
           </g>
         );

@@ -19,7 +19,7 @@ export function ThroughputIndicator({ layout, frame }: TimelineContext) {
         stroke-width={throughputStrokeWidth(stream)}
       />
       <text
-        class="halo strong go"
+        class="halo strong active"
         x={now - 24}
         y={places.client}
         font-size={text}
@@ -43,22 +43,29 @@ export function TimelineBreakpoints(all: TimelineContext) {
   const { now, text, isNarrow, places, members } = layout;
   if (isNarrow || app.filter.value !== undefined) return null;
   // There is no space for breakpoint labels while the stages show notes.
-  const isQuiet = frame.stream === undefined && (frame.thread?.presence ?? 0) < 0.3;
+  const isQuiet = frame.stream === undefined && (frame.active?.opacity ?? 0) < 0.3;
   return (
     <g>
-      {getBreakpointStates(all).map((gate) => {
-        const isLast = gate.gate === 'followers';
+      {getBreakpointStates(all).map((breakpoint) => {
+        const isLast = breakpoint.breakpoint === 'followers';
         // Safe because the others have positions.
-        const y = isLast ? (members.at(-1) ?? 0) + 20 : places[`gate:${gate.gate}` as 'gate:disk'];
-        const gap = gate.isShut ? 0 : 8;
+        const y = isLast
+          ? (members.at(-1) ?? 0) + 20
+          : places[`before:${breakpoint.breakpoint}` as 'before:disk'];
+        const gap = breakpoint.isBlocking ? 0 : 8;
         return (
-          <g key={gate.gate} {...breakpointButtonProps(app, gate)}>
-            <rect class="nothing" x={now - 24} y={y - 11} width={150} height={22} />
+          <g key={breakpoint.breakpoint} {...breakpointButtonProps(app, breakpoint)}>
+            <rect class="hit-area" x={now - 24} y={y - 11} width={150} height={22} />
             <line x1={now - 15} x2={now - gap} y1={y} y2={y} />
             <line x1={now + gap} x2={now + 15} y1={y} y2={y} />
             {(isQuiet || y > places.transaction) && (
-              <text class={`halo ${isQuiet ? 'seen' : ''}`} x={now + 32} y={y} font-size={text - 1}>
-                {gate.words}
+              <text
+                class={`halo ${isQuiet ? 'visible' : ''}`}
+                x={now + 32}
+                y={y}
+                font-size={text - 1}
+              >
+                {breakpoint.label}
               </text>
             )}
           </g>

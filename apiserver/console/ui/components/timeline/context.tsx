@@ -34,9 +34,9 @@ export function labelInterval({ layout, frame }: TimelineContext): number {
 }
 
 /** Returns the revision that a rejected write conflicted with. */
-export function conflictingRevision({ thread, rows }: Frame): number | undefined {
-  if (thread?.request.answered?.code !== 409) return undefined;
-  const { name, plural } = thread.request;
+export function conflictingRevision({ active, rows }: Frame): number | undefined {
+  if (active?.request.response?.code !== 409) return undefined;
+  const { name, plural } = active.request;
   return rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))?.state
     ?.revision;
 }

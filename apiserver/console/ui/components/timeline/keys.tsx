@@ -50,7 +50,7 @@ function KeyRow(all: RowProps) {
         />
       ))}
       <text
-        class={`pick ${state === undefined ? 'faint' : ''}`}
+        class={`clickable ${state === undefined ? 'faint' : ''}`}
         x={pad}
         y={isNarrow ? y - 15 : y}
         font-size={isNarrow ? text - 1 : text}
@@ -58,9 +58,9 @@ function KeyRow(all: RowProps) {
           app.openKey(key);
         }}
       >
-        {isMarked && <tspan class="go">{'› '}</tspan>}
+        {isMarked && <tspan class="active">{'› '}</tspan>}
         <tspan class="muted">{prefix}</tspan>
-        <tspan class={isMarked ? 'strong go' : 'strong'}>{name}</tspan>
+        <tspan class={isMarked ? 'strong active' : 'strong'}>{name}</tspan>
       </text>
       <Dots {...all} />
       {!isNarrow && state !== undefined && (
@@ -84,22 +84,22 @@ function isFresh({ scheduler: { eventStore, schedule }, shown }: AppState, place
 
 function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
   const { key, dots } = row;
-  const conflict = frame.thread?.isRefused === true ? conflictingRevision(frame) : undefined;
-  const own = frame.thread?.request.place;
-  const chosen = app.chosen.value;
-  const isChosen = (revision: number): boolean =>
-    chosen?.type === 'change' && chosen.key === key && chosen.revision === revision;
+  const conflict = frame.active?.isRejected === true ? conflictingRevision(frame) : undefined;
+  const own = frame.active?.request.place;
+  const selection = app.selection.value;
+  const isSelected = (revision: number): boolean =>
+    selection?.type === 'change' && selection.key === key && selection.revision === revision;
   const toneOf = ({ place, revision, isDeletion }: Dot): string => {
-    if (isDeletion) return 'gone';
-    if (revision === conflict) return 'fill-no';
-    return place === own || isFresh(app, place) ? 'fill-go' : 'fill-ink';
+    if (isDeletion) return 'deletion';
+    if (revision === conflict) return 'fill-error';
+    return place === own || isFresh(app, place) ? 'fill-active' : 'fill-ink';
   };
   return (
     <>
       {dots.map((dot) => (
         <circle
           key={dot.revision}
-          class={`dot ${toneOf(dot)} ${isChosen(dot.revision) ? 'chosen' : ''}`}
+          class={`dot ${toneOf(dot)} ${isSelected(dot.revision) ? 'selected' : ''}`}
           cx={x(dot.place)}
           cy={y}
           r={dot.place === own ? layout.dot + 1 : layout.dot}
@@ -130,20 +130,20 @@ function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: nu
       {dots.map(({ place, revision, changes }) => (
         <circle
           key={place}
-          class={`dot ${isFresh(app, place) ? 'fill-go' : 'fill-ink'}`}
+          class={`dot ${isFresh(app, place) ? 'fill-active' : 'fill-ink'}`}
           cx={x(place)}
           cy={y}
           r={radiusOf(changes, isNarrow ? 7 : 12.5)}
           opacity={fade(place)}
           onClick={() => {
-            app.choose({ type: 'column', place });
+            app.select({ type: 'column', place });
           }}
         >
           <title>{`revision ${revision}: ${changes} of these keys`}</title>
         </circle>
       ))}
       <text
-        class={`pick strong ${isNarrow ? 'halo' : ''}`}
+        class={`clickable strong ${isNarrow ? 'halo' : ''}`}
         x={pad}
         y={isNarrow ? y - 15 : y}
         font-size={isNarrow ? text - 1 : text}

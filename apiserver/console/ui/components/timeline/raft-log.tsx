@@ -7,11 +7,11 @@ import type { EntryState } from '../../view-model/types.js';
 import type { TimelineContext } from './context.js';
 
 const maxSquareSize = 15;
-const roleLabels = { leads: 'leader', follows: 'follower', asks: 'candidate' } as const;
+const roleLabels = { leader: 'leader', follower: 'follower', candidate: 'candidate' } as const;
 const squareClasses: Readonly<Record<EntryState, string>> = {
   sent: 'sent',
   'on disk': 'disk',
-  committed: 'won',
+  committed: 'committed',
 };
 
 export function TimelineRaftLogs(all: TimelineContext) {
@@ -55,12 +55,12 @@ function Member({
     <g>
       <line class="rail" x1={left} x2={now} y1={y} y2={y} />
       <text
-        class="pick"
+        class="clickable"
         x={pad}
         y={isNarrow ? y - 16 : y}
         font-size={isNarrow ? text - 1 : text}
         onClick={() => {
-          app.choose({ type: 'member', name: member.name });
+          app.select({ type: 'member', name: member.name });
         }}
       >
         <tspan class="strong">
@@ -71,7 +71,7 @@ function Member({
       {frame.columns.map(({ column, squares, isNew }) => {
         const square = squares[n];
         if (square === undefined) return null;
-        const isFresh = isNew && (frame.thread?.presence ?? 0) > 0.2;
+        const isFresh = isNew && (frame.active?.opacity ?? 0) > 0.2;
         return (
           <rect
             key={column.place}
@@ -90,10 +90,10 @@ function Member({
 }
 
 export function memberStatusLabel({ state, role }: MemberView): readonly [string, string] {
-  if (state !== 'runs' && state !== 'slow disk') return [stateLabel(state), 'no'];
+  if (state !== 'running' && state !== 'slow disk') return [stateLabel(state), 'error'];
   const status = role === undefined ? '' : roleLabels[role];
   return [
     state === 'slow disk' ? `${status}, slow` : status,
-    role === 'leads' ? 'strong' : 'muted',
+    role === 'leader' ? 'strong' : 'muted',
   ];
 }

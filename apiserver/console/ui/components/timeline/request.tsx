@@ -12,13 +12,13 @@ import { ThroughputIndicator, TimelineBreakpoints } from './breakpoints.js';
 import type { RequestPosition } from '../../view-model/request-position.js';
 
 export function TimelineRequest(all: TimelineContext) {
-  const { thread } = all.frame;
+  const { active } = all.frame;
   return (
     <g>
       <ThroughputIndicator {...all} />
-      {thread && <RequestPath {...all} thread={thread} />}
-      {requestStages.map((station) => (
-        <StageLabel key={station} {...all} station={station} />
+      {active && <RequestPath {...all} active={active} />}
+      {requestStages.map((stage) => (
+        <StageLabel key={stage} {...all} stage={stage} />
       ))}
       <TimelineBreakpoints {...all} />
     </g>
@@ -29,49 +29,51 @@ function placeY(all: TimelineContext, place: MarkerLocation): number {
   const { layout, frame } = all;
   if (place === 'key') return rowY(all, keyOf(all));
   if (place !== 'log') return layout.places[place];
-  const leader = frame.members.findIndex(({ role }) => role === 'leads');
+  const leader = frame.members.findIndex(({ role }) => role === 'leader');
   return layout.members[Math.max(0, leader)] ?? layout.log;
 }
 
 function keyOf({ frame }: TimelineContext): string | undefined {
-  const request = frame.thread?.request;
+  const request = frame.active?.request;
   if (request === undefined) return undefined;
-  if (request.asks) return request.asks.key;
+  if (request.txn) return request.txn.key;
   const { plural, name } = request;
   return frame.rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))?.key;
 }
 
-const markerY = (all: TimelineContext, { from, to, share }: RequestPosition): number =>
-  lerp(placeY(all, from), placeY(all, to), share);
+const markerY = (all: TimelineContext, { from, to, progress }: RequestPosition): number =>
+  lerp(placeY(all, from), placeY(all, to), progress);
 
-function RequestPath(all: TimelineContext & { thread: RequestPosition }) {
-  const { layout, frame, thread, x } = all;
+function RequestPath(all: TimelineContext & { active: RequestPosition }) {
+  const { layout, frame, active, x } = all;
   const { now, places, left } = layout;
-  const y = markerY(all, thread);
-  const deepest = Math.max(y, ...[...thread.been].map((place) => placeY(all, place)));
-  const tone = thread.isRefused ? 'no' : 'go';
+  const y = markerY(all, active);
+  const deepest = Math.max(y, ...[...active.visited].map((place) => placeY(all, place)));
+  const tone = active.isRejected ? 'error' : 'active';
   const isBack = deepest > y + 1;
   const key = keyOf(all);
   const keyAt = rowY(all, key);
-  const compares = thread.comparesFor;
+  const compares = active.comparesFor;
   // The revision comparison is drawn as a beam that reaches back to the key's previous change.
   const previousChange = frame.rows
     .find((row) => row.key === key)
-    ?.dots.findLast(({ place }) => place !== thread.request.place);
+    ?.dots.findLast(({ place }) => place !== active.request.place);
   const beamEndX = previousChange ? Math.max(left, x(previousChange.place) + layout.dot) : left;
   // The beam fades as the marker leaves the key.
-  const beamOpacity = thread.to === 'key' ? 1 : thread.from === 'key' ? 1 - thread.share : 0;
+  const beamOpacity = active.to === 'key' ? 1 : active.from === 'key' ? 1 - active.progress : 0;
   const isComparing =
     compares !== undefined &&
-    (thread.isRefused ? thread.request.answered?.code === 409 : beamOpacity > 0 && !isApplied(all));
+    (active.isRejected
+      ? active.request.response?.code === 409
+      : beamOpacity > 0 && !isApplied(all));
   const isTentative =
     compares !== undefined &&
-    thread.to !== 'key' &&
-    !thread.isRefused &&
-    !thread.isAnswered &&
+    active.to !== 'key' &&
+    !active.isRejected &&
+    !active.hasResponse &&
     !isApplied(all);
   return (
-    <g opacity={thread.presence}>
+    <g opacity={active.opacity}>
       {isComparing && (
         <line
           class={`beam ${tone}`}
@@ -79,20 +81,20 @@ function RequestPath(all: TimelineContext & { thread: RequestPosition }) {
           x2={now}
           y1={keyAt}
           y2={keyAt}
-          opacity={thread.isRefused ? 1 : beamOpacity}
+          opacity={active.isRejected ? 1 : beamOpacity}
         />
       )}
-      <line class={`thread ${tone}`} x1={now} x2={now} y1={places.client} y2={y} />
+      <line class={`request-path ${tone}`} x1={now} x2={now} y1={places.client} y2={y} />
       {isBack && (
         <line
-          class={`thread thin ${thread.isRefused ? 'no' : 'ink'}`}
+          class={`request-path thin ${active.isRejected ? 'error' : 'ink'}`}
           x1={now}
           x2={now}
           y1={y}
           y2={deepest}
         />
       )}
-      {isTentative && <circle class="pencil" cx={now} cy={keyAt} r={layout.dot + 1} />}
+      {isTentative && <circle class="tentative" cx={now} cy={keyAt} r={layout.dot + 1} />}
     </g>
   );
 }
@@ -102,16 +104,16 @@ const isApplied = ({ frame }: TimelineContext): boolean =>
 
 export function RequestMarker(all: TimelineContext) {
   const { layout, frame } = all;
-  const { thread } = frame;
-  if (thread === undefined) return null;
-  const y = markerY(all, thread);
-  const tone = thread.isRefused ? 'no' : 'go';
+  const { active } = frame;
+  if (active === undefined) return null;
+  const y = markerY(all, active);
+  const tone = active.isRejected ? 'error' : 'active';
   const { now, text, isNarrow, watchers, ruler } = layout;
-  const isWaiting = thread.gate !== undefined || thread.to === 'gate:disk';
+  const isWaiting = active.breakpoint !== undefined || active.to === 'before:disk';
   // Hide the elapsed time among the rows, where it would cover earlier changes.
   const labelOpacity = clamp(((watchers[0] ?? ruler) - 18 - y) / 10);
   return (
-    <g opacity={thread.presence} class="bead">
+    <g opacity={active.opacity} class="marker">
       <circle class={`fill-${tone}`} cx={now} cy={y} r={layout.dot + 1} />
       {!isNarrow && (
         <text
@@ -122,7 +124,7 @@ export function RequestMarker(all: TimelineContext) {
           text-anchor="end"
           opacity={isWaiting ? 1 : labelOpacity}
         >
-          {formatDuration(thread.ms)}
+          {formatDuration(active.ms)}
         </text>
       )}
       {!isNarrow && <QuorumCount {...all} memberCount={frame.members.length} />}
@@ -139,7 +141,7 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
   const hasQuorum = column.squares.includes('committed');
   return (
     <text
-      class={hasQuorum ? 'go strong' : 'muted'}
+      class={hasQuorum ? 'active strong' : 'muted'}
       x={layout.right}
       y={layout.log - 2}
       font-size={layout.text + 3}
@@ -149,28 +151,29 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
   );
 }
 
-function StageLabel(all: TimelineContext & { station: RequestStage }) {
-  const { layout, frame, station, app } = all;
+function StageLabel(all: TimelineContext & { stage: RequestStage }) {
+  const { layout, frame, stage, app } = all;
   const { now, right, isNarrow, text, small, pad, width, places } = layout;
-  const { thread } = frame;
-  const y = places[station];
-  const isReached = thread?.been.has(station) === true && thread.presence > 0.3;
-  const tone = thread?.isRefused === true ? 'no' : thread?.isAnswered === true ? 'ink' : 'go';
-  const isResponse = station === 'client' && thread?.isAnswered === true;
-  const title = thread && isReached ? stageTitle(station, thread) : stageTitle(station);
+  const { active } = frame;
+  const y = places[stage];
+  const isReached = active?.visited.has(stage) === true && active.opacity > 0.3;
+  const tone =
+    active?.isRejected === true ? 'error' : active?.hasResponse === true ? 'ink' : 'active';
+  const isResponse = stage === 'client' && active?.hasResponse === true;
+  const title = active && isReached ? stageTitle(stage, active) : stageTitle(stage);
   // In projector mode, only one note fits at a time.
-  const showsNote = !app.isProjector.value || thread?.to === station || isResponse;
-  const median = frame.stream?.medians[station === 'client' ? 'answer' : station];
+  const showsNote = !app.isProjector.value || active?.to === stage || isResponse;
+  const median = frame.stream?.medians[stage === 'client' ? 'answer' : stage];
   const medianNote = median === undefined ? '' : `median ${formatDuration(median)}`;
-  const note = thread && isReached ? (showsNote ? stageNote(station, thread) : '') : medianNote;
-  const noteTone = isResponse ? (thread.isRefused ? 'no strong' : 'go strong') : 'muted';
-  const choose = (): void => {
-    if (!thread) return;
+  const note = active && isReached ? (showsNote ? stageNote(stage, active) : '') : medianNote;
+  const noteTone = isResponse ? (active.isRejected ? 'error strong' : 'active strong') : 'muted';
+  const select = (): void => {
+    if (!active) return;
     app.isFlowView.value = true;
   };
   if (app.filter.value !== undefined) return null;
   return (
-    <g class={thread ? 'pick' : ''} onClick={choose}>
+    <g class={active ? 'clickable' : ''} onClick={select}>
       <circle class={isReached ? `fill-${tone}` : 'stop'} cx={now} cy={y} r={4} />
       {isNarrow ? (
         <text
@@ -180,7 +183,7 @@ function StageLabel(all: TimelineContext & { station: RequestStage }) {
           font-size={text}
           text-anchor="end"
         >
-          {station === 'client' && note !== '' ? truncateToWidth(note, now - 40, text, 600) : title}
+          {stage === 'client' && note !== '' ? truncateToWidth(note, now - 40, text, 600) : title}
         </text>
       ) : (
         <>

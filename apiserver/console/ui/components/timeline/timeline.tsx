@@ -21,7 +21,7 @@ export function Timeline({ app }: { readonly app: AppState }) {
   const top = (watchers[0] ?? ruler) - 14;
   return (
     <svg
-      id="score"
+      id="diagram"
       viewBox={`0 0 ${width} ${height}`}
       role="group"
       aria-label={`Store at revision ${frame.revision}`}
@@ -76,11 +76,11 @@ function Columns(all: TimelineContext) {
       )}
       {frame.columns.map((shown) => {
         const { column, isNew, isApplied } = shown;
-        if (isNew && frame.thread && frame.thread.presence > 0.05 && !isApplied) return null;
+        if (isNew && frame.active && frame.active.opacity > 0.05 && !isApplied) return null;
         return (
           <line
             key={column.place}
-            class="past"
+            class="column-line"
             x1={x(column.place)}
             x2={x(column.place)}
             y1={ruler + 14}
@@ -123,10 +123,10 @@ function ColumnLabel({
   const isPast = frame.real === 0;
   const isLast = isPast && column.revision === frame.revision;
   const isConflict =
-    frame.thread?.isRefused === true && column.revision === conflictingRevision(frame);
-  const tone = isConflict ? 'no' : isNew && isApplied ? 'go' : '';
-  const choose = (): void => {
-    app.choose({ type: 'column', place: column.place });
+    frame.active?.isRejected === true && column.revision === conflictingRevision(frame);
+  const tone = isConflict ? 'error' : isNew && isApplied ? 'active' : '';
+  const select = (): void => {
+    app.select({ type: 'column', place: column.place });
   };
   const { revision, firstRevision = revision } = column;
   const isShared = firstRevision !== revision && frame.density === 1;
@@ -134,7 +134,7 @@ function ColumnLabel({
     ? `${firstRevision ?? ''}–${revision ?? ''}`
     : (revision ?? (beginsTerm ? `term ${column.term}` : ''));
   return (
-    <g class="pick" opacity={fade(column.place)} onClick={choose} text-anchor="middle">
+    <g class="clickable" opacity={fade(column.place)} onClick={select} text-anchor="middle">
       {(isApplied || isPast) && label !== '' && (
         <text
           class={`halo ${isNew ? 'wide' : ''} ${column.revision === undefined ? 'muted' : 'strong'} ${tone}`}
@@ -152,7 +152,7 @@ function ColumnLabel({
         </text>
       )}
       {column.index !== undefined && layout.members.length > 0 && (
-        <text class={`halo ${isNew ? 'wide go' : 'muted'}`} x={at} y={log} font-size={small}>
+        <text class={`halo ${isNew ? 'wide active' : 'muted'}`} x={at} y={log} font-size={small}>
           {column.index}
         </text>
       )}

@@ -10,14 +10,16 @@ export function TimelineWatchers(all: TimelineContext) {
   const { layout, frame, x, fade, app } = all;
   const { left, now, right, pad, text, watchers: ys, isNarrow } = layout;
   const { schedule } = app.scheduler;
-  const own = frame.thread?.request.asks?.key;
+  const own = frame.active?.request.txn?.key;
   const maxWidth = isNarrow ? now - pad : left - pad - 22;
   return (
     <g>
-      {frame.watchers.map(({ id, name, does, told, last }, n) => {
+      {frame.watchers.map(({ id, name, does, delivered, last }, n) => {
         const y = ys[n];
         if (y === undefined) return null;
-        const isFlying = told.some(({ at }) => frame.shown < schedule.shownAt(at) + flySeconds);
+        const isFlying = delivered.some(
+          ({ at }) => frame.shown < schedule.shownAt(at) + flySeconds,
+        );
         return (
           <g key={id}>
             <line class="rail" x1={left} x2={now} y1={y} y2={y} />
@@ -28,18 +30,18 @@ export function TimelineWatchers(all: TimelineContext) {
                 {truncateToWidth(does, maxWidth - widthOf(name, maxWidth * 0.62, text), text)}
               </tspan>
             </text>
-            {told.map(({ place, at }) => {
+            {delivered.map(({ place, at }) => {
               const arrived = easedProgress(
                 frame.shown,
                 schedule.shownAt(at),
                 schedule.shownAt(at) + flySeconds,
               );
-              const isNew = place === frame.thread?.request.place;
+              const isNew = place === frame.active?.request.place;
               const from = own === undefined ? y : rowY(all, own);
               return (
                 <circle
                   key={place}
-                  class={isNew ? 'fill-go' : 'fill-ink'}
+                  class={isNew ? 'fill-active' : 'fill-ink'}
                   cx={x(place)}
                   cy={lerp(from, y, arrived)}
                   r={4.5}

@@ -18,12 +18,12 @@ import {
 } from '../../../../../apiserver/console/ui/playback/player.js';
 import { buildFullScenario } from '../event-script.js';
 
-const director = new PlaybackScheduler(new EventStore());
-const { facts } = buildFullScenario();
-director.handleEvents(facts);
-director.scheduleUpTo((facts.at(-1)?.at ?? 0) + 5000);
-const { schedule, eventStore } = director;
-const story = { label: '1×', of: 'story', factor: 1 } as const;
+const scheduler = new PlaybackScheduler(new EventStore());
+const { events } = buildFullScenario();
+scheduler.handleEvents(events);
+scheduler.scheduleUpTo((events.at(-1)?.at ?? 0) + 5000);
+const { schedule, eventStore } = scheduler;
+const story = { label: '1×', of: 'narration', factor: 1 } as const;
 
 describe('playback', () => {
   test('converts between real time and playback time in both directions', () => {
@@ -40,16 +40,16 @@ describe('playback', () => {
   });
 
   test('plays one millisecond per second at 1/1000 speed', () => {
-    const pace = { label: '1/1000', of: 'real', factor: 1 / 1000 } as const;
-    const from = schedule.threads[1]?.from ?? 0;
-    const next = advancePlayback(schedule, from, 1, { pace, isLive: false });
+    const speed = { label: '1/1000', of: 'real', factor: 1 / 1000 } as const;
+    const from = schedule.tracks[1]?.from ?? 0;
+    const next = advancePlayback(schedule, from, 1, { speed, isLive: false });
     expect(schedule.realAt(next) - schedule.realAt(from)).toBeCloseTo(1, 1);
   });
 
   test('speeds up in live mode when far behind', () => {
-    const calm = advancePlayback(schedule, 1, 1, { pace: story, isLive: false });
+    const calm = advancePlayback(schedule, 1, 1, { speed: story, isLive: false });
     expect(calm).toBeCloseTo(2);
-    expect(advancePlayback(schedule, 1, 1, { pace: story, isLive: true })).toBeGreaterThan(10);
+    expect(advancePlayback(schedule, 1, 1, { speed: story, isLive: true })).toBeGreaterThan(10);
   });
 
   test('converts between timeline position and playback time in both directions', () => {
@@ -61,9 +61,9 @@ describe('playback', () => {
   test('restores the playback position from a permalink', () => {
     const view = { columns: 9, rows: 4, watchers: 2 };
     for (const shown of [18, 44, 63]) {
-      const picture = computeFrame(director, shown, view);
-      const again = resolvePermalink(director, buildPermalink(eventStore, picture));
-      expect(again).toBeCloseTo(shown, 1);
+      const picture = computeFrame(scheduler, shown, view);
+      const cleanup = resolvePermalink(scheduler, buildPermalink(eventStore, picture));
+      expect(cleanup).toBeCloseTo(shown, 1);
     }
   });
 });

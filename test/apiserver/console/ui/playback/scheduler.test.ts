@@ -12,31 +12,31 @@ import { EventScript, web, buildFullScenario, type Write } from '../event-script
 const view = { columns: 9, rows: 4, watchers: 2 };
 
 function scheduleScript(script: EventScript = buildFullScenario()): PlaybackScheduler {
-  const director = new PlaybackScheduler(new EventStore());
-  director.handleEvents(script.facts);
-  director.scheduleUpTo((script.facts.at(-1)?.at ?? 0) + 5000);
-  return director;
+  const scheduler = new PlaybackScheduler(new EventStore());
+  scheduler.handleEvents(script.events);
+  scheduler.scheduleUpTo((script.events.at(-1)?.at ?? 0) + 5000);
+  return scheduler;
 }
 
-const director = scheduleScript();
-const { eventStore, schedule } = director;
-const at = (shown: number): Frame => computeFrame(director, shown, view);
+const scheduler = scheduleScript();
+const { eventStore, schedule } = scheduler;
+const at = (shown: number): Frame => computeFrame(scheduler, shown, view);
 /** Returns the playback time at the end of the first caption with this prefix. */
-function endOf(say: string): number {
-  const { beats, end } = schedule;
-  const index = beats.findIndex(({ from }) =>
-    selectCaption(eventStore, at(from)).say.startsWith(say),
+function endOf(headline: string): number {
+  const { cues, end } = schedule;
+  const index = cues.findIndex(({ from }) =>
+    selectCaption(eventStore, at(from)).headline.startsWith(headline),
   );
-  expect({ say, index }).not.toEqual({ say, index: -1 });
-  return (beats[index + 1]?.from ?? end) - 0.05;
+  expect({ headline, index }).not.toEqual({ headline, index: -1 });
+  return (cues[index + 1]?.from ?? end) - 0.05;
 }
-const allCaptions = schedule.beats.map(({ from }) => selectCaption(eventStore, at(from)).say);
+const allCaptions = schedule.cues.map(({ from }) => selectCaption(eventStore, at(from)).headline);
 
 test('defers events within the look-ahead window and reports that it is waiting', () => {
-  const { facts } = buildFullScenario();
-  const last = facts.at(-1)?.at ?? 0;
+  const { events } = buildFullScenario();
+  const last = events.at(-1)?.at ?? 0;
   const live = new PlaybackScheduler(new EventStore());
-  live.handleEvents(facts);
+  live.handleEvents(events);
   live.scheduleUpTo(last + lookAheadMs / 2);
   expect(live.hasPendingEvents).toBe(true);
   live.scheduleUpTo(last + lookAheadMs);
@@ -45,7 +45,7 @@ test('defers events within the look-ahead window and reports that it is waiting'
 
 describe('captions', () => {
   test('appear in the order of the scenario', () => {
-    const told = [
+    const delivered = [
       'Ada requests 3 × nginx:1.29.',
       'Defaults and admission',
       'Write only if the key is unchanged.',
@@ -64,21 +64,21 @@ describe('captions', () => {
       'Replication has caught up.',
     ];
     let from = 0;
-    for (const say of told) {
-      const index = allCaptions.indexOf(say, from);
-      expect({ say, isThere: index >= 0 }).toEqual({ say, isThere: true });
+    for (const headline of delivered) {
+      const index = allCaptions.indexOf(headline, from);
+      expect({ headline, exists: index >= 0 }).toEqual({ headline, exists: true });
       from = index;
     }
   });
 
   test('are displayed long enough to read', () => {
-    const { beats } = schedule;
-    const short = beats.filter(({ from }, n) => (beats[n + 1]?.from ?? Infinity) - from < 1.2);
+    const { cues } = schedule;
+    const short = cues.filter(({ from }, n) => (cues[n + 1]?.from ?? Infinity) - from < 1.2);
     expect(short).toEqual([]);
   });
 
   test('stretch a write to about ten seconds, and the first write to more', () => {
-    const lasts = schedule.threads.map(({ from, until }) => until - from);
+    const lasts = schedule.tracks.map(({ from, until }) => until - from);
     expect(lasts[0]).toBeLessThan(25);
     expect(lasts[1]).toBeGreaterThan(8);
     expect(lasts[1]).toBeLessThan(13);
@@ -91,29 +91,29 @@ describe("a user's request", () => {
     ...{ name: 'web', subresource: '/scale', summary: '5 × nginx:1.29' },
   };
   const listCaptions = (of: PlaybackScheduler): string[] =>
-    of.schedule.beats.map(
-      ({ from }) => selectCaption(of.eventStore, computeFrame(of, from, view)).say,
+    of.schedule.cues.map(
+      ({ from }) => selectCaption(of.eventStore, computeFrame(of, from, view)).headline,
     );
 
   test('is narrated if it writes while a read by the same command is still playing', () => {
     const script = new EventScript();
-    script.pulses();
+    script.raftStatuses();
     script.wait(60_000).read(web);
-    const read = script.facts.length;
+    const read = script.events.length;
     script.write(scale);
     const late = new PlaybackScheduler(new EventStore());
-    late.handleEvents(script.facts.slice(0, read));
-    late.scheduleUpTo((script.facts[read - 1]?.at ?? 0) + 200);
-    late.handleEvents(script.facts.slice(read));
-    late.scheduleUpTo((script.facts.at(-1)?.at ?? 0) + 5000);
-    const told = listCaptions(late);
-    expect(told[0]).toBe('Ada reads Deployment web.');
-    expect(told.at(-1)).toMatch(/^Ada gets a response in/);
+    late.handleEvents(script.events.slice(0, read));
+    late.scheduleUpTo((script.events[read - 1]?.at ?? 0) + 200);
+    late.handleEvents(script.events.slice(read));
+    late.scheduleUpTo((script.events.at(-1)?.at ?? 0) + 5000);
+    const delivered = listCaptions(late);
+    expect(delivered[0]).toBe('Ada reads Deployment web.');
+    expect(delivered.at(-1)).toMatch(/^Ada gets a response in/);
   });
 
   test('gets a final caption even if there is no time for all steps', () => {
     const script = new EventScript();
-    script.pulses();
+    script.raftStatuses();
     script.wait(60_000).write(web);
     script.wait(200).write(scale);
     const hurried = scheduleScript(script);
@@ -126,28 +126,31 @@ describe("a user's request", () => {
   test.each([
     ['transaction', 'The request is canceled. Nothing was written.'],
     ['disk', 'The write was already submitted to Raft, so it continues without the client.'],
-  ] as const)('ends when its client disconnects while it is paused: %s', (gate, more) => {
-    const script = new EventScript();
-    script.pulses();
-    const id = script.wait(60_000).begin(web);
-    script.emit(1, { type: 'held', member: 'member-1', id, gate });
-    script.emit(4000, { type: 'ended', member: 'member-1', id });
-    const left = scheduleScript(script);
-    const last = computeFrame(left, left.schedule.beats.at(-1)?.from ?? 0, view);
-    expect(selectCaption(left.eventStore, last)).toMatchObject({
-      say: 'Ada disconnected.',
-      more,
-    });
-  });
+  ] as const)(
+    'ends when its client disconnects while it is paused: %s',
+    (breakpoint, description) => {
+      const script = new EventScript();
+      script.raftStatuses();
+      const id = script.wait(60_000).begin(web);
+      script.emit(1, { type: 'held', member: 'member-1', id, breakpoint });
+      script.emit(4000, { type: 'ended', member: 'member-1', id });
+      const left = scheduleScript(script);
+      const last = computeFrame(left, left.schedule.cues.at(-1)?.from ?? 0, view);
+      expect(selectCaption(left.eventStore, last)).toMatchObject({
+        headline: 'Ada disconnected.',
+        description,
+      });
+    },
+  );
 
   test.each([
     [404, 'Deployment web was not found.'],
     [410, '410 Gone: the revision is too old.'],
-  ])('gets an error caption even if it is a read: %d', (code, say) => {
+  ])('gets an error caption even if it is a read: %d', (code, headline) => {
     const script = new EventScript();
-    script.pulses();
+    script.raftStatuses();
     script.wait(60_000).read(web, code);
-    expect(listCaptions(scheduleScript(script)).at(-1)).toBe(say);
+    expect(listCaptions(scheduleScript(script)).at(-1)).toBe(headline);
   });
 
   test.each([
@@ -155,21 +158,21 @@ describe("a user's request", () => {
     [{ ...web, query: '?fieldManager=kubectl-create' }, 'kubectl create deployment', 'command'],
   ])('is attributed to a file or to a command: %#', (write, command, from) => {
     const script = new EventScript();
-    script.pulses();
+    script.raftStatuses();
     script.wait(60_000).write(write);
-    const told = scheduleScript(script);
-    const first = computeFrame(told, told.schedule.beats[0]?.from ?? 0, view);
-    const { more, evidence } = selectCaption(told.eventStore, first);
-    expect(more).toMatch(new RegExp(`^The ${from} becomes an API server request`));
-    expect(evidence?.columns[0]?.[0]?.text).toContain(command);
+    const delivered = scheduleScript(script);
+    const first = computeFrame(delivered, delivered.schedule.cues[0]?.from ?? 0, view);
+    const { description, panel } = selectCaption(delivered.eventStore, first);
+    expect(description).toMatch(new RegExp(`^The ${from} becomes an API server request`));
+    expect(panel?.columns[0]?.[0]?.text).toContain(command);
   });
 });
 
 describe('a frame', () => {
   test('shows an entry as committed on two members while the third is still writing', () => {
-    const { columns, thread } = at(endOf('Committed: 2 of 3'));
+    const { columns, active } = at(endOf('Committed: 2 of 3'));
     expect(columns.at(-1)?.squares).toEqual(['committed', 'committed', 'sent']);
-    expect(thread?.to).toBe('log');
+    expect(active?.to).toBe('log');
   });
 
   test('is deterministic for a given playback time', () => {
@@ -182,7 +185,7 @@ describe('a frame', () => {
   test('has no new column for a rejected write', () => {
     const before = endOf('Ben updates');
     const after = at(before + 4);
-    expect(after.thread?.isRefused).toBe(true);
+    expect(after.active?.isRejected).toBe(true);
     expect(after.columns.at(-1)?.column).toBe(at(before).columns.at(-1)?.column);
   });
 });

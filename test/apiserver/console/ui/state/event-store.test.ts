@@ -21,9 +21,9 @@ const entry = (index: number, at: number): ConsoleEvent => ({
   ...{ type: 'entry', at, member, index, term: 2, bytes: 10, ids: [] },
 });
 
-function storeEvents(...facts: readonly ConsoleEvent[]): EventStore {
+function storeEvents(...events: readonly ConsoleEvent[]): EventStore {
   const memory = new EventStore();
-  for (const fact of facts) memory.handleEvent(fact);
+  for (const event of events) memory.handleEvent(event);
   return memory;
 }
 
@@ -79,9 +79,19 @@ describe('entries and revisions', () => {
   });
 
   test('accepts a watch notification that arrives before its change', () => {
-    const told: ConsoleEvent = { type: 'told', at: 1, member, revision: 7, ids: ['w'], more: 0 };
-    const memory = storeEvents(told, changed(7, '/registry/pods/a'));
-    expect(memory.revisions.get(7)).toMatchObject({ changes: [{ version: 1 }], told: { at: 1 } });
+    const delivered: ConsoleEvent = {
+      type: 'delivered',
+      at: 1,
+      member,
+      revision: 7,
+      ids: ['w'],
+      more: 0,
+    };
+    const memory = storeEvents(delivered, changed(7, '/registry/pods/a'));
+    expect(memory.revisions.get(7)).toMatchObject({
+      changes: [{ version: 1 }],
+      delivered: { at: 1 },
+    });
   });
 });
 
@@ -106,7 +116,7 @@ describe('the key list', () => {
 
 describe('request rates', () => {
   const rate = (at: number, from: string): ConsoleEvent => ({
-    ...{ type: 'rate', at, member: from, requests: 200, writes: 50, followed: 50, overMs: 1000 },
+    ...{ type: 'rate', at, member: from, requests: 200, writes: 50, sampled: 50, overMs: 1000 },
   });
 
   test('are summed over all members and expire', () => {
@@ -127,8 +137,8 @@ describe('a paused write', () => {
   test('stays at its breakpoint until released', () => {
     const memory = storeEvents(
       request,
-      { type: 'held', at: 2, member, id, gate: 'transaction' },
-      { type: 'released', at: 5, member, id, gate: 'transaction' },
+      { type: 'held', at: 2, member, id, breakpoint: 'transaction' },
+      { type: 'released', at: 5, member, id, breakpoint: 'transaction' },
     );
     const held = memory.requests.get(id);
     expect(held && [1, 3, 6].map((at) => breakpointAt(memory, held, at))).toEqual([
@@ -139,20 +149,20 @@ describe('a paused write', () => {
   });
 
   test('takes over playback from the current request', () => {
-    const director = new PlaybackScheduler(new EventStore());
+    const scheduler = new PlaybackScheduler(new EventStore());
     const other = { ...request, id: 'other' };
-    const held: ConsoleEvent = { type: 'held', at: 60, member, id, gate: 'transaction' };
-    director.handleEvents([other, { ...request, at: 50 }, held]);
-    director.scheduleUpTo(10_000);
-    expect(director.schedule.threads.map((thread) => thread.request)).toEqual(['other', id]);
-    expect(director.schedule.beats.at(-1)).toMatchObject({ scene: 'held', request: id });
+    const held: ConsoleEvent = { type: 'held', at: 60, member, id, breakpoint: 'transaction' };
+    scheduler.handleEvents([other, { ...request, at: 50 }, held]);
+    scheduler.scheduleUpTo(10_000);
+    expect(scheduler.schedule.tracks.map((active) => active.request)).toEqual(['other', id]);
+    expect(scheduler.schedule.cues.at(-1)).toMatchObject({ scene: 'held', request: id });
   });
 
   test('stays at the followers breakpoint until its entry is committed', () => {
     const memory = storeEvents(
       request,
-      { type: 'held', at: 2, member, id, gate: 'followers' },
-      { type: 'released', at: 2, member, id, gate: 'followers' },
+      { type: 'held', at: 2, member, id, breakpoint: 'followers' },
+      { type: 'released', at: 2, member, id, breakpoint: 'followers' },
       { type: 'entry', at: 3, member, index: 1, term: 2, bytes: 10, ids: [id] },
       { type: 'committed', at: 8, member, index: 1 },
     );

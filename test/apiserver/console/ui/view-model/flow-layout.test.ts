@@ -8,17 +8,17 @@ import { EventStore } from '../../../../../apiserver/console/ui/state/event-stor
 import { computeFrame } from '../../../../../apiserver/console/ui/view-model/frame.js';
 import { buildFullScenario } from '../event-script.js';
 
-const director = new PlaybackScheduler(new EventStore());
-const { facts } = buildFullScenario();
-director.handleEvents(facts);
-director.scheduleUpTo((facts.at(-1)?.at ?? 0) + 5000);
+const scheduler = new PlaybackScheduler(new EventStore());
+const { events } = buildFullScenario();
+scheduler.handleEvents(events);
+scheduler.scheduleUpTo((events.at(-1)?.at ?? 0) + 5000);
 const window = { width: 1280, height: 720, members: 3, isProjector: false, isOpen: false };
 const line = computeFlowLayout(layoutFor(window));
-const [first] = director.schedule.threads;
+const [first] = scheduler.schedule.tracks;
 
 function at(shown: number) {
-  const picture = computeFrame(director, shown, { columns: 9, rows: 4, watchers: 2 });
-  return picture.thread && getFlowPosition(line, picture, picture.thread);
+  const picture = computeFrame(scheduler, shown, { columns: 9, rows: 4, watchers: 2 });
+  return picture.active && getFlowPosition(line, picture, picture.active);
 }
 
 describe('request flow layout', () => {
@@ -46,11 +46,11 @@ describe('request flow layout', () => {
         [390, 844],
       ] as const) {
         const layout = layoutFor({ ...window, width, height, members });
-        const { members: ys, commandY, evidence } = computeFlowLayout(layout);
+        const { members: ys, commandY, panel } = computeFlowLayout(layout);
         expect(ys).toHaveLength(members);
         expect(Math.max(0, ...ys)).toBeLessThan(layout.bar - 20);
-        expect(commandY).toBeLessThan(evidence.top);
-        expect(evidence.height).toBeGreaterThan(40);
+        expect(commandY).toBeLessThan(panel.top);
+        expect(panel.height).toBeGreaterThan(40);
       }
   });
 });

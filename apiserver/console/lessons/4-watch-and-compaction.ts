@@ -4,7 +4,7 @@ import { links } from './links.js';
 const fromTheBeginning =
   "kubectl get --raw '/api/v1/configmaps?watch=1&resourceVersion=1&timeoutSeconds=2' | cut -c 1-200";
 
-export const watch: Lesson = {
+export const watchAndCompaction: Lesson = {
   title: 'Watch and compaction',
   minutes: 4,
   goal: 'Receive changes as they happen, and see what happens when old revisions are removed.',
@@ -14,34 +14,34 @@ export const watch: Lesson = {
       before:
         'Watch the ConfigMaps. The `&` runs the command in the background, so that you can keep typing.',
       command: 'kubectl get configmaps --watch &',
-      until: { type: 'answered', verb: 'watch', plural: 'configmaps', code: 200 },
+      until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
       after: 'The watch is open. The console shows it as a row above the keys.',
     },
     {
       before: 'Create a ConfigMap.',
       command: 'kubectl create configmap news --from-literal=text=hello',
-      until: { type: 'told' },
+      until: { type: 'delivered' },
       after: 'The watch received an `ADDED` event, and `kubectl` printed a line for it.',
     },
     {
       before:
         'A watch can also start in the past. This one starts after revision 1, covers all namespaces, and ends after two seconds.',
       command: fromTheBeginning,
-      until: { type: 'answered', verb: 'watch', plural: 'configmaps', code: 200 },
+      until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
       after:
         'It received every ConfigMap change since then, in order, including those from the cluster’s startup. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
     },
     {
       before: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now.`,
       command: 'frontdesk learn compact',
-      order: { type: 'compact', revision: 0 },
+      control: { type: 'compact', revision: 0 },
       until: { type: 'compacted' },
       after: 'The current objects are unchanged. Only their earlier values were discarded.',
     },
     {
       before: 'Watch from revision 1 again.',
       command: fromTheBeginning,
-      until: { type: 'answered', verb: 'watch', plural: 'configmaps', code: 410 },
+      until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 410 },
       after:
         'The watch receives an error with the code 410 (Gone), because the changes after revision 1 were compacted. Run `kill %1` to stop your background watch.',
     },
@@ -50,5 +50,5 @@ export const watch: Lesson = {
     'A watch streams the changes after a revision. If that revision was compacted, the client gets 410 Gone, lists the objects again, and watches from the resourceVersion of the list.',
   realCluster:
     'By default, kube-apiserver compacts etcd every five minutes. It serves most watches from an in-memory watch cache, which also keeps only recent changes.',
-  again: 'kubectl delete configmap news',
+  cleanup: 'kubectl delete configmap news',
 };

@@ -1,7 +1,7 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-export const whatMakesItSlow: Lesson = {
+export const writeLatency: Lesson = {
   title: 'Write latency',
   minutes: 5,
   goal: 'Measure how slow disks and large objects affect writes.',
@@ -19,8 +19,8 @@ export const whatMakesItSlow: Lesson = {
     {
       before: 'Slow down the disk of one follower. This adds 400 ms to each of its log writes.',
       command: 'frontdesk learn slow-disk follower',
-      order: { type: 'fault', member: 'follower', fault: 'slow disk' },
-      until: { type: 'member', state: 'slow disk', away: 1 },
+      control: { type: 'fault', member: 'follower', fault: 'slow disk' },
+      until: { type: 'member', state: 'slow disk', unhealthy: 1 },
       after: 'The other two members still have fast disks.',
     },
     {
@@ -32,21 +32,21 @@ export const whatMakesItSlow: Lesson = {
     {
       before: 'Slow down the other follower’s disk.',
       command: 'frontdesk learn slow-disk follower',
-      order: { type: 'fault', member: 'follower', fault: 'slow disk' },
-      until: { type: 'member', state: 'slow disk', away: 2 },
+      control: { type: 'fault', member: 'follower', fault: 'slow disk' },
+      until: { type: 'member', state: 'slow disk', unhealthy: 2 },
       after: 'Now every quorum includes a slow disk.',
     },
     {
       before: 'Write again.',
       command: 'kubectl create configmap two-slow',
-      until: { type: 'answered', verb: 'create', plural: 'configmaps', ms: { atLeast: 350 } },
+      until: { type: 'response', verb: 'create', plural: 'configmaps', ms: { atLeast: 350 } },
       after: `The commit had to wait for a slow disk, as every write now does. This is why etcd needs [fast disks](${links.disks}).`,
     },
     {
       before: 'Return the disks to normal.',
       command: 'frontdesk learn heal',
-      order: { type: 'mend', member: 'all' },
-      until: { type: 'member', state: 'runs', away: 0 },
+      control: { type: 'heal', member: 'all' },
+      until: { type: 'member', state: 'running', unhealthy: 0 },
       after: 'The added delay is gone.',
     },
     {
@@ -68,5 +68,5 @@ export const whatMakesItSlow: Lesson = {
     'A write waits for the fastest quorum. One slow follower out of three members has little effect, but two delay every write.',
   realCluster:
     'Members communicate over a network, so each commit also takes a network round trip. etcd reports its disk latency in the metric `etcd_disk_wal_fsync_duration_seconds`.',
-  again: 'kubectl delete configmap all-fast one-slow two-slow big many-{1..10}',
+  cleanup: 'kubectl delete configmap all-fast one-slow two-slow big many-{1..10}',
 };

@@ -1,7 +1,7 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-export const twoWriters: Lesson = {
+export const revisionsAndConflicts: Lesson = {
   title: 'Revisions and conflicts',
   minutes: 4,
   goal: 'Learn how Kubernetes stops two clients from overwriting each other’s changes.',
@@ -16,7 +16,7 @@ export const twoWriters: Lesson = {
     {
       before: 'As the first client, save a copy to a file.',
       command: 'kubectl get configmap price -o yaml > price.yaml',
-      until: { type: 'answered', verb: 'get', plural: 'configmaps', code: 200 },
+      until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
       after:
         'Open `price.yaml` and find `resourceVersion`. It identifies the version that you read.',
     },
@@ -29,7 +29,7 @@ export const twoWriters: Lesson = {
     {
       before: 'As the first client, write your copy back.',
       command: 'kubectl replace -f price.yaml',
-      until: { type: 'answered', verb: 'update', plural: 'configmaps', code: 409 },
+      until: { type: 'response', verb: 'update', plural: 'configmaps', code: 409 },
       after:
         'The API server responds with `409 Conflict`, because the resourceVersion in the file is not the current one. Accepting the copy would have undone the other change.',
     },
@@ -44,5 +44,5 @@ export const twoWriters: Lesson = {
     'An update that includes a resourceVersion succeeds only if the object is unchanged. This is optimistic concurrency control: clients take no locks, and retry after a conflict.',
   realCluster:
     'Conflicts work the same way. kube-apiserver writes with an etcd transaction that compares the key’s `mod_revision` and writes only if it matches (compare-and-swap).',
-  again: 'kubectl delete configmap price',
+  cleanup: 'kubectl delete configmap price',
 };

@@ -1,7 +1,7 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-export const aLeaderDies: Lesson = {
+export const leaderElection: Lesson = {
   title: 'Leader election',
   minutes: 3,
   goal: 'See how the cluster replaces a failed leader without losing committed writes.',
@@ -19,8 +19,8 @@ export const aLeaderDies: Lesson = {
       before:
         'Kill the leader. The election takes only a second or two, so have the next command ready.',
       command: 'frontdesk learn kill leader',
-      order: { type: 'fault', member: 'leader', fault: 'kill' },
-      until: { type: 'member', state: 'gone', led: true },
+      control: { type: 'fault', member: 'leader', fault: 'kill' },
+      until: { type: 'member', state: 'down', wasLeader: true },
       after: `The heartbeats stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}) and leads for a new term, a numbered period with at most one leader.`,
     },
     {
@@ -33,8 +33,8 @@ export const aLeaderDies: Lesson = {
     {
       before: 'Restart the old leader.',
       command: 'frontdesk learn heal',
-      order: { type: 'mend', member: 'all' },
-      until: { type: 'member', state: 'runs', away: 0 },
+      control: { type: 'heal', member: 'all' },
+      until: { type: 'member', state: 'running', unhealthy: 0 },
       after:
         'It rejoins as a follower and receives the entries that it missed. No committed write is lost, because a member votes only for a candidate whose log is at least as up to date as its own.',
     },
@@ -43,5 +43,5 @@ export const aLeaderDies: Lesson = {
     'When heartbeats stop, the followers elect a new leader. Writes pause during the election, and the new leader has every committed entry.',
   realCluster:
     'etcd elects its leader in the same way. By default, it sends a heartbeat every 100 ms and has an election timeout of one second. Requests can time out during an election, so clients retry.',
-  again: 'kubectl delete configmap before after',
+  cleanup: 'kubectl delete configmap before after',
 };

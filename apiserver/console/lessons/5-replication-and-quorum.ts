@@ -1,7 +1,7 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-export const twoOfThree: Lesson = {
+export const replicationAndQuorum: Lesson = {
   title: 'Raft: replication and quorum',
   minutes: 5,
   goal: 'Find out how many members can fail before writes stop.',
@@ -18,8 +18,8 @@ export const twoOfThree: Lesson = {
     {
       before: 'Kill a follower. Its process stops without a clean shutdown, as in a crash.',
       command: 'frontdesk learn kill follower',
-      order: { type: 'fault', member: 'follower', fault: 'kill' },
-      until: { type: 'member', state: 'gone', away: 1 },
+      control: { type: 'fault', member: 'follower', fault: 'kill' },
+      until: { type: 'member', state: 'down', unhealthy: 1 },
       after: 'Two of the three members are up.',
     },
     {
@@ -31,29 +31,29 @@ export const twoOfThree: Lesson = {
     {
       before: 'Kill the other follower.',
       command: 'frontdesk learn kill follower',
-      order: { type: 'fault', member: 'follower', fault: 'kill' },
-      until: { type: 'member', state: 'gone', away: 2 },
+      control: { type: 'fault', member: 'follower', fault: 'kill' },
+      until: { type: 'member', state: 'down', unhealthy: 2 },
       after:
         'One member is not a quorum. It cannot tell whether the others have crashed or are running behind a network failure (a partition), so it stops acting as the leader.',
     },
     {
       before: 'Try another write. The response can take several seconds.',
       command: 'kubectl create configmap one-disk',
-      until: { type: 'answered', code: { atLeast: 500 } },
+      until: { type: 'response', code: { atLeast: 500 } },
       after: `The write fails, because nothing can be committed [without a quorum](${links.failures}). Only one side of a partition can have a majority, so two sides never commit conflicting writes.`,
     },
     {
       before: 'Restart both members.',
       command: 'frontdesk learn heal',
-      order: { type: 'mend', member: 'all' },
-      until: { type: 'member', state: 'runs', away: 0 },
+      control: { type: 'heal', member: 'all' },
+      until: { type: 'member', state: 'running', unhealthy: 0 },
       after:
         'With a quorum, the cluster has a leader again, and the leader replicates the entries that a member missed.',
     },
     {
       before: 'Check which of the three writes were stored.',
       command: 'kubectl get configmaps',
-      until: { type: 'answered', verb: 'list', plural: 'configmaps', code: 200 },
+      until: { type: 'response', verb: 'list', plural: 'configmaps', code: 200 },
       after:
         '`three-disks` and `two-disks` exist, because an acknowledged write is committed. `one-disk` may or may not exist: if it reached the log before the error, it can be committed later.',
     },
@@ -62,5 +62,5 @@ export const twoOfThree: Lesson = {
     'A write needs a quorum. Three members tolerate one failure, and five tolerate two. Four tolerate only one, which is why clusters have an odd number of members.',
   realCluster:
     'etcd follows the same rules. Its members run on separate machines, so that the cluster survives the loss of one (high availability). Here they are three processes that share your machine and its disk.',
-  again: 'kubectl delete configmap three-disks two-disks one-disk --ignore-not-found',
+  cleanup: 'kubectl delete configmap three-disks two-disks one-disk --ignore-not-found',
 };
