@@ -33,13 +33,31 @@ export async function parseResourceArgs(
 
 export type ObjectArgs = ResourceArgs & { readonly name: string };
 
-/** Like `parseResourceArgs`, for commands that require an object name. */
+/**
+ * Converts a store key, `/registry/[GROUP/]RESOURCE/[NAMESPACE/]NAME`, to arguments that name the
+ * same object. Only the group of a custom resource has a dot in that position.
+ */
+function keyToArguments(key: string): readonly string[] {
+  const [, , first = '', ...rest] = key.split('/');
+  const resource = first.includes('.') ? `${rest.shift() ?? ''}.${first}` : first;
+  const name = rest.pop() ?? '';
+  if (name === '' || rest.length > 1)
+    throw new UsageError(`${key} is not the key of an object: specify KIND/NAME`);
+  return [resource, name, ...rest.map((namespace) => `--namespace=${namespace}`)];
+}
+
+/** Like `parseResourceArgs`, for commands that require an object. It can also be given by key. */
 export async function parseObjectArgs(
   command: ClientCommand,
   argv: readonly string[],
 ): Promise<ObjectArgs> {
   const { positionals } = parseClientArguments(command, argv);
   const [first = '', second = ''] = positionals;
+  if (first.startsWith('/'))
+    return parseObjectArgs(
+      command,
+      argv.flatMap((word) => (word === first ? keyToArguments(first) : [word])),
+    );
   if (first === '' || (second === '' && !/\/./.test(first)))
     throw new UsageError(`specify an object: frontdesk ${command} KIND/NAME`);
   const args = await parseResourceArgs(command, argv);

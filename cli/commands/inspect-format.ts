@@ -51,7 +51,7 @@ export function describeKey(entry: InspectedKey): string {
   const revisions =
     version === undefined
       ? ''
-      : `  create ${String(createRevision)}  mod ${String(modRevision)}  version ${version}`;
+      : `  create_revision ${String(createRevision)}  mod_revision ${String(modRevision)}  version ${version}`;
   const text = value === undefined ? bytes : stringifyJson(toJson(value));
   const formats = [entry.encoding, entry.encryption].map((it) =>
     it === undefined ? '' : `  ${it}`,

@@ -55,36 +55,44 @@ export function formatBlame(object: KubernetesObject, node: BlameNode): string {
   );
   const printed = { ...object, metadata: Object.fromEntries(metadata) };
   const lines = [...yamlLines(printed, node, print)];
-  const prefixes = formatPrefixes(
+  const [header = '', ...prefixes] = formatPrefixes(
     lines.map(({ mark }) => mark),
     new Date(),
   );
-  return lines
-    .map(({ text }, at) => {
-      const prefix = prefixes[at] ?? '';
-      return `${colorize('quiet', prefix)}  ${fitToLine(text, prefix.length + 2)}\n`;
-    })
-    .join('');
+  const body = lines.map(({ text }, at) => {
+    const prefix = prefixes[at] ?? '';
+    return `${colorize('quiet', prefix)}  ${fitToLine(text, prefix.length + 2)}\n`;
+  });
+  return `${colorize('quiet', header.trimEnd())}\n${body.join('')}`;
 }
 
 /**
- * Formats aligned prefixes such as `12  14:05:59  kubectl-set`. Dates are omitted if all are today.
+ * Formats a header, followed by aligned prefixes such as `12  14:05:59  kubectl-set`. Dates are
+ * omitted if all are today.
  */
 function formatPrefixes(marks: readonly BlameEntry[], now: Date): readonly string[] {
   const today = localTime(now.toISOString()).slice(0, dateLength);
   const times = marks.map(({ time }) => localTime(time));
   const isToday = times.every((time) => time.trim() === '' || time.startsWith(today));
-  const revisions = marks.map(
-    ({ isUpperBound, revision }) => `${isUpperBound ? '≤' : ''}${revision}`,
+  const rows = [
+    { revision: 'REV', time: 'TIME', manager: 'MANAGER' },
+    ...marks.map(({ isUpperBound, revision, manager }, at) => ({
+      revision: `${isUpperBound ? '≤' : ''}${revision}`,
+      time: times[at]?.slice(isToday ? dateLength + 1 : 0) ?? '',
+      manager: manager === '' ? '-' : manager,
+    })),
+  ];
+  const widest = (column: 'revision' | 'time' | 'manager'): number =>
+    rows.reduce((width, row) => Math.max(width, row[column].length), 0);
+  const [revisionWidth, timeWidth, managerWidth] = [
+    widest('revision'),
+    widest('time'),
+    widest('manager'),
+  ];
+  return rows.map(
+    ({ revision, time, manager }) =>
+      `${revision.padStart(revisionWidth)}  ${time.padEnd(timeWidth)}  ${manager.padEnd(managerWidth)}`,
   );
-  const managers = marks.map(({ manager }) => (manager === '' ? '-' : manager));
-  const widest = (texts: readonly string[]): number =>
-    texts.reduce((width, text) => Math.max(width, text.length), 0);
-  const [revisionWidth, managerWidth] = [widest(revisions), widest(managers)];
-  return marks.map((_mark, at) => {
-    const time = times[at]?.slice(isToday ? dateLength + 1 : 0) ?? '';
-    return `${revisions[at]?.padStart(revisionWidth)}  ${time}  ${managers[at]?.padEnd(managerWidth)}`;
-  });
 }
 
 type Print = (value: unknown) => readonly string[];

@@ -131,7 +131,7 @@ describe('inspect', () => {
     const { stdout } = await run('inspect', '/registry/namespaces/');
     expect(stdout).toMatch(/^# revision \d+, 4 keys\n/);
     expect(stdout).toMatch(
-      /\n\/registry\/namespaces\/default {2}create \d+ {2}mod \d+ {2}version 1\n {2}\{"kind":"Namespace"/,
+      /\n\/registry\/namespaces\/default {2}create_revision \d+ {2}mod_revision \d+ {2}version 1\n {2}\{"kind":"Namespace"/,
     );
     const history = await run('inspect', '--history', '/registry/namespaces/default');
     expect(history.stdout).toContain('put at revision');

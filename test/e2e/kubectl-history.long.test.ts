@@ -152,6 +152,19 @@ describe('the history of an object', () => {
     expect(stdout).toMatch(/kubectl-create +app: web\n/);
   });
 
+  it('can be named by its store key', async () => {
+    const byName = await frontdesk('log', 'deployment', 'web', '-n', shell.namespace);
+    expect(byName.stdout).toContain('nginx:1.30');
+    expect(await frontdesk('log', `/registry/deployments/${shell.namespace}/web`)).toEqual(byName);
+    expect((await frontdesk('log', '/registry/namespaces/default')).stdout).toMatch(
+      /^revision \d+/,
+    );
+    expect(await frontdesk('log', '/registry/deployments/')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('is not the key of an object'),
+    });
+  });
+
   it('is reported as missing for an object that never existed', async () => {
     const { code, stderr } = await frontdesk('log', 'cm/nothing');
     expect(code).toBe(1);

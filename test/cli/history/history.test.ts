@@ -36,7 +36,10 @@ const after = pod('nginx:1.30', [
 const blamedLines = (object: KubernetesObject, marked: BlameNode): string[] =>
   formatBlame(object, marked)
     .split('\n')
-    .map((line) => line.replace(/ {2}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d| {19}) {2}/, ' '));
+    .slice(1)
+    .map((line) =>
+      line.trimStart().replace(/ {2}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d| {19}) {2}/, ' '),
+    );
 
 describe('the field managers of a change', () => {
   it('are those with new managedFields entries', () => {
@@ -57,6 +60,10 @@ describe('the field managers of a change', () => {
 
 describe('blame', () => {
   const change = { revision: 7, time: later, managers: ['setter'] };
+
+  it('labels its columns', () => {
+    expect(formatBlame(after, initialBlame(after, 6))).toMatch(/^REV {2}TIME {17}MANAGER\n/);
+  });
 
   it('keeps the attribution of unchanged lines', () => {
     const first = updateBlame(undefined, undefined, before, {
