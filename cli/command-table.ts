@@ -22,7 +22,8 @@ export const commands: Readonly<Record<string, Command>> = {
     variables: 'FRONTDESK',
   },
   learn: {
-    usage: '[FLAGS] | kill|pause|cut-off|slow-disk|heal MEMBER | compact | restore FILE',
+    usage:
+      '[FLAGS] | kill|pause|cut-off|slow-disk|heal MEMBER | hold STAGE | release | compact | restore FILE | link',
     summary: 'Run a local cluster with a web console that shows how it works.',
     load: async () => (await import('./learn/learn.js')).learn,
     flags: async () => (await import('./learn/flags.js')).learnFlags,

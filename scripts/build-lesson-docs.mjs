@@ -44,13 +44,16 @@ function formatLesson(lesson) {
     `**Goal:** ${goal}`,
     about,
     '## Steps',
-    ...steps.flatMap(({ before, command, after }) => [before, codeBlock(command), after]),
+    ...steps.flatMap(({ before, command, after, etcdctl }) => [
+      before,
+      codeBlock(command),
+      after,
+      ...(etcdctl ? [etcdctl.purpose, codeBlock(etcdctl.command)] : []),
+    ]),
     '## Recap',
     recap,
     `**In a real cluster:** ${realCluster}`,
-    ...(cleanup === undefined
-      ? []
-      : ['To delete the objects that this lesson created:', codeBlock(cleanup)]),
+    ...(cleanup === undefined ? [] : ['To delete what this lesson created:', codeBlock(cleanup)]),
     ...(next === undefined ? [] : [`Next: ${linkTo(next)}`]),
   ].join('\n\n');
 }

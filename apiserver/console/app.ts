@@ -29,10 +29,11 @@ export interface ConsoleAppDeps {
    */
   readonly hello: (user: UserInfo | undefined) => Promise<object>;
   /**
-   * Executes a control command, or is undefined if the console is read-only.
+   * Executes a control command and resolves to a confirmation. It is undefined if the console is
+   * read-only.
    * @throws ConsoleRequestError if the command is rejected.
    */
-  readonly execute: ((command: ControlCommand) => Promise<void> | void) | undefined;
+  readonly execute: ((command: ControlCommand) => Promise<string>) | undefined;
   readonly now: () => number;
 }
 
@@ -139,7 +140,7 @@ const loginHandler =
           .status(401)
           .type('text/plain')
           .send(
-            'This link was used or has expired. Open the latest link that the server printed.\n',
+            'This link has already been used. For a new one, run `frontdesk learn link`, or restart `frontdesk serve`.\n',
           );
     }, next);
   };
@@ -243,7 +244,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
 
 const controlHandler =
   ({ execute }: ConsoleAppDeps): RouteHandler =>
-  async ({ body }, response, { user }) => {
+  async ({ body, path }, response, { user }) => {
     if (execute === undefined || user !== undefined) {
       const message =
         user === undefined
@@ -254,8 +255,10 @@ const controlHandler =
     }
     const command = parseControlCommand(body);
     if (command === undefined) throw new ConsoleRequestError('invalid control command');
-    await execute(command);
-    response.status(204).end();
+    const message = await execute(command);
+    // The alias /orders responds without a body.
+    if (path === '/orders') response.status(204).end();
+    else response.json({ message });
   };
 
 const errorHandler =

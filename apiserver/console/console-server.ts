@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { basename } from 'node:path';
 import { withPipelining, type Clock, type KeyValueStore } from '../../store/index.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import { createConsoleApp } from './app.js';
@@ -152,25 +153,37 @@ export class ConsoleServer {
     };
   }
 
-  async #execute(command: ControlCommand): Promise<void> {
-    if (command.type === 'compact') await this.#compact(command.revision);
-    else if (command.type === 'restore') await this.#restore(command.file);
-    else this.#commands.execute(command);
+  async #execute(command: ControlCommand): Promise<string> {
+    if (command.type === 'link') return this.newLink();
+    if (command.type === 'compact') return this.#compact(command.revision);
+    if (command.type === 'restore') return this.#restore(command.file);
+    return this.#commands.execute(command);
   }
 
-  async #compact(revision: number): Promise<void> {
+  async #compact(requested: number): Promise<string> {
     const { store } = this.#options;
-    await store.compact(revision === 0 ? (await store.status()).revision : revision);
+    const revision = requested === 0 ? (await store.status()).revision : requested;
+    await store.compact(revision);
+    return `Compacted the history before revision ${revision}.`;
   }
 
   /**
    * Restores a snapshot and discards earlier events, because revisions and log indexes do not
    * continue across a restore.
    */
-  async #restore(file: string): Promise<void> {
-    const { at, revision } = await this.#commands.processes.restore(file);
+  async #restore(file: string): Promise<string> {
+    const { at, revision, snapshotRevision } = await this.#commands.processes.restore(file);
+    const fileName = basename(file);
     this.#eventBuffer.discardBefore(at);
-    this.publish({ type: 'restored', at: this.#options.clock.now(), member: '', revision });
+    this.publish({
+      type: 'restored',
+      at: this.#options.clock.now(),
+      member: '',
+      fileName,
+      snapshotRevision,
+      revision,
+    });
+    return `Restored ${fileName}, saved at revision ${snapshotRevision}. The store continues at revision ${revision}.`;
   }
 
   /** Starts recording, unless it is already running. */

@@ -4,13 +4,28 @@
 // command wins, and all viewers see the same state.
 import type { MemberLink } from './member-link.js';
 import type { MemberProcesses } from './processes.js';
-import type { ConsoleEvent, Fault, Breakpoint, ControlCommand } from './events.js';
+import {
+  breakpointNames,
+  type ConsoleEvent,
+  type Fault,
+  type Breakpoint,
+  type ControlCommand,
+} from './events.js';
 
 type MemberState = Extract<ConsoleEvent, { type: 'state' }>['state'];
 
 export class ConsoleRequestError extends Error {}
 
+type MemberCommand = Exclude<ControlCommand, { type: 'compact' | 'restore' | 'link' }>;
+
 const slowDiskMs = 400;
+
+const faultConfirmations: Readonly<Record<Fault, string>> = {
+  kill: 'Killed',
+  pause: 'Paused',
+  'cut off': 'Cut off',
+  'slow disk': `Added ${slowDiskMs} ms to each disk write of`,
+};
 
 export class ControlCommands {
   readonly #links: ReadonlyMap<string, MemberLink>;
@@ -95,32 +110,40 @@ export class ControlCommands {
     }
   }
 
-  execute(command: ControlCommand): void {
+  /** Returns a one-line confirmation. */
+  execute(command: MemberCommand): string {
     switch (command.type) {
-      case 'hold':
-        this.#armed.set(command.breakpoint, command.client);
-        this.#broadcast({ type: 'arm', breakpoint: command.breakpoint, client: command.client });
+      case 'hold': {
+        const { breakpoint, client } = command;
+        this.#armed.set(breakpoint, client);
+        this.#broadcast({ type: 'arm', breakpoint, client });
         this.#publishBreakpoints();
-        return;
+        return `The next write from ${client} will be held before ${breakpointNames[breakpoint]}.`;
+      }
       case 'unhold':
         this.#disarm(command.breakpoint);
-        return;
+        return 'Removed the breakpoint.';
       case 'release':
         this.#release(command.id);
-        return;
-      case 'fault':
-        this.#lastFaultTargets.set(command.member, this.#resolveMember(command.member));
-        this.#injectFault(this.#resolveMember(command.member), command.fault);
-        return;
-      case 'heal':
-        for (const member of command.member === 'all'
-          ? this.#links.keys()
-          : [this.#resolveHealTarget(command.member)])
-          this.#heal(member);
-        return;
-      case 'compact':
-      case 'restore':
-        throw new ConsoleRequestError('this command must be sent to the store');
+        return 'Released the write.';
+      case 'fault': {
+        const member = this.#resolveMember(command.member);
+        const name = member === this.#leader ? `${member}, the leader` : member;
+        this.#injectFault(member, command.fault);
+        this.#lastFaultTargets.set(command.member, member);
+        return `${faultConfirmations[command.fault]} ${name}.`;
+      }
+      case 'heal': {
+        const members =
+          command.member === 'all'
+            ? [...this.#links.keys()]
+            : [this.#resolveHealTarget(command.member)];
+        const unhealthy = members.filter(
+          (member) => (this.#states.get(member) ?? 'running') !== 'running',
+        );
+        for (const member of members) this.#heal(member);
+        return unhealthy.length === 0 ? 'Nothing to heal.' : `Healing ${unhealthy.join(' and ')}.`;
+      }
     }
   }
 
@@ -181,10 +204,13 @@ export class ControlCommands {
   }
 
   #release(id: string): void {
-    const held = this.#held.get(id);
-    if (held) this.#links.get(held.member)?.sendCommand({ type: 'release', id });
-    else if (this.#parked !== undefined) this.#unpark();
-    else throw new ConsoleRequestError('this request is not paused');
+    const held = [...this.#held].filter(([each]) => id === '' || each === id);
+    for (const [each, { member }] of held)
+      this.#links.get(member)?.sendCommand({ type: 'release', id: each });
+    if (held.length > 0) return;
+    if (this.#parked === undefined)
+      throw new ConsoleRequestError(id === '' ? 'no write is held' : 'this request is not paused');
+    this.#unpark();
   }
 
   #unpark(): void {

@@ -17,6 +17,14 @@ export type RequestStage = (typeof requestStages)[number];
 export const breakpoints = ['admission', 'transaction', 'disk', 'followers'] as const;
 export type Breakpoint = (typeof breakpoints)[number];
 
+/** Completes the phrase "held before". */
+export const breakpointNames: Readonly<Record<Breakpoint, string>> = {
+  admission: 'admission',
+  transaction: 'the transaction',
+  disk: 'the leader’s log write',
+  followers: 'the followers reply',
+};
+
 export const faults = ['kill', 'pause', 'cut off', 'slow disk'] as const;
 export type Fault = (typeof faults)[number];
 
@@ -161,7 +169,8 @@ export type ConsoleEvent = EventBase &
         readonly role: 'leader' | 'follower' | 'candidate';
         readonly leader?: string;
         readonly term: number;
-        readonly saved: number;
+        /** The last entry in the log, which may not be on disk yet. */
+        readonly lastIndex: number;
         readonly committed: number;
         readonly applied: number;
         readonly sinceHeartbeatMs: number;
@@ -172,8 +181,13 @@ export type ConsoleEvent = EventBase &
       }
     /** A snapshot is being taken at this revision. */
     | { readonly type: 'snapshot'; readonly revision: number }
-    /** The members were restarted from a snapshot. */
-    | { readonly type: 'restored'; readonly revision: number }
+    /** The members were restarted from a snapshot, and continue at `revision`. */
+    | {
+        readonly type: 'restored';
+        readonly fileName: string;
+        readonly snapshotRevision: number;
+        readonly revision: number;
+      }
     /** A member's process or fault injection state changed. */
     | {
         readonly type: 'state';
@@ -193,6 +207,7 @@ export type ConsoleEvent = EventBase &
 export type ControlCommand =
   | { readonly type: 'hold'; readonly breakpoint: Breakpoint; readonly client: string }
   | { readonly type: 'unhold'; readonly breakpoint: Breakpoint }
+  /** An empty `id` releases every held write. */
   | { readonly type: 'release'; readonly id: string }
   /** `member` is a member name, `leader`, or `follower` for any running follower. */
   | { readonly type: 'fault'; readonly member: string; readonly fault: Fault }
@@ -201,7 +216,9 @@ export type ControlCommand =
   /** Revision 0 means the current revision. */
   | { readonly type: 'compact'; readonly revision: number }
   /** Restarts all members from this snapshot file on the server's machine. */
-  | { readonly type: 'restore'; readonly file: string };
+  | { readonly type: 'restore'; readonly file: string }
+  /** Creates a single-use login link for another browser. */
+  | { readonly type: 'link' };
 
 const isOneOf = <T extends string>(values: readonly T[], value: unknown): value is T =>
   values.some((each) => each === value);
@@ -232,6 +249,8 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
       return Number.isSafeInteger(revision) ? { type, revision: Number(revision) } : undefined;
     case 'restore':
       return isShortString(file) ? { type, file } : undefined;
+    case 'link':
+      return { type };
     default:
       return undefined;
   }

@@ -33,13 +33,14 @@ export function pollMemberStatus(
 
 function toStatusEvent(node: MemberApi, raftStatus: MemberRaftStatus): MemberStatusEvent {
   const { role, term, leader, lastIndex, commitIndex, appliedIndex } = raftStatus;
-  const isLate = role !== 'leader' && raftStatus.electionElapsedMs >= lateHeartbeats * pollIntervalMs;
+  const isLate =
+    role !== 'leader' && raftStatus.electionElapsedMs >= lateHeartbeats * pollIntervalMs;
   return {
     type: 'status',
     role,
     ...(leader !== 0n && { leader: node.nameOf(leader) }),
     term,
-    saved: lastIndex,
+    lastIndex,
     committed: commitIndex,
     applied: appliedIndex,
     sinceHeartbeatMs: isLate ? raftStatus.electionElapsedMs : 0,

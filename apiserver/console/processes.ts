@@ -15,6 +15,7 @@ export interface MemberProcesses {
 }
 
 export interface RestoreResult {
+  readonly snapshotRevision: number;
   /** The revision at which the members resume. */
   readonly revision: number;
   /** The time at which the members were started. */

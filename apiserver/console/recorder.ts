@@ -1,12 +1,13 @@
 // Converts one server's trace marks into console events. For the UI, requests are sampled at a rate
 // that a viewer can follow. Trace exporters supply their own filter instead.
 import { parseRequestInfo, type RequestInfo } from '../http/filters/request-info.js';
+import { parseRevisionPrefix } from '../http/filters/time-travel.js';
 import type { Clock, TraceMark, FaultInjector, MemberApi, Trace } from '../../store/index.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { EventBatcher } from './event-batcher.js';
 import { RequestSampler } from './request-sampler.js';
 import { pollMemberStatus } from './member-status.js';
-import { describeWrite, defaultedFields } from './request-details.js';
+import { describeWrite, defaultedFields, sentResourceVersion } from './request-details.js';
 import type { ConsoleEvent, RequestStage } from './events.js';
 
 /** The components of a running server that the recorder observes. */
@@ -211,7 +212,12 @@ export class Recorder {
       }
       case 'answered': {
         const { code, message } = marked;
-        this.#emit({ type: 'response', id, code, ...(message !== undefined && { message }) }, atMs);
+        const expected = code === 409 ? sentResourceVersion(request.sent?.body) : undefined;
+        const details = {
+          ...(message !== undefined && { message }),
+          ...(expected !== undefined && { expected }),
+        };
+        this.#emit({ type: 'response', id, code, ...details }, atMs);
         return;
       }
       case 'ended':
@@ -236,7 +242,7 @@ export class Recorder {
 /** Treats a malformed path as a non-resource path. The request pipeline rejects it later. */
 function parseRequestInfoOrPath(method: string, path: string, search: string): RequestInfo {
   try {
-    return parseRequestInfo(method, path, search);
+    return parseRequestInfo(method, parseRevisionPrefix(path).path, search);
   } catch {
     return { type: 'path', verb: method.toLowerCase(), path };
   }

@@ -2,9 +2,11 @@
 // transaction.
 import type { Txn } from '../../store/index.js';
 import { changedFields } from '../apimachinery/json/diff.js';
+
+import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 import { parseYamlDocument } from '../apimachinery/yaml/yaml.js';
-import type { ConsoleEvent, FieldChange } from './events.js';
 import { protobufToJson } from '../storage/stored-protobuf.js';
+import type { ConsoleEvent, FieldChange } from './events.js';
 
 interface WriteDescription {
   readonly payload: Omit<Extract<ConsoleEvent, { type: 'txn' }>, 'type' | 'at' | 'member' | 'id'>;
@@ -70,6 +72,16 @@ export function defaultedFields(
   if (before === undefined || after === undefined) return [];
   const kind = 'kind' in after ? after.kind : undefined;
   return diffObjects(kind, before, after);
+}
+
+/** Returns the resourceVersion in a request body, or undefined if it has none. */
+export function sentResourceVersion(body: Uint8Array | undefined): number | undefined {
+  if (body === undefined || body.length > maxComparedBytes) return undefined;
+  // Safe because the parsers return JSON values.
+  const object = parseJsonOrYaml(protobufToJson(body)) as Json | undefined;
+  const metadata = isJsonObject(object) ? object['metadata'] : undefined;
+  const version = isJsonObject(metadata) ? Number(metadata['resourceVersion']) : 0;
+  return version > 0 ? version : undefined;
 }
 
 /** Returns the changed fields. `kind` determines what is redacted. */

@@ -17,6 +17,7 @@ const maxSampledPerSecond = 50;
  */
 const maxWatchesPerSecond = 100;
 const maxDetailedPerSecond = 10;
+const maxWindowMs = 3_000;
 /** kubectl requests get a higher limit, so that a user's own commands stay visible under load. */
 const isKubectl = (agent: string): boolean => agent.startsWith('kubectl');
 
@@ -51,8 +52,11 @@ export class RequestSampler {
 
   #startWindow(atMs: number): void {
     const rate = { requests: this.#requests, writes: this.#writes, sampled: this.#sampled };
-    if (rate.requests > rate.sampled)
-      this.#onRate({ ...rate, overMs: atMs - this.#startedMs }, atMs);
+    const overMs = atMs - this.#startedMs;
+    const recordedWatches = Math.min(this.#watches, maxWatchesPerSecond);
+    // The next request ends the window. After a pause, the burst is over and its rate is stale.
+    if (rate.requests > rate.sampled + recordedWatches && overMs < maxWindowMs)
+      this.#onRate({ ...rate, overMs }, atMs);
     this.#startedMs = atMs;
     this.#requests = 0;
     this.#writes = 0;

@@ -32,7 +32,7 @@ const replicas: Summarizer = (object) => {
 
 const firstEntry: Summarizer = (object) => {
   const data = getPath(object, 'data');
-  if (typeof data !== 'object' || data === null) return 'no data';
+  if (typeof data !== 'object' || data === null) return 'ConfigMap with no data';
   const [[name, value] = ['', ''], ...others] = Object.entries(data);
   return `${name}: ${scalarToString(value).split('\n')[0] ?? ''}${others.length > 0 ? `, ${others.length} more` : ''}`;
 };

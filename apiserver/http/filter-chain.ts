@@ -118,19 +118,11 @@ function startTracing(context: RequestContext, trace: Trace): boolean {
   if (trace.mark?.('received', received) !== true) return false;
   context.onReply((reply) => {
     const { code } = reply;
-    const message = code >= 400 ? statusMessage(reply) : undefined;
+    const message = reply.type === 'bytes' ? reply.errorMessage : undefined;
     trace.mark?.('answered', { id, code, ...(message !== undefined && { message }) });
   });
   context.onFinish(() => {
     trace.mark?.('ended', { id });
   });
   return true;
-}
-
-/** Returns the message of a JSON Status response. */
-function statusMessage(reply: Reply): string | undefined {
-  if (reply.type !== 'bytes' || reply.contentType !== 'application/json') return undefined;
-  const status: unknown = JSON.parse(Buffer.from(reply.body).toString());
-  if (typeof status !== 'object' || status === null || !('message' in status)) return undefined;
-  return typeof status.message === 'string' ? status.message : undefined;
 }

@@ -20,6 +20,8 @@ export type Headers = Readonly<Record<string, string>>;
 export type Reply =
   | {
       readonly type: 'bytes';
+      /** The message of an error response, for traces. */
+      readonly errorMessage?: string;
       readonly code: number;
       readonly contentType: string;
       readonly body: Uint8Array;

@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../apiserver/flags/config.js';
-import type { Fault, ControlCommand } from '../../apiserver/console/events.js';
+import { breakpoints, type Fault, type ControlCommand } from '../../apiserver/console/events.js';
 
 interface ConsoleAddress {
   readonly url: string;
@@ -20,9 +20,15 @@ const fault =
   (kind: Fault) =>
   (member: string): ControlCommand => ({ type: 'fault', member, fault: kind });
 
+function hold(word: string): ControlCommand {
+  const breakpoint = breakpoints.find((each) => each === word);
+  if (breakpoint === undefined) throw new UsageError(argumentErrors.breakpoint);
+  return { type: 'hold', breakpoint, client: 'kubectl' };
+}
+
 interface Subcommand {
   /** The kind of arguments. The command is sent once per argument, or once if it takes none. */
-  readonly takes: 'members' | 'file' | 'nothing';
+  readonly takes: 'members' | 'file' | 'breakpoint' | 'nothing';
   readonly command: (word: string) => ControlCommand;
 }
 
@@ -32,6 +38,9 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
   'cut-off': { takes: 'members', command: fault('cut off') },
   'slow-disk': { takes: 'members', command: fault('slow disk') },
   heal: { takes: 'members', command: (member) => ({ type: 'heal', member }) },
+  hold: { takes: 'breakpoint', command: hold },
+  release: { takes: 'nothing', command: () => ({ type: 'release', id: '' }) },
+  link: { takes: 'nothing', command: () => ({ type: 'link' }) },
   compact: { takes: 'nothing', command: () => ({ type: 'compact', revision: 0 }) },
   restore: { takes: 'file', command: (file) => ({ type: 'restore', file: resolve(file) }) },
 };
@@ -40,7 +49,7 @@ const usage = `expected one of ${Object.keys(subcommands).join(', ')}`;
 const argumentErrors = {
   members: 'specify a member: leader, follower, member-1, …',
   file: 'specify one snapshot file',
-  nothing: 'compact takes no arguments',
+  breakpoint: `specify where to hold the next write: ${breakpoints.join(', ')}`,
 } as const;
 
 export async function runControlCommand([
@@ -52,11 +61,13 @@ export async function runControlCommand([
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
   if (subcommand === undefined) throw new UsageError(usage);
   const args = words.length === 0 && name === 'heal' ? ['all'] : words;
-  const isValid = { members: args.length > 0, file: args.length === 1, nothing: !args.length };
-  if (!isValid[subcommand.takes]) throw new UsageError(argumentErrors[subcommand.takes]);
+  const { takes, command } = subcommand;
+  if (takes === 'nothing' && args.length > 0) throw new UsageError(`${name} takes no arguments`);
+  if (takes !== 'nothing' && (args.length === 0 || (takes !== 'members' && args.length > 1)))
+    throw new UsageError(argumentErrors[takes]);
+  const commands = (takes === 'nothing' ? [''] : args).map(command);
   const address = await readConsoleAddress();
-  for (const word of subcommand.takes === 'nothing' ? [''] : args)
-    await sendCommand(address, subcommand.command(word));
+  for (const each of commands) process.stdout.write(`${await sendCommand(address, each)}\n`);
   return 0;
 }
 
@@ -71,17 +82,18 @@ async function readConsoleAddress(): Promise<ConsoleAddress> {
   }
 }
 
+/** Resolves to the console's confirmation. */
 async function sendCommand(
   { url, cookie }: ConsoleAddress,
   command: ControlCommand,
-): Promise<void> {
+): Promise<string> {
   const headers = { 'Content-Type': 'application/json', Cookie: cookie };
   const request = { method: 'POST', headers, body: JSON.stringify(command) };
   const response = await fetch(new URL('commands', url), request).catch((cause: unknown) => {
     throw new Error('frontdesk learn is no longer running', { cause });
   });
-  if (response.ok) return;
-  // Safe because the console's error responses have this shape.
+  // Safe because the console's confirmations and errors have this shape.
   const { message } = (await response.json()) as { message: string };
-  throw new Error(message);
+  if (!response.ok) throw new Error(message);
+  return message;
 }

@@ -148,13 +148,13 @@ const formatInstructions = (link: string, access: ClientAccess, count: number): 
   const { kubeconfig, clientPort } = access;
   const members = count === 1 ? 'One member runs' : `${count} members run`;
   return [
-    `${members} on this machine. Open the console:`,
+    `${members} on this machine. Open the console, which has the lessons:`,
     `  ${link}`,
     'Then, in another terminal:',
     `  export KUBECONFIG=${kubeconfig} ETCDCTL_ENDPOINTS=http://127.0.0.1:${clientPort}`,
     ...aliasFor(process.argv[1] ?? ''),
     '  kubectl create configmap hello --from-literal=greeting=hello',
-    'Press Ctrl-C to stop the cluster.',
+    'The link works once. `frontdesk learn link` prints another. Press Ctrl-C to stop the cluster.',
     '',
   ].join('\n');
 };

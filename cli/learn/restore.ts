@@ -54,7 +54,7 @@ export async function restoreAll(
   await Promise.all(members.map((member) => member.start()));
   // The client retries this read until a member can serve it.
   await store.range({ key: new TextEncoder().encode('/') });
-  return { revision: saved.revision + bumpRevision, at };
+  return { snapshotRevision: saved.revision, revision: saved.revision + bumpRevision, at };
 }
 
 const stagingDir = ({ addresses }: MemberProcess): string => `${addresses.dataDir}.restored`;

@@ -11,11 +11,12 @@ it.each(['heal', 'mend'])('learn %s heals the named member, or all by default', 
   const received = [];
   const server = createServer(async (request, response) => {
     received.push(await json(request));
-    response.end();
+    response.end(JSON.stringify({ message: 'Healing member-2.' }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-learn-'));
   const env = jest.replaceProperty(process, 'env', { KUBECONFIG: join(dir, 'kubeconfig') });
+  const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
   try {
     const url = `http://127.0.0.1:${server.address().port}/`;
     await writeConsoleAddress(dir, { url, cookie: 'session=test' });
@@ -25,7 +26,9 @@ it.each(['heal', 'mend'])('learn %s heals the named member, or all by default', 
       { type: 'heal', member: 'member-2' },
       { type: 'heal', member: 'all' },
     ]);
+    expect(write).toHaveBeenCalledWith('Healing member-2.\n');
   } finally {
+    write.mockRestore();
     env.restore();
     server.close();
     server.closeAllConnections();

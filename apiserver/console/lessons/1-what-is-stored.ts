@@ -4,6 +4,7 @@ import { links } from './links.js';
 export const whatIsStored: Lesson = {
   title: 'What is stored',
   minutes: 2,
+  focus: 'store',
   goal: 'Find out where Kubernetes keeps an object.',
   about: `Kubernetes runs containers on a group of machines, called a cluster. You describe what you want as objects, and \`kubectl\` sends them to the API server, the HTTP server in front of the cluster’s data. The API server saves them in a key-value store, a database that finds each value by a name, its key. In most clusters that store is [etcd](${links.etcd}).`,
   steps: [
@@ -14,7 +15,7 @@ export const whatIsStored: Lesson = {
       after: 'Each namespace in the output is one key in the store. A read changes nothing.',
     },
     {
-      before: `Create a [ConfigMap](${links.configMap}), an object that holds configuration data. In the console, look at the rows under \`/registry/\`.`,
+      before: `Create a [ConfigMap](${links.configMap}), an object that holds configuration data. In the console, look at the key-value store, which has one row per key.`,
       command: 'kubectl create configmap notes --from-literal=day=monday',
       until: { type: 'put', plural: 'configmaps', version: 1 },
       after:
@@ -24,7 +25,11 @@ export const whatIsStored: Lesson = {
       before: 'Read the key from the store.',
       command: 'frontdesk inspect /registry/configmaps/default/notes',
       until: { type: 'response', path: '/inspect/v1/keys', code: 200 },
-      after: `The value is the object as JSON. The store numbers its changes, and each number is a [revision](${links.revision}). \`create\` is the revision that created this key, \`mod\` is the revision that last modified it, and \`version\` counts the writes to it.`,
+      after: `The value is the object as JSON. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it.`,
+      etcdctl: {
+        purpose: 'If you have etcdctl, the client of etcd, it reads the same key:',
+        command: 'etcdctl get /registry/configmaps/default/notes',
+      },
     },
     {
       before: 'Delete the ConfigMap.',

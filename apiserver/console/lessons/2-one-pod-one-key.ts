@@ -4,6 +4,7 @@ import { links } from './links.js';
 export const onePodOneKey: Lesson = {
   title: 'One Pod, one key',
   minutes: 2,
+  focus: 'api-server',
   goal: 'See how create, update, list and delete requests map to keys.',
   about: `A [Pod](${links.pod}) is an object that describes one or more containers that run together. Before the API server stores a Pod, it checks who sent the request (authentication) and whether that user may make it (authorization).`,
   steps: [
@@ -26,6 +27,10 @@ export const onePodOneKey: Lesson = {
       until: { type: 'response', verb: 'list', plural: 'pods', code: 200 },
       after:
         'Keys are sorted, and these all have the prefix `/registry/pods/default/`. A list is therefore a range read: it returns every key with that prefix.',
+      etcdctl: {
+        purpose: 'The same range read with etcdctl:',
+        command: 'etcdctl get --prefix --keys-only /registry/pods/default/',
+      },
     },
     {
       before: 'Delete the Pod.',

@@ -3,7 +3,8 @@ import { links } from './links.js';
 
 export const revisionsAndConflicts: Lesson = {
   title: 'Revisions and conflicts',
-  minutes: 4,
+  minutes: 7,
+  focus: 'store',
   goal: 'Learn how Kubernetes stops two clients from overwriting each other’s changes.',
   about: `Each change increases the store’s [revision](${links.revision}). The API server reports the revision of an object’s last change as its [resourceVersion](${links.resourceVersion}), and uses it to detect an update that is based on an outdated copy.`,
   steps: [
@@ -15,10 +16,11 @@ export const revisionsAndConflicts: Lesson = {
     },
     {
       before: 'As the first client, save a copy to a file.',
-      command: 'kubectl get configmap price -o yaml > price.yaml',
+      command:
+        'kubectl get configmap price -o yaml > price.yaml && grep resourceVersion price.yaml',
       until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
       after:
-        'Open `price.yaml` and find `resourceVersion`. It identifies the version that you read.',
+        'The `resourceVersion` in the file is the revision above the key’s dot. It identifies the version that you read.',
     },
     {
       before: 'As the second client, change the price.',
@@ -39,10 +41,36 @@ export const revisionsAndConflicts: Lesson = {
       until: { type: 'put', plural: 'configmaps', version: { atLeast: 3 } },
       after: `The update succeeds. [Controllers](${links.controller}), the programs that keep a cluster in the state that its objects describe, also read again and retry after a conflict.`,
     },
+    {
+      before: 'The store keeps earlier revisions. List the changes to the object.',
+      command: 'frontdesk log configmap/price',
+      until: { type: 'response', path: '/inspect/v1/changes', code: 200 },
+      after: 'There are three revisions, one for each dot. The rejected write left none.',
+    },
+    {
+      before: 'Find out which change set each line.',
+      command: 'frontdesk blame configmap/price',
+      until: { type: 'response', path: '/inspect/v1/changes', code: 200 },
+      after: 'The price comes from the last revision, and the name from the first.',
+    },
+    {
+      before:
+        'Point this terminal at the revision in `price.yaml`, and read the object as it was then.',
+      command:
+        'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))" && kubectl get configmap price -o yaml',
+      until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
+      after: 'The price is 1 again. This view of the past is read-only.',
+    },
+    {
+      before: 'Return to the present.',
+      command: 'eval "$(frontdesk at now)" && kubectl get configmap price -o yaml',
+      until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
+      after: 'The price is 3. Reading the history changed nothing.',
+    },
   ],
   recap:
     'An update that includes a resourceVersion succeeds only if the object is unchanged. This is optimistic concurrency control: clients take no locks, and retry after a conflict.',
   realCluster:
-    'Conflicts work the same way. kube-apiserver writes with an etcd transaction that compares the key’s `mod_revision` and writes only if it matches (compare-and-swap).',
-  cleanup: 'kubectl delete configmap price',
+    'Conflicts work the same way. kube-apiserver writes with an etcd transaction that compares the key’s `mod_revision` and writes only if it matches (compare-and-swap). `log`, `blame` and `at` exist only in frontdesk. With etcd, you read an earlier value with `etcdctl get --rev`.',
+  cleanup: 'kubectl delete configmap price; rm -f price.yaml',
 };

@@ -1,35 +1,45 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-const fromTheBeginning =
-  "kubectl get --raw '/api/v1/configmaps?watch=1&resourceVersion=1&timeoutSeconds=2' | cut -c 1-200";
+const watchFrom = (revision: string): string =>
+  `kubectl get --raw "/api/v1/namespaces/default/configmaps?watch=1&resourceVersion=${revision}&timeoutSeconds=2"`;
 
 export const watchAndCompaction: Lesson = {
   title: 'Watch and compaction',
   minutes: 4,
+  focus: 'store',
   goal: 'Receive changes as they happen, and see what happens when old revisions are removed.',
   about: `A [controller](${links.controller}) must react when objects change. Instead of asking repeatedly, it opens a [watch](${links.watch}): a request that stays open, on which the API server sends an event for each change.`,
   steps: [
     {
       before:
-        'Watch the ConfigMaps. The `&` runs the command in the background, so that you can keep typing.',
-      command: 'kubectl get configmaps --watch &',
+        'Open another terminal, paste the `export` line there too, and watch the ConfigMaps. Leave the command running.',
+      command: 'kubectl get configmaps --watch',
+      keepsRunning: true,
       until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
       after: 'The watch is open. The console shows it as a row above the keys.',
     },
     {
-      before: 'Create a ConfigMap.',
-      command: 'kubectl create configmap news --from-literal=text=hello',
+      before:
+        'Back in your first terminal, create a ConfigMap, and save its resourceVersion in the shell variable `rv`.',
+      command:
+        "rv=$(kubectl create configmap news --from-literal=text=hello -o jsonpath='{.metadata.resourceVersion}')",
       until: { type: 'delivered' },
       after: 'The watch received an `ADDED` event, and `kubectl` printed a line for it.',
     },
     {
+      before: 'Change the ConfigMap twice.',
+      command: 'kubectl label configmap news a=1 && kubectl label configmap news b=2',
+      until: { type: 'put', plural: 'configmaps', version: { atLeast: 2 }, times: 2 },
+      after: 'The watch received a `MODIFIED` event for each change.',
+    },
+    {
       before:
-        'A watch can also start in the past. This one starts after revision 1, covers all namespaces, and ends after two seconds.',
-      command: fromTheBeginning,
+        'A watch can also start in the past. This one starts after the revision in `rv`, and ends after two seconds.',
+      command: watchFrom('$rv'),
       until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
       after:
-        'It received every ConfigMap change since then, in order, including those from the cluster’s startup. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
+        'It received both changes, in order, as one line of JSON each. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
     },
     {
       before: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now.`,
@@ -39,16 +49,17 @@ export const watchAndCompaction: Lesson = {
       after: 'The current objects are unchanged. Only their earlier values were discarded.',
     },
     {
-      before: 'Watch from revision 1 again.',
-      command: fromTheBeginning,
+      before:
+        'The API server still has the latest changes in memory, in its watch cache. Ask for older ones: watch from revision 1.',
+      command: watchFrom('1'),
       until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 410 },
       after:
-        'The watch receives an error with the code 410 (Gone), because the changes after revision 1 were compacted. Run `kill %1` to stop your background watch.',
+        'The watch receives an error with the code 410 (Gone), because the changes that it needs were compacted. Press Ctrl-C in the other terminal to stop the first watch.',
     },
   ],
   recap:
     'A watch streams the changes after a revision. If that revision was compacted, the client gets 410 Gone, lists the objects again, and watches from the resourceVersion of the list.',
   realCluster:
-    'By default, kube-apiserver compacts etcd every five minutes. It serves most watches from an in-memory watch cache, which also keeps only recent changes.',
+    'By default, kube-apiserver compacts etcd every five minutes. It serves watches from its watch cache, and responds with 410 when a revision has left that cache, which can be before or after a compaction.',
   cleanup: 'kubectl delete configmap news',
 };

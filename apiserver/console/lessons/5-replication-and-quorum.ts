@@ -3,17 +3,39 @@ import { links } from './links.js';
 
 export const replicationAndQuorum: Lesson = {
   title: 'Raft: replication and quorum',
-  minutes: 5,
+  minutes: 8,
+  focus: 'raft',
   goal: 'Find out how many members can fail before writes stop.',
   about: `This store has three [members](${links.members}), servers that each keep a full copy of the data. They use [Raft](${links.raft}) to reach consensus, that is, to agree on one ordered log of writes. One member, the leader, copies each log entry to the others, the followers. This is replication. An entry is committed, or final, once a quorum has it on disk. A quorum is a majority: two of three.`,
   needs: 'members',
   steps: [
     {
-      before: 'Create a ConfigMap, and look at the three rows of the Raft log in the console.',
+      before:
+        'A write takes only milliseconds. To look at one, hold the next write just before the leader hears back from the followers.',
+      command: 'frontdesk learn hold followers',
+      control: { type: 'hold', breakpoint: 'followers', client: 'kubectl' },
+      until: { type: 'armed' },
+      after: 'The console marks the place. Its other marks hold a write at earlier stages.',
+    },
+    {
+      before: 'Create a ConfigMap. The command will wait.',
       command: 'kubectl create configmap three-disks',
+      keepsRunning: true,
+      until: { type: 'held' },
+      after:
+        'Each square is a log entry on one member, numbered by its log index. All three members have the new entry, but the leader knows only of its own copy: 1 of 3. The entry is not committed, and the revision has not changed.',
+    },
+    {
+      before: 'Release the write, with the button in the console or from another terminal.',
+      command: 'frontdesk learn release',
+      control: { type: 'release', id: '' },
       until: { type: 'put', plural: 'configmaps' },
       after:
-        'Each square is a log entry on one member. Entries are numbered by their log index, which differs from the revision because some entries change no key.',
+        'The leader learned that a quorum has the entry. It committed and applied it, and `kubectl` got its response. The log index differs from the revision because some entries change no key.',
+      etcdctl: {
+        purpose: 'To list the members with etcdctl:',
+        command: 'etcdctl member list -w table',
+      },
     },
     {
       before: 'Kill a follower. Its process stops without a clean shutdown, as in a crash.',
@@ -39,8 +61,15 @@ export const replicationAndQuorum: Lesson = {
     {
       before: 'Try another write. The response can take several seconds.',
       command: 'kubectl create configmap one-disk',
-      until: { type: 'response', code: { atLeast: 500 } },
+      until: { type: 'response', verb: 'create', code: { atLeast: 500 } },
       after: `The write fails, because nothing can be committed [without a quorum](${links.failures}). Only one side of a partition can have a majority, so two sides never commit conflicting writes.`,
+    },
+    {
+      before: 'Try a read.',
+      command: 'kubectl get configmaps',
+      until: { type: 'response', verb: 'list', code: { atLeast: 500 } },
+      after:
+        'It fails too. The member has a copy of the data, but without a quorum it cannot know that the copy is current.',
     },
     {
       before: 'Restart both members.',

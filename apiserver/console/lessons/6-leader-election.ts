@@ -4,6 +4,7 @@ import { links } from './links.js';
 export const leaderElection: Lesson = {
   title: 'Leader election',
   minutes: 3,
+  focus: 'raft',
   goal: 'See how the cluster replaces a failed leader without losing committed writes.',
   about:
     'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. The console marks the current leader next to its Raft log.',
@@ -14,21 +15,20 @@ export const leaderElection: Lesson = {
       command: 'kubectl create configmap before',
       until: { type: 'put', plural: 'configmaps' },
       after: 'The entry is committed: the leader and at least one follower have it.',
+      etcdctl: {
+        purpose: 'To see the leader with etcdctl:',
+        command: 'etcdctl endpoint status --cluster -w table',
+      },
     },
     {
-      before:
-        'Kill the leader. The election takes only a second or two, so have the next command ready.',
-      command: 'frontdesk learn kill leader',
-      control: { type: 'fault', member: 'leader', fault: 'kill' },
-      until: { type: 'member', state: 'down', wasLeader: true },
-      after: `The heartbeats stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}) and leads for a new term, a numbered period with at most one leader.`,
-    },
-    {
-      before: 'Write again.',
-      command: 'kubectl create configmap after',
-      until: { type: 'put', plural: 'configmaps' },
+      before: `Kill the leader, and write at once. The heartbeats will stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}).`,
+      command: 'frontdesk learn kill leader && kubectl create configmap after',
+      until: [
+        { type: 'member', state: 'down', wasLeader: true },
+        { type: 'put', plural: 'configmaps' },
+      ],
       after:
-        'The write succeeds. A request that arrives during an election waits for the new leader. It fails with 503 if there is no leader for three seconds.',
+        'The winner leads for a new term, a numbered period with at most one leader. A write that arrives during the election waits for it. If there is no leader for three seconds, as when the quorum is lost, the write fails with 503.',
     },
     {
       before: 'Restart the old leader.',

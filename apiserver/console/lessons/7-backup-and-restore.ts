@@ -4,6 +4,7 @@ import { links } from './links.js';
 export const backupAndRestore: Lesson = {
   title: 'Backup and restore',
   minutes: 4,
+  focus: 'store',
   goal: 'Recover a deleted object from a backup.',
   about: `Replication protects against a failed machine, but not against a mistake, because every member applies the mistaken write. For that you need a backup. etcd calls it a [snapshot](${links.recovery}): a file with the whole store at one revision.`,
   needs: 'members',
@@ -19,6 +20,10 @@ export const backupAndRestore: Lesson = {
       command: 'frontdesk snapshot save backup.db',
       until: { type: 'snapshot' },
       after: '`backup.db` contains the whole store as it is now, in etcd’s snapshot format.',
+      etcdctl: {
+        purpose: 'On a real cluster, you will use etcdctl for this. It works here too:',
+        command: 'etcdctl snapshot save backup.db',
+      },
     },
     {
       before: 'Now delete the object, as if by mistake.',
@@ -43,6 +48,6 @@ export const backupAndRestore: Lesson = {
   ],
   recap:
     'A restore returns the whole store to the time of the snapshot. Take snapshots regularly, and test that you can restore them.',
-  realCluster: `You save a snapshot with \`etcdctl snapshot save\`. To [restore it](${links.recovery}), you stop the API servers and etcd, run \`etcdutl snapshot restore\` for each member, and start them again.`,
-  cleanup: 'kubectl delete configmap treasure',
+  realCluster: `You save a snapshot with \`etcdctl snapshot save\`. To [restore it](${links.recovery}), you stop the API servers and etcd, run \`etcdutl snapshot restore\` for each member, and start them again. The revision jumps ahead only if you pass \`--bump-revision\` and \`--mark-compacted\`.`,
+  cleanup: 'kubectl delete configmap treasure; rm -f backup.db',
 };

@@ -4,9 +4,10 @@ import { links } from './links.js';
 export const writeLatency: Lesson = {
   title: 'Write latency',
   minutes: 5,
+  focus: 'raft',
   goal: 'Measure how slow disks and large objects affect writes.',
   about:
-    'Latency is the time from a request to its response. A write is committed only when a quorum has saved it in the write-ahead log (WAL), the file that holds a member’s Raft log. Latency therefore depends on the disks. During this lesson, the console shows the latency of your last write.',
+    'Latency is the time from a request to its response. A write is committed only when a quorum has saved it in the write-ahead log (WAL), the file that holds a member’s Raft log. Latency therefore depends on the disks. During this lesson, the console lists the latency of your writes in a table.',
   needs: 'members',
   measures: true,
   steps: [
@@ -14,7 +15,7 @@ export const writeLatency: Lesson = {
       before: 'Create a small object as a baseline.',
       command: 'kubectl create configmap all-fast',
       until: { type: 'put', plural: 'configmaps' },
-      after: 'Note the latency, so that you can compare it with the next writes.',
+      after: 'This is the latency with three fast disks.',
     },
     {
       before: 'Slow down the disk of one follower. This adds 400 ms to each of its log writes.',
@@ -43,6 +44,19 @@ export const writeLatency: Lesson = {
       after: `The commit had to wait for a slow disk, as every write now does. This is why etcd needs [fast disks](${links.disks}).`,
     },
     {
+      before: 'Create five objects, one after another.',
+      command: 'seq 5 | xargs -I N kubectl create configmap serial-N',
+      until: { type: 'put', plural: 'configmaps', times: 5 },
+      after: 'Each command waited for the previous one, so each write needed its own commit.',
+    },
+    {
+      before: 'Create five more, all at the same time.',
+      command: 'seq 5 | xargs -P 5 -I N kubectl create configmap parallel-N',
+      until: { type: 'put', plural: 'configmaps', times: 5 },
+      after:
+        'Together they took less time, because concurrent writes share a disk write (batching). Many clients therefore achieve more writes per second than one.',
+    },
+    {
       before: 'Return the disks to normal.',
       command: 'frontdesk learn heal',
       control: { type: 'heal', member: 'all' },
@@ -56,17 +70,11 @@ export const writeLatency: Lesson = {
       until: { type: 'put', plural: 'configmaps', bytes: { atLeast: 900_000 } },
       after: `The whole value is replicated to each member, written to each log, and sent to each client that watches it. By default, etcd [rejects](${links.limits}) requests larger than 1.5 MiB.`,
     },
-    {
-      before: 'Create ten objects, one after another.',
-      command: 'for n in 1 2 3 4 5 6 7 8 9 10; do kubectl create configmap many-$n; done',
-      until: { type: 'put', plural: 'configmaps', times: 10 },
-      after:
-        'Each command waited for the previous one, so each write needed its own commit. Concurrent writes can share one disk write (batching), so many clients together achieve more writes per second than one.',
-    },
   ],
   recap:
     'A write waits for the fastest quorum. One slow follower out of three members has little effect, but two delay every write.',
   realCluster:
     'Members communicate over a network, so each commit also takes a network round trip. etcd reports its disk latency in the metric `etcd_disk_wal_fsync_duration_seconds`.',
-  cleanup: 'kubectl delete configmap all-fast one-slow two-slow big many-{1..10}',
+  cleanup:
+    'kubectl delete configmap all-fast one-slow two-slow big {serial,parallel}-{1..5}; rm -f big.txt',
 };

@@ -28,6 +28,9 @@ export type LessonAction = { readonly at: Time } & (
       /** The number of unhealthy members after this change. */
       readonly unhealthy: number;
     }
+  /** A breakpoint was set, or a write stopped at one. */
+  | { readonly type: 'armed' }
+  | { readonly type: 'held' }
   | { readonly type: 'compacted' }
   | { readonly type: 'snapshot' }
   | { readonly type: 'restored' }
@@ -69,6 +72,9 @@ export class ActionDetector {
         return [this.#onMemberState(event)];
       case 'status':
         return this.#onMemberStatus(event);
+      case 'armed':
+        return event.breakpoints.length > 0 ? [{ type: 'armed', at }] : [];
+      case 'held':
       case 'snapshot':
       case 'restored':
         return [{ type: event.type, at }];

@@ -4,9 +4,13 @@
 import type { ControlCommand } from '../events.js';
 import type { LessonAction } from './action-detector.js';
 
+/** The part of a write's path that a lesson is about. The other parts get no captions. */
+export type LessonFocus = 'api-server' | 'store' | 'raft';
+
 export interface Lesson {
   readonly title: string;
   readonly minutes: number;
+  readonly focus: LessonFocus;
   /** What the learner will find out, in one sentence. */
   readonly goal: string;
   /** The introduction, shown before the first step. */
@@ -20,7 +24,7 @@ export interface Lesson {
   readonly needs?: 'members';
   /** Set if the UI shows write latency during the lesson. */
   readonly measures?: true;
-  /** A command that deletes the lesson's objects, so that it can be repeated. */
+  /** A command that deletes the lesson's objects and files, so that it can be repeated. */
   readonly cleanup?: string;
 }
 
@@ -32,7 +36,12 @@ export interface LessonStep {
   readonly command: string;
   /** The equivalent control command, which the UI offers as a button. */
   readonly control?: ControlCommand;
-  readonly until: ActionMatcher;
+  /** Set if the command keeps running, so that the next step needs another terminal. */
+  readonly keepsRunning?: true;
+  /** The action that completes the step, or several that must happen in order. */
+  readonly until: ActionMatcher | readonly ActionMatcher[];
+  /** A related etcdctl command, which is optional because the learner may not have etcdctl. */
+  readonly etcdctl?: { readonly purpose: string; readonly command: string };
   /** Explains the result. It must be true however the step was completed. */
   readonly after: string;
 }

@@ -39,11 +39,14 @@ export class LessonProgress {
   /** Returns true if the action completes the current step. */
   handleAction(action: LessonAction): boolean {
     const { step, since, skipped } = this.#position;
-    const matcher = this.lesson.steps[step]?.until;
+    const sequence = [this.lesson.steps[step]?.until ?? []]
+      .flat()
+      .flatMap((each) => Array.from({ length: each.times ?? 1 }, () => each));
+    const matcher = sequence[this.#matchCount];
     if (matcher === undefined || action.at <= since || !matchesAction(action, matcher))
       return false;
     this.#matchCount++;
-    if (this.#matchCount < (matcher.times ?? 1)) return false;
+    if (this.#matchCount < sequence.length) return false;
     this.#goTo({ step: step + 1, skipped, since: action.at });
     return true;
   }

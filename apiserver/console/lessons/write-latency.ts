@@ -1,71 +1,42 @@
-// Measures the latency of the last write, and how much of it was spent committing the Raft log
-// entry.
+// Measures the latency of writes for the table in the lesson on latency.
 import type { ConsoleEvent, Time } from '../events.js';
 
+/** One write, or consecutive writes whose names differ only in a numeric suffix. */
 export interface WriteLatency {
+  readonly name: string;
+  readonly count: number;
+  /** The arrival of the first request. */
+  readonly from: Time;
+  /** The time until the last response. */
   readonly ms: number;
-  /** The time from appending the entry until it was committed. */
-  readonly logMs: number;
-  readonly bytes: number;
 }
 
-interface Write {
-  readonly bytes: number;
-  readonly receivedAt: Time;
-  entry?: { readonly at: Time; readonly index: number; readonly member: string };
-  committedAt?: Time;
-}
-
-const maxTrackedWrites = 100;
+const maxOpenRequests = 100;
+const maxRows = 8;
 
 export class WriteLatencyTracker {
-  readonly #receivedAt = new Map<string, Time>();
-  readonly #writes = new Map<string, Write>();
-  last: WriteLatency | undefined;
+  readonly #creates = new Map<string, { readonly at: Time; name?: string }>();
+  rows: readonly WriteLatency[] = [];
 
   handleEvent(event: ConsoleEvent): void {
-    switch (event.type) {
-      case 'request':
-        setBounded(this.#receivedAt, event.id, event.at);
-        return;
-      case 'txn': {
-        const receivedAt = this.#receivedAt.get(event.id);
-        if (receivedAt !== undefined)
-          setBounded(this.#writes, event.id, { bytes: event.bytes, receivedAt });
-        return;
-      }
-      case 'entry':
-        for (const id of event.ids) {
-          const write = this.#writes.get(id);
-          if (write) write.entry = event;
-        }
-        return;
-      case 'committed':
-        for (const write of this.#writes.values()) {
-          const { entry } = write;
-          if (entry?.member === event.member && entry.index <= event.index)
-            write.committedAt ??= event.at;
-        }
-        return;
-      case 'response':
-        this.#onResponse(event.id, event.at);
-        return;
-      default:
+    if (event.type === 'request' && event.verb === 'create') {
+      this.#creates.set(event.id, { at: event.at });
+      const [oldest = ''] = this.#creates.keys();
+      if (this.#creates.size > maxOpenRequests) this.#creates.delete(oldest);
     }
+    if (event.type !== 'txn' && event.type !== 'response') return;
+    const create = this.#creates.get(event.id);
+    if (create === undefined) return;
+    if (event.type === 'txn') create.name = event.key.replace(/^.*\/|-\d+$/g, '');
+    else if (create.name !== undefined && event.code < 400)
+      this.#add(create.name, create.at, event.at);
   }
 
-  #onResponse(id: string, at: Time): void {
-    const { receivedAt, bytes, entry, committedAt } = this.#writes.get(id) ?? {};
-    this.#receivedAt.delete(id);
-    this.#writes.delete(id);
-    if (receivedAt === undefined || bytes === undefined || !entry || committedAt === undefined)
-      return;
-    this.last = { ms: at - receivedAt, logMs: committedAt - entry.at, bytes };
+  #add(name: string, receivedAt: Time, respondedAt: Time): void {
+    const last = this.rows.at(-1);
+    const group = last?.name === name ? last : undefined;
+    const from = Math.min(receivedAt, group?.from ?? Infinity);
+    const row = { name, count: (group?.count ?? 0) + 1, from, ms: respondedAt - from };
+    this.rows = [...this.rows.filter((each) => each !== group), row].slice(-maxRows);
   }
-}
-
-function setBounded<Value>(map: Map<string, Value>, id: string, value: Value): void {
-  map.set(id, value);
-  const [oldest = ''] = map.keys();
-  if (map.size > maxTrackedWrites) map.delete(oldest);
 }

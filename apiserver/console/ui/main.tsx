@@ -13,6 +13,7 @@ import { createTimelineContext } from './components/timeline/context.js';
 import { RequestFlow } from './components/request-flow/request-flow.js';
 import { Timeline } from './components/timeline/timeline.js';
 import { FaultControls } from './components/fault-buttons.js';
+import { Legend } from './components/legend.js';
 import { CaptionArea } from './components/caption.js';
 
 function Page({ app }: { readonly app: AppState }) {
@@ -25,6 +26,7 @@ function Page({ app }: { readonly app: AppState }) {
       <FaultControls {...createTimelineContext(app)} />
       <KeyFilter app={app} />
       <ErrorBanner app={app} />
+      <Legend app={app} />
       <PlaybackBar app={app} lessons={lessons} />
     </main>
   );
@@ -107,6 +109,10 @@ const fit = (): void => {
 };
 addEventListener('resize', fit);
 effect(fit);
+effect(() => {
+  app.focus.value = lessons.now.value?.progress.lesson.focus;
+  app.controls.introduced.value = lessons.introduced.value;
+});
 const updateUrl = createUrlUpdater(app);
 const frame = (at: number): void => {
   app.onAnimationFrame(at);

@@ -51,12 +51,11 @@ export function statusReply(context: RequestContext, error: ApiError): Reply {
     ...(error.code === 403 && !context.isAuthorized && { 'X-Content-Type-Options': 'nosniff' }),
   };
   const format = negotiateStatus(context.request.headers.accept);
+  const { code, message: errorMessage } = error;
   if (format === 'protobuf')
-    return { ...protobufStatusReply(error.code, error.toStatus()), headers };
+    return { ...protobufStatusReply(code, error.toStatus()), headers, errorMessage };
   const json = encodeJsonBody(error.toStatus(), prefersPretty(context));
-  if (format === 'yaml') {
-    const body = jsonToYaml(json);
-    return { type: 'bytes', code: error.code, contentType: 'application/yaml', body, headers };
-  }
-  return { type: 'bytes', code: error.code, contentType: 'application/json', body: json, headers };
+  const body = format === 'yaml' ? jsonToYaml(json) : json;
+  const contentType = format === 'yaml' ? 'application/yaml' : 'application/json';
+  return { type: 'bytes', code, contentType, body, headers, errorMessage };
 }

@@ -50,17 +50,35 @@ it('denies control commands to a viewer that authenticated with an API token', a
   user.disconnect();
 });
 
+it('accepts /orders, `gate` and `mend` as aliases', async () => {
+  const send = (command: object) => viewer.sendCommand(command, '/orders');
+  expect(await send({ type: 'hold', gate: 'disk', client: 'helm' })).toMatchObject({ code: 204 });
+  await stream.event('armed', ({ breakpoints }) => breakpoints.includes('disk'));
+  expect(await send({ type: 'unhold', gate: 'disk' })).toMatchObject({ code: 204 });
+  expect(await send({ type: 'mend', member: 'all' })).toMatchObject({ code: 204 });
+});
+
+it('reports the message of an error that is sent as protobuf', async () => {
+  const headers = { Accept: 'application/vnd.kubernetes.protobuf', 'Audit-Id': 'protobuf' };
+  await server.post(configmaps, configmap('twice'));
+  await server.post(configmaps, configmap('twice'), headers);
+  expect(await stream.event('response', ({ id }) => id === 'protobuf')).toMatchObject({
+    code: 409,
+    message: 'configmaps "twice" already exists',
+  });
+});
+
 describe('a breakpoint on the next kubectl write', () => {
   it.each(['admission', 'transaction', 'disk'] as const)(
     'pauses the write before %s until released, without blocking other clients',
     async (breakpoint) => {
-      expect(await setBreakpoint(breakpoint)).toMatchObject({ code: 204 });
+      expect(await setBreakpoint(breakpoint)).toMatchObject({ code: 200 });
       expect(await create(`other-${breakpoint}`, 'controller/v1')).toMatchObject({ code: 201 });
       const created = create(breakpoint);
       const { id } = await stream.event('held', (event) => event.breakpoint === breakpoint);
       expect(id).toBe(`create-${breakpoint}`);
       expect(await server.request(`${configmaps}/${breakpoint}`)).toMatchObject({ code: 404 });
-      expect(await viewer.sendCommand({ type: 'release', id })).toMatchObject({ code: 204 });
+      expect(await viewer.sendCommand({ type: 'release', id })).toMatchObject({ code: 200 });
       expect(await created).toMatchObject({ code: 201 });
       await stream.event('released', (event) => event.id === id);
     },

@@ -9,7 +9,7 @@ import { ManualClock } from '../../store/state/manual-clock.js';
 const names = ['member-1', 'member-2', 'member-3'] as const;
 
 function cluster(): {
-  orders: ControlCommands;
+  commands: ControlCommands;
   faultInjectors: FaultInjector[];
   emitted: ConsoleEvent[];
   hold: () => void;
@@ -28,7 +28,7 @@ function cluster(): {
       }),
   );
   const emitted: ConsoleEvent[] = [];
-  const orders = new ControlCommands(
+  const commands = new ControlCommands(
     links,
     undefined,
     (event) => {
@@ -38,19 +38,19 @@ function cluster(): {
   );
   const [first] = faultInjectors;
   first?.listen({
-    held: (write) => {
-      orders.handleEvent({ type: 'held', at: 0, member: 'member-1', ...write });
+    held: ({ id, gate: breakpoint }) => {
+      commands.handleEvent({ type: 'held', at: 0, member: 'member-1', id, breakpoint });
     },
-    released: (write) => {
-      orders.handleEvent({ type: 'released', at: 0, member: 'member-1', ...write });
+    released: ({ id, gate: breakpoint }) => {
+      commands.handleEvent({ type: 'released', at: 0, member: 'member-1', id, breakpoint });
     },
   });
   return {
-    orders,
+    commands,
     faultInjectors,
     emitted,
     hold() {
-      orders.execute({ type: 'hold', breakpoint: 'transaction', client: 'kubectl' });
+      commands.execute({ type: 'hold', breakpoint: 'transaction', client: 'kubectl' });
       first?.track('write', 'kubectl/v1');
       void first?.at('transaction', 'write')?.catch(() => undefined);
     },
@@ -66,53 +66,59 @@ const state = (member: string, now: 'down' | 'paused' | 'running'): ConsoleEvent
 
 describe('a paused write', () => {
   it('suspends timeouts and clears the breakpoint on all members', () => {
-    const { orders, faultInjectors, hold } = cluster();
+    const { commands, faultInjectors, hold } = cluster();
     hold();
     expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([true, true, true]);
     expect(faultInjectors.map(({ armed }) => armed)).toEqual([[], [], []]);
-    orders.execute({ type: 'release', id: 'write' });
-    expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([
-      false,
-      false,
-      false,
-    ]);
+    commands.execute({ type: 'release', id: 'write' });
+    expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([false, false, false]);
   });
 
   it.each(['down', 'paused'] as const)(
     'no longer suspends timeouts once its member is %s',
     (now) => {
-      const { orders, faultInjectors, hold } = cluster();
+      const { commands, faultInjectors, hold } = cluster();
       hold();
-      orders.handleEvent(state('member-1', now));
+      commands.handleEvent(state('member-1', now));
       expect(faultInjectors[1]?.isPatient).toBe(false);
     },
   );
 });
 
 it('restores breakpoints on a member that restarts', () => {
-  const { orders, faultInjectors } = cluster();
-  orders.execute({ type: 'hold', breakpoint: 'disk', client: 'kubectl' });
-  orders.handleEvent(state('member-2', 'down'));
+  const { commands, faultInjectors } = cluster();
+  commands.execute({ type: 'hold', breakpoint: 'disk', client: 'kubectl' });
+  commands.handleEvent(state('member-2', 'down'));
   faultInjectors[1]?.disarm('disk');
-  orders.handleEvent(state('member-2', 'running'));
+  commands.handleEvent(state('member-2', 'running'));
   expect(faultInjectors[1]?.armed).toEqual(['disk']);
 });
 
 it('broadcasts an event when a fault is injected or healed', () => {
-  const { orders, faultInjectors, emitted } = cluster();
-  orders.execute({ type: 'fault', member: 'member-2', fault: 'cut off' });
-  orders.execute({ type: 'fault', member: 'member-3', fault: 'slow disk' });
+  const { commands, faultInjectors, emitted } = cluster();
+  commands.execute({ type: 'fault', member: 'member-2', fault: 'cut off' });
+  commands.execute({ type: 'fault', member: 'member-3', fault: 'slow disk' });
   expect([faultInjectors[1]?.isCutOff, faultInjectors[2]?.syncDelayMs]).toEqual([true, 400]);
-  orders.execute({ type: 'heal', member: 'member-2' });
+  commands.execute({ type: 'heal', member: 'member-2' });
   expect(faultInjectors[1]?.isCutOff).toBe(false);
   expect(
     emitted.map((event) => (event.type === 'state' ? `${event.member} ${event.state}` : '')),
   ).toEqual(['member-2 cut off', 'member-3 slow disk', 'member-2 running']);
 });
 
+it('confirms a command with the member that it resolved to', () => {
+  const { commands } = cluster();
+  expect(commands.execute({ type: 'fault', member: 'follower', fault: 'cut off' })).toBe(
+    'Cut off member-3.',
+  );
+  expect(commands.execute({ type: 'heal', member: 'all' })).toBe('Healing member-3.');
+  expect(commands.execute({ type: 'heal', member: 'all' })).toBe('Nothing to heal.');
+  expect(() => commands.execute({ type: 'release', id: '' })).toThrow('no write is held');
+});
+
 it('heals the former leader by the name "leader" after leadership has moved', () => {
-  const { orders, faultInjectors } = cluster();
-  const progress = { term: 1, saved: 1, committed: 1, applied: 1, revision: 1 };
+  const { commands, faultInjectors } = cluster();
+  const progress = { term: 1, lastIndex: 1, committed: 1, applied: 1, revision: 1 };
   const reportLeader = (member: string): void => {
     const raftStatus = {
       type: 'status',
@@ -121,12 +127,12 @@ it('heals the former leader by the name "leader" after leadership has moved', ()
       electionTimeoutMs: 0,
       ...progress,
     } as const;
-    orders.handleEvent({ at: 0, member, ...raftStatus });
+    commands.handleEvent({ at: 0, member, ...raftStatus });
   };
   reportLeader('member-2');
-  orders.execute({ type: 'fault', member: 'leader', fault: 'cut off' });
+  commands.execute({ type: 'fault', member: 'leader', fault: 'cut off' });
   expect(faultInjectors[1]?.isCutOff).toBe(true);
   reportLeader('member-3');
-  orders.execute({ type: 'heal', member: 'leader' });
+  commands.execute({ type: 'heal', member: 'leader' });
   expect(faultInjectors.map(({ isCutOff }) => isCutOff)).toEqual([false, false, false]);
 });

@@ -1,6 +1,7 @@
 // Tests which requests of a busy server are recorded for the console.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Recorder } from '../../../apiserver/console/recorder.js';
+import { RequestSampler } from '../../../apiserver/console/request-sampler.js';
 import type { ConsoleEvent } from '../../../apiserver/console/events.js';
 import { Trace } from '../../../store/index.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
@@ -57,6 +58,16 @@ it('records 50 requests per second in detail and only counts the rest', () => {
   expect(events.find(({ type }) => type === 'rate')).toMatchObject({ requests: 200, sampled: 50 });
   stop();
   expect(trace.mark).toBeUndefined();
+});
+
+it('reports no rate for a few watches, or for a burst that is long over', () => {
+  const rates = [];
+  const sampler = new RequestSampler((rate) => rates.push(rate));
+  const request = { method: 'GET', search: '', userAgent: 'curl' };
+  sampler.sample({ ...request, search: 'watch=1', atMs: 1_000 });
+  for (let n = 0; n < 200; n++) sampler.sample({ ...request, atMs: 2_500 });
+  sampler.sample({ ...request, atMs: 60_000 });
+  expect(rates).toEqual([]);
 });
 
 it('limits the number of recorded watches', () => {

@@ -72,23 +72,23 @@ describe('blame', () => {
       managers: ['maker'],
     });
     expect(blamedLines(after, updateBlame(first, before, after, change))).toEqual([
-      '5 maker   kind: Pod',
-      '5 maker   metadata: {}',
-      '5 maker   spec:',
-      '5 maker     containers:',
-      '7 setter    - image: nginx:1.30',
-      '5 maker       name: web',
-      '5 maker     hostname: a',
+      '5 maker    kind: Pod',
+      '5 maker    metadata: {}',
+      '5 maker    spec:',
+      '5 maker      containers:',
+      '7 setter     - image: nginx:1.30',
+      '5 maker        name: web',
+      '5 maker      hostname: a',
       '',
     ]);
   });
 
   it('shows the field owner and a revision bound for lines older than the history', () => {
     const lines = blamedLines(after, initialBlame(after, 6));
-    expect(lines).toContain('≤6 setter    - image: nginx:1.30');
-    expect(lines).toContain('≤6 maker   spec:');
-    expect(lines).toContain('≤6 maker     hostname: a');
-    expect(lines).toContain('≤6 -       kind: Pod');
+    expect(lines).toContain('≤6 setter     - image: nginx:1.30');
+    expect(lines).toContain('≤6 maker    spec:');
+    expect(lines).toContain('≤6 maker      hostname: a');
+    expect(lines).toContain('≤6 -        kind: Pod');
   });
 });
 

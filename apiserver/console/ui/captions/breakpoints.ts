@@ -1,11 +1,12 @@
 // Captions for a write that is paused at a breakpoint, and for the writes queued behind it.
+import { breakpointNames } from '../../events.js';
 import {
   big,
   dim,
   diskTimingPanel,
   inColumns,
   plain,
-  terminal,
+  httpPanel,
   transactionPanel,
   formatYamlDiff,
   type DetailPanel,
@@ -13,17 +14,10 @@ import {
 import { pluralize, subjectOf, requesterName } from './format.js';
 import type { RequestCaptionContext, RequestCaptionTemplate } from './types.js';
 
-const breakpointLabels: Readonly<Record<string, string>> = {
-  admission: 'before admission',
-  transaction: 'before the transaction',
-  disk: 'before the leader’s log write',
-  followers: 'before the followers reply',
-};
-
 export const pausedCaption: RequestCaptionTemplate = {
   scene: 'held',
   headline: ({ request }) =>
-    `Held ${breakpointLabels[request.holds.at(-1)?.breakpoint ?? ''] ?? 'in progress'}.`,
+    `Held before ${breakpointNames[request.holds.at(-1)?.breakpoint ?? 'admission']}.`,
   description: (context) =>
     `${requesterName(context.request)} is waiting. The write resumes after five minutes at most. ${describeQueue(context)}`,
   panel: (context) => pausedPanel(context),
@@ -36,7 +30,7 @@ export const disconnectedCaption: RequestCaptionTemplate = {
     ['disk', 'followers'].includes(request.holds.at(-1)?.breakpoint ?? '')
       ? 'The write was already submitted to Raft, so it continues without the client.'
       : 'The request is canceled. Nothing was written.',
-  panel: ({ request }) => terminal(request, dim('^C')),
+  panel: ({ request }) => httpPanel(request),
 };
 
 /** Builds the detail panel for the request's state at its breakpoint. */

@@ -1,7 +1,7 @@
-// Builds the detail panel below a caption as columns of text lines: a terminal, a YAML diff, a
+// Builds the detail panel below a caption as columns of text lines: a request, a YAML diff, a
 // transaction or disk timings.
 import type { FieldChange } from '../../events.js';
-import { formatCommand } from './kubectl-commands.js';
+import { formatRequestLine } from './http.js';
 import type { EventStore } from '../state/event-store.js';
 import { formatDuration, shortKey, formatBytes } from './format.js';
 import type { RequestRecord } from '../state/records.js';
@@ -28,8 +28,8 @@ export const big = (...lines: readonly PanelLine[]): DetailPanel => ({
   columns: [lines],
 });
 
-export const terminal = (request: RequestRecord, ...answer: readonly PanelLine[]): DetailPanel =>
-  big(plain(`$ ${formatCommand(request)}`), ...answer);
+export const httpPanel = (request: RequestRecord, ...response: readonly PanelLine[]): DetailPanel =>
+  big(plain(formatRequestLine(request)), ...response);
 
 const columnLines = 7;
 
@@ -117,5 +117,5 @@ export function diskTimingPanel(
     .filter(({ at }) => at <= real)
     .sort((a, b) => a.at - b.at)
     .map(({ name, at }) => plain(`${name}: on disk after ${formatDuration(at - column.at)}`));
-  return big(dim(`entry ${index}, term ${column.term}`), ...lines);
+  return big(dim(`log entry ${index}, term ${column.term}`), ...lines);
 }

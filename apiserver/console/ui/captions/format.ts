@@ -1,6 +1,7 @@
 // Formats users, kinds, objects, durations and sizes for captions.
 import { isInteractive, clientNameOf } from './client-kinds.js';
 import type { RequestRecord } from '../state/records.js';
+import { isResponsive, type MemberView } from '../view-model/members.js';
 
 const kinds: Readonly<Record<string, string>> = {
   configmaps: 'ConfigMap',
@@ -31,12 +32,6 @@ const capitalize = (word: string): string => word.charAt(0).toUpperCase() + word
 
 /** Converts a resource such as `deployments` to its kind, `Deployment`. */
 export const kindOf = (plural: string): string => kinds[plural] ?? capitalize(singular(plural));
-
-/** Returns the type as kubectl prints it, such as `deployment.apps`. */
-export function typeOf({ plural, path }: RequestRecord): string {
-  const group = /^\/apis\/([^/]+)\//.exec(path)?.[1];
-  return group === undefined ? singular(plural) : `${singular(plural)}.${group}`;
-}
 
 /**
  * Returns a display name for the requester: the user name if it looks like a person's, or else the
@@ -86,15 +81,15 @@ export const formatBytes = (bytes: number): string =>
 
 const numbers = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 export const numberWord = (value: number): string => numbers[value] ?? String(value);
-export const sentenceCase = capitalize;
-
-const stateLabels: Readonly<Record<string, string>> = { down: 'down', starting: 'starting' };
-
-/** Returns the display text for a member's state. */
-export const stateLabel = (state: string): string => stateLabels[state] ?? state;
 
 /** Strips the `/registry/` prefix from a key. */
 export const shortKey = (key: string): string => key.replace(/^\/registry\//, '');
 
 export const pluralize = (count: number, one: string, many = `${one}s`): string =>
   `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
+
+/** Returns a clause such as "1 of 3 members is up". */
+export function describeAvailability(members: readonly MemberView[]): string {
+  const count = members.filter(isResponsive).length;
+  return `${count} of ${members.length} members ${count === 1 ? 'is' : 'are'} up`;
+}

@@ -10,6 +10,7 @@ const keys: readonly (readonly [string, string])[] = [
   ['Enter', 'open the selection'],
   ['/', 'browse all keys'],
   ['f', 'follow one request'],
+  ['l', 'lessons'],
   ['1 2 3', 'select a member'],
   ['Tab', 'next control'],
   ['Esc', 'close'],

@@ -2,7 +2,7 @@
 import type { EventStore } from '../state/event-store.js';
 import { isResponsive, leaderOf, membersAt } from '../view-model/members.js';
 import { plain } from './detail-panel.js';
-import { formatDuration, stateLabel } from './format.js';
+import { formatDuration } from './format.js';
 import type { SelectionCaption } from './selection.js';
 
 const roles = {
@@ -33,7 +33,7 @@ export function memberCaption(
     ? role === undefined
       ? 'is running'
       : roles[role]
-    : `is ${stateLabel(state)}`;
+    : `is ${state}`;
   const heartbeatNote =
     silenceMs > 0
       ? `No heartbeat for ${formatDuration(silenceMs)}. Its election timeout is ${formatDuration(electionTimeoutMs)}.`

@@ -1,7 +1,7 @@
-// Captions for member events (faults, elections and recovery) and for high load.
+// Captions for events that belong to no request: faults, elections, maintenance and high load.
 import { big, dim, plain } from './detail-panel.js';
-import { isResponsive, quorumSize } from '../view-model/members.js';
-import { numberWord, pluralize, sentenceCase, stateLabel } from './format.js';
+import { hasQuorum, isResponsive, quorumSize } from '../view-model/members.js';
+import { describeAvailability, numberWord, pluralize } from './format.js';
 import type { MemberCaptionTemplate, CaptionContext } from './types.js';
 
 const stateOf = ({ members, cue }: CaptionContext): string =>
@@ -13,12 +13,8 @@ function wasLeader({ eventStore, cue }: CaptionContext): boolean {
   return raftStatuses.findLast(({ at }) => at <= cue.at)?.role === 'leader';
 }
 
-const describeQuorum = ({ members }: CaptionContext): string => {
-  const alive = members.filter(isResponsive).length;
-  const hasQuorum = alive >= quorumSize(members.length);
-  const rest = `${sentenceCase(numberWord(alive))} of ${numberWord(members.length)} ${alive === 1 ? 'is' : 'are'} available`;
-  return hasQuorum ? `${rest}, which is a quorum.` : `${rest}. Without a quorum, writes fail.`;
-};
+const describeQuorum = ({ members }: CaptionContext): string =>
+  `${describeAvailability(members)}${hasQuorum(members) ? ', which is a quorum.' : '. Without a quorum, requests fail.'}`;
 
 const logPanel = ({ members }: CaptionContext) => {
   const last = Math.max(...members.map(({ saved }) => saved));
@@ -29,7 +25,7 @@ const logPanel = ({ members }: CaptionContext) => {
         ? behind > 0
           ? `${pluralize(behind, 'entry', 'entries')} behind`
           : ''
-        : stateLabel(member.state);
+        : member.state;
       const text = `${member.name}: entry ${member.saved}${state === '' ? '' : `, ${state}`}`;
       return isResponsive(member) ? plain(text) : dim(text);
     }),
@@ -72,6 +68,19 @@ export const memberCaptions: readonly MemberCaptionTemplate[] = [
     headline: ({ cue }) => `${cue.member ?? 'A member'} is paused.`,
     description: (context) =>
       `To the other members, a paused process looks like a crashed one. ${describeQuorum(context)}`,
+    panel: logPanel,
+  },
+  {
+    scene: 'stepped down',
+    headline: () => 'The leader has lost quorum and steps down.',
+    description: (context) =>
+      `${context.cue.member ?? 'It'} cannot reach a majority, so it cannot commit anything. ${describeQuorum(context)}`,
+    panel: logPanel,
+  },
+  {
+    scene: 'disk healed',
+    headline: ({ cue }) => `The disk of ${cue.member ?? 'a member'} is fast again.`,
+    description: () => 'The member was up the whole time. Only its log writes were delayed.',
     panel: logPanel,
   },
   {
@@ -123,6 +132,25 @@ export const memberCaptions: readonly MemberCaptionTemplate[] = [
     headline: () => 'Replication has caught up.',
     description: () => 'Drag the timeline to the right to review what happened.',
     panel: logPanel,
+  },
+  {
+    scene: 'compacted',
+    headline: ({ cue }) => `Compacted at revision ${cue.revision ?? 0}.`,
+    description: () =>
+      'The store keeps the current value of each key. Older values and deleted keys, now gray, are discarded.',
+  },
+  {
+    scene: 'snapshot',
+    headline: ({ cue }) => `Snapshot taken at revision ${cue.revision ?? 0}.`,
+    description: ({ cue }) =>
+      `${cue.member ?? 'A member'} sends a copy of the whole store to the client. Later writes are not in it.`,
+  },
+  {
+    scene: 'restored',
+    headline: ({ cue: { restore } }) =>
+      `Restored from ${restore?.fileName ?? 'a snapshot'} at revision ${restore?.snapshotRevision ?? 0}.`,
+    description: ({ cue: { restore } }) =>
+      `The store continues at revision ${restore?.revision ?? 0}. It skips ahead so that no client sees a revision number reused for different data.`,
   },
   {
     scene: 'busy',

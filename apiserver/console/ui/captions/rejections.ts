@@ -1,30 +1,35 @@
 // Captions for rejected requests, with the reason and the error that the client prints.
-import { isInteractive, isWrite } from './client-kinds.js';
-import { statusReasons } from './kubectl-commands.js';
-import { big, plain, errorLine, terminal, type DetailPanel } from './detail-panel.js';
-import { formatDuration, kindOf, describeObject, subjectOf, requesterName } from './format.js';
+import { isWrite } from './client-kinds.js';
+import { formatStatusLine, keyOfRequest } from './http.js';
+import { errorLine, httpPanel, type DetailPanel } from './detail-panel.js';
+import { hasQuorum } from '../view-model/members.js';
+import {
+  describeAvailability,
+  formatDuration,
+  describeObject,
+  subjectOf,
+  requesterName,
+} from './format.js';
 import type { RequestCaptionContext, RequestCaptionTemplate } from './types.js';
 
 const code = ({ request }: RequestCaptionContext): number => request.response?.code ?? 0;
 /** Shortens the error message. The object's name is already on screen. */
 const message = ({ request }: RequestCaptionContext): string =>
   (request.response?.message ?? '')
-    .replace(/^Operation cannot be fulfilled on [^:]+:/, '…')
-    .replace(/; please apply your changes to the latest version.*$/, '; …');
+    .replace(/^Operation cannot be fulfilled on [^:]+: /, '')
+    .replace(/; please apply your changes to the latest version.*$/, '');
 
-const panel = (context: RequestCaptionContext): DetailPanel => {
-  const { request } = context;
-  const text = `Error from server (${statusReasons[code(context)] ?? code(context)}): ${message(context)}`;
-  if (isInteractive(request)) return terminal(request, errorLine(text));
-  return big(plain(`${request.method} ${request.path}`), errorLine(text));
-};
+const panel = (context: RequestCaptionContext): DetailPanel =>
+  httpPanel(
+    context.request,
+    errorLine(`${formatStatusLine(context.request)}: ${message(context)}`),
+  );
 
 export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
   {
     scene: 'rejected',
     when: (context) => code(context) === 409 && /already exists/.test(message(context)),
-    headline: ({ request }) =>
-      `${kindOf(request.plural)} ${request.name} already exists.`.replace('  ', ' '),
+    headline: ({ request }) => `${describeObject(request)} already exists.`,
     description: () =>
       'A create succeeds only if the key does not exist. The stored object is unchanged.',
     panel,
@@ -37,15 +42,13 @@ export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
       const revision = history?.states.findLast(
         (state) => state.revision <= frame.revision,
       )?.revision;
-      return revision === undefined
-        ? 'Conflict: the object has changed.'
-        : `Conflict: the key is at revision ${revision}.`;
+      const sent = request.response?.expected;
+      return revision === undefined || sent === undefined
+        ? '409 Conflict: the object has changed.'
+        : `409 Conflict: resourceVersion ${sent} is not ${revision}.`;
     },
-    description: ({ request }) => {
-      const copy = request.response?.expected;
-      const read = copy === undefined ? '' : `${subjectOf(request)} sent resourceVersion ${copy}. `;
-      return `${read}The write would overwrite a newer change, so it is rejected.`;
-    },
+    description: () =>
+      'The key has changed since the client read it. The write would undo that change, so it is rejected.',
     panel,
   },
   {
@@ -83,12 +86,22 @@ export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
   },
   {
     scene: 'rejected',
+    when: (context) => code(context) >= 500 && !hasQuorum(context.members),
+    headline: ({ members }) => `No quorum: ${describeAvailability(members)}.`,
+    description: ({ request }) => {
+      if (!isWrite(request))
+        return 'Reads fail too, because one member cannot know that its copy is current.';
+      return request.place === undefined
+        ? 'Without a quorum there is no leader, and nothing can be committed.'
+        : 'The entry is in the log but is not committed. It may still be committed when a quorum is back.';
+    },
+    panel,
+  },
+  {
+    scene: 'rejected',
     when: (context) => code(context) === 503 && /no leader/.test(message(context)),
     headline: () => 'The cluster has no leader.',
-    description: ({ members, request }) =>
-      request.place === undefined
-        ? `An election needs a quorum: more than half of the ${members.length} members. Recover a member, then retry.`
-        : 'The entry is in the log but is not committed. It may still be committed when a quorum is back.',
+    description: () => 'The election has not finished in time. The client can retry.',
     panel,
   },
   {
@@ -106,14 +119,3 @@ export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
     panel,
   },
 ];
-
-/**
- * Derives the key from the request, because a stale resourceVersion is rejected before any
- * transaction names the key.
- */
-export const keyOfRequest = ({
-  plural,
-  namespace,
-  name,
-}: RequestCaptionContext['request']): string =>
-  ['/registry', plural, namespace, name].filter((part) => part !== '').join('/');

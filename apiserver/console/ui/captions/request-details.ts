@@ -2,7 +2,7 @@
 // entry, notified watchers and timings.
 import { revisionOf } from '../state/entry-revisions.js';
 import { requestStages, type RequestStage } from '../../events.js';
-import { formatCommand, formatOutcome } from './kubectl-commands.js';
+import { formatRequestLine, formatStatusLine } from './http.js';
 import { dim, plain, transactionPanel, formatYamlDiff, type PanelLine } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
 import { formatDuration, requesterName } from './format.js';
@@ -92,9 +92,9 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
         ];
   const written = txn ? [...transactionPanel(request).columns.flat(), dim(' '), ...entry] : [];
   return {
-    headline: formatCommand(request),
+    headline: formatRequestLine(request),
     description: response
-      ? `${formatOutcome(request)}, after ${formatDuration(response.at - at)}.`
+      ? `${formatStatusLine(request)}, after ${formatDuration(response.at - at)}.`
       : 'There is no response yet.',
     sheet: {
       lists: [

@@ -1,7 +1,7 @@
 // Captions for each stage of a request, from the command to the response.
-import { shellQuote } from '../../../apimachinery/shell-quote.js';
+
 import { isInteractive } from './client-kinds.js';
-import { formatCommand, formatOutcome } from './kubectl-commands.js';
+import { formatStatusLine, keyOfRequest } from './http.js';
 import {
   added,
   big,
@@ -10,9 +10,10 @@ import {
   inColumns,
   plain,
   errorLine,
-  terminal,
+  httpPanel,
   transactionPanel,
   formatYamlDiff,
+  type DetailPanel,
 } from './detail-panel.js';
 import { quorumSize } from '../view-model/members.js';
 import {
@@ -30,18 +31,29 @@ import { rejectionCaptions } from './rejections.js';
 
 const isStatus = ({ request }: RequestCaptionContext): boolean =>
   /\/status(?:\?|$)/.test(request.path);
-/** Longer paths are shortened from the start, so that they do not need a line of their own. */
-const maxPathLength = 46;
-function formatRequestLine({ request }: RequestCaptionContext): string {
-  const [path = ''] = request.path.split('?');
-  const tail = path.slice(path.indexOf('/namespaces/'));
-  return `${request.method} ${path.length > maxPathLength && tail !== path ? `…${tail}` : path}`;
+
+const describeHttpRequest = (): string => 'The client sends an HTTP request to the API server.';
+
+function describeRead({ request }: RequestCaptionContext): string {
+  const revision = /^\/at\/(\d+)\//.exec(request.path)?.[1];
+  if (revision !== undefined)
+    return `The value comes from the store’s history, as of revision ${revision}.`;
+  return request.verb === 'list' && request.name === ''
+    ? `A list is a range read of the keys under \`${keyOfRequest(request)}\`. It creates no revision.`
+    : 'A read adds no log entry and creates no revision.';
 }
 
-const describeHttpRequest = (context: RequestCaptionContext): string => {
-  const from = / -f /.test(formatCommand(context.request)) ? 'file' : 'command';
-  return `The ${from} becomes an API server request: \`${formatRequestLine(context)}\``;
-};
+function appliedPanel({ eventStore, request, revision }: RequestCaptionContext): DetailPanel {
+  const key = request.txn?.key ?? '';
+  const state = eventStore.key(key)?.states.find((each) => each.revision === revision);
+  if (state === undefined) return big(plain(key));
+  return big(
+    plain(key),
+    state.isDeleted
+      ? errorLine('deleted')
+      : dim(`mod_revision ${revision}, version ${state.version}`),
+  );
+}
 
 export const requestCaptions: readonly RequestCaptionTemplate[] = [
   {
@@ -50,7 +62,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     headline: () => 'A controller updates a status.',
     description: ({ request }) =>
       `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
-    panel: (context) => big(plain(formatRequestLine(context))),
+    panel: ({ request }) => httpPanel(request),
   },
   {
     scene: 'request',
@@ -59,7 +71,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
       `A controller ${verbPhrases[request.verb] ?? 'updates'} ${describeTarget(request)}.`,
     description: ({ request }) =>
       `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
-    panel: (context) => big(plain(formatRequestLine(context))),
+    panel: ({ request }) => httpPanel(request),
   },
   {
     scene: 'request',
@@ -67,21 +79,21 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     headline: ({ request, summary }) =>
       `${subjectOf(request)} requests ${summary.split(',')[0] ?? ''}.`,
     description: describeHttpRequest,
-    panel: ({ request }) => terminal(request),
+    panel: ({ request }) => httpPanel(request),
   },
   {
     scene: 'request',
     headline: ({ request }) =>
       `${subjectOf(request)} ${verbPhrases[request.verb] ?? 'updates'} ${describeTarget(request)}.`,
     description: describeHttpRequest,
-    panel: ({ request }) => terminal(request),
+    panel: ({ request }) => httpPanel(request),
   },
   {
     scene: 'auth',
     headline: () => 'Authentication and authorization',
     description: ({ request }) =>
       `The API server identifies the user, \`${request.user ?? 'unknown'}\`, and checks the permission to ${request.verb} ${request.plural}.`,
-    panel: ({ request }) => terminal(request),
+    panel: ({ request }) => httpPanel(request),
   },
   {
     scene: 'defaulted',
@@ -142,11 +154,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
       members.length > 1
         ? 'Each member applies the entry to its own copy of the key-value store.'
         : 'The entry is applied to the key-value store.',
-    panel: (context) =>
-      big(
-        plain(`$ etcdctl get ${shellQuote(context.request.txn?.key ?? '')}`),
-        dim(`revision ${context.revision}  ${context.summary}`),
-      ),
+    panel: appliedPanel,
   },
   {
     scene: 'delivered',
@@ -162,30 +170,30 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
   {
     scene: 'response',
     headline: ({ request }) =>
-      `${subjectOf(request)} gets a response in ${formatDuration((request.response?.at ?? 0) - request.at)}.`,
+      `${formatStatusLine(request)} in ${formatDuration((request.response?.at ?? 0) - request.at)}.`,
     description: () =>
       'The request is complete. Each change to a key is a dot in the store’s history.',
-    panel: ({ request }) => terminal(request, added(formatOutcome(request))),
+    panel: ({ request }) => httpPanel(request, added(formatStatusLine(request))),
   },
   {
     scene: 'read',
     when: ({ request }) => request.verb === 'watch' && (request.response?.code ?? 0) >= 400,
     headline: ({ request }) => `${subjectOf(request)} asks to watch ${request.plural}.`,
     description: () => 'A watch can name a resourceVersion to receive the changes after it.',
-    panel: ({ request }) => terminal(request),
+    panel: ({ request }) => httpPanel(request),
   },
   {
     scene: 'read',
     when: ({ request }) => request.verb === 'watch',
     headline: ({ request }) => `${subjectOf(request)} watches ${request.plural}.`,
     description: () => 'The request stays open, and the API server sends an event for each change.',
-    panel: ({ request }) => terminal(request),
+    panel: ({ request }) => httpPanel(request),
   },
   {
     scene: 'read',
     headline: ({ request }) => `${subjectOf(request)} reads ${describeObject(request)}.`,
-    description: () => 'A read adds no log entry and creates no revision.',
-    panel: ({ request }) => terminal(request),
+    description: describeRead,
+    panel: ({ request }) => httpPanel(request),
   },
   pausedCaption,
   disconnectedCaption,
@@ -194,7 +202,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     headline: ({ request }) => `${subjectOf(request)} waits for a leader.`,
     description: ({ members }) =>
       `The request cannot continue until a quorum of ${numberWord(quorumSize(members.length))} members elects a leader.`,
-    panel: ({ request }) => terminal(request, dim('▏')),
+    panel: ({ request }) => httpPanel(request),
   },
   {
     scene: 'no quorum',
@@ -208,7 +216,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     headline: ({ request }) => `${subjectOf(request)} gets no response.`,
     description: ({ request }) =>
       `The connection to ${request.member} closed. The client cannot tell whether the write was committed.`,
-    panel: ({ request }) => terminal(request, errorLine('error: the connection was closed')),
+    panel: ({ request }) => httpPanel(request, errorLine('connection closed')),
   },
   ...rejectionCaptions,
 ];

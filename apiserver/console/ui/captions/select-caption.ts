@@ -16,11 +16,10 @@ const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hel
 const introCaption = (frame: Frame, kubeconfig?: string): Caption => ({
   headline: 'How Kubernetes stores its data',
   description:
-    'Requests pass through the API server (right) into an etcd-compatible store.\n' +
-    'A dot is a change to a key. A square is a Raft log entry. To start, open Lessons.',
+    'A request passes through the API server into a key-value store that works like etcd. The store replicates each write through a Raft log.',
   panel:
     kubeconfig === undefined
-      ? big(plain('$ ▏'), dim(pluralize(frame.others.count + frame.rows.length, 'key')))
+      ? big(dim(pluralize(frame.others.count + frame.rows.length, 'key')))
       : inColumns([plain(`$ export KUBECONFIG=${kubeconfig}`), plain(`$ ${firstCommand}`)]),
 });
 

@@ -3,7 +3,7 @@
 import { shellQuote } from '../../../apimachinery/shell-quote.js';
 import type { SelectedItem } from '../state/selection.js';
 import type { KeyResponse } from '../state/api-types.js';
-import { formatCommand } from './kubectl-commands.js';
+import { formatRequestLine } from './http.js';
 import {
   added,
   big,
@@ -123,6 +123,13 @@ export function keyCaption(
     const lines = what === 'changed' ? formatYamlDiff(changes).slice(0, maxDiffLines) : [];
     return { revision, what: `${what}${attribution(revision)}`, lines };
   });
+  // After a compaction, only the last change may be known.
+  if (past.length === 0)
+    past.push({
+      revision: mod,
+      what: mod === create ? 'created' : 'changed; earlier changes were compacted',
+      lines: [],
+    });
   return {
     headline,
     description: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leased}`,
@@ -143,7 +150,7 @@ export function columnCaption(eventStore: EventStore, place: number): SelectionC
   const revision = column?.revision;
   const record = eventStore.revisions.get(revision ?? -1);
   const request = eventStore.requests.get(column?.request ?? '');
-  const command = request ? [plain(`$ ${formatCommand(request)}`)] : [];
+  const command = request ? [plain(formatRequestLine(request))] : [];
   const signs = { put: added, delete: errorLine };
   const keys = (record?.changes ?? []).map(({ key, type, version }) =>
     signs[type](`${type === 'delete' ? '-' : version === 1 ? '+' : '~'} ${shortKey(key)}`),
@@ -153,7 +160,7 @@ export function columnCaption(eventStore: EventStore, place: number): SelectionC
   if (revision === undefined) {
     return {
       headline: `Entry ${column?.index ?? ''} changes no key.`,
-      description: `It belongs to term ${column?.term ?? 0}. Some entries create no revision, such as a new leader’s first entry.`,
+      description: `It belongs to term ${column?.term ?? 0}. Some entries create no revision, such as a new leader’s first entry, a compaction or a member’s announcement of its address.`,
     };
   }
   return {

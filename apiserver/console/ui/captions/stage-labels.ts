@@ -1,7 +1,7 @@
 // The labels of the request stages: a title, and a note with the result once the request has
 // reached the stage.
 import type { RequestStage } from '../../events.js';
-import { formatCommand, formatOutcome } from './kubectl-commands.js';
+import { formatStatusLine } from './http.js';
 import { pluralize, requesterName } from './format.js';
 import type { RequestPosition } from '../view-model/request-position.js';
 
@@ -21,21 +21,30 @@ export function stageNote(
   { request, hasResponse, isRejected, to }: RequestPosition,
 ): string {
   const { txn, response, defaulted = [], verb, plural, passed } = request;
-  // A rejected request has not passed the stage that rejected it.
-  const isRejectedHere = isRejected && response !== undefined && passed[stage] === undefined;
+  const code = response?.code ?? 0;
+  // Other errors, such as a conflict or a lost quorum, are not decisions of these stages.
+  const isRejectedHere = isRejected && passed[stage] === undefined;
+  if (
+    isRejectedHere &&
+    ![400, 401, 403, 422].includes(code) &&
+    stage !== 'client' &&
+    stage !== 'transaction'
+  )
+    return '';
   switch (stage) {
     case 'client':
-      return hasResponse ? formatOutcome(request) : formatCommand(request);
+      return hasResponse ? formatStatusLine(request) : `${verb} ${plural}`;
     case 'auth':
       if (isRejectedHere) return `denied: ${verb} ${plural}`;
       return to === 'auth' ? `checking ${requesterName(request)}` : `allowed: ${verb} ${plural}`;
     case 'admission':
       if (isRejectedHere) return 'rejected';
-      return defaulted.length === 0 ? 'no changes' : `${pluralize(defaulted.length, 'field')} set`;
+      return defaulted.length === 0 ? 'passed' : `${pluralize(defaulted.length, 'field')} set`;
     case 'validation':
       return isRejectedHere ? 'failed' : to === 'validation' ? 'checking' : 'passed';
     case 'transaction':
-      if (txn === undefined) return response?.expected ? `if at revision ${response.expected}` : '';
+      if (txn === undefined)
+        return response?.expected ? `not at revision ${response.expected}` : '';
       return `${txn.expected === 0 ? 'if the key is absent' : `if at revision ${txn.expected}`}: ${txn.deletes ? 'delete' : 'put'}`;
   }
 }

@@ -13,14 +13,6 @@ export interface Caption {
   readonly panel?: DetailPanel | undefined;
 }
 
-/** A lesson's replacement for the caption, with the command to show at the prompt. */
-export interface LessonCaption {
-  readonly headline: string;
-  readonly description: string;
-  readonly command?: string;
-  readonly isDone: boolean;
-}
-
 /** The data that a caption is built from. */
 export interface CaptionContext {
   readonly eventStore: EventStore;

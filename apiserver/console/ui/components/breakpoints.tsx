@@ -1,15 +1,8 @@
 // The state of the write breakpoints, shared by both views. A breakpoint is unset, armed for the
 // next write, or holding a paused write.
-import { breakpoints, type Breakpoint } from '../../events.js';
+import { breakpointNames, breakpoints, type Breakpoint } from '../../events.js';
 import type { AppState } from '../state/app-state.js';
 import type { TimelineContext } from './timeline/context.js';
-
-export const breakpointNames: Readonly<Record<Breakpoint, string>> = {
-  admission: 'admission',
-  transaction: 'the transaction',
-  disk: 'the leader’s log write',
-  followers: 'the followers reply',
-};
 
 export interface BreakpointState {
   readonly breakpoint: Breakpoint;
@@ -19,7 +12,7 @@ export interface BreakpointState {
   readonly label: string;
 }
 
-/** Returns no breakpoints if the console is read-only. */
+/** Returns none if the console is read-only, and no open ones before a lesson introduces them. */
 export function getBreakpointStates({
   app,
   layout,
@@ -40,7 +33,8 @@ export function getBreakpointStates({
       const open = isClosed ? 'no leader' : 'hold here';
       const label = isHeld ? 'release' : isArmed ? 'holds the next write' : open;
       return { breakpoint, isHeld, isBlocking, label };
-    });
+    })
+    .filter(({ isBlocking }) => isBlocking || app.controls.isVisible('hold'));
 }
 
 /** Returns the props that make an SVG group behave like a button. */

@@ -1,8 +1,8 @@
-// The caption area: a headline, an explanation and a detail panel. Selections, the key browser and
-// lessons use the same area.
-import { formatCommand } from '../captions/kubectl-commands.js';
+// The caption area: a headline, an explanation and a detail panel. Selections and the key browser
+// use the same area.
+import { formatRequestLine } from '../captions/http.js';
 import type { AppState } from '../state/app-state.js';
-import { plain, type DetailPanel, type PanelLine } from '../captions/detail-panel.js';
+import { type DetailPanel } from '../captions/detail-panel.js';
 import { FaultButtons } from './fault-buttons.js';
 import { helpCaption } from '../captions/keyboard-help.js';
 import { PausedWriteControls } from './paused-write.js';
@@ -69,13 +69,7 @@ function currentCaption(app: AppState): SelectionCaption {
           : `Type to filter the keys, or click a prefix to open it.${scroll}`,
     };
   }
-  const lesson = app.lesson.value;
-  if (lesson && !frame.active && app.isLive.value) {
-    const { headline, description, command, isDone } = lesson;
-    if (command === undefined) return { headline, description };
-    const line: PanelLine = isDone ? { text: `✓ ${command}`, tone: 'new' } : plain(`$ ${command}`);
-    return { headline, description, panel: { size: 'big', columns: [[line]] } };
-  }
+
   const isPast = !app.isPlaying.value && frame.cue === undefined && frame.revision > 0;
   return isPast
     ? historyCaption(frame, app.hello.value?.oldestRevision)
@@ -87,13 +81,13 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
     app.layout.value;
   useKeyDetails(app);
   const caption = currentCaption(app);
-  const top = isNarrow ? 18 : places.client - 22;
+  const top = isNarrow ? 18 : places.client - 18;
   const hasSheet = caption.sheet !== undefined;
   const showsFlow = app.isFlowView.value && !app.selection.value;
   const isOpen = app.filter.value !== undefined;
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
   // marker.
-  const captionWidth = isNarrow || hasSheet || showsFlow ? width - 2 * pad : now - pad - 70;
+  const captionWidth = isNarrow || hasSheet || showsFlow ? width - 2 * pad : now - pad - 90;
   const end = hasSheet ? bar : (watchers[0] ?? ruler);
   const style = {
     left: `${pad}px`,
@@ -133,13 +127,13 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
 }
 
 /**
- * The detail panel of the request flow view. It omits the command, which that view already shows.
+ * The detail panel of the request flow view. It omits the request line, which that view already shows.
  */
 function FlowDetailPanel({ app, panel }: { readonly app: AppState; readonly panel: DetailPanel }) {
   const layout = app.layout.value;
   const { top, width, height } = computeFlowLayout(layout).panel;
   const request = app.frame.value.active?.request;
-  const command = request ? `$ ${formatCommand(request)}` : '';
+  const command = request ? formatRequestLine(request) : '';
   const columns = panel.columns.map((lines) => lines.filter(({ text }) => text !== command));
   return (
     <div

@@ -9,6 +9,14 @@ export class Controls {
   /** The User-Agent prefix of the client whose next write is paused. */
   readonly client = signal('kubectl');
 
+  /** The kinds of control that a lesson has introduced. */
+  readonly introduced = signal<ReadonlySet<string>>(new Set());
+  readonly showsAll = signal(false);
+
+  isVisible(kind: 'hold' | 'fault'): boolean {
+    return this.showsAll.value || this.introduced.value.has(kind);
+  }
+
   async send(command: ControlCommand): Promise<void> {
     const headers = { 'Content-Type': 'application/json' };
     const init = { method: 'POST', headers, body: JSON.stringify(command) };

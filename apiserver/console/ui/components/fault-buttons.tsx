@@ -37,7 +37,7 @@ function MemberControls({ app, member, place }: MemberControlsProps) {
     const progress = Math.min(1, silenceMs / (electionTimeoutMs || 1000));
     return (
       <div class="member-controls election-timer shown" style={place}>
-        no heartbeat for {Math.round(silenceMs)} ms
+        no heartbeat
         <progress value={progress} max={1} aria-label={`Election timeout of ${name}`} />
       </div>
     );
@@ -68,6 +68,7 @@ export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'place'>
       </button>
     );
   }
+  if (!app.controls.isVisible('fault')) return null;
   const possible = faults.filter(
     (fault) => hello.canKill || (fault !== 'kill' && fault !== 'pause'),
   );

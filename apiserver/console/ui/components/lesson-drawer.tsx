@@ -4,7 +4,13 @@ import { useEffect, useRef } from 'preact/hooks';
 import { lessons as all } from '../../lessons/lessons.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
-import { CopyableCommand, InlineMarkdown, CurrentStep, FinishedStep } from './lesson-step.js';
+import {
+  CopyableCommand,
+  InlineMarkdown,
+  CurrentStep,
+  FinishedStep,
+  LatencyTable,
+} from './lesson-step.js';
 
 interface DrawerProps {
   readonly app: AppState;
@@ -12,15 +18,15 @@ interface DrawerProps {
 }
 
 export function LessonDrawer({ app, lessons }: DrawerProps) {
-  const drawer = useRef<HTMLElement>(null);
+  const content = useRef<HTMLDivElement>(null);
   const now = lessons.now.value;
   const isOpen = lessons.isOpen.value;
   useEffect(() => {
-    drawer.current?.scrollTo({ top: now?.step ? drawer.current.scrollHeight : 0 });
+    // Start at the result of the last step, which the next instruction follows.
+    const results = content.current?.querySelectorAll<HTMLElement>('.done') ?? [];
+    content.current?.scrollTo({ top: ([...results].at(-1)?.offsetTop ?? 0) - 8 });
   }, [isOpen, now?.progress, now?.step]);
-  useEffect(() => {
-    if (isOpen) drawer.current?.focus();
-  }, [isOpen]);
+
   if (!isOpen) return null;
   const onKeyDown = (event: KeyboardEvent): void => {
     // Keep key presses in the drawer from triggering the page's shortcuts.
@@ -30,14 +36,17 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
   return (
     <aside
       id="lessons"
-      ref={drawer}
-      tabIndex={-1}
+
       aria-label="Lessons"
       class={app.isProjector.value ? 'large' : ''}
       onKeyDown={onKeyDown}
     >
       <DrawerNav lessons={lessons} />
-      {now ? <LessonView app={app} lessons={lessons} /> : <LessonList lessons={lessons} />}
+      <h2>{now?.progress.lesson.title ?? 'Lessons'}</h2>
+      <div class="content" ref={content}>
+        {now ? <LessonView app={app} lessons={lessons} /> : <LessonList lessons={lessons} />}
+      </div>
+      {now?.progress.lesson.measures && <LatencyTable lessons={lessons} />}
     </aside>
   );
 }
@@ -72,13 +81,12 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
 
 const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
   <>
-    <h2>How Kubernetes stores its data</h2>
     <p>
       Run commands and see what the API server and its etcd-compatible store do. First, open a
       second terminal and paste the lines that were printed with the address of this page.
     </p>
     <ol>
-      {all.map(({ title, minutes }) => (
+      {all.map(({ title, minutes }, n) => (
         <li key={title}>
           <button
             type="button"
@@ -86,7 +94,9 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
               lessons.select(title);
             }}
           >
-            <b>{title}</b>
+            <b>
+              {n + 1}. {title}
+            </b>
             <span>{lessons.done.value.has(title) ? '✓ done' : `${minutes} min`}</span>
           </button>
         </li>
@@ -104,7 +114,6 @@ function LessonView({ app, lessons }: DrawerProps) {
   const isUnsupported = lesson.needs !== undefined && !(canKill && members.length >= 3);
   return (
     <>
-      <h2>{lesson.title}</h2>
       <p>
         <b>Goal:</b> {lesson.goal}
       </p>
@@ -149,7 +158,7 @@ function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
       )}
       {lesson?.cleanup !== undefined && (
         <>
-          <p>To delete the objects that this lesson created:</p>
+          <p>To delete what this lesson created:</p>
           <CopyableCommand text={lesson.cleanup} />
         </>
       )}

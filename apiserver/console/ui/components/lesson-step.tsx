@@ -4,7 +4,7 @@ import { useRef, useState } from 'preact/hooks';
 import type { LessonStep } from '../../lessons/lesson.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
-import { formatDuration, formatBytes } from '../captions/format.js';
+import { formatDuration } from '../captions/format.js';
 
 interface CurrentStepProps {
   readonly app: AppState;
@@ -45,7 +45,6 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
           skip
         </button>
       </p>
-      {lessons.now.value?.progress.lesson.measures && <LastWriteLatency lessons={lessons} />}
     </section>
   );
 }
@@ -59,24 +58,33 @@ interface FinishedStepProps {
 /** Renders a finished step. Its conclusion is omitted if the step was skipped. */
 export const FinishedStep = ({ step, isLast, isSkipped }: FinishedStepProps) => (
   <section class={isLast && !isSkipped ? 'done last' : 'done'}>
-    <pre>
+    <pre class="summary">
       {isSkipped ? '–' : '✓'} {step.command}
     </pre>
     <p>{isSkipped ? 'Skipped.' : <InlineMarkdown text={step.after} />}</p>
+    {isLast && step.etcdctl && (
+      <>
+        <p>{step.etcdctl.purpose}</p>
+        <CopyableCommand text={step.etcdctl.command} />
+      </>
+    )}
   </section>
 );
 
-function LastWriteLatency({ lessons }: { readonly lessons: LessonsState }) {
-  const last = lessons.measured.value;
-  if (last === undefined) return null;
+export function LatencyTable({ lessons }: { readonly lessons: LessonsState }) {
+  const rows = lessons.measured.value;
+  if (rows.length === 0) return null;
   return (
-    <p class="time">
-      <b>{formatDuration(last.ms)}</b>
-      <span>
-        for your last write, {formatBytes(last.bytes)}. Time to commit: {formatDuration(last.logMs)}
-        .
-      </span>
-    </p>
+    <table aria-label="Measured latency">
+      <tbody>
+        {rows.map(({ name, count, from, ms }) => (
+          <tr key={from}>
+            <td>{count === 1 ? name : `${name}, ${count} writes`}</td>
+            <td>{formatDuration(ms)}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
   );
 }
 

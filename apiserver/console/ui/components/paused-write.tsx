@@ -2,7 +2,7 @@
 // paused.
 import { clientNameOf } from '../captions/client-kinds.js';
 import type { AppState } from '../state/app-state.js';
-import { breakpointNames } from './breakpoints.js';
+import { breakpointNames } from '../../events.js';
 import { breakpointAt } from '../view-model/request-position.js';
 
 export function PausedWriteControls({ app }: { readonly app: AppState }) {

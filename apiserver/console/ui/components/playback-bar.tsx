@@ -1,5 +1,7 @@
 // The playback bar: play and step buttons, the time slider with its chapters, the speed, and
 // display options.
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { widthOf } from './truncate-text.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { chapters } from '../playback/chapters.js';
@@ -153,11 +155,17 @@ function TimeSlider({ app }: { readonly app: AppState }) {
   );
   const first = schedule.start - older;
   const toPercent = (at: number): string => `${(Math.max(0, at - first) / (end - first)) * 100}%`;
-  const { width, isNarrow } = app.layout.value;
-  const marks = isNarrow ? [] : chapters(schedule, eventStore, { first, end, width: width - 560 });
+  const { text, isNarrow } = app.layout.value;
+  const slider = useRef<HTMLDivElement>(null);
+  const [width, setWidth] = useState(0);
+  useLayoutEffect(() => {
+    setWidth(slider.current?.clientWidth ?? 0);
+  }, [app.layout.value]);
+  const range = { first, end, width, widthOf: (title: string) => widthOf(title, Infinity, text) };
+  const marks = isNarrow ? [] : chapters(schedule, eventStore, range);
   const current = marks.findLast(({ from }) => from <= shown + 0.01);
   return (
-    <div id="time">
+    <div id="time" ref={slider}>
       <input
         type="range"
         aria-label="Time"

@@ -14,9 +14,9 @@ interface SliderRange {
   readonly end: number;
   /** The width of the whole slider. */
   readonly width: number;
+  readonly widthOf: (title: string) => number;
 }
 
-const letterWidth = 8.5;
 const gap = 18;
 
 function titleOf(
@@ -30,11 +30,15 @@ function titleOf(
     case 'rejected':
       return request?.response?.code === 409 ? 'Conflict' : 'Rejected';
     case 'fault': {
-      const wasLeader =
-        eventStore.member(member ?? '').raftStatuses.findLast((raftStatus) => raftStatus.at <= at)
-          ?.role === 'leader';
-      return wasLeader ? 'Leader fault' : `${member ?? ''} fault`;
+      const state = eventStore.member(member ?? '').states.findLast((each) => each.at <= at)?.state;
+      return `${member ?? ''} ${state === 'slow disk' ? 'slow' : (state ?? '')}`;
     }
+    case 'compacted':
+      return 'Compaction';
+    case 'snapshot':
+      return 'Snapshot';
+    case 'restored':
+      return 'Restore';
     case 'recovered':
       return 'Recovery';
     case 'busy':
@@ -53,7 +57,7 @@ export function chapters(
   eventStore: EventStore,
   range: SliderRange,
 ): readonly Chapter[] {
-  const { first, end, width } = range;
+  const { first, end, width, widthOf } = range;
   const newest = cues.slice(-500).reverse();
   const found: (Chapter & { readonly x: number; readonly labelWidth: number })[] = [];
   for (const cue of [
@@ -63,7 +67,7 @@ export function chapters(
     const title = titleOf(cue, eventStore);
     if (title === undefined) continue;
     const x = ((cue.from - first) / (end - first)) * width;
-    const labelWidth = title.length * letterWidth + gap;
+    const labelWidth = widthOf(title) + gap;
     const isFree = found.every(
       (other) => x + labelWidth <= other.x || other.x + other.labelWidth <= x,
     );

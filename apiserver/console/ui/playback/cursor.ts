@@ -46,6 +46,11 @@ export class PlaybackCursor {
     if (this.#dwellSeconds > 0 || at - this.#real >= knotEveryMs) this.#knotHere();
   }
 
+  /** Corrects the backlog for a viewer who has skipped ahead or plays faster. */
+  limitBacklog(seconds: number): void {
+    this.#backlogSeconds = Math.min(this.#backlogSeconds, seconds);
+  }
+
   /** Delays the next event by at least this many seconds of playback. */
   dwell(seconds: number): void {
     if (seconds <= 0) return;

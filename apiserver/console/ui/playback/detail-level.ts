@@ -1,7 +1,8 @@
 // Chooses how much of a request to narrate and how long to dwell on each step. The first write is
 // shown in full, later writes more quickly, and controllers' writes briefly. Detail drops when
-// playback falls behind.
+// playback falls behind. In a lesson, only the stages that it is about get captions.
 import type { Breakpoint, Time } from '../../events.js';
+import type { LessonFocus } from '../../lessons/lesson.js';
 import { isBackgroundNoise, isInteractive, isWrite } from '../captions/client-kinds.js';
 import type { EventStore } from '../state/event-store.js';
 import type { Scene, RequestTrack } from './schedule.js';
@@ -9,8 +10,9 @@ import type { RequestRecord } from '../state/records.js';
 
 /**
  * `hurried` shows only the start and end of a user's write, and `brief` only the start of a write.
+ * A lesson's focus shows only the stages that the lesson is about.
  */
-export type DetailLevel = 'first' | 'later' | 'hurried' | 'brief' | 'read';
+export type DetailLevel = 'first' | 'later' | 'hurried' | 'brief' | 'read' | LessonFocus;
 
 /**
  * Dwell times in seconds, for the first write and for later ones. If a dwell is too short to read,
@@ -31,7 +33,7 @@ const dwellSeconds: Partial<Record<Scene, readonly [number, number]>> = {
 const minReadableSeconds = 1;
 /** Returns the dwell time for each member's disk write. */
 export const diskDwellSeconds = (detailLevel?: DetailLevel): number =>
-  detailLevel === 'brief' || detailLevel === 'hurried' ? 0.12 : 0.35;
+  detailLevel === 'first' || detailLevel === 'later' || detailLevel === 'raft' ? 0.35 : 0.12;
 /** The fraction of the dwell time that is used at the `brief` level. */
 const briefFactor = 0.4;
 const maxBacklogSeconds = { whole: 12, program: 16, brief: 25 };
@@ -40,6 +42,7 @@ const maxBacklogSeconds = { whole: 12, program: 16, brief: 25 };
  * command.
  */
 export const sameCommandMs = 110;
+const afterDeleteMs = 1_000;
 
 export interface NarratedRequest {
   readonly track: RequestTrack;
@@ -56,7 +59,12 @@ export interface NarratedRequest {
 const captionedScenes: Partial<Record<DetailLevel, readonly Scene[]>> = {
   hurried: ['request', 'response'],
   brief: ['request'],
+  'api-server': ['request', 'defaulted', 'response'],
+  store: ['request', 'revision', 'delivered'],
+  raft: ['request', 'appended', 'committed'],
 };
+const focusedDwellSeconds = 1.4;
+const skippedDwellSeconds = 0.12;
 
 /** The dwell for the admission step if no fields were changed. */
 export const emptyDwell = { seconds: 0.5, isReadable: false };
@@ -65,6 +73,10 @@ export function getDwell(
   scene: Scene,
   detailLevel: DetailLevel,
 ): { readonly seconds: number; readonly isReadable: boolean } {
+  if (detailLevel === 'api-server' || detailLevel === 'store' || detailLevel === 'raft') {
+    const isReadable = captionedScenes[detailLevel]?.includes(scene) === true;
+    return { seconds: isReadable ? focusedDwellSeconds : skippedDwellSeconds, isReadable };
+  }
   const [first, later] = dwellSeconds[scene] ?? [2, 2];
   const seconds = detailLevel === 'first' ? first : later;
   const isReadable =
@@ -81,8 +93,9 @@ export interface NarrationContext {
   /** The keys that have their own row. */
   readonly rows: readonly string[];
   readonly isBusy: boolean;
-  /** True if no write has been narrated yet. */
+  /** True if no write has been narrated since the focus changed. */
   readonly isFirst: boolean;
+  readonly focus: LessonFocus | undefined;
 }
 
 /** Returns undefined if the request should not be narrated. */
@@ -90,7 +103,7 @@ export function chooseDetailLevel(
   request: RequestRecord,
   now: NarrationContext,
 ): DetailLevel | undefined {
-  const { behind, isBusy, rows, isFirst } = now;
+  const { behind, isBusy, rows, isFirst, focus } = now;
   if (behind > maxBacklogSeconds.brief || isBackgroundNoise(request) || request.plural === '')
     return undefined;
   if (!isWrite(request)) return shouldNarrateRead(request, now) && !isBusy ? 'read' : undefined;
@@ -99,6 +112,7 @@ export function chooseDetailLevel(
     return behind < maxBacklogSeconds.program && isKnown && !isBusy ? 'brief' : undefined;
   }
   if (isBusy) return 'brief';
+  if (focus !== undefined) return focus === 'api-server' && isFirst ? 'first' : focus;
   if (behind > maxBacklogSeconds.whole) return 'hurried';
   return isFirst ? 'first' : 'later';
 }
@@ -107,10 +121,16 @@ function shouldNarrateRead(
   request: RequestRecord,
   { eventStore, behind }: NarrationContext,
 ): boolean {
-  if (!isInteractive(request) || behind > 2) return false;
+  if (!isInteractive(request) || behind > maxBacklogSeconds.whole) return false;
   for (const other of eventStore.requests.values()) {
     const isSame = other.agent === request.agent && other.member === request.member;
     const after = other.at - request.at;
+    // `kubectl delete` reads the object afterwards, to wait until it is gone.
+    const sinceResponse = request.at - (other.response?.at ?? Infinity);
+    const isAfterDelete =
+      other.verb === 'delete' && sinceResponse >= 0 && sinceResponse < afterDeleteMs;
+    if (isSame && isAfterDelete && other.plural === request.plural && request.name !== '')
+      return false;
     if (isSame && after > 0 && after < sameCommandMs && other.plural !== '') return false;
   }
   return true;

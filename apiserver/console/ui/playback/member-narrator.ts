@@ -1,7 +1,7 @@
 // Narrates member events: a fault, missed heartbeats, an election, a new leader and recovery.
 import type { ConsoleEvent, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
-import { lateHeartbeatFraction } from '../view-model/members.js';
+import { hasQuorum, lateHeartbeatFraction, membersAt } from '../view-model/members.js';
 import type { Scene } from './schedule.js';
 import type { MemberStatus } from '../state/records.js';
 import type { PlaybackCursor } from './cursor.js';
@@ -18,6 +18,7 @@ export class MemberNarrator {
   readonly #eventStore: EventStore;
   readonly #cursor: PlaybackCursor;
   #term = 0;
+  #leader: string | undefined;
   #isSilent = false;
   #silentUntil: Time = 0;
   #silenceShown = 0;
@@ -30,8 +31,14 @@ export class MemberNarrator {
   }
 
   /** Returns true if a status event is worth narrating. Most are not. */
-  isNoteworthy({ role, term, sinceHeartbeatMs, electionTimeoutMs, leader }: MemberStatus): boolean {
-    if (role !== 'follower') return role === 'candidate' || term > this.#term;
+  isNoteworthy(status: MemberStatus): boolean {
+    const { member, role, term, sinceHeartbeatMs, electionTimeoutMs, leader } = status;
+    if (member === this.#leader && role !== 'leader') return true;
+    if (role === 'leader') return term > this.#term;
+    // A member that cannot reach a quorum times out again and again, with no result.
+    const isCutOff = this.#stateOf(member) === 'cut off';
+    if (isCutOff || !hasQuorum(membersAt(this.#eventStore, status.at))) return false;
+    if (role === 'candidate') return true;
     const isLeaderHealthy = this.#stateOf(leader) === 'running';
     return (
       sinceHeartbeatMs >
@@ -50,9 +57,16 @@ export class MemberNarrator {
     if (role === 'leader') {
       const isFirst = this.#term === 0;
       this.#term = term;
+      this.#leader = member;
       this.#isSilent = false;
       this.#silenceShown = 0;
       if (!isFirst) this.#narrate('elected', member, 2.6);
+      return;
+    }
+    if (member === this.#leader) {
+      this.#leader = undefined;
+      // A higher term means that another member has called an election.
+      if (term === this.#term) this.#narrate('stepped down', member, 3);
       return;
     }
     if (role === 'candidate') {
@@ -69,11 +83,17 @@ export class MemberNarrator {
     }
   }
 
-  state({ state, member }: Extract<ConsoleEvent, { type: 'state' }>): void {
-    const { states } = this.#eventStore.member(member);
-    const before = states.findLast(({ at }) => at < this.#cursor.now)?.state;
-    if (before === undefined && state === 'running') return;
+  state(event: Extract<ConsoleEvent, { type: 'state' }>): void {
+    const { state, member } = event;
+    if (state === 'down' && member === this.#leader) this.#leader = undefined;
+    const earlier = this.#eventStore.member(member).states.filter(({ at }) => at < event.at);
+    // The first start of a member, as after a restore, is not a recovery.
+    const before = earlier.findLast((each) => each.state !== 'starting')?.state ?? 'running';
     if (state === 'starting' || before === state) return;
+    if (state === 'running' && before === 'slow disk') {
+      this.#narrate('disk healed', member, 2);
+      return;
+    }
     if (state !== 'running') {
       this.#narrate('fault', member, 3);
       return;

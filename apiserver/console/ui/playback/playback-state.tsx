@@ -18,7 +18,7 @@ export class PlaybackState {
   readonly isPlaying = signal(true);
   readonly isLive = signal(true);
   readonly speed = signal<PlaybackSpeed>(
-    playbackSpeeds[0] ?? { label: '1×', of: 'narration', factor: 1 },
+    playbackSpeeds[0] ?? { label: 'Narrated', of: 'narration', factor: 1 },
   );
   /** The underlying position, which advances smoothly even when the displayed position jumps. */
   #at = 0;

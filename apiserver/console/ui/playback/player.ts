@@ -11,13 +11,13 @@ export interface PlaybackSpeed {
 }
 
 export const playbackSpeeds: readonly PlaybackSpeed[] = [
-  { label: '1×', of: 'narration', factor: 1 },
-  { label: '2×', of: 'narration', factor: 2 },
-  { label: '½×', of: 'narration', factor: 0.5 },
-  { label: 'real time', of: 'real', factor: 1 },
-  { label: '1/10', of: 'real', factor: 1 / 10 },
-  { label: '1/100', of: 'real', factor: 1 / 100 },
-  { label: '1/1000', of: 'real', factor: 1 / 1000 },
+  { label: 'Narrated', of: 'narration', factor: 1 },
+  { label: 'Faster', of: 'narration', factor: 2 },
+  { label: 'Slower', of: 'narration', factor: 0.5 },
+  { label: 'Real time', of: 'real', factor: 1 },
+  { label: 'Real ÷ 10', of: 'real', factor: 1 / 10 },
+  { label: 'Real ÷ 100', of: 'real', factor: 1 / 100 },
+  { label: 'Real ÷ 1000', of: 'real', factor: 1 / 1000 },
 ];
 
 /**

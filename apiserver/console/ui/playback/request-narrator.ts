@@ -1,9 +1,10 @@
 // Narrates one request at a time, stage by stage, and dwells on each stage long enough to read its
 // caption. Under load, it shows less detail. Other requests appear only as gray timeline columns.
 import { requestStages, type ConsoleEvent } from '../../events.js';
+import type { LessonFocus } from '../../lessons/lesson.js';
 import { isInteractive, isWrite } from '../captions/client-kinds.js';
 import type { EventStore } from '../state/event-store.js';
-import { isResponsive, leaderOf, quorumSize, membersAt } from '../view-model/members.js';
+import { hasQuorum, leaderOf, membersAt } from '../view-model/members.js';
 import {
   emptyDwell,
   isPausedAt,
@@ -23,6 +24,8 @@ import type { PlaybackCursor } from './cursor.js';
  * still belong to the request.
  */
 const afterResponseMs = 40;
+/** The detail levels of a single write whose whole path matters. */
+const flowLevels: readonly DetailLevel[] = ['first', 'later', 'api-server', 'raft'];
 
 export class RequestNarrator {
   readonly #eventStore: EventStore;
@@ -30,10 +33,16 @@ export class RequestNarrator {
   #current: NarratedRequest | undefined;
   #closesAt = Infinity;
   #hasNarratedWrite = false;
+  #focus: LessonFocus | undefined;
 
   constructor(eventStore: EventStore, cursor: PlaybackCursor) {
     this.#eventStore = eventStore;
     this.#cursor = cursor;
+  }
+
+  setFocus(focus: LessonFocus | undefined): void {
+    if (focus !== this.#focus) this.#hasNarratedWrite = false;
+    this.#focus = focus;
   }
 
   /** The column of the narrated request. It stays at `now` until the response is shown. */
@@ -55,7 +64,8 @@ export class RequestNarrator {
     const request = this.#eventStore.requests.get(id);
     const isOwnWrite = request !== undefined && isInteractive(request) && isWrite(request);
     // `kubectl scale` reads and then immediately writes, and the write is the interesting part.
-    if (isOwnWrite && this.#current?.detailLevel === 'read') this.#close();
+    const isOver = this.#closesAt < Infinity;
+    if (isOwnWrite && (isOver || this.#current?.detailLevel === 'read')) this.#close();
     if (request === undefined || this.#current !== undefined) return;
     const detailLevel = chooseDetailLevel(request, {
       eventStore: this.#eventStore,
@@ -63,6 +73,7 @@ export class RequestNarrator {
       rows: this.#cursor.schedule.rows.at(-1)?.keys ?? [],
       isBusy,
       isFirst: !this.#hasNarratedWrite,
+      focus: this.#focus,
     });
     if (detailLevel === undefined) return;
     this.#startNarration(request, detailLevel);
@@ -75,7 +86,14 @@ export class RequestNarrator {
   #startNarration(request: RequestRecord, detailLevel: DetailLevel): void {
     const { shown } = this.#cursor;
     const path: RequestTrack['path'] = [{ from: shown, place: 'client' }];
-    const track: RequestTrack = { request: request.id, from: shown, until: Infinity, path };
+    const showsFlow = flowLevels.includes(detailLevel);
+    const track: RequestTrack = {
+      request: request.id,
+      from: shown,
+      until: Infinity,
+      path,
+      showsFlow,
+    };
     this.#cursor.schedule.tracks.push(track);
     this.#current = { track, request, detailLevel, done: new Set() };
   }
@@ -87,14 +105,25 @@ export class RequestNarrator {
     for (const stage of requestStages) if (request.passed[stage]) this.#moveTo(stage);
   }
 
-  handleEvent(event: Extract<ConsoleEvent, { id: string }>): void {
-    if (event.id !== this.#current?.track.request) {
-      // A key that a user writes gets its own row, even if the request is not narrated.
-      const request = this.#eventStore.requests.get(event.id);
-      if (event.type === 'txn' && request && isInteractive(request)) this.#cursor.touch(event.key);
-      if (event.type !== 'held' || request === undefined) return;
+  /** Handles an event of a request that is not narrated. Returns true if it is narrated now. */
+  #switchTo(event: Extract<ConsoleEvent, { id: string }>): boolean {
+    const request = this.#eventStore.requests.get(event.id);
+    if (request === undefined) return false;
+    // A key that a user writes gets its own row, even if the request is not narrated.
+    if (event.type === 'txn' && isInteractive(request)) this.#cursor.touch(event.key);
+    if (event.type === 'held') {
       this.#switchToPausedWrite(request);
+      return true;
     }
+    // A watch can fail long after its start was narrated.
+    const isExpired = event.type === 'response' && event.code === 410 && isInteractive(request);
+    if (!isExpired || this.#current !== undefined) return false;
+    this.#startNarration(request, 'read');
+    return true;
+  }
+
+  handleEvent(event: Extract<ConsoleEvent, { id: string }>): void {
+    if (event.id !== this.#current?.track.request && !this.#switchTo(event)) return;
     const { detailLevel, request } = this.#current ?? {};
     switch (event.type) {
       case 'user':
@@ -119,6 +148,7 @@ export class RequestNarrator {
         this.#onTransaction(event.key);
         return;
       case 'held':
+        if (this.#current) this.#current.track.showsFlow = true;
         // For this breakpoint, the write continues into the leader's log and waits there.
         if (event.breakpoint === 'followers') return;
         this.#moveTo(`before:${event.breakpoint}`);
@@ -152,7 +182,7 @@ export class RequestNarrator {
     // The transaction is known before the breakpoint, but is only submitted after the release.
     if (isPausedAt(this.#current?.request, 'transaction', this.#cursor.now)) return;
     this.#moveTo('key');
-    this.#cursor.dwell(this.#current?.detailLevel === 'first' ? 1.5 : 0.7);
+    this.#cursor.dwell(this.#current?.detailLevel === 'first' ? 1.5 : 0.5);
     const members = membersAt(this.#eventStore, this.#cursor.now);
     const writtenAt = this.#eventStore.column(this.place ?? Infinity)?.at ?? Infinity;
     const isSoon = writtenAt - this.#cursor.now < sameCommandMs;
@@ -180,8 +210,7 @@ export class RequestNarrator {
       return;
     }
     const members = membersAt(this.#eventStore, this.#cursor.now);
-    const alive = members.filter(isResponsive).length;
-    if (alive < quorumSize(members.length)) this.#showWaiting('no quorum');
+    if (!hasQuorum(members)) this.#showWaiting('no quorum');
   }
 
   saved(by: string): void {
@@ -221,11 +250,14 @@ export class RequestNarrator {
       const { shown } = this.#cursor;
       const isRead = detailLevel === 'read';
       // A conflict is shown at the key. Any other rejection is shown at the current stage.
-      if (code === 409) this.#moveTo('key');
+      if (code === 409) {
+        this.#moveTo('transaction');
+        this.#moveTo('key');
+      }
       track.rejectedFrom = shown + (isRead ? 0 : 0.8);
       track.path.push({ from: shown + (isRead ? 1 : 3), place: 'client' });
       this.#cursor.addCue({ scene: 'rejected', request: track.request });
-      this.#cursor.dwell(isRead ? 3 : 5.5);
+      this.#cursor.dwell(isRead ? 3 : 4);
     }
     this.#closesAt = at + afterResponseMs;
   }

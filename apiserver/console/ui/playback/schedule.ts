@@ -1,6 +1,6 @@
 // The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
 // milliseconds) and playback time (seconds since the first event, called `shown`).
-import type { RequestStage, Time } from '../../events.js';
+import type { ConsoleEvent, RequestStage, Time } from '../../events.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 
 /** The locations of a request's marker, from top to bottom. */
@@ -25,6 +25,8 @@ export interface RequestTrack {
   readonly path: { readonly from: number; readonly place: MarkerLocation }[];
   /** The playback time from which the request is drawn as rejected. */
   rejectedFrom?: number;
+  /** True if the request flow view opens for this request. */
+  showsFlow: boolean;
 }
 
 export type Scene =
@@ -52,6 +54,11 @@ export type Scene =
   | 'elected'
   | 'recovered'
   | 'caught up'
+  | 'stepped down'
+  | 'disk healed'
+  | 'compacted'
+  | 'snapshot'
+  | 'restored'
   | 'busy';
 
 /** The next location after each stage, and the scene that is narrated there. */
@@ -68,6 +75,9 @@ export interface CaptionCue {
   readonly at: Time;
   readonly request?: string;
   readonly member?: string;
+  /** The revision of a compaction or a snapshot. */
+  readonly revision?: number;
+  readonly restore?: Extract<ConsoleEvent, { type: 'restored' }>;
 }
 
 interface Shift {

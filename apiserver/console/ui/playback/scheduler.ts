@@ -3,7 +3,9 @@
 import type { ConsoleEvent, Time } from '../../events.js';
 import { RequestNarrator } from './request-narrator.js';
 import type { EventStore } from '../state/event-store.js';
-import type { Schedule } from './schedule.js';
+import type { LessonFocus } from '../../lessons/lesson.js';
+import type { MemberStatus } from '../state/records.js';
+import type { CaptionCue, Schedule } from './schedule.js';
 import { PlaybackCursor } from './cursor.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 import { MemberNarrator } from './member-narrator.js';
@@ -16,6 +18,7 @@ export const lookAheadMs = 120;
 /** How long playback stays in busy mode after a `rate` event. */
 const busyMs = 2500;
 const quietDwellSeconds = 0.7;
+const announcementSeconds = 3;
 
 export class PlaybackScheduler {
   readonly eventStore: EventStore;
@@ -24,6 +27,7 @@ export class PlaybackScheduler {
   readonly #memberNarrator: MemberNarrator;
   #pending: ConsoleEvent[] = [];
   #busyUntil: Time = 0;
+  #compacted: number | undefined;
   /** The position after the last applied column. */
   #next: number | undefined;
 
@@ -35,6 +39,16 @@ export class PlaybackScheduler {
 
   get schedule(): Schedule {
     return this.#cursor.schedule;
+  }
+
+  /** Limits the narration of later writes to the subject of a lesson. */
+  setFocus(focus: LessonFocus | undefined): void {
+    this.#requestNarrator.setFocus(focus);
+  }
+
+  /** Tells the scheduler where live playback is, so that it drops detail only if that is behind. */
+  setLivePosition(shown: number): void {
+    this.#cursor.limitBacklog(Math.max(0, this.schedule.end - shown));
   }
 
   handleEvents(events: readonly ConsoleEvent[]): void {
@@ -67,6 +81,7 @@ export class PlaybackScheduler {
   }
 
   #scheduleEvent(event: ConsoleEvent): void {
+    if (event.type === 'status') this.#detectCompaction(event);
     if (event.type === 'status' && !this.#memberNarrator.isNoteworthy(event)) return;
     this.#cursor.moveTo(event.at);
     if (this.#requestNarrator.closeIfFinished(event.at)) this.#advanceTimeline();
@@ -101,13 +116,31 @@ export class PlaybackScheduler {
       case 'status':
         this.#memberNarrator.raftStatus(event);
         return;
-      case 'armed':
       case 'snapshot':
+        this.#announce({ scene: 'snapshot', member: event.member, revision: event.revision });
+        return;
       case 'restored':
+        this.#announce({ scene: 'restored', restore: event });
+        return;
+      case 'armed':
         return;
       default:
         this.#requestNarrator.handleEvent(event);
     }
+  }
+
+  /** Announces a compaction once, although every member reports it. */
+  #detectCompaction({ compacted = 0, at }: MemberStatus): void {
+    const before = this.#compacted;
+    this.#compacted = Math.max(compacted, before ?? 0);
+    if (before === undefined || compacted <= before) return;
+    this.#cursor.moveTo(at);
+    this.#announce({ scene: 'compacted', revision: compacted });
+  }
+
+  #announce(cue: Omit<CaptionCue, 'from' | 'at'>): void {
+    this.#cursor.addCue(cue);
+    this.#cursor.dwell(announcementSeconds);
   }
 
   get #isBusy(): boolean {

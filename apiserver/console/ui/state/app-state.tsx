@@ -1,5 +1,5 @@
 // The UI's state as signals: the received events, the playback position and the viewer's selection.
-import { computed, signal, type Signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import type { ConsoleEvent, Breakpoint, ControlCommand } from '../../events.js';
 import type { SelectedItem } from './selection.js';
 import { Controls } from '../components/controls.js';
@@ -14,11 +14,13 @@ import { computeFrame, type Frame } from '../view-model/frame.js';
 import type { KeyListItem } from '../view-model/key-list.js';
 import { PlaybackState } from '../playback/playback-state.js';
 import type { RequestTrack } from '../playback/schedule.js';
-import type { LessonCaption } from '../captions/types.js';
+import type { LessonFocus } from '../../lessons/lesson.js';
 import type { Hello, ListedKeys } from './api-types.js';
 
 /** Caps the time step, so that a tab that was in the background does not jump ahead. */
 const maxFrameSeconds = 0.1;
+/** How often a running timer is redrawn while nothing else moves. */
+const tickMs = 100;
 
 export class AppState {
   scheduler = new PlaybackScheduler(new EventStore());
@@ -42,14 +44,18 @@ export class AppState {
   readonly filter = this.registry.filter;
   readonly isProjector = signal(false);
   readonly isDark = signal(false);
-  readonly lesson: Signal<LessonCaption | undefined> = signal(undefined);
+  /** The subject of the open lesson. */
+  readonly focus = signal<LessonFocus | undefined>(undefined);
   readonly window = signal({ width: innerWidth, height: innerHeight });
   /** Incremented to trigger a render when new data arrives. */
   readonly #version = signal(0);
   /** True if events have arrived that are not rendered yet. */
   #isDirty = false;
-  /** The paused request for which the request flow view was opened. */
-  #pausedRequestId: string | undefined;
+  /** The write that the request flow view was last offered for. */
+  #flowRequestId: string | undefined;
+  /** True if the request flow view was opened for that write, and closes after it. */
+  isFlowTemporary = false;
+  #lastTickAt = 0;
   #lastFrameAt = performance.now();
   /** The offset from this page's clock to the members' clock. */
   #clockOffsetMs = -Infinity;
@@ -121,6 +127,8 @@ export class AppState {
     this.scheduler = new PlaybackScheduler(new EventStore());
     // Create the members now, so that their rows appear before their first event.
     for (const name of hello.members) this.scheduler.eventStore.member(name);
+    // Only `frontdesk learn` introduces the controls step by step.
+    if (this.hello.value === undefined) this.controls.showsAll.value = !hello.canKill;
     this.hello.value = hello;
     this.#clockOffsetMs = hello.now === undefined ? -Infinity : hello.now - performance.now();
     this.#isReplaying = true;
@@ -164,30 +172,36 @@ export class AppState {
     const seconds = Math.min(maxFrameSeconds, (at - this.#lastFrameAt) / 1000);
     this.#lastFrameAt = at;
     if (this.#isReplaying) return;
+    this.scheduler.setFocus(this.focus.value);
+    if (this.isLive.value && this.isPlaying.value) this.scheduler.setLivePosition(this.shown.value);
     if (this.#isDirty) this.#scheduleEvents();
     else if (this.#clockOffsetMs > -Infinity)
       this.scheduler.scheduleUpTo(performance.now() + this.#clockOffsetMs);
     if (!this.isPlaying.value) return;
     const isAtEnd = this.#playback.run(this.scheduler.schedule, seconds);
-    this.#followPausedWrite();
+    this.#followWrite();
     // Keep rendering at the end of playback while a timer is displayed, as for a paused write or a
     // silent leader.
     const { active, members } = this.frame.value;
-    if (isAtEnd && (active || members.some(({ silenceMs }) => silenceMs > 0)))
-      this.#version.value++;
+    const hasTimer =
+      active?.track.until === Infinity || members.some(({ silenceMs }) => silenceMs > 0);
+    if (!isAtEnd || !hasTimer || at - this.#lastTickAt < tickMs) return;
+    this.#lastTickAt = at;
+    this.#version.value++;
   }
 
-  /** Switches to the request flow view for a paused write, until that request completes. */
-  #followPausedWrite(): void {
-    const { active } = this.frame.value;
-    const id = active?.breakpoint === undefined ? undefined : active.request.id;
-    if (id !== undefined && id !== this.#pausedRequestId) {
-      this.isFlowView.value = this.filter.value === undefined;
-      this.#pausedRequestId = id;
-    } else if (active === undefined && this.#pausedRequestId !== undefined) {
-      this.isFlowView.value = false;
-      this.#pausedRequestId = undefined;
-    }
+  /** Opens the request flow view for a single or paused write, until its narration ends. */
+  #followWrite(): void {
+    const { active, shown } = this.frame.value;
+    // At real-time speeds, only a paused write lasts long enough to be seen.
+    const isSlow = this.speed.value.of === 'narration' || (active?.request.holds.length ?? 0) > 0;
+    const isFollowed = active?.track.showsFlow === true && shown < active.track.until && isSlow;
+    const id = isFollowed ? active.request.id : undefined;
+    if (id === this.#flowRequestId) return;
+    this.#flowRequestId = id;
+    if (this.isFlowTemporary) this.isFlowView.value = false;
+    this.isFlowTemporary = isFollowed && !this.isFlowView.value && this.filter.value === undefined;
+    if (this.isFlowTemporary) this.isFlowView.value = true;
   }
 
   play(isPlaying = !this.isPlaying.value): void {

@@ -12,6 +12,8 @@ import type { Hello } from './api-types.js';
 interface SavedLessons {
   /** The titles of the completed lessons. */
   readonly done: readonly string[];
+  /** The types of the control commands that a step has offered. */
+  readonly introduced: readonly string[];
   readonly now?: LessonPosition & { readonly title: string };
 }
 
@@ -27,14 +29,16 @@ export class LessonsState {
     undefined,
   );
   readonly done = signal<ReadonlySet<string>>(new Set());
-  readonly measured = signal<WriteLatency | undefined>(undefined);
+  readonly introduced = signal<ReadonlySet<string>>(new Set());
+  readonly measured = signal<readonly WriteLatency[]>([]);
   #detector = new ActionDetector();
   #latency = new WriteLatencyTracker();
   /** The time of the newest event, in the members' clock. */
   #latest = 0;
 
   constructor() {
-    const { done, now } = load();
+    const { done, introduced, now } = load();
+    this.introduced.value = new Set(introduced);
     this.done.value = new Set(done);
     const lesson = lessons.find(({ title }) => title === now?.title);
     if (lesson && now) this.#show(new LessonProgress(lesson, now));
@@ -50,7 +54,9 @@ export class LessonsState {
   }
 
   /** Resets the detectors, because the server replays its buffered events on every connection. */
-  begin({ now = 0 }: Hello): void {
+  begin({ now = 0, canKill }: Hello): void {
+    // `frontdesk learn` opens on the lessons, but a reconnect must not open them again.
+    if (canKill && this.#latest === 0) this.isOpen.value = true;
     this.#latest = Math.max(this.#latest, now);
     this.#detector = new ActionDetector();
     this.#latency = new WriteLatencyTracker();
@@ -64,12 +70,14 @@ export class LessonsState {
         if (this.now.value?.progress.handleAction(action) === true)
           this.#show(this.now.value.progress);
     }
-    this.measured.value = this.#latency.last;
+    this.measured.value = this.#latency.rows;
   }
 
   /** Opens a lesson, or returns to the list if `title` is undefined. */
   select(title: string | undefined): void {
     const lesson = lessons.find((each) => each.title === title);
+    this.#latency = new WriteLatencyTracker();
+    this.measured.value = [];
     this.#show(lesson && LessonProgress.begin(lesson, this.#latest));
   }
 
@@ -83,8 +91,11 @@ export class LessonsState {
     this.now.value = progress && { progress, ...progress.place };
     if (progress?.isOver === true && progress.place.skipped.length === 0)
       this.done.value = new Set([...this.done.value, progress.lesson.title]);
+    const control = progress?.lesson.steps[progress.place.step]?.control;
+    if (control) this.introduced.value = new Set([...this.introduced.value, control.type]);
     save({
       done: [...this.done.value],
+      introduced: [...this.introduced.value],
       ...(progress && { now: { title: progress.lesson.title, ...progress.place } }),
     });
   }
@@ -94,10 +105,10 @@ function load(): SavedLessons {
   try {
     // Safe because `save` wrote it, though possibly in an older version.
     const saved = JSON.parse(localStorage.getItem(storageKey) ?? '') as Partial<SavedLessons>;
-    const { done = [], now } = saved;
-    return now?.skipped === undefined ? { done } : { done, now };
+    const { done = [], introduced = [], now } = saved;
+    return now?.skipped === undefined ? { done, introduced } : { done, introduced, now };
   } catch {
-    return { done: [] };
+    return { done: [], introduced: [] };
   }
 }
 

@@ -99,7 +99,8 @@ export function recordMemberStatus(member: MemberRecord, raftStatus: MemberStatu
   raftStatuses.push(raftStatus);
   if (raftStatuses.length > 2 * maxStatuses) raftStatuses.splice(0, maxStatuses);
   // The status also covers progress from before recording began.
-  saved.reach(raftStatus.saved, raftStatus.at);
+  // The last entry of a later status may still be on its way to the disk.
+  saved.reach(saved.last === undefined ? raftStatus.lastIndex : raftStatus.applied, raftStatus.at);
   committed.reach(raftStatus.committed, raftStatus.at);
   applied.reach(raftStatus.applied, raftStatus.at);
 }

@@ -13,7 +13,7 @@ function buildFragment(app: AppState): string {
   );
   if (filter.value !== undefined) query.set('open', filter.value);
   if (selection.value?.type === 'key') query.set('key', selection.value.key);
-  if (isFlowView.value) query.set('follow', '1');
+  if (isFlowView.value && !app.isFlowTemporary) query.set('follow', '1');
   return `#${query.toString()}`;
 }
 

@@ -35,13 +35,13 @@ const widthOnPhone = 1180;
 /** The position of each stop, as a fraction of the distance from the left edge to the logs. */
 const stopFractions: Readonly<Record<FlowStop, number>> = {
   client: 0.015,
-  auth: 0.2,
-  'before:admission': 0.31,
-  admission: 0.42,
-  validation: 0.63,
-  'before:transaction': 0.73,
-  transaction: 0.83,
-  'before:disk': 0.97,
+  auth: 0.17,
+  'before:admission': 0.28,
+  admission: 0.39,
+  validation: 0.6,
+  'before:transaction': 0.71,
+  transaction: 0.81,
+  'before:disk': 0.955,
 };
 
 export function computeFlowLayout(layout: Layout): FlowLayout {
@@ -50,8 +50,8 @@ export function computeFlowLayout(layout: Layout): FlowLayout {
   const inner = width - 2 * pad;
   const count = members.length;
   const apart =
-    count > 3 ? 60 : isNarrow ? 92 : Math.round(lerp(104, 124, clamp((height - 720) / 180)));
-  const top = isNarrow ? 250 : Math.round(lerp(196, 236, clamp((height - 720) / 180)));
+    count > 3 ? 60 : isNarrow ? 92 : Math.round(lerp(88, 112, clamp((height - 720) / 180)));
+  const top = isNarrow ? 250 : Math.round(lerp(226, 266, clamp((height - 720) / 180)));
   const y = top + (apart * Math.max(2, count - 1)) / 2;
   const logFrom = pad + inner * (count === 0 ? 0.66 : 0.465);
   const logTo = pad + inner * 0.705;
@@ -60,24 +60,24 @@ export function computeFlowLayout(layout: Layout): FlowLayout {
     Object.entries(stopFractions).map(([stop, share]) => [stop, pad + (logFrom - pad) * share]),
   ) as Record<FlowStop, number>; // Safe because the keys are unchanged.
   const last = y + (apart * (count - 1)) / 2;
-  const tableY = Math.max(last, y + apart) + 78;
+  const tableY = Math.max(last, y + apart) + 86;
   // On a phone, the detail panel goes below the logs.
-  const below = isNarrow ? last + 62 : y + 62;
-  const revision = pad + inner * 0.812;
+  const below = isNarrow ? last + 62 : y + 66;
+  const revision = pad + inner * 0.842;
   return {
     ...{ width, pad, y, stops, logFrom, logTo, cell, text, small, revision },
     next: logTo - cell / 2 - 12,
     apart: cell + 8,
     members: Array.from({ length: count }, (_, n) => y + (n - (count - 1) / 2) * apart),
     quorum: pad + inner * 0.752,
-    watchersX: pad + inner * 0.872,
+    watchersX: pad + inner * 0.9,
     watchers: [y - apart * 0.62, y + apart * 0.62],
-    commandY: isNarrow ? 216 : top - 2,
+    commandY: isNarrow ? 216 : y - 112,
     panel: {
       top: below,
       width: isNarrow ? layout.width - 2 * pad : logFrom - pad - 24,
-      height: bar - 16 - below,
+      height: bar - 36 - below,
     },
-    table: { x: logFrom, y: tableY, rows: Math.max(0, Math.floor((bar - 24 - tableY) / 26)) },
+    table: { x: logFrom, y: tableY, rows: Math.max(0, Math.floor((bar - 36 - tableY) / 26)) },
   };
 }

@@ -6,6 +6,7 @@ import type { EventStore } from '../state/event-store.js';
 import { membersAt, type MemberView } from './members.js';
 import { densityAt, positionAt } from '../playback/animation.js';
 import { currentOf, type CaptionCue, type Schedule } from '../playback/schedule.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { Column } from '../state/records.js';
 import type { ColumnView, EntryState, View } from './types.js';
 import { throughputAt, type Throughput } from './throughput.js';
@@ -28,6 +29,8 @@ export interface Frame {
   readonly step: number;
   /** The last applied revision. */
   readonly revision: number;
+  /** The history before this revision is compacted. 0 if there has been no compaction. */
+  readonly compacted: number;
   readonly columns: readonly ColumnView[];
   readonly rows: readonly TimelineRow[];
   readonly others: OtherKeysRow;
@@ -76,24 +79,31 @@ export function computeFrame(
     rows: rows.rows,
   });
   return {
-    ...{
-      shown,
-      real,
-      position,
-      density,
-      step,
-      revision,
-      columns,
-      ...rows,
-      watchers,
-      members,
-      active,
-    },
+    shown,
+    real,
+    position,
+    density,
+    step,
+    revision,
+    columns,
+    ...rows,
+    watchers,
+    members,
+    active,
+    compacted: compactedAt(eventStore, real),
     watcherCount: count,
     stream: throughputAt(eventStore, real),
     deaths: deathsAt(eventStore, columns, real),
     cue: currentOf(schedule.cues, shown),
   };
+}
+
+function compactedAt({ members }: EventStore, real: Time): number {
+  const reported = [...members.values()].map(
+    ({ raftStatuses }) =>
+      raftStatuses[lastIndexAtMost(raftStatuses, real, ({ at }) => at)]?.compacted ?? 0,
+  );
+  return Math.max(0, ...reported);
 }
 
 interface ColumnRange {
@@ -131,9 +141,8 @@ function columnsAt(
       if ((saved.valueAt(real) ?? 0) >= index) return isCommitted ? 'committed' : 'on disk';
       return (received.valueAt(real) ?? 0) >= index ? 'sent' : undefined;
     });
-    const before = eventStore.column(place - 1)?.term ?? column.term;
-    const beginsTerm = column.term > before;
-    columns.push({ column, isApplied, isNew: place === own, beginsTerm, squares });
+
+    columns.push({ column, isApplied, isNew: place === own, squares });
   }
   return columns;
 }

@@ -88,3 +88,7 @@ export const leaderOf = (members: readonly MemberView[]): MemberView | undefined
     .sort((a, b) => b.term - a.term)[0];
 
 export const quorumSize = (members: number): number => Math.floor(members / 2) + 1;
+
+/** Returns true if enough members respond to elect a leader and commit entries. */
+export const hasQuorum = (members: readonly MemberView[]): boolean =>
+  members.filter(isResponsive).length >= quorumSize(members.length);

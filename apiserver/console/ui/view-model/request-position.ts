@@ -46,7 +46,11 @@ export function requestPositionAt(
   shown: number,
 ): RequestPosition | undefined {
   const track = currentOf(schedule.tracks, shown);
-  if (track === undefined || shown > track.until + fadeSeconds) return undefined;
+  if (track === undefined) return undefined;
+  // A rejected request stays in the picture for as long as its caption does.
+  const isPinned =
+    track.rejectedFrom !== undefined && currentOf(schedule.cues, shown)?.request === track.request;
+  if (!isPinned && shown > track.until + fadeSeconds) return undefined;
   const request = eventStore.requests.get(track.request);
   if (request === undefined) return undefined;
   const { path } = track;
@@ -56,18 +60,21 @@ export function requestPositionAt(
   const { response } = request;
   const real = schedule.realAt(shown);
   const end = response === undefined ? real : Math.min(real, response.at);
+  const visited = new Set(path.slice(0, at + 1).map(({ place }) => place));
+  // A stale resourceVersion is detected before admission runs.
+  if (response?.code === 409 && request.passed.admission === undefined) visited.delete('admission');
   const submittedAt = path.find(({ place }) => place === 'key')?.from;
   return {
     ...{ track, request, shown, from: before.place, to: here.place },
     progress: easedProgress(shown, here.from, here.from + moveSeconds),
-    visited: new Set(path.slice(0, at + 1).map(({ place }) => place)),
+    visited,
     ms: Math.max(0, end - request.at),
     breakpoint: breakpointAt(eventStore, request, real),
     isRejected: track.rejectedFrom !== undefined && shown >= track.rejectedFrom,
     hasResponse: at > 0 && here.place === 'client',
     opacity:
       easedProgress(shown, track.from - 0.3, track.from) *
-      (track.until === Infinity
+      (track.until === Infinity || isPinned
         ? 1
         : 1 - easedProgress(shown, track.until, track.until + fadeSeconds)),
     comparesFor: submittedAt === undefined || shown < submittedAt ? undefined : shown - submittedAt,

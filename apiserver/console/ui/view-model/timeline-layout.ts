@@ -43,12 +43,30 @@ export interface Viewport {
   readonly isOpen: boolean;
 }
 
+/** A smaller window shows the whole page at a reduced scale. */
+const minWidth = 1060;
 const minHeight = 720;
 const maxHeight = 900;
 const narrowBreakpoint = 760;
 
 export const layoutFor = (window: Viewport): Layout =>
   window.width < narrowBreakpoint ? narrowLayout(window) : wideLayout(window);
+
+const stagePositions = (
+  client: number,
+  auth: number,
+  spacing: number,
+  disk: number,
+): Layout['places'] => ({
+  client,
+  auth,
+  'before:admission': auth + spacing * 0.5,
+  admission: auth + spacing,
+  validation: auth + spacing * 2,
+  'before:transaction': auth + spacing * 2.5,
+  transaction: auth + spacing * 3,
+  'before:disk': disk,
+});
 
 function wideLayout({
   width: outer,
@@ -57,56 +75,56 @@ function wideLayout({
   isProjector,
   isOpen,
 }: Viewport): Layout {
-  const scale = outerHeight / clamp(outerHeight, minHeight, maxHeight);
+  const scale = Math.min(outerHeight / clamp(outerHeight, minHeight, maxHeight), outer / minWidth);
   const width = outer / scale;
   const height = outerHeight / scale;
   const tall = clamp((height - minHeight) / (maxHeight - minHeight));
   const byHeight = (from: number, to: number): number => Math.round(lerp(from, to, tall));
-  const pad = width < 1000 ? 28 : byHeight(40, 52);
-  const now = Math.round(width * 0.67);
+  const isCompact = width < 1200;
+  const pad = isCompact ? 36 : byHeight(40, 52);
+  const now = Math.min(Math.round(width * 0.67), width - pad - (isProjector ? 400 : 320));
   const left = pad + (isProjector ? byHeight(312, 330) : byHeight(248, 268));
-  const stageHeight = byHeight(46, 58);
-  const client = byHeight(48, 64);
+  const stageHeight = byHeight(42, 50);
+  const client = byHeight(36, 48);
+  const auth = client + byHeight(76, 86);
   const bar = height - byHeight(60, 78);
   const memberHeight =
     members > 3 ? byHeight(25, 32) : isProjector ? byHeight(33, 38) : byHeight(28, 34);
-  const firstMember = bar - byHeight(40, 56) - memberHeight * (members - 1);
+  const firstMember = bar - byHeight(66, 74) - memberHeight * (members - 1);
   const log = members === 0 ? bar - 20 : firstMember - byHeight(27, 32);
-  const breakpoint = log - byHeight(26, 32);
-  const ruler = isOpen ? client + byHeight(80, 96) : byHeight(336, 424);
+  const breakpoint = log - byHeight(31, 33);
+  const ruler = isOpen ? client + byHeight(100, 116) : byHeight(336, 404);
   const keys = ruler + byHeight(isProjector ? 38 : 34, isProjector ? 44 : 40);
   const keyHeight = isProjector ? byHeight(36, 42) : byHeight(29, 35);
   return {
     ...{ width, height, scale, isNarrow: false, pad, left, now, right: now + 32 },
     column: (now - left) / 9.4,
     ...(isProjector
-      ? { text: 21, small: 19, headline: byHeight(46, 56), description: 23, code: 18, terminal: 23 }
+      ? {
+          text: 21,
+          small: 19,
+          headline: isCompact ? 38 : byHeight(40, 50),
+          description: 23,
+          code: 18,
+          terminal: 23,
+        }
       : {
           text: byHeight(15, 16),
           small: 15,
-          headline: byHeight(38, 46),
-          description: byHeight(17, 19),
+          headline: isCompact ? 32 : byHeight(34, 42),
+          description: isCompact ? 17 : byHeight(17, 19),
           code: 15,
-          terminal: byHeight(19, 21),
+          terminal: isCompact ? 17 : byHeight(18, 21),
         }),
     dot: byHeight(8, 9),
-    places: {
-      client,
-      auth: client + stageHeight,
-      'before:admission': client + stageHeight * 1.5,
-      admission: client + stageHeight * 2,
-      validation: client + stageHeight * 3,
-      'before:transaction': client + stageHeight * 3.5,
-      transaction: client + stageHeight * 4,
-      'before:disk': breakpoint,
-    },
+    places: stagePositions(client, auth, stageHeight, breakpoint),
     watchers: isOpen
       ? []
       : isProjector
-        ? [byHeight(292, 372)]
-        : [byHeight(276, 352), byHeight(300, 380)],
+        ? [byHeight(292, 356)]
+        : [byHeight(280, 338), byHeight(302, 364)],
     ...{ ruler, keys, keyHeight, log, bar },
-    keyRows: Math.max(1, Math.floor((breakpoint - 24 - keys) / keyHeight) + 1),
+    keyRows: Math.max(1, Math.floor((breakpoint - 23 - keys) / keyHeight) + 1),
     members: Array.from({ length: members }, (_, n) => firstMember + memberHeight * n),
   };
 }
@@ -127,16 +145,7 @@ function narrowLayout({ width, height: outerHeight, members, isOpen }: Viewport)
     ...{ width, height, scale: outerHeight / height, isNarrow: true, pad, left: pad, now },
     ...{ right: now + 14, column: (now - pad) / 7.2, text: 14, small: 13, dot: 7 },
     ...{ headline: 27, description: 15, code: 12, terminal: 13 },
-    places: {
-      client,
-      auth: client + stageHeight,
-      'before:admission': client + stageHeight * 1.5,
-      admission: client + stageHeight * 2,
-      validation: client + stageHeight * 3,
-      'before:transaction': client + stageHeight * 3.5,
-      transaction: client + stageHeight * 4,
-      'before:disk': log - 14,
-    },
+    places: stagePositions(client, client + stageHeight, stageHeight, log - 14),
     watchers: isOpen ? [] : [watchersY, watchersY + 30],
     ...{ ruler, keys, keyHeight: 33, log, bar },
     keyRows: Math.max(1, Math.floor((log - 30 - keys) / 33) + 1),

@@ -11,8 +11,7 @@ export interface ColumnView {
   readonly isApplied: boolean;
   /** True if the column belongs to the narrated request. */
   readonly isNew: boolean;
-  /** True for the first entry of a Raft term. */
-  readonly beginsTerm: boolean;
+
   /**
    * The entry's state on each member, in member order. Undefined if that member does not have it.
    */

@@ -75,8 +75,7 @@ function watcherOf(
   }
   const name = clientNameOf(first.agent).replace(/^kube-(.+?)(?:-manager)?$/, '$1');
   // Omit the verb after a long name, which already identifies a controller.
-  const watches = name.length > 12 ? first.plural : `watches ${first.plural}`;
-  const does = isInteractive(first) ? `get ${first.plural} -w` : watches;
+  const does = name.length > 12 ? first.plural : `watches ${first.plural}`;
   return { id: first.id, name, does, delivered, last };
 }
 

@@ -76,7 +76,14 @@ it('counts two responses for a watch that fails in its stream', () => {
 });
 
 it('matches a stopped member by the role that it last had', () => {
-  const raftStatus = { leader: member, term: 2, saved: 1, committed: 1, applied: 1, revision: 1 };
+  const raftStatus = {
+    leader: member,
+    term: 2,
+    lastIndex: 1,
+    committed: 1,
+    applied: 1,
+    revision: 1,
+  };
   const events: readonly ConsoleEvent[] = [
     {
       type: 'status',

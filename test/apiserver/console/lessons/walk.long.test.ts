@@ -1,43 +1,53 @@
 // Runs every lesson with the real kubectl against a real cluster. Each command must complete its
 // own step and no other.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { Lesson } from '../../../../apiserver/console/lessons/lesson.js';
+import { spawnSync } from 'node:child_process';
+import { readdir } from 'node:fs/promises';
 import { lessons } from '../../../../apiserver/console/lessons/lessons.js';
 import { LessonProgress } from '../../../../apiserver/console/lessons/progress.js';
 import { ActionDetector } from '../../../../apiserver/console/lessons/action-detector.js';
-import { LearnProcess } from './learn.js';
+import { LearnProcess } from '../../../support/learn-process.js';
+import { Viewer, type ViewerStream } from '../viewer.js';
 
-const startTimeoutMs = 60_000;
-const lessonTimeoutMs = 60_000;
+const timeoutMs = 120_000;
+const hasEtcdctl = spawnSync('etcdctl', ['version']).status === 0;
 
 let learn: LearnProcess;
+let viewer: Viewer;
+let stream: ViewerStream;
 beforeAll(async () => {
   learn = await LearnProcess.start();
-}, startTimeoutMs);
-afterAll(() => learn.stop());
-
-const detector = new ActionDetector();
+  viewer = await Viewer.login(learn.link);
+  stream = await viewer.look();
+}, timeoutMs);
+afterAll(() => {
+  viewer.disconnect();
+  return learn.stop();
+}, timeoutMs);
 
 it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
   '%s',
-  (_, lesson) => runLesson(lesson),
-  lessonTimeoutMs,
+  async (_, lesson) => {
+    const detector = new ActionDetector();
+    const progress = LessonProgress.begin(lesson, Date.now());
+    let handled = 0;
+    const completedSteps = (): number => {
+      for (const event of stream.events.slice(handled))
+        for (const action of detector.handleEvent(event)) progress.handleAction(action);
+      handled = stream.events.length;
+      return progress.place.step;
+    };
+    for (const [n, { command, keepsRunning, etcdctl }] of lesson.steps.entries()) {
+      expect({ command, step: completedSteps() }).toEqual({ command, step: n });
+      const output = learn.run(command);
+      if (!keepsRunning) await output;
+      await stream.until(() => completedSteps() > n);
+      if (etcdctl && hasEtcdctl)
+        expect(await learn.run(`${etcdctl.command} && echo OK`)).toMatch(/\S\s+OK\n$/);
+    }
+    learn.interrupt();
+    if (lesson.cleanup !== undefined) await learn.run(lesson.cleanup);
+    expect(await readdir(learn.workDir)).toEqual([]);
+  },
+  timeoutMs,
 );
-
-async function runLesson(lesson: Lesson): Promise<void> {
-  const progress = LessonProgress.begin(lesson, learn.latest);
-  let moved = (): void => undefined;
-  learn.onEvent((event) => {
-    for (const action of detector.handleEvent(event)) if (progress.handleAction(action)) moved();
-  });
-  for (const [n, { command }] of lesson.steps.entries()) {
-    expect({ command, step: progress.place.step }).toEqual({ command, step: n });
-    const seen = new Promise<void>((resolve) => {
-      moved = resolve;
-    });
-    await learn.run(command);
-    await seen;
-  }
-  if (lesson.cleanup !== undefined) await learn.run(lesson.cleanup);
-  expect(progress.isOver).toBe(true);
-}

@@ -62,7 +62,7 @@ export class EventScript {
   ): void {
     const index = this.#index;
     const [leader, term, revision] = [this.#leader, this.#term, this.#revision];
-    const logs = { saved: index, committed: index, applied: index };
+    const logs = { lastIndex: index, committed: index, applied: index };
     const electionTimeoutMs = member === names[0] ? 700 : 910;
     this.emit(0.05, {
       type: 'status',

@@ -8,20 +8,16 @@ import { shortKey, formatBytes } from '../../captions/format.js';
 const rowHeight = 26;
 const titles = ['revision', 'version', 'size'] as const;
 /** The column spacing, in multiples of the font size. */
-const columnSpacing = 6.2;
+const columnSpacing = 5.4;
 
 export function FlowKeyTable(all: FlowContext) {
   const { line, frame, layout } = all;
-  const { x, y, rows } = line.table;
+  const { y, rows } = line.table;
   if (layout.isNarrow || rows < 2) return null;
   const right = line.width - line.pad;
-  const count = frame.others.count + frame.rows.length;
+
   return (
     <g>
-      <text class="strong" x={x} y={y} font-size={line.text}>
-        Store
-        <tspan class="muted plain">{`\u2002${count.toLocaleString('en')} keys`}</tspan>
-      </text>
       {titles.map((title, n) => (
         <text
           key={title}
@@ -56,7 +52,7 @@ function KeyTableRow({
   const tone = isOwn && state?.revision === revision ? 'active' : '';
   const [folders, name] = truncateKey(
     shortKey(key),
-    right - 3.2 * columnSpacing * text - table.x,
+    right - 2.7 * columnSpacing * text - table.x,
     text,
   );
   const cells = state
@@ -69,7 +65,7 @@ function KeyTableRow({
         app.select({ type: 'key', key });
       }}
     >
-      <text x={table.x} y={y} font-size={text}>
+      <text x={table.x + 6} y={y} font-size={text}>
         <tspan class="muted">{folders}</tspan>
         <tspan class={`strong ${tone}`}>{name}</tspan>
       </text>

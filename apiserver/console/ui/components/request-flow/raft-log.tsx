@@ -61,10 +61,9 @@ export function FlowRaftLogs(all: FlowContext) {
       {own && opacity > 0.2 && (
         <text
           class={hasQuorum ? 'active strong' : 'muted'}
-          x={line.quorum}
+          x={line.quorum - 12}
           y={line.y + half + 18}
-          font-size={line.text}
-          text-anchor="middle"
+          font-size={line.small}
         >
           {`${saved} of ${frame.members.length}`}
         </text>
@@ -100,14 +99,14 @@ function Track(all: TrackProps) {
         class="clickable"
         x={line.logFrom + 6}
         y={y - size / 2 - 17}
-        font-size={line.text + 1}
+        font-size={line.text}
         onClick={() => {
           all.app.select({ type: 'member', name: member.name });
         }}
       >
         <tspan class="strong">{member.name}</tspan>
         <tspan class={tone}>{` ${status}`}</tspan>
-        {member.term > 0 && !isDead && <tspan class="muted">{` term ${member.term}`}</tspan>}
+        {member.term > 0 && !isDead && <tspan class="muted">{`, term ${member.term}`}</tspan>}
       </text>
       <Cells {...all} y={y} />
       {square === undefined && !isDead && (

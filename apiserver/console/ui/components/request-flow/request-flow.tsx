@@ -1,12 +1,13 @@
 // The request flow view. It shows one request from left to right: through the API server, into the
 // Raft logs, past the quorum and on to the watchers. It renders the same frame as the timeline.
 import { requestStages, type RequestStage } from '../../../events.js';
-import { formatCommand } from '../../captions/kubectl-commands.js';
+import { formatRequestLine } from '../../captions/http.js';
 import type { AppState } from '../../state/app-state.js';
 import { createTimelineContext } from '../timeline/context.js';
 import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
 import { getFlowPosition, type FlowPosition } from '../../view-model/flow-position.js';
 import { computeFlowLayout, type FlowStop } from '../../view-model/flow-layout.js';
+import { Region, titleOffset } from '../region.js';
 import { FlowResult } from './result.js';
 import { FlowRaftLogs } from './raft-log.js';
 import type { FlowContext } from './context.js';
@@ -38,6 +39,7 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
   return (
     <svg id="diagram" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Request flow">
       <g transform={`translate(${pan})`}>
+        {!layout.isNarrow && <Regions {...flowContext} />}
         <line class="path" x1={line.stops.client} x2={end} y1={line.y} y2={line.y} />
         {frame.stream && (
           <line
@@ -72,23 +74,64 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
   );
 }
 
+function Regions({ line }: FlowContext) {
+  const { y, stops, logFrom, quorum, members, table, width, pad, text } = line;
+  const [first, last = y] = [members[0], members.at(-1)];
+  return (
+    <g>
+      <Region
+        title="API server"
+        left={stops.client + 26}
+        right={logFrom - 34}
+        top={y - 88}
+        bottom={y + 50}
+        fontSize={text}
+      />
+      {first !== undefined && (
+        <Region
+          title="Raft log"
+          left={logFrom - 8}
+          indent={14}
+          right={quorum + line.small * 3}
+          top={first - 78}
+          bottom={last + 54}
+          fontSize={text}
+        />
+      )}
+      {table.rows > 1 && (
+        <Region
+          title="Key-value store"
+          left={logFrom - 8}
+          indent={14}
+          right={width - pad + 12}
+          top={table.y - titleOffset}
+          bottom={table.y + Math.min(table.rows, 5) * 26 - 6}
+          fontSize={text}
+        />
+      )}
+    </g>
+  );
+}
+
 function Command({ app, layout, line, frame }: FlowContext) {
   const { active } = frame;
   const request = active?.request;
   const { pad, width, isNarrow, terminal } = layout;
   const maxWidth = (isNarrow ? width : line.logFrom - 20) - pad;
-  const text = request ? `$ ${formatCommand(request)}` : '$ ▏';
+  const text = request ? formatRequestLine(request) : '';
+  const fontSize = Math.min(terminal - 1, Math.max(13, maxWidth / (text.length * 0.61)));
+  const maxLength = Math.floor(maxWidth / (fontSize * 0.605));
   return (
     <text
       class="mono clickable"
       x={pad}
       y={line.commandY}
-      font-size={terminal - 1}
+      font-size={fontSize}
       onClick={() => {
         if (request) app.select({ type: 'request', id: request.id });
       }}
     >
-      {truncateToWidth(text, maxWidth, (terminal - 1) * 1.14)}
+      {text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text}
     </text>
   );
 }
@@ -144,8 +187,8 @@ function FlowStage({ app, line, frame, stage }: FlowContext & { readonly stage: 
 }
 
 function FlowBreakpoints(all: FlowContext) {
-  const { app, line, frame } = all;
-  const isQuiet = frame.active === undefined;
+  const { app, line } = all;
+
   return (
     <>
       {getBreakpointStates(all).map((breakpoint) => {
@@ -168,17 +211,7 @@ function FlowBreakpoints(all: FlowContext) {
             {ys.map((y) => (
               <line key={y} x1={x} x2={x} y1={y - 13} y2={y + 13} />
             ))}
-            {!breakpoint.isHeld && (
-              <text
-                class={`halo ${isQuiet ? 'visible' : ''}`}
-                x={x}
-                y={isLast ? Math.max(...ys) + 30 : top - 56}
-                font-size={line.text - 1}
-                text-anchor={isLast ? 'start' : 'middle'}
-              >
-                {breakpoint.label}
-              </text>
-            )}
+            <title>{breakpoint.label}</title>
           </g>
         );
       })}

@@ -12,7 +12,7 @@ export function FlowResult(all: FlowContext) {
   const isNew = frame.columns.some((each) => each.isNew && each.isApplied);
   const isShown = isNew && (frame.active?.opacity ?? 0) > 0.2;
   const digits = String(frame.revision).length;
-  const radius = 26 + Math.max(0, digits - 3) * 5;
+  const radius = Math.max(26, digits * line.text * 0.36 + 8);
   return (
     <g>
       {frame.watchers.map((_, n) => (
@@ -37,7 +37,7 @@ export function FlowResult(all: FlowContext) {
         class={`strong ${isShown ? 'active' : ''}`}
         x={line.revision}
         y={line.y}
-        font-size={line.text + 5}
+        font-size={line.text + (digits > 3 ? 0 : 5)}
         text-anchor="middle"
       >
         {frame.revision}

@@ -28,7 +28,7 @@ export const bottomOf = ({ members, log }: Layout): number => (members.at(-1) ??
 
 /** Returns how many columns share one label (1, 2, 5, 10, ...), so that labels do not overlap. */
 export function labelInterval({ layout, frame }: TimelineContext): number {
-  const labelWidth = String(frame.revision).length * 10 + 16;
+  const labelWidth = String(frame.revision).length * layout.text * 0.75 + 8;
   const needed = labelWidth / (layout.column / frame.density);
   return [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000].find((each) => each >= needed) ?? 5000;
 }

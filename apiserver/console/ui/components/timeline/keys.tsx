@@ -3,6 +3,7 @@
 import type { AppState } from '../../state/app-state.js';
 import type { Dot, TimelineRow } from '../../view-model/key-rows.js';
 import { truncateToWidth, truncateKey } from '../truncate-text.js';
+import { keyOfRequest } from '../../captions/http.js';
 import { shortKey } from '../../captions/format.js';
 import { conflictingRevision, type TimelineContext } from './context.js';
 
@@ -30,19 +31,31 @@ export function TimelineKeys(all: TimelineContext) {
 
 type RowProps = TimelineContext & { readonly row: TimelineRow; readonly y: number };
 
+/** Returns true if the caption describes a list whose key range contains this row. */
+function isListed({ app, frame: { cue }, row }: RowProps): boolean {
+  const request = app.scheduler.eventStore.requests.get(cue?.request ?? '');
+  if (cue?.scene !== 'read' || request?.verb !== 'list' || row.state === undefined) return false;
+  return row.key.startsWith(keyOfRequest(request));
+}
+
 function KeyRow(all: RowProps) {
-  const { app, layout, x, row, y } = all;
+  const { app, layout, frame, x, row, y } = all;
   const { left, now, right, pad, text, isNarrow, width } = layout;
   const { key, state, spans, size } = row;
+  const compactedPlace =
+    row.dots.findLast(({ revision }) => revision <= frame.compacted)?.place ?? -Infinity;
   const isMarked = app.registry.marked.value === key;
   const [prefix, name] = truncateKey(shortKey(key), isNarrow ? width - 80 : left - pad - 14, text);
   return (
     <g opacity={size}>
+      {isListed(all) && (
+        <rect class="key-range" x={pad - 6} y={y - 13} width={now - pad + 6} height={26} rx={5} />
+      )}
       <line class="rail" x1={left} x2={now} y1={y} y2={y} />
       {spans.map(([from, to]) => (
         <line
           key={from}
-          class="key"
+          class={to <= compactedPlace ? 'key compacted' : 'key'}
           x1={Math.max(left, x(from))}
           x2={Math.min(now, Math.max(left, x(to)))}
           y1={y}
@@ -89,7 +102,11 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
   const selection = app.selection.value;
   const isSelected = (revision: number): boolean =>
     selection?.type === 'change' && selection.key === key && selection.revision === revision;
+  // A compaction keeps the value that the key had at the compacted revision.
+  const retained = dots.findLast(({ revision }) => revision <= frame.compacted);
   const toneOf = ({ place, revision, isDeletion }: Dot): string => {
+    if (revision < (retained?.revision ?? 0) || (isDeletion && revision <= frame.compacted))
+      return isDeletion ? 'deletion compacted' : 'compacted';
     if (isDeletion) return 'deletion';
     if (revision === conflict) return 'fill-error';
     return place === own || isFresh(app, place) ? 'fill-active' : 'fill-ink';
@@ -115,9 +132,6 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
   );
 }
 
-const radiusOf = (changes: number, max: number): number =>
-  4.5 + Math.min(max - 4.5, Math.log2(changes) * 1.1);
-
 function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: number }) {
   const { left, now, pad, text, isNarrow, right, width } = layout;
   const { count, dots, last } = frame.others;
@@ -133,7 +147,7 @@ function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: nu
           class={`dot ${isFresh(app, place) ? 'fill-active' : 'fill-ink'}`}
           cx={x(place)}
           cy={y}
-          r={radiusOf(changes, isNarrow ? 7 : 12.5)}
+          r={layout.dot * Math.min(1, 3 / frame.density)}
           opacity={fade(place)}
           onClick={() => {
             app.select({ type: 'column', place });
@@ -153,7 +167,7 @@ function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: nu
       </text>
       {!isNarrow && (
         <text class="muted" x={right} y={y} font-size={text}>
-          {truncateToWidth(shortKey(last), width - right - pad, text)}
+          {truncateToWidth(last === '' ? '' : `last: ${shortKey(last)}`, width - right - pad, text)}
         </text>
       )}
     </g>

@@ -1,13 +1,12 @@
 // The timeline's Raft logs, with one row per member and one square per entry. A square is dashed
 // when received, outlined when persisted and filled when committed.
-import { stateLabel } from '../../captions/format.js';
 import { truncateToWidth } from '../truncate-text.js';
 import type { MemberView } from '../../view-model/members.js';
 import type { EntryState } from '../../view-model/types.js';
 import type { TimelineContext } from './context.js';
 
 const maxSquareSize = 15;
-const roleLabels = { leader: 'leader', follower: 'follower', candidate: 'candidate' } as const;
+
 const squareClasses: Readonly<Record<EntryState, string>> = {
   sent: 'sent',
   'on disk': 'disk',
@@ -90,8 +89,8 @@ function Member({
 }
 
 export function memberStatusLabel({ state, role }: MemberView): readonly [string, string] {
-  if (state !== 'running' && state !== 'slow disk') return [stateLabel(state), 'error'];
-  const status = role === undefined ? '' : roleLabels[role];
+  if (state !== 'running' && state !== 'slow disk') return [state, 'error'];
+  const status = role ?? '';
   return [
     state === 'slow disk' ? `${status}, slow` : status,
     role === 'leader' ? 'strong' : 'muted',

@@ -143,8 +143,8 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
     <text
       class={hasQuorum ? 'active strong' : 'muted'}
       x={layout.right}
-      y={layout.log - 2}
-      font-size={layout.text + 3}
+      y={layout.log}
+      font-size={layout.text}
     >
       {`${disks} of ${memberCount}${hasQuorum ? ': committed' : ' on disk'}`}
     </text>
@@ -191,9 +191,9 @@ function StageLabel(all: TimelineContext & { stage: RequestStage }) {
             class={isReached ? 'strong' : 'muted'}
             x={right}
             y={note === '' ? y : y - 10}
-            font-size={isReached ? text + 1 : text}
+            font-size={text}
           >
-            {truncateToWidth(title, width - right - pad, text + 1, 600)}
+            {truncateToWidth(title, width - right - pad, text, isReached ? 600 : 400)}
           </text>
           {note !== '' && (
             <text class={noteTone} x={right} y={y + 10} font-size={small}>

@@ -8,6 +8,7 @@ import {
   labelInterval,
   type TimelineContext,
 } from './context.js';
+import { Region, titleOffset } from '../region.js';
 import { TimelineKeys } from './keys.js';
 import { TimelineRaftLogs } from './raft-log.js';
 import { RequestMarker, TimelineRequest } from './request.js';
@@ -33,6 +34,8 @@ export function Timeline({ app }: { readonly app: AppState }) {
         width={now - pad}
         height={Math.max(0, bottomOf(layout) - top)}
       />
+      {!layout.isNarrow && <Regions {...all} />}
+      <CompactedArea {...all} />
       <line class="rail" x1={now} x2={now} y1={places.client} y2={bottomOf(layout)} />
       <Columns {...all} />
       <TimelineWatchers {...all} />
@@ -45,46 +48,91 @@ export function Timeline({ app }: { readonly app: AppState }) {
   );
 }
 
-function Columns(all: TimelineContext) {
-  const { app, layout, frame, x, fade } = all;
-  const { ruler, left, log, pad, text, small, isNarrow, members } = layout;
+function Regions({ app, layout }: TimelineContext) {
+  const { pad, width, left, now, right, ruler, log, places, members, text, small } = layout;
+  const frame = { left: pad - 12, right: width - pad + 12, fontSize: text };
+  const isBrowsing = app.filter.value !== undefined;
+  const heading = (label: string, y: number) => (
+    <text class="muted" x={left - 14} y={y} font-size={small} text-anchor="end">
+      {label}
+    </text>
+  );
   return (
     <g>
-      {!isNarrow && (
-        <>
-          {app.filter.value === undefined && (
-            <>
-              <text class="muted" x={pad} y={ruler} font-size={text}>
-                /registry/
-              </text>
-              <text class="muted" x={left - 14} y={ruler} font-size={small} text-anchor="end">
-                revision
-              </text>
-            </>
-          )}
-          {members.length > 0 && (
-            <>
-              <text class="muted" x={pad} y={log} font-size={text}>
-                Raft log
-              </text>
-              <text class="muted" x={left - 14} y={log} font-size={small} text-anchor="end">
-                index
-              </text>
-            </>
-          )}
-        </>
+      {!isBrowsing && (
+        <Region
+          {...frame}
+          title="API server"
+          left={now - 26}
+          indent={right - now + 26}
+          top={places.client + 26}
+          bottom={places.transaction + 26}
+        />
       )}
+      <Region
+        {...frame}
+        title={isBrowsing ? '' : 'Key-value store'}
+        top={ruler - titleOffset}
+        bottom={places['before:disk'] - 11}
+      />
+      {!isBrowsing && heading('revision', ruler)}
+      <text class="muted" x={right} y={ruler} font-size={small}>
+        keys under /registry/
+      </text>
+      {members.length > 0 && (
+        <Region
+          {...frame}
+          title="Raft log"
+          top={log - titleOffset}
+          bottom={bottomOf(layout) + 15}
+        />
+      )}
+      {members.length > 0 && heading('index', log)}
+    </g>
+  );
+}
+
+/** Shades the revisions before the last compaction. */
+function CompactedArea({ layout, frame, x }: TimelineContext) {
+  const { left, ruler, places, small, isNarrow } = layout;
+  const last = frame.columns.findLast(
+    ({ column }) => (column.revision ?? Infinity) < frame.compacted,
+  );
+  const boundary = last === undefined ? left : x(last.column.place + 0.5);
+  if (boundary <= left) return null;
+  const [top, bottom] = [ruler + 14, places['before:disk'] - 11];
+  return (
+    <g>
+      <rect class="compacted-area" x={left} y={top} width={boundary - left} height={bottom - top} />
+      <line class="compaction-boundary" x1={boundary} x2={boundary} y1={top} y2={bottom + 20} />
+      {!isNarrow && (
+        <text
+          class="muted"
+          x={boundary - 8}
+          y={bottom + 11}
+          font-size={small - 1}
+          text-anchor="end"
+        >{`compacted before revision ${frame.compacted}`}</text>
+      )}
+    </g>
+  );
+}
+
+function Columns({ layout, frame, x, fade }: TimelineContext) {
+  const { ruler, log, places } = layout;
+  // The lines leave a gap between the regions, where labels go.
+  const path = `M0 ${ruler + 14}V${places['before:disk'] - 11}M0 ${log - titleOffset}V${bottomOf(layout)}`;
+  return (
+    <g>
       {frame.columns.map((shown) => {
         const { column, isNew, isApplied } = shown;
         if (isNew && frame.active && frame.active.opacity > 0.05 && !isApplied) return null;
         return (
-          <line
+          <path
             key={column.place}
             class="column-line"
-            x1={x(column.place)}
-            x2={x(column.place)}
-            y1={ruler + 14}
-            y2={bottomOf(layout)}
+            d={path}
+            transform={`translate(${x(column.place)})`}
             opacity={isNew ? 0 : fade(column.place)}
           />
         );
@@ -117,34 +165,34 @@ function ColumnLabel({
   fade,
   shown,
 }: TimelineContext & { readonly shown: ColumnView }) {
-  const { column, isNew, isApplied, beginsTerm } = shown;
+  const { column, isNew, isApplied } = shown;
   const { ruler, log, text, small } = layout;
   const at = x(column.place);
   const isPast = frame.real === 0;
   const isLast = isPast && column.revision === frame.revision;
   const isConflict =
-    frame.active?.isRejected === true && column.revision === conflictingRevision(frame);
+    frame.active?.isRejected === true && column.revision === (conflictingRevision(frame) ?? 0);
   const tone = isConflict ? 'error' : isNew && isApplied ? 'active' : '';
   const select = (): void => {
     app.select({ type: 'column', place: column.place });
   };
   const { revision, firstRevision = revision } = column;
-  const isShared = firstRevision !== revision && frame.density === 1;
-  const label = isShared
-    ? `${firstRevision ?? ''}–${revision ?? ''}`
-    : (revision ?? (beginsTerm ? `term ${column.term}` : ''));
+  const hasSpace = `${firstRevision ?? ''}–${revision ?? ''}`.length * text * 0.7 < layout.column;
+  const isShared = firstRevision !== revision && frame.density === 1 && hasSpace;
+  const label = isShared ? `${firstRevision ?? ''}–${revision ?? ''}` : (revision ?? '–');
+  const isMuted = revision === undefined || revision < frame.compacted;
   return (
     <g class="clickable" opacity={fade(column.place)} onClick={select} text-anchor="middle">
-      {(isApplied || isPast) && label !== '' && (
+      {(isApplied || isPast) && (
         <text
-          class={`halo ${isNew ? 'wide' : ''} ${column.revision === undefined ? 'muted' : 'strong'} ${tone}`}
+          class={`halo ${isNew ? 'wide' : ''} ${isMuted ? 'muted' : 'strong'} ${tone}`}
           x={at}
           y={ruler}
           font-size={
             column.revision === undefined
               ? small
               : (isNew && isApplied) || isLast
-                ? text + 7
+                ? text + 3
                 : text + 1
           }
         >

@@ -51,10 +51,10 @@ describe('captions', () => {
       'Write only if the key is unchanged.',
       'Committed: 2 of 3 members have it.',
       'Applied as revision 11.',
-      'Ada gets a response in 10 ms.',
+      '201 Created in 10 ms.',
       'A controller updates a status.',
       'Ben updates the Deployment web.',
-      'Conflict: the key is at revision 12.',
+      '409 Conflict: resourceVersion 11 is not 12.',
       'The leader is down.',
       'No heartbeat from a leader.',
       'member-1 starts an election.',
@@ -108,7 +108,7 @@ describe("a user's request", () => {
     late.scheduleUpTo((script.events.at(-1)?.at ?? 0) + 5000);
     const delivered = listCaptions(late);
     expect(delivered[0]).toBe('Ada reads Deployment web.');
-    expect(delivered.at(-1)).toMatch(/^Ada gets a response in/);
+    expect(delivered.at(-1)).toMatch(/^200 OK in/);
   });
 
   test('gets a final caption even if there is no time for all steps', () => {
@@ -119,7 +119,7 @@ describe("a user's request", () => {
     const hurried = scheduleScript(script);
     expect(listCaptions(hurried).slice(-2)).toEqual([
       'Ada updates the Deployment web.',
-      expect.stringMatching(/^Ada gets a response in/),
+      expect.stringMatching(/^200 OK in/),
     ]);
   });
 
@@ -153,18 +153,31 @@ describe("a user's request", () => {
     expect(listCaptions(scheduleScript(script)).at(-1)).toBe(headline);
   });
 
-  test.each([
-    [web, 'kubectl apply -f …', 'file'],
-    [{ ...web, query: '?fieldManager=kubectl-create' }, 'kubectl create deployment', 'command'],
-  ])('is attributed to a file or to a command: %#', (write, command, from) => {
+  test('is shown as the HTTP request that the server received', () => {
     const script = new EventScript();
     script.raftStatuses();
-    script.wait(60_000).write(write);
-    const delivered = scheduleScript(script);
-    const first = computeFrame(delivered, delivered.schedule.cues[0]?.from ?? 0, view);
-    const { description, panel } = selectCaption(delivered.eventStore, first);
-    expect(description).toMatch(new RegExp(`^The ${from} becomes an API server request`));
-    expect(panel?.columns[0]?.[0]?.text).toContain(command);
+    script.wait(60_000).write(web);
+    const scheduled = scheduleScript(script);
+    const first = computeFrame(scheduled, scheduled.schedule.cues[0].from, view);
+    expect(selectCaption(scheduled.eventStore, first).panel.columns[0][0].text).toBe(
+      'POST /apis/apps/v1/namespaces/default/deployments',
+    );
+  });
+
+  test.each([
+    ['store', 'Applied as revision 2.'],
+    ['raft', 'Committed: 2 of 3 members have it.'],
+  ])('ends at the stage that the lesson is about within six seconds: %s', (focus, last) => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.wait(60_000).write({ ...web, plural: 'pods' });
+    const focused = new PlaybackScheduler(new EventStore());
+    focused.setFocus(focus);
+    focused.handleEvents(script.events);
+    focused.scheduleUpTo(script.events.at(-1).at + 5000);
+    expect(listCaptions(focused).at(-1)).toBe(last);
+    const { cues } = focused.schedule;
+    expect(cues.at(-1).from - cues[0].from).toBeLessThan(6);
   });
 });
 
@@ -176,7 +189,7 @@ describe('a frame', () => {
   });
 
   test('is deterministic for a given playback time', () => {
-    const shown = endOf('Conflict:');
+    const shown = endOf('409 Conflict:');
     const first = JSON.stringify(at(shown));
     at(3);
     expect(JSON.stringify(at(shown))).toBe(first);

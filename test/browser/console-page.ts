@@ -1,0 +1,62 @@
+// Opens the console of `frontdesk learn` in Chromium, for all tests of the calling suite.
+import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
+import { chromium, type Browser, type Locator, type Page } from 'playwright-core';
+import { LearnProcess } from '../support/learn-process.js';
+
+export class ConsolePage {
+  learn: LearnProcess;
+  browser: Browser;
+  page: Page;
+
+  /** Locates the row of a key or a member. */
+  row(name: string | RegExp): Locator {
+    return this.page.locator('#diagram .clickable').filter({ hasText: name }).first();
+  }
+
+  /** Waits for the headline. A failure reports the headline that the page shows instead. */
+  async expectHeadline(text: string | RegExp): Promise<string> {
+    const headline = this.page.getByRole('heading', { level: 1 });
+    await headline
+      .filter({ hasText: text })
+      .waitFor()
+      .catch(() => undefined);
+    const actual = await headline.innerText();
+    expect(actual).toMatch(text);
+    return actual;
+  }
+}
+
+export function useConsolePage(executablePath: string): ConsolePage {
+  const ui = new ConsolePage();
+  const errors: string[] = [];
+  beforeAll(async () => {
+    [ui.learn, ui.browser] = await Promise.all([
+      LearnProcess.start(),
+      chromium.launch({ executablePath, args: ['--no-sandbox'] }),
+    ]);
+    // Animation takes a whole core without a GPU.
+    const context = await ui.browser.newContext({
+      viewport: { width: 1280, height: 720 },
+      reducedMotion: 'reduce',
+    });
+    const page = (ui.page = await context.newPage());
+    // Shorter than the test timeout, so that a failure names the step that timed out.
+    page.setDefaultTimeout(40_000);
+    page.on('console', (message) => {
+      if (message.type() === 'error') errors.push(message.text());
+    });
+    page.on('pageerror', ({ message }) => errors.push(message));
+    // The first page load in a freshly installed browser is slow.
+    await page.goto(ui.learn.link, { timeout: 90_000 });
+    // At this speed, no test waits for captions.
+    await page.getByLabel('Speed').selectOption('Real time');
+  }, 150_000);
+  afterAll(async () => {
+    await ui.browser.close();
+    await ui.learn.stop();
+  }, 60_000);
+  afterEach(() => {
+    expect(errors.splice(0)).toEqual([]);
+  });
+  return ui;
+}

@@ -1,0 +1,128 @@
+// Follows the lessons in a real browser, and checks what the page says at their key steps. The
+// tests share one cluster and run in order.
+import { expect, it, jest } from '@jest/globals';
+import { lessons } from '../../apiserver/console/lessons/lessons.js';
+import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { useConsolePage } from './console-page.js';
+
+jest.setTimeout(120_000);
+
+describeWithBrowser('the lessons in the console', (executablePath) => {
+  const ui = useConsolePage(executablePath);
+  let steps = [];
+  let completed = 0;
+
+  async function open(number: number): Promise<void> {
+    ui.learn.interrupt();
+    if (steps.length > 0) await ui.page.getByRole('button', { name: 'All lessons' }).click();
+    await ui.page.getByRole('button', { name: `${number}. ${lessons[number - 1].title}` }).click();
+    steps = lessons[number - 1].steps;
+    completed = 0;
+  }
+
+  /** Runs the steps up to this one, counted from 1. Resolves to the output of the last. */
+  async function runThrough(step: number): Promise<string> {
+    let output = '';
+    while (completed < step) {
+      const { command, keepsRunning } = steps[completed++];
+      const running = ui.learn.run(command);
+      if (!keepsRunning) output = await running;
+      await ui.page
+        .locator('#lessons .done')
+        .nth(completed - 1)
+        .waitFor();
+    }
+    return output;
+  }
+
+  const textOf = (selector: string): Promise<string> => ui.page.locator(selector).textContent();
+
+  it('lesson 3 shows a stale update as a conflict, and not as a decision of admission', async () => {
+    await open(3);
+    const sent = Number(/\d+/.exec(await runThrough(2))[0]);
+    await runThrough(4);
+    await ui.expectHeadline(`409 Conflict: resourceVersion ${sent} is not ${sent + 1}.`);
+    await ui.page.locator('#diagram').getByText(`not at revision ${sent}`).waitFor();
+    expect(await textOf('#diagram')).not.toContain('rejected');
+  });
+
+  it('lesson 4 shows no high-traffic mode for a few watches', async () => {
+    await open(4);
+    await runThrough(4);
+    await ui.expectHeadline('kubectl watches configmaps.');
+    // The next request reports the rate of the watch's interval, if there is one.
+    await ui.learn.run('kubectl get configmap news');
+    await ui.expectHeadline('kubectl reads ConfigMap news.');
+    expect(await textOf('main')).not.toMatch(/req\/s|per second|Busy/);
+  });
+
+  it('lesson 4 marks the compacted revisions, and shows 410 Gone', async () => {
+    const [revision] = /\d+/.exec(await runThrough(5));
+    await ui.expectHeadline(`Compacted at revision ${revision}.`);
+    await ui.page.getByText(`compacted before revision ${revision}`).waitFor();
+    // The first value of price and the first two of news are discarded.
+    expect(await ui.page.locator('.dot.compacted').count()).toBe(3);
+    expect(await runThrough(6)).toContain('"code":410');
+    await ui.expectHeadline('410 Gone: the revision is too old.');
+    await ui.page.locator('#diagram').getByText('410 Gone').waitFor();
+  });
+
+  it('lesson 5 introduces the hold controls, and holds a write in the Follow view', async () => {
+    const holdControls = ui.page.getByRole('button', { name: /^hold before/ });
+    expect(await holdControls.count()).toBe(0);
+    await open(5);
+    await holdControls.first().waitFor();
+    await runThrough(2);
+    await ui.expectHeadline('Held before the followers reply.');
+    await ui.page.getByRole('group', { name: 'Request flow' }).getByText('1 of 3').waitFor();
+    await runThrough(3);
+  });
+
+  it('lesson 5 says that the leader steps down when both followers are down', async () => {
+    expect(await runThrough(6)).toMatch(/^Killed member-\d\.\n$/);
+    await ui.expectHeadline('The leader has lost quorum and steps down.');
+  });
+
+  it('lesson 5 explains a write without a quorum, with the message of the server', async () => {
+    const [message] = /the store has no leader.*/.exec(await runThrough(7));
+    await ui.expectHeadline('No quorum: 1 of 3 members is up.');
+    expect(await textOf('#caption')).toMatch(/503 Service Unavailable: /);
+    expect(await textOf('#caption')).toContain(message);
+    await runThrough(10);
+  });
+
+  it('lesson 8 calls a slow disk slow, and not a failure', async () => {
+    await open(8);
+    const [member] = /member-\d/.exec(await runThrough(2));
+    await ui.expectHeadline(`${member} has a slow disk.`);
+    await ui.row(new RegExp(`${member}\\s+follower, slow`)).waitFor();
+    expect(await textOf('#time')).not.toMatch(/fault|fails/);
+    await ui.learn.run(`frontdesk learn heal ${member}`);
+    await ui.expectHeadline(`The disk of ${member} is fast again.`);
+    await ui.learn.run(`frontdesk learn slow-disk ${member}`);
+  });
+
+  it('lesson 8 reports at least the injected delay for each slow disk', async () => {
+    await runThrough(5);
+    await ui.expectHeadline(/^Committed: [23] of 3/);
+    const lines = ui.page.locator('#caption .line').filter({ hasText: 'on disk after' });
+    await lines.nth(2).waitFor();
+    const times = (await lines.allTextContents()).map((line) => {
+      const [, value, unit] = /after ([\d.]+) (m?s)$/.exec(line);
+      return Number(value) * (unit === 's' ? 1000 : 1);
+    });
+    // The leader's disk is the fastest. Timers may fire a millisecond early.
+    expect(Math.min(...times.slice(1))).toBeGreaterThanOrEqual(398);
+    await ui.page.getByRole('table').getByText('two-slow').waitFor();
+    await ui.learn.run('frontdesk learn heal');
+  });
+
+  it('lesson 7 announces the snapshot, and explains the revision after the restore', async () => {
+    await open(7);
+    await runThrough(2);
+    const [saved] = /\d+/.exec(await ui.expectHeadline(/^Snapshot taken at revision \d+\.$/));
+    const [, next] = /continues at revision (\d+)/.exec(await runThrough(4));
+    await ui.expectHeadline(`Restored from backup.db at revision ${saved}.`);
+    expect(await textOf('#caption')).toContain(`continues at revision ${next}. It skips ahead`);
+  });
+});
