@@ -14,6 +14,7 @@ import type { Tracer } from '../trace.js';
 import type { Command, CommandResult } from '../state/state-machine.js';
 import { decodeBatchId, decodeCommands, encodeBatch, encodeCommand } from './command.js';
 import type { ForwardOutcome } from './transport.js';
+import { scheduler, type Defer } from '../../runtime/scheduler/scheduler.js';
 
 export interface ProposalLimits {
   /** The maximum size of an encoded request (etcd's --max-request-bytes). */
@@ -63,6 +64,7 @@ interface ProposalDeps {
    * state machine without being encoded, and has no size limit.
    */
   readonly isLogRead?: boolean;
+  readonly defer?: Defer;
   readonly faultInjector?: FaultInjector | undefined;
 }
 
@@ -72,6 +74,7 @@ export class Proposals {
   readonly #nonce: number;
   readonly #trace: Tracer;
   readonly #isLogRead: boolean;
+  readonly #defer: Defer;
   readonly #faults: FaultInjector | undefined;
   #sequence = 0;
   #queue: Waiter[] = [];
@@ -89,7 +92,7 @@ export class Proposals {
     clock: Clock,
     random: () => number,
     trace: Tracer = {},
-    { isLogRead = true, faultInjector }: ProposalDeps = {},
+    { isLogRead = true, defer = scheduler.defer, faultInjector }: ProposalDeps = {},
   ) {
     this.#limits = limits;
     this.#clock = faultInjector?.requestClock ?? clock;
@@ -97,6 +100,7 @@ export class Proposals {
     this.#nonce = random();
     this.#trace = trace;
     this.#isLogRead = isLogRead;
+    this.#defer = defer;
   }
 
   get pending(): number {
@@ -234,20 +238,25 @@ export class Proposals {
     return requests.filter((request) => request !== undefined);
   }
 
-  /** Resolves or rejects the waiters of an applied entry. */
+  /**
+   * Resolves or rejects the waiters of an applied entry. That happens in a later task, so that
+   * watchers can read all of the entry's events before any writer continues.
+   */
   settle(data: Uint8Array, results: readonly CommandResult[]): void {
     const batch = this.#findOwnBatch(data);
     if (!batch) return;
     this.#proposed.delete(decodeBatchId(data).sequence);
     this.#releasePending(batch.waiters);
     batch.waiters.forEach((waiter, at) => {
-      const result = results[at];
-      if (result === undefined) waiter.reject(new StoreError('stopped'));
-      else if (result.type === 'error') waiter.reject(result.error);
-      else {
-        this.#markApplied(waiter, result);
-        waiter.resolve(result);
-      }
+      this.#markApplied(waiter, results[at]);
+    });
+    this.#defer(() => {
+      batch.waiters.forEach(({ resolve, reject }, at) => {
+        const result = results[at];
+        if (result === undefined) reject(new StoreError('stopped'));
+        else if (result.type === 'error') reject(result.error);
+        else resolve(result);
+      });
     });
   }
 
@@ -259,8 +268,8 @@ export class Proposals {
     this.#proposed.clear();
   }
 
-  #markApplied({ request }: Waiter, result: Exclude<CommandResult, { type: 'error' }>): void {
-    if (request === undefined) return;
+  #markApplied({ request }: Waiter, result: CommandResult | undefined): void {
+    if (request === undefined || result === undefined || result.type === 'error') return;
     const { revision } = result.type === 'txn' ? result.result : result;
     this.#trace.mark?.('applied', { id: request, revision });
   }

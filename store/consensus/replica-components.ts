@@ -62,7 +62,11 @@ export function createReplicaComponents(
     clock,
     random,
     trace,
-    { isLogRead: deps.disk !== undefined || deps.transport !== noTransport, faultInjector },
+    {
+      defer: deps.scheduler.defer,
+      isLogRead: deps.disk !== undefined || deps.transport !== noTransport,
+      faultInjector,
+    },
   );
   faultInjector?.listen({
     changed: () => {

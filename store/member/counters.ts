@@ -30,16 +30,13 @@ export class MemberCounters {
     this.walSync.observe((this.#clock.monotonic() - startedMs) / 1000);
   }
 
-  async trackProposal<T>(propose: () => Promise<T>): Promise<T> {
+  onProposed(): void {
     this.#pending++;
-    try {
-      return await propose();
-    } catch (error) {
-      if (error instanceof StoreError && failures.includes(error.code)) this.#failed++;
-      throw error;
-    } finally {
-      this.#pending--;
-    }
+  }
+
+  onProposalSettled(error?: unknown): void {
+    this.#pending--;
+    if (error instanceof StoreError && failures.includes(error.code)) this.#failed++;
   }
 
   /** Counts the election of a new leader, but not the loss of one. */

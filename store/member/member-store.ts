@@ -19,6 +19,7 @@ import type {
 import { checkRangeQuery, checkTxn, isReadOnly } from '../state/mvcc/txn-validation.js';
 import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.js';
 import { rejectIfLearner, type MemberDeps } from './member-deps.js';
+import type { Command } from '../state/command.js';
 
 export class MemberStore implements MemberKeyValueStore {
   readonly #deps: MemberDeps;
@@ -46,8 +47,8 @@ export class MemberStore implements MemberKeyValueStore {
 
   async range(query: RangeQuery): Promise<RangeResult> {
     const slices: (readonly KeyValue[])[] = [];
-    const summary = await this.rangeTo(query, (kvs) => slices.push(kvs));
-    return { ...summary, kvs: slices.length === 1 ? (slices[0] ?? []) : slices.flat() };
+    const { revision, more, count } = await this.rangeTo(query, (kvs) => slices.push(kvs));
+    return { revision, more, count, kvs: slices.length === 1 ? (slices[0] ?? []) : slices.flat() };
   }
 
   async rangeTo(
@@ -59,7 +60,7 @@ export class MemberStore implements MemberKeyValueStore {
     const { machine, replica } = this.#deps;
     if (query.linearizable !== false) {
       rejectIfLearner(this.#deps);
-      await replica.confirmRead();
+      if (!replica.canReadAtOnce) await replica.confirmRead();
     }
     // A single-key read is cheaper than waiting for the read budget.
     const budgetAvailable =
@@ -74,8 +75,11 @@ export class MemberStore implements MemberKeyValueStore {
     const { machine, replica, proposer, options } = this.#deps;
     rejectIfLearner(this.#deps);
     checkTxn(txn, options.maxTxnOps);
-    if (!isReadOnly(txn))
-      return (await proposer.write({ type: 'txn', txn, ...this.#callerField }, 'txn')).result;
+    if (!isReadOnly(txn)) {
+      const caller = this.#caller;
+      const command: Command = caller ? { type: 'txn', txn, caller } : { type: 'txn', txn };
+      return (await proposer.write(command, 'txn')).result;
+    }
     if (!isSerializable(txn)) await replica.confirmRead();
     checkTxnAccess(machine.access, this.#caller, txn);
     return machine.reader.readTxn(txn, onKvs);

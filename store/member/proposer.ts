@@ -40,33 +40,47 @@ export class Proposer {
     type: T,
   ): Promise<Extract<CommandResult, { readonly type: T }>> {
     const cost = quotaCost(command);
-    if (cost > 0) await this.#checkQuota(cost);
-    const result = await this.#counters.trackProposal(() => this.#replica.propose(command));
+    const alarmChange = cost > 0 ? this.#checkQuota(cost) : undefined;
+    if (alarmChange) await alarmChange;
+    let result: CommandResult;
+    this.#counters.onProposed();
+    try {
+      result = await this.#replica.propose(command);
+    } catch (error) {
+      this.#counters.onProposalSettled(error);
+      throw error;
+    }
+    this.#counters.onProposalSettled();
     if (result.type !== type) throw new Error(`expected a ${type} result, got ${result.type}`);
     // Safe because the type was just checked, and T cannot be narrowed.
     return result as Extract<CommandResult, { readonly type: T }>;
   }
 
-  async #checkQuota(cost: number): Promise<void> {
+  /** Returns a promise only if an alarm must be raised or cleared. */
+  #checkQuota(cost: number): Promise<void> | undefined {
     const { quotaBytes, autoDisarmNoSpace } = this.#options;
-    const { machine, identity } = this.#replica;
+    const { machine } = this.#replica;
     // Commits stall during a defragmentation, and a slow disk may never catch up.
     if (machine.pendingBytes + cost > maxPendingBytes) throw new StoreError('too-many-requests');
     const usedBytes = autoDisarmNoSpace ? machine.sizeBytes : machine.fileBytes - spareBytes;
     const limitBytes = quotaBytes > 0 ? quotaBytes : Infinity;
-    if (machine.hasAlarm('nospace')) {
-      if (!autoDisarmNoSpace || usedBytes + cost >= limitBytes * disarmThreshold) return;
-      for (const { member, alarm } of machine.alarmRows)
-        if (alarm === 'nospace') await this.#setAlarm('deactivate', member);
-      return;
-    }
-    if (usedBytes + cost < limitBytes) return;
-    await this.#setAlarm('activate', identity.memberId);
+    if (!machine.hasAlarm('nospace'))
+      return usedBytes + cost < limitBytes ? undefined : this.#raiseAlarm();
+    const hasSpace = autoDisarmNoSpace && usedBytes + cost < limitBytes * disarmThreshold;
+    return hasSpace ? this.#clearAlarms() : undefined;
+  }
+
+  async #raiseAlarm(): Promise<never> {
+    await this.#setAlarm('activate', this.#replica.identity.memberId);
     throw new StoreError('no-space');
   }
 
+  async #clearAlarms(): Promise<void> {
+    for (const { member, alarm } of this.#replica.machine.alarmRows)
+      if (alarm === 'nospace') await this.#setAlarm('deactivate', member);
+  }
+
   async #setAlarm(action: 'activate' | 'deactivate', member: bigint): Promise<void> {
-    const command = { type: 'alarm', action, alarm: 'nospace', member } as const;
-    await this.#counters.trackProposal(() => this.#replica.propose(command));
+    await this.write({ type: 'alarm', action, alarm: 'nospace', member }, 'alarm');
   }
 }
