@@ -9,3 +9,5 @@ import * as plain from 'msgpackr/pack';
 const { Packr } = plain as unknown as Pick<typeof msgpackr, 'Packr'>;
 
 export const packr = new Packr({ useRecords: false, moreTypes: false, int64AsType: 'bigint' });
+// msgpackr replaces its buffer with one of the same size. The default holds only two Pods.
+packr.useBuffer(Buffer.allocUnsafeSlow(64 << 10));

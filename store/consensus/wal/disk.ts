@@ -40,12 +40,22 @@ export interface WalDisk {
 /** Wraps each fdatasync, for example to measure its duration. */
 type SyncWrapper = (sync: () => Promise<void>) => Promise<void>;
 
+/**
+ * Syncing a write to a hole also syncs the file system's journal, which takes longer than the data.
+ * A small write therefore allocates the blocks of the following ones, by writing zeros.
+ */
+const preallocatedBytes = 128 << 10;
+const maxSmallWriteBytes = 8 << 10;
+
 class NodeFile implements WalFile {
   readonly #fd: number;
   readonly #wrapSync: SyncWrapper;
   #sizeBytes: number;
+  /** Nothing has been written at or after this offset. */
+  #holeOffset: number;
 
-  constructor(fd: number, sizeBytes: number, wrapSync: SyncWrapper) {
+  constructor(fd: number, sizeBytes: number, holeOffset: number, wrapSync: SyncWrapper) {
+    this.#holeOffset = holeOffset;
     this.#fd = fd;
     this.#wrapSync = wrapSync;
     this.#sizeBytes = sizeBytes;
@@ -67,11 +77,20 @@ class NodeFile implements WalFile {
   }
 
   write(offset: number, bytes: Uint8Array): void {
+    const end = offset + bytes.length;
+    const isInHole = end > this.#holeOffset;
+    this.#write(offset, bytes);
+    if (isInHole && bytes.length <= maxSmallWriteBytes)
+      this.#write(end, Buffer.alloc(Math.min(preallocatedBytes, this.#sizeBytes - end)));
+  }
+
+  #write(offset: number, bytes: Uint8Array): void {
     let done = 0;
     while (done < bytes.length) {
       done += fs.writeSync(this.#fd, bytes, done, bytes.length - done, offset + done);
     }
     this.#sizeBytes = Math.max(this.#sizeBytes, offset + bytes.length);
+    this.#holeOffset = Math.max(this.#holeOffset, offset + bytes.length);
   }
 
   zeroFrom(offset: number): void {
@@ -111,11 +130,11 @@ export function nodeDisk(dir: string, wrapSync: SyncWrapper = (sync) => sync()):
     create(name, sizeBytes) {
       const fd = fs.openSync(join(dir, name), 'w+', 0o600);
       fs.ftruncateSync(fd, sizeBytes);
-      return new NodeFile(fd, sizeBytes, wrapSync);
+      return new NodeFile(fd, sizeBytes, 0, wrapSync);
     },
     open(name) {
       const fd = fs.openSync(join(dir, name), 'r+');
-      return new NodeFile(fd, fs.fstatSync(fd).size, wrapSync);
+      return new NodeFile(fd, fs.fstatSync(fd).size, Infinity, wrapSync);
     },
     rename: (from, to) => {
       fs.renameSync(join(dir, from), join(dir, to));

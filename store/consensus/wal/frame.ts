@@ -43,15 +43,21 @@ export function generateSeed(random: () => number): number {
   return crc32(Buffer.alloc(12), seed) === 0 ? seed ^ 1 : seed;
 }
 
+/** Ordinary frames are built here, because allocating and clearing a buffer costs more. */
+const scratch = Buffer.allocUnsafeSlow(256 << 10);
+
+/** The result is valid only until the next call. */
 export function encodeFrame(sequence: number, parts: readonly Uint8Array[], seed: number): Buffer {
   let length = 0;
   for (const part of parts) length += part.length;
-  const frame = Buffer.alloc(frameBytes(length));
+  const size = frameBytes(length);
+  const frame = size <= scratch.length ? scratch.subarray(0, size) : Buffer.allocUnsafeSlow(size);
   let at = headerBytes;
   for (const part of parts) {
     frame.set(part, at);
     at += part.length;
   }
+  while (at < size) frame[at++] = 0;
   frame.writeUInt32LE(length, 0);
   frame.writeUInt32LE(sequence >>> 0, 4);
   frame.writeUInt32LE(crc32(frame.subarray(headerBytes, headerBytes + length), sequence >>> 0), 8);

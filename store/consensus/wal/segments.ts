@@ -104,7 +104,8 @@ export class Segments {
     lastIndex: number,
     header: readonly WalRecord[],
   ): Promise<boolean> {
-    const parts = records.flatMap(encodeRecord);
+    const parts: Uint8Array[] = [];
+    for (const record of records) parts.push(...encodeRecord(record));
     const payloadBytes = totalBytes(parts);
     const isFull = !this.#file || this.#offset + frameBytes(payloadBytes) > this.#file.sizeBytes;
     if (isFull) this.#roll(payloadBytes, lastIndex, header);
