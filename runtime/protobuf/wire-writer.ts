@@ -117,13 +117,10 @@ export class BackwardsWriter {
   }
 
   /**
-   * Works like `take`, but returns a Buffer. A small pooled buffer is faster to allocate, but it
+   * Works like `take`, but copies into `taken`, which must have the writer's length. The default
    * keeps a whole slab of Node's pool alive, so it must not be retained.
    */
-  takeBuffer(allocation: 'pooled' | 'unpooled' = 'pooled'): Buffer {
-    const { length } = this;
-    const taken =
-      allocation === 'pooled' ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length);
+  takeBuffer(taken: Buffer = Buffer.allocUnsafe(this.length)): Buffer {
     this.#bytes.copy(taken, 0, this.#at);
     this.clear();
     return taken;

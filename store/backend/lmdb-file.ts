@@ -131,9 +131,8 @@ export class LmdbFile {
 
   async commit(writes: readonly FileWrite[]): Promise<void> {
     this.#checkMapCanGrow(writes);
-    const rejected = await this.#commit(writes, true);
     // An append fails only if another process wrote to the file. The rows must not be lost.
-    if (rejected.length > 0) await this.#commit(rejected, false);
+    if (!(await this.#commit(writes, true))) await this.#commit(writes, false);
     // Reads in this same event-loop iteration must see the commit.
     this.#root.resetReadTxn();
     if (!this.#isTemporary) this.#sizeBytes = statSync(this.#path).size;
@@ -150,27 +149,26 @@ export class LmdbFile {
 
   /**
    * Appends keys that sort after all others of their table, which fills pages completely where an
-   * insert leaves them half empty. Returns the writes whose append LMDB rejected.
+   * insert leaves them half empty. Returns false if LMDB rejected an append.
    */
-  async #commit(writes: readonly FileWrite[], mayAppend: boolean): Promise<readonly FileWrite[]> {
-    const results: Promise<boolean>[] = [];
-    const appended: FileWrite[] = [];
+  async #commit(writes: readonly FileWrite[], mayAppend: boolean): Promise<boolean> {
     const appends: Promise<boolean>[] = [];
-    // A batch is one LMDB transaction. The B-tree work and the fsync run on LMDB's own thread.
+    // A batch is one LMDB transaction, whose promise covers all unconditional writes. The B-tree
+    // work and the fsync run on LMDB's own thread.
     const committed = this.#root.batch(() => {
       for (const write of writes) {
         const { table, value } = write;
         const key = storedKey(write.key);
         const database = this.#table(table);
-        if (value === undefined) results.push(database.remove(key));
-        else if (mayAppend && this.#isLast(table, key)) {
-          appended.push(write);
+        if (value === undefined) void database.remove(key);
+        else if (mayAppend && this.#isLast(table, key))
           appends.push(database.put(key, value, append));
-        } else results.push(database.put(key, value));
+        else void database.put(key, value);
       }
     });
-    const wasAppended = await awaitCommit([committed, ...results], appends);
-    return appended.filter((_, index) => !wasAppended[index]);
+    // Every promise needs a handler, because an unhandled rejection would end the process.
+    const [, ...results] = await Promise.all([committed, ...appends]).catch(throwCommitError);
+    return results.every(Boolean);
   }
 
   /** Also records the key. A deleted key still counts, which at worst prevents an append. */
@@ -232,21 +230,11 @@ export class LmdbFile {
   }
 }
 
-/** Awaits every promise of a commit, because an unhandled rejection would end the process. */
-async function awaitCommit(
-  writes: readonly Promise<unknown>[],
-  appends: readonly Promise<boolean>[],
-): Promise<readonly boolean[]> {
-  await Promise.allSettled([...writes, ...appends]);
-  try {
-    await Promise.all(writes);
-    return await Promise.all(appends);
-  } catch (error) {
-    // Safe because lmdb attaches the system error as a promise that rejects by the next iteration.
-    const { commitError } = error as { readonly commitError?: Promise<never> };
-    await Promise.race([commitError, new Promise(setImmediate)]);
-    throw error;
-  }
+async function throwCommitError(error: unknown): Promise<never> {
+  // Safe because lmdb attaches the system error as a promise that rejects by the next iteration.
+  const { commitError } = error as { readonly commitError?: Promise<never> };
+  await Promise.race([commitError, new Promise(setImmediate)]);
+  throw error;
 }
 
 // Safe because put() accepts these options, although lmdb declares them only for putSync().

@@ -12,7 +12,7 @@ export function sortedMap<V>(): SortedMap<V> {
 const maxNodeKeys = 64;
 
 export function compareKeys(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  return a < b ? -1 : a === b ? 0 : 1;
 }
 
 export function keyToString(bytes: Uint8Array): string {

@@ -22,9 +22,12 @@ export class Alarms {
     return [...this.#alarms.values()];
   }
 
+  get isAnyActive(): boolean {
+    return this.#alarms.size > 0;
+  }
+
   isActive(alarm: AlarmType): boolean {
-    if (this.#alarms.size === 0) return false;
-    return this.list().some((row) => row.alarm === alarm);
+    return this.isAnyActive && this.list().some((row) => row.alarm === alarm);
   }
 
   /** Returns the alarm, whether or not it was already active. */

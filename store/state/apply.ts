@@ -2,7 +2,7 @@
 // result, which is the same on every member. A command may span many event-loop iterations. Until
 // its revision is finalized, readers see the previous one.
 import { StoreError } from '../errors.js';
-import { isLeaseId, unbounded, type KeyValue, type Txn } from '../kv.js';
+import { isLeaseId, unbounded, type KeyValue, type Txn, type TxnResult } from '../kv.js';
 import { checkCommandAccess } from './command-permissions.js';
 import {
   UnsupportedCommandError,
@@ -20,7 +20,7 @@ import type { KeyChange } from './mvcc/recent-revisions.js';
 import type { State } from './state.js';
 import { compareKeys, stringToKey, keyToString } from '../backend/sorted-map.js';
 import { checkTxn } from './mvcc/txn-validation.js';
-import { txnSteps, type TxnContext } from './mvcc/txn.js';
+import { tryShortTxn, txnSteps, type TxnContext } from './mvcc/txn.js';
 import type { WatchHub } from './watch/watch-hub.js';
 import { sortIncrementally, type Incremental } from '../../runtime/scheduler/incremental.js';
 import { entryWork, chargeWork, type WorkMeter } from './work-meter.js';
@@ -34,6 +34,39 @@ export interface ApplyDeps {
 interface EntryContext {
   readonly index: number;
   readonly meter: WorkMeter;
+}
+
+/**
+ * Applies a short transaction that succeeds. Otherwise it changes nothing and returns undefined,
+ * and the caller uses applyCommand().
+ */
+export function tryApplyShortTxn(
+  { state, hub }: ApplyDeps,
+  command: Command,
+  meter: WorkMeter,
+): CommandResult | undefined {
+  const { alarms, access, keyspace } = state;
+  if (command.type !== 'txn' || alarms.isAnyActive) return undefined;
+  let result: TxnResult | undefined;
+  try {
+    checkCommandAccess(access, command);
+    checkTxn(command.txn);
+    result = tryShortTxn(
+      createTxnContext(state, () => keyspace.openRevision),
+      command.txn,
+      meter,
+    );
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+  }
+  if (result === undefined) return undefined;
+  const { open } = keyspace;
+  if (open) {
+    hub.publishNow(open, () => {
+      keyspace.finalize();
+    });
+  }
+  return { type: 'txn', result };
 }
 
 export function* applyCommand(

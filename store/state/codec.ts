@@ -20,15 +20,18 @@ const tag = {
 /** Every encoder empties the writer before it returns. */
 const writer = new BackwardsWriter(2 ** 14);
 
-export function encodeKeyValue(kv: KeyValue): Uint8Array {
+/** By default the result shares no memory, because the in-memory backend retains it. */
+export function encodeKeyValue(
+  kv: KeyValue,
+  allocate = (bytes: number): Buffer => Buffer.allocUnsafeSlow(bytes),
+): Uint8Array {
   writer.nonZero(tag.lease >> 3, kv.lease);
   writer.data(tag.value >> 3, kv.value);
   writer.nonZero(tag.version >> 3, kv.version);
   writer.nonZero(tag.mod >> 3, kv.modRevision);
   writer.nonZero(tag.create >> 3, kv.createRevision);
   writer.data(tag.key >> 3, kv.key);
-  // The in-memory backend retains the result.
-  return writer.takeBuffer('unpooled');
+  return writer.takeBuffer(allocate(writer.length));
 }
 
 /** The result's key and value are views of `bytes`. */

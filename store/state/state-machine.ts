@@ -7,7 +7,7 @@ import type { PermissionCheckDeps } from '../auth/permission-checks.js';
 import type { AuthStore } from '../auth/auth-store.js';
 import { StoreError } from '../errors.js';
 import type { AlarmType, WatchQuery } from '../kv.js';
-import { applyCommand } from './apply.js';
+import { applyCommand, tryApplyShortTxn } from './apply.js';
 import type { Command, CommandResult } from './command.js';
 import { hashBackend } from './hash-backend.js';
 import type { Leases } from './leases.js';
@@ -135,7 +135,10 @@ export class StateMachine {
     const meter = { work: 0 };
     const deps = { state: this.#state, hub: this.#hub };
     for (const command of commands)
-      results.push(yield* applyCommand(deps, command, { index, meter }));
+      results.push(
+        tryApplyShortTxn(deps, command, meter) ??
+          (yield* applyCommand(deps, command, { index, meter })),
+      );
     for (const row of rows) buffer.write(row);
     buffer.mark({ index, term, revision: this.#state.keyspace.revision });
     return results;

@@ -38,7 +38,8 @@ export function* restoreIndex(
       lease,
     } = tombstone ? tombstoneKeyValue(kv.key, main) : kv;
     const bytes = estimateStoredBytes(key.length, value.length);
-    index.add(keyToString(kv.key), { main, sub, create, version, lease, bytes });
+    const name = keyToString(kv.key);
+    index.add(name, { main, sub, create, version, lease, bytes }, index.getUncached(name));
     sizeBytes += bytes;
     revision = Math.max(revision, main);
   });

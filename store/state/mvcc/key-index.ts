@@ -37,9 +37,17 @@ interface MutableEntry {
   older: KeyRecord[] | undefined;
 }
 
+const maxCachedLookups = 256;
+const maxCachedKeyBytes = 1024;
+
 export class KeyIndex {
   readonly #entries: SortedMap<MutableEntry> = sortedMap();
-
+  /**
+   * Recent lookups, with null for a missing key. A write looks up its key several times, and most
+   * writes compare the same few other keys. Searching the tree is slow, because keys share long
+   * prefixes.
+   */
+  readonly #lookups = new Map<string, MutableEntry | null>();
   #liveCount = 0;
 
   /**
@@ -50,16 +58,27 @@ export class KeyIndex {
   }
 
   get(key: string): KeyEntry | undefined {
+    const cached = this.#lookups.get(key);
+    if (cached !== undefined) return cached ?? undefined;
+    const entry = this.#entries.get(key);
+    if (this.#lookups.size >= maxCachedLookups) this.#lookups.clear();
+    if (key.length <= maxCachedKeyBytes) this.#lookups.set(key, entry ?? null);
+    return entry;
+  }
+
+  /** Like get(), for a caller that visits every key and gains nothing from a cache. */
+  getUncached(key: string): KeyEntry | undefined {
     return this.#entries.get(key);
   }
 
-  /** @param known the key's existing entry, if the caller has already looked it up. */
-  add(key: string, record: KeyRecord, known = this.get(key)): void {
+  /** @param known the key's existing entry, or undefined if the index has none. */
+  add(key: string, record: KeyRecord, known: KeyEntry | undefined): void {
     const { main, sub, create, version, lease, bytes } = record;
     this.#liveCount += Number(version > 0) - Number(known !== undefined && known.version > 0);
     if (known === undefined) {
       const first = { key, main, sub, create, version, lease, bytes, older: undefined };
       this.#entries.set(key, first);
+      this.#lookups.delete(key);
       return;
     }
     // Safe because entries are read-only only outside this class.
@@ -105,6 +124,7 @@ export class KeyIndex {
       // Remove the tombstone last, or the records before it would become visible again.
       if (count > dropped.length && dropped.length < limit) {
         this.#entries.delete(key);
+        this.#lookups.delete(key);
         dropped.push(entry);
       }
     }

@@ -58,6 +58,8 @@ export class Keyspace {
   #sizeBytes: number;
   #openRows: KeyChange[] = [];
   #openBytes = 0;
+  /** Undefined if the backend retains the rows, which must then not share memory. */
+  readonly #allocateRow: ((bytes: number) => Buffer) | undefined;
   readonly #tombstones = new TombstonePool();
   /** The numbers of puts and deletes since startup, for metrics. */
   puts = 0;
@@ -75,6 +77,7 @@ export class Keyspace {
     this.#backend = deps.backend;
     this.#buffer = deps.buffer;
     this.#leases = deps.leases;
+    this.#allocateRow = deps.backend.volatile ? undefined : slabAllocator();
     this.index = index;
     this.#revision = revision;
     this.#sizeBytes = sizeBytes;
@@ -135,10 +138,8 @@ export class Keyspace {
     const version = (old?.version ?? 0) + 1;
     const oldLease = old?.lease ?? 0n;
     const kv = { key, value, createRevision: create, modRevision: main, version, lease };
-    const bytes = this.#add(keyString, encodeRevisionKey(main, sub), encodeKeyValue(kv), {
-      type: 'put',
-      kv,
-    });
+    const row = encodeKeyValue(kv, this.#allocateRow);
+    const bytes = this.#add(keyString, encodeRevisionKey(main, sub), row, { type: 'put', kv });
     this.index.add(keyString, { main, sub, create, version, lease, bytes }, entry);
     if (oldLease !== lease) {
       if (oldLease !== 0n) this.#leases.detach(oldLease, keyString);
@@ -216,7 +217,10 @@ export class Keyspace {
 
   #add(key: string, row: Uint8Array, value: Uint8Array, event: WatchEvent): number {
     this.#buffer.put('key', row, value);
-    this.#openRows.push({ key, event, eventWithPrevious: undefined });
+    const change = { key, event, eventWithPrevious: undefined };
+    // The array is retained. A literal allocates one slot, whereas push() allocates seventeen.
+    if (this.#openRows.length === 0) this.#openRows = [change];
+    else this.#openRows.push(change);
     this.#openBytes += recentChangeBytes(key, event.kv.value);
     const bytes = estimateStoredBytes(row.length, value.length);
     this.#sizeBytes += bytes;
@@ -226,4 +230,20 @@ export class Keyspace {
   #openRow(main: number, sub: number): KeyValue | undefined {
     return main === this.#revision + 1 ? this.#openRows[sub]?.event.kv : undefined;
   }
+}
+
+const slabBytes = 64 << 10;
+
+/** Rows are dropped together after their commit, and a slice costs far less than a new buffer. */
+function slabAllocator(): (bytes: number) => Buffer {
+  let slab = Buffer.alloc(0);
+  let offset = 0;
+  return (bytes) => {
+    if (bytes > slabBytes / 4) return Buffer.allocUnsafeSlow(bytes);
+    if (offset + bytes > slab.length) {
+      slab = Buffer.allocUnsafeSlow(slabBytes);
+      offset = 0;
+    }
+    return slab.subarray(offset, (offset += bytes));
+  };
 }

@@ -18,8 +18,10 @@ export function checkTxn(txn: Txn, maxOps = Infinity): void {
  * Returns true if all operations are ranges. As in etcd, a nested transaction counts as a write.
  */
 export function isReadOnly(txn: Txn): boolean {
-  return [...txn.success, ...txn.failure].every((op) => op.type === 'range');
+  return txn.success.every(isRange) && txn.failure.every(isRange);
 }
+
+const isRange = ({ type }: Op): boolean => type === 'range';
 
 function checkOps(txn: Txn, maxOps: number): void {
   const size = Math.max(txn.compare.length, txn.success.length, txn.failure.length);

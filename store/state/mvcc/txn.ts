@@ -39,6 +39,36 @@ export function* txnSteps(context: TxnContext, txn: Txn, meter: WorkMeter): Incr
   return yield* runPlan(context, plan, meter);
 }
 
+/**
+ * Runs what an API server usually sends: single-key compares that hold, followed by plain puts
+ * that fit into the slice. Generators would cost more than this work. For any other transaction, it
+ * changes nothing and returns undefined. Otherwise it is equivalent to txnSteps().
+ */
+export function tryShortTxn(
+  context: TxnContext,
+  txn: Txn,
+  meter: WorkMeter,
+): TxnResult | undefined {
+  const { keyspace } = context;
+  const { success } = txn;
+  if (!success.every(isPlainPut)) return undefined;
+  let work = 0;
+  for (const { value } of success) work += entryWork(value.length);
+  if (meter.work + work >= keyspace.sliceBudget) return undefined;
+  for (const compare of txn.compare)
+    if (tryCompareSync(context, compare, meter) !== true) return undefined;
+  for (const op of success) checkPlanned(context, op);
+  const responses = success.map((op): OpResult => {
+    keyspace.put(op.key, op.value, op.lease ?? 0n);
+    return { type: 'put' };
+  });
+  meter.work += work;
+  return { revision: context.now(), succeeded: true, responses };
+}
+
+const isPlainPut = (op: Op): op is PutOp =>
+  op.type === 'put' && !op.prevKv && !op.ignoreValue && !op.ignoreLease;
+
 type PlainOp = Exclude<Op, { type: 'txn' }>;
 
 /** The selected branch of a transaction, with its nested transactions resolved as well. */

@@ -95,7 +95,24 @@ export class WatchHub implements WatcherSource {
       this.#isPublishing = false;
     }
     finalize();
-    for (const watcher of touched) watcher.deliver(revision);
+    this.#deliver(revision, touched);
+  }
+
+  /** Like publish(), for a revision with few changes. */
+  publishNow({ revision, rows }: RevisionChanges, finalize: () => void): void {
+    const touched: Watcher[] = [];
+    if (this.#all.size > 0) for (const row of rows) this.#offer(row, revision, touched);
+    this.#previous.takeWork();
+    finalize();
+    this.#deliver(revision, touched);
+  }
+
+  #deliver(revision: number, touched: readonly Watcher[]): void {
+    for (const watcher of touched) {
+      // A watcher that gets events asks for progress again when it has read them.
+      if (watcher.isWaiting) this.#awaitingProgress.delete(watcher);
+      watcher.deliver(revision);
+    }
     if (this.#awaitingProgress.size > 0) this.#scheduleProgress();
   }
 
