@@ -411,4 +411,18 @@ export default tseslint.config(
       '@typescript-eslint/no-non-null-assertion': 'off',
     },
   },
+  {
+    files: ['test/**/*.ts'],
+    ignores: ['**/*.test.ts', 'test/{bench,chaos}/**'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        ...clockGlobals,
+        {
+          selector: 'Program > * > CallExpression[callee.name=/^(before|after)(All|Each)$/]',
+          message: 'Only the first test file to import this helper would get the hook.',
+        },
+      ],
+    },
+  },
 );
