@@ -1,4 +1,4 @@
-// Short simulation runs with fixed seeds, split across test files so that they run in parallel.
+// Short simulation runs with fixed seeds.
 import { expect } from '@jest/globals';
 import { runSimulation, shortRun } from './run.js';
 

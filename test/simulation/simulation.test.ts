@@ -6,7 +6,7 @@ import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 import { runSimulation, shortRun } from './run.js';
 
 describe('a cluster under faults', () => {
-  it.each(firstSeeds(1, 4))(
+  it.each(firstSeeds(1, 1))(
     'satisfies every invariant for seeds starting at %d',
     runFixedSeeds,
     60_000,

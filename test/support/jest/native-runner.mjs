@@ -11,7 +11,6 @@ import { ModuleMocker } from 'jest-mock';
 import { runCleanups } from '../../../dist/test/support/cleanup.js';
 
 const require = createRequire(import.meta.url);
-const { stackTraceLimit } = Error;
 
 // Each entry point of jest-circus has its own copy of the code, and the first to load provides the
 // event handlers. That must be the one that runs the tests, or uncaught errors are not attributed.
@@ -42,7 +41,7 @@ export default async function runFile(globalConfig, config, environment, _runtim
   const timers = new ModernFakeTimers({ config, global: globalThis });
   const restoreProcess = saveProcessState();
   // Jest raises the limit, which slows down every error that the server creates.
-  Error.stackTraceLimit = stackTraceLimit;
+  Error.stackTraceLimit = 15;
   globalThis.console = environment.global.console;
   globalThis.jest = createJestObject(mocker, timers);
   try {

@@ -58,7 +58,8 @@ describe('ranges', () => {
     for (let step = 0; ; step++) {
       const picked = range.pick(free, () => (step * 0.618) % 1);
       if (picked === undefined) break;
-      expect(range.includes(picked) && !taken.has(String(picked))).toBe(true);
+      if (!range.includes(picked) || taken.has(String(picked)))
+        throw new Error(`picked ${picked}, which is not a free port`);
       taken.add(String(picked));
     }
     expect(taken.size).toBe(20_001);
