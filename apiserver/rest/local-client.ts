@@ -6,7 +6,8 @@ import {
   createLazySelectors,
 } from '../auth/authorization/request-selectors.js';
 import { ApiError, badRequest } from '../apimachinery/api-error.js';
-import { JsonSyntaxError, toJson } from '../apimachinery/json/json.js';
+import { JsonSyntaxError, parseTrustedJson, toJson } from '../apimachinery/json/json.js';
+import { metadataText } from '../apimachinery/json/metadata-offsets.js';
 import { apiVersionOf, type Json } from '../apimachinery/kube-object.js';
 import type {
   ApplyOptions,
@@ -57,6 +58,8 @@ export interface ClientOptions {
   readonly guards?: RestRequest['guards'];
   /** Receives every warning, in addition to the call's own `onWarning`. */
   readonly onAnyWarning?: (text: string) => void;
+  /** Returns only the `metadata` of single objects, for a caller that would discard the rest. */
+  readonly returnsOnlyMetadata?: boolean;
 }
 
 export const localClient = (
@@ -86,12 +89,13 @@ class Client implements LocalClient {
   readonly #user: UserInfo;
   readonly #manager: string;
   readonly #guards: RestRequest['guards'];
+  readonly #returnsOnlyMetadata: boolean;
   readonly #onAnyWarning: ((text: string) => void) | undefined;
 
   constructor(
     rest: RestDeps,
     user: UserInfo,
-    { manager = user.name, guards, onAnyWarning }: ClientOptions,
+    { manager = user.name, guards, onAnyWarning, returnsOnlyMetadata = false }: ClientOptions,
   ) {
     this.#rest = rest;
     this.#handler = new RestHandler(rest);
@@ -99,6 +103,7 @@ class Client implements LocalClient {
     this.#manager = manager;
     this.#guards = guards;
     this.#onAnyWarning = onAnyWarning;
+    this.#returnsOnlyMetadata = returnsOnlyMetadata;
   }
 
   async get<T>(ref: ObjectRef, options: GetOptions & SubresourceOptions = {}): Promise<Stored<T>> {
@@ -260,7 +265,10 @@ class Client implements LocalClient {
     const reply = await this.#request(verb, target, input);
     // Safe because the caller chooses T to match the response.
     if (reply.type === 'status') return toJson(reply.status) as T;
-    return parseEntry(entryOf(verb, reply));
+    const entry = entryOf(verb, reply);
+    if (!this.#returnsOnlyMetadata) return parseEntry(entry);
+    // Safe because the caller has asked for this form.
+    return { metadata: parseTrustedJson(metadataText(entry.bytes)) } as T;
   }
 
   async #request(verb: Verb, target: Target, input: RequestInput): Promise<RestReply> {

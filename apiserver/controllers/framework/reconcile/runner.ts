@@ -193,8 +193,11 @@ export class Runner {
       if (newPods > 0 && this.cache.count('Pod') + this.#pendingPods > maxPods)
         throw podLimit(write);
       const client = this.#clientFor(pass.identity);
-      const object = await this.#send(() => sendWrite(client, write, pass.versions));
-      if (write.onSuccess !== undefined) this.#record(pass, write.onSuccess(object));
+      const { metadata } = await this.#send(() =>
+        sendWrite(client, write, pass.versions, this.#deps.signal),
+      );
+      if (write.onSuccess !== undefined)
+        this.#record(pass, write.onSuccess({ ...write.object, metadata }));
       return undefined;
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
@@ -245,7 +248,8 @@ export class Runner {
 
   #clientFor({ user, fieldManager }: Identity): LocalClient {
     const client =
-      this.#clients.get(user.name) ?? localClient(this.#deps.rest, user, { manager: fieldManager });
+      this.#clients.get(user.name) ??
+      localClient(this.#deps.rest, user, { manager: fieldManager, returnsOnlyMetadata: true });
     this.#clients.set(user.name, client);
     return client;
   }

@@ -8,7 +8,7 @@ import type { Observed, Pod } from './objects.js';
 import type { Event } from './reconciler.js';
 
 export interface WriteEvents {
-  /** Receives the object as stored, which has its generated name. */
+  /** Receives the object with its stored metadata, which includes a generated name. */
   readonly onSuccess?: ((object: Observed) => Event) | undefined;
   /** Not called if the write failed only because the observed object was out of date. */
   readonly onFailure?: ((error: ApiError) => Event) | undefined;
@@ -72,15 +72,16 @@ export const bind = (pod: Pod, nodeName: string, events?: WriteEvents): Write =>
 });
 
 /**
- * Sends a write and returns the resulting object. `versions` maps a UID to the resourceVersion that
+ * Sends a write and returns the resulting metadata. `versions` maps a UID to the resourceVersion that
  * an earlier update of the same pass produced, so that an object can be updated twice.
  */
 export async function sendWrite(
   client: LocalClient,
   write: Write,
   versions: Map<string, string>,
-): Promise<Observed> {
-  if (write.verb === 'create') return client.create(write.object);
+  signal: AbortSignal,
+): Promise<Pick<Observed, 'metadata'>> {
+  if (write.verb === 'create') return client.create(write.object, { signal });
   const { object, subresource } = write;
   const { apiVersion, kind } = object;
   const { namespace, name, uid } = object.metadata;
@@ -93,21 +94,21 @@ export async function sendWrite(
         subresource === 'status'
           ? { apiVersion, kind, status: getObject(object, 'status') }
           : object;
-      const updated = await client.update({ ...body, metadata }, { subresource });
+      const updated = await client.update({ ...body, metadata }, { subresource, signal });
       versions.set(uid, updated.metadata.resourceVersion);
       return updated;
     }
     case 'patch': {
       const body = { ...write.patch, metadata: { ...getObject(write.patch, 'metadata'), uid } };
-      return client.patch(object, body, { type: 'strategic', subresource });
+      return client.patch(object, body, { type: 'strategic', subresource, signal });
     }
     case 'delete':
-      await client.delete(object, { ...write.options, preconditions: { uid } });
+      await client.delete(object, { ...write.options, preconditions: { uid }, signal });
       return object;
     case 'bind': {
       const target = { kind: 'Node', name: write.nodeName };
       const binding = { apiVersion, kind: 'Binding', metadata: { namespace, name, uid }, target };
-      await client.subresource(object, 'binding').create(binding);
+      await client.subresource(object, 'binding').create(binding, { signal });
       return object;
     }
   }
