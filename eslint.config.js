@@ -241,6 +241,7 @@ const packageImporters = {
   '@opentelemetry/sdk-trace': ['apiserver/tracing/exporter'],
   'prom-client': [
     'runtime/prometheus',
+    'runtime/prom-client-collectors',
     'apiserver/http/metrics/runtime-metrics',
     'apiserver/auth/authorization/webhook/webhook-metrics',
   ],

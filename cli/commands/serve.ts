@@ -58,9 +58,16 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
     logLine('event loop blocked', { ...timings, requests: requests.join(', ') });
   });
   void preloadModules(systemClock, stopping.signal);
-  const consoleServer = config.console && (await server.openConsole(config.console));
+  // A running server would keep the process alive after the error is printed.
+  const stopAndRethrow = async (error: unknown): Promise<never> => {
+    stopping.abort();
+    await stopWithTimeout(() => server.stop());
+    throw error;
+  };
+  const consoleServer =
+    config.console && (await server.openConsole(config.console).catch(stopAndRethrow));
   if (process.connected) connectToParent(server.link);
-  const spans = tracing && (await startSpanExport(server, tracing));
+  const spans = tracing && (await startSpanExport(server, tracing).catch(stopAndRethrow));
   process.stdout.write(readyText[config.readyFormat](server, consoleServer?.newLink()));
   markStartupComplete();
   await Promise.race([

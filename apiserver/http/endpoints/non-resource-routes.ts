@@ -58,6 +58,7 @@ export function createNonResourceRoutes(deps: NonResourceDeps): NonResourceHandl
     const url = context.info.path.split('/').map(encodeURIComponent).join('/');
     const handler = await new Promise<RouteHandler>((onMatch) => {
       // Safe because the router reads only `method` and `url`, and `select` only `locals`.
+      /* eslint-disable @typescript-eslint/no-unsafe-class-instance-assignment */
       router(
         { method: context.method, url } as Request,
         { locals: { onMatch } } as Selection,
@@ -65,6 +66,7 @@ export function createNonResourceRoutes(deps: NonResourceDeps): NonResourceHandl
           onMatch(notFoundReply);
         },
       );
+      /* eslint-enable @typescript-eslint/no-unsafe-class-instance-assignment */
     });
     return handler(context);
   };
