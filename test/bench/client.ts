@@ -153,28 +153,37 @@ export class Client {
   }
 
   /**
-   * Opens a JSON watch on its own connection, and resolves when the server has accepted it.
-   * `received` resolves after `count` events and rejects if the watch ends before that.
+   * Opens a JSON watch on its own connection, and resolves when the server has accepted it. `path`
+   * must have a resourceVersion parameter. `received` resolves after `count` events.
    */
   async watch(path: string, count: number): Promise<{ readonly received: Promise<void> }> {
     const connection = await this.#connect();
+    const lastChunks: Buffer[] = [];
     let remaining = count;
-    let received!: Promise<void>;
+    let ended!: Promise<void>;
     const status = await new Promise<number>((onHeaders, onEarlyError) => {
-      received = new Promise((resolve, onError) => {
+      ended = new Promise((onEnd, onError) => {
         const onBody = (bytes: Buffer): void => {
+          if (lastChunks.push(bytes) > 16) lastChunks.shift();
           for (let at = bytes.indexOf(10); at >= 0; at = bytes.indexOf(10, at + 1)) remaining--;
-          if (remaining <= 0) resolve();
-        };
-        const onEnd = (): void => {
-          onError(new Error(`the watch ${path} ended ${remaining} events early`));
+          if (remaining <= 0) onEnd();
         };
         connection.send({ method: 'GET', path }, { onHeaders, onBody, onEnd, onError });
       });
-      received.catch(onEarlyError).finally(() => connection.socket.destroy());
+      ended.catch(onEarlyError).finally(() => connection.socket.destroy());
     });
     if (status !== 200) throw new Error(`GET ${path} returned ${status}`);
-    return { received };
+    // kube-apiserver ends a watch that falls behind, and expects the client to resume it.
+    const resume = async (): Promise<void> => {
+      const tail = Buffer.concat(lastChunks).toString();
+      if (tail.includes('{"type":"ERROR"')) throw new Error(`${path}: ${tail.slice(-500)}`);
+      if (remaining <= 0) return;
+      const version = [...tail.matchAll(/"resourceVersion":"(\d+)"/g)].at(-1)?.[1];
+      const next = version ? path.replace(/(?<=resourceVersion=)\d+/, version) : path;
+      const { received } = await this.watch(next, remaining);
+      await received;
+    };
+    return { received: ended.then(resume) };
   }
 
   close(): void {

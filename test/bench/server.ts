@@ -87,7 +87,6 @@ export class Server {
       `--tls-cert-file=${server.writeFile('serving.crt', serving.certificate)}`,
       `--tls-private-key-file=${server.writeFile('serving.key', serving.key)}`,
       `--token-auth-file=${server.writeFile('tokens.csv', users)}`,
-      '--authorization-mode=RBAC',
       // Without a controller manager, kube-apiserver has no default ServiceAccount for Pods.
       '--disable-admission-plugins=ServiceAccount',
     ];

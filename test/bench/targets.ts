@@ -104,6 +104,7 @@ export function realServer(): Target | undefined {
       const keyPath = server.writeFile('service-account.key', signingKey);
       server.spawnServer(apiserver, [
         `--etcd-servers=${clientUrl}`,
+        '--authorization-mode=RBAC',
         '--advertise-address=127.0.0.1',
         // The reconciler rejects a loopback address.
         '--endpoint-reconciler-type=none',

@@ -66,6 +66,7 @@ export const controllers: Case = {
   name: 'controllers',
   programs: ['kube-controller-manager', 'kube-scheduler'],
   needsNewServer: true,
+  defaultRounds: 2,
   async prepare(server, scale) {
     await createNodes(server);
     startControllers(server);

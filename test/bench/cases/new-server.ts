@@ -38,7 +38,7 @@ export const memory: Case = {
     // The first Pods also grow the heap to its working size, which is not a cost per Pod.
     await create(scale(2000));
     return async () => {
-      const [count, beforeBytes] = [scale(8000), server.rssBytes()];
+      const [count, beforeBytes] = [scale(6000), server.rssBytes()];
       await server.measure(() => create(count));
       const value = (server.rssBytes() - beforeBytes) / count / 1024;
       return [{ label: 'Memory (RSS) per additional Pod', value, unit: 'KiB' }];

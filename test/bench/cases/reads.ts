@@ -32,7 +32,7 @@ export const watch: Case = {
   name: 'watch',
   async prepare(server, scale) {
     const { client } = server;
-    const [watcherCount, writeCount] = [200, scale(200)];
+    const [watcherCount, writeCount] = [200, scale(100)];
     let next = 0;
     const run = async (): Promise<Measurement[]> => {
       const { metadata } = JSON.parse(await client.getText(`${paths.configMaps}?limit=1`));
