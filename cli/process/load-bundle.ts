@@ -11,8 +11,13 @@ export interface Program {
   readonly startupComplete: typeof startupComplete;
 }
 
-/** The cache is saved this long after startup, so that it covers the code of the first requests. */
+/** A missing cache is saved this long after startup. */
 const saveDelayMs = 1_000;
+/**
+ * The code of the requests up to this time is added to the cache. Compiling it is about half the
+ * cost of the first write of each kind.
+ */
+const extendDelayMs = 10_000;
 
 /** @param command Selects the cache file, because each command runs different code at startup. */
 export function loadBundle(command: string): Program | undefined {
@@ -22,28 +27,35 @@ export function loadBundle(command: string): Program | undefined {
   const { NODE_COMPILE_CACHE: chosen = '', NODE_DISABLE_COMPILE_CACHE: isOff = '' } = process.env;
   const cacheDir = chosen === '' ? join(dirname(file), '..', 'compiled') : chosen;
   const name = `frontdesk-${command}-${process.version}-${process.arch}`;
-  const { exports, keep } = runScript(file, isOff === '' ? join(cacheDir, name) : undefined);
+  const { exports, keep, extend } = runScript(
+    file,
+    isOff === '' ? join(cacheDir, name) : undefined,
+  );
   // Safe because scripts/build-cjs.mjs gives the bundle this export.
   const { program } = exports as { program: Program };
-  if (keep) {
-    void program.startupComplete.then(() => {
-      scheduleSave(keep);
-    });
-  }
+  void program.startupComplete.then(() => {
+    if (keep) scheduleSave(keep, saveDelayMs);
+    if (!extend) return;
+    const atStart = process.cpuUsage();
+    scheduleSave(() => {
+      const { user, system } = process.cpuUsage(atStart);
+      extend((user + system) / 1000);
+    }, extendDelayMs);
+  });
   return program;
 }
 
 /** Saves after a delay or on exit, because test servers may never live as long as the delay. */
-function scheduleSave(keep: () => void): void {
+function scheduleSave(save: () => void, delayMs: number): void {
   const saveOnce = (): void => {
     clearTimeout(timer);
     process.off('exit', saveOnce);
     try {
-      keep();
+      save();
     } catch {
       // An unwritable cache directory only makes the next startup slower.
     }
   };
-  const timer = setTimeout(saveOnce, saveDelayMs).unref();
+  const timer = setTimeout(saveOnce, delayMs).unref();
   process.on('exit', saveOnce);
 }

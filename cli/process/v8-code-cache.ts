@@ -27,12 +27,27 @@ export interface ScriptRun {
    * Undefined if caching is disabled or the cache was valid.
    */
   readonly keep?: () => void;
+  /**
+   * Adds the functions that this run has called since it started, which took `workMs` of CPU time.
+   * Saving takes tens of milliseconds, so a run is ignored unless it did twice the work of any
+   * earlier one. Undefined if caching is disabled.
+   */
+  readonly extend?: (workMs: number) => void;
 }
 
 /**
- * The header holds checksums of the script and the cached data. V8 only checks the script's length.
+ * The header holds checksums of the script and the cached data, because V8 only checks the script's
+ * length, and then the `workMs` of the run that saved it.
  */
-const headerBytes = 8;
+const headerBytes = 12;
+
+/** An idle server does less work than this. */
+const minWorkMs = 200;
+
+interface Cache {
+  readonly data: Buffer;
+  readonly workMs: number;
+}
 
 /**
  * @param cachePath The cache file. It is ignored if it is missing or another user could write it.
@@ -43,27 +58,39 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   // esbuild emits ASCII, which decodes faster as Latin-1, but does not escape regular expressions.
   const text = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const source = `(function(exports,require,module,__filename,__dirname){${text}\n})`;
-  const cachedData = cachePath === undefined ? undefined : readCache(cachePath, checksum, file);
-  const script = new Script(source, { filename: file, cachedData });
+  const cache = cachePath === undefined ? undefined : readCache(cachePath, checksum, file);
+  const script = new Script(source, { filename: file, cachedData: cache?.data });
   // Safe because `source` evaluates to the wrapper function.
   const run = script.runInThisContext() as (...args: readonly unknown[]) => void;
   const module = { exports: {} };
   run(module.exports, createRequire(file), module, file, dirname(file));
+  if (cachePath === undefined) return module;
   // V8 rejects cached data from another version or with other flags.
-  const isCacheValid = cachedData !== undefined && script.cachedDataRejected === false;
-  if (cachePath === undefined || isCacheValid) return module;
-  const keep = (): void => {
-    writeCache(cachePath, checksum, script.createCachedData());
+  const isValid = script.cachedDataRejected === false;
+  let savedBytes = isValid ? (cache?.data.length ?? 0) : 0;
+  const savedWorkMs = isValid ? (cache?.workMs ?? 0) : 0;
+  const save = (workMs: number): void => {
+    const data = script.createCachedData();
+    // V8 discards the code of functions that have not run for a while, such as those of startup.
+    if (data.length < savedBytes) return;
+    savedBytes = data.length;
+    writeCache(cachePath, checksum, { data, workMs });
   };
-  return { exports: module.exports, keep };
+  const extend = (workMs: number): void => {
+    if (workMs >= Math.max(minWorkMs, 2 * savedWorkMs)) save(workMs);
+  };
+  if (isValid) return { exports: module.exports, extend };
+  return { exports: module.exports, extend, keep: save.bind(undefined, 0) };
 }
 
-function readCache(path: string, checksum: number, script: string): Buffer | undefined {
+function readCache(path: string, checksum: number, script: string): Cache | undefined {
   const bytes = readTrusted(path, script);
   if (bytes === undefined || bytes.length < headerBytes || bytes.readUInt32LE(0) !== checksum)
     return undefined;
   const data = bytes.subarray(headerBytes);
-  return bytes.readUInt32LE(4) === crc32(data) ? data : undefined;
+  return bytes.readUInt32LE(4) === crc32(data)
+    ? { data, workMs: bytes.readUInt32LE(8) }
+    : undefined;
 }
 
 /**
@@ -91,10 +118,11 @@ function readTrusted(path: string, script: string): Buffer | undefined {
 }
 
 /** Concurrent processes each write their own temporary file, and the last rename wins. */
-function writeCache(path: string, checksum: number, data: Buffer): void {
+function writeCache(path: string, checksum: number, { data, workMs }: Cache): void {
   const header = Buffer.alloc(headerBytes);
   header.writeUInt32LE(checksum, 0);
   header.writeUInt32LE(crc32(data), 4);
+  header.writeUInt32LE(Math.round(workMs), 8);
   const tempPath = `${path}.${process.pid}`;
   mkdirSync(dirname(path), { recursive: true });
   try {

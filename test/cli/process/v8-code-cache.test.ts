@@ -39,6 +39,27 @@ it('uses the cache on the second run', () => {
   expect(runSum()).toEqual([5, false]);
 });
 
+it('adds the code of a later run only if that run did twice as much work', async () => {
+  const names = ['a', 'b', 'c'];
+  await writeFile(
+    script,
+    names.map((name) => `exports.${name} = () => '${name}' + Date.now();`).join(''),
+  );
+  const cacheBytesAfter = async (name: string, workMs: number): Promise<number> => {
+    // Use a child process, because V8 shares the compiled functions of a script within a process.
+    const module = new URL('../../../cli/process/v8-code-cache.js', import.meta.url).href;
+    const run = `const { runScript } = await import(process.argv[1]);
+      const { exports, extend } = runScript(...process.argv.slice(2));
+      exports.${name}();
+      extend(${workMs});`;
+    execFileSync(process.execPath, ['--input-type=module', '-e', run, module, script, cachePath]);
+    return (await readFile(cachePath)).length;
+  };
+  const first = await cacheBytesAfter('a', 300);
+  expect(await cacheBytesAfter('b', 599)).toBe(first);
+  expect(await cacheBytesAfter('c', 600)).toBeGreaterThan(first);
+});
+
 it('recompiles a changed script of the same length', async () => {
   runScript(script, cachePath).keep?.();
   await writeFile(script, (await readFile(script, 'utf8')).replace('a + b', 'a * b'));
