@@ -1,6 +1,11 @@
 // The controllers that run when --simulated-nodes is above 0. To add one, add a row here.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Reconciler } from '../controllers/framework/reconcile/reconciler.js';
+import { deploymentController } from '../controllers/workloads/deployment/deployment.js';
+import {
+  replicaSetController,
+  replicationController,
+} from '../controllers/workloads/replica-set.js';
 import { createKubelet } from './kubelet/kubelet.js';
 import {
   createSurplusNodeRemover,
@@ -27,4 +32,7 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'node-heartbeat', reconciler: nodeLeaseRenewer },
   { name: 'node-heartbeat', reconciler: ({ nodeCount }) => createSurplusNodeRemover(nodeCount) },
   { name: 'node-lifecycle-controller', reconciler: nodeLifecycleController },
+  { name: 'deployment-controller', reconciler: deploymentController },
+  { name: 'replicaset-controller', reconciler: replicaSetController },
+  { name: 'replicationcontroller-controller', reconciler: replicationController },
 ];
