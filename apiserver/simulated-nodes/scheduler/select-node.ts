@@ -34,10 +34,8 @@ const cordon: Filter =
 
 const taints: Filter =
   ({ pod }) =>
-  (node) => {
-    const taint = findUntoleratedTaint(pod.spec, node);
-    return taint && `node(s) had untolerated taint {${taint.key}: ${taint.value ?? ''}}`;
-  };
+  (node) =>
+    findUntoleratedTaint(pod.spec, node) && 'node(s) had untolerated taint(s)';
 
 const nodeAffinity: Filter =
   ({ pod }) =>

@@ -68,7 +68,7 @@ describe('the scheduler', () => {
       [node(1, { unschedulable: true }), tainted(2, 'NoSchedule')],
       [
         none(
-          "1 node(s) didn't match Pod's node affinity/selector, 1 node(s) had untolerated taint {a: b}, 1 node(s) were unschedulable",
+          "1 node(s) didn't match Pod's node affinity/selector, 1 node(s) had untolerated taint(s), 1 node(s) were unschedulable",
         ),
       ],
     ],
@@ -148,7 +148,7 @@ describe('the scheduler', () => {
         'node-1',
         'node-2',
         none(
-          "1 node(s) had untolerated taint {a: b}, 2 node(s) didn't match pod topology spread constraints",
+          "1 node(s) had untolerated taint(s), 2 node(s) didn't match pod topology spread constraints",
         ),
       ],
     ],

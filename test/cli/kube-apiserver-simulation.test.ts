@@ -1,0 +1,16 @@
+import { expect, it } from '@jest/globals';
+import { readConfig } from '../../cli/kube-apiserver/flags.js';
+
+const etcd = '--etcd-servers=http://127.0.0.1:2379';
+
+it.each([
+  [[], {}, 0, ['compactor', 'event-cleaner', 'flowschema-status-controller']],
+  [['--simulated-nodes=2'], {}, 2, ['*']],
+  [[], { FRONTDESK_SIMULATED_NODES: '3', FRONTDESK_CONTROLLERS: 'namespace' }, 3, ['*']],
+  [['--controllers=kubelet'], { FRONTDESK_SIMULATED_NODES: '3' }, 3, ['kubelet']],
+])('kube-apiserver %j with %j simulates %d nodes', (argv, env, nodeCount, controllers) => {
+  expect(readConfig([etcd, ...argv], env)).toMatchObject({
+    simulation: { nodeCount },
+    controllers,
+  });
+});
