@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { startStore, type StoreOptions } from '../../store/start-store.js';
-import { putOp, range, rangeOp, txnOf } from '../contracts/operations.js';
+import { putOp, range, rangeOp, txnOf, all } from '../contracts/operations.js';
 import { post } from './etcd-server/running-api.js';
 
 it('a store advertises only its actual client URL in the member list', async () => {
@@ -66,5 +66,21 @@ it.each([
   const store = await startStore({ listenClientUrls: [] });
   await expect(store.kv[method](...args)).rejects.toThrow(` for ${field}: expected `);
   expect((await store.kv.status()).revision).toBe(1);
+  await store.stop();
+});
+
+it('a watch delivers each event of a group commit before its writer continues', async () => {
+  const store = await startStore({ listenClientUrls: [] });
+  const stop = new AbortController();
+  let watched = 0;
+  const watching = (async () => {
+    for await (const { revision } of store.kv.watch(all, stop.signal)) watched = revision;
+  })();
+  const write = async (key: number) =>
+    (await store.kv.txn(txnOf([putOp(`${key}`)]))).revision <= watched;
+  const wasWatched = await Promise.all(Array.from({ length: 100 }, (_, key) => write(key)));
+  expect(wasWatched).not.toContain(false);
+  stop.abort();
+  await watching;
   await store.stop();
 });
