@@ -65,9 +65,13 @@ async function checkPerf(load: string): Promise<void> {
 
 print(`node ${process.version}, ${os.cpus().length} x ${os.cpus()[0]?.model ?? 'CPU'}\n`);
 row('WHAT', 'FRONTDESK', 'ETCD', 'RATIO');
-await compare(cases, async (program) => [await EtcdProcess.start({ program, isQuick: false })]);
-await compare(clusterCases, (program) => startEtcdCluster(3, { program, isQuick: false }));
-for (const load of process.argv.includes('--perf') ? ['s', 'm', 'l', 'xl'] : ['xl'])
-  await checkPerf(load);
-print('');
-for (const line of [...(await durablePuts()), ...(await growth())]) print(line);
+// `--xl` runs only `etcdctl check perf --load=xl`, and `--perf` adds the three smaller loads.
+if (process.argv.includes('--xl')) await checkPerf('xl');
+else {
+  await compare(cases, async (program) => [await EtcdProcess.start({ program, isQuick: false })]);
+  await compare(clusterCases, (program) => startEtcdCluster(3, { program, isQuick: false }));
+  for (const load of process.argv.includes('--perf') ? ['s', 'm', 'l', 'xl'] : ['xl'])
+    await checkPerf(load);
+  print('');
+  for (const line of [...(await durablePuts()), ...(await growth())]) print(line);
+}
