@@ -29,33 +29,48 @@ export function retryOnOldAuthRevision(handler: MethodHandler): MethodHandler {
   if (handler.type !== 'unary') return handler;
   const handle: typeof handler.handle = async (request, call) => {
     for (let attempt = 1; ; attempt++) {
-      let used: Caller | undefined;
-      const recordingCall: Call = {
-        // The signal is lazy, because creating one adds about 10% to the cost of a call.
-        get signal() {
-          return call.signal;
-        },
-        get isOver() {
-          return call.isOver;
-        },
-        get needsLeader() {
-          return call.needsLeader;
-        },
-        async caller() {
-          used = await call.caller();
-          return used;
-        },
-      };
+      const recordingCall = new RecordingCall(call);
       try {
         return await handler.handle(request, recordingCall);
       } catch (error) {
         const isOld = error instanceof StoreError && error.code === 'auth-old-revision';
-        if (!isOld || attempt === maxAttempts || !(await hasNewerAuthRevision(call, used)))
+        if (
+          !isOld ||
+          attempt === maxAttempts ||
+          !(await hasNewerAuthRevision(call, recordingCall.usedCaller))
+        )
           throw error;
       }
     }
   };
   return { ...handler, handle };
+}
+
+/** Remembers the caller that a handler used. An object literal with getters would be much slower. */
+class RecordingCall implements Call {
+  readonly #call: Call;
+  usedCaller: Caller | undefined;
+
+  constructor(call: Call) {
+    this.#call = call;
+  }
+
+  /** The signal is lazy, because creating one adds about 10% to the cost of a call. */
+  get signal(): AbortSignal {
+    return this.#call.signal;
+  }
+
+  get isOver(): boolean {
+    return this.#call.isOver;
+  }
+
+  get needsLeader(): boolean {
+    return this.#call.needsLeader;
+  }
+
+  async caller(): Promise<Caller> {
+    return (this.usedCaller = await this.#call.caller());
+  }
 }
 
 async function hasNewerAuthRevision(call: Call, used: Caller | undefined): Promise<boolean> {

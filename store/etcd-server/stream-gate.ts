@@ -1,15 +1,14 @@
 // Limits how many HTTP/2 requests start per event-loop iteration. One socket read can contain ten
-// thousand requests, which would block the event loop. A connection is not read while it has queued
-// requests.
+// thousand requests, which would block the event loop. A connection with a long queue is not read
+// until the queue is empty.
 import type { Http2Session, ServerHttp2Stream } from 'node:http2';
 import { nativeHandleOf } from '../../runtime/net/socket-internals.js';
-import { RequestGate } from '../../runtime/scheduler/request-gate.js';
+import { maxRequestsPerIteration, RequestGate } from '../../runtime/scheduler/request-gate.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 export class StreamGate {
   readonly #gate = new RequestGate();
-  /** The number of queued streams per session. */
-  readonly #waiting = new Map<Http2Session, number>();
+  readonly #queues = new WeakMap<Http2Session, { length: number; isPaused: boolean }>();
 
   /** Runs `begin` now or in a later iteration, unless the stream has closed by then. */
   enter(stream: ServerHttp2Stream, begin: () => void): void {
@@ -17,33 +16,23 @@ export class StreamGate {
     stream.on('error', () => undefined);
     const { session } = stream;
     if (session === undefined) return;
-    let hasWaited = false;
-    const hasBegun = this.#gate.enter(session, 0, () => {
-      if (hasWaited) this.#dequeue(session);
+    const queue = this.#queues.get(session) ?? { length: 0, isPaused: false };
+    this.#queues.set(session, queue);
+    queue.length++;
+    this.#gate.enter(session, 0, () => {
+      if (--queue.length === 0 && queue.isPaused) {
+        queue.isPaused = false;
+        // Resumptions are spread out, because the first reads of many sessions would block the loop.
+        void yieldToEventLoop().then(() => {
+          if (!queue.isPaused) handleOf(session)?.readStart?.();
+        });
+      }
       if (!stream.destroyed && !stream.closed) begin();
     });
-    if (hasBegun) return;
-    hasWaited = true;
-    this.#enqueue(session);
-  }
-
-  #enqueue(session: Http2Session): void {
-    this.#waiting.set(session, (this.#waiting.get(session) ?? 0) + 1);
+    // Pausing for a short queue would make a thousand ordinary clients wait for their resumptions.
+    queue.isPaused ||= queue.length >= maxRequestsPerIteration;
     // Stop reading on every call, because Node may have resumed on its own.
-    handleOf(session)?.readStop?.();
-  }
-
-  #dequeue(session: Http2Session): void {
-    const left = (this.#waiting.get(session) ?? 1) - 1;
-    if (left > 0) {
-      this.#waiting.set(session, left);
-      return;
-    }
-    this.#waiting.delete(session);
-    // Resumptions are spread out, because the first reads of many sessions would block the loop.
-    void yieldToEventLoop().then(() => {
-      if (!this.#waiting.has(session)) handleOf(session)?.readStart?.();
-    });
+    if (queue.isPaused) handleOf(session)?.readStop?.();
   }
 }
 

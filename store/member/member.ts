@@ -97,7 +97,8 @@ export class Member implements MemberApi {
 
   header(): NodeHeader {
     const { machine, replica } = this.#deps;
-    return { ...replica.identity, revision: machine.revision, raftTerm: replica.term };
+    const { clusterId, memberId } = replica.identity;
+    return { clusterId, memberId, revision: machine.revision, raftTerm: replica.term };
   }
 
   storeFor(caller?: Caller): MemberKeyValueStore {

@@ -32,8 +32,11 @@ export function kvService(
       });
     }),
     unary('etcdserverpb.KV/Put', async (request, call) => {
-      const store = await storeOf(call);
+      const store = node.storeFor(await call.caller());
       const txn = singleOpTxn(toPutOp(request));
+      // A response that is only a header needs no budget.
+      if (!request.prev_kv)
+        return { header: responseHeader(node, (await store.txn(txn)).revision) };
       return calls.txn(call, store, txn, 'etcdserverpb.PutResponse', (result) =>
         toPutResponse(responseHeader(node, result.revision), singleResult(result, 'put')),
       );

@@ -8,6 +8,7 @@ import { expect, it } from '@jest/globals';
 import { preface } from '../../../store/etcd-server/http2-authority-fix.js';
 import { maxRequestsPerIteration } from '../../../runtime/scheduler/request-gate.js';
 import { runEtcd } from './running-etcd.js';
+import { StreamGate } from '../../../store/etcd-server/stream-gate.js';
 
 it('spreads a burst of streams over several event-loop iterations, even if some are reset', async () => {
   const begun = [0];
@@ -60,4 +61,22 @@ it('survives a protocol error that closes a stream before it starts', async () =
   const reply = await fetch(etcd.url);
   expect(reply.status).toBe(200);
   await etcd.close();
+});
+
+it('stops reading only the connection that has a long queue', async () => {
+  const gate = new StreamGate();
+  const paused = new Set();
+  const connection = (name) => ({
+    socket: { _handle: { readStop: () => paused.add(name), readStart: () => paused.delete(name) } },
+  });
+  const request = (session) =>
+    new Promise((begin) => gate.enter({ session, on: () => undefined }, begin));
+  const busy = connection('busy');
+  const requests = [
+    ...Array.from({ length: 500 }, (_, i) => request(connection(i))),
+    ...Array.from({ length: 500 }, () => request(busy)),
+  ];
+  expect([...paused]).toEqual(['busy']);
+  await Promise.all(requests);
+  while (paused.size > 0) await new Promise(setImmediate);
 });
