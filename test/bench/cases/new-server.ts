@@ -1,4 +1,4 @@
-// What a test suite sees: startup, memory, and writes to a server that has not warmed up.
+// Startup, memory, and writes to a server that has not warmed up, as in a test suite.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { median, type Case, type Measurement } from '../case.js';
 import type { Request } from '../client.js';
