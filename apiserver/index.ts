@@ -150,8 +150,8 @@ export interface Cluster {
    */
   reset(): Promise<void>;
   /**
-   * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines and
-   * the other timers fire in order, and the controllers finish their work after each. With 0, it
+   * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines
+   * and other timers fire in order, and the controllers finish their work after each. With 0, it
    * only waits for that work. `reset()` returns to the present.
    * @throws ClusterError if `ms` is invalid, or the cluster has no simulated nodes.
    * @example
@@ -159,8 +159,8 @@ export interface Cluster {
    */
   advanceTime(ms: number): Promise<void>;
   /**
-   * Replaces the behavior of one simulated Pod, for example to move a `manual` Pod on. Resolves when
-   * the controllers have reacted. A string names a Pod in the namespace `default`.
+   * Replaces the behavior of one simulated Pod, for example to move a `manual` Pod on. Resolves
+   * when the controllers have reacted. A string names a Pod in the namespace `default`.
    * @throws ApiError if the behavior is invalid, or the Pod does not exist or has finished.
    * @throws ClusterError if the cluster has no simulated nodes.
    * @example

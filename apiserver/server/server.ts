@@ -177,21 +177,13 @@ async function serve(
   context: ServerContext,
   controllers: readonly Controller[],
 ): Promise<RunningServer> {
-  const { lifetime, credentials, simulation } = context;
+  const { lifetime, simulation } = context;
   const { signal } = lifetime;
   const pki = await openOwnPki(config);
-  const accountTokens = new ServiceAccountTokens(config.accountTokens, context.clock);
-  const bootstrapTokens = new BootstrapTokenAuthenticator(context.clock);
-  const tokens = [...credentials.tokens, ...(config.bootstrapTokens ? [bootstrapTokens] : [])];
-  const authenticators = await createAuthenticators(config, context);
-  const proxy = createFrontProxy(config, credentials, pki);
-  const { tokenAuthenticators } = authenticators;
-  const authenticator = new Authenticator(tokens, accountTokens, proxy, tokenAuthenticators);
-  if (proxy) trustInitialCas(authenticator, credentials, pki);
+  const { bootstrapTokens, ...authentication } = await openAuthentication(config, context, pki);
   const authorizers = await openAuthorizers(config.authorization, { ...context, signal });
   const { authorizer, rbac, metrics: authorizationMetrics } = authorizers;
   const auditLog = await openAuditLog(config, context);
-  const authentication = { authenticator, accountTokens, authenticators };
   const access = { ...authentication, authorizer, rbac, authorizationMetrics, auditLog };
   const deps = createApi(await withDetectedLayout(config, context), context, access);
   bootstrapTokens.open(createObjectFinder(deps));
@@ -201,7 +193,7 @@ async function serve(
   const { url, state, metrics, listener } = served;
   const kubeconfigPath = await resolveKubeconfigPath(config, url);
   const kubeconfigs = new Kubeconfigs(url, caBundle, pki);
-  const caConsumers = { listener, authenticator };
+  const caConsumers = { listener, authenticator: access.authenticator };
   await caBundle.serve(caConsumers, () => saveKubeconfig(kubeconfigPath, kubeconfigs.forAdmin()));
   startCertificateRotation(config, { ...context, pki, trust: caBundle });
   const options = controllersOptions(config, context, deps, served, { rootCa: caBundle, pki });
@@ -238,6 +230,19 @@ async function serve(
       await lifetime.end();
     },
   };
+}
+
+async function openAuthentication(config: Config, context: ServerContext, pki: Pki) {
+  const { credentials } = context;
+  const accountTokens = new ServiceAccountTokens(config.accountTokens, context.clock);
+  const bootstrapTokens = new BootstrapTokenAuthenticator(context.clock);
+  const tokens = [...credentials.tokens, ...(config.bootstrapTokens ? [bootstrapTokens] : [])];
+  const authenticators = await createAuthenticators(config, context);
+  const proxy = createFrontProxy(config, credentials, pki);
+  const { tokenAuthenticators } = authenticators;
+  const authenticator = new Authenticator(tokens, accountTokens, proxy, tokenAuthenticators);
+  if (proxy) trustInitialCas(authenticator, credentials, pki);
+  return { authenticator, accountTokens, authenticators, bootstrapTokens };
 }
 
 function createFrontProxy(

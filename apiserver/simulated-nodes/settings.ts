@@ -5,7 +5,7 @@ import type { ContainerUsage } from './kubelet/usage.js';
 
 export interface SimulationSettings {
   readonly nodeCount: number;
-  /** Whether work that no container does, such as creating a Secret, blocks as in a real cluster. */
+  /** Whether work that no container does, such as creating a Secret, blocks as in a cluster. */
   readonly isStrict: boolean;
   readonly behaviors: BehaviorSources;
   /** Returns the CPU and memory use of each running container. */

@@ -111,14 +111,9 @@ export function createAdmission(
     choice,
   );
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
-  return new AdmissionChain(
-    [
-      ...plugins,
-      ...mandatoryPlugins({ ...deps, authorizer }, look),
-      ...(context.simulation?.admissionPlugins ?? []),
-    ],
-    trace,
-  );
+  const mandatory = mandatoryPlugins({ ...deps, authorizer }, look);
+  const simulated = context.simulation?.admissionPlugins ?? [];
+  return new AdmissionChain([...plugins, ...mandatory, ...simulated], trace);
 }
 
 const hasServiceAccountController = ({ controllers }: Config): boolean =>

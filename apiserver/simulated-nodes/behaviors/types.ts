@@ -57,8 +57,8 @@ export interface PodBehaviorRule {
 }
 
 /**
- * Chooses a Pod's behavior, or returns undefined to leave the choice to the annotation and rules. It
- * is called for each version of a Pod, so it must be synchronous and must not mutate the Pod.
+ * Chooses a Pod's behavior, or returns undefined to leave the choice to the annotation and rules.
+ * It is called repeatedly, must be synchronous, and must not mutate the Pod.
  */
 export type PodBehaviorFunction = (pod: KubeObject) => PodBehavior | undefined;
 

@@ -97,7 +97,7 @@ function selectRun(pod: Pod, name: string, isPrevious: boolean): LoggedRun {
   throw badRequest(`${subject} is waiting to start: ${waitingExplanations[reason] ?? reason}`);
 }
 
-/** Calls `onEnd` once, when the run has ended or the Pod is gone. Returns a function that cancels. */
+/** Calls `onEnd` once, when the run has ended or the Pod is gone. Returns a cancel function. */
 function onRunEnd(
   { pod, name, run }: { readonly pod: Pod; readonly name: string; readonly run: LoggedRun },
   { pods, clock }: LogDeps,

@@ -1,5 +1,5 @@
-// Chooses a Node for a Pod. The filters remove the Nodes that do not fit and say why, and the scores
-// rank the rest. To add a rule, add a row to one of the two tables.
+// Chooses a Node for a Pod. The filters remove the Nodes that do not fit and say why, and the
+// scores rank the rest. To add a rule, add a row to one of the two tables.
 import {
   findUntoleratedTaint,
   isTolerated,
@@ -121,7 +121,7 @@ const leastAllocated: Score =
     return -(share('cpu') + share('memory') + share('pods'));
   };
 
-/** Each score is scaled to the range from 0 to its weight, so what a Pod asks for outweighs balance. */
+/** Each score is scaled to range from 0 to its weight, so a Pod's preferences outweigh balance. */
 const scores: readonly (readonly [Score, weight: number])[] = [
   [preferredTaints, 6],
   [preferredNodeAffinity, 4],
@@ -134,7 +134,7 @@ const scores: readonly (readonly [Score, weight: number])[] = [
 /** In a large cluster, the search stops at this many Nodes that fit. */
 const maxCandidates = 100;
 
-/** Returns the best Node, or the message that explains why none fits. The search starts at `offset`. */
+/** Returns the best Node, or a message that says why none fits. `offset` rotates the search. */
 export function selectNode(attempt: Attempt, offset = 0): Node | string {
   const { nodes } = attempt;
   if (nodes.length === 0) return 'no nodes available to schedule pods';

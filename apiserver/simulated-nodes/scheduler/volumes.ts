@@ -1,5 +1,5 @@
-// Schedules around PersistentVolumeClaims. A bound claim restricts the Nodes. For a claim that waits
-// for its first consumer, the scheduler picks a volume or asks the provisioner for one.
+// Schedules around PersistentVolumeClaims. A bound claim restricts the Nodes. For a claim that
+// waits for its first consumer, the scheduler picks a volume or asks the provisioner for one.
 import { compareQuantities, parseQuantity } from '../../apimachinery/quantity.js';
 import { matchesNodeSelector } from '../../controllers/framework/reconcile/node-matching.js';
 import {
@@ -80,8 +80,8 @@ export const volumeBinding: Filter = (attempt) => {
 };
 
 /**
- * Returns one item for each unbound claim: the write that gets it a volume on this Node, or undefined
- * if that write was already made. Returns undefined if a claim cannot have a volume there.
+ * Returns one item for each unbound claim: the write that gets it a volume on this Node, or
+ * undefined if that write was already made. Returns undefined if a claim can have no volume there.
  */
 export function planClaims(attempt: Attempt, node: Node): (Write | undefined)[] | undefined {
   const { cluster } = attempt;

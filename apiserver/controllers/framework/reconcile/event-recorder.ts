@@ -1,5 +1,5 @@
 // Writes the Events of reconcilers in the background. Like client-go's recorder, it counts repeats
-// in one Event, combines similar Events, limits the rate per object, and drops what it cannot write.
+// in one Event, combines similar Events, limits the rate per object, and drops failed writes.
 import { ApiError } from '../../../apimachinery/api-error.js';
 import type { LocalClient } from '../../../apimachinery/local-client-types.js';
 import { formatTime } from '../../../apimachinery/time.js';

@@ -11,7 +11,7 @@ import type * as policy from 'kubernetes-types/policy/v1.js';
 import type * as storage from 'kubernetes-types/storage/v1.js';
 import type { ObjectMeta, OwnerReference } from '../../../apimachinery/kube-object.js';
 
-/** Makes a type of `kubernetes-types` assignable to `Json`, and lets optional fields be undefined. */
+/** Makes a type of `kubernetes-types` assignable to `Json`, and allows undefined fields. */
 export type Api<T> = T extends object
   ? { -readonly [K in keyof T]: Api<T[K]> | (undefined extends T[K] ? undefined : never) }
   : T;

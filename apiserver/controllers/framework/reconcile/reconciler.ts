@@ -2,9 +2,12 @@
 // Events and a requeue time. runner.ts runs it.
 import type { ApiError } from '../../../apimachinery/api-error.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
+import type { Event } from './events.js';
 import type { ClusterView } from './object-cache.js';
 import { controllerOf, keyFor, keyOf, type Kind, type Objects, type Observed } from './objects.js';
 import type { Write } from './writes.js';
+
+export { normalEvent, warningEvent, type Event } from './events.js';
 
 export interface ReconcileContext {
   /** Includes the results of all earlier writes for the same key. */
@@ -30,30 +33,7 @@ export interface Result {
   readonly andThen?: ((error: ApiError | undefined) => Result) | undefined;
 }
 
-export interface Event {
-  readonly type: 'Normal' | 'Warning';
-  readonly object: Observed;
-  readonly reason: string;
-  readonly message: string;
-  /** The part of the object that the Event is about, such as `spec.containers{web}`. */
-  readonly fieldPath?: string | undefined;
-}
-
-export const normalEvent = (object: Observed, reason: string, message: string): Event => ({
-  type: 'Normal',
-  object,
-  reason,
-  message,
-});
-
-export const warningEvent = (object: Observed, reason: string, message: string): Event => ({
-  type: 'Warning',
-  object,
-  reason,
-  message,
-});
-
-/** Who makes a reconciler's requests. */
+/** The user, field manager and Event source of a reconciler's requests. */
 export interface Identity {
   readonly user: UserInfo;
   readonly fieldManager: string;

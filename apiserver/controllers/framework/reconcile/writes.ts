@@ -5,7 +5,7 @@ import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.j
 import type { DeleteOptions, LocalClient } from '../../../apimachinery/local-client-types.js';
 import { getObject, semanticDeepEqual } from '../../../kinds/validation/field-accessors.js';
 import type { Observed, Pod } from './objects.js';
-import type { Event } from './reconciler.js';
+import type { Event } from './events.js';
 
 export interface WriteEvents {
   /** Receives the object with its stored metadata, which includes a generated name. */
@@ -72,8 +72,8 @@ export const bind = (pod: Pod, nodeName: string, events?: WriteEvents): Write =>
 });
 
 /**
- * Sends a write and returns the resulting metadata. `versions` maps a UID to the resourceVersion that
- * an earlier update of the same pass produced, so that an object can be updated twice.
+ * Sends a write and returns the resulting metadata. `versions` maps a UID to the resourceVersion
+ * that an earlier update of the same pass produced, so that an object can be updated twice.
  */
 export async function sendWrite(
   client: LocalClient,
