@@ -27,6 +27,17 @@ export function getMessageDescriptor(name: string): MessageDescriptor | undefine
  * because they are sent under the target resource's version.
  */
 export function messageNameOf(apiVersion: string, kind: string): string | undefined {
+  const last = lastNames.get(kind);
+  if (last?.apiVersion === apiVersion) return last.name;
+  const name = findMessageName(apiVersion, kind);
+  if (name !== undefined) lastNames.set(kind, { apiVersion, name });
+  return name;
+}
+
+/** Caches one result for each known kind, because every request and event needs the name. */
+const lastNames = new Map<string, { readonly apiVersion: string; readonly name: string }>();
+
+function findMessageName(apiVersion: string, kind: string): string | undefined {
   const slash = apiVersion.indexOf('/');
   const group = slash < 0 ? 'core' : apiVersion.slice(0, slash);
   const [packageName = ''] = group.split('.');
