@@ -127,7 +127,7 @@ class Walk {
     );
   }
 
-  itemsMax(list: readonly Json[], max: number, pointer: string): void {
+  atMostItems(list: readonly Json[], max: number, pointer: string): void {
     this.#report(pointer, (field) => tooMany(field, list.length, max));
   }
 

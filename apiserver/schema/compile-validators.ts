@@ -19,7 +19,7 @@ const quickTests: Readonly<Record<string, QuickTest>> = {
   },
   atLeast: (value, bound) => _`${value} === null || ${value} >= ${Number(bound)}`,
   atMost: (value, bound) => _`${value} <= ${Number(bound)}`,
-  itemsMax: (value, bound) => _`!(${value}?.length > ${Number(bound)})`,
+  atMostItems: (value, bound) => _`!(${value}?.length > ${Number(bound)})`,
   distinct: (value) => _`!(${value}?.length > 1)`,
 };
 

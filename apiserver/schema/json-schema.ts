@@ -182,7 +182,7 @@ function choicesOf(node: SchemaNode, checksEnum: boolean, orEmpty: boolean): Jso
 const markerKeywords: Readonly<Record<string, string>> = {
   'k8s:minimum': 'atLeast',
   'k8s:maximum': 'atMost',
-  'k8s:maxItems': 'itemsMax',
+  'k8s:maxItems': 'atMostItems',
 };
 
 function markerConstraints(node: SchemaNode): JsonSchema {
