@@ -1,5 +1,6 @@
 // Builds what the tests need and runs Jest: `node scripts/test.mjs PROJECT [JEST_ARGUMENT ...]`.
 // The project `default` selects the fast projects. If paths are given, it also selects `e2e`.
+// Without paths, the fast projects skip the tests that are declared with itSlow().
 import { execFileSync } from 'node:child_process';
 import { fromRoot } from './project.mjs';
 
@@ -17,6 +18,8 @@ try {
 const hasPaths = args.some((arg) => !arg.startsWith('-') || arg.startsWith('--testPathPatterns'));
 const defaults = ['unit', 'integration', 'smoke', ...(hasPaths ? ['e2e'] : [])];
 const projects = project === 'default' ? defaults : project.split(',');
+if (!hasPaths && ['default', 'unit', 'integration'].includes(project))
+  process.env['FRONTDESK_SKIP_SLOW_TESTS'] = '1';
 
 // Jest is imported here because the build may have just installed it.
 const { run } = await import('jest');

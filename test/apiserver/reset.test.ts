@@ -150,7 +150,7 @@ describe('reset', () => {
   });
 
   it('sends the resulting events to open watches and keeps them open', async () => {
-    const objects = ['changed', 'deleted', 'kept', 'replaced'].map(configMap);
+    const objects = ['changed', 'deleted', 'kept', 'replaced'].map((name) => configMap(name));
     const cluster = await start({ objects });
     const admin = cluster.client();
     const configMaps = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'default' };

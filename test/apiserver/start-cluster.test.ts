@@ -54,7 +54,7 @@ describe('startCluster', () => {
     const twice = [configMap('a'), configMap('b'), { ...configMap('a'), data: { last: 'yes' } }];
     const cluster = await start({ objects: twice });
     expect(await cluster.client().get(configMap('a'))).toMatchObject({ data: { last: 'yes' } });
-    const wrong = ['a', 'B', 'c', 'D'].map(configMap);
+    const wrong = ['a', 'B', 'c', 'D'].map((name) => configMap(name));
     await expect(start({ objects: wrong })).rejects.toThrow('objects: object 2: ConfigMap B: ');
   });
 

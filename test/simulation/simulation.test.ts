@@ -2,11 +2,12 @@
 // defines a run and checkers/ the invariants. A failure prints the command that reproduces it, and
 // docs/verification.md explains how to interpret it.
 import { describe, expect, it } from '@jest/globals';
+import { itSlow } from '../support/slow.js';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 import { runSimulation, shortRun } from './run.js';
 
 describe('a cluster under faults', () => {
-  it.each(firstSeeds(1, 1))(
+  itSlow.each(firstSeeds(1, 4))(
     'satisfies every invariant for seeds starting at %d',
     runFixedSeeds,
     60_000,

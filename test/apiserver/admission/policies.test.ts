@@ -4,6 +4,7 @@ import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { getInt } from '../../../apiserver/kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { until } from '../../../apiserver/testing/wait-for.js';
+import { itSlow } from '../../support/slow.js';
 
 let cluster: Cluster;
 beforeAll(async () => {
@@ -136,7 +137,7 @@ it('evaluates a chain of 500 dependent variables', async () => {
   await expect(admin.create(configMap('a'))).rejects.toThrow('failed expression: variables.v499');
 });
 
-it('shares one cost budget among all validations', async () => {
+itSlow('shares one cost budget among all validations', async () => {
   const admin = cluster.client();
   const expression = 'lists.range(300).all(x, lists.range(300).all(y, x + y >= 0))';
   await admin.create(policy({ validations: Array.from({ length: 40 }, () => ({ expression })) }));

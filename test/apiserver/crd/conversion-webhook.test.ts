@@ -8,6 +8,7 @@ import {
 } from '../../../apiserver/index.js';
 import { serializationCache } from '../../../apiserver/storage/serialization-cache.js';
 import { converted, host, hostCrd, startConverter } from '../../support/converted-hosts.js';
+import { itSlow } from '../../support/slow.js';
 import type { WebhookServer } from '../../support/webhook-server.js';
 
 let hook: WebhookServer;
@@ -41,7 +42,7 @@ it('charges the serialization cache for each version of an object enlarged by de
   await admin.delete(made);
 });
 
-it('queues conversions fairly, so that one user cannot starve others', async () => {
+itSlow('queues conversions fairly, so that one user cannot starve others', async () => {
   const before = hook.reviews.length;
   const admin = cluster.client();
   const rules = [{ apiGroups: ['example.com'], resources: ['hosts'], verbs: ['create', 'delete'] }];
@@ -160,7 +161,7 @@ it('fails a write that cannot be converted for an admission webhook', async () =
   await admin.delete(configuration);
 });
 
-it('lists more objects than fit in one ConversionReview', async () => {
+itSlow('lists more objects than fit in one ConversionReview', async () => {
   const admin = cluster.client();
   const namespace = 'large';
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });

@@ -10,6 +10,7 @@ import { maxWarnings } from '../../../apiserver/kinds/core/pod/port-warnings.js'
 import { schedulingWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.js';
 import { certificateRequest } from '../../support/certificate-request.js';
 import { kinds } from '../../support/kinds.js';
+import { itSlow } from '../../support/slow.js';
 import { clusterCases } from './cluster-rules.js';
 import { namespacedCases } from './namespaced-rules.js';
 import {
@@ -209,7 +210,7 @@ describe('malformed input', () => {
     return copy;
   }
 
-  it('strategies do not throw on malformed input', async () => {
+  itSlow('strategies do not throw on malformed input', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.constantFrom(...names),

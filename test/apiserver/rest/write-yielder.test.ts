@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
+import { itSlow } from '../../support/slow.js';
 import { countLoopIterationsUntil } from './loop-iterations.js';
 
 let fixture: RestFixture;
@@ -49,7 +50,7 @@ async function countWriteIterations(count: number): Promise<Record<string, numbe
 }
 
 describe('a write', () => {
-  it('of a large object yields between its steps', async () => {
+  itSlow('of a large object yields between its steps', async () => {
     const small = await countWriteIterations(2);
     await fixture.request('delete', { ...maps, name: 'a' });
     const large = await countWriteIterations(2_000);
@@ -57,7 +58,7 @@ describe('a write', () => {
       expect([write, (large[write] ?? 0) - iterations >= 5]).toEqual([write, true]);
   });
 
-  it('yields for a large merge patch and for a short JSON Patch with many copies', async () => {
+  itSlow('yields for a large merge patch and for a short JSON Patch with many copies', async () => {
     await fixture.request('create', { ...maps, body: { metadata: { name: 'a' } } });
     const iterations = (type: string, body: unknown): Promise<number> =>
       countIterations('patch', { ...maps, name: 'a', body, contentType: `application/${type}` });
@@ -77,7 +78,7 @@ describe('a write', () => {
     expect(await iterations('json-patch+json', copies)).toBeGreaterThan(12);
   });
 
-  it('with too many fields to store is rejected before it is parsed', async () => {
+  itSlow('with too many fields to store is rejected before it is parsed', async () => {
     const body = (entries: Record<string, string>): TestRequest => ({
       ...maps,
       name: 'a',
@@ -132,7 +133,7 @@ describe('reads of the scale of a large object', () => {
 });
 
 describe('an eviction', () => {
-  it('yields while it checks many PodDisruptionBudgets', async () => {
+  itSlow('yields while it checks many PodDisruptionBudgets', async () => {
     const evict = async (name: string): Promise<number> => {
       const pod = { resource: 'pods', name };
       const spec = { containers: [{ name: 'main', image: 'main' }] };

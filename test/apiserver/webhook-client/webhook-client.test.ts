@@ -9,6 +9,7 @@ import { resolveWebhookEndpoint } from '../../../apiserver/webhook-client/servic
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { serverOf, sibling, team } from '../../support/ca-hierarchy.js';
+import { itSlow } from '../../support/slow.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
 
 // Tests webhook calls: certificate trust, lost connections, limits and fairness.
@@ -141,14 +142,14 @@ describe('webhook client', () => {
     }
   }
 
-  it('serves a new client while another client saturates the webhook', async () => {
+  itSlow('serves a new client while another client saturates the webhook', async () => {
     await whileBusy(async () => {
       hook.respond = () => '{"a":1}';
       expect(await call({ fairnessKey: 'otto' })).toEqual({ a: 1 });
     });
   });
 
-  it('does not count queueing time against the timeout', async () => {
+  itSlow('does not count queueing time against the timeout', async () => {
     await whileBusy(async () => {
       const startMs = performance.now();
       await expect(call({ fairnessKey: 'anna', timeoutMs: 800 })).rejects.toThrow(

@@ -7,6 +7,7 @@ import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
 import { bufferSource } from '../../../store/backup/byte-source.js';
 import { BackupDamagedError } from '../../../store/backup/errors.js';
 import type { BucketEntry } from '../../../store/backend/backend.js';
+import { itSlow } from '../../support/slow.js';
 
 type Buckets = Readonly<Record<string, readonly BucketEntry[]>>;
 
@@ -81,7 +82,7 @@ describe('a bbolt file', () => {
     expect(textOf(rowsIn(await fileOf(buckets, 512)))).toBe(textOf(buckets));
   });
 
-  it('is written in bounded memory', async () => {
+  itSlow('is written in bounded memory', async () => {
     // Entries are generated lazily. If the writer retained them, they would take 100 MB.
     const rows = function* (): Iterable<BucketEntry> {
       for (let i = 0; i < 20_000; i++)
@@ -151,7 +152,7 @@ describe('a corrupt bbolt file without a checksum', () => {
     expect(() => rowsIn(rooted(rootPage - 1))).toThrow(BackupDamagedError);
   });
 
-  it('is either read or reported as damaged after a single bit flip', async () => {
+  itSlow('is either read or reported as damaged after a single bit flip', async () => {
     const file = await fileOf(buckets, 512);
     let rejected = 0;
     let tries = 0;

@@ -10,6 +10,7 @@ import {
   type WatchBatch,
 } from '../../../store/index.js';
 import { all, bytes, deleteOp, putOp, range, txnOf } from '../../contracts/operations.js';
+import { itSlow } from '../../support/slow.js';
 
 const row = (key: string, value = 'seed') => ({ key: bytes(key), value: bytes(value) });
 
@@ -53,18 +54,21 @@ describe('Member.reset', () => {
     expect(kvs.map(({ modRevision }) => modRevision)).toEqual([before, revision - 1]);
   });
 
-  it('accepts a seed of any size in memory, but applies the request limit on disk', async () => {
-    const rows = Array.from({ length: 40 }, (_, i) => ({
-      key: bytes(`k${i}`),
-      value: Buffer.alloc(1 << 20, i),
-    }));
-    const member = await open();
-    await member.store.txn(txnOf([putOp('a')]));
-    await member.reset(rows);
-    expect((await member.store.range({ ...all, countOnly: true })).count).toBe(40);
-    const durable = await open(dir);
-    await expect(durable.reset(rows)).rejects.toMatchObject({ code: 'request-too-large' });
-  });
+  itSlow(
+    'accepts a seed of any size in memory, but applies the request limit on disk',
+    async () => {
+      const rows = Array.from({ length: 40 }, (_, i) => ({
+        key: bytes(`k${i}`),
+        value: Buffer.alloc(1 << 20, i),
+      }));
+      const member = await open();
+      await member.store.txn(txnOf([putOp('a')]));
+      await member.reset(rows);
+      expect((await member.store.range({ ...all, countOnly: true })).count).toBe(40);
+      const durable = await open(dir);
+      await expect(durable.reset(rows)).rejects.toMatchObject({ code: 'request-too-large' });
+    },
+  );
 
   it('restores the full capacity of a store that reached its quota', async () => {
     const member = await open(undefined, { quotaBytes: 4 << 20 });

@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { all, deleteOp, putOp, text } from '../../contracts/operations.js';
+import { itSlow } from '../../support/slow.js';
 import { apply, command, openMachine } from './machines.js';
 import { fill, keys, openSlow } from './slow-machine.js';
 
@@ -117,7 +118,7 @@ describe('an entry that writes many keys', () => {
     await closed;
   });
 
-  it('is read from the backend in several steps by a watch that starts before it', async () => {
+  itSlow('is read from the backend in several steps by a watch that starts before it', async () => {
     const tables = memoryBackend();
     const machine = openMachine(tables);
     const many = Array.from({ length: 20_000 }, (_, index) => `k${10_000 + index}`);

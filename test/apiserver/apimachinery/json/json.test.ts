@@ -14,6 +14,7 @@ import {
 } from '../../../../apiserver/apimachinery/json/json.js';
 import { JsonParser } from '../../../../apiserver/apimachinery/json/parser.js';
 import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { itSlow } from '../../../support/slow.js';
 
 const parseExactly = (text: string): Json => new JsonParser(text, maxJsonDepth, undefined).parse();
 
@@ -39,7 +40,7 @@ describe('parseJson', () => {
     );
   });
 
-  it('rejects exactly the inputs that JSON.parse rejects', () => {
+  itSlow('rejects exactly the inputs that JSON.parse rejects', () => {
     const pieces = ['{', '}', '[', ']', ',', ':', '"', 'a', '\\', '1', '-', '.', 'e', 'true', ' '];
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 8 }), (parts) => {

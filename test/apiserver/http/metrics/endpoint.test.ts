@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { configMap } from '../../../support/objects.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
+import { itSlow } from '../../../support/slow.js';
 
 let server: TestServer;
 
@@ -46,7 +47,7 @@ it('has no duplicate series', async () => {
   expect(new Set(series).size).toBe(series.length);
 });
 
-it('does not add a series for each unknown path', async () => {
+itSlow('does not add a series for each unknown path', async () => {
   await server.request('/apis/none/v1/things');
   const before = (await lines('apiserver_request')).length;
   await Promise.all(

@@ -4,6 +4,7 @@ import { request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { configMap } from '../../../support/objects.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
+import { itSlow } from '../../../support/slow.js';
 
 let server: TestServer;
 
@@ -86,7 +87,7 @@ describe('a watch', () => {
     await events.return?.();
   });
 
-  it('delivers initial and live events that exceed the queue size', async () => {
+  itSlow('delivers initial and live events that exceed the queue size', async () => {
     const big = 'x'.repeat(1_000_000);
     const make = (names: readonly string[]): Promise<unknown> =>
       Promise.all(names.map((name) => server.post(configmaps, configMap(name, { big }))));

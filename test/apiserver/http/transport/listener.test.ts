@@ -7,6 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { configMap } from '../../../support/objects.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
+import { itSlow } from '../../../support/slow.js';
 import { hasTcpKeepAlive } from '../../../support/system-connections.js';
 
 // Tests persistent HTTP/1.1 connections and streamed responses.
@@ -228,7 +229,7 @@ describe('pipelining', () => {
     return Number(/^apiserver_watch_events_total.*"ConfigMap".* (\d+)$/m.exec(text)?.[1] ?? 0);
   }
 
-  it('a client that pipelines thousands of requests gets all responses', async () => {
+  itSlow('a client that pipelines thousands of requests gets all responses', async () => {
     const socket = await connectAsAdmin();
     const sent = 20_000;
     let responses = 0;

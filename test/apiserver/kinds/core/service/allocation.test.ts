@@ -4,6 +4,7 @@ import {
   startControllers,
 } from '../../../../../apiserver/controllers/registry.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { itSlow } from '../../../../support/slow.js';
 import { withStoreLatency } from '../../../../support/store-latency.js';
 import { RestFixture } from '../../../../support/rest-fixture.js';
 
@@ -149,7 +150,7 @@ describe('cluster IPs and node ports', () => {
     expect(await listed()).toEqual([last]);
   });
 
-  it('are reported as exhausted when the range is full', async () => {
+  itSlow('are reported as exhausted when the range is full', async () => {
     const all = await Promise.allSettled(
       Array.from({ length: 260 }, (_, i) => createService(`s${i}`)),
     );
