@@ -1,11 +1,13 @@
 // The controllers that run when --simulated-nodes is above 0. To add one, add a row here.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Reconciler } from '../controllers/framework/reconcile/reconciler.js';
+import { daemonSetController } from '../controllers/workloads/daemon-set/daemon-set.js';
 import { deploymentController } from '../controllers/workloads/deployment/deployment.js';
 import {
   replicaSetController,
   replicationController,
 } from '../controllers/workloads/replica-set.js';
+import { statefulSetController } from '../controllers/workloads/stateful-set/stateful-set.js';
 import { createKubelet } from './kubelet/kubelet.js';
 import {
   createSurplusNodeRemover,
@@ -35,4 +37,6 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'deployment-controller', reconciler: deploymentController },
   { name: 'replicaset-controller', reconciler: replicaSetController },
   { name: 'replicationcontroller-controller', reconciler: replicationController },
+  { name: 'statefulset-controller', reconciler: statefulSetController },
+  { name: 'daemonset-controller', reconciler: daemonSetController },
 ];

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type * as core from 'kubernetes-types/core/v1.js';
 import { safeAlphabet } from '../../apimachinery/generate-name.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { isJsonObject, type Json, type KubeObject } from '../../apimachinery/kube-object.js';
 import {
   controllerReference,
   findCondition,
@@ -23,10 +23,19 @@ export const maxPodWritesPerPass = 500;
 
 export const isPodActive = (pod: Pod): boolean => !isPodFinished(pod) && !isTerminating(pod);
 
+export function sortKeys(value: Json): Json {
+  if (Array.isArray(value)) return value.map(sortKeys);
+  if (!isJsonObject(value)) return value;
+  const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  return Object.fromEntries(
+    entries.map(([key, field]) => [key, field === undefined ? field : sortKeys(field)]),
+  );
+}
+
 /** Returns a name suffix for a template. A new `collisionCount` gives a different one. */
 export function hashTemplate(template: PodTemplate, collisionCount = 0): string {
   const digest = createHash('sha256')
-    .update(stringifyJson([template, collisionCount]))
+    .update(stringifyJson([sortKeys(template), collisionCount]))
     .digest();
   const characters = Array.from(digest.subarray(0, 10), (byte) =>
     safeAlphabet.charAt(byte % safeAlphabet.length),

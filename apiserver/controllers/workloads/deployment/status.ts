@@ -110,7 +110,9 @@ function progressCondition(
   const subject = `${(current ?? deployment).kind} "${(current ?? deployment).metadata.name}"`;
   if (isComplete(rollout, counts))
     return progressing('True', completeReason, `${subject} has successfully progressed.`, now);
-  if (step.sizes.size > 0 || isNewRevision(rollout) || hasAdvanced(deployment.status, counts))
+  // kubectl must not see the timeout of an earlier rollout together with the new generation.
+  const isRetry = old?.reason === timeoutReason && step.sizes.size > 0;
+  if (isRetry || isNewRevision(rollout) || hasAdvanced(deployment.status, counts))
     return progressing('True', 'ReplicaSetUpdated', `${subject} is progressing.`, now);
   if (old?.reason === pausedReason)
     return progressing('Unknown', 'DeploymentResumed', 'Deployment is resumed', now);
