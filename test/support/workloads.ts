@@ -36,3 +36,8 @@ export const podQuota = (pods) => ({
   metadata: { name: 'pods' },
   spec: { hard: { pods: String(pods) } },
 });
+
+export const claimTemplate = (name, spec = {}) => ({
+  metadata: { name },
+  spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, ...spec },
+});

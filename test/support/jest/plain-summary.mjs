@@ -6,7 +6,7 @@ export default class PlainSummary {
     const skipped = results.numPendingTests + results.numTodoTests;
     // A suite that failed to load counts as a failure.
     const failed = results.numFailedTests + results.numRuntimeErrorTestSuites;
-    // describeWithEtcd and describeWithBrowser put these prefixes on skipped suites.
+    // Suites that are skipped for lack of a program have these prefixes.
     const tests = results.testResults.flatMap((file) => file.testResults);
     const notRunFor = (reason) =>
       tests.filter((test) => test.ancestorTitles.some((title) => title.startsWith(reason))).length;
@@ -18,12 +18,17 @@ export default class PlainSummary {
       notRun === 0
         ? ''
         : `${notRun} tests compare with a real etcd and were not run: install etcd and etcdctl (Debian: etcd-server, etcd-client)\n`;
+    const uncompared = notRunFor('NOT RUN, needs kube-controller-manager');
+    const controllers =
+      uncompared === 0
+        ? ''
+        : `${uncompared} tests compare with kube-controller-manager and kube-scheduler and were not run: put both on PATH, or set KUBE_BIN_DIR\n`;
     const tail = skipped > 0 ? `, ${skipped} skipped` : '';
     // Jest prints its summary after this hook, so writing on exit keeps this line last.
     process.once('exit', () => {
       writeSync(
         2,
-        `\n${advice}${browser}${results.numPassedTests} passed, ${failed} failed${tail}\n`,
+        `\n${advice}${browser}${controllers}${results.numPassedTests} passed, ${failed} failed${tail}\n`,
       );
     });
   }

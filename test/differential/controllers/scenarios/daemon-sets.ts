@@ -1,0 +1,60 @@
+import { daemonSet, podTemplate } from '../../../support/workloads.js';
+import { create, failPod, patch, remove, withPod } from '../steps.js';
+
+const change = (spec) => patch('DaemonSet/agent', { spec });
+const withImage = (image, behavior = 'ready') => ({
+  template: podTemplate('agent', { image, behavior }),
+});
+const onNode1 = {
+  template: podTemplate('agent', { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } }),
+};
+const surging = { updateStrategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 0 } } };
+const label = (node, value) => patch(`Node/${node}`, { metadata: { labels: { agent: value } } });
+const taint = (effect) =>
+  patch('Node/node-2', { spec: { taints: effect && [{ key: 'dedicated', effect }] } });
+
+export const scenarios = [
+  {
+    name: 'a DaemonSet updates, rolls back and prunes its history',
+    steps: [
+      create(daemonSet('agent', withImage('agent:1'))),
+      change(withImage('agent:2')),
+      change(withImage('agent:1')),
+      change({ revisionHistoryLimit: 1, ...withImage('agent:3') }),
+    ],
+  },
+  {
+    name: 'a DaemonSet keeps its old Pods during a surge',
+    steps: [
+      create(daemonSet('agent', surging)),
+      change(withImage('agent:2', 'never-ready')),
+      change(withImage('agent:3')),
+    ],
+  },
+  {
+    name: 'an OnDelete DaemonSet updates only deleted and failed Pods',
+    steps: [
+      create(daemonSet('agent', { ...onNode1, updateStrategy: { type: 'OnDelete' } })),
+      change(withImage('agent:2')),
+      withPod('app=agent', remove),
+      withPod('app=agent', failPod),
+    ],
+  },
+  {
+    name: 'a DaemonSet follows the labels of Nodes',
+    steps: [
+      create(
+        daemonSet('agent', {
+          template: podTemplate('agent', { nodeSelector: { agent: 'on' }, hostNetwork: true }),
+        }),
+      ),
+      label('node-3', 'on'),
+      label('node-3', null),
+    ],
+  },
+  {
+    name: 'a DaemonSet follows the taints of Nodes',
+    isExclusive: true,
+    steps: [create(daemonSet('agent')), taint('NoExecute'), taint('NoSchedule'), taint(null)],
+  },
+];
