@@ -75,6 +75,23 @@ export function liveRecord(
   return entry && liveAt(entry, revision);
 }
 
+/** Returns undefined if the range has more than `maxKeys` keys, including deleted ones. */
+export function fewLiveRecords(
+  { index }: IndexedKeys,
+  { key, end }: KeyRange,
+  revision: number,
+  maxKeys: number,
+): readonly KeyRecord[] | undefined {
+  const records: KeyRecord[] = [];
+  let keyCount = 0;
+  index.forRange(toStringRange(key, end), (entry) => {
+    const record = liveAt(entry, revision);
+    if (record !== undefined) records.push(record);
+    return ++keyCount <= maxKeys;
+  });
+  return keyCount <= maxKeys ? records : undefined;
+}
+
 /** Returns the key's record at `revision`, unless it is a tombstone. */
 function liveAt(entry: KeyEntry, revision: number): KeyRecord | undefined {
   const record = recordAt(entry, revision);

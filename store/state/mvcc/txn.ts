@@ -16,7 +16,7 @@ import type {
 } from '../../kv.js';
 import type { KeyRecord } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
-import { forEachLiveKey, liveRecord, stopIteration } from './key-iterator.js';
+import { fewLiveRecords, forEachLiveKey, liveRecord, stopIteration } from './key-iterator.js';
 import { checkRevision, collectRange, type KeyValuesFilter } from './range.js';
 import { keyToString } from '../../backend/sorted-map.js';
 import type { Incremental } from '../../../runtime/scheduler/incremental.js';
@@ -40,7 +40,7 @@ export function* txnSteps(context: TxnContext, txn: Txn, meter: WorkMeter): Incr
 }
 
 /**
- * Runs what an API server usually sends: single-key compares that hold, followed by plain puts
+ * Runs what an API server usually sends: small compares that hold, followed by plain puts
  * that fit into the slice. Generators would cost more than this work. For any other transaction, it
  * changes nothing and returns undefined. Otherwise it is equivalent to txnSteps().
  */
@@ -91,8 +91,11 @@ function* planTxn(context: TxnContext, txn: Txn, meter: WorkMeter): Incremental<
   return { type: 'plan', succeeded, ops };
 }
 
+/** An API server compares single keys, and ranges such as the quotas of one namespace. */
+const maxSyncCompareKeys = 16;
+
 /**
- * A fast path for single-key compares, for which a generator would cost more than the lookup.
+ * A fast path for compares of a few keys, for which a generator would cost more than the lookup.
  * Returns undefined if it does not apply or the slice's budget is exhausted.
  */
 function tryCompareSync(
@@ -101,12 +104,16 @@ function tryCompareSync(
   meter: WorkMeter,
 ): boolean | undefined {
   const { key, end, target } = compare;
-  const isSingleKey = end === undefined || end.length === 0;
-  if (!isSingleKey || target === 'value' || meter.work + 2 >= keyspace.sliceBudget)
-    return undefined;
-  const record = liveRecord(keyspace, key, now());
-  meter.work += record === undefined ? 1 : 2;
-  return compareRecord(keyspace, compare, record ?? noRecord);
+  if (target === 'value' || meter.work + 2 >= keyspace.sliceBudget) return undefined;
+  if (end === undefined || end.length === 0) {
+    const record = liveRecord(keyspace, key, now());
+    meter.work += record === undefined ? 1 : 2;
+    return compareRecord(keyspace, compare, record ?? noRecord);
+  }
+  const records = fewLiveRecords(keyspace, compare, now(), maxSyncCompareKeys);
+  meter.work += maxSyncCompareKeys;
+  if (records?.length === 0) return compareRecord(keyspace, compare, noRecord);
+  return records?.every((record) => compareRecord(keyspace, compare, record));
 }
 
 function* evaluateCompare(
