@@ -109,6 +109,14 @@ export interface User {
   readonly groups?: readonly string[] | undefined;
 }
 
+/** The options of {@link Cluster.settled}. */
+export interface SettledOptions {
+  /** How long nothing may be written, in milliseconds. Default: 200. */
+  readonly quietMs?: number | undefined;
+  /** The time after which a write fails the call, in milliseconds. Default: 4000. */
+  readonly timeoutMs?: number | undefined;
+}
+
 /** A running cluster, as returned by {@link startCluster}. */
 export interface Cluster {
   /** The API server's URL, such as `https://127.0.0.1:6443`. */
@@ -149,6 +157,15 @@ export interface Cluster {
    * @throws ClusterError if the cluster is stopped or is not in memory.
    */
   reset(): Promise<void>;
+  /**
+   * Resolves when nothing has been written for `quietMs` and no simulated work is due within that
+   * time. Lease renewals and writes that change nothing do not count. It needs no simulated nodes.
+   * @throws ClusterError on timeout, with a report of who keeps writing what.
+   * @example
+   *   await cluster.client().create(website);
+   *   await cluster.settled();
+   */
+  settled(options?: SettledOptions): Promise<void>;
   /**
    * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines
    * and other timers fire in order, and the controllers finish their work after each. With 0, it
@@ -296,12 +313,25 @@ function checkUser(user: User): void {
   if (!user.name) throw new ClusterError('a user needs a name');
 }
 
+function readSettledOptions(options: SettledOptions): { quietMs: number; timeoutMs: number } {
+  const input: unknown = options;
+  if (typeof input !== 'object' || input === null)
+    throw new ClusterError(`settled() expects an options object, not ${formatOptionValue(input)}`);
+  // The default timeout is shorter than that of test frameworks, so that its report is shown.
+  const { quietMs = 200, timeoutMs = 4000 } = options;
+  for (const [option, value] of Object.entries({ quietMs, timeoutMs }))
+    if (!Number.isFinite(value) || value < 0)
+      throw new ClusterError(`${option} must be milliseconds, not ${formatOptionValue(value)}`);
+  return { quietMs, timeoutMs };
+}
+
 const maxAdvanceMs = 3660 * 24 * 3600_000;
 
 class LocalCluster implements Cluster {
   readonly #server: RunningServer;
   readonly #start: ResetPoint | undefined;
   readonly #file: KubeconfigFile;
+  readonly #stopped = new AbortController();
   #stopping: Promise<void> | undefined;
 
   constructor(server: RunningServer, start: ResetPoint | undefined) {
@@ -356,6 +386,11 @@ class LocalCluster implements Cluster {
     }
   }
 
+  async settled(options: SettledOptions = {}): Promise<void> {
+    this.#checkRunning();
+    await this.#server.settled({ ...readSettledOptions(options), signal: this.#stopped.signal });
+  }
+
   async advanceTime(ms: number): Promise<void> {
     const simulation = this.#simulation('advanceTime');
     if (!Number.isFinite(ms) || ms < 0 || ms > maxAdvanceMs)
@@ -398,6 +433,7 @@ class LocalCluster implements Cluster {
   }
 
   async #end(): Promise<void> {
+    this.#stopped.abort(new ClusterError('the cluster is stopped'));
     try {
       await this.#server.stop();
     } finally {

@@ -159,6 +159,7 @@ function buildConverter(
     get stored() {
       return stored();
     },
+    client: conversion.client,
     convert: async (objects, apiVersion, { fairnessKey, keepsUnknown } = {}) => {
       const others = objects.filter((object) => object.apiVersion !== apiVersion);
       if (others.length === 0) return objects;

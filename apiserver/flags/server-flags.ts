@@ -208,7 +208,7 @@ export const flags = {
   'simulation-strict': {
     value: '',
     fallback: 'false',
-    help: 'With --simulated-nodes, fail as a real cluster would where only a running container could help: a missing Secret or ConfigMap blocks its Pod.',
+    help: 'With --simulated-nodes, fail as a real cluster would where only a running container could help: a missing Secret or ConfigMap blocks its Pod, and a webhook in a simulated Pod fails.',
     parse: boolean,
   },
   'pod-behavior-file': {

@@ -131,6 +131,8 @@ export interface ConvertOptions {
 export interface Converter {
   /** The descriptor of the storage version, which may be the one that owns this converter. */
   readonly stored: Resource;
+  /** The webhook's clientConfig. */
+  readonly client: JsonObject;
   /**
    * Converts objects to `apiVersion`. Objects already in that version are returned unchanged.
    * @throws ApiError if the conversion fails.

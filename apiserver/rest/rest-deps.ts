@@ -10,7 +10,7 @@ import type { ServiceAccountTokens } from '../auth/authentication/service-accoun
 import { formatTime } from '../apimachinery/time.js';
 import { fairnessKey, type UserInfo } from '../apimachinery/user-info.js';
 import type { ResourceRegistry } from '../kinds/resource-registry.js';
-import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
+import { apiVersionOf, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import type { AllocationContext, Converter, Resource, StrategyContext } from '../kinds/resource.js';
 import { nodePortKeyPrefix } from '../kinds/core/service/allocation.js';
 import { portsInBitmap, updateBitmap } from '../storage/node-port-bitmap.js';
@@ -39,6 +39,9 @@ export interface RestDeps {
   readonly validator: Validator;
   /** For custom resources whose versions a webhook converts. */
   readonly convertByWebhook: WebhookConverter;
+  /** With simulated nodes, returns the warning for a clientConfig whose webhook is skipped. */
+  readonly findConversionWarning?:
+    ((client: JsonObject) => Promise<string | undefined>) | undefined;
   /** Serves such resources only as they are stored, so that no webhook is called. */
   readonly skipsConversionWebhooks?: boolean;
   readonly admission: AdmissionChain;
@@ -64,7 +67,11 @@ export interface RestDeps {
   readonly auditHook?: AuditHook | undefined;
   /** Undefined unless the cluster has simulated nodes. */
   readonly simulation?: SimulationHooks | undefined;
+  readonly writeObservers?: Set<WriteObserver>;
 }
+
+/** Is called at the start of each write request. It must handle a rejection of `reply`. */
+export type WriteObserver = (call: RestRequest, reply: Promise<RestReply>) => void;
 
 /** What the API needs from simulated nodes. */
 export interface SimulationHooks {

@@ -36,8 +36,17 @@ export class RestHandler implements Rest {
   }
 
   async handle(call: RestRequest): Promise<RestReply> {
+    const { findConversionWarning, writeObservers } = this.deps;
+    const { converter } = call.resource;
     try {
-      return await this.dispatch(call);
+      if (findConversionWarning && converter && converter.stored !== call.resource) {
+        const warning = await findConversionWarning(converter.client);
+        if (warning !== undefined) call.warn(warning);
+      }
+      const reply = this.dispatch(call);
+      if (writeObservers !== undefined && writeObservers.size > 0 && !readVerbs.has(call.verb))
+        for (const observer of writeObservers) observer(call, reply);
+      return await reply;
     } catch (error) {
       const { group, version, plural } = call.resource;
       const now = this.deps.catalog.find(group, version, plural);

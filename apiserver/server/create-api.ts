@@ -22,10 +22,13 @@ import { KeyLayout } from '../storage/keys.js';
 import { ObjectStore } from '../storage/object-store.js';
 import { loadBuiltInTypes } from '../schema/type-registry.js';
 import { Validator } from '../schema/validator.js';
-import { createWebhookConverter } from '../webhook-client/conversion-review.js';
+import {
+  createWebhookConverter,
+  findConversionWarning,
+} from '../webhook-client/conversion-review.js';
 import type { MetricSource } from '../../runtime/prometheus.js';
 import { createAdmission } from './admission/setup.js';
-import { createWebhookClients } from './webhook-client-setup.js';
+import { createWebhookClients, type WebhookClients } from './webhook-client-setup.js';
 import type { ServerContext } from './server-context.js';
 import { createKeyToResource } from './serving/key-to-resource.js';
 import type { Authenticators } from './auth/authenticators.js';
@@ -83,13 +86,7 @@ export function createApi(
     types,
     validator,
     admission: createAdmission(config, context, admissionDeps),
-    convertByWebhook: createWebhookConverter(
-      webhookClients.client,
-      webhookClients.services,
-      lifetime.signal,
-      randomUUID,
-    ),
-    skipsConversionWebhooks: context.isBackup === true,
+    ...conversionDeps(context, webhookClients),
     authorizer,
     ruleResolver: authorizer,
     reviewToken: (token, audiences, fairnessKey) =>
@@ -102,10 +99,20 @@ export function createApi(
     random,
     newUid: randomUUID,
     simulation: context.simulation,
+    writeObservers: new Set(),
     auditHook: auditLog && auditLoopbackWrites(auditLog, clock),
   };
   return rest;
 }
+
+const conversionDeps = (
+  { lifetime, simulation, isBackup }: ServerContext,
+  { client, services }: WebhookClients,
+): Pick<RestDeps, 'convertByWebhook' | 'findConversionWarning' | 'skipsConversionWebhooks'> => ({
+  convertByWebhook: createWebhookConverter(client, services, lifetime.signal, randomUUID),
+  findConversionWarning: simulation && ((config) => findConversionWarning(config, services)),
+  skipsConversionWebhooks: isBackup === true,
+});
 
 function createResourceRegistry(config: Config): ResourceRegistry {
   const kinds = builtInKinds({

@@ -21,7 +21,7 @@ import type { UserInfo } from '../apimachinery/user-info.js';
 import { firstAddress, servingSans } from '../pki/serving-sans.js';
 import { createCsrSigner, type Pki } from '../pki/pki.js';
 import { localClient } from '../rest/local-client.js';
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { RestDeps, WriteObserver } from '../rest/rest-deps.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import { detectLayout } from '../storage/detect-layout.js';
 import { Timeline } from '../storage/revision-timeline.js';
@@ -33,6 +33,7 @@ import { selectControllers } from './enabled-controllers.js';
 import { ResetPoint } from './initial-objects/reset.js';
 import type { ServerContext, ServerDeps } from './server-context.js';
 import { ShutdownStack } from './shutdown-stack.js';
+import { settle, type SettleOptions } from './settle.js';
 import { hintAtSimulation } from './simulation-hint.js';
 import { openAuditLog } from './serving/audit-file.js';
 import {
@@ -77,6 +78,10 @@ export interface RunningServer {
   captureResetPoint(): Promise<ResetPoint> | undefined;
   /** Undefined unless the cluster has simulated nodes. */
   readonly simulation: Simulation | undefined;
+  /** Resolves when the cluster is at rest. Rejects with a ClusterError on timeout. */
+  settled(options: SettleOptions): Promise<void>;
+  /** Calls `observer` for each write request from now on. */
+  observeWrites(observer: WriteObserver): void;
   /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
   /**
@@ -214,6 +219,8 @@ async function serve(
     client: (user) => localClient(deps, user, { onAnyWarning: context.onWarning }),
     captureResetPoint: () => context.inMemory && ResetPoint.take(context.inMemory, deps.caches),
     simulation,
+    settled: (choice) => settle(deps, simulation, choice),
+    observeWrites: (observer) => deps.writeObservers?.add(observer),
     failed: context.failed,
     removed: context.removed,
     trace: context.trace,

@@ -9,6 +9,7 @@ import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../webhook-client/webhook-client.js';
 import type { ServiceLookup } from '../webhook-client/service-resolver.js';
 import type { ServerContext } from './server-context.js';
+import { createSimulatedAddresses } from './simulated-addresses.js';
 
 export interface WebhookClients {
   readonly client: WebhookClient;
@@ -37,6 +38,7 @@ const serviceLookup = (
   caches: WatchCaches,
 ): ServiceLookup => ({
   overrides: config.webhookServiceUrls,
+  simulated: createSimulatedAddresses(config.simulation, catalog, caches),
   service: async (path) => (await createEntryGetter(catalog, caches)(services, path))?.read(),
   endpointSlices: async (namespace, service) => {
     const slices = catalog.find('discovery.k8s.io', 'v1', 'endpointslices');

@@ -1,7 +1,7 @@
 // Calls CRD conversion webhooks, sending the objects in batches.
 import { ApiError, quote } from '../apimachinery/api-error.js';
 import { formatFieldErrors } from '../apimachinery/validation/field-error.js';
-import { equalJson, stringifyJson } from '../apimachinery/json/json.js';
+import { cloneJson, equalJson, stringifyJson } from '../apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
@@ -12,7 +12,11 @@ import { isMarkedLarge, markLargeValue } from '../apimachinery/json/large-value-
 import { validateAnnotationNames, validateLabels } from '../apimachinery/validation/object-meta.js';
 import { getObject, getObjects, getString } from '../kinds/validation/field-accessors.js';
 import type { WebhookClient } from './webhook-client.js';
-import { resolveWebhookEndpoint, type ServiceLookup } from './service-resolver.js';
+import {
+  resolveWebhookEndpoint,
+  SimulatedWebhookError,
+  type ServiceLookup,
+} from './service-resolver.js';
 
 export interface ConversionWebhook {
   readonly client: JsonObject;
@@ -78,6 +82,8 @@ export const createWebhookConverter =
       }
       return converted;
     } catch (error) {
+      if (error instanceof SimulatedWebhookError)
+        return objects.map((object) => ({ ...cloneJson(object), apiVersion }));
       const detail = error instanceof Error ? error.message : String(error);
       const outcome = error instanceof InvalidConversionError ? 'returned' : 'failed:';
       // kube-apiserver also returns this as a 500 without a reason.
@@ -92,6 +98,19 @@ export const createWebhookConverter =
       );
     }
   };
+
+/** Returns the warning for a webhook that is skipped because it is simulated. */
+export async function findConversionWarning(
+  client: JsonObject,
+  services: ServiceLookup,
+): Promise<string | undefined> {
+  const result = await resolveWebhookEndpoint(client, timeoutMs, services).catch(
+    (error: unknown) => error,
+  );
+  return result instanceof SimulatedWebhookError
+    ? `the conversion webhook was skipped, because ${result.message}: only apiVersion is converted`
+    : undefined;
+}
 
 /** The webhook returned objects that do not match the request. */
 class InvalidConversionError extends Error {}

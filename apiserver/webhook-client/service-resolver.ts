@@ -1,5 +1,5 @@
 // Resolves a webhook's clientConfig to an endpoint: its URL, a configured override for its Service,
-// or a ready endpoint of that Service.
+// or a ready endpoint of that Service. It never returns a simulated address.
 import { posix } from 'node:path';
 import {
   getObject,
@@ -13,7 +13,20 @@ import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { WebhookCredentials } from './kubeconfig-endpoint.js';
 import type { WebhookEndpoint } from './webhook-client.js';
 
+export interface SimulatedAddresses {
+  /** Whether a simulated webhook is skipped. Otherwise the call fails. */
+  readonly skipsWebhooks: boolean;
+  /** Whether the host is that of a simulated Pod, Node, Service or load balancer. */
+  readonly includes: (host: string) => Promise<boolean>;
+  /** It is also true while the Service's selector matches no Pod. */
+  readonly selectsOnlySimulatedPods: (service: KubeObject) => Promise<boolean>;
+}
+
+/** The webhook would run in a simulated Pod, and the caller should proceed without it. */
+export class SimulatedWebhookError extends Error {}
+
 export interface ServiceLookup {
+  readonly simulated?: SimulatedAddresses;
   /** Maps a Service's `namespace/name` to the URL that overrides it. */
   readonly overrides: Readonly<Record<string, string>>;
   readonly service: (path: string) => Promise<KubeObject | undefined>;
@@ -60,6 +73,7 @@ async function resolveClientConfig(
     const { origin, pathname } = new URL(getString(client, 'url'));
     const url = `${origin}${cleanPath(pathname)}?${query}`;
     const address = hostAndPort(url);
+    await rejectSimulated(address, lookup).catch(withUrl(url));
     return { url, address, names: [address.host], caBundle, skipsVerification: false };
   }
   const [namespace, name] = [getString(service, 'namespace'), getString(service, 'name')];
@@ -77,14 +91,28 @@ async function resolveClientConfig(
       skipsVerification: caBundle === undefined,
     };
   }
-  const address = await resolveService({ namespace, name, port }, lookup).catch(
-    (error: unknown) => {
-      throw new Error(
-        `Post ${JSON.stringify(url)}: ${error instanceof Error ? error.message : ''}`,
-      );
-    },
-  );
+  const address = await resolveService({ namespace, name, port }, lookup).catch(withUrl(url));
   return { url, address, names: [dnsName], caBundle, skipsVerification: false };
+}
+
+const withUrl =
+  (url: string) =>
+  (error: unknown): never => {
+    if (error instanceof SimulatedWebhookError) throw error;
+    throw new Error(`Post ${JSON.stringify(url)}: ${error instanceof Error ? error.message : ''}`);
+  };
+
+type Address = WebhookEndpoint['address'];
+
+function simulatedAddressError({ host, port }: Address, { simulated }: ServiceLookup): Error {
+  return simulated?.skipsWebhooks === true
+    ? new SimulatedWebhookError(`the address ${host} is simulated`)
+    : new Error(`dial tcp ${host}:${port}: connect: connection refused (the address is simulated)`);
+}
+
+async function rejectSimulated(address: Address, lookup: ServiceLookup): Promise<Address> {
+  if (await lookup.simulated?.includes(address.host)) throw simulatedAddressError(address, lookup);
+  return address;
 }
 
 interface ServiceReference {
@@ -96,25 +124,42 @@ interface ServiceReference {
 async function resolveService(
   { namespace, name, port }: ServiceReference,
   lookup: ServiceLookup,
-): Promise<WebhookEndpoint['address']> {
+): Promise<Address> {
   const service = await lookup.service(`${namespace}/${name}`);
   if (service === undefined) throw new Error(`service ${JSON.stringify(name)} not found`);
   // The certificate must still be valid for the Service's own name, as in kube-apiserver.
   if (getString(service, 'spec', 'type') === 'ExternalName')
-    return { host: getString(service, 'spec', 'externalName'), port };
+    return rejectSimulated({ host: getString(service, 'spec', 'externalName'), port }, lookup);
   const declared = getObjects(service, 'spec', 'ports').find(
     (each) => getInt(each, 'port') === port,
   );
   if (declared === undefined)
     throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
-  const portName = getString(declared, 'name');
-  for (const slice of await lookup.endpointSlices(namespace, name)) {
-    const found = getObjects(slice, 'ports').find((each) => getString(each, 'name') === portName);
-    const ready = getObjects(slice, 'endpoints').find(
-      (each) => getObject(each, 'conditions')?.['ready'] !== false,
-    );
-    const host = getStrings(ready, 'addresses')[0];
-    if (found !== undefined && host !== undefined) return { host, port: getInt(found, 'port') };
+  const { simulated } = lookup;
+  const slices = await lookup.endpointSlices(namespace, name);
+  let firstSimulated: Address | undefined;
+  for (const address of readyAddresses(slices, getString(declared, 'name'))) {
+    if ((await simulated?.includes(address.host)) !== true) return address;
+    firstSimulated ??= address;
   }
+  // Endpoints appear shortly after their Pods, and the outcome must not depend on that delay.
+  if (
+    simulated?.skipsWebhooks === true &&
+    (firstSimulated !== undefined || (await simulated.selectsOnlySimulatedPods(service)))
+  )
+    throw new SimulatedWebhookError(`the Pods of Service ${namespace}/${name} are simulated`);
+  if (firstSimulated !== undefined) throw simulatedAddressError(firstSimulated, lookup);
   throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
+}
+
+function* readyAddresses(slices: readonly JsonObject[], portName: string): Generator<Address> {
+  for (const slice of slices) {
+    const port = getObjects(slice, 'ports').find((each) => getString(each, 'name') === portName);
+    if (port === undefined) continue;
+    for (const endpoint of getObjects(slice, 'endpoints')) {
+      const [host] = getStrings(endpoint, 'addresses');
+      if (host !== undefined && getObject(endpoint, 'conditions')?.['ready'] !== false)
+        yield { host, port: getInt(port, 'port') };
+    }
+  }
 }

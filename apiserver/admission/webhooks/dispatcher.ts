@@ -42,6 +42,7 @@ import { isQueueFull } from '../../webhook-client/queue-full.js';
 import type { WebhookClient } from '../../webhook-client/webhook-client.js';
 import {
   resolveWebhookEndpoint,
+  SimulatedWebhookError,
   type ServiceLookup,
 } from '../../webhook-client/service-resolver.js';
 
@@ -140,7 +141,7 @@ interface WebhookResult extends Omit<AdmissionResponse, 'patch'> {
   readonly patch: readonly Json[];
 }
 
-/** Calls one webhook. Returns undefined if the call failed and the failurePolicy is Ignore. */
+/** Calls one webhook. Returns undefined if it is simulated, or failed under the policy Ignore. */
 async function callWebhook(
   deps: WebhookPluginDeps,
   invocation: WebhookInvocation,
@@ -183,9 +184,13 @@ async function callWebhook(
     // through.
     request.signal.throwIfAborted();
     if (isQueueFull(error)) throw error;
+    const name = JSON.stringify(hook.name);
+    if (error instanceof SimulatedWebhookError) {
+      request.warn(`admission webhook ${name} was skipped, because ${error.message}`);
+      return undefined;
+    }
     if (!hook.failsClosed && !isResponseTooLarge(error)) return undefined;
     const detail = error instanceof Error ? error.message : String(error);
-    const name = JSON.stringify(hook.name);
     throw internalError(`failed calling webhook ${name}: ${problem}: ${detail}`, error);
   }
 }

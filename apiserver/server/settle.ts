@@ -1,0 +1,138 @@
+// Waits until the cluster is at rest. The store's changes decide that, and the API's write requests
+// explain who made them if it times out.
+import { sleep, systemClock } from '../../runtime/clock.js';
+import type { RestDeps, WriteObserver } from '../rest/rest-deps.js';
+import type { RestRequest } from '../rest/rest-request.js';
+import type { Simulation } from '../simulated-nodes/simulation.js';
+import { ClusterError } from './cluster-error.js';
+import { keepProcessAlive } from './keep-process-alive.js';
+
+export interface SettleOptions {
+  readonly quietMs: number;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * The quiet period is counted in steps, so that a blocked event loop, during which no client can
+ * write, does not pass for one.
+ */
+const quietSteps = 10;
+const maxReportLines = 10;
+const maxNames = 3;
+
+/** @throws ClusterError on timeout, with a report of the recent writes and the pending work. */
+export async function settle(
+  rest: RestDeps,
+  simulation: Simulation | undefined,
+  { quietMs, timeoutMs, signal }: SettleOptions,
+): Promise<void> {
+  const activity = new Activity(rest);
+  const startMs = systemClock.monotonic();
+  const pendingWork = (withinMs: number): string[] => {
+    const { busy = [], timers = [] } = simulation?.pendingWork(withinMs) ?? {};
+    return [
+      ...[...activity.inFlight].map((call) => `in progress: ${describeWrite(call)}`),
+      ...[...new Set(busy)].map((name) => `busy: ${name}`),
+      ...timers.slice(0, maxReportLines).map(({ label }) => `due: ${label}`),
+    ];
+  };
+  try {
+    for (let steps = 0; steps < quietSteps;) {
+      const { changeCount } = activity;
+      await keepProcessAlive(sleep(systemClock, quietMs / quietSteps));
+      signal?.throwIfAborted();
+      const pending = pendingWork(quietMs);
+      steps = activity.changeCount === changeCount && pending.length === 0 ? steps + 1 : 0;
+      if (steps === 0 && systemClock.monotonic() - startMs >= timeoutMs) {
+        const lines = [...activity.summarize(), ...pending.slice(0, maxReportLines)];
+        const heading = `the cluster did not settle within ${timeoutMs / 1000} s`;
+        throw new ClusterError([heading, ...lines].join('\n  '));
+      }
+    }
+  } finally {
+    activity.stop();
+  }
+}
+
+function describeWrite({ verb, resource, subresource, user, query, userAgent }: RestRequest) {
+  const manager = query.get('fieldManager') ?? userAgent;
+  const target = subresource === undefined ? resource.kind : `${resource.kind}/${subresource}`;
+  return `${verb} ${target} by ${user.name}${manager === '' ? '' : ` (${manager})`}`;
+}
+
+interface Requests {
+  readonly storagePath: string;
+  /** The number of successful requests for each `namespace/name`. A create has no name. */
+  readonly counts: Map<string, number>;
+}
+
+/** Records writes until it is stopped. Leases are ignored, because their renewals never end. */
+class Activity {
+  changeCount = 0;
+  readonly inFlight = new Set<RestRequest>();
+  readonly stop: () => void;
+  readonly #rest: RestDeps;
+  /** The changed objects under each storage path. */
+  readonly #changed = new Map<string, Set<string>>();
+  /** Keyed by the result of `describeWrite`. */
+  readonly #requests = new Map<string, Requests>();
+
+  constructor(rest: RestDeps) {
+    this.#rest = rest;
+    const stopObserving = rest.caches.observe((storagePath, path) => {
+      if (storagePath === 'leases' || storagePath === 'masterleases') return;
+      this.changeCount += 1;
+      this.#changed.set(storagePath, (this.#changed.get(storagePath) ?? new Set()).add(path));
+    });
+    rest.writeObservers?.add(this.#onWrite);
+    this.stop = () => {
+      stopObserving();
+      rest.writeObservers?.delete(this.#onWrite);
+    };
+  }
+
+  /** Returns a line for each kind of write, the most frequent first. */
+  summarize(): string[] {
+    const rows = [...this.#requests].map(([description, { storagePath, counts }]) => {
+      // A request that changed nothing does not keep the cluster from settling.
+      const changed = this.#changed.get(storagePath);
+      const objects = [...counts]
+        .filter(([path]) => changed !== undefined && (path === '' || changed.has(path)))
+        .sort(([, a], [, b]) => b - a);
+      const names = objects.map(([path]) => path).filter((path) => path !== '');
+      const more = names.length > maxNames ? ` and ${names.length - maxNames} more` : '';
+      const suffix = names.length === 0 ? '' : `: ${names.slice(0, maxNames).join(', ')}${more}`;
+      return { count: objects.reduce((sum, [, n]) => sum + n, 0), text: description + suffix };
+    });
+    return rows
+      .filter(({ count }) => count > 0)
+      .sort((a, b) => b.count - a.count)
+      .slice(0, maxReportLines)
+      .map(({ count, text }) => `${count} x ${text}`);
+  }
+
+  readonly #onWrite: WriteObserver = (call, reply) => {
+    if (call.resource.virtual || call.resource.kind === 'Lease') return;
+    this.inFlight.add(call);
+    void reply
+      .then(() => {
+        this.#count(call);
+      })
+      .catch(() => undefined)
+      .finally(() => this.inFlight.delete(call));
+  };
+
+  #count(call: RestRequest): void {
+    const { resource, namespace, name = '' } = call;
+    const description = describeWrite(call);
+    const requests = this.#requests.get(description) ?? {
+      storagePath: this.#rest.layout.path(resource),
+      counts: new Map<string, number>(),
+    };
+    this.#requests.set(description, requests);
+    const isNamespaced = name !== '' && resource.scope === 'Namespaced';
+    const path = isNamespaced ? `${namespace ?? ''}/${name}` : name;
+    requests.counts.set(path, (requests.counts.get(path) ?? 0) + 1);
+  }
+}

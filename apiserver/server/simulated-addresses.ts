@@ -1,0 +1,103 @@
+// Recognizes the addresses at which nothing listens because they belong to the simulation. They may
+// belong to unrelated hosts on the real network, so webhook requests must never be sent to them.
+import { BlockList, isIP } from 'node:net';
+import { createEntryLister, memoizeByEntry, type EntryLister } from '../admission/listers.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { SimulationConfig } from '../flags/config.js';
+import type { ResourceRegistry } from '../kinds/resource-registry.js';
+import {
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+} from '../kinds/validation/field-accessors.js';
+import type { StoredEntry } from '../storage/cache/entry.js';
+import type { WatchCaches } from '../storage/cache/watch-cache-manager.js';
+import type { SimulatedAddresses } from '../webhook-client/service-resolver.js';
+
+type HostPredicate = (host: string) => boolean;
+
+const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
+
+/** Each pattern is a host name, an IP address or a CIDR range. */
+function matchHosts(patterns: readonly string[]): HostPredicate {
+  const addresses = new BlockList();
+  for (const pattern of patterns) {
+    const [address = '', bits] = pattern.split('/');
+    if (isIP(address) === 0) continue;
+    if (bits === undefined) addresses.addAddress(address, familyOf(address));
+    else addresses.addSubnet(address, Number(bits), familyOf(address));
+  }
+  return (host) =>
+    isIP(host) === 0 ? patterns.includes(host) : addresses.check(host, familyOf(host));
+}
+
+/** The ranges of load balancers, Nodes and Pods. */
+const reservedRanges = ['10.126.0.0/16', '10.127.0.0/16', '10.128.0.0/9'];
+
+const nodeHosts = memoizeByEntry((node) =>
+  matchHosts([
+    ...getStrings(node, 'spec', 'podCIDRs'),
+    ...getObjects(node, 'status', 'addresses').map((each) => getString(each, 'address')),
+  ]),
+);
+
+const serviceHosts = memoizeByEntry((service) => {
+  const dnsName = `${service.metadata.name ?? ''}.${service.metadata.namespace ?? ''}.svc`;
+  const ingress = getObjects(service, 'status', 'loadBalancer', 'ingress');
+  return matchHosts([
+    dnsName,
+    `${dnsName}.cluster.local`,
+    ...getStrings(service, 'spec', 'clusterIPs'),
+    ...ingress.flatMap((each) => [getString(each, 'ip'), getString(each, 'hostname')]),
+  ]);
+});
+
+const isSimulatedNode = ({ labels }: StoredEntry): boolean =>
+  labels['frontdesk.test/simulated'] === 'true';
+
+const isLoopback = (host: string): boolean => /^(localhost|::1|127(\.\d+){3})$/.test(host);
+
+async function listCore(
+  list: EntryLister,
+  plural: string,
+  namespace?: string,
+): Promise<readonly StoredEntry[]> {
+  return (await list({ group: '', version: 'v1', plural }, namespace)).entries;
+}
+
+async function selectsOnlySimulatedPods(list: EntryLister, service: KubeObject): Promise<boolean> {
+  const selector = Object.entries(getObject(service, 'spec', 'selector') ?? {});
+  if (selector.length === 0) return false;
+  const otherNodes = (await listCore(list, 'nodes')).filter((node) => !isSimulatedNode(node));
+  if (otherNodes.length === 0) return true;
+  const names = new Set(otherNodes.map(({ name }) => name));
+  return !(await listCore(list, 'pods', service.metadata.namespace)).some(
+    (pod) =>
+      selector.every(([key, value]) => pod.labels[key] === value) &&
+      names.has(getString(pod.read(), 'spec', 'nodeName')),
+  );
+}
+
+/** Without simulated nodes, it still recognizes the Nodes and Pods that an earlier run stored. */
+export function createSimulatedAddresses(
+  { nodeCount, isStrict }: SimulationConfig,
+  catalog: ResourceRegistry,
+  caches: WatchCaches,
+): SimulatedAddresses {
+  const list = createEntryLister(catalog, caches);
+  const isReserved = nodeCount > 0 ? matchHosts(reservedRanges) : undefined;
+  return {
+    skipsWebhooks: nodeCount > 0 && !isStrict,
+    selectsOnlySimulatedPods: (service) => selectsOnlySimulatedPods(list, service),
+    includes: async (name) => {
+      if (isLoopback(name)) return false;
+      const host = name.replace(/\.$/, '');
+      if (isReserved?.(host) === true) return true;
+      const nodes = await listCore(list, 'nodes');
+      if (nodes.some((node) => isSimulatedNode(node) && nodeHosts(node)(host))) return true;
+      const services = nodeCount > 0 ? await listCore(list, 'services') : [];
+      return services.some((service) => serviceHosts(service)(host));
+    },
+  };
+}
