@@ -1,7 +1,7 @@
 // Narrates member events: a fault, missed heartbeats, an election, a new leader and recovery.
 import type { ConsoleEvent, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
-import { hasQuorum, lateHeartbeatFraction, membersAt } from '../view-model/members.js';
+import { hasQuorum, lateHeartbeatFraction, leaderOf, membersAt } from '../view-model/members.js';
 import type { Scene } from './schedule.js';
 import type { MemberStatus } from '../state/records.js';
 import type { PlaybackCursor } from './cursor.js';
@@ -36,8 +36,10 @@ export class MemberNarrator {
     if (member === this.#leader && role !== 'leader') return true;
     if (role === 'leader') return term > this.#term;
     // A member that cannot reach a quorum times out again and again, with no result.
-    const isCutOff = this.#stateOf(member) === 'cut off';
-    if (isCutOff || !hasQuorum(membersAt(this.#eventStore, status.at))) return false;
+    const members = membersAt(this.#eventStore, status.at);
+    if (this.#stateOf(member) === 'cut off' || !hasQuorum(members)) return false;
+    // While the leader is known to be up, a late heartbeat only means that the machine is busy.
+    if (leaderOf(members)) return false;
     if (role === 'candidate') return true;
     const isLeaderHealthy = this.#stateOf(leader) === 'running';
     return (

@@ -71,6 +71,13 @@ describe('captions', () => {
     }
   });
 
+  test('ignore a late heartbeat while the leader is up', () => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.emit(1000, { ...script.events[0], sinceHeartbeatMs: 690 });
+    expect(scheduleScript(script).schedule.cues).toEqual([]);
+  });
+
   test('are displayed long enough to read', () => {
     const { cues } = schedule;
     const short = cues.filter(({ from }, n) => (cues[n + 1]?.from ?? Infinity) - from < 1.2);
