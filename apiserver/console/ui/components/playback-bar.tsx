@@ -163,7 +163,7 @@ function TimeSlider({ app }: { readonly app: AppState }) {
   }, [app.layout.value]);
   const range = { first, end, width, widthOf: (title: string) => widthOf(title, Infinity, text) };
   const marks = isNarrow ? [] : chapters(schedule, eventStore, range);
-  const current = marks.findLast(({ from }) => from <= shown + 0.01);
+  const current = marks.find(({ from, until }) => from <= shown + 0.01 && shown < until);
   return (
     <div id="time" ref={slider}>
       <input

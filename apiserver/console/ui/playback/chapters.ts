@@ -6,6 +6,8 @@ import type { CaptionCue, Schedule } from './schedule.js';
 
 export interface Chapter {
   readonly from: number;
+  /** The start of the next notable event, which may have no label of its own. */
+  readonly until: number;
   readonly title: string;
 }
 
@@ -58,20 +60,24 @@ export function chapters(
   range: SliderRange,
 ): readonly Chapter[] {
   const { first, end, width, widthOf } = range;
-  const newest = cues.slice(-500).reverse();
+  const newest = cues
+    .slice(-500)
+    .filter((cue) => titleOf(cue, eventStore) !== undefined)
+    .reverse();
   const found: (Chapter & { readonly x: number; readonly labelWidth: number })[] = [];
   for (const cue of [
     ...newest.filter(isMemberEvent),
     ...newest.filter((other) => !isMemberEvent(other)),
   ]) {
-    const title = titleOf(cue, eventStore);
-    if (title === undefined) continue;
+    const title = titleOf(cue, eventStore) ?? '';
+    const until = newest[newest.indexOf(cue) - 1]?.from ?? Infinity;
     const x = ((cue.from - first) / (end - first)) * width;
     const labelWidth = widthOf(title) + gap;
     const isFree = found.every(
       (other) => x + labelWidth <= other.x || other.x + other.labelWidth <= x,
     );
-    if (isFree && x + labelWidth <= width) found.push({ from: cue.from, title, x, labelWidth });
+    if (isFree && x + labelWidth <= width)
+      found.push({ from: cue.from, until, title, x, labelWidth });
   }
   return found.sort((a, b) => a.from - b.from);
 }
