@@ -1,4 +1,6 @@
 // Builds workloads whose Pods have the label `app: <name>`.
+import { controllerReference } from '../../apiserver/controllers/framework/reconcile/objects.js';
+import { observed, pod, timeAt } from './reconcile.js';
 
 /** `behavior` goes into the template, so changing it starts a rollout. */
 export const podTemplate = (app, { image = 'nginx:1', behavior = undefined, ...spec } = {}) => ({
@@ -41,3 +43,47 @@ export const claimTemplate = (name, spec = {}) => ({
   metadata: { name },
   spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, ...spec },
 });
+
+export const ownedBy = (owner) => ({ ownerReferences: [controllerReference(observed(owner))] });
+
+/** Returns a Pod that has been ready since second 0. With `node: null`, it is not scheduled. */
+export const ownedPod = (
+  owner,
+  name,
+  { node = 'node-1', phase = 'Running', isReady = true, labels = {}, metadata = {} } = {},
+) => ({
+  ...pod(
+    name,
+    { nodeName: node ?? undefined },
+    {
+      labels: { ...owner.spec.template.metadata.labels, ...labels },
+      ...ownedBy(owner),
+      ...metadata,
+    },
+  ),
+  status: {
+    phase,
+    conditions: [
+      { type: 'Ready', status: isReady ? 'True' : 'False', lastTransitionTime: timeAt(0) },
+    ],
+  },
+});
+
+/** Returns a ControllerRevision whose name, hash and image are all `v<number>`. */
+export const revision = (owner, number) => ({
+  apiVersion: 'apps/v1',
+  kind: 'ControllerRevision',
+  metadata: {
+    name: `v${number}`,
+    labels: { app: owner.metadata.name, 'controller-revision-hash': `v${number}` },
+    ...ownedBy(owner),
+  },
+  data: { spec: { template: podTemplate(owner.metadata.name, { image: `v${number}` }) } },
+  revision: number,
+});
+
+/** Lists the writes of a reconcile as `verb name`, without status updates. */
+export const summarize = ({ writes }) =>
+  writes
+    .filter(({ subresource }) => subresource !== 'status')
+    .map(({ verb, object: { metadata } }) => `${verb} ${metadata.name ?? metadata.generateName}`);

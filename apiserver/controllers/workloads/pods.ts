@@ -21,6 +21,12 @@ export type PodTemplate = Api<core.PodTemplateSpec>;
 /** Bounds the time between two status updates. The Pods' changes trigger the next pass. */
 export const maxPodWritesPerPass = 500;
 
+/**
+ * If what a workload creates never matches it, as when its selector names a template hash, every
+ * name collides. From this count on, a collision is an error, which is retried with backoff.
+ */
+export const maxCollisions = 10;
+
 export const isPodActive = (pod: Pod): boolean => !isPodFinished(pod) && !isTerminating(pod);
 
 export function sortKeys(value: Json): Json {

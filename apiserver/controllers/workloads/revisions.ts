@@ -8,9 +8,10 @@ import {
   isTerminating,
   type Objects,
 } from '../framework/reconcile/objects.js';
+import { warningEvent, type Event } from '../framework/reconcile/reconciler.js';
 import { create, patch, remove, updateStatus, type Write } from '../framework/reconcile/writes.js';
 import { findDependents } from './ownership.js';
-import { hashTemplate, sortKeys, type PodTemplate } from './pods.js';
+import { hashTemplate, maxCollisions, sortKeys, type PodTemplate } from './pods.js';
 
 export type Revision = Objects['ControllerRevision'];
 type Workload = Objects['DaemonSet' | 'StatefulSet'];
@@ -51,10 +52,13 @@ export function readHistory(
   if (latest !== undefined) return { writes: [patch(latest, { revision })] };
   const next = buildRevision(workload, hashLabel, revision);
   const { namespace, name = '' } = next.metadata;
-  if (cluster.get('ControllerRevision', namespace, name) === undefined)
-    return { writes: [create(next)] };
   const collisionCount = (workload.status.collisionCount ?? 0) + 1;
-  return { writes: [updateStatus(workload, { ...workload.status, collisionCount })] };
+  const isTaken = cluster.get('ControllerRevision', namespace, name) !== undefined;
+  if (isTaken && collisionCount <= maxCollisions)
+    return { writes: [updateStatus(workload, { ...workload.status, collisionCount })] };
+  const onFailure = ({ message }: Error): Event =>
+    warningEvent(workload, 'FailedCreate', `Error creating: ${message}`);
+  return { writes: [create(next, { onFailure })] };
 }
 
 function buildRevision(workload: Workload, hashLabel: string, revision: number): KubeObject {

@@ -24,6 +24,7 @@ import {
   type Write,
 } from '../../framework/reconcile/writes.js';
 import { findDependents, watchOrphans } from '../ownership.js';
+import { maxCollisions } from '../pods.js';
 import {
   buildReplicaSet,
   describeRollout,
@@ -87,10 +88,9 @@ function createReplicaSet(rollout: Rollout, step: Step, context: ReconcileContex
   const { initialSize: size = 0 } = step;
   const set = buildReplicaSet(rollout, size);
   const { namespace, name } = set.metadata;
-  if (cluster.get('ReplicaSet', namespace, name) !== undefined) {
-    const collisionCount = (deployment.status.collisionCount ?? 0) + 1;
+  const collisionCount = (deployment.status.collisionCount ?? 0) + 1;
+  if (cluster.get('ReplicaSet', namespace, name) !== undefined && collisionCount <= maxCollisions)
     return { writes: [updateStatus(deployment, { ...deployment.status, collisionCount })] };
-  }
   const failureReason = 'ReplicaSetCreateError';
   const explain = ({ message }: Error): string =>
     `Failed to create new replica set "${name}": ${message}`;

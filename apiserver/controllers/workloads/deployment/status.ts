@@ -15,8 +15,9 @@ type Status = Deployment['status'];
 type Condition = NonNullable<Status['conditions']>[number];
 type Time = Pick<ReconcileContext, 'now' | 'nowMs'>;
 
+const maxInt32 = 2 ** 31 - 1;
 /** The value of `progressDeadlineSeconds` that turns the Progressing condition off. */
-const noDeadline = 2 ** 31 - 1;
+const noDeadline = maxInt32;
 const completeReason = 'NewReplicaSetAvailable';
 const timeoutReason = 'ProgressDeadlineExceeded';
 const pausedReason = 'DeploymentPaused';
@@ -58,21 +59,23 @@ export function computeStatus(
   return { ...counts, conditions };
 }
 
-function countReplicas({ deployment, sets, current }: Rollout, step: Step): Status {
+function countReplicas(
+  { deployment, sets, current }: Rollout,
+  step: Step,
+): Status & { terminatingReplicas: number } {
   const total = (field: string): number => sumOf(sets, ({ status }) => getInt(status, field));
   const planned =
     sumOf(sets, (set) => step.sizes.get(set) ?? sizeOf(set)) + (step.initialSize ?? 0);
-  const counts = {
+  return {
     observedGeneration: deployment.metadata.generation,
     replicas: total('replicas'),
     updatedReplicas: current?.status.replicas ?? 0,
     readyReplicas: total('readyReplicas'),
     availableReplicas: total('availableReplicas'),
-    unavailableReplicas: Math.min(Math.max(0, planned - total('availableReplicas')), 2 ** 31 - 1),
+    unavailableReplicas: Math.min(Math.max(0, planned - total('availableReplicas')), maxInt32),
     terminatingReplicas: total('terminatingReplicas'),
     collisionCount: deployment.status.collisionCount,
   };
-  return counts;
 }
 
 function availableCondition(rollout: Rollout, counts: Status, now: string): Condition {

@@ -1,7 +1,20 @@
 // Runs the workload controllers together with the simulated scheduler and kubelet.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { startCluster } from '../../../../apiserver/index.js';
+import { onTestFinished } from '../../../support/cleanup.js';
 import { eventsOf, pod, simulatedCluster } from '../../../support/reconcile.js';
-import { deployment, podQuota, podTemplate, replicaSet } from '../../../support/workloads.js';
+import { until } from '../../../support/until.js';
+import {
+  daemonSet,
+  deployment,
+  podQuota,
+  podTemplate,
+  replicaSet,
+  statefulSet,
+} from '../../../support/workloads.js';
 
 const cluster = simulatedCluster();
 const pods = { apiVersion: 'v1', kind: 'Pod' };
@@ -83,4 +96,88 @@ test('ReplicaSets with the same selector adopt each orphan once', async () => {
     metadata.ownerReferences.map(({ name }) => name),
   );
   expect(owners.sort()).toEqual([['a'], ['a'], ['b'], ['b']]);
+});
+
+test('Deployments with overlapping selectors keep their own ReplicaSets', async () => {
+  const both = ['a', 'b'].map((name) => deployment('web', { replicas: 2 }, { name }));
+  await Promise.all(both.map((one) => cluster.client().create(one)));
+  for (const one of both)
+    expect((await advance(one, 0)).status).toMatchObject({ replicas: 2, availableReplicas: 2 });
+  expect(await list(replicaSets)).toHaveLength(2);
+  expect(await list(pods)).toHaveLength(4);
+});
+
+test.each([
+  ['StatefulSet', statefulSet('web', { replicas: 3 }), { replicas: 1 }],
+  ['DaemonSet', daemonSet('web'), { desiredNumberScheduled: 3, currentNumberScheduled: 1 }],
+])(
+  'a %s reports a quota in an Event, and continues when it is raised',
+  async (_, workload, status) => {
+    await cluster.until(await apply(podQuota(1)), (quota) => quota.status.used);
+    expect((await apply(workload)).status).toMatchObject(status);
+    expect(await eventsOf(cluster, workload)).toContainEqual(
+      expect.stringMatching(/^FailedCreate: .*exceeded quota/),
+    );
+    await cluster.until(await apply(podQuota(3)), (quota) => quota.status.hard.pods === '3');
+    await advance(workload, 31);
+    expect(await list(pods)).toHaveLength(3);
+  },
+);
+
+test.each([
+  ['Deployment', deployment, 'pod-template-hash', 'ReplicaSetCreateError'],
+  ['DaemonSet', daemonSet, 'controller-revision-hash', 'FailedCreate'],
+])('a %s that selects a template hash comes to rest', async (_, build, label, reason) => {
+  const labels = { [label]: 'copied' };
+  const template = { ...podTemplate('web'), metadata: { labels } };
+  const workload = await apply(build('web', { selector: { matchLabels: labels }, template }));
+  expect(workload.status.collisionCount).toBe(10);
+  expect(await eventsOf(cluster, workload)).toContainEqual(expect.stringContaining(reason));
+});
+
+const workloadsAt = (image) => [
+  deployment('web', { replicas: 20, template: podTemplate('web', { image }) }),
+  statefulSet('db', { replicas: 5, template: podTemplate('db', { image }) }),
+  daemonSet('agent', { template: podTemplate('agent', { image }) }),
+];
+const imagesIn = async (client) =>
+  (await client.list(pods)).items.map(({ spec }) => spec.containers[0].image);
+
+/** Resolves as soon as the first Pod has the image, which is early in the rollouts. */
+async function startRollouts(client, image) {
+  await Promise.all(workloadsAt(image).map((one) => client.apply(one, { fieldManager: 'test' })));
+  await until(async () => (await imagesIn(client)).includes(image));
+}
+
+test('reset() during rollouts leaves nothing behind, and the next rollouts are exact', async () => {
+  await startRollouts(cluster.client(), 'nginx:1');
+  await cluster.reset();
+  await cluster.advanceTime(60_000);
+  expect([...(await list(pods)), ...(await list(replicaSets))]).toEqual([]);
+  await startRollouts(cluster.client(), 'nginx:2');
+  await cluster.advanceTime(0);
+  expect(await imagesIn(cluster.client())).toEqual(Array(28).fill('nginx:2'));
+});
+
+test('rollouts continue after a restart, without creating a Pod twice', async () => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'frontdesk-rollouts-'));
+  onTestFinished(() => rm(dataDir, { recursive: true }));
+  const start = async () => {
+    const started = await startCluster({ simulatedNodes: 3, dataDir });
+    onTestFinished(() => started.stop());
+    return started;
+  };
+  const first = await start();
+  await startRollouts(first.client(), 'nginx:1');
+  await first.advanceTime(0);
+  await startRollouts(first.client(), 'nginx:2');
+  await first.stop();
+
+  const second = await start();
+  await second.advanceTime(0);
+  expect(await imagesIn(second.client())).toEqual(Array(28).fill('nginx:2'));
+  const { items } = await second.client().list(replicaSets);
+  expect(items).toHaveLength(2);
+  const updated = items.find(({ spec }) => spec.replicas === 20);
+  expect(await eventsOf(second, updated)).not.toContainEqual(expect.stringContaining('Deleted'));
 });
