@@ -1,7 +1,10 @@
 // Opens the console of `frontdesk learn` in Chromium, for all tests of the calling suite.
-import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { chromium, type Browser, type Locator, type Page } from 'playwright-core';
 import { LearnProcess } from '../support/learn-process.js';
+
+/** Registers a test whose timeout allows for restarting members on a slow machine. */
+export const it = (title: string, run: () => Promise<void>): void => test(title, run, 120_000);
 
 export class ConsolePage {
   learn: LearnProcess;

@@ -1,12 +1,10 @@
 // Tests the console's controls in a real browser against a three-member cluster and kubectl.
-import { beforeAll, expect, it, jest } from '@jest/globals';
+import { beforeAll, expect } from '@jest/globals';
 import { request } from 'node:http';
 import type { Page } from 'playwright-core';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
 import type { LearnProcess } from '../support/learn-process.js';
-import { useConsolePage } from './console-page.js';
-
-jest.setTimeout(120_000);
+import { it, useConsolePage } from './console-page.js';
 
 describeWithBrowser('the console', (executablePath) => {
   const ui = useConsolePage(executablePath);

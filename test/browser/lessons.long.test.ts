@@ -1,11 +1,9 @@
 // Follows the lessons in a real browser, and checks what the page says at their key steps. The
 // tests share one cluster and run in order.
-import { expect, it, jest } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { lessons } from '../../apiserver/console/lessons/lessons.js';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
-import { useConsolePage } from './console-page.js';
-
-jest.setTimeout(120_000);
+import { it, useConsolePage } from './console-page.js';
 
 describeWithBrowser('the lessons in the console', (executablePath) => {
   const ui = useConsolePage(executablePath);

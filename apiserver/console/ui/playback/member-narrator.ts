@@ -17,6 +17,8 @@ const minLagEntries = 1;
 export class MemberNarrator {
   readonly #eventStore: EventStore;
   readonly #cursor: PlaybackCursor;
+  /** False in a lesson on another subject, whose caption an election must not replace. */
+  narratesElections = true;
   #term = 0;
   #leader: string | undefined;
   #isSilent = false;
@@ -35,6 +37,7 @@ export class MemberNarrator {
     const { member, role, term, sinceHeartbeatMs, electionTimeoutMs, leader } = status;
     if (member === this.#leader && role !== 'leader') return true;
     if (role === 'leader') return term > this.#term;
+    if (!this.narratesElections) return false;
     // A member that cannot reach a quorum times out again and again, with no result.
     const members = membersAt(this.#eventStore, status.at);
     if (this.#stateOf(member) === 'cut off' || !hasQuorum(members)) return false;
@@ -62,13 +65,13 @@ export class MemberNarrator {
       this.#leader = member;
       this.#isSilent = false;
       this.#silenceShown = 0;
-      if (!isFirst) this.#narrate('elected', member, 2.6);
+      if (!isFirst && this.narratesElections) this.#narrate('elected', member, 2.6);
       return;
     }
     if (member === this.#leader) {
       this.#leader = undefined;
       // A higher term means that another member has called an election.
-      if (term === this.#term) this.#narrate('stepped down', member, 3);
+      if (term === this.#term && this.narratesElections) this.#narrate('stepped down', member, 3);
       return;
     }
     if (role === 'candidate') {

@@ -44,6 +44,7 @@ export class PlaybackScheduler {
   /** Limits the narration of later writes to the subject of a lesson. */
   setFocus(focus: LessonFocus | undefined): void {
     this.#requestNarrator.setFocus(focus);
+    this.#memberNarrator.narratesElections = focus === undefined || focus === 'raft';
   }
 
   /** Tells the scheduler where live playback is, so that it drops detail only if that is behind. */

@@ -161,6 +161,7 @@ export class AppState {
   }
 
   #scheduleEvents(): void {
+    this.scheduler.setFocus(this.focus.value);
     this.scheduler.scheduleUpTo(performance.now() + this.#clockOffsetMs);
     this.#memberCount.value = this.scheduler.eventStore.memberCount;
     // Events that are too recent to schedule must be rendered later, even if no more arrive.
@@ -172,7 +173,7 @@ export class AppState {
     const seconds = Math.min(maxFrameSeconds, (at - this.#lastFrameAt) / 1000);
     this.#lastFrameAt = at;
     if (this.#isReplaying) return;
-    this.scheduler.setFocus(this.focus.value);
+
     if (this.isLive.value && this.isPlaying.value) this.scheduler.setLivePosition(this.shown.value);
     if (this.#isDirty) this.#scheduleEvents();
     else if (this.#clockOffsetMs > -Infinity)

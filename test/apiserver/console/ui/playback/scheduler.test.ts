@@ -78,6 +78,17 @@ describe('captions', () => {
     expect(scheduleScript(script).schedule.cues).toEqual([]);
   });
 
+  test('omit an election in a lesson about the store', () => {
+    const { events } = buildFullScenario();
+    const focused = new PlaybackScheduler(new EventStore());
+    focused.setFocus('store');
+    focused.handleEvents(events);
+    focused.scheduleUpTo(events.at(-1).at + 5000);
+    const scenes = focused.schedule.cues.map(({ scene }) => scene);
+    expect(scenes).toContain('fault');
+    expect(scenes.join()).not.toMatch(/heartbeat|elect/);
+  });
+
   test('are displayed long enough to read', () => {
     const { cues } = schedule;
     const short = cues.filter(({ from }, n) => (cues[n + 1]?.from ?? Infinity) - from < 1.2);
