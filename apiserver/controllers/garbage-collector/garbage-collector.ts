@@ -2,7 +2,7 @@
 // `orphan` finalizer, which detaches dependents, and `foregroundDeletion`, which deletes blocking
 // dependents first. It watches every resource and re-reads an object for each reconcile, so a lost
 // race only causes a retry.
-import type { KubeObject, OwnerReference } from '../../apimachinery/kube-object.js';
+import type { KubeObject, ObjectMeta, OwnerReference } from '../../apimachinery/kube-object.js';
 import { parseApiVersion } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import type { Resource } from '../../kinds/resource.js';
@@ -131,6 +131,19 @@ class GarbageCollector {
       metadata.deletionTimestamp === undefined &&
       (metadata.ownerReferences ?? []).every((owner) => this.isCachedAsLive(owner, item.namespace));
     if (!isSettled) this.queue.add(item.id, item);
+    if (before !== undefined && this.dependentsQueued.size > 0)
+      this.enqueueUnblockedOwners(before.metadata, metadata);
+  }
+
+  /** Queues the owners in foreground deletion that an update has stopped blocking. */
+  private enqueueUnblockedOwners(before: ObjectMeta, after: ObjectMeta): void {
+    for (const reference of before.ownerReferences ?? []) {
+      if (!this.dependentsQueued.has(reference.uid)) continue;
+      const current = after.ownerReferences?.find(({ uid }) => uid === reference.uid);
+      if (current?.blockOwnerDeletion === true) continue;
+      const owner = this.resolveOwner(reference, before.namespace);
+      if (owner !== undefined) this.queue.add(owner.id, owner);
+    }
   }
 
   private isCachedAsLive(reference: OwnerReference, namespace: string | undefined): boolean {

@@ -1,4 +1,5 @@
-// Tests garbage collection with ownerReferences to another namespace or to an unreadable kind.
+// Tests garbage collection with ownerReferences that change, cross namespaces or name an unreadable
+// kind.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../apiserver/testing/index.js';
 
@@ -39,4 +40,34 @@ it('an owner of an unreadable kind is assumed to exist', async () => {
     (now) => now.metadata.ownerReferences?.length === 1,
   );
   expect(metadata.ownerReferences).toEqual([{ ...review, uid: '2' }]);
+});
+
+async function createOwner(name: string) {
+  const { metadata } = await cluster.client().create(map('default', name));
+  return { apiVersion: 'v1', kind: 'ConfigMap', name, uid: metadata.uid, blockOwnerDeletion: true };
+}
+
+it('a foreground deletion finishes if a blocking dependent has another live owner', async () => {
+  const admin = cluster.client();
+  const [deleted, live] = [await createOwner('deleted'), await createOwner('live')];
+  await admin.create(map('default', 'shared', { ownerReferences: [deleted, live] }));
+  await admin.delete(map('default', 'deleted'), { propagationPolicy: 'Foreground' });
+  await cluster.untilGone(map('default', 'deleted'));
+  expect((await admin.get(map('default', 'shared'))).metadata.ownerReferences).toEqual([live]);
+});
+
+it.each([
+  ['removed', () => null],
+  ['made non-blocking', (reference) => [{ ...reference, blockOwnerDeletion: false }]],
+])('a foreground deletion finishes when the blocking reference is %s', async (_, change) => {
+  const admin = cluster.client();
+  const reference = await createOwner('owner');
+  const finalizers = ['example.com/stays'];
+  const dependent = map('default', 'dependent', { ownerReferences: [reference], finalizers });
+  await admin.create(dependent);
+  await admin.delete(map('default', 'owner'), { propagationPolicy: 'Foreground' });
+  await cluster.until(dependent, ({ metadata }) => metadata.deletionTimestamp !== undefined);
+  await admin.patch(dependent, { metadata: { ownerReferences: change(reference) } });
+  await cluster.untilGone(map('default', 'owner'));
+  expect((await admin.get(dependent)).metadata.finalizers).toEqual(finalizers);
 });
