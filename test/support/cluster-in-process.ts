@@ -29,5 +29,3 @@ export function credentialsOf(kubeconfig: string): { cert: Buffer; key: Buffer }
     Buffer.from(new RegExp(`${name}: (\\S+)`).exec(kubeconfig)?.[1] ?? '', 'base64');
   return { cert: part('client-certificate-data'), key: part('client-key-data') };
 }
-
-export { configMap } from './objects.js';

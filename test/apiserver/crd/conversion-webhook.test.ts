@@ -81,6 +81,8 @@ it('serves get, list and watch in both versions', async () => {
   expect(await admin.get(host('v1', 'two'))).toMatchObject({ spec: { host: 'b', port: '2' } });
   const { items } = await admin.list(kind);
   expect(items.map(({ spec }) => spec)).toEqual([{ address: 'a:1' }, { address: 'b:2' }]);
+  // An open watch would convert the objects of later tests.
+  await watch.return?.();
 });
 
 it('charges the serialization cache for an object that the webhook enlarges', async () => {

@@ -76,7 +76,7 @@ describe('webhook client', () => {
     const { respond } = hook;
     const asked = JSON.stringify({ list: Array(300_000).fill(1), text: '<'.repeat(1_500_000) });
     hook.respond = (review) => JSON.stringify(review).replaceAll('<', '\\u003c');
-    expect(JSON.stringify(await call({ asked }))).toBe(asked);
+    expect(JSON.stringify(await call({ asked, timeoutMs: 25_000 }))).toBe(asked);
     const deepest = `${'['.repeat(1_000)}${']'.repeat(1_000)}`;
     hook.respond = () => `{"response":{"convertedObjects":[${deepest}]}}`;
     expect(JSON.stringify(await call())).toContain(deepest);

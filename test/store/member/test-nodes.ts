@@ -142,5 +142,3 @@ export async function valueOf(
   const [kv] = kvs;
   return kv && Buffer.from(kv.value).toString();
 }
-
-export { until } from '../../support/until.js';
