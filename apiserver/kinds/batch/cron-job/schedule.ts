@@ -1,4 +1,4 @@
-// Validates cron schedules such as `*/15 8-18 * * mon-fri`. Error messages match robfig/cron, which
+// Parses cron schedules such as `*/15 8-18 * * mon-fri`. Error messages match robfig/cron, which
 // Kubernetes uses. Each field is a comma-separated list of items of the form `first[-last][/step]`.
 import { quote } from '../../../apimachinery/api-error.js';
 import { parseGoDuration } from '../../../apimachinery/duration.js';
@@ -21,31 +21,60 @@ const fields: readonly CronField[] = [
   { min: 0, max: 6, names: days },
 ];
 
-const descriptors = ['yearly', 'annually', 'monthly', 'weekly', 'daily', 'midnight', 'hourly'];
+const descriptors: ReadonlyMap<string, string> = new Map([
+  ['@yearly', '0 0 1 1 *'],
+  ['@annually', '0 0 1 1 *'],
+  ['@monthly', '0 0 1 * *'],
+  ['@weekly', '0 0 * * 0'],
+  ['@daily', '0 0 * * *'],
+  ['@midnight', '0 0 * * *'],
+  ['@hourly', '0 * * * *'],
+]);
 const everyPrefix = '@every ';
+
+export interface FieldValues {
+  readonly values: ReadonlySet<number>;
+  /** Whether the field has `*` or `?` without a step. This decides how the day fields combine. */
+  readonly isWildcard: boolean;
+}
+
+export type Schedule = { readonly timeZone: string | undefined } & (
+  | { readonly everyMs: number }
+  /** Minute, hour, day of the month, month and day of the week. */
+  | { readonly fields: readonly FieldValues[] }
+);
 
 /** Returns an error message, or undefined if the schedule is valid. */
 export function validateSchedule(schedule: string): string | undefined {
-  if (schedule === '') return 'empty spec string';
-  const [, zone = '', rest = schedule] = /^(?:CRON_)?TZ=([^ ]*) +(.*)$/s.exec(schedule) ?? [];
-  if (zone !== '' && zone !== 'Local' && !isTimeZone(zone))
-    return `provided bad location ${zone}: unknown time zone ${zone}`;
-  if (rest.startsWith('@')) return validateDescriptor(rest);
-  const values = rest.match(/\S+/g) ?? [];
-  if (values.length !== fields.length)
-    return `expected exactly ${fields.length} fields, found ${values.length}: [${values.join(' ')}]`;
-  for (const [index, field] of fields.entries()) {
-    const error = validateField(values[index] ?? '', field);
-    if (error !== undefined) return error;
-  }
-  return undefined;
+  const parsed = parseSchedule(schedule);
+  return typeof parsed === 'string' ? parsed : undefined;
 }
 
-function validateDescriptor(text: string): string | undefined {
-  if (descriptors.includes(text.slice(1))) return undefined;
-  if (!text.startsWith(everyPrefix)) return `unrecognized descriptor: ${text}`;
-  const error = validateDuration(text.slice(everyPrefix.length));
-  return error && `failed to parse duration ${text}: time: ${error}`;
+/** Returns an error message if the schedule is invalid. */
+export function parseSchedule(schedule: string): Schedule | string {
+  if (schedule === '') return 'empty spec string';
+  const [, zone = '', rest = schedule] = /^(?:CRON_)?TZ=([^ ]*) +(.*)$/s.exec(schedule) ?? [];
+  const timeZone = zone === '' || zone === 'Local' ? undefined : zone;
+  if (timeZone !== undefined && !isTimeZone(timeZone))
+    return `provided bad location ${zone}: unknown time zone ${zone}`;
+  if (rest.startsWith(everyPrefix)) {
+    const duration = rest.slice(everyPrefix.length);
+    const everyMs = parseGoDuration(duration);
+    if (everyMs !== undefined) return { timeZone, everyMs };
+    return `failed to parse duration ${rest}: time: ${durationError(duration)}`;
+  }
+  const expanded = rest.startsWith('@') ? descriptors.get(rest) : rest;
+  if (expanded === undefined) return `unrecognized descriptor: ${rest}`;
+  const texts = expanded.match(/\S+/g) ?? [];
+  if (texts.length !== fields.length)
+    return `expected exactly ${fields.length} fields, found ${texts.length}: [${texts.join(' ')}]`;
+  const parsed: FieldValues[] = [];
+  for (const [index, field] of fields.entries()) {
+    const values = parseField(texts[index] ?? '', field);
+    if (typeof values === 'string') return values;
+    parsed.push(values);
+  }
+  return { timeZone, fields: parsed };
 }
 
 /**
@@ -55,26 +84,37 @@ function validateDescriptor(text: string): string | undefined {
 const invalidUnitPattern =
   /^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|ms|s|m|h))*(?:\d+(?:\.\d*)?|\.\d+)([^\d.]*)/;
 
-function validateDuration(text: string): string | undefined {
-  if (parseGoDuration(text) !== undefined) return undefined;
+function durationError(text: string): string {
   const unit = invalidUnitPattern.exec(text)?.[1];
   if (unit === undefined) return `invalid duration ${quote(text)}`;
   return `${unit === '' ? 'missing unit' : `unknown unit ${quote(unit)}`} in duration ${quote(text)}`;
 }
 
-function validateField(text: string, field: CronField): string | undefined {
-  // A field can repeat an item half a million times, so check each distinct item once.
+function parseField(text: string, field: CronField): FieldValues | string {
+  const values = new Set<number>();
+  let isWildcard = false;
+  // A field can repeat an item half a million times, so parse each distinct item once.
   for (const item of new Set(text.split(','))) {
-    const error = item === '' ? undefined : validateItem(item, field);
-    if (error !== undefined) return error;
+    if (item === '') continue;
+    const range = parseItem(item, field);
+    if (typeof range === 'string') return range;
+    for (let value = range.from; value <= range.to; value += range.stepSize) values.add(value);
+    isWildcard ||= range.isAll && range.stepSize === 1;
   }
-  return undefined;
+  return { values, isWildcard };
+}
+
+interface Range {
+  readonly from: number;
+  readonly to: number;
+  readonly stepSize: number;
+  readonly isAll: boolean;
 }
 
 /** The third and fifth groups capture surplus hyphens and slashes. */
 const itemPattern = /^([^-/]*)(?:-([^-/]*))?(-[^/]*)?(?:\/([^/]*))?(\/.*)?$/s;
 
-function validateItem(item: string, field: CronField): string | undefined {
+function parseItem(item: string, field: CronField): Range | string {
   const [, first = '', last, moreHyphens, step, moreSlashes] = itemPattern.exec(item) ?? [];
   const isAll = first === '*' || first === '?';
   const from = isAll ? field.min : parseCronValue(first, field);
@@ -86,7 +126,8 @@ function validateItem(item: string, field: CronField): string | undefined {
   if (typeof to === 'string') return to;
   if (moreSlashes !== undefined) return `too many slashes: ${item}`;
   const stepSize = step === undefined ? 1 : parseCronValue(step);
-  return typeof stepSize === 'string' ? stepSize : validateRange(from, to, stepSize, field, item);
+  if (typeof stepSize === 'string') return stepSize;
+  return validateRange(from, to, stepSize, field, item) ?? { from, to, stepSize, isAll };
 }
 
 function validateRange(
