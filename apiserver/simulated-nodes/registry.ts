@@ -8,6 +8,19 @@ import {
   replicationController,
 } from '../controllers/workloads/replica-set.js';
 import { statefulSetController } from '../controllers/workloads/stateful-set/stateful-set.js';
+import { disruptionController } from '../controllers/disruption.js';
+import { endpointSliceController } from '../controllers/endpoints/endpoint-slices.js';
+import { endpointsController } from '../controllers/endpoints/endpoints.js';
+import { claimBinder, volumeReleaser } from '../controllers/volumes/binder.js';
+import { ephemeralVolumeController } from '../controllers/volumes/ephemeral.js';
+import { cronJobController } from '../controllers/workloads/cron-job/cron-job.js';
+import {
+  jobController,
+  jobFinalizerRemover,
+  ttlAfterFinishedController,
+} from '../controllers/workloads/job/job.js';
+import { ingressController, ingressSeeds, loadBalancerController } from './cloud/load-balancers.js';
+import { createProvisioner, createVolumeDeleter, provisionerSeeds } from './cloud/provisioner.js';
 import { createKubelet } from './kubelet/kubelet.js';
 import {
   createSurplusNodeRemover,
@@ -15,6 +28,7 @@ import {
   nodeStatusReporter,
 } from './node-heartbeat.js';
 import { nodeLifecycleController } from './node-lifecycle.js';
+import { createTaintEvictionController, podGarbageCollector } from './pod-eviction.js';
 import { createScheduler } from './scheduler/scheduler.js';
 import type { SimulationSettings } from './settings.js';
 
@@ -39,4 +53,20 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'replicationcontroller-controller', reconciler: replicationController },
   { name: 'statefulset-controller', reconciler: statefulSetController },
   { name: 'daemonset-controller', reconciler: daemonSetController },
+  { name: 'job-controller', reconciler: jobController },
+  { name: 'job-controller', reconciler: jobFinalizerRemover },
+  { name: 'ttl-after-finished-controller', reconciler: ttlAfterFinishedController },
+  { name: 'cronjob-controller', reconciler: cronJobController },
+  { name: 'endpoints-controller', reconciler: endpointsController },
+  { name: 'endpointslice-controller', reconciler: endpointSliceController },
+  { name: 'service-lb-controller', reconciler: loadBalancerController },
+  { name: 'ingress-controller', reconciler: ingressController, seeds: ingressSeeds },
+  { name: 'persistentvolume-binder-controller', reconciler: claimBinder },
+  { name: 'persistentvolume-binder-controller', reconciler: volumeReleaser },
+  { name: 'ephemeral-volume-controller', reconciler: ephemeralVolumeController },
+  { name: 'volume-provisioner', reconciler: createProvisioner, seeds: provisionerSeeds },
+  { name: 'volume-provisioner', reconciler: createVolumeDeleter },
+  { name: 'disruption-controller', reconciler: disruptionController },
+  { name: 'taint-eviction-controller', reconciler: createTaintEvictionController },
+  { name: 'pod-garbage-collector-controller', reconciler: podGarbageCollector },
 ];

@@ -87,3 +87,42 @@ export const summarize = ({ writes }) =>
   writes
     .filter(({ subresource }) => subresource !== 'status')
     .map(({ verb, object: { metadata } }) => `${verb} ${metadata.name ?? metadata.generateName}`);
+
+export const job = (name, spec = {}, podOptions = {}) => ({
+  apiVersion: 'batch/v1',
+  kind: 'Job',
+  metadata: { name },
+  spec: { template: podTemplate(name, { restartPolicy: 'Never', ...podOptions }), ...spec },
+});
+
+export const service = (name, spec = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name },
+  spec: { selector: { app: name }, ports: [{ port: 80 }], ...spec },
+});
+
+export const disruptionBudget = (name, spec) => ({
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: { name },
+  spec: { selector: { matchLabels: { app: name } }, ...spec },
+});
+
+export const claim = (name, spec = {}) => ({
+  apiVersion: 'v1',
+  kind: 'PersistentVolumeClaim',
+  ...claimTemplate(name, spec),
+});
+
+export const volume = (name, storage, spec = {}) => ({
+  apiVersion: 'v1',
+  kind: 'PersistentVolume',
+  metadata: { name },
+  spec: {
+    accessModes: ['ReadWriteOnce'],
+    capacity: { storage },
+    hostPath: { path: '/data' },
+    ...spec,
+  },
+});

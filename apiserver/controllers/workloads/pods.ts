@@ -54,13 +54,17 @@ export const withLabels = (template: PodTemplate, labels: Record<string, string>
   metadata: { ...template.metadata, labels: { ...template.metadata?.labels, ...labels } },
 });
 
-export function buildPod(owner: Observed, { metadata = {}, spec }: PodTemplate): KubeObject {
+export function buildPod(
+  owner: Observed,
+  { metadata = {}, spec }: PodTemplate,
+  generateName = `${owner.metadata.name}-`,
+): KubeObject {
   const { labels, annotations, finalizers } = metadata;
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
-      generateName: `${owner.metadata.name}-`,
+      generateName,
       namespace: owner.metadata.namespace ?? '',
       ...(labels && { labels }),
       ...(annotations && { annotations }),
@@ -71,8 +75,8 @@ export function buildPod(owner: Observed, { metadata = {}, spec }: PodTemplate):
   };
 }
 
-export const createPod = (owner: Observed, template: PodTemplate): Write =>
-  create(buildPod(owner, template), {
+export const createPod = (owner: Observed, template: PodTemplate, generateName?: string): Write =>
+  create(buildPod(owner, template, generateName), {
     onSuccess: (pod) => normalEvent(owner, 'SuccessfulCreate', `Created pod: ${pod.metadata.name}`),
     onFailure: (error) => warningEvent(owner, 'FailedCreate', `Error creating: ${error.message}`),
   });

@@ -1,12 +1,6 @@
 // Schedules around PersistentVolumeClaims. A bound claim restricts the Nodes. For a claim that
 // waits for its first consumer, the scheduler picks a volume or asks the provisioner for one.
-import { compareQuantities, parseQuantity } from '../../apimachinery/quantity.js';
 import { matchesNodeSelector } from '../../controllers/framework/reconcile/node-matching.js';
-import {
-  compileSelector,
-  type ClusterView,
-  type Index,
-} from '../../controllers/framework/reconcile/object-cache.js';
 import {
   isTerminating,
   type Node,
@@ -14,12 +8,18 @@ import {
   type Pod,
 } from '../../controllers/framework/reconcile/objects.js';
 import { update, type Write } from '../../controllers/framework/reconcile/writes.js';
+import {
+  annotate,
+  classOf,
+  findReservedVolume,
+  findVolumes,
+  noProvisioner,
+  reserve,
+  selectedNodeAnnotation,
+  type Claim,
+  type Volume,
+} from '../../controllers/volumes/matching.js';
 import type { Attempt, Filter } from './plugin.js';
-
-type Claim = Objects['PersistentVolumeClaim'];
-type Volume = Objects['PersistentVolume'];
-
-const selectedNodeAnnotation = 'volume.kubernetes.io/selected-node';
 
 export const claimNamesOf = ({ metadata, spec }: Pod): string[] =>
   (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) =>
@@ -28,9 +28,6 @@ export const claimNamesOf = ({ metadata, spec }: Pod): string[] =>
 
 const isBound = ({ spec, status }: Claim): boolean =>
   spec.volumeName !== undefined && status.phase === 'Bound';
-
-const classOf = ({ spec }: Claim, cluster: ClusterView): Objects['StorageClass'] | undefined =>
-  cluster.get('StorageClass', undefined, spec.storageClassName ?? '');
 
 const claimsOf = ({ pod, cluster }: Attempt): Claim[] =>
   [...new Set(claimNamesOf(pod))].flatMap(
@@ -102,62 +99,22 @@ export function planClaims(attempt: Attempt, node: Node): (Write | undefined)[] 
     if (volume !== undefined) taken.add(volume);
     else if (!canProvision(classOf(claim, cluster), node)) return undefined;
     writes.push(
-      volume ? reserve(volume, claim) : annotate(claim, selectedNodeAnnotation, node.metadata.name),
+      update(
+        volume
+          ? reserve(volume, claim)
+          : annotate(claim, { [selectedNodeAnnotation]: node.metadata.name }),
+      ),
     );
   }
   return writes;
-}
-
-const byClaim: Index<Volume> = ({ spec: { claimRef } }) => [
-  claimRef ? `${claimRef.namespace ?? ''}/${claimRef.name ?? ''}` : '',
-];
-
-const findReservedVolume = ({ metadata }: Claim, cluster: ClusterView): Volume | undefined =>
-  cluster
-    .byIndex('PersistentVolume', byClaim, `${metadata.namespace ?? ''}/${metadata.name}`)
-    .find(({ spec }) => (spec.claimRef?.uid ?? metadata.uid) === metadata.uid);
-
-const zero = { nano: 0n, format: 'DecimalSI' } as const;
-const sizeOf = ({ spec }: Volume) => parseQuantity(spec.capacity?.['storage']) ?? zero;
-
-/** Returns the unclaimed volumes that satisfy the claim, smallest first. */
-function findVolumes({ spec }: Claim, cluster: ClusterView): Volume[] {
-  const size = parseQuantity(spec.resources?.requests?.['storage']) ?? zero;
-  return cluster
-    .byIndex('PersistentVolume', byClaim, '')
-    .filter(
-      (volume) =>
-        volume.status.phase === 'Available' &&
-        !isTerminating(volume) &&
-        volume.spec.storageClassName === spec.storageClassName &&
-        volume.spec.volumeMode === spec.volumeMode &&
-        (spec.accessModes ?? []).every((mode) => volume.spec.accessModes?.includes(mode)) &&
-        (spec.selector === undefined ||
-          compileSelector(spec.selector).matches(volume.metadata.labels)) &&
-        compareQuantities(sizeOf(volume), size) >= 0,
-    )
-    .sort((a, b) => compareQuantities(sizeOf(a), sizeOf(b)));
 }
 
 function canProvision(
   storageClass: Objects['StorageClass'] | undefined,
   { metadata }: Node,
 ): boolean {
-  if (storageClass === undefined || storageClass.provisioner === 'kubernetes.io/no-provisioner')
-    return false;
+  if (storageClass === undefined || storageClass.provisioner === noProvisioner) return false;
   return (storageClass.allowedTopologies ?? [{}]).some(({ matchLabelExpressions = [] }) =>
     matchLabelExpressions.every(({ key, values }) => values.includes(metadata.labels?.[key] ?? '')),
   );
-}
-
-function annotate(object: Claim | Volume, key: string, value: string): Write {
-  const annotations = { ...object.metadata.annotations, [key]: value };
-  return update({ ...object, metadata: { ...object.metadata, annotations } });
-}
-
-function reserve(volume: Volume, { apiVersion, kind, metadata }: Claim): Write {
-  const { namespace, name, uid, resourceVersion } = metadata;
-  const claimRef = { kind, namespace, name, uid, apiVersion, resourceVersion };
-  const reserved = { ...volume, spec: { ...volume.spec, claimRef } };
-  return annotate(reserved, 'pv.kubernetes.io/bound-by-controller', 'yes');
 }

@@ -10,9 +10,15 @@ import { startCluster } from '../../../apiserver/index.js';
 const comparedControllers = [
   'daemonset-controller',
   'deployment-controller',
+  'disruption-controller',
+  'endpoints-controller',
+  'endpointslice-controller',
+  'job-controller',
+  'persistentvolume-binder-controller',
   'replicaset-controller',
   'replicationcontroller-controller',
   'statefulset-controller',
+  'ttl-after-finished-controller',
 ];
 
 const programFlags = {

@@ -5,8 +5,12 @@ export const apiVersions = {
   ControllerRevision: 'apps/v1',
   DaemonSet: 'apps/v1',
   Deployment: 'apps/v1',
+  Endpoints: 'v1',
+  EndpointSlice: 'discovery.k8s.io/v1',
+  Job: 'batch/v1',
   PersistentVolumeClaim: 'v1',
   Pod: 'v1',
+  PodDisruptionBudget: 'policy/v1',
   ReplicaSet: 'apps/v1',
   ReplicationController: 'v1',
   StatefulSet: 'apps/v1',
@@ -22,6 +26,17 @@ const placeholders = [
 
 /** Each function edits an object of its kind in place. */
 const normalizers = {
+  Endpoints({ metadata, subsets = [] }) {
+    // Whether the trigger time is present depends on how changes were batched.
+    delete metadata.annotations;
+    for (const { addresses, notReadyAddresses } of subsets)
+      [addresses, notReadyAddresses].forEach(normalizeEndpoints);
+    subsets.sort((a, b) => a.ports?.[0].port - b.ports?.[0].port);
+  },
+  EndpointSlice({ metadata, endpoints }) {
+    delete metadata.annotations;
+    normalizeEndpoints(endpoints);
+  },
   Pod(pod) {
     const { phase, conditions = [] } = pod.status;
     pod.spec.nodeName &&= '<node>';
@@ -39,6 +54,11 @@ const normalizers = {
     };
   },
 };
+
+function normalizeEndpoints(endpoints) {
+  for (const endpoint of endpoints ?? []) endpoint.nodeName &&= '<node>';
+  endpoints?.sort((a, b) => a.targetRef.name.localeCompare(b.targetRef.name));
+}
 
 const firstSentence = (message) => message?.replace(/(nodes are available: .*?\.) .*/, '$1');
 

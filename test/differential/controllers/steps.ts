@@ -7,7 +7,8 @@ import { apiVersions } from './snapshot.js';
 /** Turns `Deployment/web` into a reference. */
 export function refTo(target, namespace) {
   const [kind, name] = target.split('/');
-  if (kind === 'Node') return { apiVersion: 'v1', kind, metadata: { name } };
+  if (kind === 'Node' || kind === 'PersistentVolume')
+    return { apiVersion: 'v1', kind, metadata: { name } };
   return { apiVersion: apiVersions[kind] ?? 'v1', kind, metadata: { namespace, name } };
 }
 

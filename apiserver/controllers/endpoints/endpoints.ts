@@ -1,0 +1,95 @@
+// The Endpoints controller. It lists the Pods of each Service that has a selector.
+import { semanticDeepEqual } from '../../kinds/validation/field-accessors.js';
+import type { ClusterView } from '../framework/reconcile/object-cache.js';
+import { isTerminating, keyOf } from '../framework/reconcile/objects.js';
+import {
+  reconcilerFor,
+  warningEvent,
+  watch,
+  type ReconcileContext,
+  type Result,
+} from '../framework/reconcile/reconciler.js';
+import { create, remove, update } from '../framework/reconcile/writes.js';
+import {
+  groupBackends,
+  hasSelector,
+  inheritedLabels,
+  isInTerminatingNamespace,
+  triggerTimeAnnotation,
+  watchBackends,
+  type Backend,
+  type Service,
+} from './backends.js';
+
+const identity = 'endpoint-controller';
+const managedByLabel = 'endpoints.kubernetes.io/managed-by';
+const overCapacityAnnotation = 'endpoints.kubernetes.io/over-capacity';
+const maxAddresses = 1000;
+
+function buildSubsets(service: Service, cluster: ClusterView) {
+  const { ipFamilies = [], ports: declared = [], publishNotReadyAddresses } = service.spec;
+  const groups = groupBackends(service, ipFamilies[0] ?? 'IPv4', cluster).filter(
+    ({ ports }) => ports.length > 0 || declared.length === 0,
+  );
+  const listed = groups
+    .flatMap(({ backends }) => backends)
+    .filter(({ pod }) => publishNotReadyAddresses === true || !isTerminating(pod))
+    .sort((a, b) => Number(b.isReady) - Number(a.isReady));
+  const kept = new Set(listed.slice(0, maxAddresses));
+  const addressesOf = (backends: Backend[], isReady: boolean) =>
+    backends
+      .filter((backend) => kept.has(backend) && backend.isReady === isReady)
+      .map(({ ip, fields }) => ({ ip, ...fields }))
+      .sort((a, b) => (a.ip < b.ip ? -1 : 1));
+  const subsets = groups
+    .filter(({ backends }) => backends.some((backend) => kept.has(backend)))
+    .map(({ ports, backends }) => ({
+      addresses: addressesOf(backends, true),
+      notReadyAddresses: addressesOf(backends, false),
+      ports: ports.map(({ name, ...port }) => (name === '' ? port : { name, ...port })),
+    }));
+  return { subsets, isTruncated: listed.length > maxAddresses };
+}
+
+function reconcileEndpoints(service: Service, { cluster, now }: ReconcileContext): Result {
+  const { namespace = '', name } = service.metadata;
+  const old = cluster.get('Endpoints', namespace, name);
+  const { subsets, isTruncated } = buildSubsets(service, cluster);
+  const labels = { ...inheritedLabels(service), [managedByLabel]: identity };
+  const { [overCapacityAnnotation]: mark, ...others } = old?.metadata.annotations ?? {};
+  const isCurrent =
+    (mark !== undefined) === isTruncated &&
+    semanticDeepEqual([old?.metadata.labels ?? {}, old?.subsets ?? []], [labels, subsets]);
+  if (isCurrent) return {};
+  const annotations = {
+    ...others,
+    [triggerTimeAnnotation]: now,
+    ...(isTruncated && { [overCapacityAnnotation]: 'truncated' }),
+  };
+  if (old !== undefined) {
+    const metadata = { ...old.metadata, labels, annotations };
+    return { writes: [update({ ...old, metadata, subsets })] };
+  }
+  if (isInTerminatingNamespace(service, cluster)) return {};
+  const metadata = { namespace, name, labels, annotations };
+  const prefix = `Failed to create endpoint for service ${keyOf(service)}`;
+  const onFailure = ({ message }: Error) =>
+    warningEvent(service, 'FailedToCreateEndpoint', `${prefix}: ${message}`);
+  return {
+    writes: [create({ apiVersion: 'v1', kind: 'Endpoints', metadata, subsets }, { onFailure })],
+  };
+}
+
+export const endpointsController = reconcilerFor({
+  kind: 'Service',
+  identity,
+  filter: hasSelector,
+  watches: [watchBackends, watch('Endpoints', (endpoints) => [keyOf(endpoints)])],
+  reconcile: reconcileEndpoints,
+  reconcileMissing: ({ namespace, name }, { cluster }) => {
+    const endpoints = cluster.get('Endpoints', namespace, name);
+    return endpoints?.metadata.labels?.[managedByLabel] === identity
+      ? { writes: [remove(endpoints)] }
+      : {};
+  },
+});

@@ -1,0 +1,134 @@
+// Removes Pods from Nodes that cannot run them: Nodes with a NoExecute taint, and deleted Nodes.
+import { tolerates } from '../controllers/framework/reconcile/node-matching.js';
+import {
+  findCondition,
+  isPodFinished,
+  isTerminating,
+  keyOf,
+  withCondition,
+  type Node,
+  type Pod,
+} from '../controllers/framework/reconcile/objects.js';
+import {
+  normalEvent,
+  reconcilerFor,
+  watch,
+  type Reconciler,
+} from '../controllers/framework/reconcile/reconciler.js';
+import { patch, remove, type Write } from '../controllers/framework/reconcile/writes.js';
+
+type Taint = NonNullable<Node['spec']['taints']>[number];
+
+/** The condition lets a Job's failure policy tell a disruption from a failure of the Pod. */
+function markDisrupted(pod: Pod, reason: string, message: string, now: string) {
+  const condition = { type: 'DisruptionTarget', status: 'True', reason, message };
+  const conditions = withCondition(pod.status.conditions, condition, now);
+  return { conditions: conditions.filter(({ type }) => type === condition.type) };
+}
+
+const patchStatus = (pod: Pod, status: Pod['status']): Write =>
+  patch(pod, { status }, { subresource: 'status' });
+
+const evictingTaints = (node: Node | undefined): Taint[] =>
+  node?.spec.taints?.filter(({ effect }) => effect === 'NoExecute') ?? [];
+
+function toleratedMs({ spec }: Pod, taint: Taint): number {
+  const toleration = spec.tolerations?.find((each) => tolerates(each, taint));
+  return toleration === undefined ? -Infinity : (toleration.tolerationSeconds ?? Infinity) * 1000;
+}
+
+export function createTaintEvictionController(): Reconciler {
+  /** When each Node's taints were first seen. A taint from `kubectl taint` has no `timeAdded`. */
+  const firstSeen = new Map<string, Map<string, number>>();
+  return reconcilerFor({
+    kind: 'Node',
+    identity: 'node-controller',
+    component: 'taint-eviction-controller',
+    watches: [
+      watch('Pod', ({ spec: { nodeName = '' } }, cluster) =>
+        evictingTaints(cluster.get('Node', undefined, nodeName)).length > 0 ? [nodeName] : [],
+      ),
+    ],
+    reconcileMissing: ({ name }) => {
+      firstSeen.delete(name);
+      return {};
+    },
+    reconcile: (node, { cluster, nowMs, now }) => {
+      const { name } = node.metadata;
+      const taints = evictingTaints(node);
+      const since = new Map(
+        taints.map(({ key, timeAdded }) => [
+          key,
+          timeAdded ? Date.parse(timeAdded) : (firstSeen.get(name)?.get(key) ?? nowMs),
+        ]),
+      );
+      firstSeen.set(name, since);
+      if (taints.length === 0) return {};
+      const evictAtMs = (pod: Pod): number => {
+        const createdMs = Date.parse(pod.metadata.creationTimestamp);
+        const startMs = ({ key }: Taint): number => Math.max(since.get(key) ?? nowMs, createdMs);
+        return Math.min(...taints.map((taint) => startMs(taint) + toleratedMs(pod, taint)));
+      };
+      const pods = cluster.podsOnNode(name).filter((pod) => !isTerminating(pod));
+      const due = pods.filter((pod) => evictAtMs(pod) <= nowMs);
+      const message = 'Taint manager: deleting due to NoExecute taint';
+      return {
+        writes: [
+          ...due.map((pod) =>
+            patchStatus(pod, markDisrupted(pod, 'DeletionByTaintManager', message, now)),
+          ),
+          ...due.map((pod) => remove(pod, { onSuccess: () => evictionEvent(pod) })),
+        ],
+        requeueAtMs: Math.min(...pods.map(evictAtMs).filter((atMs) => atMs > nowMs)),
+      };
+    },
+  });
+}
+
+const evictionEvent = (pod: Pod) =>
+  normalEvent(pod, 'TaintManagerEviction', `Marking for deletion Pod ${keyOf(pod)}`);
+
+/** A Pod may be created before its Node, so one that has never started gets this much time. */
+const missingNodeGraceMs = 40_000;
+
+const isOutOfService = ({ spec, status }: Node): boolean =>
+  findCondition(status.conditions, 'Ready')?.status !== 'True' &&
+  spec.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service') === true;
+
+function forceDelete(pods: readonly Pod[], statusOf: (pod: Pod) => Pod['status']): Write[] {
+  const running = pods.filter((pod) => !isPodFinished(pod));
+  const present = pods.filter(({ metadata }) => metadata.deletionGracePeriodSeconds !== 0);
+  return [
+    ...running.map((pod) => patchStatus(pod, { ...statusOf(pod), phase: 'Failed' })),
+    ...present.map((pod) => remove(pod, { gracePeriodSeconds: 0 })),
+  ];
+}
+
+/** Deletes the Pods whose termination no kubelet will confirm. */
+export const podGarbageCollector = reconcilerFor({
+  kind: 'Node',
+  identity: 'pod-garbage-collector',
+  watches: [
+    watch('Pod', ({ spec: { nodeName } }, cluster) => {
+      if (nodeName === undefined) return [];
+      const node = cluster.get('Node', undefined, nodeName);
+      return node === undefined || isOutOfService(node) ? [nodeName] : [];
+    }),
+  ],
+  reconcile: (node, { cluster }) => {
+    const pods = isOutOfService(node) ? cluster.podsOnNode(node.metadata.name) : [];
+    return { writes: forceDelete(pods.filter(isTerminating), () => ({})) };
+  },
+  reconcileMissing: ({ name }, { cluster, nowMs, now }) => {
+    const deleteAtMs = ({ metadata, status }: Pod): number =>
+      status.startTime ? nowMs : Date.parse(metadata.creationTimestamp) + missingNodeGraceMs;
+    const pods = cluster.podsOnNode(name);
+    return {
+      writes: forceDelete(
+        pods.filter((pod) => deleteAtMs(pod) <= nowMs),
+        (pod) => markDisrupted(pod, 'DeletionByPodGC', 'PodGC: node no longer exists', now),
+      ),
+      requeueAtMs: Math.min(...pods.map(deleteAtMs).filter((atMs) => atMs > nowMs)),
+    };
+  },
+});

@@ -1,0 +1,45 @@
+import { pod } from '../../../support/reconcile.js';
+import { deployment, disruptionBudget, service } from '../../../support/workloads.js';
+import { create, patch, remove } from '../steps.js';
+
+const backend = (name, behavior, containerPort = 8080, spec = {}) =>
+  pod(
+    name,
+    {
+      containers: [{ name: 'app', image: 'nginx:1', ports: [{ name: 'http', containerPort }] }],
+      ...spec,
+    },
+    { labels: { app: 'web' }, annotations: { 'frontdesk.test/behavior': behavior } },
+  );
+
+export const scenarios = [
+  {
+    name: 'Endpoints: readiness, named ports and termination',
+    steps: [
+      create(service('web', { ports: [{ name: 'web', port: 80, targetPort: 'http' }] })),
+      create(backend('a', 'slow-terminate', 8080, { terminationGracePeriodSeconds: 600 })),
+      create(backend('b', 'never-ready'), backend('c', 'ready', 9090)),
+      remove('Pod/a'),
+      remove('Service/web'),
+    ],
+  },
+  {
+    name: 'Endpoints: a headless Service that publishes unready Pods',
+    steps: [
+      create(
+        backend('a', 'never-ready', 8080, { hostname: 'a', subdomain: 'web' }),
+        service('web', { clusterIP: 'None', publishNotReadyAddresses: true }),
+      ),
+      patch('Service/web', { metadata: { labels: { tier: 'front' } } }),
+    ],
+  },
+  {
+    name: 'PodDisruptionBudget: counts and percentages',
+    steps: [
+      create(disruptionBudget('web', { minAvailable: 2 })),
+      create(deployment('web', { replicas: 3 })),
+      patch('PodDisruptionBudget/web', { spec: { minAvailable: '70%' } }),
+      patch('PodDisruptionBudget/web', { spec: { minAvailable: null, maxUnavailable: '50%' } }),
+    ],
+  },
+];
