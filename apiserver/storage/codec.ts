@@ -36,6 +36,7 @@ export interface ObjectForm {
   readonly addedBytes?: () => number;
 }
 
+const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 export class Codec {
@@ -78,9 +79,8 @@ export class Codec {
   encode(object: KubeObject): Uint8Array {
     const { toStored, trim, storedKind, storedApiVersion } = this.form;
     if (toStored === undefined) trim?.(object);
-    return serialize(
-      ordered(toStored?.(object) ?? object, storedKind, storedApiVersion, undefined),
-    );
+    const stored = ordered(toStored?.(object) ?? object, storedKind, storedApiVersion, undefined);
+    return Buffer.from(serialize(stored));
   }
 
   /** Converts stored bytes to a served object. `sharing` avoids copying large defaults. */
@@ -150,8 +150,9 @@ export class Codec {
   print(object: KubeObject, revision: number | undefined, spliced?: SplicedDefaults): Uint8Array {
     const { kind, apiVersion, keepsVersion = false } = this.form;
     const shaped = ordered(object, kind, keepsVersion ? object.apiVersion : apiVersion, revision);
+    // The watch cache retains the result, so it must not be a slice of Node's buffer pool.
     return spliced === undefined || spliced.count === 0
-      ? serialize(shaped)
+      ? encoder.encode(serialize(shaped))
       : spliced.print(shaped, object);
   }
 
@@ -200,11 +201,11 @@ function parseStored(stored: Uint8Array): KubeObject {
  * Serializes the result of `ordered`, which it may modify. A new object's managedFields are half
  * its size and usually interned.
  */
-function serialize(object: KubeObject): Uint8Array {
+function serialize(object: KubeObject): string {
   const { metadata } = object;
   const entry = metadata.managedFields?.length === 1 ? metadata.managedFields[0] : undefined;
   const fields = entry?.fieldsV1 === undefined ? undefined : getInternedJson(entry.fieldsV1);
-  if (fields === undefined) return Buffer.from(stringifyJson(object));
+  if (fields === undefined) return stringifyJson(object);
   const placeholder = { ...entry };
   placeholder.fieldsV1 = {};
   metadata.managedFields = [placeholder];
@@ -212,7 +213,7 @@ function serialize(object: KubeObject): Uint8Array {
   // The first match is the right one: metadata comes first, and quotes in strings are escaped.
   const gap = '"fieldsV1":{}';
   const at = text.indexOf(gap) + gap.length - 2;
-  return Buffer.from(text.slice(0, at) + fields + text.slice(at + 2));
+  return text.slice(0, at) + fields + text.slice(at + 2);
 }
 
 const closingBrace = 0x7d;

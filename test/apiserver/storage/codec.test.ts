@@ -36,6 +36,12 @@ describe('the codec', () => {
     expect(toUtf8(codec.encode(owned))).toBe(alone);
   });
 
+  it('serves a converted object in a buffer of its own, because the cache retains it', () => {
+    const served = codec.finish(Buffer.from(JSON.stringify(object())), 7);
+    expect(JSON.parse(toUtf8(served)).metadata.resourceVersion).toBe('7');
+    expect(served.buffer.byteLength).toBe(served.length);
+  });
+
   it('serves the stored bytes with the resourceVersion inserted', () => {
     const served = toUtf8(codec.finish(codec.encode(object()), 7));
     expect(served).toContain('"metadata":{"resourceVersion":"7","name":"n"');
