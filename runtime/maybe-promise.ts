@@ -1,4 +1,4 @@
-// Helpers for code on the request path that usually finishes synchronously and only sometimes waits.
+// Helpers for request-path code that usually finishes synchronously and only sometimes waits.
 
 export type MaybePromise<T> = T | Promise<T>;
 

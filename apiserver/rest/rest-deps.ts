@@ -73,7 +73,7 @@ export interface RestDeps {
 /** Is called at the start of each write request. It must handle a rejection of `reply`. */
 export type WriteObserver = (call: RestRequest, reply: Promise<RestReply>) => void;
 
-/** What the API needs from simulated nodes. */
+/** The operations that the API server calls on simulated nodes. */
 export interface SimulationHooks {
   /** The simulated time, which a test can advance. */
   readonly clock: Clock;

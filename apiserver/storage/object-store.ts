@@ -221,7 +221,7 @@ export class ObjectStore {
           target.conversion === undefined ? write : await asRead(target, write, revision);
         return committedResult(target, current, committed, revision);
       }
-      // If the object itself has changed, the preconditions are evaluated anew anyway.
+      // If the object itself has changed, the next attempt computes new preconditions.
       const isObjectSame = (rangeOf(result, 0)?.modRevision ?? 0) === (current?.revision ?? 0);
       const failure = isObjectSame
         ? await mapStoreErrors(findFailedPreconditions(this.store, write.guards))

@@ -124,7 +124,7 @@ const routeTable: Readonly<Record<string, (deps: NonResourceDeps) => RouteHandle
   '/metrics': ({ metrics }) => {
     let handler: Promise<RouteHandler> | undefined;
     return async (context) => {
-      // This is loaded separately, so that a client that needs only OpenAPI does not load prom-client.
+      // A separate import keeps an OpenAPI request from loading prom-client.
       handler ??= import('../metrics/endpoint.js').then((module) =>
         module.createMetricsHandler(metrics),
       );

@@ -85,8 +85,8 @@ export class ResourceRoutes {
     if (verb === 'watch') this.#countWatch(context, resource);
     const resolved = { resource, verb, body, onWarning: this.#onWarning };
     const reply = await this.#rest.handle(new HttpRestRequest(context, info, resolved));
-    // Let watchers hear of a write before its author does, so that controllers act on current
-    // caches. Their events are written in this event-loop iteration, unless they have fallen behind.
+    // Send the watch events before the response, so that controllers act on current caches. The
+    // events are written in this event-loop iteration, unless a watcher has fallen behind.
     if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();
     if (context.record) recordReply(context.record, reply, resolved);
     const subresource = info.subresource === '' ? undefined : info.subresource;
