@@ -1,6 +1,6 @@
 // Fuzzes the REST layer with mutated manifests. Every response must be an object or an ApiError
 // below 500, and every stored object must be readable.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect } from '@jest/globals';
 import fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
