@@ -1,4 +1,4 @@
-// What the workload controllers share about Pods: templates, availability, creation and deletion.
+// Pod helpers for the workload controllers: templates, availability, creation and deletion.
 import { createHash } from 'node:crypto';
 import type * as core from 'kubernetes-types/core/v1.js';
 import { safeAlphabet } from '../../apimachinery/generate-name.js';

@@ -102,27 +102,19 @@ test('a long name is shortened to leave space for the hash', () => {
 });
 
 test.each([
-  ['before the deadline', 'ReplicaSetUpdated', 600, {}, 'ReplicaSetUpdated', 601],
-  ['after the deadline', 'ReplicaSetUpdated', 601, {}, 'ProgressDeadlineExceeded', undefined],
-  ['while paused', 'ReplicaSetUpdated', 601, { paused: true }, 'DeploymentPaused', undefined],
-  ['after a pause', 'DeploymentPaused', 700, {}, 'DeploymentResumed', 1301],
-  [
-    'after a complete rollout',
-    'NewReplicaSetAvailable',
-    700,
-    {},
-    'NewReplicaSetAvailable',
-    undefined,
-  ],
-  [
-    'without a deadline',
-    'ReplicaSetUpdated',
-    700,
-    { progressDeadlineSeconds: 2 ** 31 - 1 },
-    undefined,
-    undefined,
-  ],
-])('Progressing with unavailable Pods %s', (_, reason, seconds, spec, expected, requeueAt) => {
+  { when: 'before the deadline', seconds: 600, expected: 'ReplicaSetUpdated', requeueAt: 601 },
+  { when: 'after the deadline', expected: 'ProgressDeadlineExceeded' },
+  { when: 'while paused', spec: { paused: true }, expected: 'DeploymentPaused' },
+  {
+    when: 'on resuming',
+    reason: 'DeploymentPaused',
+    expected: 'DeploymentResumed',
+    requeueAt: 1202,
+  },
+  { when: 'after a rollout', reason: 'NewReplicaSetAvailable', expected: 'NewReplicaSetAvailable' },
+  { when: 'without a deadline', spec: { progressDeadlineSeconds: 2 ** 31 - 1 } },
+])('Progressing with unavailable Pods $when', (row) => {
+  const { reason = 'ReplicaSetUpdated', seconds = 601, spec, expected, requeueAt } = row;
   const conditions = [{ type: 'Progressing', status: 'True', reason, lastUpdateTime: timeAt(0) }];
   const status = { replicas: 10, updatedReplicas: 10, conditions };
   const result = run([{ ...web(10, spec), status }, set(3, 10, 0)], seconds);
