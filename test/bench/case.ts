@@ -6,7 +6,7 @@ import type { Server, Target } from './server.js';
 export interface Measurement {
   readonly label: string;
   readonly value: number;
-  readonly unit: 'µs' | 'ms' | 's' | 'KiB' | 'MiB' | '%';
+  readonly unit: 'µs' | 'ms' | 's' | 'KiB' | 'MiB' | '%' | 'times';
 }
 
 /** Multiplies a default count by --scale. The result is at least 1. */

@@ -5,12 +5,15 @@ import { controllers } from './controllers.js';
 import { cold, crdMemory, memory, start } from './new-server.js';
 import { list, watch } from './reads.js';
 import { requestCases } from './requests.js';
+import { simulation, simulationScaling } from './simulation.js';
 
 export const cases: readonly Case[] = [
   ...requestCases,
   list,
   watch,
   controllers,
+  simulation,
+  simulationScaling,
   cold,
   start,
   memory,

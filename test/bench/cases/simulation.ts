@@ -1,0 +1,107 @@
+// Rollouts on simulated nodes. Each round starts a new server, as a test suite does.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Case, Measurement } from '../case.js';
+import { buildDeployment, paths, post } from '../objects.js';
+import { Server } from '../server.js';
+
+const format = (count: number): string => count.toLocaleString('en-US');
+
+/** Creates a Deployment and resolves when its status shows that all replicas are available. */
+async function rollOut({ client }: Server, name: string, replicas: number): Promise<void> {
+  const startedMs = performance.now();
+  await client.send(post(paths.deployments, buildDeployment(name, replicas)));
+  for (;;) {
+    const { status } = JSON.parse(await client.getText(`${paths.deployments}/${name}`));
+    if (status.availableReplicas === replicas) return;
+    const waitedMs = performance.now() - startedMs;
+    if (waitedMs > 600_000) throw new Error(`the rollout is stuck: ${JSON.stringify(status)}`);
+    // The interval grows with the wait, so that it adds about 1% to the result.
+    await sleep(Math.max(4, waitedMs / 50));
+  }
+}
+
+/** Resolves when the server has written the Events that follow a rollout in the background. */
+async function waitForQuiet({ client }: Server): Promise<void> {
+  for (let previous = ''; ; await sleep(200)) {
+    const { metadata } = JSON.parse(await client.getText(`${paths.configMaps}?limit=1`));
+    if (metadata.resourceVersion === previous) return;
+    previous = metadata.resourceVersion;
+  }
+}
+
+/** The elapsed time ends with the rollout, and the CPU time includes its Events. */
+async function measureRollout(server: Server, replicas: number) {
+  let elapsedMs = 0;
+  const { cpuMs } = await server.measure(async () => {
+    const startedMs = performance.now();
+    await rollOut(server, `app-${replicas}`, replicas);
+    elapsedMs = performance.now() - startedMs;
+    await waitForQuiet(server);
+  });
+  const label = `Simulation, ${format(replicas)} replicas ready`;
+  const measurements: Measurement[] = [
+    { label: `${label}: elapsed`, value: elapsedMs / 1000, unit: 's' },
+    { label: `${label}: CPU`, value: cpuMs / 1000, unit: 's' },
+  ];
+  return { elapsedMs, cpuMs, measurements };
+}
+
+export const simulation: Case = {
+  name: 'simulation',
+  targets: ['frontdesk'],
+  flags: ['--simulated-nodes=10'],
+  needsNewServer: true,
+  defaultRounds: 2,
+  prepare: (server, scale) =>
+    Promise.resolve(async () => {
+      const startedMs = performance.now();
+      await rollOut(server, 'first', 1);
+      const firstMs = server.startMs + performance.now() - startedMs;
+      const [small, large] = [scale(100), scale(1000)];
+      const rollouts = [await measureRollout(server, small), await measureRollout(server, large)];
+      const rssMiB = server.rssBytes() / 2 ** 20;
+      // Ten seconds include one renewal of each Node's Lease.
+      const idle = await server.measure(() => sleep(scale(10_000)));
+      const pods = `${format(small + large)} Pods`;
+      return [
+        { label: 'Simulation: start until the first rollout', value: firstMs / 1000, unit: 's' },
+        ...rollouts.flatMap(({ measurements }) => measurements),
+        { label: `Simulation, ${pods}: memory (RSS)`, value: rssMiB, unit: 'MiB' },
+        {
+          label: `Simulation, ${pods}: idle CPU`,
+          value: (100 * idle.cpuMs) / idle.elapsedMs,
+          unit: '%',
+        },
+      ];
+    }),
+};
+
+/** 10,000 Pods that request 100m each need 32 Nodes. */
+const scalingFlags = ['--simulated-nodes=40'];
+
+export const simulationScaling: Case = {
+  name: 'simulation-scaling',
+  isOptional: true,
+  targets: ['frontdesk'],
+  flags: scalingFlags,
+  needsNewServer: true,
+  defaultRounds: 1,
+  prepare: (server, scale) =>
+    Promise.resolve(async () => {
+      const measure = async (own: Server, replicas: number) => {
+        await rollOut(own, 'warm-up', scale(100));
+        await waitForQuiet(own);
+        return measureRollout(own, replicas);
+      };
+      const [smallCount, largeCount] = [scale(1000), scale(10_000)];
+      const other = await Server.start(server.target, 'simulation-scaling', scalingFlags);
+      const small = await measure(other, smallCount).finally(() => other.stop());
+      const large = await measure(server, largeCount);
+      const label = `Simulation, ${format(largeCount)} to ${format(smallCount)} Pods`;
+      return [
+        ...large.measurements,
+        { label: `${label}: elapsed`, value: large.elapsedMs / small.elapsedMs, unit: 'times' },
+        { label: `${label}: CPU`, value: large.cpuMs / small.cpuMs, unit: 'times' },
+      ];
+    }),
+};
