@@ -1,13 +1,25 @@
-// Tests the operator against a real API server. There is no Deployment controller, so the tests set
-// each Deployment's status themselves.
-import { KubeConfig, type KubernetesObject, type V1Deployment } from '@kubernetes/client-node';
+// Tests the operator against a real API server. Its nodes are simulated, so Deployments become ready,
+// or fail as `podBehaviorRules` says, without containers.
+import {
+  KubeConfig,
+  type KubernetesObject,
+  type V1Deployment,
+  type V1Pod,
+} from '@kubernetes/client-node';
 import { testCluster } from 'frontdesk/testing';
 import * as vitest from 'vitest';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { whileLeading } from './leader.ts';
 import { WebsiteOperator, type Website } from './operator.ts';
 
-const cluster = testCluster({ objects: ['config'] }, vitest);
+const cluster = testCluster(
+  {
+    objects: ['config'],
+    simulatedNodes: 3,
+    podBehaviorRules: [{ image: '*:broken', behavior: 'crash-loop' }],
+  },
+  vitest,
+);
 
 const website = {
   apiVersion: 'example.com/v1',
@@ -45,16 +57,28 @@ it('runs a Deployment for a Website', async () => {
   expect(claimed).toContain('shop.example');
 });
 
-it('tells in the status how many replicas are ready', async () => {
-  const client = cluster.client();
-  await client.create(website);
-  await cluster.until(deployment);
-  const status = { replicas: 2, readyReplicas: 1 };
-  await client.subresource(deployment, 'status').patch({ status });
-  await cluster.until<Website>(website, (found) => found.status?.readyReplicas === 1);
+it('reports the ready replicas, and then comes to rest', async () => {
+  await cluster.client().create(website);
+  await cluster.until<Website>(website, ({ status }) => status?.readyReplicas === 2);
+  await cluster.settled();
 });
 
-it('takes back what somebody else changes', async () => {
+it('reports no ready replicas during a crash loop, and recovers with a new image', async () => {
+  const client = cluster.client();
+  await client.create({ ...website, spec: { ...website.spec, image: 'nginx:broken' } });
+  await cluster.until(deployment);
+  await cluster.advanceTime(60_000);
+  await cluster.settled();
+  const { items } = await client.list<V1Pod>({ apiVersion: 'v1', kind: 'Pod' });
+  const reasons = items.map(({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason);
+  expect(reasons).toEqual(['CrashLoopBackOff', 'CrashLoopBackOff']);
+  expect((await client.get<Website>(website)).status?.readyReplicas).toBe(0);
+
+  await client.patch(website, { spec: { image: 'nginx' } });
+  await cluster.until<Website>(website, ({ status }) => status?.readyReplicas === 2);
+});
+
+it('reverts a change to the Deployment', async () => {
   const client = cluster.client('meddler', ['system:masters']);
   await client.create(website);
   await cluster.until(deployment);
@@ -73,7 +97,7 @@ it('leaves nothing behind when a Website is deleted', async () => {
   await cluster.untilGone(deployment);
 });
 
-it('one candidate leads, and when it stops the next', async () => {
+it('elects the next candidate when the leader stops', async () => {
   const log: string[] = [];
   const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: 'lead' } };
   const candidate = (identity: string) => {
