@@ -211,6 +211,7 @@ export const mayImport = {
     'apiserver/console',
     'apiserver/flags',
     'apiserver/http/endpoints/version',
+    'apiserver/controllers/framework/reconcile/objects',
     'apiserver/kubeconfig',
     'apiserver/apimachinery',
     'apiserver/patch',

@@ -23,10 +23,16 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   learn: {
     usage:
-      '[FLAGS] | kill|pause|cut-off|slow-disk|heal MEMBER | hold STAGE | release | compact | restore FILE | link',
+      '[FLAGS] | kill|pause|cut-off|slow-disk|heal MEMBER | hold STAGE | release |\n    compact | restore FILE | link',
     summary: 'Run a local cluster with a web console that shows how it works.',
     load: async () => (await import('./learn/learn.js')).learn,
     flags: async () => (await import('./learn/flags.js')).learnFlags,
+  },
+  try: {
+    usage: '[-f FILE|DIR|-] [-o json] [FLAGS] [-- COMMAND]',
+    summary: 'Check in a temporary, simulated cluster that workloads become ready.',
+    load: async () => (await import('./try/try.js')).tryWorkloads,
+    flags: async () => (await import('./try/flags.js')).tryFlags,
   },
   apply: {
     usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',

@@ -16,7 +16,9 @@ export async function program(argv: readonly string[]): Promise<number> {
     process.noDeprecation = true;
   }
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (command === undefined || args.includes('--help') || args.includes('-h')) return help(name);
+  // The arguments after `--` belong to another program.
+  const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
+  if (command === undefined || own.includes('--help') || own.includes('-h')) return help(name);
   try {
     const run = await command.load();
     return await run(args);

@@ -10,7 +10,7 @@ const modeOrBoolean =
     return value === 'false' ? ifFalse : oneOf(...modes)(value);
   };
 
-const clientFlags = {
+export const clientFlags = {
   kubeconfig: {
     value: 'FILE',
     fallback: undefined,
@@ -185,7 +185,7 @@ export function flagsForCommand(command: ClientCommand): FlagTable {
 }
 
 /** Splits combined shorthands that start with a switch: `-Rf` becomes `-R -f`. */
-function splitShorthands(argv: readonly string[]): string[] {
+export function splitShorthands(argv: readonly string[]): string[] {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
   return argv.flatMap((word, index) =>
     index < end && /^-[RAw][RAwfnlo]/.test(word)

@@ -26,7 +26,7 @@ export interface ManifestSet {
 export async function loadManifests({
   filename,
   recursive = false,
-}: ClientArguments['flags']): Promise<ManifestSet> {
+}: Pick<ClientArguments['flags'], 'filename' | 'recursive'>): Promise<ManifestSet> {
   if (filename === undefined) throw new UsageError('name the manifests with -f FILE, DIR or -');
   const files: SourceManifest[][] = [];
   const errors: ManifestError[] = [];

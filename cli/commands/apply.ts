@@ -66,15 +66,17 @@ interface AppliedObject {
 }
 
 /** Applies the objects of one set, and remembers the Namespaces and CRDs that later ones need. */
-class Applier {
+export class Applier {
   readonly #client: ApiClient;
   readonly #flags: Flags;
+  readonly #defaultNamespace: string;
   readonly #options: WriteOptions;
   readonly #resources: RestMapper;
   readonly #crds: AppliedObject[] = [];
   readonly #createdNamespaces = new Set<string | undefined>();
 
-  constructor(client: ApiClient, flags: Flags) {
+  constructor(client: ApiClient, flags: Flags, defaultNamespace = client.namespace) {
+    this.#defaultNamespace = defaultNamespace;
     this.#client = client;
     this.#flags = flags;
     this.#resources = new RestMapper(client);
@@ -96,7 +98,7 @@ class Applier {
       const defined = { groupVersion: manifest.apiVersion, singular: manifest.kind.toLowerCase() };
       return this.#skipInDryRun(formatObjectName(defined, name), 'CRD');
     }
-    const namespaces = { flag: this.#flags.namespace, context: this.#client.namespace };
+    const namespaces = { flag: this.#flags.namespace, context: this.#defaultNamespace };
     const namespace = namespaceOf(manifest, resource, namespaces);
     const object = { ...manifest, metadata: { ...manifest.metadata } };
     if (namespace === undefined) delete object.metadata.namespace;

@@ -10,7 +10,6 @@ const examples: readonly (readonly [string, string])[] = [
   ['frontdesk serve --in-memory --secure-port=0', 'Start an in-memory test server on a free port.'],
   ['frontdesk apply -f FILE', 'Create or update objects (kubectl works too).'],
   ['frontdesk get pods -A', 'List objects, and watch them with -w.'],
-  ['frontdesk inspect --watch', 'Stream every change in the store.'],
 ];
 
 function outputWidth(): number {
