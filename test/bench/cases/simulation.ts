@@ -60,6 +60,8 @@ export const simulation: Case = {
       const [small, large] = [scale(100), scale(1000)];
       const rollouts = [await measureRollout(server, small), await measureRollout(server, large)];
       const rssMiB = server.rssBytes() / 2 ** 20;
+      // Compilation and garbage collection continue for a moment after the load.
+      await sleep(scale(3000));
       // Ten seconds include one renewal of each Node's Lease.
       const idle = await server.measure(() => sleep(scale(10_000)));
       const pods = `${format(small + large)} Pods`;
