@@ -9,6 +9,12 @@ export const learnFlags = {
     help: 'Number of cluster members. Each runs in its own process with its own WAL.',
     parse: oneOf('1', '3', '5'),
   },
+  'simulated-nodes': {
+    value: 'COUNT',
+    fallback: '0',
+    help: 'Number of simulated nodes. Lesson 9 needs one, and the other lessons expect none.',
+    parse: integerIn(0, 10),
+  },
   'data-dir': {
     value: 'DIR',
     fallback: undefined,

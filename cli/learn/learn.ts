@@ -66,7 +66,7 @@ async function startLearnCluster(
 ): Promise<string> {
   ensureDirectory(dir, 0o777);
   let consoleServer: ConsoleServer | undefined = undefined;
-  const members = await createMembers(dir, count, (member, state) => {
+  const members = await createMembers(dir, count, simulationFlags(flags), (member, state) => {
     consoleServer?.publish({ type: 'state', at: systemClock.now(), member, state });
   });
   cleanups.push(async () => {
@@ -103,6 +103,10 @@ async function startLearnCluster(
   await writeConsoleAddress(dir, { url: new URL('/', link).href, cookie });
   return formatInstructions(link, { kubeconfig, clientPort }, count);
 }
+
+/** Heartbeats are off, so that the store changes only when the learner causes it. */
+const simulationFlags = ({ 'simulated-nodes': count = 0 }: Flags): readonly string[] =>
+  count === 0 ? [] : [`--simulated-nodes=${count}`, '--controllers=*,-node-heartbeat'];
 
 /** Also cleans up when the graceful shutdown is cut short, as by a second Ctrl-C. */
 function cleanUpOnExit(members: readonly MemberProcess[], dir: string | undefined): void {
@@ -169,6 +173,7 @@ const aliasFor = (program: string): readonly string[] =>
 async function createMembers(
   dir: string,
   count: number,
+  serverFlags: readonly string[],
   onStateChange: (name: string, state: MemberProcess['state']) => void,
 ): Promise<readonly MemberProcess[]> {
   const addresses = await loadMemberAddresses(dir, count);
@@ -193,6 +198,7 @@ async function createMembers(
           '--etcd-compaction-interval=0',
           '--ready-format=json',
           '--exit-with-parent',
+          ...serverFlags,
         ],
         (state) => {
           onStateChange(address.name, state);

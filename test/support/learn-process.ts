@@ -26,10 +26,10 @@ export class LearnProcess {
     this.#setup = output.match(/^ {2}(?:export|alias) .*/gm).join('\n');
   }
 
-  static async start(): Promise<LearnProcess> {
+  static async start(flags: readonly string[] = []): Promise<LearnProcess> {
     const home = await mkdtemp(join(tmpdir(), 'frontdesk-lessons-'));
     await mkdir(join(home, 'work'));
-    const child = spawn(process.execPath, [program, 'learn'], {
+    const child = spawn(process.execPath, [program, 'learn', ...flags], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     let output = '';

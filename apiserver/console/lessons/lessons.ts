@@ -7,6 +7,7 @@ import { replicationAndQuorum } from './5-replication-and-quorum.js';
 import { leaderElection } from './6-leader-election.js';
 import { backupAndRestore } from './7-backup-and-restore.js';
 import { writeLatency } from './8-write-latency.js';
+import { deploymentToPods } from './9-deployment-to-pods.js';
 import type { Lesson } from './lesson.js';
 
 export const lessons: readonly Lesson[] = [
@@ -18,4 +19,5 @@ export const lessons: readonly Lesson[] = [
   leaderElection,
   backupAndRestore,
   writeLatency,
+  deploymentToPods,
 ];

@@ -15,6 +15,7 @@ export const links = {
   admission: `${kubernetes}/reference/access-authn-authz/admission-controllers/`,
   configMap: `${kubernetes}/concepts/configuration/configmap/`,
   controller: `${kubernetes}/concepts/architecture/controller/`,
+  deployment: `${kubernetes}/concepts/workloads/controllers/deployment/`,
   label: `${kubernetes}/concepts/overview/working-with-objects/labels/`,
   namespace: `${kubernetes}/concepts/overview/working-with-objects/namespaces/`,
   node: `${kubernetes}/concepts/architecture/nodes/`,

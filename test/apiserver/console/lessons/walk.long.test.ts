@@ -15,19 +15,23 @@ const hasEtcdctl = spawnSync('etcdctl', ['version']).status === 0;
 let learn: LearnProcess;
 let viewer: Viewer;
 let stream: ViewerStream;
-beforeAll(async () => {
-  learn = await LearnProcess.start();
+async function start(flags = []) {
+  learn = await LearnProcess.start(flags);
   viewer = await Viewer.login(learn.link);
   stream = await viewer.look();
-}, timeoutMs);
-afterAll(() => {
+}
+function stop() {
   viewer.disconnect();
   return learn.stop();
-}, timeoutMs);
+}
+beforeAll(() => start(), timeoutMs);
+afterAll(stop, timeoutMs);
 
 it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
   '%s',
   async (_, lesson) => {
+    const [flag] = /--simulated-nodes=\d+/.exec(lesson.about) ?? [];
+    if (flag !== undefined) await stop().then(() => start([flag]));
     const detector = new ActionDetector();
     const progress = LessonProgress.begin(lesson, Date.now());
     let handled = 0;
