@@ -48,20 +48,11 @@ export function createApi(
   context: ServerContext,
   { authenticator, accountTokens, authorizer, rbac, auditLog }: AccessControl,
 ): RestDeps {
-  const {
-    store: raw,
-    encrypted,
-    clock,
-    random,
-    trace,
-    lifetime,
-    faultInjector,
-    timeline,
-  } = context;
+  const { encrypted, clock, random, trace, lifetime, faultInjector, timeline } = context;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
   const catalog = createResourceRegistry(config);
   const types = loadBuiltInTypes();
-  const store = encrypted?.(raw, createKeyToResource(catalog, layout)) ?? raw;
+  const store = encrypted?.(context.store, createKeyToResource(catalog, layout)) ?? context.store;
   const caches = new WatchCaches(store, layout, clock, trace);
   if (store.isHistorical !== true) recordRevisions(caches, context);
   const validator = new Validator(types);

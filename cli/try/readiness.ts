@@ -17,7 +17,7 @@ export interface Readiness {
   readonly status: string;
   /** Why the workload is not ready. */
   readonly reasons: readonly string[];
-  /** What the simulation let pass, but would block a Pod in a real cluster. */
+  /** Missing references that would block a Pod in a real cluster. */
   readonly warnings: readonly string[];
 }
 
@@ -128,7 +128,10 @@ export class Workloads {
 }
 
 function append<T>(lists: Map<string, T[]>, key: string | undefined, item: T): void {
-  if (key !== undefined) lists.get(key)?.push(item) ?? lists.set(key, [item]);
+  if (key === undefined) return;
+  const list = lists.get(key) ?? [];
+  list.push(item);
+  lists.set(key, list);
 }
 
 function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {

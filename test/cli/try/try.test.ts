@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { pod } from '../../support/reconcile.js';
+import { until } from '../../support/until.js';
 import { deployment, podTemplate } from '../../support/workloads.js';
 import { input, runCli } from '../in-process.js';
 
@@ -83,8 +84,7 @@ describe('frontdesk try', () => {
     const script = `fs.writeFileSync(process.argv[1], process.env.KUBECONFIG); setTimeout(() => {}, 60_000)`;
     const before = process.listeners('SIGINT');
     const running = runCli(['try', '--', process.execPath, '-e', script, note]);
-    while (!existsSync(note) || readFileSync(note).length === 0)
-      await new Promise((resolve) => setTimeout(resolve, 10));
+    await until(() => existsSync(note) && readFileSync(note).length > 0);
     process.listeners('SIGINT').find((listener) => !before.includes(listener))('SIGINT');
     expect(await running).toMatchObject({ code: 130, stdout: '' });
     expect(existsSync(readFileSync(note, 'utf8'))).toBe(false);

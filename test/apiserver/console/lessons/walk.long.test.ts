@@ -6,6 +6,7 @@ import { readdir } from 'node:fs/promises';
 import { lessons } from '../../../../apiserver/console/lessons/lessons.js';
 import { LessonProgress } from '../../../../apiserver/console/lessons/progress.js';
 import { ActionDetector } from '../../../../apiserver/console/lessons/action-detector.js';
+import { systemClock } from '../../../../runtime/clock.js';
 import { LearnProcess } from '../../../support/learn-process.js';
 import { Viewer, type ViewerStream } from '../viewer.js';
 
@@ -33,7 +34,7 @@ it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
     const [flag] = /--simulated-nodes=\d+/.exec(lesson.about) ?? [];
     if (flag !== undefined) await stop().then(() => start([flag]));
     const detector = new ActionDetector();
-    const progress = LessonProgress.begin(lesson, Date.now());
+    const progress = LessonProgress.begin(lesson, systemClock.now());
     let handled = 0;
     const completedSteps = (): number => {
       for (const event of stream.events.slice(handled))
