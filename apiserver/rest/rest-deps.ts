@@ -82,6 +82,8 @@ export interface SimulationHooks {
    * undefined if the Pod's Node is not simulated.
    */
   connectToPod(rest: RestDeps, call: RestRequest, pod: KubeObject): Promise<RestReply | undefined>;
+  /** Answers a get or a list in the group metrics.k8s.io. */
+  readMetrics(rest: RestDeps, call: RestRequest): Promise<RestReply>;
 }
 
 /** Returns the time for the timestamps of objects. Credentials always use the server's clock. */

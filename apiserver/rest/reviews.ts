@@ -41,6 +41,8 @@ const reviewHandlers: Readonly<Record<string, ReviewHandler>> = {
 export async function review(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, verb } = call;
   if (resource.plural === 'componentstatuses') return noComponents(rest, call);
+  if (resource.group === 'metrics.k8s.io' && rest.simulation !== undefined)
+    return rest.simulation.readMetrics(rest, call);
   if (verb !== 'create') throw methodNotSupported(resource, verb);
   if (resource.plural === 'bindings') {
     const pods = rest.catalog.find('', 'v1', 'pods');

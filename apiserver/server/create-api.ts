@@ -52,6 +52,7 @@ export function createApi(
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
   const catalog = createResourceRegistry(config);
   const types = loadBuiltInTypes();
+  context.simulation?.registerMetricsApi({ catalog, types });
   const store = encrypted?.(context.store, createKeyToResource(catalog, layout)) ?? context.store;
   const caches = new WatchCaches(store, layout, clock, trace);
   if (store.isHistorical !== true) recordRevisions(caches, context);

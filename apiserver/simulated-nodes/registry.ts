@@ -8,6 +8,7 @@ import {
   replicationController,
 } from '../controllers/workloads/replica-set.js';
 import { statefulSetController } from '../controllers/workloads/stateful-set/stateful-set.js';
+import { createAutoscaler } from '../controllers/autoscaler/autoscaler.js';
 import { disruptionController } from '../controllers/disruption.js';
 import { endpointSliceController } from '../controllers/endpoints/endpoint-slices.js';
 import { endpointsController } from '../controllers/endpoints/endpoints.js';
@@ -66,6 +67,7 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'ephemeral-volume-controller', reconciler: ephemeralVolumeController },
   { name: 'volume-provisioner', reconciler: createProvisioner, seeds: provisionerSeeds },
   { name: 'volume-provisioner', reconciler: createVolumeDeleter },
+  { name: 'horizontal-pod-autoscaler-controller', reconciler: createAutoscaler },
   { name: 'disruption-controller', reconciler: disruptionController },
   { name: 'taint-eviction-controller', reconciler: createTaintEvictionController },
   { name: 'pod-garbage-collector-controller', reconciler: podGarbageCollector },

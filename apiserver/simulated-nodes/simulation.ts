@@ -14,6 +14,7 @@ import { podBehaviorAdmission } from './behaviors/admission.js';
 import { Controls } from './controls.js';
 import { connectToPod } from './kubelet/connect.js';
 import { podUsage } from './kubelet/usage.js';
+import { readMetrics, registerMetricsApi } from './metrics-api.js';
 import { buildNode, kubeletRoleBinding } from './nodes.js';
 import type { SimulatedController } from './registry.js';
 import type { SimulationSettings } from './settings.js';
@@ -36,6 +37,7 @@ export class Simulation implements SimulationHooks {
   readonly settings: SimulationSettings;
   readonly clock: SimulatedClock;
   readonly admissionPlugins = [podBehaviorAdmission];
+  readonly registerMetricsApi = registerMetricsApi;
   readonly #controllers: readonly SimulatedController[];
   #deps: SimulationDeps | undefined;
   #runner: Runner | undefined;
@@ -70,6 +72,9 @@ export class Simulation implements SimulationHooks {
 
   readonly connectToPod: SimulationHooks['connectToPod'] = (rest, call, pod) =>
     connectToPod({ rest, clock: this.clock, behaviors: this.settings.behaviors }, call, pod);
+
+  readonly readMetrics: SimulationHooks['readMetrics'] = (rest, call) =>
+    readMetrics(rest, call, this.settings.podUsage);
 
   /** Returns the calls that change Pods and Nodes through `client`. */
   controls(client: LocalClient): Controls {

@@ -126,3 +126,28 @@ export const volume = (name, storage, spec = {}) => ({
     ...spec,
   },
 });
+
+export const cronJob = (name, spec = {}) => ({
+  apiVersion: 'batch/v1',
+  kind: 'CronJob',
+  metadata: { name },
+  spec: { schedule: '* * * * *', jobTemplate: { spec: job(name).spec }, ...spec },
+});
+
+/** Scales the Deployment of the same name to keep its CPU use at half of its requests. */
+export const autoscaler = (name, spec = {}) => ({
+  apiVersion: 'autoscaling/v2',
+  kind: 'HorizontalPodAutoscaler',
+  metadata: { name },
+  spec: {
+    scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name },
+    maxReplicas: 10,
+    metrics: [
+      {
+        type: 'Resource',
+        resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 50 } },
+      },
+    ],
+    ...spec,
+  },
+});

@@ -1,4 +1,4 @@
-// What the Endpoints and EndpointSlice controllers share: the Pods behind a Service.
+// Finds the Pods behind a Service, for the Endpoints and EndpointSlice controllers.
 import { selectorOf, type ClusterView } from '../framework/reconcile/object-cache.js';
 import {
   isPodFinished,

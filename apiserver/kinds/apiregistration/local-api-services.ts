@@ -20,12 +20,13 @@ export interface GroupVersion {
 
 /**
  * Returns an APIService for each group version outside apiregistration.k8s.io. `now` (RFC 3339) is
- * the transition time of the Available condition.
+ * the transition time of the Available condition. The simulated metrics API gets none, so that the
+ * metrics-server chart can create its own.
  */
 export function localApiServices(catalog: ResourceRegistry, now: string): KubeObject[] {
   return catalog
     .groups()
-    .filter(({ name }) => name !== 'apiregistration.k8s.io')
+    .filter(({ name }) => name !== 'apiregistration.k8s.io' && name !== 'metrics.k8s.io')
     .flatMap(({ name: group, versions }, index) =>
       versions.map((version, position) =>
         buildApiService({ group, version }, now, {

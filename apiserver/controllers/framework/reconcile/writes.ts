@@ -21,6 +21,7 @@ export type Write = WriteEvents & { readonly subresource?: string } & (
     | { readonly verb: 'update'; readonly object: Observed }
     | { readonly verb: 'patch'; readonly object: Observed; readonly patch: JsonObject }
     | { readonly verb: 'delete'; readonly object: Observed; readonly options: DeleteSettings }
+    | { readonly verb: 'scale'; readonly object: Observed; readonly replicas: number }
     | { readonly verb: 'bind'; readonly object: Observed; readonly nodeName: string }
   );
 
@@ -64,6 +65,14 @@ export const remove = (
   { onSuccess, onFailure, ...options }: WriteEvents & DeleteSettings = {},
 ): Write => ({ verb: 'delete', object, options, onSuccess, onFailure });
 
+/** Sets the replica count through the scale subresource. */
+export const scale = (object: Observed, replicas: number, events?: WriteEvents): Write => ({
+  verb: 'scale',
+  object,
+  replicas,
+  ...events,
+});
+
 export const bind = (pod: Pod, nodeName: string, events?: WriteEvents): Write => ({
   verb: 'bind',
   object: pod,
@@ -105,6 +114,13 @@ export async function sendWrite(
     case 'delete':
       await client.delete(object, { ...write.options, preconditions: { uid }, signal });
       return object;
+    case 'scale': {
+      const metadata = { namespace, name, uid, resourceVersion: object.metadata.resourceVersion };
+      const spec = { replicas: write.replicas };
+      const body = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata, spec };
+      await client.subresource(object, 'scale').update(body, { signal });
+      return object;
+    }
     case 'bind': {
       const target = { kind: 'Node', name: write.nodeName };
       const binding = { apiVersion, kind: 'Binding', metadata: { namespace, name, uid }, target };

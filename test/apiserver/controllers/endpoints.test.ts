@@ -1,0 +1,42 @@
+import { expect, test } from '@jest/globals';
+import { endpointSliceController } from '../../../apiserver/controllers/endpoints/endpoint-slices.js';
+import { endpointsController } from '../../../apiserver/controllers/endpoints/endpoints.js';
+import { reconcile } from '../../support/reconcile.js';
+import { deployment, ownedPod, service, summarize } from '../../support/workloads.js';
+
+const web = service('web');
+const backends = (count) =>
+  Array.from({ length: count }, (_, at) => {
+    const pod = ownedPod(deployment('web'), `p${at}`, { isReady: at > 0 });
+    return { ...pod, status: { ...pod.status, podIP: `10.128.${at >> 8}.${at & 255}` } };
+  });
+
+test('Endpoints are cut at 1,000 addresses, starting with unready ones', () => {
+  const [{ object }] = reconcile(endpointsController, [web, ...backends(1001)]).writes;
+  expect(object.metadata.annotations['endpoints.kubernetes.io/over-capacity']).toBe('truncated');
+  expect(object.subsets).toMatchObject([{ addresses: { length: 1000 }, notReadyAddresses: [] }]);
+});
+
+test.each([[{ selector: undefined }], [{ type: 'ExternalName' }]])(
+  'a Service with %j gets no endpoints',
+  (spec) => {
+    for (const controller of [endpointsController, endpointSliceController])
+      expect(reconcile(controller, [service('web', spec), ...backends(1)]).writes).toEqual([]);
+  },
+);
+
+test('EndpointSlices hold 100 endpoints, and a change rewrites only the slice that it affects', () => {
+  const pods = backends(250);
+  const slices = reconcile(endpointSliceController, [web, ...pods]).writes.map(
+    ({ object }, at) => ({
+      ...object,
+      metadata: { ...object.metadata, name: `s${at}` },
+    }),
+  );
+  const actionsFor = (some) =>
+    summarize(reconcile(endpointSliceController, [web, ...slices, ...some]));
+  expect(slices.map(({ endpoints }) => endpoints.length)).toEqual([100, 100, 50]);
+  expect(actionsFor(pods)).toEqual([]);
+  expect(actionsFor(pods.slice(1))).toEqual(['update s0']);
+  expect(actionsFor([])).toEqual(['update s0', 'delete s1', 'delete s2']);
+});
