@@ -18,7 +18,9 @@ import {
   indexAnnotation,
   initialNodeStatus,
   isKubeletRunning,
+  isSimulatedNode,
   kubeletIdentity,
+  nodeNameAt,
 } from './nodes.js';
 
 export const leaseNamespace = 'kube-node-lease';
@@ -77,6 +79,10 @@ export const createSurplusNodeRemover = (nodeCount: number): Reconciler =>
   reconcilerFor({
     kind: 'Node',
     identity: 'node-controller',
-    filter: ({ metadata }) => Number(metadata.annotations?.[indexAnnotation]) > nodeCount,
+    filter: (node) => {
+      const index = Number(node.metadata.annotations?.[indexAnnotation]);
+      // A user's copy of a simulated Node has the annotation too, but another name.
+      return index > nodeCount && node.metadata.name === nodeNameAt(index) && isSimulatedNode(node);
+    },
     reconcile: (node) => ({ writes: [remove(node)] }),
   });

@@ -51,8 +51,10 @@ export const podNetwork = { start: 0x0a800000, size: 2 ** 23 };
 const addressesPerNode = 1024;
 const zones = ['a', 'b', 'c'];
 
+export const nodeNameAt = (index: number): string => `node-${index}`;
+
 export function buildNode(index: number, now: string): KubeObject {
-  const name = `node-${index}`;
+  const name = nodeNameAt(index);
   const podCIDR = `${formatIpv4(podNetwork.start + index * addressesPerNode)}/22`;
   return {
     kind: 'Node',
