@@ -21,7 +21,7 @@ import {
   ttlAfterFinishedController,
 } from '../controllers/workloads/job/job.js';
 import { ingressController, ingressSeeds, loadBalancerController } from './cloud/load-balancers.js';
-import { createProvisioner, createVolumeDeleter, provisionerSeeds } from './cloud/provisioner.js';
+import { createProvisioner, provisionerSeeds, volumeDeleter } from './cloud/provisioner.js';
 import { createKubelet } from './kubelet/kubelet.js';
 import {
   createSurplusNodeRemover,
@@ -66,7 +66,7 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'persistentvolume-binder-controller', reconciler: volumeReleaser },
   { name: 'ephemeral-volume-controller', reconciler: ephemeralVolumeController },
   { name: 'volume-provisioner', reconciler: createProvisioner, seeds: provisionerSeeds },
-  { name: 'volume-provisioner', reconciler: createVolumeDeleter },
+  { name: 'volume-provisioner', reconciler: volumeDeleter },
   { name: 'horizontal-pod-autoscaler-controller', reconciler: createAutoscaler },
   { name: 'disruption-controller', reconciler: disruptionController },
   { name: 'taint-eviction-controller', reconciler: createTaintEvictionController },

@@ -1,5 +1,6 @@
 // The DefaultStorageClass and DefaultIngressClass plugins. An object that names no class gets the
 // class that is annotated as the default. If there are several, the newest wins.
+import { defaultStorageClassAnnotations, findDefaultClass } from '../../kinds/default-class.js';
 import { getOrCreateObject, isSet, getStringMap } from '../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
 import {
@@ -31,10 +32,7 @@ const rules: readonly DefaultClassRule[] = [
     field: 'storageClassName',
     old: 'volume.beta.kubernetes.io/storage-class',
     classes: { group: 'storage.k8s.io', version: 'v1', plural: 'storageclasses' },
-    defaultAnnotations: [
-      'storageclass.kubernetes.io/is-default-class',
-      'storageclass.beta.kubernetes.io/is-default-class',
-    ],
+    defaultAnnotations: defaultStorageClassAnnotations,
   },
   {
     plugin: 'DefaultIngressClass',
@@ -61,7 +59,7 @@ export const defaultStorageAndIngressClass = (
         if (Object.hasOwn(getStringMap(object, 'metadata', 'annotations'), legacyAnnotation))
           return undefined;
         const applyDefault = (found: ListerSnapshot): void => {
-          const name = findNewestDefault(defaultAnnotations, found);
+          const name = findDefaultClass(found.entries.map(metadataOf), defaultAnnotations);
           if (name !== undefined) getOrCreateObject(object, 'spec')[field] = name;
         };
         const all = listObjects(classes);
@@ -71,24 +69,3 @@ export const defaultStorageAndIngressClass = (
       },
     }),
   );
-
-/**
- * Returns the newest default class. Ties go to the first by name, because `entries` is sorted by
- * name.
- */
-function findNewestDefault(
-  defaultAnnotations: readonly string[],
-  { entries }: ListerSnapshot,
-): string | undefined {
-  const defaults = entries
-    .map(metadataOf)
-    .filter(({ annotations }) => defaultAnnotations.some((key) => annotations?.[key] === 'true'))
-    .map(({ name, creationTimestamp = '' }) => ({ name, creationTimestamp }));
-  return defaults.sort((a, b) =>
-    a.creationTimestamp < b.creationTimestamp
-      ? 1
-      : a.creationTimestamp > b.creationTimestamp
-        ? -1
-        : 0,
-  )[0]?.name;
-}

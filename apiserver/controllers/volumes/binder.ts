@@ -1,7 +1,8 @@
 // The PersistentVolume binder. It writes a volume's `claimRef` before the claim's `volumeName`, so
 // the volume's resourceVersion decides between claims that compete for it.
+import { defaultStorageClassAnnotations, findDefaultClass } from '../../kinds/default-class.js';
 import type { ClusterView, Index } from '../framework/reconcile/object-cache.js';
-import { isTerminating, keyOf, type Objects } from '../framework/reconcile/objects.js';
+import { isTerminating, keyOf } from '../framework/reconcile/objects.js';
 import {
   normalEvent,
   reconcilerFor,
@@ -32,7 +33,6 @@ import {
 
 const binder = { identity: 'persistent-volume-binder', component: 'persistentvolume-controller' };
 const bindCompletedAnnotation = 'pv.kubernetes.io/bind-completed';
-export const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
 
 const wasBound = ({ metadata }: Claim): boolean =>
   metadata.annotations?.[bindCompletedAnnotation] !== undefined;
@@ -87,11 +87,11 @@ function bind(claim: Claim, volume: Volume): Result {
   };
 }
 
-const findDefaultClass = (cluster: ClusterView): Objects['StorageClass'] | undefined =>
-  cluster
-    .list('StorageClass')
-    .filter(({ metadata }) => metadata.annotations?.[defaultClassAnnotation] === 'true')
-    .sort((a, b) => b.metadata.creationTimestamp.localeCompare(a.metadata.creationTimestamp))[0];
+const defaultClassName = (cluster: ClusterView): string | undefined =>
+  findDefaultClass(
+    cluster.list('StorageClass').map(({ metadata }) => metadata),
+    defaultStorageClassAnnotations,
+  );
 
 function findVolume(claim: Claim, cluster: ClusterView): Result {
   const { metadata, spec } = claim;
@@ -104,7 +104,7 @@ function findVolume(claim: Claim, cluster: ClusterView): Result {
     const message = 'waiting for first consumer to be created before binding';
     return { events: [normalEvent(claim, 'WaitForFirstConsumer', message)] };
   }
-  const storageClassName = spec.storageClassName ?? findDefaultClass(cluster)?.metadata.name ?? '';
+  const storageClassName = spec.storageClassName ?? defaultClassName(cluster) ?? '';
   if (storageClassName === '') {
     const message = 'no persistent volumes available for this claim and no storage class is set';
     return { events: [normalEvent(claim, 'FailedBinding', message)] };

@@ -16,7 +16,7 @@ import {
   update,
   updateStatus,
 } from '../../controllers/framework/reconcile/writes.js';
-import { defaultClassAnnotation, watchClasses } from '../../controllers/volumes/binder.js';
+import { watchClasses } from '../../controllers/volumes/binder.js';
 import {
   classOf,
   findReservedVolume,
@@ -28,6 +28,10 @@ import {
   type Claim,
   type Volume,
 } from '../../controllers/volumes/matching.js';
+import {
+  defaultStorageClassAnnotations,
+  fallbackClassAnnotation,
+} from '../../kinds/default-class.js';
 import type { SimulationSettings } from '../settings.js';
 import { grant } from './rbac.js';
 
@@ -39,7 +43,13 @@ export const provisionerSeeds: readonly KubeObject[] = [
   {
     kind: 'StorageClass',
     apiVersion: 'storage.k8s.io/v1',
-    metadata: { name: 'standard', annotations: { [defaultClassAnnotation]: 'true' } },
+    metadata: {
+      name: 'standard',
+      annotations: {
+        [defaultStorageClassAnnotations[0]]: 'true',
+        [fallbackClassAnnotation]: 'true',
+      },
+    },
     provisioner: driver,
     reclaimPolicy: 'Delete',
     allowVolumeExpansion: true,
@@ -53,6 +63,10 @@ export const provisionerSeeds: readonly KubeObject[] = [
 
 const isServed = (provisioner: string | undefined, isStrict: boolean): boolean =>
   isStrict ? provisioner === driver : provisioner !== undefined;
+
+/** Any other volume may stand for real storage, which only its own driver can resize or delete. */
+const isSimulatedVolume = (volume: Volume | undefined): volume is Volume =>
+  volume?.spec.csi?.driver === driver;
 
 const requestedCapacity = ({ spec }: Claim) => ({
   storage: spec.resources?.requests?.['storage'] ?? '0',
@@ -99,7 +113,7 @@ function provision(claim: Claim, cluster: ClusterView): Result {
 }
 
 function expand(claim: Claim, volume: Volume | undefined): Result {
-  if (volume === undefined || claim.status.phase !== 'Bound') return {};
+  if (!isSimulatedVolume(volume) || claim.status.phase !== 'Bound') return {};
   const mustGrow = isTooSmall(volume, claim);
   const capacity = mustGrow ? requestedCapacity(claim) : volume.spec.capacity;
   const onSuccess = () => normalEvent(claim, 'VolumeResizeSuccessful', 'Resize volume succeeded');
@@ -125,14 +139,13 @@ export const createProvisioner = ({ isStrict }: SimulationSettings): Reconciler 
         : expand(claim, cluster.get('PersistentVolume', undefined, claim.spec.volumeName)),
   });
 
-export const createVolumeDeleter = ({ isStrict }: SimulationSettings): Reconciler =>
-  reconcilerFor({
-    kind: 'PersistentVolume',
-    identity,
-    filter: (volume) =>
-      volume.status.phase === 'Released' &&
-      volume.spec.persistentVolumeReclaimPolicy === 'Delete' &&
-      isServed(volume.metadata.annotations?.[provisionedByAnnotation], isStrict) &&
-      !isTerminating(volume),
-    reconcile: (volume) => ({ writes: [remove(volume)] }),
-  });
+export const volumeDeleter = reconcilerFor({
+  kind: 'PersistentVolume',
+  identity,
+  filter: (volume) =>
+    volume.status.phase === 'Released' &&
+    volume.spec.persistentVolumeReclaimPolicy === 'Delete' &&
+    isSimulatedVolume(volume) &&
+    !isTerminating(volume),
+  reconcile: (volume) => ({ writes: [remove(volume)] }),
+});
