@@ -22,6 +22,7 @@ import type {
   PodBehaviorRule,
   PodFailure,
 } from './simulated-nodes/behaviors/types.js';
+import type { Controls } from './simulated-nodes/controls.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
 import {
   aClock,
@@ -117,6 +118,12 @@ export interface SettledOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/** The options of {@link Cluster.advanceTime}. */
+export interface AdvanceTimeOptions {
+  /** How long the controllers may stay busy after a timer, in real milliseconds. Default: 60000. */
+  readonly timeoutMs?: number | undefined;
+}
+
 /** A running cluster, as returned by {@link startCluster}. */
 export interface Cluster {
   /** The API server's URL, such as `https://127.0.0.1:6443`. */
@@ -170,11 +177,12 @@ export interface Cluster {
    * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines
    * and other timers fire in order, and the controllers finish their work after each. With 0, it
    * only waits for that work. `reset()` returns to the present.
-   * @throws ClusterError if `ms` is invalid, or the cluster has no simulated nodes.
+   * @throws ClusterError if `ms` is invalid, the cluster has no simulated nodes, or the
+   *   controllers are still busy after `timeoutMs`.
    * @example
    *   await cluster.advanceTime(10 * 60_000);
    */
-  advanceTime(ms: number): Promise<void>;
+  advanceTime(ms: number, options?: AdvanceTimeOptions): Promise<void>;
   /**
    * Replaces the behavior of one simulated Pod, for example to move a `manual` Pod on. Resolves
    * when the controllers have reacted. A string names a Pod in the namespace `default`.
@@ -313,18 +321,27 @@ function checkUser(user: User): void {
   if (!user.name) throw new ClusterError('a user needs a name');
 }
 
-function readSettledOptions(options: SettledOptions): { quietMs: number; timeoutMs: number } {
-  const input: unknown = options;
-  if (typeof input !== 'object' || input === null)
-    throw new ClusterError(`settled() expects an options object, not ${formatOptionValue(input)}`);
-  // The default timeout is shorter than that of test frameworks, so that its report is shown.
-  const { quietMs = 200, timeoutMs = 4000 } = options;
-  for (const [option, value] of Object.entries({ quietMs, timeoutMs }))
+/** Validates options that are all milliseconds, and fills in the defaults. */
+function readDurations<K extends string>(
+  method: string,
+  options: unknown,
+  defaults: Record<K, number>,
+): Record<K, number> {
+  if (typeof options !== 'object' || options === null)
+    throw new ClusterError(
+      `${method}() expects an options object, not ${formatOptionValue(options)}`,
+    );
+  const given = Object.entries(options).filter(
+    ([name, value]) => name in defaults && value !== undefined,
+  );
+  for (const [name, value] of given)
     if (!Number.isFinite(value) || value < 0)
-      throw new ClusterError(`${option} must be milliseconds, not ${formatOptionValue(value)}`);
-  return { quietMs, timeoutMs };
+      throw new ClusterError(`${name} must be milliseconds, not ${formatOptionValue(value)}`);
+  return { ...defaults, ...Object.fromEntries(given) };
 }
 
+/** Long enough for a rollout of several thousand Pods. */
+const idleTimeoutMs = 60_000;
 const maxAdvanceMs = 3660 * 24 * 3600_000;
 
 class LocalCluster implements Cluster {
@@ -388,32 +405,43 @@ class LocalCluster implements Cluster {
 
   async settled(options: SettledOptions = {}): Promise<void> {
     this.#checkRunning();
-    await this.#server.settled({ ...readSettledOptions(options), signal: this.#stopped.signal });
+    // The default timeout is shorter than that of test frameworks, so that its report is shown.
+    const durations = readDurations('settled', options, { quietMs: 200, timeoutMs: 4000 });
+    await this.#server.settled({ ...durations, signal: this.#stopped.signal });
   }
 
-  async advanceTime(ms: number): Promise<void> {
+  async advanceTime(ms: number, options: AdvanceTimeOptions = {}): Promise<void> {
     const simulation = this.#simulation('advanceTime');
     if (!Number.isFinite(ms) || ms < 0 || ms > maxAdvanceMs)
       throw new ClusterError(
         `advanceTime() expects milliseconds from 0 to ten years, not ${formatOptionValue(ms)}`,
       );
-    await simulation.advanceTime(ms);
+    const { timeoutMs } = readDurations('advanceTime', options, { timeoutMs: idleTimeoutMs });
+    await simulation.advanceTime(ms, () => this.#idle(timeoutMs));
   }
 
   async setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
-    await this.#simulation('setPodBehavior').controls(this.client()).setPodBehavior(pod, behavior);
+    await this.#controls('setPodBehavior').setPodBehavior(pod, behavior);
   }
 
   async failPod(pod: ObjectRef | string, failure: PodFailure = {}): Promise<void> {
-    await this.#simulation('failPod').controls(this.client()).failPod(pod, failure);
+    await this.#controls('failPod').failPod(pod, failure);
   }
 
   async stopNode(name: string): Promise<void> {
-    await this.#simulation('stopNode').controls(this.client()).setNodeStopped(name, true);
+    await this.#controls('stopNode').setNodeStopped(name, true);
   }
 
   async startNode(name: string): Promise<void> {
-    await this.#simulation('startNode').controls(this.client()).setNodeStopped(name, false);
+    await this.#controls('startNode').setNodeStopped(name, false);
+  }
+
+  #idle(timeoutMs = idleTimeoutMs): Promise<void> {
+    return this.#server.idle({ timeoutMs, signal: this.#stopped.signal });
+  }
+
+  #controls(method: string): Controls {
+    return this.#simulation(method).controls(this.client(), () => this.#idle());
   }
 
   #simulation(method: string): NonNullable<RunningServer['simulation']> {

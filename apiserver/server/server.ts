@@ -33,7 +33,7 @@ import { selectControllers } from './enabled-controllers.js';
 import { ResetPoint } from './initial-objects/reset.js';
 import type { ServerContext, ServerDeps } from './server-context.js';
 import { ShutdownStack } from './shutdown-stack.js';
-import { settle, type SettleOptions } from './settle.js';
+import { settle, waitUntilIdle, type SettleOptions, type WaitOptions } from './settle.js';
 import { hintAtSimulation } from './simulation-hint.js';
 import { openAuditLog } from './serving/audit-file.js';
 import {
@@ -80,6 +80,8 @@ export interface RunningServer {
   readonly simulation: Simulation | undefined;
   /** Resolves when the cluster is at rest. Rejects with a ClusterError on timeout. */
   settled(options: SettleOptions): Promise<void>;
+  /** Resolves when no simulated controller is busy. Rejects with a ClusterError on timeout. */
+  idle(options: WaitOptions): Promise<void>;
   /** Calls `observer` for each write request from now on. */
   observeWrites(observer: WriteObserver): void;
   /** Rejects when the store has failed and the process must exit. */
@@ -220,6 +222,7 @@ async function serve(
     captureResetPoint: () => context.inMemory && ResetPoint.take(context.inMemory, deps.caches),
     simulation,
     settled: (choice) => settle(deps, simulation, choice),
+    idle: async (choice) => simulation && waitUntilIdle(deps, simulation, choice),
     observeWrites: (observer) => deps.writeObservers?.add(observer),
     failed: context.failed,
     removed: context.removed,

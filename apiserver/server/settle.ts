@@ -7,10 +7,13 @@ import type { Simulation } from '../simulated-nodes/simulation.js';
 import { ClusterError } from './cluster-error.js';
 import { keepProcessAlive } from './keep-process-alive.js';
 
-export interface SettleOptions {
-  readonly quietMs: number;
+export interface WaitOptions {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
+}
+
+export interface SettleOptions extends WaitOptions {
+  readonly quietMs: number;
 }
 
 /**
@@ -20,6 +23,8 @@ export interface SettleOptions {
 const quietSteps = 10;
 const maxReportLines = 10;
 const maxNames = 3;
+/** For how long writes are recorded to explain why the controllers are still busy. */
+const sampleMs = 250;
 
 /** @throws ClusterError on timeout, with a report of the recent writes and the pending work. */
 export async function settle(
@@ -29,20 +34,12 @@ export async function settle(
 ): Promise<void> {
   const activity = new Activity(rest);
   const startMs = systemClock.monotonic();
-  const pendingWork = (withinMs: number): string[] => {
-    const { busy = [], timers = [] } = simulation?.pendingWork(withinMs) ?? {};
-    return [
-      ...[...activity.inFlight].map((call) => `in progress: ${describeWrite(call)}`),
-      ...[...new Set(busy)].map((name) => `busy: ${name}`),
-      ...timers.slice(0, maxReportLines).map(({ label }) => `due: ${label}`),
-    ];
-  };
   try {
     for (let steps = 0; steps < quietSteps;) {
       const { changeCount } = activity;
       await keepProcessAlive(sleep(systemClock, quietMs / quietSteps));
       signal?.throwIfAborted();
-      const pending = pendingWork(quietMs);
+      const pending = describePendingWork(activity, simulation, quietMs);
       steps = activity.changeCount === changeCount && pending.length === 0 ? steps + 1 : 0;
       if (steps === 0 && systemClock.monotonic() - startMs >= timeoutMs) {
         const lines = [...activity.summarize(), ...pending.slice(0, maxReportLines)];
@@ -53,6 +50,51 @@ export async function settle(
   } finally {
     activity.stop();
   }
+}
+
+/**
+ * Waits until the simulated controllers have reacted to all earlier writes.
+ * @throws ClusterError on timeout, as when two controllers keep undoing each other's writes.
+ */
+export async function waitUntilIdle(
+  rest: RestDeps,
+  simulation: Simulation,
+  { timeoutMs, signal }: WaitOptions,
+): Promise<void> {
+  signal?.throwIfAborted();
+  const timer = new AbortController();
+  const stopTimer = (): void => {
+    timer.abort();
+  };
+  signal?.addEventListener('abort', stopTimer);
+  const isIdle = await Promise.race([
+    simulation.idle().then(() => true),
+    sleep(systemClock, timeoutMs, timer.signal).then(() => false),
+  ]).finally(() => {
+    signal?.removeEventListener('abort', stopTimer);
+    stopTimer();
+  });
+  signal?.throwIfAborted();
+  if (isIdle) return;
+  const activity = new Activity(rest);
+  await keepProcessAlive(sleep(systemClock, sampleMs, signal));
+  activity.stop();
+  const pending = describePendingWork(activity, simulation, 0).slice(0, maxReportLines);
+  const heading = `the simulated controllers were still busy after ${timeoutMs / 1000} s`;
+  throw new ClusterError([heading, ...activity.summarize(), ...pending].join('\n  '));
+}
+
+function describePendingWork(
+  { inFlight }: Activity,
+  simulation: Simulation | undefined,
+  withinMs: number,
+): string[] {
+  const { busy = [], timers = [] } = simulation?.pendingWork(withinMs) ?? {};
+  return [
+    ...[...inFlight].map((call) => `in progress: ${describeWrite(call)}`),
+    ...[...new Set(busy)].map((name) => `busy: ${name}`),
+    ...timers.slice(0, maxReportLines).map(({ label }) => `due: ${label}`),
+  ];
 }
 
 function describeWrite({ verb, resource, subresource, user, query, userAgent }: RestRequest) {

@@ -76,10 +76,10 @@ export class Simulation implements SimulationHooks {
   readonly readMetrics: SimulationHooks['readMetrics'] = (rest, call) =>
     readMetrics(rest, call, this.settings.podUsage);
 
-  /** Returns the calls that change Pods and Nodes through `client`. */
-  controls(client: LocalClient): Controls {
+  /** Returns the calls that change Pods and Nodes through `client`, and then await `idle`. */
+  controls(client: LocalClient, idle: () => Promise<void>): Controls {
     const { settings, clock } = this;
-    return new Controls({ client, settings, nowMs: () => clock.now(), idle: () => this.idle() });
+    return new Controls({ client, settings, nowMs: () => clock.now(), idle });
   }
 
   start(deps: SimulationDeps): void {
@@ -164,17 +164,17 @@ export class Simulation implements SimulationHooks {
     return { busy: this.#runner?.busyControllers ?? [], timers };
   }
 
-  /** Moves the clock from timer to timer, and lets the controllers finish their work at each. */
-  async advanceTime(ms: number): Promise<void> {
+  /** Moves the clock from timer to timer. At each, `idle` waits for the controllers' work. */
+  async advanceTime(ms: number, idle: () => Promise<void>): Promise<void> {
     const { clock } = this;
-    await this.idle();
+    await idle();
     for (let leftMs = ms; leftMs > 0;) {
       const untilNextMs = (clock.nextTimer?.atMs ?? Infinity) - clock.now();
       // A minimum step ends the loop even if a timer keeps being set to the present.
       const stepMs = Math.min(leftMs, Math.max(untilNextMs, 1));
       leftMs -= stepMs;
       clock.advance(stepMs);
-      await this.idle();
+      await idle();
     }
   }
 }

@@ -14,6 +14,7 @@ import { KubeconfigFile } from '../../apiserver/server/certs/kubeconfig-file.js'
 import { ClusterError } from '../../apiserver/server/cluster-error.js';
 import { keepProcessAlive } from '../../apiserver/server/keep-process-alive.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
+import type { WaitOptions } from '../../apiserver/server/settle.js';
 import { ApiClient } from '../client/api-client.js';
 import { parseClientArguments, splitShorthands } from '../client/flags.js';
 import { loadManifests, type ManifestSet } from '../client/manifests.js';
@@ -110,9 +111,15 @@ async function run(context: TryContext): Promise<Report> {
     const options = { kubeconfigPath, interrupted, redirectsOutput: flags.output === 'json' };
     command = { args, exitCode: await runCommand(args, options) };
   } else if (args.length > 0) process.stderr.write('frontdesk: skipping the command\n');
-  errors.push(...(await settle(context)));
+  const unsettled = await settle(context);
   await forgetMissing(created, client);
-  const workloads = await waitForWorkloads(context, created);
+  const waited = await waitForWorkloads(
+    context,
+    created,
+    unsettled.length > 0 ? 0 : maxSimulatedMs,
+  );
+  const { workloads } = waited;
+  errors.push(...unsettled, ...waited.errors);
   const ok =
     errors.length === 0 && (command?.exitCode ?? 0) === 0 && workloads.every(({ ready }) => ready);
   return { ok, note, command, errors, objects: [...created.values()], workloads };
@@ -143,11 +150,10 @@ async function applyManifests(context: TryContext): Promise<string[]> {
   return errors;
 }
 
-/** Resolves to the report of a cluster that does not settle, or else to an empty list. */
-async function settle({ server, flags, interrupted }: TryContext): Promise<string[]> {
+/** Resolves to the report of a wait that timed out, or else to an empty list. */
+async function reportTimeout(waiting: Promise<void>): Promise<string[]> {
   try {
-    const timeoutMs = requireFlag(flags, 'timeout');
-    await server.settled({ quietMs, timeoutMs, signal: interrupted });
+    await waiting;
     return [];
   } catch (error) {
     if (error instanceof ClusterError) return [error.message];
@@ -155,12 +161,23 @@ async function settle({ server, flags, interrupted }: TryContext): Promise<strin
   }
 }
 
+const waitOptionsOf = ({ flags, interrupted }: TryContext): WaitOptions => ({
+  timeoutMs: requireFlag(flags, 'timeout'),
+  signal: interrupted,
+});
+
+const settle = (context: TryContext): Promise<string[]> =>
+  reportTimeout(context.server.settled({ quietMs, ...waitOptionsOf(context) }));
+
 /** Skips ahead in simulated time while a workload is not ready and a timer could change that. */
 async function waitForWorkloads(
-  { server, interrupted }: TryContext,
+  context: TryContext,
   created: ReadonlyMap<string, CreatedObject>,
-): Promise<Report['workloads']> {
+  maxMs: number,
+): Promise<Pick<Report, 'workloads' | 'errors'>> {
+  const { server, interrupted } = context;
   const { simulation } = server;
+  const idle = (): Promise<void> => server.idle(waitOptionsOf(context));
   const results = new Map<string, CreatedObject & Readiness>();
   for (let elapsedMs = 0; ;) {
     interrupted.throwIfAborted();
@@ -170,12 +187,14 @@ async function waitForWorkloads(
       const readiness = results.get(uid)?.ready === true ? undefined : workloads.readinessOf(uid);
       if (readiness !== undefined) results.set(uid, { ...object, ...readiness });
     }
-    const leftMs = maxSimulatedMs - elapsedMs;
+    const leftMs = maxMs - elapsedMs;
     const all = [...results.values()];
-    if (simulation === undefined || leftMs === 0 || all.every(({ ready }) => ready)) return all;
-    if (simulation.pendingWork(leftMs).timers.length === 0) return all;
+    const isDone = leftMs === 0 || all.every(({ ready }) => ready);
+    if (simulation === undefined || isDone || simulation.pendingWork(leftMs).timers.length === 0)
+      return { workloads: all, errors: [] };
     const stepMs = Math.min(leftMs, elapsedMs + 5000);
-    await simulation.advanceTime(stepMs);
+    const errors = await reportTimeout(simulation.advanceTime(stepMs, idle));
+    if (errors.length > 0) return { workloads: all, errors };
     elapsedMs += stepMs;
   }
 }

@@ -3,8 +3,9 @@ import { describe, expect, it } from '@jest/globals';
 import { startCluster } from '../../../apiserver/index.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
+import { start } from '../../support/cluster-in-process.js';
 import { pod, simulatedCluster } from '../../support/reconcile.js';
-import { deployment } from '../../support/workloads.js';
+import { deployment, podTemplate, replicaSet } from '../../support/workloads.js';
 
 const configMap = (name) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
 
@@ -78,5 +79,31 @@ describe('settled() with simulated nodes', () => {
     await expect(cluster.settled({ quietMs: 11_000, timeoutMs: 0 })).rejects.toThrow(
       'due: kubelet default/broken',
     );
+  });
+});
+
+describe('advanceTime() while two controllers undo each other', () => {
+  /** The ReplicaSet replaces each Pod that the taint evicts. */
+  async function startLoop() {
+    const cluster = await start({ simulatedNodes: 1 });
+    const node = { apiVersion: 'v1', kind: 'Node', name: 'node-1' };
+    await cluster.client().patch(node, { spec: { taints: [{ key: 'a', effect: 'NoExecute' }] } });
+    const template = podTemplate('web', { nodeName: 'node-1' });
+    await cluster.client().create(replicaSet('web', { template }));
+    return cluster;
+  }
+
+  it('times out, and names the writers', async () => {
+    const cluster = await startLoop();
+    await expect(cluster.advanceTime(1000, { timeoutMs: 50 })).rejects.toThrow(
+      /^the simulated controllers were still busy after 0.05 s\n[^]* x create Pod by .*replicaset-controller/,
+    );
+  });
+
+  it('rejects when the cluster stops', async () => {
+    const cluster = await startLoop();
+    const advancing = expect(cluster.advanceTime(1000)).rejects.toThrow('the cluster is stopped');
+    await cluster.stop();
+    await advancing;
   });
 });
