@@ -72,7 +72,7 @@ export const replicationAndQuorum: Lesson = {
         'It fails too. The member has a copy of the data, but without a quorum it cannot know that the copy is current.',
     },
     {
-      before: 'Restart both members.',
+      before: 'Restart both members. They take several seconds to start and elect a leader.',
       command: 'frontdesk learn heal',
       control: { type: 'heal', member: 'all' },
       until: { type: 'member', state: 'running', unhealthy: 0 },
@@ -80,7 +80,7 @@ export const replicationAndQuorum: Lesson = {
         'With a quorum, the cluster has a leader again, and the leader replicates the entries that a member missed.',
     },
     {
-      before: 'Check which of the three writes were stored.',
+      before: 'Check which of the three writes were stored. If there is no leader yet, try again.',
       command: 'kubectl get configmaps',
       until: { type: 'response', verb: 'list', plural: 'configmaps', code: 200 },
       after:
