@@ -167,7 +167,7 @@ export interface Cluster {
   /**
    * Resolves when nothing has been written for `quietMs` and no simulated work is due within that
    * time. Lease renewals and writes that change nothing do not count. It needs no simulated nodes.
-   * @throws ClusterError on timeout, with a report of who keeps writing what.
+   * @throws ClusterError on timeout, with a report of the writers and the objects that they change.
    * @example
    *   await cluster.client().create(website);
    *   await cluster.settled();

@@ -13,9 +13,11 @@ import {
   normalEvent,
   reconcilerFor,
   watch,
+  watchChanges,
   type Reconciler,
 } from '../controllers/framework/reconcile/reconciler.js';
 import { patch, remove, type Write } from '../controllers/framework/reconcile/writes.js';
+import { isSimulatedNode } from './nodes.js';
 
 type Taint = NonNullable<Node['spec']['taints']>[number];
 
@@ -88,7 +90,7 @@ export function createTaintEvictionController(): Reconciler {
 const evictionEvent = (pod: Pod) =>
   normalEvent(pod, 'TaintManagerEviction', `Marking for deletion Pod ${keyOf(pod)}`);
 
-/** A Pod may be created before its Node, so one that has never started gets this much time. */
+/** A Pod may be created before its Node, and a real kubelet may register its Node again. */
 const missingNodeGraceMs = 40_000;
 
 const isOutOfService = ({ spec, status }: Node): boolean =>
@@ -105,30 +107,42 @@ function forceDelete(pods: readonly Pod[], statusOf: (pod: Pod) => Pod['status']
 }
 
 /** Deletes the Pods whose termination no kubelet will confirm. */
-export const podGarbageCollector = reconcilerFor({
-  kind: 'Node',
-  identity: 'pod-garbage-collector',
-  watches: [
-    watch('Pod', ({ spec: { nodeName } }, cluster) => {
-      if (nodeName === undefined) return [];
-      const node = cluster.get('Node', undefined, nodeName);
-      return node === undefined || isOutOfService(node) ? [nodeName] : [];
-    }),
-  ],
-  reconcile: (node, { cluster }) => {
-    const pods = isOutOfService(node) ? cluster.podsOnNode(node.metadata.name) : [];
-    return { writes: forceDelete(pods.filter(isTerminating), () => ({})) };
-  },
-  reconcileMissing: ({ name }, { cluster, nowMs, now }) => {
-    const deleteAtMs = ({ metadata, status }: Pod): number =>
-      status.startTime ? nowMs : Date.parse(metadata.creationTimestamp) + missingNodeGraceMs;
-    const pods = cluster.podsOnNode(name);
-    return {
-      writes: forceDelete(
-        pods.filter((pod) => deleteAtMs(pod) <= nowMs),
-        (pod) => markDisrupted(pod, 'DeletionByPodGC', 'PodGC: node no longer exists', now),
-      ),
-      requeueAtMs: Math.min(...pods.map(deleteAtMs).filter((atMs) => atMs > nowMs)),
-    };
-  },
-});
+export function createPodGarbageCollector(): Reconciler {
+  /** When to delete the started Pods of each missing Node. A simulated Node has no grace period. */
+  const deadlines = new Map<string, number>();
+  return reconcilerFor({
+    kind: 'Node',
+    identity: 'pod-garbage-collector',
+    watches: [
+      watchChanges('Node', (before, after) => {
+        if (after !== undefined) deadlines.delete(after.metadata.name);
+        else if (isSimulatedNode(before)) deadlines.set(before.metadata.name, -Infinity);
+        return [];
+      }),
+      watch('Pod', ({ spec: { nodeName } }, cluster) => {
+        if (nodeName === undefined) return [];
+        const node = cluster.get('Node', undefined, nodeName);
+        return node === undefined || isOutOfService(node) ? [nodeName] : [];
+      }),
+    ],
+    reconcile: (node, { cluster }) => {
+      const pods = isOutOfService(node) ? cluster.podsOnNode(node.metadata.name) : [];
+      return { writes: forceDelete(pods.filter(isTerminating), () => ({})) };
+    },
+    reconcileMissing: ({ name }, { cluster, nowMs, now }) => {
+      const pods = cluster.podsOnNode(name);
+      const deadlineMs = deadlines.get(name) ?? nowMs + missingNodeGraceMs;
+      if (pods.length === 0) deadlines.delete(name);
+      else deadlines.set(name, deadlineMs);
+      const deleteAtMs = ({ metadata, status }: Pod): number =>
+        status.startTime ? deadlineMs : Date.parse(metadata.creationTimestamp) + missingNodeGraceMs;
+      return {
+        writes: forceDelete(
+          pods.filter((pod) => deleteAtMs(pod) <= nowMs),
+          (pod) => markDisrupted(pod, 'DeletionByPodGC', 'PodGC: node no longer exists', now),
+        ),
+        requeueAtMs: Math.min(...pods.map(deleteAtMs).filter((atMs) => atMs > nowMs)),
+      };
+    },
+  });
+}

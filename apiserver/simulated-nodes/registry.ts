@@ -29,7 +29,7 @@ import {
   nodeStatusReporter,
 } from './node-heartbeat.js';
 import { nodeLifecycleController } from './node-lifecycle.js';
-import { createTaintEvictionController, podGarbageCollector } from './pod-eviction.js';
+import { createPodGarbageCollector, createTaintEvictionController } from './pod-eviction.js';
 import { createScheduler } from './scheduler/scheduler.js';
 import type { SimulationSettings } from './settings.js';
 
@@ -70,5 +70,5 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'horizontal-pod-autoscaler-controller', reconciler: createAutoscaler },
   { name: 'disruption-controller', reconciler: disruptionController },
   { name: 'taint-eviction-controller', reconciler: createTaintEvictionController },
-  { name: 'pod-garbage-collector-controller', reconciler: podGarbageCollector },
+  { name: 'pod-garbage-collector-controller', reconciler: createPodGarbageCollector },
 ];

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createSurplusNodeRemover } from '../../../apiserver/simulated-nodes/node-heartbeat.js';
 import { buildNode } from '../../../apiserver/simulated-nodes/nodes.js';
 import { start } from '../../support/cluster-in-process.js';
-import { reconcile, simulatedCluster, timeAt } from '../../support/reconcile.js';
+import { pod, reconcile, simulatedCluster, timeAt } from '../../support/reconcile.js';
 import { claim, summarize, volume } from '../../support/workloads.js';
 
 const storageClass = (name, metadata = {}) => ({
@@ -65,4 +65,29 @@ it("prefers the user's default StorageClass to the simulated one", async () => {
     .create({ ...standard, metadata: { ...standard.metadata, resourceVersion: undefined } });
   await cluster.advanceTime(0);
   expect((await cluster.client().create(claim('data'))).spec.storageClassName).toBe('zfs');
+});
+
+describe('a running Pod on a Node that is not simulated', () => {
+  const cluster = simulatedCluster();
+  const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'metal' } };
+  const web = pod('web', { nodeName: 'metal' });
+
+  it('survives if its Node registers again within 40 seconds', async () => {
+    const client = cluster.client();
+    await client.create(node);
+    await client.create(web);
+    const status = { phase: 'Running', startTime: timeAt(0) };
+    await client.patch(web, { status }, { subresource: 'status' });
+    await cluster.advanceTime(60_000);
+    await client.delete(node);
+    await cluster.advanceTime(30_000);
+    await client.create(node);
+    await cluster.advanceTime(60_000);
+    await client.delete(node);
+    await cluster.advanceTime(30_000);
+    expect((await client.get(web)).status.phase).toBe('Running');
+
+    await cluster.advanceTime(15_000);
+    await expect(client.get(web)).rejects.toMatchObject({ code: 404 });
+  });
 });
