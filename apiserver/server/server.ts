@@ -186,6 +186,7 @@ async function serve(
 ): Promise<RunningServer> {
   const { lifetime, simulation } = context;
   const { signal } = lifetime;
+  const { keyRoot } = config;
   const pki = await openOwnPki(config);
   const { bootstrapTokens, ...authentication } = await openAuthentication(config, context, pki);
   const authorizers = await openAuthorizers(config.authorization, { ...context, signal });
@@ -230,10 +231,7 @@ async function serve(
     recorded,
     link,
     openConsole: (choice) =>
-      openConsole({
-        ...{ ...choice, context, access, deps, link, kubeconfigPath },
-        keyRoot: config.keyRoot,
-      }),
+      openConsole({ ...choice, context, access, deps, link, kubeconfigPath, keyRoot }),
     requestsSince: (sinceMs) => metrics.recent.namesSince(sinceMs),
     stop: async () => {
       state.isStopping = true;
