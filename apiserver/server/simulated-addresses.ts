@@ -72,10 +72,12 @@ async function selectsOnlySimulatedPods(list: EntryLister, service: KubeObject):
   const otherNodes = (await listCore(list, 'nodes')).filter((node) => !isSimulatedNode(node));
   if (otherNodes.length === 0) return true;
   const names = new Set(otherNodes.map(({ name }) => name));
-  return !(await listCore(list, 'pods', service.metadata.namespace)).some(
-    (pod) =>
-      selector.every(([key, value]) => pod.labels[key] === value) &&
-      names.has(getString(pod.read(), 'spec', 'nodeName')),
+  const pods = (await listCore(list, 'pods', service.metadata.namespace)).filter((pod) =>
+    selector.every(([key, value]) => pod.labels[key] === value),
+  );
+  // Without Pods, the webhook may be a real one that is down, and its failurePolicy must apply.
+  return (
+    pods.length > 0 && !pods.some((pod) => names.has(getString(pod.read(), 'spec', 'nodeName')))
   );
 }
 

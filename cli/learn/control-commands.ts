@@ -2,8 +2,10 @@
 // `frontdesk learn`. Its console URL and session cookie are read from a file next to $KUBECONFIG.
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../apiserver/flags/config.js';
 import { breakpoints, type Fault, type ControlCommand } from '../../apiserver/console/events.js';
+import { ApiClient } from '../client/api-client.js';
 
 interface ConsoleAddress {
   readonly url: string;
@@ -68,7 +70,31 @@ export async function runControlCommand([
   const commands = (takes === 'nothing' ? [''] : args).map(command);
   const address = await readConsoleAddress();
   for (const each of commands) process.stdout.write(`${await sendCommand(address, each)}\n`);
+  if (name === 'heal' && args.includes('all')) await waitForLeader();
   return 0;
+}
+
+const maxLeaderWaitMs = 30_000;
+const retryMs = 200;
+
+/** Waits until the server is ready, so that the learner's next command finds a leader. */
+async function waitForLeader(): Promise<void> {
+  const client = await ApiClient.open(undefined);
+  const deadlineMs = Date.now() + maxLeaderWaitMs;
+  try {
+    for (;;) {
+      try {
+        await client.send({ path: '/readyz' });
+        return;
+      } catch (cause) {
+        if (Date.now() >= deadlineMs)
+          throw new Error('the members have not elected a leader yet', { cause });
+        await sleep(retryMs);
+      }
+    }
+  } finally {
+    client.close();
+  }
 }
 
 async function readConsoleAddress(): Promise<ConsoleAddress> {

@@ -187,8 +187,17 @@ describe('serve', () => {
     const args = ['apiserver', '--etcd-servers=http://127.0.0.1:1', '--secure-port=0'];
     const child = spawn(process.execPath, [main, ...args, `--data-dir=${join(dir, 'api')}`]);
     const ended = once(child, 'close');
-    const [line] = (await Promise.race([once(child.stderr, 'data'), ended])) as unknown[];
-    expect(String(line)).toContain('etcd cannot be reached yet');
+    const message = 'etcd cannot be reached yet';
+    let log = '';
+    // A busy machine may log another warning first.
+    const logged = new Promise<void>((resolve) => {
+      child.stderr.on('data', (chunk) => {
+        log += String(chunk);
+        if (log.includes(message)) resolve();
+      });
+    });
+    await Promise.race([logged, ended]);
+    expect(log).toContain(message);
     child.kill('SIGTERM');
     expect(await ended).toEqual([0, null]);
   });

@@ -7,7 +7,8 @@ it.each(['scripts/build-lesson-docs.mjs', 'scripts/build-reference-docs.mjs'])(
   'the pages that %s generates are up to date',
   async (script) => {
     const check = promisify(execFile)(process.execPath, [script, '--check'], { cwd: root });
-    await expect(check).resolves.toEqual({ stdout: '', stderr: '' });
+    // An outdated page makes the script fail. A busy machine only makes its server log a warning.
+    await expect(check).resolves.toMatchObject({ stdout: '' });
   },
   120_000,
 );

@@ -39,7 +39,9 @@ export const loadBalancerController = reconcilerFor({
     addressesOf(service).length === 0 &&
     !isTerminating(service),
   reconcile: (service, { cluster }) => {
-    const ip = service.spec.loadBalancerIP ?? findFreeIp(cluster);
+    // Webhooks at a load balancer's address are skipped, so a Service must not claim a real one.
+    const { loadBalancerIP = '' } = service.spec;
+    const ip = /^10\.126\.\d+\.\d+$/.test(loadBalancerIP) ? loadBalancerIP : findFreeIp(cluster);
     const onFailure = ({ message }: { message: string }) =>
       warningEvent(service, 'SyncLoadBalancerFailed', `Error syncing load balancer: ${message}`);
     if (ip === undefined) return { events: [onFailure({ message: 'no address is free' })] };

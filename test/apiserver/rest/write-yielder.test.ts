@@ -148,11 +148,12 @@ describe('an eviction', () => {
       });
     };
     const withoutBudgets = await evict('a');
-    for (let index = 0; index < 2_000; index++) {
+    for (let index = 0; index < 3_000; index++) {
       const spec = { minAvailable: 1, selector: { matchLabels: { app: `app-${index}` } } };
       const body = { metadata: { name: `budget-${index}` }, spec };
       await fixture.create({ resource: 'poddisruptionbudgets', group: 'policy', body });
     }
-    expect((await evict('b')) - withoutBudgets).toBeGreaterThanOrEqual(3);
+    // The scheduler's budget admits 1,000 items at a time.
+    expect((await evict('b')) - withoutBudgets).toBeGreaterThanOrEqual(2);
   });
 });

@@ -158,6 +158,11 @@ describe('webhooks with simulated nodes', () => {
     ['does not exist', [], 'service "hook" not found'],
     ['has no selector and no endpoints', [service()], 'no endpoints available'],
     [
+      'selects no Pod, and another kind of Node exists',
+      [node({}), selecting],
+      'no endpoints available',
+    ],
+    [
       'selects a Pod on another kind of Node',
       [node({}), selecting, hookPod({ nodeName: 'extra' })],
       'no endpoints available',

@@ -229,3 +229,17 @@ test('an autoscaler scales a busy Deployment to its maximum', async () => {
     conditions: [{ status: 'True' }, { reason: 'ValidMetricFound' }, { reason: 'TooManyReplicas' }],
   });
 });
+
+test.each([
+  ['10.126.3.4', '10.126.3.4'],
+  ['192.0.2.7', '10.126.0.2'],
+])('a Service that asks for the loadBalancerIP %s gets %s', async (loadBalancerIP, expected) => {
+  const spec = { type: 'LoadBalancer', ports: [{ port: 80 }], loadBalancerIP };
+  const [{ status }] = await create({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'web' },
+    spec,
+  });
+  expect(status.loadBalancer.ingress[0].ip).toBe(expected);
+});

@@ -63,5 +63,6 @@ it('yields to the event loop between long unauthenticated tokens', async () => {
   let iterations = 0;
   for (; left > 0; iterations++) await setImmediate();
   await Promise.all(attempts);
-  expect(iterations).toBeGreaterThanOrEqual(attempts.length - 1);
+  // The scheduler's budget admits about three of these tokens at a time.
+  expect(iterations).toBeGreaterThanOrEqual(5);
 });
