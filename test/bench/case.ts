@@ -19,6 +19,8 @@ export interface Case {
   readonly isOptional?: boolean;
   /** Default: frontdesk and the real server. */
   readonly targets?: readonly Target['kind'][];
+  /** The case uses a feature that earlier builds may lack, so it ignores --against. */
+  readonly needsCurrentBuild?: boolean;
   /** The case is skipped unless these programs are on PATH. */
   readonly programs?: readonly string[];
   /** Additional flags for the server. */

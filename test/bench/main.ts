@@ -91,7 +91,10 @@ function selectTargets({ servers, against = [], variant = [], profile }: Options
 /** Alternates between the targets, so that a change in the machine's speed affects all of them. */
 async function runCase(benchCase: Case, rounds: number, scale: Scale): Promise<void> {
   const { name, flags = [], targets: kinds = ['frontdesk', 'real'] } = benchCase;
-  const order = targets.filter(({ kind }) => kinds.includes(kind));
+  const order = targets.filter(
+    ({ kind, isCurrentBuild }) =>
+      kinds.includes(kind) && (isCurrentBuild || !benchCase.needsCurrentBuild),
+  );
   const prepared = new Map<Target, { server: Server; run: () => Promise<Measurement[]> }>();
   const prepare = async (target: Target): Promise<void> => {
     const server = await Server.start(target, name, flags);

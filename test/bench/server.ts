@@ -14,6 +14,7 @@ import { Client, tokens } from './client.js';
 export interface Target {
   readonly name: string;
   readonly kind: 'frontdesk' | 'real' | 'bare';
+  readonly isCurrentBuild?: boolean;
   readonly version: string;
   /** Where to write the CPU profiles of measured intervals. */
   readonly profileDirectory?: string | undefined;

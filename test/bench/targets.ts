@@ -44,7 +44,8 @@ function frontdeskAt(directory: string, version: string, options: BuildOptions):
 
 export function currentBuild(options: BuildOptions): Target {
   const commit = git('describe', '--always', '--dirty', '--exclude=*');
-  return frontdeskAt(root, ['frontdesk', commit, ...(options.flags ?? [])].join(' '), options);
+  const version = ['frontdesk', commit, ...(options.flags ?? [])].join(' ');
+  return { ...frontdeskAt(root, version, options), isCurrentBuild: true };
 }
 
 /** Accepts a built checkout, or a commit, which is built once and cached. */

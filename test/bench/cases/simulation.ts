@@ -49,6 +49,7 @@ async function measureRollout(server: Server, replicas: number) {
 export const simulation: Case = {
   name: 'simulation',
   targets: ['frontdesk'],
+  needsCurrentBuild: true,
   flags: ['--simulated-nodes=10'],
   needsNewServer: true,
   defaultRounds: 2,
@@ -85,6 +86,7 @@ export const simulationScaling: Case = {
   name: 'simulation-scaling',
   isOptional: true,
   targets: ['frontdesk'],
+  needsCurrentBuild: true,
   flags: scalingFlags,
   needsNewServer: true,
   defaultRounds: 1,
