@@ -1,5 +1,5 @@
 // Rejects an invalid behavior annotation on a Pod or a Pod template, so that the client sees the
-// error when it applies the manifest.
+// error when it applies the manifest. Warns about one on the workload itself, which has no effect.
 import type { AdmissionPlugin } from '../../admission/chain.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
@@ -23,9 +23,15 @@ const podPaths = new Map<string, readonly string[]>([
 
 export const podBehaviorAdmission: AdmissionPlugin = {
   name: 'PodBehavior',
-  validate: ({ resource, object, oldObject, name }) => {
+  validate: ({ resource, object, oldObject, name, warn }) => {
     const path = resource.isCustom === true ? undefined : podPaths.get(resource.kind);
     if (path === undefined) return;
+    const own = ['metadata', 'annotations', behaviorAnnotation];
+    const isAdded = valueAt(object, own) !== undefined && valueAt(oldObject, own) === undefined;
+    if (isAdded && valueAt(object, [...path, ...own]) === undefined) {
+      const expected = [...path, 'metadata', 'annotations'].join('.');
+      warn(`${behaviorAnnotation} has no effect on a ${resource.kind}: move it to ${expected}`);
+    }
     for (const annotation of [behaviorAnnotation, overrideAnnotation]) {
       const field = [...path, 'metadata', 'annotations'];
       const text = valueAt(object, [...field, annotation]);

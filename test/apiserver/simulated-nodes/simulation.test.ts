@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { get } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { podBehaviorAdmission } from '../../../apiserver/simulated-nodes/behaviors/admission.js';
 import { credentialsOf, start } from '../../support/cluster-in-process.js';
 import { eventsOf, pod, simulatedCluster } from '../../support/reconcile.js';
 
@@ -190,6 +191,28 @@ describe('simulated Pods', () => {
     await cluster.advanceTime(0);
     for (const kind of ['Pod', 'Event'])
       expect((await cluster.client().list({ apiVersion: 'v1', kind })).items).toEqual([]);
+  });
+});
+
+describe('the PodBehavior admission plugin', () => {
+  const annotated = { metadata: { annotations: { 'frontdesk.test/behavior': 'fail' } } };
+  const warningsFor = (kind, object, oldObject?) => {
+    const warnings = [];
+    const warn = (message) => warnings.push(message);
+    podBehaviorAdmission.validate({ resource: { kind }, object, oldObject, warn });
+    return warnings;
+  };
+
+  it('warns when the annotation is added to a workload instead of its template', () => {
+    expect(warningsFor('Deployment', annotated)).toEqual([
+      'frontdesk.test/behavior has no effect on a Deployment: move it to spec.template.metadata.annotations',
+    ]);
+  });
+
+  it('does not warn about a Pod, an annotated template or an unrelated update', () => {
+    expect(warningsFor('Pod', annotated)).toEqual([]);
+    expect(warningsFor('Job', { ...annotated, spec: { template: annotated } })).toEqual([]);
+    expect(warningsFor('Deployment', annotated, annotated)).toEqual([]);
   });
 });
 
