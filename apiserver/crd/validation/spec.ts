@@ -1,6 +1,6 @@
-// Validates a CRD's spec, with the rules and messages of apiextensions-apiserver. Upstream first
-// hoists fields that all versions share to the top of the spec, which shows in error paths: the
-// schema of a single version is reported at `spec.validation.openAPIV3Schema`.
+// CRD validation, with the rules and messages of apiextensions-apiserver. Upstream first hoists
+// fields that all versions share to the top of the spec, which shows in error paths: the schema of
+// a single version is reported at `spec.validation.openAPIV3Schema`.
 import {
   unsupported,
   invalid,
