@@ -22,7 +22,7 @@ export const deploymentToPods: Lesson = {
         { type: 'put', plural: 'pods', version: 3, times: 2 },
       ],
       after:
-        'The Deployment controller saw your write on its watch, and created a ReplicaSet, which keeps a number of Pods in existence. Each Pod was then written three times: the ReplicaSet controller created it, the scheduler assigned it to the node, and the node’s kubelet reported it ready. These writes are dots in the row of other keys. Click a dot to see its key.',
+        'The Deployment controller saw your write on its watch, and created a ReplicaSet, which keeps a number of Pods in existence. Each Pod was then written three times: the ReplicaSet controller created it, the scheduler assigned it to the node, and the node’s kubelet reported it ready. The rows of the key-value store show these writes in order.',
     },
     {
       before: 'Show who changed the Deployment.',

@@ -19,6 +19,7 @@ export const lookAheadMs = 120;
 const busyMs = 2500;
 const quietDwellSeconds = 0.7;
 const announcementSeconds = 3;
+const workloadKey = /^\/registry\/(?:deployments|replicasets|pods)\//;
 
 export class PlaybackScheduler {
   readonly eventStore: EventStore;
@@ -97,6 +98,7 @@ export class PlaybackScheduler {
         this.#onLogEvent(event);
         return;
       case 'changed':
+        this.#showWorkloadKeys(event);
         if (!this.eventStore.hasLog)
           this.#onColumnApplied(this.eventStore.placeOfRevision(event.revision));
         return;
@@ -128,6 +130,12 @@ export class PlaybackScheduler {
       default:
         this.#requestNarrator.handleEvent(event);
     }
+  }
+
+  /** Gives rows to the objects that controllers write for a Deployment. Such writes have no `id`. */
+  #showWorkloadKeys({ id, changes }: Extract<ConsoleEvent, { type: 'changed' }>): void {
+    if (id !== undefined || this.#isBusy) return;
+    for (const { key } of changes) if (workloadKey.test(key)) this.#cursor.touch(key);
   }
 
   /** Announces a compaction once, although every member reports it. */
