@@ -152,7 +152,7 @@ it('ships NOTICE and the license of every bundled package', async () => {
       licenses,
     );
     expect(`${name}: ${section?.[1]}`).toMatch(
-      /Permission is hereby|Permission to use|Redistribution and use|Apache License/,
+      /Permission is hereby|Permission to use|Redistribution and use|Apache License|Blue Oak Model License/,
     );
   }
   const { dependencies } = JSON.parse(await readFile(inPackage('package.json'), 'utf8'));
