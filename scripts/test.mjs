@@ -21,6 +21,10 @@ const projects = project === 'default' ? defaults : project.split(',');
 if (!hasPaths && ['default', 'unit', 'integration'].includes(project))
   process.env['FRONTDESK_SKIP_SLOW_TESTS'] = '1';
 
+// These projects start processes, which can take long while other tests share the cores.
+const startsProcesses = projects.includes('e2e') || projects.includes('long');
+const timeout = startsProcesses ? ['--testTimeout=120000'] : [];
+
 // Jest is imported here because the build may have just installed it.
 const { run } = await import('jest');
-await run([...args, '--selectProjects', ...projects]);
+await run([...timeout, ...args, '--selectProjects', ...projects]);
