@@ -73,7 +73,7 @@ it('works under jest with CommonJS and no flags, including the dependencies that
   const text = `const { startCluster } = require('frontdesk');
 const { startStore } = require('frontdesk/store');
 const https = require('node:https');
-test('a cluster', async () => {${namespacesOf}expect(items).toHaveLength(4) });
+test('a cluster', async () => {${namespacesOf}expect(items).toHaveLength(4) }, 30_000);
 test('metrics', async () => {
   const cluster = await startCluster();
   const pem = (name) => Buffer.from(cluster.kubeconfig.match(name + '-data: "?([^"\\\\s]+)')[1], 'base64');

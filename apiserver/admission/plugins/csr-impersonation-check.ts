@@ -18,7 +18,7 @@ export const csrImpersonationCheck = (authorizer: Authorizer): AdmissionPlugin =
   name: 'CertificateOfAnother',
   resources: [`${plural}.${group}`],
   validate: async (request) => {
-    const { resource, operation, user, object } = request;
+    const { operation, user, object } = request;
     if (user.impersonation === undefined || operation !== 'CREATE') return;
     if (getString(object, 'spec', 'signerName') !== kubeletClientSigner) return;
     const pem = Buffer.from(getString(object, 'spec', 'request'), 'base64').toString('latin1');

@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { podBehaviorAdmission } from '../../../apiserver/simulated-nodes/behaviors/admission.js';
 import { credentialsOf, start } from '../../support/cluster-in-process.js';
 import { eventsOf, pod, simulatedCluster } from '../../support/reconcile.js';
+import { systemClock } from '../../../runtime/clock.js';
 
 const nodes = { apiVersion: 'v1', kind: 'Node' };
 const isReady = ({ status }) =>
@@ -54,9 +55,9 @@ describe('a cluster with simulated nodes', () => {
     const createdMs = async (name) =>
       Date.parse((await cluster.client().create(pod(name))).metadata.creationTimestamp);
     await cluster.advanceTime(86_400_000);
-    expect(await createdMs('late')).toBeGreaterThan(Date.now() + 80_000_000);
+    expect(await createdMs('late')).toBeGreaterThan(systemClock.now() + 80_000_000);
     await cluster.reset();
-    expect(await createdMs('early')).toBeLessThanOrEqual(Date.now());
+    expect(await createdMs('early')).toBeLessThanOrEqual(systemClock.now());
   });
 });
 
