@@ -49,7 +49,10 @@ describe('key details', () => {
   it('include the object as YAML and its change history', async () => {
     await server.post(configmaps, configmap('delivered', { greeting: 'hello' }));
     const patch = { method: 'PATCH', headers: { 'Content-Type': 'application/merge-patch+json' } };
-    await server.request(`${configmaps}/delivered`, { ...patch, body: '{"data":{"greeting":"bye"}}' });
+    await server.request(`${configmaps}/delivered`, {
+      ...patch,
+      body: '{"data":{"greeting":"bye"}}',
+    });
     const { value, history } = await viewer.json<Key>(at('configmaps/default/delivered'));
     expect(value).toMatch(/^ {2}greeting: bye$/m);
     expect(history).toHaveLength(2);
