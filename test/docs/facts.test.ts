@@ -23,10 +23,12 @@ const rowsOf = (path: string): string[][] =>
 
 it('each flag that a page mentions exists', () => {
   const flagsOfOtherPrograms = [
+    'against',
     'all',
     'context',
     'force',
     'grace-period',
+    'help',
     'no-headers',
     'prune',
     'short',

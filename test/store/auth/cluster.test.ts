@@ -35,6 +35,17 @@ const putA = {
   failure: [],
 } as const;
 
+/** Stopping or starting a member may change the leader, which fails the reads in progress. */
+async function retryOnLeaderChange(operation) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await operation();
+    } catch (error) {
+      if (error.code !== 'leader-changed' || attempt === 5) throw error;
+    }
+  }
+}
+
 describe('auth in a cluster', () => {
   it('has the same users and auth revision on every member', async () => {
     const states = await Promise.all(members.map(({ auth }) => auth.status(root)));
@@ -70,12 +81,13 @@ describe('auth in a cluster', () => {
     await members[0]!.auth.disable(root);
     await nodes.stop('c');
     const [a] = members as readonly [Member]; // Safe because three members were started.
+    await retryOnLeaderChange(() => a.auth.status(root));
     await a.auth.addUser('late', 'password', undefined);
     await a.auth.enable();
     await put(a, 'while away');
     const c = await nodes.start('c', { bcryptCost: 4 });
     const write = c.storeFor({ user: '', authRevision: 0 }).txn(putA);
     await expect(write).rejects.toMatchObject({ code: 'user-empty' });
-    expect(await c.auth.getUser('late', root)).toEqual([]);
+    expect(await retryOnLeaderChange(() => c.auth.getUser('late', root))).toEqual([]);
   });
 });
