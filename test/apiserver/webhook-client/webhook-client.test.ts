@@ -30,7 +30,7 @@ describe('webhook client', () => {
   const host = '127.0.0.1';
   const call = ({
     client = ours,
-    authorities = hook.certificate,
+    caBundle = hook.certificate,
     name = host,
     signal = new AbortController().signal,
     fairnessKey = '',
@@ -42,7 +42,7 @@ describe('webhook client', () => {
         url: hook.url,
         address: { host, port: Number(new URL(hook.url).port) },
         names: [host, name],
-        caBundle: authorities,
+        caBundle,
         skipsVerification: false,
       },
       asked,
@@ -53,7 +53,7 @@ describe('webhook client', () => {
 
   it('trusts a webhook whose own certificate is the whole CA bundle', async () => {
     expect(await call()).toEqual({ a: 1 });
-    await expect(call({ authorities: other.certificate })).rejects.toThrow(
+    await expect(call({ caBundle: other.certificate })).rejects.toThrow(
       /local issuer|unknown authority/,
     );
   });

@@ -6,7 +6,7 @@
 //   integration   The file can start a server or open a socket.
 //   unit          All other files.
 //
-// What a file can do follows from its imports, including those of the helpers that it imports.
+// A file's direct and indirect imports show whether it can start a server or a process.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fromRoot } from '../../../scripts/project.mjs';
