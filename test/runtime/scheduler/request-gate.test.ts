@@ -50,9 +50,22 @@ it('does not queue a small request behind large requests from other connections'
   expect(order).toEqual(['short', 'long', 'last']);
 });
 
-it('starts fewer requests per iteration when their headers are large', () => {
+it('starts fewer requests per iteration when their headers are large', async () => {
   const gate = new RequestGate();
   let begun = 0;
   for (let i = 0; i < 1000; i++) gate.enter({}, 50_000, () => begun++);
-  expect(begun).toBe(3);
+  await new Promise(setImmediate);
+  expect(begun).toBe(1 + 3);
+});
+
+it('starts a request to an idle server at once, and the next ones together', async () => {
+  const gate = new RequestGate();
+  let begun = 0;
+  for (let i = 0; i < 10; i++) gate.enter({}, 0, () => begun++);
+  expect(begun).toBe(1);
+  await new Promise(setImmediate);
+  expect(begun).toBe(10);
+  await new Promise(setImmediate);
+  gate.enter({}, 0, () => begun++);
+  expect(begun).toBe(11);
 });
