@@ -57,6 +57,9 @@ export class WatchOutput implements Output {
   readonly #limits: OutputLimits;
   /** Data that is queued until the client has read the previous pieces. */
   #queue: Uint8Array[] = [];
+  /** The small writes of this tick, which are sent as one chunk or HTTP/2 frame. */
+  #batch: Uint8Array[] = [];
+  #batchBytes = 0;
   #isEnding = false;
 
   constructor(context: RequestContext, limits: OutputLimits) {
@@ -67,15 +70,34 @@ export class WatchOutput implements Output {
 
   write(bytes: Uint8Array): boolean {
     if (this.#isClosed) return false;
-    if (this.#queue.length === 0 && bytes.length <= pieceBytes) this.#response.write(bytes);
-    else if (this.#queue.push(bytes) === 1) this.#flushQueue();
+    if (this.#batchBytes + bytes.length > pieceBytes) this.#flushBatch();
+    if (bytes.length > pieceBytes) this.#send(bytes);
+    else {
+      if (this.#batch.push(bytes) === 1) process.nextTick(this.#flushBatch);
+      this.#batchBytes += bytes.length;
+    }
     return (
       this.#queue.length === 0 && this.#response.writableLength < this.#limits.maxWatchQueueBytes
     );
   }
 
+  readonly #flushBatch = (): void => {
+    const [first] = this.#batch;
+    if (first === undefined) return;
+    const bytes = this.#batch.length === 1 ? first : Buffer.concat(this.#batch);
+    this.#batch = [];
+    this.#batchBytes = 0;
+    if (!this.#isClosed) this.#send(bytes);
+  };
+
+  #send(bytes: Uint8Array): void {
+    if (this.#queue.length === 0 && bytes.length <= pieceBytes) this.#response.write(bytes);
+    else if (this.#queue.push(bytes) === 1) this.#flushQueue();
+  }
+
   end(): void {
     if (this.#isClosed) return;
+    this.#flushBatch();
     this.#isEnding = true;
     if (this.#queue.length === 0) this.#response.end();
     this.#context.onFinish(this.#startStallTimer());
@@ -203,14 +225,12 @@ class RunningWatch implements WatchSink {
   }
 
   #write(events: readonly WatchFrameEvent[]): boolean {
-    const lines = events.map((event) => {
-      const line = this.#task.encoder(event, this.#isFirst);
+    let hasCapacity = true;
+    for (const event of events) {
+      hasCapacity = this.#output.write(this.#task.encoder(event, this.#isFirst));
       this.#isFirst = false;
-      return line;
-    });
-    if (lines.length === 1 || lines.some(({ length }) => length > pieceBytes))
-      return lines.map((line) => this.#output.write(line)).every(Boolean);
-    return this.#output.write(Buffer.concat(lines));
+    }
+    return hasCapacity;
   }
 
   async drained(): Promise<void> {
