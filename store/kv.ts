@@ -295,8 +295,8 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
   for (let i = prefix.length - 1; i >= 0; i--) {
     const byte = prefix[i] ?? 0;
     if (byte < 0xff) {
-      // Buffer's slice() returns a view, so the next line would modify the prefix.
-      const end = Uint8Array.from(prefix.subarray(0, i + 1));
+      // A copy in Node's buffer pool is much cheaper to create and to read than a new Uint8Array.
+      const end = Buffer.from(prefix.subarray(0, i + 1));
       end[i] = byte + 1;
       return end;
     }

@@ -66,8 +66,8 @@ function segmentProblem(segment: string): string | undefined {
 
 // Converts keys between strings and bytes. Names may contain any character, so keys are UTF-8.
 
-const decoder = new TextDecoder();
-
 export const encodeKey = (key: string): Uint8Array => Buffer.from(key);
 
-export const decodeKey = (key: Uint8Array): string => decoder.decode(key);
+/** Decodes the key from the byte offset `start`. */
+export const decodeKey = (key: Uint8Array, start = 0): string =>
+  (Buffer.isBuffer(key) ? key : Buffer.from(key)).toString('utf8', start);

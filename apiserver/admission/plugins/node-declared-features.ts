@@ -12,6 +12,7 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
 import { admissionForbidden } from '../plugin-helpers.js';
+import { andThen } from '../../../runtime/maybe-promise.js';
 
 const nodes = { group: '', version: 'v1', plural: 'nodes' };
 
@@ -35,21 +36,23 @@ const features: Readonly<Record<string, (next: KubeObject, old: KubeObject) => b
 export const nodeDeclaredFeatures = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'NodeDeclaredFeatureValidator',
   resources: ['pods', 'pods/resize'],
-  validate: async (request) => {
+  validate: (request) => {
     const { operation, object, oldObject } = request;
-    if (operation !== 'UPDATE' || object === undefined || oldObject === undefined) return;
+    if (operation !== 'UPDATE' || object === undefined || oldObject === undefined) return undefined;
     const name = getString(object, 'spec', 'nodeName');
-    if (name === '' || object.metadata.generation === oldObject.metadata.generation) return;
+    if (name === '' || object.metadata.generation === oldObject.metadata.generation)
+      return undefined;
     const needed = Object.keys(features).filter((each) => features[each]?.(object, oldObject));
-    if (needed.length === 0) return;
-    const node = await getEntry(nodes, name);
-    if (node === undefined) throw admissionForbidden(request, `node ${quote(name)} not found`);
-    const declared = getStrings(node.read(), 'status', 'declaredFeatures');
-    const missing = needed.filter((each) => !declared.includes(each));
-    if (missing.length > 0)
-      throw admissionForbidden(
-        request,
-        `pod update requires features ${missing.join(', ')} which are not available on node ${quote(name)}`,
-      );
+    if (needed.length === 0) return undefined;
+    return andThen(getEntry(nodes, name), (node) => {
+      if (node === undefined) throw admissionForbidden(request, `node ${quote(name)} not found`);
+      const declared = getStrings(node.read(), 'status', 'declaredFeatures');
+      const missing = needed.filter((each) => !declared.includes(each));
+      if (missing.length > 0)
+        throw admissionForbidden(
+          request,
+          `pod update requires features ${missing.join(', ')} which are not available on node ${quote(name)}`,
+        );
+    });
   },
 });

@@ -56,6 +56,8 @@ export class EntryTable {
 
   inNamespace(namespace: string): StoredEntry[] {
     const found: StoredEntry[] = [];
+    // Admission lists the quotas and LimitRanges for every write, and there are usually none.
+    if (this.#byPath.size === 0) return found;
     // '0' is the character after '/'.
     this.#inOrder.forRange(`${namespace}/`, `${namespace}0`, false, (_path, entry) => {
       found.push(entry);

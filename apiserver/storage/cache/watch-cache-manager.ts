@@ -263,13 +263,16 @@ export class WatchCaches implements CacheSource {
   }
 
   private dispatch(event: WatchEvent): void {
-    const below = decodeKey(event.kv.key).slice(this.rootPrefix.length);
+    const key = decodeKey(event.kv.key);
+    const below = key.slice(this.rootPrefix.length);
     const slash = below.indexOf('/');
     const second = below.indexOf('/', slash + 1);
     // A path has one segment (`pods`) or two (`services/specs`, `example.com/widgets`).
     const depth = second > 0 && this.byPath.has(below.slice(0, second)) ? second : slash;
     const storagePath = below.slice(0, depth);
-    const path = below.slice(depth + 1);
+    // A slice of `key` would be several times slower to compare in the cache's B-tree.
+    const pathStart = Buffer.byteLength(key.slice(0, this.rootPrefix.length + depth + 1));
+    const path = decodeKey(event.kv.key, pathStart);
     for (const cache of this.byPath.get(storagePath) ?? []) applyTo(cache, event, path);
     for (const observer of this.observers) observer(storagePath, path);
   }

@@ -8,19 +8,18 @@ export class WatcherIndex {
   private readonly byNamespace = new Map<string, Set<Watcher>>();
   private readonly byPath = new Map<string, Set<Watcher>>();
   private readonly isNamespaced: boolean;
+  private count = 0;
 
   constructor(isNamespaced: boolean) {
     this.isNamespaced = isNamespaced;
   }
 
   get size(): number {
-    return [this.all, ...this.byNamespace.values(), ...this.byPath.values()].reduce(
-      (sum, set) => sum + set.size,
-      0,
-    );
+    return this.count;
   }
 
   add(watcher: Watcher): void {
+    this.count++;
     const [map, key] = this.bucketOf(watcher);
     if (map === undefined) {
       this.all.add(watcher);
@@ -34,11 +33,11 @@ export class WatcherIndex {
   delete(watcher: Watcher): void {
     const [map, key] = this.bucketOf(watcher);
     if (map === undefined) {
-      this.all.delete(watcher);
+      if (this.all.delete(watcher)) this.count--;
       return;
     }
     const set = map.get(key);
-    set?.delete(watcher);
+    if (set?.delete(watcher) === true) this.count--;
     if (set?.size === 0) map.delete(key);
   }
 
