@@ -3,7 +3,7 @@
 import type { Resource, Verb } from '../kinds/resource.js';
 import type { Status } from '../apimachinery/api-error.js';
 import type { Json, KubeObject } from '../apimachinery/kube-object.js';
-import type { CacheEntry, ListPage, Stop, WatchSink } from '../storage/cache/watch-cache-types.js';
+import type { ListedEntry, ListPage, Stop, WatchSink } from '../storage/cache/watch-cache-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 
@@ -118,7 +118,7 @@ export interface TextSink {
 }
 
 /** One object as wire-ready JSON, in the requested version and with its resourceVersion. */
-export type ReplyEntry = Pick<CacheEntry, 'bytes'>;
+export type ReplyEntry = Pick<ListedEntry, 'bytes' | 'decoded'>;
 
 export interface Rest {
   /** Throws ApiError. */

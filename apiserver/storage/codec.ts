@@ -44,6 +44,11 @@ export class Codec {
   private readonly storedHead: Buffer;
   private readonly servedHead: Buffer;
   private readonly isSameForm: boolean;
+  /**
+   * The objects that are being committed, by their stored bytes. The embedded store passes the same
+   * bytes to the watch cache, which then does not have to parse them.
+   */
+  readonly committing = new Map<Uint8Array, KubeObject>();
 
   constructor(form: ObjectForm) {
     this.form = form;
@@ -99,6 +104,16 @@ export class Codec {
     const read = this.decode(this.encode(object), 0);
     delete read.metadata.resourceVersion;
     return read;
+  }
+
+  /**
+   * Returns what the served bytes of a written object would parse to, or undefined if a read
+   * changes the object. The result shares its values with `object` and must not be mutated.
+   */
+  asServed(object: KubeObject, revision: number): KubeObject | undefined {
+    const { kind, apiVersion, repair, toStored } = this.form;
+    const isVerbatim = this.isSameForm && repair === undefined && toStored === undefined;
+    return isVerbatim ? ordered(object, kind, apiVersion, revision) : undefined;
   }
 
   /** Adds read-time defaults to a new object in place. Returns whether it changed the object. */

@@ -211,9 +211,7 @@ export class ObjectStore {
       }
       const mirrored = target.mirrorClaims && (await target.mirrorClaims(current?.object, after));
       const write = planWrite(target, current, outcome, stored, [also, mirrored]);
-      const result = await mapStoreErrors(
-        this.store.txn(withRequestId(options.request, write.txn)),
-      );
+      const result = await this.commit(request, write);
       if (result.succeeded) {
         if (options.user !== undefined) this.timeline?.written(result.revision, options.user);
         const { revision } = result;
@@ -237,6 +235,19 @@ export class ObjectStore {
       current = now;
     }
     throw tooManyRequests(`too many concurrent writes to ${target.plural} "${target.name}"`, 1);
+  }
+
+  private async commit({ target, options }: WriteRequest, write: Write): Promise<TxnResult> {
+    const { committing } = target.codec;
+    if (write.outcome.type === 'put' && target.conversion === undefined)
+      committing.set(write.value, write.outcome.object);
+    try {
+      return await this.store.txn(withRequestId(options.request, write.txn));
+    } catch (error) {
+      throw toApiError(error);
+    } finally {
+      committing.delete(write.value);
+    }
   }
 
   /** Acquires the lock on the conflicting key, and returns the current object. */

@@ -48,28 +48,39 @@ class CommittedResult implements WriteResult {
   readonly type: WriteResult['type'];
   readonly object: KubeObject;
   readonly revision: number;
-  readonly #serialize: () => Uint8Array;
+  readonly #encoding: ResponseEncoding;
+  /** The stored bytes, if the response can be derived from them. */
+  readonly #value: Uint8Array | undefined;
   #bytes: Uint8Array | undefined;
 
   constructor(
-    type: WriteResult['type'],
-    object: KubeObject,
-    revision: number,
-    serialize: () => Uint8Array,
+    encoding: ResponseEncoding,
+    { type, object, revision }: Pick<CommittedResult, 'type' | 'object' | 'revision'>,
+    value: Uint8Array | undefined,
   ) {
     this.type = type;
     this.object = object;
     this.revision = revision;
-    this.#serialize = serialize;
+    this.#encoding = encoding;
+    this.#value = value;
   }
 
   get bytes(): Uint8Array {
-    return (this.#bytes ??= this.#serialize());
+    const { codec, cachedBytes } = this.#encoding;
+    const { object, revision } = this;
+    return (this.#bytes ??=
+      this.#value === undefined
+        ? codec.print(object, revision)
+        : (cachedBytes?.(revision) ?? codec.finishWritten(this.#value, revision)));
+  }
+
+  get decoded(): KubeObject | undefined {
+    return this.#value && this.#encoding.codec.asServed(this.object, this.revision);
   }
 }
 
 export function committedResult(
-  { codec, conversion, cachedBytes }: ResponseEncoding,
+  encoding: ResponseEncoding,
   current: StoredObject | undefined,
   {
     outcome,
@@ -78,12 +89,12 @@ export function committedResult(
   revision: number,
 ): WriteResult {
   const { object } = outcome;
-  const print = (): Uint8Array => codec.print(object, revision);
-  if (outcome.type === 'delete') return new CommittedResult('deleted', object, revision, print);
+  if (outcome.type === 'delete')
+    return new CommittedResult(encoding, { type: 'deleted', object, revision }, undefined);
   const type = current === undefined ? 'created' : 'updated';
+  const { codec, conversion } = encoding;
   const isStored = conversion === undefined && !(type === 'created' && codec.completeNew(object));
-  const finish = (): Uint8Array => cachedBytes?.(revision) ?? codec.finishWritten(value, revision);
-  return new CommittedResult(type, object, revision, isStored ? finish : print);
+  return new CommittedResult(encoding, { type, object, revision }, isStored ? value : undefined);
 }
 
 export function uncommittedResult(

@@ -11,13 +11,17 @@ const ownersMarker = Buffer.from('"ownerReferences"');
 const deletionMarker = Buffer.from('"deletionTimestamp"');
 
 /**
- * Returns true if the object may have ownerReferences or is being deleted, by searching its
- * serialized JSON. Unless the object is large, the bytes stay cached for later list requests.
+ * Returns true if the object may have ownerReferences or is being deleted, without parsing
+ * it. Unless the object is large, the bytes stay cached for later list requests.
  */
-export const mayHaveGcMetadata = ({ text: bytes }: StoredEntry): boolean => {
+export function mayHaveGcMetadata({ text: bytes, decoded }: StoredEntry): boolean {
+  if (decoded !== undefined) {
+    const { ownerReferences, deletionTimestamp } = decoded.metadata;
+    return ownerReferences !== undefined || deletionTimestamp !== undefined;
+  }
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return text.includes(ownersMarker) || text.includes(deletionMarker);
-};
+}
 
 export const isInForegroundDeletion = ({ metadata }: KubeObject): boolean =>
   metadata.deletionTimestamp !== undefined &&

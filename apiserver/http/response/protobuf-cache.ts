@@ -3,10 +3,11 @@
 // capacity.
 import assert from 'node:assert/strict';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.js';
+import type { ListedEntry } from '../../storage/cache/watch-cache-types.js';
 
 /** The capacity of one cache, split evenly between its two generations. */
 const maxCachedBytes = 64 * 1024 * 1024;
@@ -14,6 +15,8 @@ const maxCachedBytes = 64 * 1024 * 1024;
 /** Converts an entry to protobuf in two steps, because each is slow for a large object. */
 export interface EntryEncoder {
   readonly read: (json: Uint8Array) => JsonObject;
+  /** Returns what `read` would, from an object that is already decoded. */
+  readonly select: (object: KubeObject) => JsonObject;
   readonly write: (object: JsonObject) => Encoded;
 }
 
@@ -31,11 +34,14 @@ export class ProtobufCache {
     this.#encoder = encoder;
   }
 
-  get(json: Uint8Array): Encoded {
-    const { read, write } = this.#encoder;
-    return (
-      this.#recent.get(json) ?? this.#store(json, this.#earlier.get(json) ?? write(read(json)))
-    );
+  /** `entry` is the one that `json` belongs to. It may save parsing the JSON. */
+  get(json: Uint8Array, entry?: Pick<ListedEntry, 'decoded'>): Encoded {
+    const recent = this.#recent.get(json);
+    if (recent !== undefined) return recent;
+    const { read, select, write } = this.#encoder;
+    const decoded = entry?.decoded;
+    const encoded = this.#earlier.get(json) ?? write(decoded ? select(decoded) : read(json));
+    return this.#store(json, encoded);
   }
 
   /**
@@ -127,7 +133,11 @@ function writeObject(object: JsonObject): Encoded {
   return encoded;
 }
 
-export const fullObjectEncoder: EntryEncoder = { read: readObject, write: writeObject };
+export const fullObjectEncoder: EntryEncoder = {
+  read: readObject,
+  select: (object) => object,
+  write: writeObject,
+};
 
 /** Encodes PartialObjectMetadata without parsing the rest of the object. */
 export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
@@ -135,6 +145,7 @@ export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
     const { metadata, managedFields = [0, 0] } = metadataSpans(json);
     return read(viewOf(json), metadata, managedFields);
   },
+  select: ({ metadata }) => metadata,
   write: (metadata) => ({
     apiVersion: `meta.k8s.io/${version}`,
     kind: 'PartialObjectMetadata',

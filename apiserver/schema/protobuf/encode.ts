@@ -94,8 +94,10 @@ function writeField(field: MessageField, object: JsonObject): void {
   } else if (mark === 'map') {
     const map = isJsonObject(value) ? value : {};
     for (const key of Object.keys(map).reverse()) {
+      const item = map[key];
+      if (item === undefined) continue;
       const end = writer.length;
-      writeValue(field, 2, map[key] ?? null);
+      writeValue(field, 2, item);
       writer.string(1, key);
       writer.opening(number, writer.length - end);
     }

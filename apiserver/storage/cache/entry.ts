@@ -26,6 +26,8 @@ export interface EntryReader {
 export class StoredEntry implements CacheEntry {
   readonly key: string;
   readonly revision: number;
+  /** See `ListedEntry.decoded`. It is set only while the entry's event is delivered. */
+  decoded: KubeObject | undefined;
   private readonly reader: EntryReader;
   /** See `Codec.finish`. */
   private readonly isRecent: boolean;
@@ -85,14 +87,16 @@ export class StoredEntry implements CacheEntry {
     return isReady ? bytes : this.bytes;
   }
 
-  /** Parses only the metadata, without managedFields. */
+  /** The caller must not mutate the metadata or rely on its managedFields. */
   get metadata(): ObjectMeta {
+    if (this.decoded !== undefined) return this.decoded.metadata;
     // Safe because the text is an object's metadata.
     return parseTrustedJson(metadataText(this.text)) as ObjectMeta;
   }
 
   get labels(): Readonly<Record<string, string>> {
     this.cachedLabels ??=
+      this.decoded?.metadata.labels ??
       scanLabels(this.bytes, this.reader.codec.metadataStart(this.bytes)) ??
       this.parse().metadata.labels ??
       {};
@@ -158,19 +162,22 @@ export class StoredEntry implements CacheEntry {
   }
 
   private readFields(): Record<string, string> {
-    const fields: Record<string, string> = {
-      'metadata.name': this.name,
-      ...(this.namespace === undefined ? {} : { 'metadata.namespace': this.namespace }),
-    };
+    const { name, namespace } = this;
+    const fields: Record<string, string> = { 'metadata.name': name };
+    if (namespace !== undefined) fields['metadata.namespace'] = namespace;
     const selectable = Object.entries(this.reader.selectableFields);
     if (selectable.length === 0) return fields;
-    const { bytes } = this;
-    const object = this.isGrown
-      ? this.read()
-      : // Safe because the served bytes are a serialized object.
-        (parseTrustedJson(textWithoutManagedFields(bytes)) as KubeObject);
+    const object = this.decoded ?? this.parseForFields();
     for (const [field, valueOf] of selectable) fields[field] = valueOf(object);
     return fields;
+  }
+
+  private parseForFields(): KubeObject {
+    const { bytes } = this;
+    // Safe because the served bytes are a serialized object.
+    return this.isGrown
+      ? this.read()
+      : (parseTrustedJson(textWithoutManagedFields(bytes)) as KubeObject);
   }
 }
 

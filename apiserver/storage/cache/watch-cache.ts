@@ -187,6 +187,9 @@ export class WatchCache {
     let after: StoredEntry | undefined;
     if (type === 'put') {
       after = new StoredEntry(this.reader, this.kind.prefix + path, kv.modRevision, kv.value, true);
+      const { codec } = this.kind;
+      const written = codec.committing.get(kv.value);
+      after.decoded = written && codec.asServed(written, kv.modRevision);
       this.entries.set(path, after);
     } else {
       if (before === undefined) return;
@@ -196,6 +199,7 @@ export class WatchCache {
       this.notify(event, path, before, undefined);
       this.notify(event, path, undefined, after);
     } else this.notify(event, path, before, after);
+    if (after !== undefined) after.decoded = undefined;
   }
 
   private notify(
