@@ -71,11 +71,14 @@ export const toHttpResponse = (stream: ServerHttp2Stream): HttpResponse =>
  */
 const maxStatusCode = 599;
 
+/** Node.js copies the options and sets `endStream`, which is slow if it adds the property. */
+const withBody = { endStream: false };
+
 const responseMethods = {
   writeHead(this: ServerHttp2Stream, code: number, headers: OutgoingHttpHeaders): void {
     // The client has disconnected, so further writes are discarded.
     if (this.closed || this.destroyed) return;
-    this.respond({ ':status': Math.min(code, maxStatusCode), ...headers });
+    this.respond(Object.assign({ ':status': Math.min(code, maxStatusCode) }, headers), withBody);
   },
   flushHeaders(): void {
     // `writeHead` has already sent the headers.

@@ -36,8 +36,10 @@ function startControllers(server: Server): void {
     '--secure-port=0',
   ];
   server.spawnClient('kube-scheduler', flags);
-  // The Nodes have no kubelet, so the node lifecycle controller would taint them.
-  server.spawnClient('kube-controller-manager', [...flags, '--controllers=*,-nodelifecycle']);
+  // The Nodes have no kubelet, so the node lifecycle controller would taint them. The CA publisher
+  // and frontdesk's own would keep overwriting each other's bundle.
+  const selection = '--controllers=*,-nodelifecycle,-root-ca-cert-publisher';
+  server.spawnClient('kube-controller-manager', [...flags, selection]);
 }
 
 /** Creates Deployments and resolves when all their Pods are bound. */
