@@ -9,6 +9,7 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
+  readSync,
   renameSync,
   rmSync,
   statSync,
@@ -53,11 +54,10 @@ interface Cache {
  * @param cachePath The cache file. It is ignored if it is missing or another user could write it.
  */
 export function runScript(file: string, cachePath: string | undefined): ScriptRun {
-  const bytes = readFileSync(file);
+  const bytes = readWrapped(file);
   const checksum = crc32(bytes);
   // esbuild emits ASCII, which decodes faster as Latin-1, but does not escape regular expressions.
-  const text = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
-  const source = `(function(exports,require,module,__filename,__dirname){${text}\n})`;
+  const source = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const cache = cachePath === undefined ? undefined : readCache(cachePath, checksum, file);
   const script = new Script(source, { filename: file, cachedData: cache?.data });
   // Safe because `source` evaluates to the wrapper function.
@@ -81,6 +81,25 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   };
   if (isValid) return { exports: module.exports, extend };
   return { exports: module.exports, extend, keep: save.bind(undefined, 0) };
+}
+
+/** Reads the script into its CommonJS wrapper. Concatenating strings would copy megabytes again. */
+function readWrapped(path: string): Buffer {
+  const [head, tail] = ['(function(exports,require,module,__filename,__dirname){', '\n})'];
+  const file = openSync(path, 'r');
+  try {
+    const end = head.length + fstatSync(file).size;
+    const bytes = Buffer.allocUnsafeSlow(end + tail.length);
+    for (let at = bytes.write(head); at < end;) {
+      const count = readSync(file, bytes, at, end - at, null);
+      if (count === 0) throw new Error(`${path} was truncated while it was read`);
+      at += count;
+    }
+    bytes.write(tail, end);
+    return bytes;
+  } finally {
+    closeSync(file);
+  }
 }
 
 function readCache(path: string, checksum: number, script: string): Cache | undefined {
