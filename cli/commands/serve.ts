@@ -3,7 +3,6 @@
 // with code 1.
 import { parseFlags, type Config, type ProcessConfig } from '../../apiserver/flags/config.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
-import { preloadModules } from '../../apiserver/server/serving/preload-modules.js';
 import { MemberRemovedError } from '../../apiserver/server/storage-backend/types.js';
 import { keepProcessAlive } from '../../apiserver/server/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../apiserver/server/logger.js';
@@ -57,7 +56,6 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
     const timings = { heldMs: heldMs.toFixed(), cpuMs: cpuMs.toFixed() };
     logLine('event loop blocked', { ...timings, requests: requests.join(', ') });
   });
-  void preloadModules(systemClock, stopping.signal);
   // A running server would keep the process alive after the error is printed.
   const stopAndRethrow = async (error: unknown): Promise<never> => {
     stopping.abort();

@@ -1,5 +1,5 @@
 // Routes non-resource requests. Health, version and discovery are served here, because clients
-// request them immediately. The other routes are loaded shortly after startup, or on first use.
+// request them immediately. The other routes are loaded on first use.
 import type { RequestContext, Reply } from '../request-context.js';
 import type { NonResourceDeps, NonResourceHandler } from './non-resource-routes.js';
 import { healthReply, isHealthPath, type HealthChecks } from './healthz.js';
@@ -16,8 +16,6 @@ export interface CoreRoutesDeps {
   readonly discovery: DiscoveryHandler;
   readonly app: NonResourceDeps;
 }
-
-export const loadNonResourceRoutes = () => import('./non-resource-routes.js');
 
 export class CoreRoutes {
   readonly #deps: CoreRoutesDeps;
@@ -40,7 +38,7 @@ export class CoreRoutes {
       if (!isRead) throw methodNotAllowedError();
       return this.#deps.discovery(context) ?? notFoundReply();
     }
-    this.#nonResourceHandler ??= loadNonResourceRoutes().then(
+    this.#nonResourceHandler ??= import('./non-resource-routes.js').then(
       ({ createNonResourceRoutes: createApp }) => createApp(this.#deps.app),
     );
     const app = await this.#nonResourceHandler;

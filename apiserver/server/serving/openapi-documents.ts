@@ -1,4 +1,4 @@
-// Serves the OpenAPI documents. Their code is loaded shortly after startup or on the first request.
+// Serves the OpenAPI documents. Their code is loaded on the first request.
 import type { DocumentReply, DocumentRequest } from '../../http/response/cached-document.js';
 import type { OpenApiV2 } from '../../http/openapi/openapi-v2.js';
 import type { OpenApiV3 } from '../../http/openapi/openapi-v3.js';
@@ -9,17 +9,6 @@ import type { TypeRegistry } from '../../schema/type-registry.js';
 interface Documents {
   readonly v2: OpenApiV2;
   readonly v3: OpenApiV3;
-}
-
-/**
- * Imports the modules without building a document. The imports are sequential, because jest's
- * loader fails on concurrent imports of one module.
- */
-export async function loadOpenApiModules() {
-  const { OpenApiV2 } = await import('../../http/openapi/openapi-v2.js');
-  const { OpenApiV3 } = await import('../../http/openapi/openapi-v3.js');
-  const { Descriptions } = await import('../../schema/field-descriptions.js');
-  return { OpenApiV2, OpenApiV3, Descriptions };
 }
 
 export class OpenApiDocuments {
@@ -52,7 +41,10 @@ export class OpenApiDocuments {
   }
 
   async #make(): Promise<Documents> {
-    const { OpenApiV2, OpenApiV3, Descriptions } = await loadOpenApiModules();
+    // The imports are sequential, because jest's loader fails on concurrent imports of one module.
+    const { OpenApiV2 } = await import('../../http/openapi/openapi-v2.js');
+    const { OpenApiV3 } = await import('../../http/openapi/openapi-v3.js');
+    const { Descriptions } = await import('../../schema/field-descriptions.js');
     const version = versionInfo()['gitVersion'] ?? '';
     const descriptions = new Descriptions();
     return {
