@@ -60,7 +60,7 @@ export class Change {
     const { before, after } = this;
     const was = before !== undefined && (selects === undefined || selects(before));
     const is = after !== undefined && (selects === undefined || selects(after));
-    if (is && was) return (this.modified ??= { ...frame('MODIFIED', after), before });
+    if (is && was) return (this.modified ??= frame('MODIFIED', after, before));
     if (is) return (this.added ??= frame('ADDED', after));
     if (!was) return undefined;
     return (this.deleted ??= frame('DELETED', this.lastState(before)));
@@ -79,9 +79,11 @@ export class Change {
 export const frame = (
   type: WatchFrameEvent['type'],
   object: Pick<CacheEntry, 'bytes'> & { readonly retainedBytes?: number },
+  before?: StoredEntry,
 ): WatchFrameEvent => ({
   type,
   object,
+  before,
   frames: new FrameCache(object.retainedBytes ?? object.bytes.length),
 });
 

@@ -43,7 +43,7 @@ export interface WatchFrameEvent {
     set(format: string, bytes: Uint8Array): unknown;
   };
   /** The previous state. Set only for MODIFIED. */
-  readonly before?: Pick<CacheEntry, 'bytes'>;
+  readonly before?: Pick<CacheEntry, 'bytes'> | undefined;
   /** BOOKMARK only: the one that ends the initial events of a WatchList. */
   readonly endsInitialEvents?: boolean;
 }

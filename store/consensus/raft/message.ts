@@ -132,16 +132,19 @@ export interface RaftConfig {
   readonly random: () => number;
 }
 
+/** What a Ready asks the caller to persist. */
+interface Save {
+  /** Must not be stored before the entries, because its commit index may refer to them. */
+  readonly hardState?: HardState | undefined;
+  /** Overwrites anything stored at or after entries[0].index. */
+  readonly entries: readonly Entry[];
+  /** Replaces the whole log and the state machine. It must be stored before the entries. */
+  readonly snapshot?: SnapshotMark | undefined;
+}
+
 /** A batch of work for the driver, which must fsync `save` before it sends `sendAfterSave`. */
 export interface Ready {
-  readonly save?: {
-    /** Must not be stored before the entries, because its commit index may refer to them. */
-    readonly hardState?: HardState;
-    /** Overwrites anything stored at or after entries[0].index. */
-    readonly entries: readonly Entry[];
-    /** Replaces the whole log and the state machine. It must be stored before the entries. */
-    readonly snapshot?: SnapshotMark;
-  };
+  readonly save?: Save | undefined;
   /** Messages that can be sent immediately, such as the leader's appends and heartbeats. */
   readonly send: readonly Message[];
   /** Votes and acknowledgements, which must wait for this Ready's save and all earlier ones. */
@@ -151,7 +154,8 @@ export interface Ready {
   readonly reads: readonly ReadState[];
   /** Reads that this member can no longer serve, for example because it lost leadership. */
   readonly droppedReads: readonly bigint[];
-  readonly state?: { readonly role: Role; readonly leader: MemberId; readonly term: number };
+  readonly state?:
+    { readonly role: Role; readonly leader: MemberId; readonly term: number } | undefined;
 }
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';

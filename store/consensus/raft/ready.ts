@@ -40,15 +40,7 @@ export class ReadyBuilder {
     core.sendAfterSave = [];
     core.reads = [];
     core.droppedReads = [];
-    const ready: Ready = {
-      ...(save && { save }),
-      send,
-      sendAfterSave,
-      apply,
-      reads,
-      droppedReads,
-      ...(state && { state }),
-    };
+    const ready: Ready = { save, send, sendAfterSave, apply, reads, droppedReads, state };
     if (save) this.saving.push(ready);
     return ready;
   }
@@ -82,10 +74,7 @@ export class ReadyBuilder {
     if (!isVoteNew && !isCommitNeeded && !log.hasUnsaved) return undefined;
     const { entries, snapshot } = log.takeUnsaved();
     this.lastHardState = hardState;
-    return {
-      ...((isVoteNew || hardState.commit !== last.commit) && { hardState }),
-      entries,
-      ...(snapshot && { snapshot }),
-    };
+    const isHardStateNew = isVoteNew || hardState.commit !== last.commit;
+    return { hardState: isHardStateNew ? hardState : undefined, entries, snapshot };
   }
 }

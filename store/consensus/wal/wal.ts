@@ -19,9 +19,9 @@ export interface WalOptions {
 }
 
 export interface SaveBatch {
-  readonly hardState?: HardState;
+  readonly hardState?: HardState | undefined;
   readonly entries: readonly Entry[];
-  readonly snapshot?: SnapshotMark;
+  readonly snapshot?: SnapshotMark | undefined;
 }
 
 export const defaultSegmentBytes = 8 << 20;

@@ -1,6 +1,6 @@
 // Converts Events between core/v1 (the storage version) and events.k8s.io/v1, which differ only in
 // field names.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apimachinery/kube-object.js';
 
 /** Pairs of a core/v1 field name and its events.k8s.io/v1 equivalent. */
 const fieldNames: readonly (readonly [string, string])[] = [
@@ -21,9 +21,9 @@ function renameFields(
   to: ReadonlyMap<string, string>,
   apiVersion: string,
 ): KubeObject {
-  const result: JsonObject = {};
-  for (const [name, value] of Object.entries(object)) result[to.get(name) ?? name] = value;
-  return { ...result, apiVersion, kind: object.kind, metadata: object.metadata };
+  const result: KubeObject = { kind: object.kind, apiVersion, metadata: object.metadata };
+  for (const name in object) if (name !== 'apiVersion') result[to.get(name) ?? name] = object[name];
+  return result;
 }
 
 export function eventFromStored(stored: KubeObject): KubeObject {
