@@ -48,7 +48,7 @@ interface LoadOptions extends Pick<Case, 'name' | 'isOptional' | 'targets'> {
 }
 
 /** Returns a case that measures the CPU time per request of a warm server at 32 connections. */
-export function loadCase({ label, count = 2000, setUp, request, ...rest }: LoadOptions): Case {
+export function loadCase({ label, count = 5000, setUp, request, ...rest }: LoadOptions): Case {
   return {
     ...rest,
     async prepare(server, scale) {

@@ -36,7 +36,7 @@ export const requestCases: readonly Case[] = [
     name: 'patch-status',
     label: "Patch a Pod's status",
     targets,
-    count: 1500,
+    count: 3500,
     setUp: createPods,
     request: (index, scale) => ({
       method: 'PATCH',
@@ -55,21 +55,21 @@ export const requestCases: readonly Case[] = [
     name: 'get-pod',
     label: 'Get a Pod',
     targets,
-    count: 4000,
+    count: 10_000,
     setUp: createPods,
     request: (index, scale) => ({ method: 'GET', path: podPath(index, scale) }),
   }),
   loadCase({
     name: 'custom-resource',
     label: 'Create a custom resource',
-    count: 1500,
+    count: 3500,
     setUp: (server) => installCrd(server, 'Widget', widgetSchema),
     request: createWidget,
   }),
   loadCase({
     name: 'apply',
     label: 'Apply a change to a Deployment',
-    count: 1000,
+    count: 2500,
     setUp: ({ client }, scale) =>
       client.sendAll(objectCount(scale), (i) => ({ ...applyDeployment(i, 0), status: 201 })),
     request: (index, scale) => applyDeployment(index % objectCount(scale), index + 1),
