@@ -52,6 +52,21 @@ describe('a protobuf response', () => {
     );
   });
 
+  it('to a write has the same bytes as one that is encoded from the stored JSON', async () => {
+    const pods = '/api/v1/namespaces/default/pods';
+    const containers = [{ name: 'c', image: 'i', resources: { limits: { cpu: 0.5 } } }];
+    const metadata = { name: 'written', labels: { b: '1', a: '' }, annotations: { text: 'ünï' } };
+    const created = await server.request(pods, {
+      method: 'POST',
+      headers: { Accept: protobuf, 'Content-Type': 'application/json' },
+      body: JSON.stringify({ metadata, spec: { containers } }),
+    });
+    expect(created.code).toBe(201);
+    const stored = (await server.request(`${pods}/written`)).body;
+    const expected = bodyOf(fullObjectEncoder.write(fullObjectEncoder.read(stored)));
+    expect(created.body).toEqual(expected);
+  });
+
   it('is a Status for errors', async () => {
     const missing = await getAs(`${configmaps}/nothing`);
     expect(missing.code).toBe(404);
