@@ -5,7 +5,7 @@ export * from './errors.js';
 export * from '../runtime/option-validation.js';
 export { monitorEventLoopStalls } from '../runtime/event-loop-monitor.js';
 export { HandshakeQueue } from '../runtime/net/handshake-queue.js';
-export { hasActiveResponse, withPipelining } from '../runtime/net/http1-pipelining.js';
+export { activeResponse, withPipelining } from '../runtime/net/http1-pipelining.js';
 export * from './kv.js';
 export * from '../runtime/metrics.js';
 export type * from './member-api.js';

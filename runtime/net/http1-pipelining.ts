@@ -18,6 +18,7 @@ import {
 import { coalesceChunks } from './coalesce-chunks.js';
 import { limitKeyUpdates } from './tls-key-update-limit.js';
 import { RequestGate } from '../scheduler/request-gate.js';
+import type { Duplex } from 'node:stream';
 
 /**
  * Limits queued responses on a plaintext connection, where Node.js keeps reading without bound
@@ -31,10 +32,8 @@ interface Connection extends QueuedResponses {
   isReparsed?: boolean;
 }
 
-/** Whether a response is in progress on the socket. */
-export const hasActiveResponse = (socket: Socket): boolean => activeResponse(socket) !== undefined;
-
-const activeResponse = (socket: Socket): ServerResponse | undefined =>
+/** Returns the response that is in progress on the socket, even if its request is still queued. */
+export const activeResponse = (socket: Duplex): ServerResponse | undefined =>
   // Node.js has no public link from a socket to its response. The cast is safe because the
   // private field is treated as optional.
   (socket as { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined;

@@ -150,9 +150,15 @@ export class PipeliningBuffer {
   }
 
   #onChunk(chunk: Buffer | '' | null): boolean {
-    // The client disconnected, so its buffered requests are discarded.
-    if (chunk === null) this.#setBuffered(emptyBuffer);
-    if (chunk === null || chunk === '') return this.#push(chunk);
+    if (chunk === null) {
+      // The client disconnected, so its buffered requests are discarded.
+      this.#setBuffered(emptyBuffer);
+      // Node.js closes the connection at EOF. A client that half-closes after its request gets a
+      // response only if the RequestGate has started the request by then.
+      setImmediate(this.#push, null);
+      return false;
+    }
+    if (chunk === '') return this.#push(chunk);
     const isFirst = this.#buffered.length === 0;
     if (isFirst && this.#queued.responses.size === 0 && isSingleRequest(chunk))
       return this.#push(chunk);

@@ -1,7 +1,7 @@
-// Starts requests in batches, one per event loop iteration. Only a request to an idle server starts
-// at once. The others wait until the iteration's sockets have been read and then start together,
-// which takes a quarter less CPU time because the same code runs back to back. A batch has a limit,
-// so that timers such as Raft heartbeats still run during a burst.
+// Starts requests in batches, after an event loop iteration has read its sockets. That takes a third
+// less CPU time than starting each one as it arrives, because the same code runs back to back and
+// more writes share a commit. A batch has a limit, so that timers such as Raft heartbeats still run
+// during a burst.
 //
 // Connections are served round-robin, so that one with a thousand requests does not delay the
 // others. A request with large headers counts as several, because responses echo the requested
@@ -25,30 +25,26 @@ export class RequestGate {
   /** Queues by connection, in round-robin order, split by the size of each one's next request. */
   readonly #short = new Map<object, QueuedRequest[]>();
   readonly #long = new Map<object, QueuedRequest[]>();
-  #started = 0;
+  #isScheduled = false;
 
   /**
-   * Runs `begin` now or in a later batch, preserving the order within a connection. `bytes` is
-   * the size of the request's headers.
+   * Runs `begin` in a later batch, preserving the order within a connection. `bytes` is the size of
+   * the request's headers.
    */
   enter(connection: object, bytes: number, begin: () => void): void {
-    if (this.#started === 0) {
-      this.#start(bytes, begin);
-      return;
-    }
     const queue = this.#short.get(connection) ?? this.#long.get(connection);
     if (queue === undefined) this.#enqueue(connection, [{ bytes, begin }]);
     else queue.push({ bytes, begin });
+    this.#schedule();
   }
 
-  #start(bytes: number, begin: () => void): void {
-    if (this.#started === 0) {
-      setImmediate(() => {
-        this.#runBatch();
-      });
-    }
-    this.#started += Math.max(1, bytes / typicalRequestBytes);
-    begin();
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#runBatch();
+    });
   }
 
   /** Puts a connection at the back of the round-robin order. */
@@ -59,10 +55,9 @@ export class RequestGate {
   }
 
   #runBatch(): void {
-    this.#started = 0;
-    while (this.#started < maxRequestsPerIteration) {
+    for (let started = 0; started < maxRequestsPerIteration;) {
       const takesShort =
-        this.#started < maxRequestsPerIteration / 2 ? this.#short.size > 0 : this.#long.size === 0;
+        started < maxRequestsPerIteration / 2 ? this.#short.size > 0 : this.#long.size === 0;
       const queues = takesShort ? this.#short : this.#long;
       const [next] = queues;
       if (next === undefined) return;
@@ -70,7 +65,9 @@ export class RequestGate {
       const first = queue.shift();
       queues.delete(connection);
       this.#enqueue(connection, queue);
-      if (first !== undefined) this.#start(first.bytes, first.begin);
+      started += Math.max(1, (first?.bytes ?? 0) / typicalRequestBytes);
+      first?.begin();
     }
+    this.#schedule();
   }
 }

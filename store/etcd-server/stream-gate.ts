@@ -10,7 +10,7 @@ export class StreamGate {
   readonly #gate = new RequestGate();
   readonly #queues = new WeakMap<Http2Session, { length: number; isPaused: boolean }>();
 
-  /** Runs `begin` now or in a later iteration, unless the stream has closed by then. */
+  /** Runs `begin` in a later batch, unless the stream has closed by then. */
   enter(stream: ServerHttp2Stream, begin: () => void): void {
     // The client may reset the stream while it is queued, or the error may already be pending.
     stream.on('error', () => undefined);

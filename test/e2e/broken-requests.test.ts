@@ -82,6 +82,13 @@ describe('the listener', () => {
     expect(output.match(/HTTP\/1.1 \d+/g)).toEqual(['HTTP/1.1 404']);
   });
 
+  it('responds to a read whose client half-closes the connection at once', async () => {
+    for (let i = 0; i < 20; i++) {
+      const output = await sendRaw('GET /version HTTP/1.1\r\nHost: x\r\n\r\n', true);
+      expect(output).toMatch(/^HTTP\/1.1 200 /);
+    }
+  });
+
   it('responds with 400 to plain HTTP', async () => {
     const response = await fetch(`http://${api.url.host}/healthz`);
     const output = [response.status, await response.text()];

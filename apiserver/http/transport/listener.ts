@@ -4,13 +4,13 @@
 import { createServer, type Server } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
 import type { SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import {
   enableTcpKeepalive,
   HandshakeQueue,
   RequestGate,
+  activeResponse,
   withPipelining,
   type Clock,
   serverTlsOptions,
@@ -130,7 +130,7 @@ export class Listener {
     if (config.maxHttp2Streams > 0) listener.#http2 = enableHttp2(server, config, clock, begin);
     listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
     server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
-      handleClientError(error, socket, clock, listener.#responseOn(socket));
+      handleClientError(error, socket, clock, activeResponse(socket));
     });
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
@@ -187,11 +187,6 @@ export class Listener {
       };
       closeAll();
     });
-  }
-
-  #responseOn(socket: Duplex): HttpResponse | undefined {
-    for (const response of this.#responses.items()) if (response.socket === socket) return response;
-    return undefined;
   }
 
   #responsesDone(): Promise<void> {

@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
-import { hasActiveResponse } from '../../../store/index.js';
+import { activeResponse } from '../../../store/index.js';
 import { withHeaderLimit } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 
@@ -14,7 +14,7 @@ export function handleUpgrades(
   const onUpgrade = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
     // Do not upgrade while earlier pipelined responses are pending, because the output would
     // interleave.
-    if (!hasActiveResponse(socket) && isWebSocketWatch(request)) {
+    if (activeResponse(socket) === undefined && isWebSocketWatch(request)) {
       socket.on('error', () => undefined); // A 'close' event follows.
       (webSocketModule ??= importWebSocket()).then(
         ({ WebSocketResponse }) => {

@@ -55,17 +55,14 @@ it('starts fewer requests per iteration when their headers are large', async () 
   let begun = 0;
   for (let i = 0; i < 1000; i++) gate.enter({}, 50_000, () => begun++);
   await new Promise(setImmediate);
-  expect(begun).toBe(1 + 3);
+  expect(begun).toBe(3);
 });
 
-it('starts a request to an idle server at once, and the next ones together', async () => {
+it('starts the requests of one event-loop iteration together', async () => {
   const gate = new RequestGate();
   let begun = 0;
   for (let i = 0; i < 10; i++) gate.enter({}, 0, () => begun++);
-  expect(begun).toBe(1);
+  expect(begun).toBe(0);
   await new Promise(setImmediate);
   expect(begun).toBe(10);
-  await new Promise(setImmediate);
-  gate.enter({}, 0, () => begun++);
-  expect(begun).toBe(11);
 });
