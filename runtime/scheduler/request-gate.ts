@@ -25,7 +25,12 @@ export class RequestGate {
   /** Queues by connection, in round-robin order, split by the size of each one's next request. */
   readonly #short = new Map<object, QueuedRequest[]>();
   readonly #long = new Map<object, QueuedRequest[]>();
+  readonly #batchSize: number;
   #isScheduled = false;
+
+  constructor(batchSize = maxRequestsPerIteration) {
+    this.#batchSize = batchSize;
+  }
 
   /**
    * Runs `begin` in a later batch, preserving the order within a connection. `bytes` is the size of
@@ -55,9 +60,9 @@ export class RequestGate {
   }
 
   #runBatch(): void {
-    for (let started = 0; started < maxRequestsPerIteration;) {
+    for (let started = 0; started < this.#batchSize;) {
       const takesShort =
-        started < maxRequestsPerIteration / 2 ? this.#short.size > 0 : this.#long.size === 0;
+        started < this.#batchSize / 2 ? this.#short.size > 0 : this.#long.size === 0;
       const queues = takesShort ? this.#short : this.#long;
       const [next] = queues;
       if (next === undefined) return;

@@ -6,8 +6,11 @@ import { nativeHandleOf } from '../../runtime/net/socket-internals.js';
 import { maxRequestsPerIteration, RequestGate } from '../../runtime/scheduler/request-gate.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
+/** A gRPC call costs a fraction of an API request, and larger batches share commits and writes. */
+export const maxStreamsPerIteration = 3 * maxRequestsPerIteration;
+
 export class StreamGate {
-  readonly #gate = new RequestGate();
+  readonly #gate = new RequestGate(maxStreamsPerIteration);
   readonly #queues = new WeakMap<Http2Session, { length: number; isPaused: boolean }>();
 
   /** Runs `begin` in a later batch, unless the stream has closed by then. */
@@ -30,7 +33,7 @@ export class StreamGate {
       if (!stream.destroyed && !stream.closed) begin();
     });
     // Pausing for a short queue would make a thousand ordinary clients wait for their resumptions.
-    queue.isPaused ||= queue.length >= maxRequestsPerIteration;
+    queue.isPaused ||= queue.length >= maxStreamsPerIteration;
     // Stop reading on every call, because Node may have resumed on its own.
     if (queue.isPaused) handleOf(session)?.readStop?.();
   }

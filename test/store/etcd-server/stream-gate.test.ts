@@ -6,10 +6,9 @@ import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers';
 import { expect, it } from '@jest/globals';
 import { preface } from '../../../store/etcd-server/http2-authority-fix.js';
-import { maxRequestsPerIteration } from '../../../runtime/scheduler/request-gate.js';
 import { itSlow } from '../../support/slow.js';
 import { runEtcd } from './running-etcd.js';
-import { StreamGate } from '../../../store/etcd-server/stream-gate.js';
+import { maxStreamsPerIteration, StreamGate } from '../../../store/etcd-server/stream-gate.js';
 
 itSlow(
   'spreads a burst of streams over several event-loop iterations, even if some are reset',
@@ -41,7 +40,7 @@ itSlow(
     const texts = await Promise.all(responses);
     isOver = true;
     expect(texts.filter((text, i) => i % 4 !== 0 && text !== String(i))).toEqual([]);
-    expect(Math.max(...begun)).toBeLessThanOrEqual(2 * maxRequestsPerIteration);
+    expect(Math.max(...begun)).toBeLessThanOrEqual(maxStreamsPerIteration);
     session.close();
     await etcd.close();
   },
