@@ -400,7 +400,13 @@ export default tseslint.config(
   },
   {
     files: ['apiserver/**/*.{ts,tsx}', 'store/**/*.ts', 'runtime/**/*.ts'],
-    rules: { 'no-restricted-globals': ['error', ...fakeableGlobals] },
+    rules: {
+      'no-restricted-globals': ['error', ...fakeableGlobals],
+      'no-restricted-properties': [
+        'error',
+        { object: 'process', property: 'nextTick', message: 'Fake timers replace it.' },
+      ],
+    },
   },
   {
     files: ['test/**/*.ts'],

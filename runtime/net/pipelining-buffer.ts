@@ -10,6 +10,7 @@
 // parses the rest of a read even after a request handler has destroyed the socket.
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { setImmediate } from 'node:timers';
 import {
   maxRequestsPerIteration,
   typicalRequestBytes,
@@ -109,7 +110,8 @@ export class PipeliningBuffer {
     };
     socket.on('data', () => {
       // Deferred, so that every 'data' listener receives this chunk before the next one.
-      if (this.#buffered.length > 0 && !this.#isFlushPending) process.nextTick(scheduleFlush);
+      if (this.#buffered.length > 0 && !this.#isFlushPending)
+        void Promise.resolve().then(scheduleFlush);
     });
   }
 

@@ -74,12 +74,23 @@ it('works under jest with CommonJS and no flags, including the dependencies that
 const { startStore } = require('frontdesk/store');
 const https = require('node:https');
 test('a cluster', async () => {${namespacesOf}expect(items).toHaveLength(4) }, 30_000);
-test('metrics', async () => {
-  const cluster = await startCluster();
+const get = (cluster, path) => {
   const pem = (name) => Buffer.from(cluster.kubeconfig.match(name + '-data: "?([^"\\\\s]+)')[1], 'base64');
   const tls = { ca: pem('authority'), cert: pem('certificate'), key: pem('key') };
-  const response = await new Promise((resolve) => https.get(cluster.url + '/metrics', tls, resolve));
+  return new Promise((resolve) => https.get(cluster.url + path, tls, resolve));
+};
+test('metrics', async () => {
+  const cluster = await startCluster();
+  const response = await get(cluster, '/metrics');
   expect((await response.toArray()).join('')).toContain('process_cpu_seconds_total');
+  await cluster.stop();
+}, 30_000);
+test('a watch under fake timers', async () => {
+  const cluster = await startCluster();
+  jest.useFakeTimers();
+  const response = await get(cluster, '/api/v1/namespaces?watch=1');
+  expect((await response.take(1).toArray()).join('')).toContain('"ADDED"');
+  jest.useRealTimers();
   await cluster.stop();
 }, 30_000);
 test('the etcd API', async () => {

@@ -57,7 +57,7 @@ export class WatchOutput implements Output {
   readonly #limits: OutputLimits;
   /** Data that is queued until the client has read the previous pieces. */
   #queue: Uint8Array[] = [];
-  /** The small writes of this tick, which are sent as one chunk or HTTP/2 frame. */
+  /** Consecutive small writes, which a microtask sends as one chunk or HTTP/2 frame. */
   #batch: Uint8Array[] = [];
   #batchBytes = 0;
   #isEnding = false;
@@ -73,7 +73,7 @@ export class WatchOutput implements Output {
     if (this.#batchBytes + bytes.length > pieceBytes) this.#flushBatch();
     if (bytes.length > pieceBytes) this.#send(bytes);
     else {
-      if (this.#batch.push(bytes) === 1) process.nextTick(this.#flushBatch);
+      if (this.#batch.push(bytes) === 1) void Promise.resolve().then(this.#flushBatch);
       this.#batchBytes += bytes.length;
     }
     return (
