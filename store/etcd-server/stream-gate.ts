@@ -30,7 +30,11 @@ export class StreamGate {
           if (!queue.isPaused) handleOf(session)?.readStart?.();
         });
       }
-      if (!stream.destroyed && !stream.closed) begin();
+      if (stream.destroyed || stream.closed) return;
+      // Node.js emits 'end' for an empty body without waiting for a reader.
+      const hasEnded = stream.readableEnded;
+      begin();
+      if (hasEnded) stream.emit('end');
     });
     // Pausing for a short queue would make a thousand ordinary clients wait for their resumptions.
     queue.isPaused ||= queue.length >= maxStreamsPerIteration;

@@ -51,7 +51,9 @@ export class Http2Request implements HttpRequest {
   }
 
   once(event: 'end' | 'error' | 'close', listener: () => void): void {
-    this.#stream.once(event, listener);
+    // Node.js emits 'end' for an empty body without waiting for a reader.
+    if (event === 'end' && this.#stream.readableEnded) listener();
+    else this.#stream.once(event, listener);
   }
 
   reset(): void {

@@ -152,6 +152,8 @@ export class Http2Connections {
       this.#openStreams--;
       if (connection.openStreams === 0) this.#startIdleTimer(connection);
     });
+    // After a reset with NO_ERROR, Node.js would wait forever for a pending write.
+    stream.on('aborted', () => setImmediate(() => stream.destroy()));
     if (!stream.endAfterHeaders) {
       if (headers.expect === '100-continue') stream.additionalHeaders({ ':status': 100 });
       // Tell the client to stop sending a body that was not needed for the response.

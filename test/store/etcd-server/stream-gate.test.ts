@@ -83,3 +83,15 @@ it('stops reading only the connection that has a long queue', async () => {
   await Promise.all(requests);
   while (paused.size > 0) await new Promise(setImmediate);
 });
+
+it('ends a gRPC stream that the client half-closes without a message', async () => {
+  const etcd = await runEtcd();
+  const session = connect(etcd.url);
+  const headers = { ':path': '/etcdserverpb.Lease/LeaseKeepAlive', ':method': 'POST' };
+  const stream = session.request({ ...headers, 'content-type': 'application/grpc' });
+  stream.end();
+  const [response] = await once(stream.resume(), 'response');
+  expect(response['grpc-status']).toBe('0');
+  session.close();
+  await etcd.close();
+});

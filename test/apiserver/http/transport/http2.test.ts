@@ -1,4 +1,4 @@
-// Tests status codes that are outside the range that HTTP/2 allows.
+// Tests HTTP/2 status codes, idle sessions and the lifecycle of streams.
 import { once } from 'node:events';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { connect as connectTls } from 'node:tls';
@@ -12,6 +12,7 @@ import { configMap } from '../../../support/objects.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 import { startWebhook } from '../../../support/webhook-server.js';
+import { until } from '../../../support/until.js';
 
 it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {
   const hook = await startWebhook(() => ({ allowed: false, status: { code: 700, message: 'no' } }));
@@ -150,5 +151,36 @@ describe('idle sessions', () => {
     ping();
     await closedByServer;
     expect(ackCount).toBeGreaterThanOrEqual(900);
+  });
+});
+
+describe('an HTTP/2 stream', () => {
+  let server: TestServer;
+  let client: Http2Client;
+
+  beforeEach(async () => {
+    server = await TestServer.start();
+    client = await Http2Client.connect(server);
+  });
+  afterEach(async () => {
+    client.close();
+    await server.stop();
+  });
+
+  it('gets a response if its body is an empty DATA frame', async () => {
+    await client.post(configmaps, configMap('a'));
+    const response = await client.request(`${configmaps}/a`, { method: 'DELETE', body: '' });
+    expect(response.code).toBe(200);
+  });
+
+  it('ends its watch if the client resets it with NO_ERROR', async () => {
+    for (let i = 0; i < 50; i++) {
+      client.begin('/api/v1/namespaces?watch=1').resume().close();
+      await client.request('/version');
+    }
+    const hasOpenWatch = async () =>
+      /^apiserver_longrunning_requests.* [1-9]\d*$/m.test((await client.request('/metrics')).text);
+    await until(async () => !(await hasOpenWatch()));
+    expect(await hasOpenWatch()).toBe(false);
   });
 });
