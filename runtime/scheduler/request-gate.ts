@@ -9,7 +9,7 @@
 
 import { setImmediate } from 'node:timers';
 
-/** This many typical requests take about 10 ms. */
+/** The default batch size. This many typical API requests take about 10 ms. */
 export const maxRequestsPerIteration = 64;
 export const typicalRequestBytes = 2 * 1024;
 
@@ -48,7 +48,11 @@ export class RequestGate {
     this.#isScheduled = true;
     setImmediate(() => {
       this.#isScheduled = false;
-      this.#runBatch();
+      try {
+        this.#runBatch();
+      } finally {
+        if (this.#short.size + this.#long.size > 0) this.#schedule();
+      }
     });
   }
 
@@ -73,6 +77,5 @@ export class RequestGate {
       started += Math.max(1, (first?.bytes ?? 0) / typicalRequestBytes);
       first?.begin();
     }
-    this.#schedule();
   }
 }

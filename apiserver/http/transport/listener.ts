@@ -4,6 +4,7 @@
 import { createServer, type Server } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -167,6 +168,8 @@ export class Listener {
     this.#server.on('connection', (socket: Socket) => socket.destroy());
     this.#handshakes?.close();
     this.#http2?.sendGoAway();
+    // Let the RequestGate start the requests that have been received.
+    await setImmediate();
     for (const response of this.#responses.items())
       if (response.headersSent && this.#streams.has(response)) response.end();
     await this.#responsesDone();

@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
@@ -260,5 +261,23 @@ describe('pipelining', () => {
       const { text } = await server.request('/metrics');
       return Number(/^apiserver_current_inflight_requests.*readOnly.* (\d+)$/m.exec(text)?.[1]);
     };
+  });
+});
+
+describe('a listener whose requests start in batches', () => {
+  it('responds to a request that was received just before shutdown', async () => {
+    const server = await TestServer.start();
+    const socket = await server.api.socket();
+    const stopped = new Promise((resolve) => {
+      const stop = (): void => {
+        unsubscribe('http.server.request.start', stop);
+        resolve(Promise.resolve().then(() => server.server.stop()));
+      };
+      subscribe('http.server.request.start', stop);
+    });
+    socket.write('GET /version HTTP/1.1\r\nHost: a\r\n\r\n');
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 200 /);
+    await stopped;
+    await server.stop();
   });
 });
