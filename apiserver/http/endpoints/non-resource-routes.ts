@@ -1,6 +1,5 @@
 // The Express router for the non-resource endpoints that clients do not need at startup: the path
-// index, metrics, OpenAPI, OIDC discovery, debugging and store inspection. It loads shortly after
-// startup, or on the first request if that comes earlier.
+// index, metrics, OpenAPI, OIDC discovery, debugging and store inspection. It loads on first use.
 import express, { type Request, type Response } from 'express';
 import type { RequestContext, Reply } from '../request-context.js';
 import { authorizationError } from '../../auth/authorization/authorizer.js';
