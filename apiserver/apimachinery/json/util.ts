@@ -125,3 +125,10 @@ export function endOfHexDigits(text: string, from: number): number {
       throw unexpectedCharacter(text, at, 'in \\u hexadecimal character escape');
   return from + 4;
 }
+
+/** Copies a string that will be retained, because a V8 slice keeps its whole source in memory. */
+export const copyString = (text: string): string =>
+  text.length < minSliceLength ? text : Buffer.from(text, 'utf16le').toString('utf16le');
+
+/** V8 copies a shorter substring. */
+const minSliceLength = 13;

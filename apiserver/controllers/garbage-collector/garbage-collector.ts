@@ -29,6 +29,7 @@ import {
 import { WorkQueue } from '../framework/work-queue.js';
 import { inParallel, defaultConcurrency } from '../../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+import { copyString } from '../../apimachinery/json/util.js';
 
 export const startGarbageCollector = (context: ControllerContext): Promise<void> =>
   new GarbageCollector(context).start();
@@ -124,7 +125,7 @@ class GarbageCollector {
     const item = this.toItem(resource, entry);
     this.graph.set(
       item,
-      (metadata.ownerReferences ?? []).map((reference) => reference.uid),
+      (metadata.ownerReferences ?? []).map((reference) => copyString(reference.uid)),
     );
     // The deletion of a live owner queues its dependents, so nothing needs to be read until then.
     const isSettled =

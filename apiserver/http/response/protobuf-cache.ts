@@ -34,7 +34,7 @@ export class ProtobufCache {
     this.#encoder = encoder;
   }
 
-  /** `entry` is the one that `json` belongs to. It may save parsing the JSON. */
+  /** Uses `entry.decoded`, if it is set, instead of parsing `json`. */
   get(json: Uint8Array, entry?: Pick<ListedEntry, 'decoded'>): Encoded {
     const recent = this.#recent.get(json);
     if (recent !== undefined) return recent;

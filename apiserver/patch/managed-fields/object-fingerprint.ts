@@ -9,6 +9,7 @@ import {
   type MapType,
   type Type,
 } from '../../apimachinery/compiled-type.js';
+import { copyString } from '../../apimachinery/json/util.js';
 
 export type Fingerprint = Trait | MapFingerprint | ListFingerprint | ZeroValueFingerprint;
 
@@ -118,8 +119,7 @@ function retainKey(keyValue: Json | undefined, budget: { left: number }): Json |
   if (typeof keyValue === 'object' && keyValue !== null) budget.left = -1;
   if (typeof keyValue !== 'string') return keyValue;
   budget.left -= weightOf(keyValue);
-  // Copies the string, because a V8 slice would keep the whole request body in memory.
-  return budget.left < 0 ? undefined : Buffer.from(keyValue, 'utf16le').toString('utf16le');
+  return budget.left < 0 ? undefined : copyString(keyValue);
 }
 
 /**

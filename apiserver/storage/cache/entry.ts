@@ -13,6 +13,7 @@ import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
 import { withStorageKey } from '../decryption-state.js';
 import { scanLabels } from './label-scan.js';
 import type { CacheEntry } from './watch-cache-types.js';
+import { copyString } from '../../apimachinery/json/util.js';
 
 /** How the entries of one served kind are read. */
 export interface EntryReader {
@@ -87,7 +88,7 @@ export class StoredEntry implements CacheEntry {
     return isReady ? bytes : this.bytes;
   }
 
-  /** The caller must not mutate the metadata or rely on its managedFields. */
+  /** Read-only, and possibly without managedFields. Use `copyString` to retain a value. */
   get metadata(): ObjectMeta {
     if (this.decoded !== undefined) return this.decoded.metadata;
     // Safe because the text is an object's metadata.
@@ -96,7 +97,6 @@ export class StoredEntry implements CacheEntry {
 
   get labels(): Readonly<Record<string, string>> {
     this.cachedLabels ??=
-      this.decoded?.metadata.labels ??
       scanLabels(this.bytes, this.reader.codec.metadataStart(this.bytes)) ??
       this.parse().metadata.labels ??
       {};
@@ -168,7 +168,7 @@ export class StoredEntry implements CacheEntry {
     const selectable = Object.entries(this.reader.selectableFields);
     if (selectable.length === 0) return fields;
     const object = this.decoded ?? this.parseForFields();
-    for (const [field, valueOf] of selectable) fields[field] = valueOf(object);
+    for (const [field, valueOf] of selectable) fields[field] = copyString(valueOf(object));
     return fields;
   }
 

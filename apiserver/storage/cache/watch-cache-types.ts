@@ -16,7 +16,7 @@ export interface CacheEntry {
 export interface ListedEntry extends Pick<CacheEntry, 'bytes'> {
   /** True if the served bytes are not retained and may be recomputed. Set once `bytes` was read. */
   readonly isGrown?: boolean;
-  /** The object that `bytes` encodes, if a write has it at hand. It must not be mutated. */
+  /** The object that `bytes` encodes, if it is available without parsing. It must not be mutated. */
   readonly decoded?: KubeObject | undefined;
   /** Returns the parsed object, which the caller must not mutate. */
   read?(): KubeObject;
