@@ -15,6 +15,7 @@ import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.
 import { openReplica } from '../../store/consensus/open-replica.js';
 import type { Replica } from '../../store/consensus/replica.js';
 import { LeaseExpiry } from '../../store/member/leader/lease-expiry.js';
+import { simulatedMachines } from './taps.js';
 
 export type ClientStore = Omit<KeyValueStore, 'status' | 'close'>;
 
@@ -55,6 +56,7 @@ const peerTimeoutMs = 2_000;
 /** Rejects if the data on disk is inconsistent. */
 export async function openNode(deps: ReplicaDeps, start: ReplicaStart): Promise<SimulatedNode> {
   const replica = await openReplica(deps, options, start);
+  simulatedMachines.add(replica.machine);
   const leases = new LeaseExpiry(replica, deps.clock, options.electionMs, leaseCheckpointMs);
   await replica.start((request) => handlePeerRequest(leases, request));
   leases.start();

@@ -5,6 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 import { itSlow } from '../support/slow.js';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 import { runSimulation, shortRun } from './run.js';
+import { openInMemoryStore } from '../support/in-memory-store.js';
 
 describe('a cluster under faults', () => {
   itSlow.each(firstSeeds(1, 4))(
@@ -26,4 +27,17 @@ describe('a cluster under faults', () => {
     }
     expect(hashes.size).toBe(2);
   });
+});
+
+// The test files of a Jest worker share modules, so a store from an earlier file may still be open.
+it('a simulation ignores the writes of another store in the process', async () => {
+  const store = openInMemoryStore();
+  const put = { type: 'put', key: Buffer.from('a'), value: Buffer.from('b') } as const;
+  const running = runSimulation(12, shortRun);
+  // By then, the simulated cluster has committed the log indexes that these writes get.
+  for (let step = 0; step < 2_000; step++) await new Promise(setImmediate);
+  for (let i = 0; i < 10; i++) await store.txn({ compare: [], success: [put], failure: [] });
+  const { failure } = await running;
+  await store.close();
+  expect(failure?.message).toBeUndefined();
 });

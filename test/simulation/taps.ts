@@ -10,6 +10,9 @@ export interface TapObserver {
   applied(index: number, revision: number): void;
 }
 
+/** The taps also see any other store in the process, which the checkers must ignore. */
+export const simulatedMachines = new WeakSet<StateMachine>();
+
 /** Installs the taps and returns a function that removes them. */
 export function installTaps(observer: TapObserver): () => void {
   const raftMethods: RaftMethods = Raft.prototype;
@@ -23,7 +26,7 @@ export function installTaps(observer: TapObserver): () => void {
   };
   machineMethods.applySteps = function* (this: StateMachine, ...args) {
     const results = yield* applySteps.apply(this, args);
-    observer.applied(this.appliedIndex, this.revision);
+    if (simulatedMachines.has(this)) observer.applied(this.appliedIndex, this.revision);
     return results;
   };
   return () => {
