@@ -21,8 +21,9 @@ export const scenarios = [
     steps: [
       together(
         createVolumes(
-          volume('large', '10Gi', { storageClassName }),
           volume('small', '2Gi', { storageClassName }),
+          // The real controller may see the claim before it has cached the last volume's status.
+          volume('large', '10Gi', { storageClassName }),
         ),
         create(claim('best-fit', request('1Gi'))),
       ),
