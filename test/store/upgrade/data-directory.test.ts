@@ -1,4 +1,4 @@
-// Opens a data directory that commit 3bf1aeac wrote (see record.ts). Everything named `applied` is
+// Opens the data directory that each release wrote (see record.ts). Everything named `applied` is
 // in its database, and everything named `tail` is only in its WAL.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -6,23 +6,33 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { program } from '../../support/program.js';
-import { base64, fixturePath, readStore, startFixtureServer } from './server.js';
+import { base64, fixturePath, readStore, recordedCommits, startFixtureServer } from './server.js';
 
-let directory, expected, originalCa, server;
+let scratch, directory, expected, originalCa, server;
 const readCa = () => readFileSync(join(directory, 'data/pki/ca.crt'), 'utf8');
 
+const starts = recordedCommits.flatMap((commit) => [
+  [commit, 'first'],
+  [commit, 'second'],
+]);
+
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));
-  execFileSync('tar', ['-xzf', fixturePath('data-3bf1aeac.tgz'), '-C', directory]);
-  expected = JSON.parse(readFileSync(join(directory, 'expected.json'), 'utf8'));
-  originalCa = readCa();
+  scratch = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));
 });
 afterAll(() => {
-  rmSync(directory, { recursive: true });
+  rmSync(scratch, { recursive: true });
 });
 
-describe.each(['first', 'second'])('a data directory of 3bf1aeac at its %s start', (start) => {
+function extract(commit) {
+  directory = mkdtempSync(join(scratch, `${commit}-`));
+  execFileSync('tar', ['-xzf', fixturePath(`data-${commit}.tgz`), '-C', directory]);
+  expected = JSON.parse(readFileSync(join(directory, 'expected.json'), 'utf8'));
+  originalCa = readCa();
+}
+
+describe.each(starts)('a data directory of %s at its %s start', (commit, start) => {
   beforeAll(async () => {
+    if (start === 'first') extract(commit);
     server = await startFixtureServer(program, directory);
   });
   afterAll(() => server?.stop());

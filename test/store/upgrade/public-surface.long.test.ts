@@ -1,4 +1,4 @@
-// The current build must offer everything that commit 3bf1aeac offered (see record.ts). It may
+// The current build must offer everything that each release offered (see record.ts). It may
 // offer more.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,17 +6,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { fixturePath } from './server.js';
+import { fixturePath, recordedCommits } from './server.js';
 import { readSurface } from './surface.js';
 import { findTypeBreaks } from './type-compatibility.js';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
-const recorded = JSON.parse(readFileSync(fixturePath('surface-3bf1aeac.json'), 'utf8'));
+const readRecorded = (commit) =>
+  JSON.parse(readFileSync(fixturePath(`surface-${commit}.json`), 'utf8'));
+let surface;
 
-describe('the public surface of 3bf1aeac', () => {
+describe.each(recordedCommits)('the public surface of %s', (commit) => {
+  const recorded = readRecorded(commit);
   let current;
   beforeAll(async () => {
-    current = await readSurface(root);
+    current = await (surface ??= readSurface(root));
   }, 120_000);
 
   it.each(Object.keys(recorded))('keeps all its %s', (part) => {
@@ -24,8 +27,8 @@ describe('the public surface of 3bf1aeac', () => {
   });
 });
 
-describe('the type declarations of 3bf1aeac', () => {
-  const runtimeExports = recorded.exports.map((entry) => entry.split(' ')[2]);
+describe.each(recordedCommits)('the type declarations of %s', (commit) => {
+  const runtimeExports = readRecorded(commit).exports.map((entry) => entry.split(' ')[2]);
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-types-'));
   afterAll(() => {
     rmSync(directory, { recursive: true });
@@ -33,7 +36,7 @@ describe('the type declarations of 3bf1aeac', () => {
 
   function extract() {
     const target = mkdtempSync(join(directory, 'package-'));
-    execFileSync('tar', ['-xzf', fixturePath('types-3bf1aeac.tgz'), '-C', target]);
+    execFileSync('tar', ['-xzf', fixturePath(`types-${commit}.tgz`), '-C', target]);
     return target;
   }
 

@@ -9,6 +9,9 @@ import { fileURLToPath } from 'node:url';
 import { ApiClient } from '../../support/api-client.js';
 import { freePorts } from '../../support/free-ports.js';
 
+/** The releases whose data and public surface are recorded in this directory. */
+export const recordedCommits = ['3bf1aeac', '2733fdb1'];
+
 export const fixturePath = (name) =>
   fileURLToPath(new URL(`../../../../test/store/upgrade/${name}`, import.meta.url));
 
