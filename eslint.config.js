@@ -184,13 +184,9 @@ export const mayImport = {
     'apiserver/http/endpoints/version',
   ],
   // Browser code may import only the console's event types, its lessons and shell quoting.
-  'apiserver/console/ui': [
-    'apiserver/console/events',
-    'apiserver/console/lessons',
-    'apiserver/apimachinery/shell-quote',
-  ],
-  'apiserver/console/lessons': ['apiserver/console/events'],
-  'apiserver/console': [
+  'console/ui': ['console/events', 'console/lessons', 'apiserver/apimachinery/shell-quote'],
+  'console/lessons': ['console/events'],
+  console: [
     ...apiBase,
     'apiserver/storage',
     'apiserver/kinds',
@@ -199,16 +195,16 @@ export const mayImport = {
     'apiserver/http',
     'store/index',
   ],
-  'apiserver/tracing': [...apiBase, 'apiserver/flags', 'apiserver/console', 'apiserver/http'],
+  'apiserver/tracing': [...apiBase, 'apiserver/flags', 'console', 'apiserver/http'],
   // These import the clock from `runtime` directly, because the published type declarations must
   // include everything that a file imports, transitively.
-  'apiserver/server': ['apiserver', 'store/index', 'runtime'],
+  'apiserver/server': ['apiserver', 'console', 'store/index', 'runtime'],
   'apiserver/index': ['apiserver', 'store/index', 'runtime'],
   // The test helpers use only the public API.
   'apiserver/testing': ['apiserver/index'],
   cli: [
     'apiserver/server',
-    'apiserver/console',
+    'console',
     'apiserver/flags',
     'apiserver/http/endpoints/version',
     'apiserver/controllers/framework/reconcile/objects',
@@ -222,13 +218,13 @@ export const mayImport = {
     'runtime',
   ],
   scripts: [],
-  test: ['runtime', 'store', 'apiserver', 'cli'],
+  test: ['runtime', 'store', 'apiserver', 'console', 'cli'],
 };
 
 /** Maps each npm package to the only path prefixes that may import it. */
 const packageImporters = {
   lmdb: ['store/backend/lmdb-file'],
-  express: ['apiserver/http/endpoints/non-resource-routes', 'apiserver/console/app'],
+  express: ['apiserver/http/endpoints/non-resource-routes', 'console/app'],
   ajv: ['apiserver/schema/compile-validators'],
   '@grpc/grpc-js': [
     'store/etcd-server/',
@@ -264,8 +260,8 @@ const packageImporters = {
     'apiserver/auth/authentication/service-account/jwt',
     'apiserver/auth/authentication/oidc/',
   ],
-  preact: ['apiserver/console/ui/'],
-  '@preact/signals': ['apiserver/console/ui/'],
+  preact: ['console/ui/'],
+  '@preact/signals': ['console/ui/'],
 };
 
 /** These may not use I/O, npm packages, timers, clocks, randomness or async. Assertions are allowed. */
@@ -399,7 +395,7 @@ export default tseslint.config(
     rules: { 'no-restricted-syntax': 'off' },
   },
   {
-    files: ['apiserver/**/*.{ts,tsx}', 'store/**/*.ts', 'runtime/**/*.ts'],
+    files: ['apiserver/**/*.ts', 'console/**/*.{ts,tsx}', 'store/**/*.ts', 'runtime/**/*.ts'],
     rules: {
       'no-restricted-globals': ['error', ...fakeableGlobals],
       'no-restricted-properties': [

@@ -4,7 +4,7 @@ import { copyFileSync } from 'node:fs';
 import { writeBundle } from './esbuild.mjs';
 import { fromRoot } from './project.mjs';
 
-const source = 'apiserver/console/ui';
+const source = 'console/ui';
 const outdir = 'dist/bundle/frontdesk/console';
 
 export function buildConsole() {

@@ -7,12 +7,12 @@ import { bundleToString, importString } from './esbuild.mjs';
 import { glossary } from './lesson-glossary.mjs';
 import { fromRoot } from './project.mjs';
 
-/** @typedef {typeof import('../apiserver/console/lessons/lessons.js')} LessonsModule */
+/** @typedef {typeof import('../console/lessons/lessons.js')} LessonsModule */
 /** @typedef {LessonsModule['lessons'][number]} Lesson */
 
 const directory = fromRoot('docs/lessons');
 const { lessons } = /** @type {LessonsModule} */ (
-  await importString(bundleToString('apiserver/console/lessons/lessons.ts'))
+  await importString(bundleToString('console/lessons/lessons.ts'))
 );
 
 /**

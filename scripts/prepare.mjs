@@ -11,7 +11,7 @@ import { fromRoot, readJson, root } from './project.mjs';
 
 /** @typedef {{ packages: Record<string, { version?: string, optional?: true }> }} Lockfile */
 
-const sourceDirectories = ['apiserver', 'store', 'runtime', 'cli'];
+const sourceDirectories = ['apiserver', 'console', 'store', 'runtime', 'cli'];
 const transpiledDirectories = [...sourceDirectories, 'test'];
 
 /**

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const sourceDirs = ['apiserver', 'cli', 'runtime', 'store'];
+const sourceDirs = ['apiserver', 'cli', 'console', 'runtime', 'store'];
 
 type Imports = ReadonlyMap<string, readonly string[]>;
 

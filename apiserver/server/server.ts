@@ -13,8 +13,8 @@ import {
   type ControllersOptions,
 } from '../controllers/registry.js';
 import { serveCrds } from '../controllers/crd/crd-serving.js';
-import { LocalMemberLink, type MemberLink } from '../console/member-link.js';
-import type { RecorderSource } from '../console/recorder.js';
+import { LocalMemberLink, type MemberLink } from '../../console/member-link.js';
+import type { RecorderSource } from '../../console/recorder.js';
 import type { Config } from '../flags/config.js';
 import type { LocalClient } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';

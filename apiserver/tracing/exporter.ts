@@ -16,8 +16,8 @@ import {
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import { detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
 import { BatchSpanProcessor, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace';
-import { RequestSpanCollector, type RequestTrace } from '../console/request-spans.js';
-import { Recorder, type RecorderSource } from '../console/recorder.js';
+import { RequestSpanCollector, type RequestTrace } from '../../console/request-spans.js';
+import { Recorder, type RecorderSource } from '../../console/recorder.js';
 import { spanNameForRoute } from './route.js';
 import type { TracingConfig } from './tracing-config.js';
 

@@ -1,7 +1,7 @@
 // Connects the console to the member processes: their event streams and process control.
-import type { MemberLink } from '../../apiserver/console/member-link.js';
-import { ConsoleRequestError } from '../../apiserver/console/control-commands.js';
-import type { MemberProcesses } from '../../apiserver/console/processes.js';
+import type { MemberLink } from '../../console/member-link.js';
+import { ConsoleRequestError } from '../../console/control-commands.js';
+import type { MemberProcesses } from '../../console/processes.js';
 import type { KeyValueStore } from '../../store/index.js';
 import type { MemberProcess } from './member-process.js';
 import { restoreAll } from './restore.js';

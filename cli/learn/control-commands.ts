@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../apiserver/flags/config.js';
-import { breakpoints, type Fault, type ControlCommand } from '../../apiserver/console/events.js';
+import { breakpoints, type Fault, type ControlCommand } from '../../console/events.js';
 import { ApiClient } from '../client/api-client.js';
 
 interface ConsoleAddress {

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { ConsoleServer } from '../../apiserver/console/console-server.js';
+import { ConsoleServer } from '../../console/console-server.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 import { requireFlag, parseArguments } from '../../apiserver/flags/parser/parse.js';
 import {

@@ -2,8 +2,8 @@
 // reports its events over the IPC channel.
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import type { MemberLink, MemberControlCommand } from '../../apiserver/console/member-link.js';
-import type { ConsoleEvent } from '../../apiserver/console/events.js';
+import type { MemberLink, MemberControlCommand } from '../../console/member-link.js';
+import type { ConsoleEvent } from '../../console/events.js';
 import type { FromMember, ToMember } from '../process/ipc.js';
 
 export type MemberState = Extract<ConsoleEvent, { type: 'state' }>['state'];

@@ -2,7 +2,7 @@
 // existing kubeconfigs keep working. docs/backup-restore.md has the manual steps.
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RestoreResult } from '../../apiserver/console/processes.js';
+import type { RestoreResult } from '../../console/processes.js';
 import {
   restoreBackup,
   statusOfBackup,

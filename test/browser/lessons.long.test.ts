@@ -1,7 +1,7 @@
 // Follows the lessons in a real browser, and checks what the page says at their key steps. The
 // tests share one cluster and run in order.
 import { expect } from '@jest/globals';
-import { lessons } from '../../apiserver/console/lessons/lessons.js';
+import { lessons } from '../../console/lessons/lessons.js';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
 import { it, useConsolePage } from './console-page.js';
 

@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { Viewer } from '../apiserver/console/viewer.js';
+import { Viewer } from '../console/viewer.js';
 import { Kubectl } from '../support/kubectl.js';
 import { program } from '../support/program.js';
 import { runCommand } from '../support/server-process.js';

@@ -46,7 +46,9 @@ it('each metric that a page mentions exists', () => {
 });
 
 it('each source path that a page mentions exists', () => {
-  const paths = mentions(/`((?:apiserver|store|cli|scripts|schemas|test|docs)\/[\w./-]*)`/g);
+  const paths = mentions(
+    /`((?:apiserver|console|store|cli|scripts|schemas|test|docs)\/[\w./-]*)`/g,
+  );
   expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });
 

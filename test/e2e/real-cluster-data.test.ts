@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { parseStoredObject, formatStoredValue } from '../../apiserver/console/stored-value.js';
+import { parseStoredObject, formatStoredValue } from '../../console/stored-value.js';
 import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
 import { realCluster } from '../support/etcd-snapshot.js';
 import { clientOf, openBackupProcess } from '../support/opened-backup.js';

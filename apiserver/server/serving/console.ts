@@ -1,7 +1,7 @@
 // Starts the web console for a running server. Its code is loaded on demand.
-import type { ConsoleServer } from '../../console/console-server.js';
-import type { MemberLink } from '../../console/member-link.js';
-import type { RecorderSource } from '../../console/recorder.js';
+import type { ConsoleServer } from '../../../console/console-server.js';
+import type { MemberLink } from '../../../console/member-link.js';
+import type { RecorderSource } from '../../../console/recorder.js';
 import type { Config } from '../../flags/config.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import type { AccessControl } from '../create-api.js';
@@ -49,7 +49,7 @@ export async function openConsole({
   link,
   ...choice
 }: OpenConsoleDeps): Promise<OpenedConsole> {
-  const { ConsoleServer } = await import('../../console/console-server.js');
+  const { ConsoleServer } = await import('../../../console/console-server.js');
   const opened = await ConsoleServer.listen({
     ...choice,
     ...context,

@@ -155,7 +155,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
         lifetime: handlerDeps.lifetime.signal,
       },
       debugTrace: async (call) => {
-        const { debugTrace } = await import('../../console/debug-trace.js');
+        const { debugTrace } = await import('../../../console/debug-trace.js');
         return debugTrace(call, recordedOf(config, { ...handlerDeps, clock: deps.clock }));
       },
       changes: handlerDeps,

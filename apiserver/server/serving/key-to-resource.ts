@@ -3,7 +3,7 @@
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { KeyLayout } from '../../storage/keys.js';
-import type { ResourceOfKey } from '../../console/viewer-permissions.js';
+import type { ResourceOfKey } from '../../../console/viewer-permissions.js';
 
 /** The mapper returns undefined for keys that hold no object, such as IP allocations. */
 export function createKeyToResource(catalog: ResourceRegistry, layout: KeyLayout): ResourceOfKey {

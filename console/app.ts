@@ -1,0 +1,292 @@
+// The console's HTTP routes: static files, the event stream, key browsing at a revision, and
+// control commands. They are served on loopback only.
+import { readFile } from 'node:fs/promises';
+import express, { type Express, type NextFunction, type Request, type Response } from 'express';
+import { waitForDrain } from '../apiserver/http/response/util.js';
+import { StoreError } from '../store/index.js';
+import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
+import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
+import { bundlePath } from '../apiserver/paths.js';
+import { ConcurrencyLimiter } from '../runtime/concurrency-limiter.js';
+import type { EventBuffer } from './event-buffer.js';
+import type { SessionAuth, Viewer } from './session-auth.js';
+import { EventStream } from './event-stream.js';
+import type { KeyPage } from './key-list.js';
+import { ConsoleRequestError } from './control-commands.js';
+import { PerfettoFile } from './perfetto.js';
+import { isCompacted, type KeyBrowser } from './key-browser.js';
+import type { ViewerPermissions } from './viewer-permissions.js';
+import { parseControlCommand, type ControlCommand } from './events.js';
+
+export interface ConsoleAppDeps {
+  readonly auth: SessionAuth;
+  readonly eventBuffer: EventBuffer;
+  readonly registry: KeyBrowser;
+  readonly permissions: ViewerPermissions;
+  /**
+   * Builds the first message of an event stream. `user` is undefined for the owner, who opened the
+   * printed link.
+   */
+  readonly hello: (user: UserInfo | undefined) => Promise<object>;
+  /**
+   * Executes a control command and resolves to a confirmation. It is undefined if the console is
+   * read-only.
+   * @throws ConsoleRequestError if the command is rejected.
+   */
+  readonly execute: ((command: ControlCommand) => Promise<string>) | undefined;
+  readonly now: () => number;
+}
+
+const files: Readonly<Record<string, string>> = {
+  '/': 'text/html; charset=utf-8',
+  '/page.js': 'text/javascript; charset=utf-8',
+  '/page.css': 'text/css; charset=utf-8',
+};
+
+const securityHeaders = {
+  'Content-Security-Policy':
+    "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'",
+  'Cross-Origin-Opener-Policy': 'same-origin',
+  'Cross-Origin-Resource-Policy': 'same-origin',
+  'Referrer-Policy': 'no-referrer',
+  'X-Content-Type-Options': 'nosniff',
+  'Cache-Control': 'no-store',
+};
+
+const maxTraceSeconds = 300;
+const maxStreams = 64;
+/**
+ * The remaining streams are reserved for the owner, because a user's token can open any number of
+ * sessions.
+ */
+const maxUserStreams = 48;
+const maxConcurrentReads = 8;
+
+class ConcurrencyLimitError extends Error {}
+
+const createReadLimiter = (): ConcurrencyLimiter =>
+  new ConcurrencyLimiter({
+    maxActive: maxConcurrentReads,
+    maxQueued: 0,
+    queueFullError: () =>
+      new ConcurrencyLimitError('too many concurrent requests: try again shortly'),
+  });
+
+const writeTimeoutMs = 60_000;
+
+type RouteHandler = (request: Request, response: Response, viewer: Viewer) => Promise<void> | void;
+
+export function createConsoleApp(deps: ConsoleAppDeps): Express {
+  const app = express();
+  app.disable('x-powered-by');
+  app.use((request, response, next) => {
+    response.set(securityHeaders);
+    const rejection = deps.auth.checkOrigin(request.headers, request.path === '/');
+    if (rejection) response.status(rejection.code).json({ message: rejection.message });
+    else next();
+  });
+  app.get('/', loginHandler(deps.auth));
+  const requireSession =
+    (handler: RouteHandler) =>
+    (request: Request, response: Response, next: NextFunction): void => {
+      const serve = async (): Promise<void> => {
+        const viewer = deps.auth.viewerOf(request.headers);
+        if (viewer !== undefined && (await viewer.isStillValid())) {
+          await handler(request, response, viewer);
+          return;
+        }
+        const message = 'not authenticated: open the link that the server printed';
+        response.status(401);
+        // Plain text, because a browser displays this response directly.
+        if (request.path === '/') response.type('text/plain').send(`${message}\n`);
+        else response.json({ message });
+      };
+      serve().catch(next);
+    };
+  for (const path of Object.keys(files)) app.get(path, requireSession(sendFile));
+  for (const [path, open] of Object.entries(routes)) app.get(path, requireSession(open(deps)));
+  app.post(
+    ['/commands', '/orders'],
+    express.json({ limit: 4096 }),
+    requireSession(controlHandler(deps)),
+  );
+  app.use((_request: Request, response: Response) => {
+    response.status(404).json({ message: 'page not found' });
+  });
+  app.use(errorHandler(deps.registry));
+  return app;
+}
+
+/**
+ * Exchanges the link's token for a session cookie, and redirects to remove the token from the URL.
+ */
+const loginHandler =
+  (auth: SessionAuth) =>
+  (request: Request, response: Response, next: NextFunction): void => {
+    const { token } = request.query;
+    if (typeof token !== 'string') {
+      next();
+      return;
+    }
+    auth.login(token).then((secret) => {
+      // SameSite is Lax because the link may be clicked on another site, such as a web terminal,
+      // and the cookie must be sent with the redirect.
+      if (secret !== undefined)
+        response.cookie(auth.cookieName, secret, { httpOnly: true, sameSite: 'lax', path: '/' });
+      // A browser that already has a session may open a used link again.
+      if (secret !== undefined || auth.viewerOf(request.headers)) response.redirect(303, '/');
+      else
+        response
+          .status(401)
+          .type('text/plain')
+          .send(
+            'This link has already been used. For a new one, run `frontdesk learn link`, or restart `frontdesk serve`.\n',
+          );
+    }, next);
+  };
+
+async function sendFile({ path }: Request, response: Response): Promise<void> {
+  const name = path === '/' ? 'index.html' : path.slice(1);
+  const bytes = await readFile(bundlePath(`frontdesk/console/${name}`));
+  response.type(files[path] ?? '').send(bytes);
+}
+
+const parseNonNegativeInt = (value: unknown): number => {
+  const text = typeof value === 'string' ? value : '0';
+  const found = /^\d{1,15}$/.test(text) ? Number(text) : -1;
+  if (found < 0)
+    throw new ConsoleRequestError(`expected a whole number, got ${JSON.stringify(text)}`);
+  return found;
+};
+
+/** Streams the key list with backpressure, because it may have hundreds of thousands of keys. */
+async function sendPages(response: Response, keyPages: AsyncIterable<KeyPage>): Promise<void> {
+  response.setTimeout(writeTimeoutMs, () => response.destroy());
+  let isFirst = true;
+  for await (const { keys, revision, count } of keyPages) {
+    if (response.destroyed) return;
+    if (isFirst) response.type('json').write(`{"revision":${revision},"count":${count},"keys":[[]`);
+    isFirst = false;
+    if (!response.write(`,${JSON.stringify(keys)}`)) await waitForDrain(response);
+  }
+  response.end(']}');
+}
+
+const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> = {
+  '/events':
+    ({ eventBuffer, hello, permissions }) =>
+    (_request, response, { user, isStillValid }) => {
+      const max = user === undefined ? maxStreams : maxUserStreams;
+      if (eventBuffer.subscriberCount >= max)
+        throw new ConcurrencyLimitError(`${max} pages are open: close one first`);
+      new EventStream(
+        response,
+        eventBuffer,
+        () => hello(user),
+        permissions.keyFilter(user),
+        isStillValid,
+      ).run();
+    },
+  '/keys': ({ registry: keyBrowser, permissions }) => {
+    const listings = createReadLimiter();
+    return async ({ query }, response, { user }) => {
+      const revision = parseNonNegativeInt(query['revision']);
+      const mayRead = permissions.keyFilter(user) ?? (() => true);
+      await listings.run(() => sendPages(response, keyBrowser.keys(revision, mayRead)));
+    };
+  },
+  '/key': ({ registry: keyBrowser, permissions }) => {
+    const readings = createReadLimiter();
+    return async ({ query }, response, { user }) => {
+      const key = typeof query['key'] === 'string' ? query['key'] : '';
+      const isVisible =
+        key.startsWith(`${keyBrowser.root}/`) && permissions.keyFilter(user)?.(key) !== false;
+      const reveals = query['reveal'] === '1';
+      const revision = parseNonNegativeInt(query['revision']);
+      const found = isVisible
+        ? await readings.run(() => keyBrowser.key(key, revision, reveals))
+        : undefined;
+      if (found) response.json(found);
+      else response.status(404).json({ message: `key ${key} not found` });
+    };
+  },
+  '/table': ({ registry: keyBrowser, permissions, now }) => {
+    const tables = createReadLimiter();
+    return async ({ query }, response, { user }) => {
+      const folder = typeof query['folder'] === 'string' ? query['folder'] : '';
+      if (!folder.startsWith(`${keyBrowser.root}/`) || !folder.endsWith('/'))
+        throw new ConsoleRequestError(`invalid key prefix ${folder}`);
+      const revision = parseNonNegativeInt(query['revision']);
+      const nowMs = parseNonNegativeInt(query['at']) || now();
+      const mayRead = permissions.keyFilter(user) ?? (() => true);
+      const tableQuery = { folder, revision, nowMs };
+      response.json(await tables.run(() => keyBrowser.table(tableQuery, mayRead)));
+    };
+  },
+  '/trace':
+    ({ eventBuffer, now }) =>
+    async ({ query }, response, { user }) => {
+      if (user !== undefined)
+        throw new ConsoleRequestError(
+          'downloading a trace requires the console link printed at startup',
+        );
+      const seconds = Math.min(parseNonNegativeInt(query['seconds']) || 5, maxTraceSeconds);
+      const sinceMs = now() - seconds * 1000;
+      const file = new PerfettoFile();
+      response.attachment('frontdesk-trace.json');
+      for (const { events } of eventBuffer.buffered) {
+        response.write(file.add(events.filter(({ at }) => at >= sinceMs)));
+        await yieldToEventLoop();
+      }
+      response.end(file.end(now()));
+    },
+};
+
+const controlHandler =
+  ({ execute }: ConsoleAppDeps): RouteHandler =>
+  async ({ body, path }, response, { user }) => {
+    if (execute === undefined || user !== undefined) {
+      const message =
+        user === undefined
+          ? 'the console is read-only: start the server with --console=control to enable control commands'
+          : 'control commands require the console link printed at startup';
+      response.status(403).json({ message });
+      return;
+    }
+    const command = parseControlCommand(body);
+    if (command === undefined) throw new ConsoleRequestError('invalid control command');
+    const message = await execute(command);
+    // The alias /orders responds without a body.
+    if (path === '/orders') response.status(204).end();
+    else response.json({ message });
+  };
+
+const errorHandler =
+  (keyBrowser: KeyBrowser) =>
+  // Express recognizes an error handler by its four parameters.
+  (error: unknown, _request: Request, response: Response, next: NextFunction): void => {
+    if (response.headersSent) {
+      next(error);
+      return;
+    }
+    const message = error instanceof Error ? error.message : 'internal error';
+    if (isCompacted(error)) {
+      keyBrowser.revisionRange().then(({ oldest }) => {
+        const compactedMessage = `this revision has been compacted: the oldest available revision is ${oldest}`;
+        response.status(410).json({ message: compactedMessage, oldest });
+      }, next);
+      return;
+    }
+    response.status(toStatusCode(error)).json({ message });
+  };
+
+const toStatusCode = (error: unknown): number => {
+  // Express sets `status` on body parsing errors.
+  if (error instanceof Error && 'status' in error && typeof error.status === 'number')
+    return error.status;
+  if (error instanceof ConsoleRequestError) return 400;
+  if (error instanceof ConcurrencyLimitError) return 429;
+  if (!(error instanceof StoreError)) return 500;
+  // Other store errors mean that there is no leader or that the store timed out.
+  return error.code === 'future-revision' ? 400 : 503;
+};

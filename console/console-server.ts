@@ -1,0 +1,263 @@
+// Serves the web console for a cluster whose members may run in several processes. It merges the
+// members' events and watches the store's keys. Recording runs only while a viewer is connected,
+// unless `alwaysRecord` is set.
+import { randomBytes } from 'node:crypto';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { basename } from 'node:path';
+import { withPipelining, type Clock, type KeyValueStore } from '../store/index.js';
+import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
+import { createConsoleApp } from './app.js';
+import { EventBuffer } from './event-buffer.js';
+import { SessionAuth } from './session-auth.js';
+import { EventBatcher } from './event-batcher.js';
+import type { MemberLink } from './member-link.js';
+import { ControlCommands } from './control-commands.js';
+import type { MemberProcesses } from './processes.js';
+import { KeyBrowser } from './key-browser.js';
+import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
+import type { ConsoleEvent, ControlCommand } from './events.js';
+import { withListenFlags } from '../runtime/net/listen-error.js';
+
+export interface ConsoleUserAuth extends ViewerPermissionsDeps {
+  readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
+}
+
+export interface ConsoleOptions {
+  /** The port to listen on, or 0 for any free port. */
+  readonly port: number;
+  readonly store: KeyValueStore;
+  /** The key prefix of the API's objects. */
+  readonly keyRoot: string;
+  readonly links: readonly MemberLink[];
+  readonly clock: Clock;
+  /**
+   * Authenticates and authorizes viewers who log in with a bearer token. If undefined, only the
+   * printed link grants access.
+   */
+  readonly users?: ConsoleUserAuth | undefined;
+  /** Allows pausing writes and injecting faults. */
+  readonly mayControl: boolean;
+  readonly processes?: MemberProcesses | undefined;
+  /** Records from startup, even while no viewer is connected. */
+  readonly alwaysRecord: boolean;
+  /** The path of the administrator's kubeconfig, which the UI displays. */
+  readonly kubeconfigPath?: string | undefined;
+}
+
+/**
+ * The number of past revisions to replay when recording starts, so that recent changes appear on
+ * the timeline.
+ */
+const pastRevisions = 50;
+const retryDelayMs = 500;
+const maxConnections = 512;
+
+export class ConsoleServer {
+  readonly #options: ConsoleOptions;
+  readonly #eventBuffer = new EventBuffer();
+  readonly #keyBrowser: KeyBrowser;
+  readonly #commands: ControlCommands;
+  readonly #auth: SessionAuth;
+  readonly #server: Server;
+  #recording: AbortController | undefined;
+
+  private constructor(options: ConsoleOptions) {
+    const { store, keyRoot, users, clock } = options;
+    this.#options = options;
+    this.#keyBrowser = new KeyBrowser(store, keyRoot);
+    this.#commands = new ControlCommands(
+      options.links,
+      options.processes,
+      (event) => {
+        this.#eventBuffer.publish([event]);
+      },
+      () => clock.now(),
+    );
+    this.#auth = new SessionAuth(
+      () => randomBytes(24).toString('hex'),
+      async (token) => users?.userOfToken(token),
+    );
+    const app = createConsoleApp({
+      auth: this.#auth,
+      eventBuffer: this.#eventBuffer,
+      registry: this.#keyBrowser,
+      permissions: new ViewerPermissions(users, () => clock.monotonic()),
+      hello: (user) => this.#hello(user),
+      execute: options.mayControl ? (command) => this.#execute(command) : undefined,
+      now: () => clock.now(),
+    });
+    // Safe because an Express app is a request listener.
+    this.#server = withPipelining(createServer(app as Parameters<typeof createServer>[1] & object));
+    this.#server.maxConnections = maxConnections;
+  }
+
+  /** @throws The system's error if the port cannot be bound. */
+  static async listen(options: ConsoleOptions): Promise<ConsoleServer> {
+    const server = new ConsoleServer(options);
+    await new Promise<void>((resolve, reject) => {
+      server.#server.once('error', reject);
+      server.#server.listen(options.port, '127.0.0.1', resolve);
+    }).catch((error: unknown) => {
+      throw withListenFlags(error, 'console-port');
+    });
+    // Safe because a server that listens on TCP has an AddressInfo.
+    server.#auth.setPort((server.#server.address() as AddressInfo).port);
+    if (options.alwaysRecord) server.#startRecording();
+    return server;
+  }
+
+  /** Returns a single-use login link. */
+  newLink(): string {
+    return this.#auth.newLink();
+  }
+
+  /** Returns a session cookie for a client that is not a browser. */
+  newCookie(): string {
+    return this.#auth.newCookie();
+  }
+
+  /**
+   * Publishes an event from outside the members, such as a process state change from their
+   * supervisor.
+   */
+  publish(event: ConsoleEvent): void {
+    this.#commands.handleEvent(event);
+    this.#eventBuffer.publish([event]);
+  }
+
+  async close(): Promise<void> {
+    this.#recording?.abort();
+    await new Promise<void>((resolve) => {
+      this.#server.close(() => {
+        resolve();
+      });
+      this.#server.closeAllConnections();
+    });
+  }
+
+  async #hello(user: UserInfo | undefined): Promise<object> {
+    this.#startRecording();
+    const { links, mayControl, processes, keyRoot, kubeconfigPath } = this.#options;
+    const range = await this.#keyBrowser.revisionRange().catch(() => ({ oldest: 1, revision: 0 }));
+    return {
+      members: links.map(({ name }) => name),
+      mayControl: mayControl && user === undefined,
+      canKill: processes !== undefined,
+      armed: this.#commands.armed,
+      root: keyRoot,
+      oldestRevision: range.oldest,
+      revision: range.revision,
+      now: this.#options.clock.now(),
+      ...(user === undefined && kubeconfigPath !== undefined && { kubeconfig: kubeconfigPath }),
+    };
+  }
+
+  async #execute(command: ControlCommand): Promise<string> {
+    if (command.type === 'link') return this.newLink();
+    if (command.type === 'compact') return this.#compact(command.revision);
+    if (command.type === 'restore') return this.#restore(command.file);
+    return this.#commands.execute(command);
+  }
+
+  async #compact(requested: number): Promise<string> {
+    const { store } = this.#options;
+    const revision = requested === 0 ? (await store.status()).revision : requested;
+    await store.compact(revision);
+    return `Compacted the history before revision ${revision}.`;
+  }
+
+  /**
+   * Restores a snapshot and discards earlier events, because revisions and log indexes do not
+   * continue across a restore.
+   */
+  async #restore(file: string): Promise<string> {
+    const { at, revision, snapshotRevision } = await this.#commands.processes.restore(file);
+    const fileName = basename(file);
+    this.#eventBuffer.discardBefore(at);
+    this.publish({
+      type: 'restored',
+      at: this.#options.clock.now(),
+      member: '',
+      fileName,
+      snapshotRevision,
+      revision,
+    });
+    return `Restored ${fileName}, saved at revision ${snapshotRevision}. The store continues at revision ${revision}.`;
+  }
+
+  /** Starts recording, unless it is already running. */
+  #startRecording(): void {
+    if (this.#recording !== undefined) return;
+    const recording = new AbortController();
+    this.#recording = recording;
+    this.#eventBuffer.publish(this.#commands.unhealthyStates);
+    const stops = this.#options.links.map((link) =>
+      link.subscribe((events) => {
+        for (const event of events) this.#commands.handleEvent(event);
+        this.#eventBuffer.publish(events);
+      }),
+    );
+    recording.signal.addEventListener('abort', () => {
+      for (const stop of stops) stop();
+    });
+    void this.#watchKeys(recording.signal);
+    if (!this.#options.alwaysRecord) this.#stopWhenIdle(recording);
+  }
+
+  #stopWhenIdle(recording: AbortController): void {
+    const { clock } = this.#options;
+    const checkIntervalMs = 10_000;
+    const check = (): void => {
+      if (recording.signal.aborted) return;
+      if (this.#eventBuffer.subscriberCount > 0) {
+        clock.after(checkIntervalMs, check);
+        return;
+      }
+      this.#commands.disarmAll();
+      // Keep recording while a write is paused. Otherwise its release would be missed, and
+      // deadlines would stay suspended on all members.
+      if (this.#commands.hasPausedWrite) {
+        clock.after(checkIntervalMs, check);
+        return;
+      }
+      this.#recording = undefined;
+      recording.abort();
+      this.#eventBuffer.clear();
+    };
+    clock.after(checkIntervalMs, check);
+  }
+
+  /**
+   * Watches the keys and retries after every interruption, because members are expected to fail
+   * here.
+   */
+  async #watchKeys(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    const batcher = new EventBatcher(clock, (events) => {
+      this.#eventBuffer.publish(events);
+    });
+    let next: number | undefined;
+    while (!signal.aborted) {
+      try {
+        const { oldest, revision } = await this.#keyBrowser.revisionRange();
+        const first = this.#options.alwaysRecord ? oldest : revision - pastRevisions;
+        next = Math.max(next ?? first, oldest, 1);
+        await this.#keyBrowser.watch(
+          next,
+          (event) => {
+            if (event.type === 'changed') next = event.revision + 1;
+            batcher.add(event);
+          },
+          signal,
+          () => clock.now(),
+        );
+      } catch {
+        // There is no leader, or the revision was compacted. The next attempt handles both.
+      }
+      await new Promise<void>((resolve) => {
+        clock.after(retryDelayMs, resolve);
+      });
+    }
+  }
+}

@@ -1,0 +1,31 @@
+// Batches events at about the UI's frame rate, so that a thousand writes per second become thirty
+// messages.
+import type { Clock } from '../store/index.js';
+import type { ConsoleEvent } from './events.js';
+
+const flushIntervalMs = 33;
+
+export class EventBatcher {
+  readonly #clock: Clock;
+  readonly #onBatch: (events: readonly ConsoleEvent[]) => void;
+  #events: ConsoleEvent[] = [];
+
+  constructor(clock: Clock, onBatch: (events: readonly ConsoleEvent[]) => void) {
+    this.#clock = clock;
+    this.#onBatch = onBatch;
+  }
+
+  add(event: ConsoleEvent): void {
+    if (this.#events.push(event) > 1) return;
+    this.#clock.after(flushIntervalMs, () => {
+      this.flush();
+    });
+  }
+
+  /** Emits the pending events immediately. */
+  flush(): void {
+    const events = this.#events;
+    this.#events = [];
+    if (events.length > 0) this.#onBatch(events);
+  }
+}

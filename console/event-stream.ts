@@ -1,0 +1,129 @@
+// The server-sent event stream to one browser, with backpressure. If the browser falls too far
+// behind, its queue is dropped, and the stream restarts from the event buffer once the socket has
+// drained. A slow browser never blocks others, and queued batches are shared between streams.
+import type { ServerResponse } from 'node:http';
+import { waitForDrain } from '../apiserver/http/response/util.js';
+import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
+import type { EventBatch, EventBuffer } from './event-buffer.js';
+import { ViewerPermissions } from './viewer-permissions.js';
+
+/** Must exceed the size of the event buffer, or a new stream would overflow immediately. */
+const maxQueuedCharacters = 8 * 1024 * 1024;
+const charactersPerYield = 256 * 1024;
+
+export class EventStream {
+  readonly #response: ServerResponse;
+  readonly #eventBuffer: EventBuffer;
+  readonly #hello: () => Promise<object>;
+  readonly #mayRead: ((key: string) => boolean) | undefined;
+  readonly #isSessionValid: () => Promise<boolean>;
+  #queue: EventBatch[] = [];
+  #queuedCharacters = 0;
+  /** True if the stream must start over from the event buffer, as it must initially. */
+  #needsRestart = true;
+  #isWriting = false;
+
+  constructor(
+    response: ServerResponse,
+    eventBuffer: EventBuffer,
+    hello: () => Promise<object>,
+    mayRead: ((key: string) => boolean) | undefined,
+    isSessionValid: () => Promise<boolean>,
+  ) {
+    this.#response = response;
+    this.#eventBuffer = eventBuffer;
+    this.#hello = hello;
+    this.#mayRead = mayRead;
+    this.#isSessionValid = isSessionValid;
+  }
+
+  /** Streams events until the browser disconnects. */
+  run(): void {
+    const response = this.#response;
+    response.writeHead(200, {
+      'Content-Type': 'text/event-stream',
+      'Cache-Control': 'no-store',
+      'X-Accel-Buffering': 'no',
+    });
+    response.on('error', () => undefined);
+    const stop = this.#eventBuffer.subscribe({
+      onBatch: (batch) => {
+        this.#add(batch);
+        this.#write();
+      },
+      onReset: () => {
+        this.#dropQueue();
+        this.#write();
+      },
+    });
+    response.on('close', stop);
+    this.#write();
+  }
+
+  #add(batch: EventBatch): void {
+    if (this.#needsRestart) return;
+    this.#queue.push(batch);
+    this.#queuedCharacters += batch.text.length;
+    if (this.#queuedCharacters > maxQueuedCharacters) this.#dropQueue();
+  }
+
+  #dropQueue(): void {
+    this.#needsRestart = true;
+    this.#queue = [];
+  }
+
+  #write(): void {
+    if (this.#isWriting) return;
+    this.#isWriting = true;
+    this.#writeAll().catch(() => this.#response.destroy());
+  }
+
+  async #writeAll(): Promise<void> {
+    let sinceYield = 0;
+    while (!this.#response.destroyed && (this.#needsRestart || this.#queue.length > 0)) {
+      if (!(await this.#isSessionValid())) {
+        this.#response.end();
+        return;
+      }
+      const isRestart = this.#needsRestart;
+      if (isRestart) await this.#restart();
+      const batches = this.#queue;
+      this.#queue = [];
+      this.#queuedCharacters = 0;
+      for (const batch of batches) {
+        if (!this.#send('events', this.#serializeForViewer(batch)))
+          await waitForDrain(this.#response);
+        sinceYield += batch.text.length;
+        if (sinceYield > charactersPerYield) {
+          sinceYield = 0;
+          await yieldToEventLoop();
+        }
+        // The remaining batches are stale.
+        if (this.#needsRestart) break;
+      }
+      // The replay is complete, so the UI can start rendering.
+      if (isRestart && !this.#needsRestart) this.#send('now', '{}');
+    }
+    // Cleared synchronously after the last check of the queue, so that the next batch starts a new
+    // loop.
+    this.#isWriting = false;
+  }
+
+  async #restart(): Promise<void> {
+    this.#send('hello', JSON.stringify(await this.#hello()));
+    this.#needsRestart = false;
+    this.#queue = [...this.#eventBuffer.buffered];
+  }
+
+  #send(event: string, text: string): boolean {
+    return this.#response.write(`event: ${event}\ndata: ${text}\n\n`);
+  }
+
+  #serializeForViewer({ text, events }: EventBatch): string {
+    const mayRead = this.#mayRead;
+    if (mayRead === undefined) return text;
+    return JSON.stringify(
+      events.flatMap((event) => ViewerPermissions.filterEvent(event, mayRead) ?? []),
+    );
+  }
+}

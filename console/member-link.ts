@@ -1,0 +1,78 @@
+// The console server's connection to one member. This file implements it for a member in the same
+// process, and cli/learn for other processes.
+import type { FaultInjector } from '../store/index.js';
+import { Recorder, type RecorderSource } from './recorder.js';
+import type { Breakpoint, ConsoleEvent } from './events.js';
+
+/** A fault injection command for one member. It may be sent to another process. */
+export type MemberControlCommand =
+  | { readonly type: 'arm'; readonly breakpoint: Breakpoint; readonly client: string }
+  | { readonly type: 'disarm'; readonly breakpoint: Breakpoint }
+  | { readonly type: 'release'; readonly id: string }
+  /** While parked, a leader does not process its followers' acknowledgments. */
+  | { readonly type: 'park'; readonly isParked: boolean }
+  /** Suspends request deadlines while a write is paused on any member. */
+  | { readonly type: 'wait'; readonly suspendsDeadlines: boolean }
+  | { readonly type: 'cut'; readonly isCutOff: boolean }
+  | { readonly type: 'slow'; readonly syncDelayMs: number };
+
+export interface MemberLink {
+  readonly name: string;
+  /**
+   * Subscribes to the member's events, which arrive in order and in batches. Only one subscriber is
+   * supported at a time.
+   */
+  subscribe(onEvents: (events: readonly ConsoleEvent[]) => void): () => void;
+  sendCommand(command: MemberControlCommand): void;
+}
+
+/** A link to a member in this process. */
+export class LocalMemberLink implements MemberLink {
+  readonly name: string;
+  readonly #source: RecorderSource;
+
+  constructor(source: RecorderSource) {
+    this.name = source.name;
+    this.#source = source;
+  }
+
+  subscribe(onEvents: (events: readonly ConsoleEvent[]) => void): () => void {
+    const recorder = new Recorder(this.#source, onEvents);
+    return () => {
+      recorder.stop();
+    };
+  }
+
+  sendCommand(command: MemberControlCommand): void {
+    const { faultInjector } = this.#source;
+    if (faultInjector) applyMemberCommand(faultInjector, command);
+  }
+}
+
+export function applyMemberCommand(
+  faultInjector: FaultInjector,
+  command: MemberControlCommand,
+): void {
+  switch (command.type) {
+    case 'arm':
+      faultInjector.arm(command.breakpoint, (agent) => agent.startsWith(command.client));
+      return;
+    case 'disarm':
+      faultInjector.disarm(command.breakpoint);
+      return;
+    case 'release':
+      faultInjector.release(command.id);
+      return;
+    case 'park':
+      faultInjector.parksReplies = command.isParked;
+      return;
+    case 'wait':
+      faultInjector.isPatient = command.suspendsDeadlines;
+      return;
+    case 'cut':
+      faultInjector.isCutOff = command.isCutOff;
+      return;
+    case 'slow':
+      faultInjector.syncDelayMs = command.syncDelayMs;
+  }
+}

@@ -1,0 +1,27 @@
+// Finds the `kubectl get` columns for a key prefix. This module is loaded when a table is first
+// requested.
+import { customResourceDefinition } from '../apiserver/crd/crd-strategy.js';
+import { builtInResources } from '../apiserver/kinds/built-in-resources.js';
+import { defaultColumns } from '../apiserver/kinds/columns/cells.js';
+import { builtInKinds } from '../apiserver/kinds/built-in-kinds.js';
+import type { Column } from '../apiserver/kinds/resource.js';
+
+/** The IP and port ranges are placeholders, because no objects are created here. */
+const kinds = builtInKinds({
+  serviceIpRanges: ['10.0.0.0/24'],
+  nodePortRange: [30_000, 32_767],
+  customResourceDefinition,
+  storageMigration: true,
+});
+
+/**
+ * `path` is relative to the key root, such as `deployments/default/`. Resources that are not built
+ * in get the name and age columns.
+ */
+export function columnsFor(path: string): readonly Column[] {
+  const resource = builtInResources(kinds).find(({ storage }) =>
+    [storage.path, storage.kubernetesPath].some((prefix) => path.startsWith(`${prefix}/`)),
+  );
+  const columns = resource?.columns ?? defaultColumns;
+  return columns.filter(({ priority }) => priority === 0);
+}

@@ -1,0 +1,249 @@
+// Converts one server's trace marks into console events. For the UI, requests are sampled at a rate
+// that a viewer can follow. Trace exporters supply their own filter instead.
+import { parseRequestInfo, type RequestInfo } from '../apiserver/http/filters/request-info.js';
+import { parseRevisionPrefix } from '../apiserver/http/filters/time-travel.js';
+import type { Clock, TraceMark, FaultInjector, MemberApi, Trace } from '../store/index.js';
+import { mastersGroup } from '../apiserver/apimachinery/user-info.js';
+import { EventBatcher } from './event-batcher.js';
+import { RequestSampler } from './request-sampler.js';
+import { pollMemberStatus } from './member-status.js';
+import { describeWrite, defaultedFields, sentResourceVersion } from './request-details.js';
+import type { ConsoleEvent, RequestStage } from './events.js';
+
+/** The components of a running server that the recorder observes. */
+export interface RecorderSource {
+  /** The member name that the console displays. */
+  readonly name: string;
+  readonly clock: Clock;
+  readonly trace: Trace;
+  /** Undefined if the store is an external etcd. */
+  readonly node: MemberApi | undefined;
+  readonly faultInjector: FaultInjector | undefined;
+  /** Returns the name of the member with this ID. */
+  readonly nameOf: (member: bigint) => string;
+}
+
+/** An event without the fields that are common to all events. */
+type EventPayload = ConsoleEvent extends infer Each
+  ? Each extends ConsoleEvent
+    ? Omit<Each, 'at' | 'member'>
+    : never
+  : never;
+
+type Received = Extract<TraceMark, { mark: 'received' }>;
+
+interface RecordedRequest extends Pick<Received, 'method' | 'parent'> {
+  /**
+   * Whether to compute the fields set by defaulting and admission, which costs more than all other
+   * recording.
+   */
+  readonly recordsDetails: boolean;
+  sent?: { readonly body: Uint8Array; readonly contentType: string };
+}
+
+/** Maps a completed filter of the request pipeline to the stage that it ends. */
+const stageByFilter: Readonly<Record<string, RequestStage>> = { authorization: 'auth' };
+
+/**
+ * As in kube-apiserver, only these groups continue the client's trace. Otherwise any client could
+ * force its requests to be recorded.
+ */
+const tracingGroups: readonly string[] = [mastersGroup, 'system:monitoring'];
+
+export class Recorder {
+  readonly #source: RecorderSource;
+  readonly #batcher: EventBatcher;
+  readonly #stops: (() => void)[] = [];
+  /** The offset from the cluster's monotonic clock to Unix time. */
+  readonly #epochMs: number;
+  readonly #requests = new Map<string, RecordedRequest>();
+  /** Undefined when recording for the UI. */
+  readonly #filter: ((received: Received) => boolean) | undefined;
+  readonly #sampler = new RequestSampler((rate, atMs) => {
+    this.#emit({ type: 'rate', ...rate }, atMs);
+  });
+
+  /**
+   * Starts recording.
+   * @param filter Selects the requests to record. With a filter, field changes and member status
+   * are not reported.
+   */
+  constructor(
+    source: RecorderSource,
+    onEvents: (events: readonly ConsoleEvent[]) => void,
+    filter?: (received: Received) => boolean,
+  ) {
+    this.#source = source;
+    this.#batcher = new EventBatcher(source.clock, onEvents);
+    this.#filter = filter;
+    const { clock, trace, faultInjector, node } = source;
+    this.#epochMs = clock.now() - clock.monotonic();
+    this.#stops.push(trace.listen((marked) => this.#onMark(marked)));
+    if (faultInjector)
+      this.#stops.push(
+        faultInjector.listen({
+          held: ({ id, gate: breakpoint }) => {
+            this.#emit({ type: 'held', id, breakpoint });
+          },
+          released: ({ id, gate: breakpoint }) => {
+            this.#emit({ type: 'released', id, breakpoint });
+          },
+        }),
+      );
+    if (node && filter === undefined)
+      this.#stops.push(
+        pollMemberStatus(node, clock, (raftStatus) => {
+          this.#emit(raftStatus);
+        }),
+      );
+  }
+
+  /** Stops recording and flushes the pending events. */
+  stop(): void {
+    const isRunning = this.#stops.length > 0;
+    for (const stop of this.#stops.splice(0)) stop();
+    this.#requests.clear();
+    if (isRunning) this.#batcher.flush();
+  }
+
+  #emit(payload: EventPayload, atMs = this.#source.clock.monotonic()): void {
+    // Safe because this only restores the fields that Omit removed, which TypeScript cannot verify
+    // for a union.
+    const event = {
+      ...payload,
+      member: this.#source.name,
+      at: this.#epochMs + atMs,
+    } as ConsoleEvent;
+    this.#batcher.add(event);
+  }
+
+  /** Returns false for a new request that is not recorded. */
+  #onMark(marked: TraceMark): boolean {
+    if (marked.mark === 'received') return this.#onReceived(marked);
+    if ('id' in marked) {
+      const request = this.#requests.get(marked.id);
+      if (request) this.#onRequestMark(request, marked);
+    } else if (this.#filter === undefined || this.#requests.size > 0) this.#onSharedMark(marked);
+    return true;
+  }
+
+  /** Handles marks that do not belong to a single request. */
+  #onSharedMark(marked: Exclude<TraceMark, { id: string }>): void {
+    const { atMs } = marked;
+    switch (marked.mark) {
+      case 'logged': {
+        const { index, term, bytes } = marked;
+        const ids = marked.ids.filter((id) => this.#requests.has(id));
+        this.#emit({ type: 'entry', index, term, bytes, ids }, atMs);
+        return;
+      }
+      case 'saved': {
+        const by = this.#source.nameOf(marked.member);
+        this.#emit({ type: 'saved', index: marked.index, by }, atMs);
+        return;
+      }
+      case 'committed':
+        this.#emit({ type: 'committed', index: marked.index }, atMs);
+        return;
+      case 'entered':
+        this.#emit({ type: 'applied', index: marked.index, revision: marked.revision }, atMs);
+        return;
+      case 'copied':
+        this.#emit({ type: 'snapshot', revision: marked.revision }, atMs);
+        return;
+      case 'watched': {
+        const { revision, ids, watchers } = marked;
+        if (watchers > 0)
+          this.#emit({ type: 'delivered', revision, ids, more: watchers - ids.length }, atMs);
+      }
+    }
+  }
+
+  #onReceived(marked: Received): boolean {
+    const { id, method, path, search, userAgent, parent, atMs } = marked;
+    if (!(this.#filter?.(marked) ?? this.#sampler.sample(marked))) return false;
+    const info = parseRequestInfoOrPath(method, path, search);
+    const { verb } = info;
+    const recordsDetails =
+      this.#filter === undefined && this.#sampler.shouldRecordDetails(userAgent);
+    this.#requests.set(id, { method, recordsDetails, ...(parent && { parent }) });
+    const target =
+      info.type === 'resource'
+        ? { plural: info.plural, namespace: info.namespace, name: info.name }
+        : { plural: '', namespace: '', name: '' };
+    const query = search === '' ? '' : `?${search}`;
+    this.#emit(
+      { type: 'request', id, method, path: path + query, agent: userAgent, verb, ...target },
+      atMs,
+    );
+    return true;
+  }
+
+  #onRequestMark(
+    request: RecordedRequest,
+    marked: Exclude<Extract<TraceMark, { id: string }>, Received>,
+  ): void {
+    const { id, atMs } = marked;
+    switch (marked.mark) {
+      case 'passed': {
+        if (marked.name === 'authentication') this.#onAuthenticated(id, request, marked);
+        const stage = stageByFilter[marked.name];
+        if (stage) this.#emit({ type: 'passed', id, stage }, atMs);
+        return;
+      }
+      case 'sent':
+        request.sent = marked;
+        return;
+      case 'filled':
+        this.#emit({ type: 'passed', id, stage: 'admission' }, atMs);
+        return;
+      case 'checked':
+        this.#emit({ type: 'passed', id, stage: 'validation' }, atMs);
+        return;
+      case 'asked': {
+        const write = describeWrite(marked.txn);
+        if (write === undefined) return;
+        if (request.recordsDetails) {
+          const changes = defaultedFields(request.method, request.sent, write.value);
+          if (changes.length > 0) this.#emit({ type: 'defaulted', id, changes }, atMs);
+        }
+        this.#emit({ type: 'txn', id, ...write.payload }, atMs);
+        return;
+      }
+      case 'answered': {
+        const { code, message } = marked;
+        const expected = code === 409 ? sentResourceVersion(request.sent?.body) : undefined;
+        const details = {
+          ...(message !== undefined && { message }),
+          ...(expected !== undefined && { expected }),
+        };
+        this.#emit({ type: 'response', id, code, ...details }, atMs);
+        return;
+      }
+      case 'ended':
+        this.#requests.delete(id);
+        this.#emit({ type: 'ended', id }, atMs);
+        return;
+      default:
+    }
+  }
+
+  #onAuthenticated(
+    id: string,
+    { parent }: RecordedRequest,
+    { user, atMs }: Extract<TraceMark, { mark: 'passed' }>,
+  ): void {
+    const isParent = user.groups.some((group) => tracingGroups.includes(group));
+    const trace = parent && { ...parent, isParent };
+    this.#emit({ type: 'user', id, user: user.name, ...(trace && { trace }) }, atMs);
+  }
+}
+
+/** Treats a malformed path as a non-resource path. The request pipeline rejects it later. */
+function parseRequestInfoOrPath(method: string, path: string, search: string): RequestInfo {
+  try {
+    return parseRequestInfo(method, parseRevisionPrefix(path).path, search);
+  } catch {
+    return { type: 'path', verb: method.toLowerCase(), path };
+  }
+}

@@ -1,0 +1,135 @@
+// Session authentication for the console. The printed link has a single-use token that is exchanged
+// for a cookie. Cross-site requests are rejected by Origin and Sec-Fetch-Site, and DNS rebinding by
+// Host.
+import { timingSafeEqual } from 'node:crypto';
+import type { IncomingHttpHeaders } from 'node:http';
+import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
+
+export interface Viewer {
+  /** Undefined for the owner, who opened the printed link. */
+  readonly user: UserInfo | undefined;
+  /** Resolves to false once the viewer's bearer token is no longer valid. */
+  readonly isStillValid: () => Promise<boolean>;
+}
+
+export interface OriginRejection {
+  readonly code: 401 | 403 | 421;
+  readonly message: string;
+}
+
+const owner: Viewer = { user: undefined, isStillValid: () => Promise.resolve(true) };
+
+const maxLinks = 64;
+const maxSessions = 256;
+
+export class SessionAuth {
+  readonly #newSecret: () => string;
+  readonly #userOfToken: (token: string) => Promise<UserInfo | undefined>;
+  readonly #links = new Set<string>();
+  readonly #sessions = new Map<string, Viewer>();
+  #port = 0;
+
+  /** @param newSecret Returns at least 128 unpredictable bits, in hex. */
+  constructor(
+    newSecret: () => string,
+    userOfToken: (token: string) => Promise<UserInfo | undefined>,
+  ) {
+    this.#newSecret = newSecret;
+    this.#userOfToken = userOfToken;
+  }
+
+  setPort(port: number): void {
+    this.#port = port;
+  }
+
+  /** The name includes the port, because browsers share cookies across the ports of a host. */
+  get cookieName(): string {
+    return `frontdesk-console-${this.#port}`;
+  }
+
+  /** Returns a single-use login link. */
+  newLink(): string {
+    const token = this.#newSecret();
+    this.#links.add(token);
+    const [oldest = ''] = this.#links;
+    if (this.#links.size > maxLinks) this.#links.delete(oldest);
+    return `http://127.0.0.1:${this.#port}/?token=${token}`;
+  }
+
+  /** Checks the Host, Origin and Sec-Fetch-Site headers. It must run first for every request. */
+  checkOrigin(
+    { host = '', origin, ...headers }: IncomingHttpHeaders,
+    isPage: boolean,
+  ): OriginRejection | undefined {
+    // Browsers omit the default port.
+    const port = this.#port === 80 ? '' : `:${this.#port}`;
+    const names = ['127.0.0.1', 'localhost', '[::1]'].map((name) => `${name}${port}`);
+    if (!names.includes(host))
+      return { code: 421, message: `this page is served at http://127.0.0.1:${this.#port} only` };
+    const fetchSite = headers['sec-fetch-site'];
+    // The link may be opened from any site. All other requests must come from the console itself.
+    const isCrossSite = fetchSite !== undefined && !['same-origin', 'none'].includes(fetchSite);
+    if ((origin !== undefined && origin !== `http://${host}`) || (isCrossSite && !isPage))
+      return { code: 403, message: 'cross-site requests are not allowed' };
+    return undefined;
+  }
+
+  /**
+   * Creates a session and returns its cookie value. Returns undefined if the token is neither an
+   * unused link token nor a valid bearer token.
+   */
+  async login(token: string): Promise<string | undefined> {
+    const isLink = this.#links.delete(token);
+    if (isLink) return this.#createSession();
+    const user = await this.#userOfToken(token);
+    const isStillValid = async () => (await this.#userOfToken(token)) !== undefined;
+    return user && this.#createSession({ user, isStillValid });
+  }
+
+  /** Creates an owner session and returns its cookie. */
+  newCookie(): string {
+    return `${this.cookieName}=${this.#createSession()}`;
+  }
+
+  #createSession(viewer = owner): string {
+    const secret = this.#newSecret();
+    this.#sessions.set(secret, viewer);
+    if (this.#sessions.size > maxSessions) this.#sessions.delete(this.#pickEvictionVictim());
+    return secret;
+  }
+
+  /**
+   * Picks the oldest session of the user who has the most. A bearer token can create any number of
+   * sessions, which must not evict those of other users. Owner sessions are evicted last.
+   */
+  #pickEvictionVictim(): string {
+    const sessionsByUser = new Map<string, string[]>();
+    for (const [secret, { user }] of this.#sessions) {
+      if (user === undefined) continue;
+      const sessions = sessionsByUser.get(user.name);
+      if (sessions === undefined) sessionsByUser.set(user.name, [secret]);
+      else sessions.push(secret);
+    }
+    const [oldest = ''] = this.#sessions.keys();
+    const largest = [...sessionsByUser.values()].reduce<readonly string[]>(
+      (one, other) => (other.length > one.length ? other : one),
+      [],
+    );
+    return largest[0] ?? oldest;
+  }
+
+  viewerOf({ cookie = '' }: IncomingHttpHeaders): Viewer | undefined {
+    for (const part of cookie.split(';')) {
+      const [name = '', value = ''] = part.trim().split('=');
+      if (name !== this.cookieName) continue;
+      for (const [secret, viewer] of this.#sessions)
+        if (constantTimeEqual(secret, value)) return viewer;
+    }
+    return undefined;
+  }
+}
+
+function constantTimeEqual(a: string, b: string): boolean {
+  const [left, right] = [Buffer.from(a), Buffer.from(b)];
+  return left.length === right.length && timingSafeEqual(left, right);
+}

@@ -1,0 +1,172 @@
+// Captions for a selected item: the diff of a change, the value of a key, or the entry of a column.
+// Long content goes into a details sheet.
+import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import type { SelectedItem } from '../state/selection.js';
+import type { KeyResponse } from '../state/api-types.js';
+import { formatRequestLine } from './http.js';
+import {
+  added,
+  big,
+  dim,
+  inColumns,
+  plain,
+  errorLine,
+  formatYamlDiff,
+  type PanelLine,
+} from './detail-panel.js';
+import type { EventStore } from '../state/event-store.js';
+import { shortKey, formatBytes, requesterName } from './format.js';
+import type { Column } from '../state/records.js';
+import type { Caption } from './types.js';
+
+export interface SheetContent {
+  readonly text?: string;
+  /** Uses the large font, for tables that an audience reads. */
+  readonly isBig?: boolean;
+  /** The key's history, newest first. Each entry can be selected. */
+  readonly past?: readonly {
+    readonly revision: number;
+    readonly what: string;
+    readonly lines: readonly PanelLine[];
+  }[];
+  readonly lists: readonly { readonly title: string; readonly lines: readonly PanelLine[] }[];
+}
+
+export interface SelectionCaption extends Caption {
+  readonly sheet?: SheetContent;
+  /** Related items that can be selected next. */
+  readonly next?: readonly { readonly label: string; readonly selection: SelectedItem }[];
+}
+
+const requestOf = (column: Column | undefined): NonNullable<SelectionCaption['next']> =>
+  column?.request === undefined
+    ? []
+    : [{ label: 'Show the request', selection: { type: 'request', id: column.request } }];
+
+/** The maximum number of diff lines per change. */
+const maxDiffLines = 10;
+
+/**
+ * Collapses managedFields and kubectl's last-applied annotation to one line each, because they are
+ * often longer than the object.
+ */
+export const collapseVerboseFields = (yaml: string): string =>
+  yaml
+    .replace(/^( *)managedFields:\n(?:\1[- ].*\n?)+/m, (all, indent: string) => {
+      const count = all.trimEnd().split('\n').length - 1;
+      return `${indent}managedFields: … ${count} lines\n`;
+    })
+    .replace(/^( *kubectl\.kubernetes\.io\/last-applied-configuration: ).*(?:\n {6,}.*)*/m, '$1…');
+
+const nameOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
+
+type Change = Pick<KeyResponse['history'][number], 'type' | 'changes'>;
+
+/** Returns true if the change creates the object, in which case there is no diff to show. */
+const isCreation = ({ type, changes }: Change): boolean =>
+  type === 'put' && changes.some(({ path, old }) => path === 'kind' && old === undefined);
+
+function describeEntry(eventStore: EventStore, column: Column | undefined): string {
+  if (column === undefined) return 'Written before the page was opened.';
+  const request = eventStore.requests.get(column.request ?? '');
+  const by = request ? `Changed by ${requesterName(request)}` : 'Changed by frontdesk itself';
+  return column.index === undefined
+    ? 'Written before the page was opened.'
+    : `${by}, in Raft log entry ${column.index}, term ${column.term}.`;
+}
+
+export function changeCaption(
+  eventStore: EventStore,
+  key: string,
+  revision: number,
+  details: KeyResponse | undefined,
+): SelectionCaption {
+  const column = eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity);
+  const change = details?.history.find((past) => past.revision === revision);
+  const state = eventStore.key(key)?.states.find((past) => past.revision === revision);
+  const lines = change && !isCreation(change) ? formatYamlDiff(change.changes) : [];
+  const known =
+    lines.length > 0
+      ? lines
+      : [plain(state?.isDeleted === true ? 'deleted' : `created: ${state?.summary ?? ''}`)];
+  const panel = inColumns([
+    ...known.slice(0, 11),
+    dim(' '),
+    plain(`$ etcdctl get --rev=${revision} ${shellQuote(key)}`),
+  ]);
+  return {
+    headline: `${nameOf(key)} at revision ${revision}`,
+    description: describeEntry(eventStore, column),
+    next: [{ label: 'Show the key', selection: { type: 'key', key } }, ...requestOf(column)],
+    // A short diff uses one column, so that the command stays on one line.
+    panel: known.length > 5 ? panel : { ...panel, columns: [panel.columns.flat()] },
+  };
+}
+
+export function keyCaption(
+  eventStore: EventStore,
+  key: string,
+  details: KeyResponse | undefined,
+): SelectionCaption {
+  const headline = shortKey(key);
+  if (details === undefined) return { headline, description: 'Loading…' };
+  const { version, create, mod, bytes, lease, etcdctl, value, isHidden, history } = details;
+  const leased = lease === undefined ? '' : ` It is attached to lease ${lease}.`;
+  const attribution = (revision: number): string => {
+    const column = eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity);
+    const request = eventStore.requests.get(column?.request ?? '');
+    return request ? ` by ${requesterName(request)}` : '';
+  };
+  const past = [...history].reverse().map(({ revision, type, changes }) => {
+    const isCreated = revision === create || isCreation({ type, changes });
+    const what = type === 'delete' ? 'deleted' : isCreated ? 'created' : 'changed';
+    const lines = what === 'changed' ? formatYamlDiff(changes).slice(0, maxDiffLines) : [];
+    return { revision, what: `${what}${attribution(revision)}`, lines };
+  });
+  // After a compaction, only the last change may be known.
+  if (past.length === 0)
+    past.push({
+      revision: mod,
+      what: mod === create ? 'created' : 'changed; earlier changes were compacted',
+      lines: [],
+    });
+  return {
+    headline,
+    description: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leased}`,
+    panel: big(plain(`$ ${etcdctl}`)),
+    sheet: {
+      text:
+        isHidden === true
+          ? 'The value of a Secret is hidden until you ask for it.'
+          : collapseVerboseFields(value ?? 'The key was deleted.'),
+      past,
+      lists: [],
+    },
+  };
+}
+
+export function columnCaption(eventStore: EventStore, place: number): SelectionCaption {
+  const column = eventStore.column(place);
+  const revision = column?.revision;
+  const record = eventStore.revisions.get(revision ?? -1);
+  const request = eventStore.requests.get(column?.request ?? '');
+  const command = request ? [plain(formatRequestLine(request))] : [];
+  const signs = { put: added, delete: errorLine };
+  const keys = (record?.changes ?? []).map(({ key, type, version }) =>
+    signs[type](`${type === 'delete' ? '-' : version === 1 ? '+' : '~'} ${shortKey(key)}`),
+  );
+  const rest = record && record.more > 0 ? [dim(`… ${record.more} more`)] : [];
+  const panel = inColumns([...command, ...keys, ...rest]);
+  if (revision === undefined) {
+    return {
+      headline: `Entry ${column?.index ?? ''} changes no key.`,
+      description: `It belongs to term ${column?.term ?? 0}. Some entries create no revision, such as a new leader’s first entry, a compaction or a member’s announcement of its address.`,
+    };
+  }
+  return {
+    headline: `Revision ${revision}`,
+    description: describeEntry(eventStore, column),
+    panel,
+    next: requestOf(column),
+  };
+}

@@ -1,0 +1,104 @@
+// Tests how console events complete the steps of a lesson.
+import { describe, expect, it } from '@jest/globals';
+import type { Lesson, ActionMatcher } from '../../../console/lessons/lesson.js';
+import { LessonProgress } from '../../../console/lessons/progress.js';
+import { ActionDetector } from '../../../console/lessons/action-detector.js';
+import type { ConsoleEvent } from '../../../console/events.js';
+
+const lessonOf = (...wanted: readonly ActionMatcher[]): Lesson => ({
+  title: 'One',
+  minutes: 1,
+  goal: '',
+  about: '',
+  recap: '',
+  realCluster: '',
+  steps: wanted.map((until) => ({ before: '', command: '', after: '', until })),
+});
+
+/** Returns the number of steps that the events complete. */
+function countCompletedSteps(lesson: Lesson, events: readonly ConsoleEvent[], since = 0): number {
+  const [detector, progress] = [new ActionDetector(), LessonProgress.begin(lesson, since)];
+  for (const event of events)
+    for (const action of detector.handleEvent(event)) progress.handleAction(action);
+  return progress.place.step;
+}
+
+const member = 'member-1';
+const put = (at: number, key: string, version = 1): ConsoleEvent => ({
+  ...{ type: 'changed', at, member, revision: at, more: 0 },
+  changes: [{ key, type: 'put', bytes: 10, version, summary: '' }],
+});
+
+describe('a lesson step', () => {
+  const lesson = lessonOf({ type: 'put', plural: 'pods', version: 1 });
+
+  it('is completed by the expected change, regardless of the object name', () => {
+    expect(countCompletedSteps(lesson, [put(1, '/registry/pods/default/any')])).toBe(1);
+    expect(countCompletedSteps(lesson, [put(1, '/registry/secrets/default/any')])).toBe(0);
+    expect(countCompletedSteps(lesson, [put(1, '/registry/pods/default/any', 2)])).toBe(0);
+  });
+
+  it('is not completed by earlier or replayed events', () => {
+    expect(countCompletedSteps(lesson, [put(5, '/registry/pods/default/any')], 5)).toBe(0);
+    const twice = lessonOf(...lesson.steps.map(({ until }) => until), { type: 'put' });
+    const putEvent = put(1, '/registry/pods/default/any');
+    expect(countCompletedSteps(twice, [putEvent, putEvent])).toBe(1);
+    expect(countCompletedSteps(twice, [putEvent, put(2, '/registry/pods/default/any', 2)])).toBe(2);
+  });
+
+  it('can be skipped, and earlier events do not count toward the next step', () => {
+    const progress = LessonProgress.begin(lessonOf({ type: 'snapshot' }, { type: 'restored' }), 0);
+    progress.skip(5);
+    expect(progress.handleAction({ type: 'restored', at: 5 })).toBe(false);
+    expect(progress.handleAction({ type: 'restored', at: 6 })).toBe(true);
+    expect(progress.place).toEqual({ step: 2, skipped: [0], since: 6 });
+    expect(progress.isOver).toBe(true);
+  });
+
+  it('can require an action several times', () => {
+    const three = lessonOf({ type: 'put', times: 3 });
+    const writes = [1, 2, 3].map((at) => put(at, `/registry/pods/default/${at}`));
+    expect(countCompletedSteps(three, writes.slice(1))).toBe(0);
+    expect(countCompletedSteps(three, writes)).toBe(1);
+  });
+});
+
+it('counts two responses for a watch that fails in its stream', () => {
+  const watch = { method: 'GET', path: '/api/v1/pods?watch=1', agent: 'curl/8', verb: 'watch' };
+  const about = { plural: 'pods', namespace: '', name: '' };
+  const events: readonly ConsoleEvent[] = [
+    { type: 'request', at: 1, member, id: 'a', ...watch, ...about },
+    { type: 'response', at: 2, member, id: 'a', code: 200 },
+    { type: 'response', at: 3, member, id: 'a', code: 410 },
+  ];
+  const lesson = lessonOf({ type: 'response', code: 200 }, { type: 'response', code: 410 });
+  expect(countCompletedSteps(lesson, events)).toBe(2);
+});
+
+it('matches a stopped member by the role that it last had', () => {
+  const raftStatus = {
+    leader: member,
+    term: 2,
+    lastIndex: 1,
+    committed: 1,
+    applied: 1,
+    revision: 1,
+  };
+  const events: readonly ConsoleEvent[] = [
+    {
+      type: 'status',
+      at: 1,
+      member,
+      role: 'leader',
+      sinceHeartbeatMs: 0,
+      electionTimeoutMs: 0,
+      ...raftStatus,
+    },
+    { type: 'state', at: 2, member: 'member-2', state: 'down' },
+    { type: 'state', at: 3, member, state: 'down' },
+  ];
+  const leader = lessonOf({ type: 'member', state: 'down', wasLeader: true });
+  expect(countCompletedSteps(leader, events.slice(0, 2))).toBe(0);
+  expect(countCompletedSteps(leader, events)).toBe(1);
+  expect(countCompletedSteps(lessonOf({ type: 'member', unhealthy: 2 }), events)).toBe(1);
+});

@@ -1,0 +1,58 @@
+// Runs every lesson with the real kubectl against a real cluster. Each command must complete its
+// own step and no other.
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { spawnSync } from 'node:child_process';
+import { readdir } from 'node:fs/promises';
+import { lessons } from '../../../console/lessons/lessons.js';
+import { LessonProgress } from '../../../console/lessons/progress.js';
+import { ActionDetector } from '../../../console/lessons/action-detector.js';
+import { systemClock } from '../../../runtime/clock.js';
+import { LearnProcess } from '../../support/learn-process.js';
+import { Viewer, type ViewerStream } from '../viewer.js';
+
+const timeoutMs = 120_000;
+const hasEtcdctl = spawnSync('etcdctl', ['version']).status === 0;
+
+let learn: LearnProcess;
+let viewer: Viewer;
+let stream: ViewerStream;
+async function start(flags = []) {
+  learn = await LearnProcess.start(flags);
+  viewer = await Viewer.login(learn.link);
+  stream = await viewer.look();
+}
+function stop() {
+  viewer.disconnect();
+  return learn.stop();
+}
+beforeAll(() => start(), timeoutMs);
+afterAll(stop, timeoutMs);
+
+it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
+  '%s',
+  async (_, lesson) => {
+    const [flag] = /--simulated-nodes=\d+/.exec(lesson.about) ?? [];
+    if (flag !== undefined) await stop().then(() => start([flag]));
+    const detector = new ActionDetector();
+    const progress = LessonProgress.begin(lesson, systemClock.now());
+    let handled = 0;
+    const completedSteps = (): number => {
+      for (const event of stream.events.slice(handled))
+        for (const action of detector.handleEvent(event)) progress.handleAction(action);
+      handled = stream.events.length;
+      return progress.place.step;
+    };
+    for (const [n, { command, keepsRunning, etcdctl }] of lesson.steps.entries()) {
+      expect({ command, step: completedSteps() }).toEqual({ command, step: n });
+      const output = learn.run(command);
+      if (!keepsRunning) await output;
+      await stream.until(() => completedSteps() > n);
+      if (etcdctl && hasEtcdctl)
+        expect(await learn.run(`${etcdctl.command} && echo OK`)).toMatch(/\S\s+OK\n$/);
+    }
+    learn.interrupt();
+    if (lesson.cleanup !== undefined) await learn.run(lesson.cleanup);
+    expect(await readdir(learn.workDir)).toEqual([]);
+  },
+  timeoutMs,
+);

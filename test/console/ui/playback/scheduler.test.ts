@@ -1,0 +1,219 @@
+// Tests the timing and captions that the scheduler produces for the scripted scenario.
+import { describe, expect, test } from '@jest/globals';
+import { PlaybackScheduler, lookAheadMs } from '../../../../console/ui/playback/scheduler.js';
+import { EventStore } from '../../../../console/ui/state/event-store.js';
+import { computeFrame, type Frame } from '../../../../console/ui/view-model/frame.js';
+import { selectCaption } from '../../../../console/ui/captions/select-caption.js';
+import { EventScript, web, buildFullScenario, type Write } from '../event-script.js';
+
+const view = { columns: 9, rows: 4, watchers: 2 };
+
+function scheduleScript(script: EventScript = buildFullScenario()): PlaybackScheduler {
+  const scheduler = new PlaybackScheduler(new EventStore());
+  scheduler.handleEvents(script.events);
+  scheduler.scheduleUpTo((script.events.at(-1)?.at ?? 0) + 5000);
+  return scheduler;
+}
+
+const scheduler = scheduleScript();
+const { eventStore, schedule } = scheduler;
+const at = (shown: number): Frame => computeFrame(scheduler, shown, view);
+/** Returns the playback time at the end of the first caption with this prefix. */
+function endOf(headline: string): number {
+  const { cues, end } = schedule;
+  const index = cues.findIndex(({ from }) =>
+    selectCaption(eventStore, at(from)).headline.startsWith(headline),
+  );
+  expect({ headline, index }).not.toEqual({ headline, index: -1 });
+  return (cues[index + 1]?.from ?? end) - 0.05;
+}
+const allCaptions = schedule.cues.map(({ from }) => selectCaption(eventStore, at(from)).headline);
+
+test('defers events within the look-ahead window and reports that it is waiting', () => {
+  const { events } = buildFullScenario();
+  const last = events.at(-1)?.at ?? 0;
+  const live = new PlaybackScheduler(new EventStore());
+  live.handleEvents(events);
+  live.scheduleUpTo(last + lookAheadMs / 2);
+  expect(live.hasPendingEvents).toBe(true);
+  live.scheduleUpTo(last + lookAheadMs);
+  expect(live.hasPendingEvents).toBe(false);
+});
+
+describe('captions', () => {
+  test('appear in the order of the scenario', () => {
+    const delivered = [
+      'Ada requests 3 × nginx:1.29.',
+      'Defaults and admission',
+      'Write only if the key is unchanged.',
+      'Committed: 2 of 3 members have it.',
+      'Applied as revision 11.',
+      '201 Created in 10 ms.',
+      'A controller updates a status.',
+      'Ben updates the Deployment web.',
+      '409 Conflict: resourceVersion 11 is not 12.',
+      'The leader is down.',
+      'No heartbeat from a leader.',
+      'member-1 starts an election.',
+      'member-1 is the new leader.',
+      'Applied as revision 13.',
+      'member-2 recovered, four entries behind.',
+      'Replication has caught up.',
+    ];
+    let from = 0;
+    for (const headline of delivered) {
+      const index = allCaptions.indexOf(headline, from);
+      expect({ headline, exists: index >= 0 }).toEqual({ headline, exists: true });
+      from = index;
+    }
+  });
+
+  test('ignore a late heartbeat while the leader is up', () => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.emit(1000, { ...script.events[0], sinceHeartbeatMs: 690 });
+    expect(scheduleScript(script).schedule.cues).toEqual([]);
+  });
+
+  test('omit an election in a lesson about the store', () => {
+    const { events } = buildFullScenario();
+    const focused = new PlaybackScheduler(new EventStore());
+    focused.setFocus('store');
+    focused.handleEvents(events);
+    focused.scheduleUpTo(events.at(-1).at + 5000);
+    const scenes = focused.schedule.cues.map(({ scene }) => scene);
+    expect(scenes).toContain('fault');
+    expect(scenes.join()).not.toMatch(/heartbeat|elect/);
+  });
+
+  test('are displayed long enough to read', () => {
+    const { cues } = schedule;
+    const short = cues.filter(({ from }, n) => (cues[n + 1]?.from ?? Infinity) - from < 1.2);
+    expect(short).toEqual([]);
+  });
+
+  test('stretch a write to about ten seconds, and the first write to more', () => {
+    const lasts = schedule.tracks.map(({ from, until }) => until - from);
+    expect(lasts[0]).toBeLessThan(25);
+    expect(lasts[1]).toBeGreaterThan(8);
+    expect(lasts[1]).toBeLessThan(13);
+  });
+});
+
+describe("a user's request", () => {
+  const scale: Write = {
+    ...{ who: 'ada', agent: web.agent, method: 'PATCH', verb: 'patch', plural: 'deployments' },
+    ...{ name: 'web', subresource: '/scale', summary: '5 × nginx:1.29' },
+  };
+  const listCaptions = (of: PlaybackScheduler): string[] =>
+    of.schedule.cues.map(
+      ({ from }) => selectCaption(of.eventStore, computeFrame(of, from, view)).headline,
+    );
+
+  test('is narrated if it writes while a read by the same command is still playing', () => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.wait(60_000).read(web);
+    const read = script.events.length;
+    script.write(scale);
+    const late = new PlaybackScheduler(new EventStore());
+    late.handleEvents(script.events.slice(0, read));
+    late.scheduleUpTo((script.events[read - 1]?.at ?? 0) + 200);
+    late.handleEvents(script.events.slice(read));
+    late.scheduleUpTo((script.events.at(-1)?.at ?? 0) + 5000);
+    const delivered = listCaptions(late);
+    expect(delivered[0]).toBe('Ada reads Deployment web.');
+    expect(delivered.at(-1)).toMatch(/^200 OK in/);
+  });
+
+  test('gets a final caption even if there is no time for all steps', () => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.wait(60_000).write(web);
+    script.wait(200).write(scale);
+    const hurried = scheduleScript(script);
+    expect(listCaptions(hurried).slice(-2)).toEqual([
+      'Ada updates the Deployment web.',
+      expect.stringMatching(/^200 OK in/),
+    ]);
+  });
+
+  test.each([
+    ['transaction', 'The request is canceled. Nothing was written.'],
+    ['disk', 'The write was already submitted to Raft, so it continues without the client.'],
+  ] as const)(
+    'ends when its client disconnects while it is paused: %s',
+    (breakpoint, description) => {
+      const script = new EventScript();
+      script.raftStatuses();
+      const id = script.wait(60_000).begin(web);
+      script.emit(1, { type: 'held', member: 'member-1', id, breakpoint });
+      script.emit(4000, { type: 'ended', member: 'member-1', id });
+      const left = scheduleScript(script);
+      const last = computeFrame(left, left.schedule.cues.at(-1)?.from ?? 0, view);
+      expect(selectCaption(left.eventStore, last)).toMatchObject({
+        headline: 'Ada disconnected.',
+        description,
+      });
+    },
+  );
+
+  test.each([
+    [404, 'Deployment web was not found.'],
+    [410, '410 Gone: the revision is too old.'],
+  ])('gets an error caption even if it is a read: %d', (code, headline) => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.wait(60_000).read(web, code);
+    expect(listCaptions(scheduleScript(script)).at(-1)).toBe(headline);
+  });
+
+  test('is shown as the HTTP request that the server received', () => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.wait(60_000).write(web);
+    const scheduled = scheduleScript(script);
+    const first = computeFrame(scheduled, scheduled.schedule.cues[0].from, view);
+    expect(selectCaption(scheduled.eventStore, first).panel.columns[0][0].text).toBe(
+      'POST /apis/apps/v1/namespaces/default/deployments',
+    );
+  });
+
+  test.each([
+    ['store', 'Applied as revision 2.'],
+    ['raft', 'Committed: 2 of 3 members have it.'],
+  ])('ends at the stage that the lesson is about within six seconds: %s', (focus, last) => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.wait(60_000).write({ ...web, plural: 'pods' });
+    const focused = new PlaybackScheduler(new EventStore());
+    focused.setFocus(focus);
+    focused.handleEvents(script.events);
+    focused.scheduleUpTo(script.events.at(-1).at + 5000);
+    expect(listCaptions(focused).at(-1)).toBe(last);
+    const { cues } = focused.schedule;
+    expect(cues.at(-1).from - cues[0].from).toBeLessThan(6);
+  });
+});
+
+describe('a frame', () => {
+  test('shows an entry as committed on two members while the third is still writing', () => {
+    const { columns, active } = at(endOf('Committed: 2 of 3'));
+    expect(columns.at(-1)?.squares).toEqual(['committed', 'committed', 'sent']);
+    expect(active?.to).toBe('log');
+  });
+
+  test('is deterministic for a given playback time', () => {
+    const shown = endOf('409 Conflict:');
+    const first = JSON.stringify(at(shown));
+    at(3);
+    expect(JSON.stringify(at(shown))).toBe(first);
+  });
+
+  test('has no new column for a rejected write', () => {
+    const before = endOf('Ben updates');
+    const after = at(before + 4);
+    expect(after.active?.isRejected).toBe(true);
+    expect(after.columns.at(-1)?.column).toBe(at(before).columns.at(-1)?.column);
+  });
+});
