@@ -4,6 +4,7 @@ import type { Container as ApiContainer } from 'kubernetes-types/core/v1.js';
 import type { Api, Pod } from '../../controllers/framework/reconcile/objects.js';
 import { predictCommand, type LogLine, type Prediction } from './command.js';
 import { parseBehavior, parseBehaviorAnnotation, type Behavior, type Rule } from './parse.js';
+import { checkConfig, checkImage, checkPort, checkStart } from './spec-rules.js';
 import type { PodBehaviorFunction } from './types.js';
 
 export const behaviorAnnotation = 'frontdesk.test/behavior';
@@ -24,6 +25,11 @@ export interface Run {
   readonly exitAfterMs: number;
   readonly exitCode: number;
   readonly reason?: string;
+  /** Why the runtime cannot start the process. */
+  readonly startError?: string | undefined;
+  readonly failsPostStart?: boolean;
+  /** The errors of the probes that cannot run. */
+  readonly probeErrors?: Readonly<Record<string, string | undefined>>;
 }
 
 export interface ContainerPlan {
@@ -32,6 +38,8 @@ export interface ContainerPlan {
   readonly behavior: Behavior;
   /** The time from the Pod's start until the container is created. */
   readonly createAfterMs: number;
+  readonly imageError?: string | undefined;
+  readonly configError?: string | undefined;
   readonly pullFailures: number;
   /** The first `failures` attempts are `failedRun`, and the others are `run`. */
   readonly failures: number;
@@ -63,7 +71,10 @@ export function planPod(pod: Pod, sources: BehaviorSources): PodPlan {
       pick(chosen ?? [], container, role === 'main') ??
       findByRule(sources.rules, pod, container, role) ??
       {};
-    return planContainer(pod, container, role, behavior);
+    const plan = planContainer(pod, container, role, behavior);
+    const isExplicit =
+      chosen !== undefined || sources.rules.some((rule) => matchesRule(rule, pod, container));
+    return isExplicit ? plan : withSpecRules(pod, plan);
   });
   const isManual = containers.some(({ behavior }) => behavior.name === 'manual');
   return error === undefined ? { containers, isManual } : { containers, isManual, error };
@@ -98,22 +109,25 @@ const argvOf = ({ command = [], args = [] }: Container): string[] => [...command
 
 function findByRule(
   rules: readonly Rule[],
-  { metadata }: Pod,
+  pod: Pod,
   container: Container,
   role: Role,
 ): Behavior | undefined {
-  for (const { namespace, labels, image, command, behaviors } of rules) {
-    const isMatch =
-      matchesPattern(namespace, metadata.namespace ?? '') &&
-      Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value) &&
-      matchesPattern(image, container.image ?? '') &&
-      matchesPattern(command, argvOf(container).join(' '));
+  for (const rule of rules) {
+    const { image, command, behaviors } = rule;
+    const isMatch = matchesRule(rule, pod, container);
     const takesUnnamed = role === 'main' || image !== undefined || command !== undefined;
     const behavior = isMatch ? pick(behaviors, container, takesUnnamed) : undefined;
     if (behavior !== undefined) return behavior;
   }
   return undefined;
 }
+
+const matchesRule = (rule: Rule, { metadata }: Pod, container: Container): boolean =>
+  matchesPattern(rule.namespace, metadata.namespace ?? '') &&
+  Object.entries(rule.labels).every(([key, value]) => metadata.labels?.[key] === value) &&
+  matchesPattern(rule.image, container.image ?? '') &&
+  matchesPattern(rule.command, argvOf(container).join(' '));
 
 function matchesPattern(pattern: string | undefined, text: string): boolean {
   if (pattern === undefined) return true;
@@ -166,6 +180,25 @@ function planContainer(
     stopAfterMs: name === 'slow-terminate' ? (delayMs ?? Infinity) : 0,
     logs: logsOf(container, behavior, prediction),
   };
+}
+
+function withSpecRules(pod: Pod, plan: ContainerPlan): ContainerPlan {
+  const { container } = plan;
+  const { postStart } = container.lifecycle ?? {};
+  const probeErrors = {
+    Startup: checkPort(container, container.startupProbe),
+    Liveness: checkPort(container, container.livenessProbe),
+    Readiness: checkPort(container, container.readinessProbe),
+  };
+  const run = {
+    ...plan.run,
+    startError: checkStart(container),
+    failsPostStart: (postStart?.tcpSocket ?? checkPort(container, postStart)) !== undefined,
+    probeErrors,
+    ...((probeErrors.Startup ?? probeErrors.Readiness) !== undefined && { readyAfterMs: Infinity }),
+  };
+  const imageError = checkImage(container);
+  return { ...plan, run, imageError, configError: checkConfig(pod, container) };
 }
 
 function runOf({ name, delayMs }: Behavior, role: Role, usual: Run): Run {

@@ -146,6 +146,17 @@ function keepRunning(
   if (status.image !== plan.container.image)
     return restartNow(sync, plan, status, 'definition changed, will be restarted');
   const { readyAfterMs, exitAfterMs, exitCode, reason } = currentRun(sync, plan, status);
+  const { startError, failsPostStart } = plan.run;
+  if (startError !== undefined) {
+    const failed = terminated(status, sync.now, 128, 'StartError');
+    const exit = { exitCode: 128, ...failed.state?.terminated, message: startError };
+    return { ...failed, state: { terminated: exit } };
+  }
+  if (failsPostStart === true) {
+    recordEvent(sync, plan, ['Warning', 'FailedPostStartHook'], 'PostStartHook failed');
+    recordEvent(sync, plan, ['Normal', 'Killing'], 'FailedPostStartHook');
+    return terminated(status, sync.now, 137);
+  }
   const startedMs = timeOf(status.state?.running?.startedAt);
   if (isDue(sync, startedMs + exitAfterMs)) return terminated(status, sync.now, exitCode, reason);
   const canBeReady = plan.role === 'main' || plan.role === 'sidecar';
@@ -218,7 +229,19 @@ function pull(
   plan: ContainerPlan,
   old: ContainerStatus,
 ): ContainerStatus | undefined {
-  const { pullFailures, container } = plan;
+  const { pullFailures, container, imageError, configError } = plan;
+  if (imageError !== undefined) {
+    if (old.state?.waiting?.message !== imageError) {
+      recordEvent(sync, plan, ['Warning', 'InspectFailed'], imageError);
+      recordEvent(sync, plan, ['Warning', 'Failed'], 'Error: InvalidImageName');
+    }
+    return waiting(old, 'InvalidImageName', imageError);
+  }
+  if (configError !== undefined) {
+    if (old.state?.waiting?.message !== configError)
+      recordEvent(sync, plan, ['Warning', 'Failed'], `Error: ${configError}`);
+    return waiting(old, 'CreateContainerConfigError', configError);
+  }
   // The back-off doubles five times, and then stays at its maximum.
   const doublings = Math.min(pullFailures, 5);
   const delayMs =
@@ -257,7 +280,14 @@ function start(sync: SyncContext, plan: ContainerPlan, status: ContainerStatus):
       `Container image "${image}" already present on machine`,
     );
   recordEvent(sync, plan, ['Normal', 'Created'], `Created container: ${name}`);
-  recordEvent(sync, plan, ['Normal', 'Started'], `Started container ${name}`);
+  const { startError, probeErrors = {} } = plan.run;
+  if (startError === undefined)
+    recordEvent(sync, plan, ['Normal', 'Started'], `Started container ${name}`);
+  else recordEvent(sync, plan, ['Warning', 'Failed'], `Error: ${startError}`);
+  for (const [probe, error] of Object.entries(probeErrors)) {
+    const message = `${probe} probe errored and resulted in unknown state: ${error ?? ''}`;
+    if (error !== undefined) recordEvent(sync, plan, ['Warning', 'Unhealthy'], message);
+  }
   return {
     ...status,
     state: { running: { startedAt: sync.now } },
@@ -268,7 +298,7 @@ function start(sync: SyncContext, plan: ContainerPlan, status: ContainerStatus):
       ? image
       : `${image.replace(/:[^:/]*$/, '')}@sha256:${sha256(image)}`,
     containerID: `simulated://${sha256(`${sync.pod.metadata.uid}/${name}/${restartCount}`)}`,
-    started: true,
+    started: probeErrors['Startup'] === undefined,
     allocatedResources: status.resources ? status.allocatedResources : resources.requests,
     resources: status.resources ?? resources,
   };

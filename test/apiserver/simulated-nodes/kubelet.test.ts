@@ -325,3 +325,26 @@ describe('the kubelet', () => {
     );
   });
 });
+
+describe('the rules that the Pod spec decides', () => {
+  const unknownPort = { httpGet: { port: 'health' } };
+  it.each([
+    [{ image: 'example.com/shop:4.5980468e+07' }, 'Pending InvalidImageName', 'InspectFailed'],
+    [
+      { securityContext: { runAsUser: 0, runAsNonRoot: true } },
+      'Pending CreateContainerConfigError',
+      'breaks non-root policy',
+    ],
+    [{ readinessProbe: unknownPort }, 'Running running', 'Readiness probe errored'],
+    [{ startupProbe: unknownPort }, 'Running running', 'Startup probe errored'],
+    [{ livenessProbe: unknownPort }, 'Ready running', 'Liveness probe errored'],
+    [{ lifecycle: { postStart: unknownPort } }, 'Running CrashLoopBackOff*1', 'PostStartHook'],
+    [{ resources: { limits: { memory: '512m' } } }, 'Running CrashLoopBackOff*1', 'too low'],
+  ])('apply to %j unless the Pod has a behavior', (fields, state, event) => {
+    const spec = { containers: [app(fields)] };
+    const { steps, events } = run(podWith(undefined, spec), { until: 5 });
+    expect(steps.at(-1)).toBe(`0 ${state}`);
+    expect(events.join('\n')).toContain(event);
+    expect(run(podWith('ready', spec)).steps).toEqual(['0 Ready running']);
+  });
+});
