@@ -1,4 +1,5 @@
-// Removes Pods from Nodes that cannot run them: Nodes with a NoExecute taint, and deleted Nodes.
+// Removes Pods from Nodes that cannot run them, which are Nodes with a NoExecute taint and deleted
+// Nodes, and ends the terminating Pods that no kubelet will end.
 import { tolerates } from '../controllers/framework/reconcile/node-matching.js';
 import {
   findCondition,
@@ -40,8 +41,11 @@ function toleratedMs({ spec }: Pod, taint: Taint): number {
 }
 
 export function createTaintEvictionController(): Reconciler {
-  /** When each Node's taints were first seen. A taint from `kubectl taint` has no `timeAdded`. */
-  const firstSeen = new Map<string, Map<string, number>>();
+  /**
+   * The eviction times of each Node's Pods, by UID. A toleration counts from when the Pod and the
+   * taint are first seen together, whatever the taint's `timeAdded`.
+   */
+  const schedules = new Map<string, ReadonlyMap<string, number>>();
   return reconcilerFor({
     kind: 'Node',
     identity: 'node-controller',
@@ -52,26 +56,22 @@ export function createTaintEvictionController(): Reconciler {
       ),
     ],
     reconcileMissing: ({ name }) => {
-      firstSeen.delete(name);
+      schedules.delete(name);
       return {};
     },
     reconcile: (node, { cluster, nowMs, now }) => {
       const { name } = node.metadata;
       const taints = evictingTaints(node);
-      const since = new Map(
-        taints.map(({ key, timeAdded }) => [
-          key,
-          timeAdded ? Date.parse(timeAdded) : (firstSeen.get(name)?.get(key) ?? nowMs),
-        ]),
-      );
-      firstSeen.set(name, since);
-      if (taints.length === 0) return {};
+      const pods =
+        taints.length === 0 ? [] : cluster.podsOnNode(name).filter((pod) => !isTerminating(pod));
+      const earlier = schedules.get(name);
       const evictAtMs = (pod: Pod): number => {
-        const createdMs = Date.parse(pod.metadata.creationTimestamp);
-        const startMs = ({ key }: Taint): number => Math.max(since.get(key) ?? nowMs, createdMs);
-        return Math.min(...taints.map((taint) => startMs(taint) + toleratedMs(pod, taint)));
+        const delayMs = Math.min(...taints.map((taint) => toleratedMs(pod, taint)));
+        const scheduledMs = earlier?.get(pod.metadata.uid) ?? Infinity;
+        // A scheduled eviction can be canceled, but another `tolerationSeconds` does not move it.
+        return Number.isFinite(delayMs + scheduledMs) ? scheduledMs : nowMs + delayMs;
       };
-      const pods = cluster.podsOnNode(name).filter((pod) => !isTerminating(pod));
+      schedules.set(name, new Map(pods.map((pod) => [pod.metadata.uid, evictAtMs(pod)])));
       const due = pods.filter((pod) => evictAtMs(pod) <= nowMs);
       const message = 'Taint manager: deleting due to NoExecute taint';
       return {
@@ -105,6 +105,14 @@ function forceDelete(pods: readonly Pod[], statusOf: (pod: Pod) => Pod['status']
     ...present.map((pod) => remove(pod, { gracePeriodSeconds: 0 })),
   ];
 }
+
+/** Fails a Pod that was deleted before it had a Node. Its Job may be waiting for a final phase. */
+export const unscheduledPodCollector = reconcilerFor({
+  kind: 'Pod',
+  identity: 'pod-garbage-collector',
+  filter: (pod) => pod.spec.nodeName === undefined && isTerminating(pod),
+  reconcile: (pod) => ({ writes: forceDelete([pod], () => ({})) }),
+});
 
 /** Deletes the Pods whose termination no kubelet will confirm. */
 export function createPodGarbageCollector(): Reconciler {

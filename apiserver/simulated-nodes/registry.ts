@@ -11,7 +11,7 @@ import { statefulSetController } from '../controllers/workloads/stateful-set/sta
 import { createAutoscaler } from '../controllers/autoscaler/autoscaler.js';
 import { disruptionController } from '../controllers/disruption.js';
 import { endpointSliceController } from '../controllers/endpoints/endpoint-slices.js';
-import { endpointsController } from '../controllers/endpoints/endpoints.js';
+import { createEndpointsController } from '../controllers/endpoints/endpoints.js';
 import { claimBinder, volumeReleaser } from '../controllers/volumes/binder.js';
 import { ephemeralVolumeController } from '../controllers/volumes/ephemeral.js';
 import { cronJobController } from '../controllers/workloads/cron-job/cron-job.js';
@@ -29,7 +29,11 @@ import {
   nodeStatusReporter,
 } from './node-heartbeat.js';
 import { nodeLifecycleController } from './node-lifecycle.js';
-import { createPodGarbageCollector, createTaintEvictionController } from './pod-eviction.js';
+import {
+  createPodGarbageCollector,
+  createTaintEvictionController,
+  unscheduledPodCollector,
+} from './pod-eviction.js';
 import { createScheduler } from './scheduler/scheduler.js';
 import type { SimulationSettings } from './settings.js';
 
@@ -58,7 +62,7 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'job-controller', reconciler: jobFinalizerRemover },
   { name: 'ttl-after-finished-controller', reconciler: ttlAfterFinishedController },
   { name: 'cronjob-controller', reconciler: cronJobController },
-  { name: 'endpoints-controller', reconciler: endpointsController },
+  { name: 'endpoints-controller', reconciler: createEndpointsController },
   { name: 'endpointslice-controller', reconciler: endpointSliceController },
   { name: 'service-lb-controller', reconciler: loadBalancerController },
   { name: 'ingress-controller', reconciler: ingressController, seeds: ingressSeeds },
@@ -71,4 +75,5 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'disruption-controller', reconciler: disruptionController },
   { name: 'taint-eviction-controller', reconciler: createTaintEvictionController },
   { name: 'pod-garbage-collector-controller', reconciler: createPodGarbageCollector },
+  { name: 'pod-garbage-collector-controller', reconciler: unscheduledPodCollector },
 ];

@@ -1,7 +1,12 @@
 // The HorizontalPodAutoscaler controller. Simulated use changes only when a Pod does, so it reacts
 // to watches and needs no sync period.
-import { getObject } from '../../kinds/validation/field-accessors.js';
-import { selectorOf, type ClusterView, type Index } from '../framework/reconcile/object-cache.js';
+import { getObject, semanticDeepEqual } from '../../kinds/validation/field-accessors.js';
+import {
+  compileSelector,
+  selectorOf,
+  type ClusterView,
+  type Index,
+} from '../framework/reconcile/object-cache.js';
 import {
   findCondition,
   keyFor,
@@ -9,12 +14,14 @@ import {
   withCondition,
   type Objects,
   type Observed,
+  type Pod,
 } from '../framework/reconcile/objects.js';
 import {
   normalEvent,
   reconcilerFor,
   warningEvent,
   watch,
+  watchChanges,
   type Event,
   type ReconcileContext,
   type Reconciler,
@@ -59,6 +66,19 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
   const pods = cluster
     .select('Pod', hpa.metadata.namespace, selectorOf(target))
     .filter(isPodActive);
+  const rivals = autoscalersOfPods(pods, cluster);
+  if (rivals.length > 1) {
+    const selector = compileSelector(selectorOf(target)).text;
+    const message = `pods by selector ${selector} are controlled by multiple HPAs: [${rivals.join(' ')}]`;
+    const isKnown = findCondition(hpa.status.conditions, 'ScalingActive')?.message === message;
+    const warnings = isKnown ? [] : [warningEvent(hpa, 'AmbiguousSelector', message)];
+    return {
+      replicas,
+      cause: '',
+      conditions: [['ScalingActive', false, 'AmbiguousSelector', message]],
+      warnings,
+    };
+  }
   const toleranceOf = (direction: string): number =>
     (toMillis(getObject(hpa.spec, 'behavior', direction)?.['tolerance']) ?? 100) / 1000;
   const tolerance = { down: toleranceOf('scaleDown'), up: toleranceOf('scaleUp') };
@@ -195,6 +215,13 @@ const autoscalersOf = ({ kind, metadata }: Observed, cluster: ClusterView): stri
     )
     .map(keyOf);
 
+function autoscalersOfPods(pods: readonly Pod[], cluster: ClusterView): string[] {
+  const targets = pods.flatMap((pod) =>
+    scalableKinds.flatMap((kind) => cluster.selecting(kind, pod)),
+  );
+  return [...new Set(targets)].flatMap((target) => autoscalersOf(target, cluster)).sort();
+}
+
 export function createAutoscaler({ podUsage }: { readonly podUsage: PodUsage }): Reconciler {
   const states = new Map<string, AutoscalerContext['state']>();
   return reconcilerFor({
@@ -203,9 +230,15 @@ export function createAutoscaler({ podUsage }: { readonly podUsage: PodUsage }):
     watches: [
       ...scalableKinds.map((kind) => watch(kind, autoscalersOf)),
       watch('Pod', (pod, cluster) =>
-        (cluster.count('HorizontalPodAutoscaler') === 0 ? [] : scalableKinds)
-          .flatMap((kind) => cluster.selecting(kind, pod))
-          .flatMap((target) => autoscalersOf(target, cluster)),
+        cluster.count('HorizontalPodAutoscaler') === 0 ? [] : autoscalersOfPods([pod], cluster),
+      ),
+      // Adding, removing or retargeting an autoscaler can make the selectors of others ambiguous.
+      watchChanges('HorizontalPodAutoscaler', (before, after, cluster) =>
+        semanticDeepEqual(before?.spec.scaleTargetRef, after?.spec.scaleTargetRef)
+          ? []
+          : cluster
+              .list('HorizontalPodAutoscaler', (before ?? after)?.metadata.namespace)
+              .map(keyOf),
       ),
     ],
     reconcile: (hpa, context) => {

@@ -5,8 +5,9 @@ import { isTerminating, keyOf } from '../framework/reconcile/objects.js';
 import {
   reconcilerFor,
   warningEvent,
-  watch,
+  watchChanges,
   type ReconcileContext,
+  type Reconciler,
   type Result,
 } from '../framework/reconcile/reconciler.js';
 import { create, remove, update } from '../framework/reconcile/writes.js';
@@ -80,16 +81,35 @@ function reconcileEndpoints(service: Service, { cluster, now }: ReconcileContext
   };
 }
 
-export const endpointsController = reconcilerFor({
-  kind: 'Service',
-  identity,
-  filter: hasSelector,
-  watches: [watchBackends, watch('Endpoints', (endpoints) => [keyOf(endpoints)])],
-  reconcile: reconcileEndpoints,
-  reconcileMissing: ({ namespace, name }, { cluster }) => {
-    const endpoints = cluster.get('Endpoints', namespace, name);
-    return endpoints?.metadata.labels?.[managedByLabel] === identity
-      ? { writes: [remove(endpoints)] }
-      : {};
-  },
-});
+export function createEndpointsController(): Reconciler {
+  /** The UIDs of the Endpoints whose Service was deleted. Others may still be waiting for theirs. */
+  const abandoned = new Map<string, string>();
+  return reconcilerFor({
+    kind: 'Service',
+    identity,
+    filter: hasSelector,
+    watches: [
+      watchBackends,
+      watchChanges('Endpoints', (before, after) => {
+        if (before !== undefined && after === undefined) abandoned.delete(keyOf(before));
+        return [before ?? after ?? []].flat().map(keyOf);
+      }),
+      watchChanges('Service', (before, after, cluster) => {
+        if (after !== undefined) abandoned.delete(keyOf(after));
+        if (before === undefined || after !== undefined) return [];
+        const endpoints = cluster.get('Endpoints', undefined, keyOf(before));
+        if (endpoints !== undefined) abandoned.set(keyOf(before), endpoints.metadata.uid);
+        return [keyOf(before)];
+      }),
+    ],
+    reconcile: reconcileEndpoints,
+    reconcileMissing: ({ namespace, name }, { cluster }) => {
+      const endpoints = cluster.get('Endpoints', namespace, name);
+      if (endpoints === undefined) return {};
+      const { labels, uid } = endpoints.metadata;
+      const isLeftOver =
+        labels?.[managedByLabel] === identity || abandoned.get(keyOf(endpoints)) === uid;
+      return isLeftOver ? { writes: [remove(endpoints)] } : {};
+    },
+  });
+}

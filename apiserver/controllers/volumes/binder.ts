@@ -17,6 +17,7 @@ import {
   boundByControllerAnnotation,
   byClaim,
   claimKeyOf,
+  classNameOf,
   classOf,
   findMismatch,
   findReservedVolume,
@@ -74,9 +75,16 @@ function bind(claim: Claim, volume: Volume): Result {
       ...(claim.spec.volumeName === undefined && { [boundByControllerAnnotation]: 'yes' }),
     },
   );
-  const { accessModes, capacity } = volume.spec;
+  const {
+    accessModes,
+    capacity,
+    volumeAttributesClassName: currentVolumeAttributesClassName,
+  } = volume.spec;
   // After binding, the claim's capacity changes only through expansion.
-  const status = claim.status.phase === 'Bound' ? {} : { phase: 'Bound', accessModes, capacity };
+  const status =
+    claim.status.phase === 'Bound'
+      ? {}
+      : { phase: 'Bound', accessModes, capacity, currentVolumeAttributesClassName };
   return {
     writes: [
       reserved === volume ? undefined : update(reserved),
@@ -93,23 +101,29 @@ const defaultClassName = (cluster: ClusterView): string | undefined =>
     defaultStorageClassAnnotations,
   );
 
+const modeCount = ({ spec }: Volume): number => new Set(spec.accessModes).size;
+
 function findVolume(claim: Claim, cluster: ClusterView): Result {
   const { metadata, spec } = claim;
   const storageClass = classOf(claim, cluster);
   const isDelayed = storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
-  const volume =
-    findReservedVolume(claim, cluster) ?? (isDelayed ? undefined : findVolumes(claim, cluster)[0]);
+  const candidates = [
+    findReservedVolume(claim, cluster) ?? [],
+    isDelayed ? [] : findVolumes(claim, cluster),
+  ];
+  // The sort is stable, so among those with the fewest modes, a reserved or else the smallest wins.
+  const [volume] = candidates.flat().sort((a, b) => modeCount(a) - modeCount(b));
   if (volume !== undefined) return bind(claim, volume);
   if (isDelayed && metadata.annotations?.[selectedNodeAnnotation] === undefined) {
     const message = 'waiting for first consumer to be created before binding';
     return { events: [normalEvent(claim, 'WaitForFirstConsumer', message)] };
   }
-  const storageClassName = spec.storageClassName ?? defaultClassName(cluster) ?? '';
+  const storageClassName = classNameOf(claim) ?? defaultClassName(cluster) ?? '';
   if (storageClassName === '') {
     const message = 'no persistent volumes available for this claim and no storage class is set';
     return { events: [normalEvent(claim, 'FailedBinding', message)] };
   }
-  if (spec.storageClassName === undefined)
+  if (classNameOf(claim) === undefined)
     return { writes: [update({ ...claim, spec: { ...spec, storageClassName } })] };
   if (storageClass === undefined || storageClass.provisioner === noProvisioner) {
     const message = storageClass
@@ -157,6 +171,26 @@ export const claimBinder = reconcilerFor({
   reconcile: reconcileClaim,
 });
 
+/** Kubernetes itself recycles only NFS and hostPath volumes, and deletes only those under /tmp. */
+function findReclaimFailure({
+  metadata,
+  spec,
+}: Volume): [reason: string, message: string] | undefined {
+  const { persistentVolumeReclaimPolicy: policy, hostPath, nfs } = spec;
+  if (policy === 'Recycle' && !hostPath && !nfs)
+    return ['VolumeFailedRecycle', 'No recycler plugin found for the volume!'];
+  if (policy !== 'Delete' || metadata.annotations?.[provisionedByAnnotation]) return undefined;
+  if (hostPath === undefined) {
+    const detail = 'no deletable volume plugin matched';
+    return [
+      'VolumeFailedDelete',
+      `error getting deleter volume plugin for volume "${metadata.name}": ${detail}`,
+    ];
+  }
+  const message = `host_path deleter only supports /tmp/.+ but received provided ${hostPath.path}`;
+  return /\/tmp\/./.test(hostPath.path) ? undefined : ['VolumeFailedDelete', message];
+}
+
 function reconcileVolume(volume: Volume, { cluster }: ReconcileContext): Result {
   const { metadata, spec, status } = volume;
   const enter = (phase: string): Result => ({
@@ -174,8 +208,16 @@ function reconcileVolume(volume: Volume, { cluster }: ReconcileContext): Result 
     if (annotations[provisionedByAnnotation] === undefined) return { writes: [update(freed)] };
   }
   if (status.phase === 'Failed') return {};
-  if (status.phase !== 'Released' || spec.persistentVolumeReclaimPolicy !== 'Recycle')
-    return enter('Released');
+  if (status.phase !== 'Released') return enter('Released');
+  const failure = findReclaimFailure(volume);
+  if (failure !== undefined) {
+    const [reason, message] = failure;
+    const onSuccess = () => warningEvent(volume, reason, message);
+    return {
+      writes: [updateStatus(volume, { ...status, phase: 'Failed', message }, { onSuccess })],
+    };
+  }
+  if (spec.persistentVolumeReclaimPolicy !== 'Recycle') return {};
   return {
     writes: [update(freed)],
     events: [normalEvent(volume, 'VolumeRecycled', 'Volume recycled')],

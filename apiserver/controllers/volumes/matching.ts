@@ -1,5 +1,6 @@
 // Matches PersistentVolumeClaims with PersistentVolumes, for the binder and the scheduler.
 import { compareQuantities, parseQuantity, type Quantity } from '../../apimachinery/quantity.js';
+import { storageClassAnnotation } from '../../kinds/core/persistent-volume-claim/columns.js';
 import {
   compileSelector,
   type ClusterView,
@@ -16,11 +17,11 @@ export const provisionedByAnnotation = 'pv.kubernetes.io/provisioned-by';
 export const boundByControllerAnnotation = 'pv.kubernetes.io/bound-by-controller';
 export const noProvisioner = 'kubernetes.io/no-provisioner';
 
-export const classOf = (
-  { spec }: Claim,
-  cluster: ClusterView,
-): Objects['StorageClass'] | undefined =>
-  cluster.get('StorageClass', undefined, spec.storageClassName ?? '');
+export const classNameOf = ({ metadata, spec }: Claim | Volume): string | undefined =>
+  metadata.annotations?.[storageClassAnnotation] ?? spec.storageClassName;
+
+export const classOf = (claim: Claim, cluster: ClusterView): Objects['StorageClass'] | undefined =>
+  cluster.get('StorageClass', undefined, classNameOf(claim) ?? '');
 
 /** Returns the key of the claim for which a volume is reserved, or '' if it is free. */
 export const claimKeyOf = ({ spec: { claimRef } }: Volume): string =>
@@ -33,10 +34,11 @@ export const isReservedFor = (volume: Volume, claim: Claim): boolean =>
   claimKeyOf(volume) === keyOf(claim) &&
   (volume.spec.claimRef?.uid ?? claim.metadata.uid) === claim.metadata.uid;
 
+/** A reservation overrides the class and the selector of a claim, but not its other demands. */
 export const findReservedVolume = (claim: Claim, cluster: ClusterView): Volume | undefined =>
   cluster
     .byIndex('PersistentVolume', byClaim, keyOf(claim))
-    .find((volume) => isReservedFor(volume, claim));
+    .find((volume) => isReservedFor(volume, claim) && !findMismatch(volume, claim, true));
 
 const zero = { nano: 0n, format: 'DecimalSI' } as const;
 const sizeOf = ({ spec }: Volume): Quantity => parseQuantity(spec.capacity?.['storage']) ?? zero;
@@ -46,12 +48,14 @@ export const isTooSmall = (volume: Volume, { spec }: Claim): boolean =>
   0;
 
 /** Returns why the volume cannot serve the claim, or undefined if it can. */
-export function findMismatch(volume: Volume, claim: Claim): string | undefined {
-  const { storageClassName = '', volumeMode, accessModes = [] } = claim.spec;
+export function findMismatch(volume: Volume, claim: Claim, isReserved = false): string | undefined {
+  const { volumeAttributesClassName = '', volumeMode, accessModes = [] } = claim.spec;
   if (isTerminating(volume)) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (isTooSmall(volume, claim)) return 'requested PV is too small';
-  if ((volume.spec.storageClassName ?? '') !== storageClassName)
+  if (!isReserved && (classNameOf(volume) ?? '') !== (classNameOf(claim) ?? ''))
     return 'storageClassName does not match';
+  if ((volume.spec.volumeAttributesClassName ?? '') !== volumeAttributesClassName)
+    return 'volumeAttributesClassName does not match';
   if (volume.spec.volumeMode !== volumeMode) return 'incompatible volumeMode';
   return accessModes.every((mode) => volume.spec.accessModes?.includes(mode))
     ? undefined

@@ -98,6 +98,7 @@ function provision(claim: Claim, cluster: ClusterView): Result {
       storageClassName: storageClass.metadata.name,
       mountOptions: storageClass.mountOptions,
       volumeMode: claim.spec.volumeMode,
+      volumeAttributesClassName: claim.spec.volumeAttributesClassName || undefined,
       nodeAffinity: nodeAffinityFor(claim, cluster),
     },
   };

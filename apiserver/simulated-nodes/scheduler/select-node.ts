@@ -18,7 +18,7 @@ import {
   preferredTopologySpread,
   topologySpread,
 } from './topology.js';
-import { volumeBinding } from './volumes.js';
+import { exclusiveClaims, volumeBinding, volumeZone } from './volumes.js';
 
 const cordonTaint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 
@@ -78,7 +78,9 @@ const filters: readonly Filter[] = [
   nodeAffinity,
   hostPorts,
   resources,
+  exclusiveClaims,
   volumeBinding,
+  volumeZone,
   topologySpread,
   podAffinity,
   podAntiAffinity,

@@ -144,7 +144,10 @@ function spreadOf({ pod, nodes, placements }: Attempt, whenUnsatisfiable: string
     const { labelSelector, matchLabelKeys = [], nodeAffinityPolicy, nodeTaintsPolicy } = constraint;
     const selector = compileSelector(labelSelector);
     const shared = Object.entries(labels).filter(([key]) => matchLabelKeys.includes(key));
+    // Unlike elsewhere in the API, an empty selector counts no Pod.
+    const isEmpty = selector.empty && shared.length === 0;
     const matches = (other: Pod): boolean =>
+      !isEmpty &&
       other.metadata.namespace === namespace &&
       !isTerminating(other) &&
       selector.matches(other.metadata.labels) &&

@@ -34,6 +34,46 @@ const claimsOf = ({ pod, cluster }: Attempt): Claim[] =>
     (name) => cluster.get('PersistentVolumeClaim', pod.metadata.namespace, name) ?? [],
   );
 
+const volumesOf = (attempt: Attempt): Volume[] =>
+  claimsOf(attempt).flatMap(
+    ({ spec }) => attempt.cluster.get('PersistentVolume', undefined, spec.volumeName ?? '') ?? [],
+  );
+
+export const exclusiveClaims: Filter = (attempt) => {
+  const isInUse = ({ metadata: { namespace, name, uid }, spec }: Claim): boolean =>
+    spec.accessModes?.includes('ReadWriteOncePod') === true &&
+    attempt.placements.countByNode(
+      uid,
+      (other) => other.metadata.namespace === namespace && claimNamesOf(other).includes(name),
+    ).size > 0;
+  if (!claimsOf(attempt).some(isInUse)) return undefined;
+  return () =>
+    'node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod';
+};
+
+const topologyLabels = ['zone', 'region'].flatMap((name) => {
+  const current = `topology.kubernetes.io/${name}`;
+  return [current, `failure-domain.beta.kubernetes.io/${name}`].map((key) => ({ key, current }));
+});
+
+/** A volume's zone and region labels restrict the Nodes. `__` separates alternatives. */
+export const volumeZone: Filter = (attempt) => {
+  const demands = volumesOf(attempt).flatMap(({ metadata: { labels = {} } }) =>
+    topologyLabels.flatMap((label) =>
+      labels[label.key] ? { ...label, values: labels[label.key]?.split('__') ?? [] } : [],
+    ),
+  );
+  if (demands.length === 0) return undefined;
+  return ({ metadata: { labels = {} } }) =>
+    // A Node without any of these labels is taken to be in a cluster with one zone.
+    topologyLabels.every(({ key }) => labels[key] === undefined) ||
+    demands.every(({ key, current, values }) =>
+      values.includes(labels[key] ?? labels[current] ?? ''),
+    )
+      ? undefined
+      : 'node(s) had no available volume zone';
+};
+
 function findClaimProblem(name: string, { pod, cluster }: Attempt): string | undefined {
   const claim = cluster.get('PersistentVolumeClaim', pod.metadata.namespace, name);
   if (claim === undefined) {
@@ -64,9 +104,7 @@ export const volumeBinding: Filter = (attempt) => {
   if (names.length === 0) return undefined;
   const problem = names.map((name) => findClaimProblem(name, attempt)).find(Boolean);
   if (problem !== undefined) return problem;
-  const volumes = claimsOf(attempt).flatMap(
-    ({ spec }) => cluster.get('PersistentVolume', undefined, spec.volumeName ?? '') ?? [],
-  );
+  const volumes = volumesOf(attempt);
   return (node) => {
     if (!volumes.every((volume) => isReachable(volume, node)))
       return "node(s) didn't match PersistentVolume's node affinity";

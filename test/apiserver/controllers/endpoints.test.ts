@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { endpointSliceController } from '../../../apiserver/controllers/endpoints/endpoint-slices.js';
-import { endpointsController } from '../../../apiserver/controllers/endpoints/endpoints.js';
+import { createEndpointsController } from '../../../apiserver/controllers/endpoints/endpoints.js';
 import { reconcile } from '../../support/reconcile.js';
 import { deployment, ownedPod, service, summarize } from '../../support/workloads.js';
 
+const endpointsController = createEndpointsController();
 const web = service('web');
 const backends = (count) =>
   Array.from({ length: count }, (_, at) => {

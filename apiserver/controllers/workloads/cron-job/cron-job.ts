@@ -32,8 +32,8 @@ function reconcileCronJob(cronJob: CronJob, context: ReconcileContext): Result {
   const active = jobs.filter(
     (job) =>
       !finishedCondition(job) &&
-      !isTerminating(job) &&
-      (listed.has(job.metadata.uid) || job.metadata.annotations?.[scheduledAnnotation]),
+      (listed.has(job.metadata.uid) ||
+        (!isTerminating(job) && job.metadata.annotations?.[scheduledAnnotation])),
   );
   const prefix = spec.timeZone === undefined ? '' : `TZ=${spec.timeZone} `;
   const schedule = parseSchedule(
@@ -114,6 +114,10 @@ function planRun(
   const afterMs = Date.parse(status.lastScheduleTime ?? metadata.creationTimestamp);
   const dueMs = lastTimeMs(schedule, afterMs, nowMs);
   const requeueAtMs = nextTimeMs(schedule, dueMs ?? afterMs);
+  if (dueMs === undefined && requeueAtMs === Infinity) {
+    const message = `invalid schedule: ${spec.schedule} : time difference between two schedules is less than 1 second`;
+    return { events: [warningEvent(cronJob, 'InvalidSchedule', message)] };
+  }
   if (dueMs === undefined) return { requeueAtMs };
   const lastScheduleTime = formatTime(dueMs);
   const name = `${metadata.name}-${Math.floor(dueMs / 60_000)}`;

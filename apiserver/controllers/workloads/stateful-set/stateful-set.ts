@@ -128,12 +128,23 @@ function plan(state: State): Write[] {
   return [...repairs, ...writes].slice(0, maxPodWritesPerPass);
 }
 
+const countAt = ({ pods }: State, { metadata }: Revision): number =>
+  [...pods.values()].filter((pod) => !isTerminating(pod) && revisionOf(pod) === metadata.name)
+    .length;
+
+function revisionFor(state: State, ordinal: number): Revision {
+  const { set, start, firstUpdated, current, latest } = state;
+  const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
+  // Without `rollingUpdate`, the number of Pods that are not yet updated acts as the partition.
+  const isImplicit = type === 'RollingUpdate' && rollingUpdate === undefined && current !== latest;
+  return ordinal < (isImplicit ? start + countAt(state, current) : firstUpdated) ? current : latest;
+}
+
 /** Creates the Pod of an ordinal, or deletes a finished one so that it can be created again. */
 function fill(state: State, ordinal: number): Write[] {
-  const { cluster, set, pods, firstUpdated, current, latest } = state;
+  const { cluster, set, pods } = state;
   const pod = pods.get(ordinal);
-  if (pod === undefined)
-    return createMember(cluster, set, ordinal, ordinal < firstUpdated ? current : latest);
+  if (pod === undefined) return createMember(cluster, set, ordinal, revisionFor(state, ordinal));
   return isPodFinished(pod) && !isTerminating(pod) ? [deleteMember(set, pod)] : [];
 }
 
@@ -186,10 +197,8 @@ function replaceOutdated(state: State): Write[] {
 function computeStatus(state: State): StatefulSet['status'] {
   const { set, start, end, latest, isAvailable } = state;
   const pods = [...state.pods.values()];
-  const countAt = ({ metadata }: Revision): number =>
-    pods.filter((pod) => !isTerminating(pod) && revisionOf(pod) === metadata.name).length;
   const readyReplicas = pods.filter(isPodReady).length;
-  const updatedReplicas = countAt(latest);
+  const updatedReplicas = countAt(state, latest);
   const isComplete =
     set.spec.updateStrategy?.type !== 'OnDelete' &&
     [pods.length, readyReplicas, updatedReplicas].every((count) => count === end - start);
@@ -200,7 +209,7 @@ function computeStatus(state: State): StatefulSet['status'] {
     replicas: pods.length,
     readyReplicas,
     availableReplicas: pods.filter(isAvailable).length,
-    currentReplicas: countAt(current),
+    currentReplicas: countAt(state, current),
     updatedReplicas,
     currentRevision: current.metadata.name,
     updateRevision: latest.metadata.name,
