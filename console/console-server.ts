@@ -43,13 +43,17 @@ export interface ConsoleOptions {
   readonly alwaysRecord: boolean;
   /** The path of the administrator's kubeconfig, which the UI displays. */
   readonly kubeconfigPath?: string | undefined;
+  /** The URL of the etcd API, which the UI displays. */
+  readonly etcdEndpoint?: string | undefined;
+  /** Returns the user who wrote a recent revision, also from before the recording started. */
+  readonly authorOf?: ((revision: number) => string | undefined) | undefined;
 }
 
 /**
  * The number of past revisions to replay when recording starts, so that recent changes appear on
  * the timeline.
  */
-const pastRevisions = 50;
+const pastRevisions = 1000;
 const retryDelayMs = 500;
 const maxConnections = 512;
 
@@ -60,11 +64,13 @@ export class ConsoleServer {
   readonly #commands: ControlCommands;
   readonly #auth: SessionAuth;
   readonly #server: Server;
+  readonly #startedAt: number;
   #recording: AbortController | undefined;
 
   private constructor(options: ConsoleOptions) {
     const { store, keyRoot, users, clock } = options;
     this.#options = options;
+    this.#startedAt = clock.now();
     this.#keyBrowser = new KeyBrowser(store, keyRoot);
     this.#commands = new ControlCommands(
       options.links,
@@ -138,7 +144,7 @@ export class ConsoleServer {
 
   async #hello(user: UserInfo | undefined): Promise<object> {
     this.#startRecording();
-    const { links, mayControl, processes, keyRoot, kubeconfigPath } = this.#options;
+    const { links, mayControl, processes, keyRoot, kubeconfigPath, etcdEndpoint } = this.#options;
     const range = await this.#keyBrowser.revisionRange().catch(() => ({ oldest: 1, revision: 0 }));
     return {
       members: links.map(({ name }) => name),
@@ -149,7 +155,8 @@ export class ConsoleServer {
       oldestRevision: range.oldest,
       revision: range.revision,
       now: this.#options.clock.now(),
-      ...(user === undefined && kubeconfigPath !== undefined && { kubeconfig: kubeconfigPath }),
+      startedAt: this.#startedAt,
+      ...(user === undefined && { kubeconfig: kubeconfigPath, etcdEndpoint }),
     };
   }
 
@@ -161,9 +168,11 @@ export class ConsoleServer {
   }
 
   async #compact(requested: number): Promise<string> {
-    const { store } = this.#options;
+    const { store, links } = this.#options;
     const revision = requested === 0 ? (await store.status()).revision : requested;
     await store.compact(revision);
+    // The watch caches would otherwise keep serving the compacted revisions.
+    for (const link of links) link.sendCommand({ type: 'compacted', revision });
     return `Compacted the history before revision ${revision}.`;
   }
 
@@ -233,7 +242,7 @@ export class ConsoleServer {
    * here.
    */
   async #watchKeys(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options;
+    const { clock, authorOf } = this.#options;
     const batcher = new EventBatcher(clock, (events) => {
       this.#eventBuffer.publish(events);
     });
@@ -246,8 +255,9 @@ export class ConsoleServer {
         await this.#keyBrowser.watch(
           next,
           (event) => {
-            if (event.type === 'changed') next = event.revision + 1;
-            batcher.add(event);
+            next = event.revision + 1;
+            const user = authorOf?.(event.revision);
+            batcher.add(user === undefined ? event : { ...event, user });
           },
           signal,
           () => clock.now(),

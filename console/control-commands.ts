@@ -126,6 +126,9 @@ export class ControlCommands {
       case 'release':
         this.#release(command.id);
         return 'Released the write.';
+      case 'controllers':
+        this.#broadcast(command);
+        return `${command.isRunning ? 'Started' : 'Stopped'} the controllers, the scheduler and the kubelet.`;
       case 'fault': {
         const member = this.#resolveMember(command.member);
         const name = member === this.#leader ? `${member}, the leader` : member;

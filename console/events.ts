@@ -52,6 +52,13 @@ export interface FieldChange {
   readonly new?: string;
 }
 
+/** The change that a watch reported. For a deletion, `revision` is the object's last write. */
+export interface WatchCause {
+  readonly revision: number;
+  readonly name: string;
+  readonly isDeletion: boolean;
+}
+
 export type ConsoleEvent = EventBase &
   (
     | {
@@ -133,13 +140,29 @@ export type ConsoleEvent = EventBase &
      * entry wrote nothing.
      */
     | { readonly type: 'applied'; readonly index: number; readonly revision?: number }
-    /** Keys changed at this revision. `id` identifies the request that caused it, if known. */
+    /** Keys changed at this revision. `id` and `user` identify the writer, if known. */
     | {
         readonly type: 'changed';
         readonly revision: number;
         readonly changes: readonly KeyChange[];
         readonly more: number;
         readonly id?: string;
+        readonly user?: string;
+      }
+    /** A user wrote this key. `request` is absent for a built-in controller. */
+    | {
+        readonly type: 'written';
+        readonly revision: number;
+        readonly key: string;
+        readonly user: string;
+        readonly request?: string;
+      }
+    /** A built-in controller made its last write to the object `name` because of a watch event. */
+    | {
+        readonly type: 'reconciled';
+        readonly user: string;
+        readonly name: string;
+        readonly cause: WatchCause;
       }
     /** The change was delivered to these watches, which are identified by their request IDs. */
     | {
@@ -215,6 +238,8 @@ export type ControlCommand =
   | { readonly type: 'heal'; readonly member: string }
   /** Revision 0 means the current revision. */
   | { readonly type: 'compact'; readonly revision: number }
+  /** Starts or stops the scheduler, the kubelet and the workload controllers. */
+  | { readonly type: 'controllers'; readonly isRunning: boolean }
   /** Restarts all members from this snapshot file on the server's machine. */
   | { readonly type: 'restore'; readonly file: string }
   /** Creates a single-use login link for another browser. */
@@ -228,7 +253,7 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
   if (typeof value !== 'object' || value === null) return undefined;
   const fields = value as Record<string, unknown>; // Safe because it is a non-null object.
   // `gate` and `mend` are aliases of `breakpoint` and `heal`.
-  const { gate, breakpoint = gate, client, id, member, fault, revision, file } = fields;
+  const { gate, breakpoint = gate, client, id, member, fault, revision, file, isRunning } = fields;
   const type = fields['type'] === 'mend' ? 'heal' : fields['type'];
   const isShortString = (text: unknown): text is string =>
     typeof text === 'string' && text.length <= 1024;
@@ -247,6 +272,8 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
       return isShortString(member) ? { type, member } : undefined;
     case 'compact':
       return Number.isSafeInteger(revision) ? { type, revision: Number(revision) } : undefined;
+    case 'controllers':
+      return typeof isRunning === 'boolean' ? { type, isRunning } : undefined;
     case 'restore':
       return isShortString(file) ? { type, file } : undefined;
     case 'link':

@@ -69,7 +69,7 @@ export class KeyBrowser {
   /** Emits an event for every change from revision `from` on, until `signal` aborts. */
   async watch(
     from: number,
-    onEvent: (event: ConsoleEvent) => void,
+    onEvent: (event: Extract<ConsoleEvent, { type: 'changed' }>) => void,
     signal: AbortSignal,
     now: () => number,
   ): Promise<void> {

@@ -14,7 +14,17 @@ export type MemberControlCommand =
   /** Suspends request deadlines while a write is paused on any member. */
   | { readonly type: 'wait'; readonly suspendsDeadlines: boolean }
   | { readonly type: 'cut'; readonly isCutOff: boolean }
-  | { readonly type: 'slow'; readonly syncDelayMs: number };
+  | { readonly type: 'slow'; readonly syncDelayMs: number }
+  | { readonly type: 'controllers'; readonly isRunning: boolean }
+  | { readonly type: 'compacted'; readonly revision: number };
+
+/** The operations of a member's API server that the console can use. */
+export interface MemberControls {
+  /** Starts or stops the simulated controllers, if there are any. */
+  readonly setControllersEnabled: (isEnabled: boolean) => void;
+  /** Evicts the events up to this revision from the watch cache. */
+  readonly dropWatchHistory: (revision: number) => void;
+}
 
 export interface MemberLink {
   readonly name: string;
@@ -30,8 +40,10 @@ export interface MemberLink {
 export class LocalMemberLink implements MemberLink {
   readonly name: string;
   readonly #source: RecorderSource;
+  readonly #controls: MemberControls | undefined;
 
-  constructor(source: RecorderSource) {
+  constructor(source: RecorderSource, controls?: MemberControls) {
+    this.#controls = controls;
     this.name = source.name;
     this.#source = source;
   }
@@ -45,13 +57,15 @@ export class LocalMemberLink implements MemberLink {
 
   sendCommand(command: MemberControlCommand): void {
     const { faultInjector } = this.#source;
-    if (faultInjector) applyMemberCommand(faultInjector, command);
+    if (command.type === 'controllers') this.#controls?.setControllersEnabled(command.isRunning);
+    else if (command.type === 'compacted') this.#controls?.dropWatchHistory(command.revision);
+    else if (faultInjector) applyFaultCommand(faultInjector, command);
   }
 }
 
-export function applyMemberCommand(
+function applyFaultCommand(
   faultInjector: FaultInjector,
-  command: MemberControlCommand,
+  command: Exclude<MemberControlCommand, { type: 'controllers' | 'compacted' }>,
 ): void {
   switch (command.type) {
     case 'arm':

@@ -151,6 +151,16 @@ export class Recorder {
       case 'copied':
         this.#emit({ type: 'snapshot', revision: marked.revision }, atMs);
         return;
+      case 'written': {
+        const { revision, key, user, request } = marked;
+        this.#emit({ type: 'written', revision, key, user, ...(request && { request }) }, atMs);
+        return;
+      }
+      case 'reconciled': {
+        const { user, name, cause } = marked;
+        this.#emit({ type: 'reconciled', user, name, cause }, atMs);
+        return;
+      }
       case 'watched': {
         const { revision, ids, watchers } = marked;
         if (watchers > 0)

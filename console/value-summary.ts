@@ -45,7 +45,8 @@ const byKind: Readonly<Record<string, Summarizer>> = {
   Namespace: (object) => scalarToString(getPath(object, 'status', 'phase')),
   Pod: (object) => {
     const phase = scalarToString(getPath(object, 'status', 'phase'));
-    return [images(getPath(object, 'spec')), phase === 'Pending' ? '' : phase]
+    const node = scalarToString(getPath(object, 'spec', 'nodeName'));
+    return [images(getPath(object, 'spec')), node && `on ${node}`, phase === 'Pending' ? '' : phase]
       .filter(Boolean)
       .join(', ');
   },

@@ -63,7 +63,9 @@ export class ViewerPermissions {
     switch (event.type) {
       case 'changed': {
         const changes = event.changes.filter(({ key }) => mayRead(key));
-        return { ...event, changes, more: event.more + event.changes.length - changes.length };
+        const { type, at, member, revision } = event;
+        const more = event.more + event.changes.length - changes.length;
+        return { type, at, member, revision, changes, more };
       }
       case 'txn':
         return mayRead(event.key) ? event : undefined;
@@ -71,6 +73,8 @@ export class ViewerPermissions {
       // cannot read.
       case 'request':
       case 'user':
+      case 'written':
+      case 'reconciled':
       case 'defaulted':
       case 'response':
         return undefined;

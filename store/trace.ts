@@ -19,6 +19,14 @@ export interface TraceParent {
   readonly state: string;
 }
 
+/** The change that made a controller reconcile. */
+export interface WatchCause {
+  /** The object's resourceVersion. For a deletion, it is the last one before the deletion. */
+  readonly revision: number;
+  readonly name: string;
+  readonly isDeletion: boolean;
+}
+
 /** All trace marks and their details, in the order in which a write passes them. */
 export interface Marks {
   /** The request headers have arrived. `id` is the audit ID. */
@@ -65,6 +73,15 @@ export interface Marks {
   entered: { readonly index: number; readonly revision: number };
   /** This member has applied the request's command. */
   applied: { readonly id: string; readonly revision: number };
+  /** A write to an object was committed. `request` is undefined for an in-process client. */
+  written: {
+    readonly revision: number;
+    readonly key: string;
+    readonly user: string;
+    readonly request: string | undefined;
+  };
+  /** A built-in controller has written the object `name` in response to a watch event. */
+  reconciled: { readonly user: string; readonly name: string; readonly cause: WatchCause };
   /** The change was delivered to this many API watchers. */
   watched: {
     readonly revision: number;
@@ -166,6 +183,8 @@ export function selectRequestMarks(id: string, marks: readonly TraceMark[]): rea
         return indexes.includes(each.index);
       case 'watched':
         return revisions.has(each.revision);
+      case 'written':
+      case 'reconciled':
       case 'copied':
         return false;
       default:

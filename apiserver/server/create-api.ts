@@ -71,7 +71,7 @@ export function createApi(
   };
   const rest: RestDeps = {
     store,
-    objects: new ObjectStore(tracedStore(store, trace, faultInjector), caches, timeline),
+    objects: new ObjectStore(tracedStore(store, trace, faultInjector), caches, timeline, trace),
     caches,
     layout,
     catalog,

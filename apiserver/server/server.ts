@@ -13,7 +13,7 @@ import {
   type ControllersOptions,
 } from '../controllers/registry.js';
 import { serveCrds } from '../controllers/crd/crd-serving.js';
-import { LocalMemberLink, type MemberLink } from '../../console/member-link.js';
+import type { MemberLink } from '../../console/member-link.js';
 import type { RecorderSource } from '../../console/recorder.js';
 import type { Config } from '../flags/config.js';
 import type { LocalClient } from '../apimachinery/local-client-types.js';
@@ -37,6 +37,7 @@ import { settle, waitUntilIdle, type SettleOptions, type WaitOptions } from './s
 import { hintAtSimulation } from './simulation-hint.js';
 import { openAuditLog } from './serving/audit-file.js';
 import {
+  createMemberLink,
   openConsole,
   recordedOf,
   type OpenConsoleOptions,
@@ -214,7 +215,7 @@ async function serve(
   else simulation.start({ ...options, leadership: context.leadership, report: options.onError });
   state.becomeReady();
   const recorded = recordedOf(config, context);
-  const link = new LocalMemberLink(recorded);
+  const link = createMemberLink(recorded, context, deps);
   return {
     url,
     kubeconfigPath,

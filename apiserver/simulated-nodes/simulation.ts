@@ -43,6 +43,7 @@ export class Simulation implements SimulationHooks {
   #runner: Runner | undefined;
   #started: Promise<unknown> = Promise.resolve();
   #pauses = 0;
+  #isEnabled = true;
   #onPauseChange = (): void => undefined;
 
   constructor(
@@ -85,7 +86,7 @@ export class Simulation implements SimulationHooks {
   start(deps: SimulationDeps): void {
     const { rest, signal, leadership, report } = deps;
     this.#deps = deps;
-    const isRunning = (): boolean => leadership.isLeader && this.#pauses === 0;
+    const isRunning = (): boolean => leadership.isLeader && this.#isEnabled && this.#pauses === 0;
     void runWhileLeader({
       leadership: {
         get isLeader() {
@@ -100,6 +101,12 @@ export class Simulation implements SimulationHooks {
         if (!signal.aborted) report('simulated-nodes', error);
       },
     });
+  }
+
+  /** Starts or stops all simulated controllers. */
+  setEnabled(isEnabled: boolean): void {
+    this.#isEnabled = isEnabled;
+    this.#onPauseChange();
   }
 
   #startTerm({ rest, report }: SimulationDeps, term: AbortSignal): Promise<void> {

@@ -37,6 +37,7 @@ import {
   requestIdKey,
   StoreError,
   type KeyValue,
+  type Tracer,
   type Txn,
   type TxnResult,
 } from '../../store/index.js';
@@ -124,9 +125,11 @@ export class ObjectStore {
   private readonly store: WritableStore;
   private readonly caches: RevisionWaiter;
   private readonly timeline: Timeline | undefined;
+  private readonly trace: Tracer | undefined;
   private readonly locks = new KeyLocks();
 
-  constructor(store: WritableStore, caches: RevisionWaiter, timeline?: Timeline) {
+  constructor(store: WritableStore, caches: RevisionWaiter, timeline?: Timeline, trace?: Tracer) {
+    this.trace = trace;
     this.store = store;
     this.caches = caches;
     this.timeline = timeline;
@@ -213,7 +216,7 @@ export class ObjectStore {
       const write = planWrite(target, current, outcome, stored, [also, mirrored]);
       const result = await this.commit(request, write);
       if (result.succeeded) {
-        if (options.user !== undefined) this.timeline?.written(result.revision, options.user);
+        this.recordAuthor(request, result.revision);
         const { revision } = result;
         const committed =
           target.conversion === undefined ? write : await asRead(target, write, revision);
@@ -235,6 +238,15 @@ export class ObjectStore {
       current = now;
     }
     throw tooManyRequests(`too many concurrent writes to ${target.plural} "${target.name}"`, 1);
+  }
+
+  private recordAuthor(
+    { target, options: { user, request } }: WriteRequest,
+    revision: number,
+  ): void {
+    if (user === undefined) return;
+    this.timeline?.written(revision, user);
+    this.trace?.mark?.('written', { revision, key: target.key, user, request });
   }
 
   private async commit({ target, options }: WriteRequest, write: Write): Promise<TxnResult> {

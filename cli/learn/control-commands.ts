@@ -44,6 +44,14 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
   release: { takes: 'nothing', command: () => ({ type: 'release', id: '' }) },
   link: { takes: 'nothing', command: () => ({ type: 'link' }) },
   compact: { takes: 'nothing', command: () => ({ type: 'compact', revision: 0 }) },
+  'start-controllers': {
+    takes: 'nothing',
+    command: () => ({ type: 'controllers', isRunning: true }),
+  },
+  'stop-controllers': {
+    takes: 'nothing',
+    command: () => ({ type: 'controllers', isRunning: false }),
+  },
   restore: { takes: 'file', command: (file) => ({ type: 'restore', file: resolve(file) }) },
 };
 

@@ -11,8 +11,8 @@ export const learnFlags = {
   },
   'simulated-nodes': {
     value: 'COUNT',
-    fallback: '0',
-    help: 'Number of simulated nodes. Lesson 9 needs one, and the other lessons expect none.',
+    fallback: undefined,
+    help: 'Number of simulated nodes that run Pods from the start. The lessons expect the default: one node, whose controllers are stopped until `frontdesk learn start-controllers`.',
     parse: integerIn(0, 10),
   },
   'data-dir': {

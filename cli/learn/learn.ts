@@ -73,6 +73,8 @@ async function startLearnCluster(
     await Promise.all(members.map((member) => member.stop()));
   });
   cleanUpOnExit(members, flags['data-dir'] === undefined ? dir : undefined);
+  if (flags['simulated-nodes'] === undefined)
+    for (const member of members) member.sendCommand({ type: 'controllers', isRunning: false });
   await Promise.all(members.map((member) => member.start()));
   const endpoints = members.map(({ addresses }) => addresses.clientUrl);
   const store = await connectEtcd({ endpoints, connectMaxMs });
@@ -92,6 +94,7 @@ async function startLearnCluster(
     processes: createProcessControl(members, store),
     alwaysRecord: true,
     kubeconfigPath: kubeconfig,
+    etcdEndpoint: `http://127.0.0.1:${clientPort}`,
   });
   const { link, cookie, close } = {
     link: consoleServer.newLink(),
@@ -105,7 +108,7 @@ async function startLearnCluster(
 }
 
 /** Heartbeats are off, so that the store changes only when the learner causes it. */
-const simulationFlags = ({ 'simulated-nodes': count = 0 }: Flags): readonly string[] =>
+const simulationFlags = ({ 'simulated-nodes': count = 1 }: Flags): readonly string[] =>
   count === 0 ? [] : [`--simulated-nodes=${count}`, '--controllers=*,-node-heartbeat'];
 
 /** Also cleans up when the graceful shutdown is cut short, as by a second Ctrl-C. */

@@ -138,7 +138,7 @@ export class MemberProcess implements MemberLink {
   }
 
   sendCommand(command: MemberControlCommand): void {
-    if (command.type === 'cut' || command.type === 'slow')
+    if (command.type === 'cut' || command.type === 'slow' || command.type === 'controllers')
       this.#activeFaults.set(command.type, command);
     this.#send({ type: 'command', command });
   }

@@ -1,6 +1,6 @@
 // Starts the web console for a running server. Its code is loaded on demand.
 import type { ConsoleServer } from '../../../console/console-server.js';
-import type { MemberLink } from '../../../console/member-link.js';
+import { LocalMemberLink, type MemberLink } from '../../../console/member-link.js';
 import type { RecorderSource } from '../../../console/recorder.js';
 import type { Config } from '../../flags/config.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
@@ -33,6 +33,19 @@ export const recordedOf = (
   nameOf: (member) => node?.nameOf(member) ?? member.toString(16),
 });
 
+/** Returns the console's connection to this server. */
+export const createMemberLink = (
+  recorded: RecorderSource,
+  { simulation }: ServerContext,
+  { caches }: RestDeps,
+): MemberLink =>
+  new LocalMemberLink(recorded, {
+    setControllersEnabled: (isEnabled) => simulation?.setEnabled(isEnabled),
+    dropWatchHistory: (revision) => {
+      caches.dropHistory(revision);
+    },
+  });
+
 interface OpenConsoleDeps extends OpenConsoleOptions {
   readonly context: ServerContext;
   readonly access: AccessControl;
@@ -60,6 +73,7 @@ export async function openConsole({
       resourceOf: createKeyToResource(deps.catalog, deps.layout),
       userOfToken: (token) => access.authenticator.userOfToken(token),
     },
+    authorOf: (revision) => context.timeline.authorOf(revision)?.user,
     alwaysRecord: false,
   });
   context.lifetime.defer(() => opened.close());

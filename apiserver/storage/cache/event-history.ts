@@ -165,6 +165,12 @@ export class EventHistory {
     return low;
   }
 
+  /** Evicts the changes up to and including `revision`. */
+  dropThrough(revision: number): void {
+    while ((this.changes[this.head]?.revision ?? Infinity) <= revision) this.dropOldest();
+    this.start = Math.max(this.start, revision);
+  }
+
   private dropOldest(): void {
     const oldest = this.changes[this.head];
     if (oldest === undefined) return;

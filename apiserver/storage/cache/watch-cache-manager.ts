@@ -136,6 +136,11 @@ export class WatchCaches implements CacheSource {
     if (this.byResource.get(id)?.row === resource) this.forget(id)?.reset();
   }
 
+  /** Evicts the events up to `revision`, so that a watch from an older one reads the store. */
+  dropHistory(revision: number): void {
+    for (const { cache } of this.byResource.values()) cache.dropHistory(revision);
+  }
+
   /** Resolves when the caches can be read; they then follow the store until `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
     this.reach(await this.revisionFetcher.revision());

@@ -213,6 +213,10 @@ export class WatchCache {
     for (const listener of this.listeners) listener.changed(change);
   }
 
+  dropHistory(revision: number): void {
+    this.watches.history.dropThrough(revision);
+  }
+
   /** Clears the cache after the store watch failed. Watches end, so their clients relist. */
   reset(): void {
     this.watches.endAll();

@@ -125,6 +125,8 @@ export class PlaybackScheduler {
       case 'restored':
         this.#announce({ scene: 'restored', restore: event });
         return;
+      case 'written':
+      case 'reconciled':
       case 'armed':
         return;
       default:

@@ -139,6 +139,8 @@ export class EventStore {
       case 'state':
         this.member(event.member).states.push(event);
         return;
+      case 'written':
+      case 'reconciled':
       case 'armed':
       case 'snapshot':
       case 'restored':

@@ -17,6 +17,7 @@ import type { Event, Identity, Reconciler, Result, Watch } from './reconciler.js
 import { catchUp, observedKinds, startSharedInformers } from './shared-informers.js';
 import type { SimulatedClock } from './simulated-clock.js';
 import { sendWrite, type Write } from './writes.js';
+import type { WatchCause } from '../../../../store/index.js';
 import { yieldBeforeItem } from '../../../../runtime/scheduler/yield.js';
 
 /** Reconcilers create no Pod while the cluster has this many, which bounds the server's memory. */
@@ -43,12 +44,15 @@ interface Worker {
   readonly reconciler: Reconciler;
   readonly queue: WorkQueue<string>;
   readonly timers: Map<string, () => void>;
+  /** The change that queued each key. It is recorded only while the server is traced. */
+  readonly causes: Map<string, WatchCause>;
 }
 
 /** The state of one reconcile of one key. */
 interface Pass {
   readonly identity: Identity;
   readonly versions: Map<string, string>;
+  readonly cause: WatchCause | undefined;
   hasWritten: boolean;
   requeueAtMs: number;
   failure?: { readonly write: Write; readonly error: ApiError };
@@ -105,9 +109,13 @@ export class Runner {
   };
 
   readonly #dispatch = (kind: Kind, before?: Observed, after?: Observed): void => {
+    const cause = this.#deps.rest.caches.trace.mark && causeOf(before, after);
     for (const { watch, worker } of this.#watches.get(kind) ?? []) {
       try {
-        for (const key of watch.keys(before, after, this.cache)) worker.queue.add(key, key);
+        for (const key of watch.keys(before, after, this.cache)) {
+          if (cause) worker.causes.set(key, cause);
+          worker.queue.add(key, key);
+        }
       } catch (error) {
         this.#deps.report(worker.name, error);
       }
@@ -126,7 +134,7 @@ export class Runner {
       { clock, signal, report: onError, onIdle: this.#notify, priority },
       reconciler.concurrency ?? defaultConcurrency,
     );
-    const worker: Worker = { name, reconciler, queue, timers: new Map() };
+    const worker: Worker = { name, reconciler, queue, timers: new Map(), causes: new Map() };
     this.#workers.push(worker);
     for (const watch of reconciler.watches)
       this.#watches.set(watch.kind, [...(this.#watches.get(watch.kind) ?? []), { watch, worker }]);
@@ -153,7 +161,15 @@ export class Runner {
     const result = reconciler.reconcile(key, { cluster: cache, nowMs, now: formatTime(nowMs) });
     const pauseMs = (cache.readCount - readCount) / readsPerPauseMs;
     const identity = identityOf(reconciler, key, cache);
-    const pass: Pass = { identity, versions: new Map(), hasWritten: false, requeueAtMs: Infinity };
+    const cause = worker.causes.get(key);
+    worker.causes.delete(key);
+    const pass: Pass = {
+      identity,
+      cause,
+      versions: new Map(),
+      hasWritten: false,
+      requeueAtMs: Infinity,
+    };
     try {
       await this.#carryOut(result, pass);
     } finally {
@@ -196,6 +212,15 @@ export class Runner {
       const { metadata } = await this.#send(() =>
         sendWrite(client, write, pass.versions, this.#deps.signal),
       );
+      const { cause, identity } = pass;
+      if (cause) {
+        const { name } = metadata;
+        this.#deps.rest.caches.trace.mark?.('reconciled', {
+          user: identity.user.name,
+          name,
+          cause,
+        });
+      }
       if (write.onSuccess !== undefined)
         this.#record(pass, write.onSuccess({ ...write.object, metadata }));
       return undefined;
@@ -253,6 +278,11 @@ export class Runner {
     this.#clients.set(user.name, client);
     return client;
   }
+}
+
+function causeOf(before?: Observed, after?: Observed): WatchCause {
+  const { resourceVersion, name = '' } = (after ?? before)?.metadata ?? {};
+  return { revision: Number(resourceVersion), name, isDeletion: after === undefined };
 }
 
 function identityOf(
