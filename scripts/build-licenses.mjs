@@ -22,17 +22,27 @@ export function buildLicenses(metafiles, dataPackages) {
     .flatMap(({ outputs }) => Object.values(outputs))
     .flatMap(({ inputs }) => Object.keys(inputs))
     .flatMap((path) => packageDirectory.exec(path)?.[0] ?? []);
-  const directories = new Set([...bundled, ...dataPackages]);
-  // The same version of a package can be installed in several directories.
-  const sections = new Set([...directories].map(formatSection).sort());
+  const sections = formatPackageLicenses([...bundled, ...dataPackages]);
   writeFileSync(fromRoot('THIRD_PARTY_LICENSES'), [header, ...sections].join('\n'));
 }
 
-/** @param {string} directory */
-function formatSection(directory) {
-  const { name, version, license = 'see below' } = readManifest(directory);
+/** @param {string[]} directories */
+export function formatPackageLicenses(directories) {
+  const sections = [...new Set(directories)].map((directory) => {
+    const { name, version, license = 'see below' } = readManifest(directory);
+    return formatLicenseSection(`${name} ${version} (${license})`, readLicense(directory, license));
+  });
+  // The same version of a package can be installed in several directories.
+  return [...new Set(sections.sort())];
+}
+
+/**
+ * @param {string} title
+ * @param {string} text
+ */
+export function formatLicenseSection(title, text) {
   const rule = '='.repeat(100);
-  return `${rule}\n${name} ${version} (${license})\n${rule}\n\n${readLicense(directory, license)}\n`;
+  return `${rule}\n${title}\n${rule}\n\n${text}\n`;
 }
 
 /**
@@ -47,5 +57,8 @@ function readLicense(directory, license) {
   if (texts.length > 0) return texts.join('\n\n');
   // The Apache license names no copyright holder, so frontdesk's own copy is the same text.
   if (license === 'Apache-2.0') return 'Licensed under the Apache License 2.0. See LICENSE.';
+  // lmdb's author publishes these parts of it without a file, under the same license.
+  if (license === 'MIT' && /\/(@lmdb|@msgpackr-extract)\/|\/weak-lru-cache$/.test(directory))
+    return 'Licensed under the MIT License. See lmdb.';
   throw new Error(`${directory} cannot be bundled because it has no license file`);
 }

@@ -2,8 +2,7 @@
 // and etcd are wrapper scripts for frontdesk, so a suite only needs `KUBEBUILDER_ASSETS=$(frontdesk
 // envtest-assets) go test ./...`.
 import { createHash } from 'node:crypto';
-import { chmod, readFile, realpath, rename, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
+import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArguments, UsageError } from '../../apiserver/flags/parser/parse.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
@@ -11,6 +10,8 @@ import { ensureDirectory } from '../../store/index.js';
 import type { Command } from '../command.js';
 import { describeCommand } from '../commands/describe-command.js';
 import { packageVersion } from '../commands/version.js';
+import { ownCommand } from '../process/own-command.js';
+import { userCacheDir } from '../process/user-cache-dir.js';
 import { findKubectl } from './kubectl.js';
 import { startNodeScript } from './start-node.js';
 
@@ -29,9 +30,9 @@ export async function envtestAssets(
   if (more.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(more[0])}`);
   // On Windows, envtest looks for .exe files.
   if (process.platform === 'win32') throw new Error('envtest cannot start scripts on Windows');
-  const program = await realpath(process.argv[1] ?? '');
+  const [, ...script] = ownCommand();
   const dir = resolve(
-    dirArgument ?? join(userCacheDir(), 'frontdesk', 'envtest', installationName(program)),
+    dirArgument ?? join(userCacheDir(), 'frontdesk', 'envtest', installationName()),
   );
   ensureDirectory(dir, 0o777);
   // The compile cache lives next to the scripts and is filled by the first start.
@@ -42,7 +43,7 @@ export async function envtestAssets(
       .map(async ([name, command]) => {
         const help = shellQuote(await describeCommand(name, command));
         const helpShortcut = `case "$*" in --help) printf %s ${help}; exit;; esac`;
-        const launch = `${compiled}\n${startNodeScript([program, name])}`;
+        const launch = `${compiled}\n${startNodeScript([...script, name])}`;
         await ensureScript(join(dir, name), `${helpShortcut}\n${launch}`);
       }),
     ensureKubectlScript(dir),
@@ -55,17 +56,9 @@ export async function envtestAssets(
  * Names a directory per installation, so that two installations do not overwrite each other's
  * scripts.
  */
-function installationName(program: string): string {
-  const digest = createHash('sha256').update(`${process.execPath} ${program}`).digest('hex');
+function installationName(): string {
+  const digest = createHash('sha256').update(ownCommand().join(' ')).digest('hex');
   return `${packageVersion()}-${digest.slice(0, 8)}`;
-}
-
-function userCacheDir(): string {
-  const { XDG_CACHE_HOME: chosen = '' } = process.env;
-  if (chosen !== '') return chosen;
-  return process.platform === 'darwin'
-    ? join(homedir(), 'Library', 'Caches')
-    : join(homedir(), '.cache');
 }
 
 /** Writes a wrapper for the installed kubectl, which runs from its original location. */

@@ -7,6 +7,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { isStandalone } from '../process/own-command.js';
 
 const systemCertDir = '/etc/ssl/certs';
 
@@ -18,7 +19,8 @@ const semiSpaceFlag = '--min-semi-space-size=16';
 
 /** The script's own arguments are appended to `args`. `certDir` is the system's CA directory. */
 export function startNodeScript(args: readonly string[], certDir = systemCertDir): string {
-  const node = `${shellQuote(process.execPath)} ${semiSpaceFlag}`;
+  // The standalone executable takes no Node.js flags, and NODE_OPTIONS does not accept this one.
+  const node = [shellQuote(process.execPath), ...(isStandalone() ? [] : [semiSpaceFlag])].join(' ');
   const rest = `${args.map(shellQuote).join(' ')} "$@"`;
   const bundle = join(certDir, 'ca-certificates.crt');
   if (!isBundleFullyHashed(certDir, bundle)) return `exec ${node} ${rest}`;
@@ -28,7 +30,7 @@ if [ "\${NODE_EXTRA_CA_CERTS:-$bundle}" = "$bundle" ] && [ "\${SSL_CERT_FILE:-$b
   [ "\${NODE_OPTIONS#*-ca}" = "$NODE_OPTIONS" ]; then
   unset NODE_EXTRA_CA_CERTS
   export SSL_CERT_FILE=/dev/null SSL_CERT_DIR=${shellQuote(certDir)}"\${SSL_CERT_DIR:+:$SSL_CERT_DIR}"
-  exec ${node} --use-openssl-ca ${rest}
+  export NODE_OPTIONS="$NODE_OPTIONS --use-openssl-ca"
 fi
 exec ${node} ${rest}`;
 }

@@ -18,6 +18,7 @@ import { learnFlags } from './flags.js';
 import { createMemberLinks, createProcessControl } from './console-adapter.js';
 import { freePorts } from './free-ports.js';
 import { TcpProxy } from './tcp-proxy.js';
+import { isStandalone } from '../process/own-command.js';
 import { MemberProcess, type MemberAddresses } from './member-process.js';
 import { runControlCommand, writeConsoleAddress } from './control-commands.js';
 
@@ -168,7 +169,9 @@ const formatInstructions = (link: string, access: ClientAccess, count: number): 
 
 /** Suggests an alias when `frontdesk` is not on the PATH, as in a clone or under npx. */
 const aliasFor = (program: string): readonly string[] =>
-  /node_modules|\.js$/.test(program) ? [`  alias frontdesk='node ${program}'`] : [];
+  !isStandalone() && /node_modules|\.js$/.test(program)
+    ? [`  alias frontdesk='node ${program}'`]
+    : [];
 
 /**
  * Names, directories and addresses are stable across restarts, because they identify the members.
@@ -181,13 +184,11 @@ async function createMembers(
 ): Promise<readonly MemberProcess[]> {
   const addresses = await loadMemberAddresses(dir, count);
   const initialCluster = addresses.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
-  const [, program = ''] = process.argv;
   return addresses.map(
     (address) =>
       new MemberProcess(
         address,
         [
-          program,
           'serve',
           `--name=${address.name}`,
           `--data-dir=${address.dataDir}`,

@@ -1,10 +1,11 @@
 // One member of the `learn` cluster: a child process that can be killed, paused and restarted. It
 // reports its events over the IPC channel.
-import { fork, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import type { MemberLink, MemberControlCommand } from '../../console/member-link.js';
 import type { ConsoleEvent } from '../../console/events.js';
 import type { FromMember, ToMember } from '../process/ipc.js';
+import { ownCommand } from '../process/own-command.js';
 
 export type MemberState = Extract<ConsoleEvent, { type: 'state' }>['state'];
 
@@ -69,8 +70,8 @@ export class MemberProcess implements MemberLink {
       return;
     }
     if (this.#child !== undefined) return;
-    const [program = '', ...argv] = this.#argv;
-    const child = fork(program, argv, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+    const [program, ...argv] = [...ownCommand(), ...this.#argv];
+    const child = spawn(program, argv, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     this.#child = child;
     this.#log = '';
     this.#setState('starting');

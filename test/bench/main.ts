@@ -7,7 +7,14 @@ import type { Case, Measurement, Scale } from './case.js';
 import { cases } from './cases/index.js';
 import { formatValue, Report } from './report.js';
 import { Server, type Target } from './server.js';
-import { bareServer, currentBuild, earlierBuild, findOnPath, realServer } from './targets.js';
+import {
+  bareServer,
+  currentBuild,
+  earlierBuild,
+  findOnPath,
+  realServer,
+  standaloneExecutable,
+} from './targets.js';
 
 const namesOf = (list: readonly Case[]): string => list.map(({ name }) => name).join(', ');
 const defaultCases = cases.filter(({ isOptional }) => !isOptional);
@@ -15,7 +22,7 @@ const defaultCases = cases.filter(({ isOptional }) => !isOptional);
 const usage = `Usage: npm run bench -- [OPTIONS]
 
   --cases LIST      Cases to run, or "all".
-  --servers LIST    Any of frontdesk, real and bare. Default: all that are installed.
+  --servers LIST    Any of frontdesk, real, bare and executable. Default: the first three.
   --against BUILD   Also run an earlier commit, or a built checkout in a directory. Repeatable.
   --variant=FLAGS   Also run this build with these space-separated flags. Repeatable.
   --rounds COUNT    Measurements per case and server. Default: 3, or fewer for slow cases.
@@ -69,7 +76,7 @@ function selectCases(list: string | undefined): readonly Case[] {
 
 function selectTargets({ servers, against = [], variant = [], profile }: Options): Target[] {
   const names = servers?.split(',') ?? ['frontdesk', 'real', 'bare'];
-  const unknown = names.find((name) => !['frontdesk', 'real', 'bare'].includes(name));
+  const unknown = names.find((name) => !['frontdesk', 'real', 'bare', 'executable'].includes(name));
   if (unknown !== undefined) failUsage(`Unknown server ${unknown}.`);
   const real = names.includes('real') ? realServer() : undefined;
   if (names.includes('real') && real === undefined) {
@@ -82,6 +89,7 @@ function selectTargets({ servers, against = [], variant = [], profile }: Options
   return [
     names.includes('frontdesk') ? currentBuild({ name: 'frontdesk', profileDirectory }) : [],
     variant.map((flags) => currentBuild({ name: flags, flags: flags.split(' ') })),
+    names.includes('executable') ? standaloneExecutable() : [],
     real ?? [],
     against.map(earlierBuild),
     names.includes('bare') ? bareServer : [],

@@ -48,6 +48,21 @@ export function currentBuild(options: BuildOptions): Target {
   return { ...frontdeskAt(root, version, options), isCurrentBuild: true };
 }
 
+/** The result of `npm run build:executable`. It is run once here, which unpacks its files. */
+export function standaloneExecutable(): Target {
+  const program = join(root, 'dist/executable/frontdesk');
+  if (!existsSync(program)) throw new Error('run `npm run build:executable` first');
+  execFileSync(program, ['version']);
+  return {
+    name: 'executable',
+    kind: 'frontdesk',
+    version: 'the standalone executable',
+    launch(server, flags) {
+      server.spawnServer(program, ['serve', '--data-dir=data', ...flags]);
+    },
+  };
+}
+
 /** Accepts a built checkout, or a commit, which is built once and cached. */
 export function earlierBuild(reference: string): Target {
   if (existsSync(join(reference, mainModule))) {

@@ -1,0 +1,35 @@
+// The entry point of the standalone executable (scripts/build-executable.mjs). It unpacks the npm
+// package that the executable embeds, once for each build, and runs it. Native modules and workers
+// need real files, and this way both distributions run the same code.
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { getAsset } from 'node:sea';
+import { userCacheDir } from '../process/user-cache-dir.js';
+import { ensureUnpacked } from './unpack.js';
+
+function unpack(): string {
+  const build = getAsset('build', 'utf8');
+  // A container often runs as a user who has no home directory, or a read-only one.
+  const parents = [
+    () => join(userCacheDir(), 'frontdesk', 'executable'),
+    () => join(tmpdir(), `frontdesk-executable-${process.getuid?.() ?? 'user'}`),
+  ];
+  const reasons: string[] = [];
+  for (const parent of parents) {
+    try {
+      return ensureUnpacked(parent(), build, () => Buffer.from(getAsset('files')));
+    } catch (error) {
+      reasons.push(error instanceof Error ? error.message : String(error));
+    }
+  }
+  process.stderr.write(
+    `frontdesk: cannot unpack its files: ${reasons.join('; ')}. ` +
+      'Set XDG_CACHE_HOME to a writable directory.\n',
+  );
+  process.exit(1);
+}
+
+process.argv[1] = process.execPath;
+// The main script of an executable cannot use import(), but a file that it loads can.
+createRequire(process.execPath)(join(unpack(), 'start.cjs'));
