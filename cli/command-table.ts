@@ -142,7 +142,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   version: {
     usage: '',
-    summary: 'Print the frontdesk and Kubernetes API versions.',
+    summary: 'Print the frontdesk version, the Kubernetes API version and the commit.',
     load: async () => (await import('./commands/version.js')).version,
     flags: () => Promise.resolve({}),
   },

@@ -1,7 +1,8 @@
 // Builds dist/bundle, the program and library that the package ships. Loading a few bundled files
 // takes less than half the startup time of loading the modules one by one. Dynamic imports become
 // separate chunks, so they still load on first use.
-import { rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { buildCommonJs } from './build-cjs.mjs';
 import { buildConsole } from './build-console.mjs';
 import { buildDeclarations } from './build-dts.mjs';
@@ -28,6 +29,7 @@ const yamlWorker = writeBundle({
 
 const consolePage = buildConsole();
 buildFieldDescriptions();
+writeFileSync(fromRoot('dist/bundle/commit.txt'), describeCommit());
 await buildValidators();
 
 // The transpiled sources read the files above, and need nothing else from dist/bundle.
@@ -46,4 +48,12 @@ if (!process.argv.includes('--assets-only')) {
 
   buildLicenses([esModules, yamlWorker, buildCommonJs(), consolePage], descriptionPackages);
   await buildDeclarations();
+}
+
+/** Names the commit for `frontdesk version`. A copy inside another repository has none. */
+function describeCommit() {
+  if (!existsSync(fromRoot('.git'))) return 'unknown';
+  const args = ['describe', '--always', '--dirty', '--abbrev=8', '--exclude=*'];
+  const { status, stdout } = spawnSync('git', args, { cwd: fromRoot(), encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : 'unknown';
 }

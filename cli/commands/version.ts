@@ -1,12 +1,13 @@
-// `frontdesk version` prints the package version and the Kubernetes API version that it serves.
+// `frontdesk version` prints the package version, the Kubernetes API version and the commit.
 import { readFileSync } from 'node:fs';
 import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
-import { packagePath } from '../../apiserver/paths.js';
+import { bundlePath, packagePath } from '../../apiserver/paths.js';
 
 export function version(): Promise<number> {
   const { major, minor, patch } = kubernetesVersion;
+  const commit = readFileSync(bundlePath('commit.txt'), 'utf8');
   process.stdout.write(
-    `frontdesk ${packageVersion()}\nKubernetes API v${major}.${minor}.${patch}\n`,
+    `frontdesk ${packageVersion()}\nKubernetes API v${major}.${minor}.${patch}\nCommit ${commit}\n`,
   );
   return Promise.resolve(0);
 }

@@ -57,7 +57,9 @@ describe('help', () => {
 
 it('--version prints the same output as the version command', async () => {
   const { stdout } = await runCli(['--version']);
-  expect(stdout).toMatch(/^frontdesk \d+\.\d+\.\d+\nKubernetes API v1\.\d+\.\d+\n$/);
+  expect(stdout).toMatch(
+    /^frontdesk \d+\.\d+\.\d+\nKubernetes API v1\.\d+\.\d+\nCommit (?:[0-9a-f]{8,}(?:-dirty)?|unknown)\n$/,
+  );
   expect((await runCli(['version'])).stdout).toBe(stdout);
 });
 
