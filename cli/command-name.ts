@@ -1,4 +1,5 @@
 // Determines which command a command line invokes.
+import { flagNameOf, includesFlag, kubectlFlags } from './kubectl-names.js';
 
 const serverCommands: readonly (string | undefined)[] = [
   'serve',
@@ -7,10 +8,20 @@ const serverCommands: readonly (string | undefined)[] = [
   'etcd',
 ];
 
-/** Returns the command name and its arguments. Without a command name, the default is `serve`. */
+const historyFlags = ['--history=', '--keys-only', '--limit=', '--reverse'];
+const clientFlags = [...Object.values(kubectlFlags).flat(), ...historyFlags];
+
+/**
+ * Returns the command name and its arguments. Only client flags can precede the name. Without a
+ * name, the default is `serve`.
+ */
 export function splitCommand(argv: readonly string[]): readonly [string, readonly string[]] {
-  const [first = '', ...rest] = argv;
-  return first === '' || first.startsWith('-') ? ['serve', argv] : [first, rest];
+  let index = 0;
+  while (includesFlag(clientFlags, flagNameOf(argv[index] ?? '')))
+    index += clientFlags.includes(`${argv[index] ?? ''}=`) ? 2 : 1;
+  const name = argv[index] ?? '';
+  if (name === '' || name.startsWith('-')) return ['serve', argv];
+  return [name, [...argv.slice(0, index), ...argv.slice(index + 1)]];
 }
 
 export const isServerCommand = (argv: readonly string[]): boolean =>

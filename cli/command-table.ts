@@ -47,8 +47,8 @@ export const commands: Readonly<Record<string, Command>> = {
     flags: clientFlags('get'),
   },
   delete: {
-    usage: 'RESOURCE NAME... | -f FILE|DIR|- [-n NAMESPACE]',
-    summary: 'Delete objects by name or from manifests.',
+    usage: 'RESOURCE NAME... | RESOURCE -l LABELS | -f FILE|DIR|- [-n NAMESPACE]',
+    summary: 'Delete objects by name, by selector or from manifests.',
     load: async () => (await import('./commands/delete.js')).deleteObjects,
     flags: clientFlags('delete'),
   },

@@ -10,6 +10,7 @@ export async function program(argv: readonly string[]): Promise<number> {
   if (['help', '--help', '-h'].includes(first)) return help(rest[0]);
   if (first === '--version') return program(['version']);
   const [name, args] = splitCommand(argv);
+  if (name === 'help') return help(undefined);
   if (!isServerCommand(argv)) {
     exitOnBrokenPipe();
     // CLI users cannot act on the deprecation warnings of dependencies.
@@ -18,7 +19,7 @@ export async function program(argv: readonly string[]): Promise<number> {
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   // The arguments after `--` belong to another program.
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
-  if (command === undefined || own.includes('--help') || own.includes('-h')) return help(name);
+  if (command === undefined || own.includes('--help') || own.includes('-h')) return help(name, own);
   try {
     const run = await command.load();
     return await run(args);
@@ -41,7 +42,7 @@ function exitOnBrokenPipe(): void {
   });
 }
 
-async function help(command: string | undefined): Promise<number> {
+async function help(command: string | undefined, args: readonly string[] = []): Promise<number> {
   exitOnBrokenPipe();
-  return (await import('./commands/help.js')).help(command);
+  return (await import('./commands/help.js')).help(command, args);
 }

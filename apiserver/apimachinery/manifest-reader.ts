@@ -127,10 +127,11 @@ function endOfJsonValue(text: string, start: number): number {
 
 /**
  * kubectl splits a file at every line that starts with `---` before it parses anything. So each
- * document has its own anchors, may start with a BOM, and ends with a line break.
+ * document has its own anchors, may start with a BOM, and ends with a line break. Unlike in kubectl,
+ * a lone CR also ends a line, so that the documents after it are not lost.
  */
 function* parseYamlStream(text: string, firstLine: number): Generator<ParsedValue> {
-  const lines = text.replace(/\r?\n$/, '').split(/\r?\n/);
+  const lines = text.replace(/(?:\r\n?|\n)$/, '').split(/\r\n?|\n/);
   const parse = (start: number, end: number): ParsedValue => {
     const own = lines.slice(start, end);
     const value = parseYamlDocument(`${own.join('\n')}\n`, { firstLine: firstLine + start });

@@ -1,6 +1,6 @@
 // JSONPath as used by kubectl and printer columns, following client-go's util/jsonpath. Supports
 // `.spec.items[0].name`, `.status.conditions[?(@.type=="Ready")].status`,
-// `.metadata.annotations.a\.b`, `[*]`, `['x']`, slices and `..name`.
+// `.metadata.annotations.a\.b`, `[*]`, `['x']`, slices, unions and `..name`.
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 
 export class JsonPathError extends Error {}
@@ -8,10 +8,23 @@ export class JsonPathError extends Error {}
 type Step =
   | { readonly type: 'field'; readonly name: string }
   | { readonly type: 'index'; readonly index: number }
-  | { readonly type: 'slice'; readonly from: number; readonly to: number | undefined }
+  | {
+      readonly type: 'slice';
+      readonly from: number;
+      readonly to: number | undefined;
+      readonly stride: number;
+    }
   | { readonly type: 'all' }
   | { readonly type: 'below' }
   | { readonly type: 'filter'; readonly filter: Filter };
+
+/** `[a,b]` yields the results of `a` for all values, and then those of `b`. */
+interface Union {
+  readonly type: 'union';
+  readonly paths: readonly Path[];
+}
+
+type Path = readonly (Step | Union)[];
 
 interface Filter {
   readonly left: Operand;
@@ -43,25 +56,41 @@ export class JsonPathBudget {
 const maxPathLength = 4_096;
 
 /**
- * Compiles a JSONPath.
+ * Compiles a JSONPath. With `checksBounds`, evaluating an index beyond the end of an array throws
+ * a JsonPathError, as in kubectl.
  * @throws JsonPathError if the path is invalid or too long.
  */
-export function parseJsonPath(text: string): JsonPath {
+export function parseJsonPath(text: string, { checksBounds = false } = {}): JsonPath {
   if (text.length > maxPathLength)
     throw new JsonPathError(`longer than ${maxPathLength} characters`);
   const path = new Parser(text).steps();
   return (root, steps = new JsonPathBudget()) => {
-    let found = [root];
-    for (const step of path) {
-      const next: Json[] = [];
-      for (const value of found) {
-        if (--steps.remaining < 0) return [];
-        applyStep(value, step, next, steps);
-      }
-      found = next;
-    }
+    const found = evaluate(path, [root], steps, checksBounds);
     return steps.remaining < 0 ? [] : found;
   };
+}
+
+function evaluate(path: Path, roots: Json[], steps: JsonPathBudget, checksBounds: boolean): Json[] {
+  let found = roots;
+  for (const step of path) {
+    const values = found;
+    if (step.type === 'union') {
+      found = step.paths.flatMap((member) => evaluate(member, values, steps, checksBounds));
+      continue;
+    }
+    found = [];
+    for (const value of values) {
+      if (--steps.remaining < 0) return [];
+      if (checksBounds && step.type === 'index') checkBounds(value, step.index);
+      applyStep(value, step, found, steps);
+    }
+  }
+  return found;
+}
+
+function checkBounds(value: Json, index: number): void {
+  if (Array.isArray(value) && value.at(index) === undefined)
+    throw new JsonPathError(`array index out of bounds: index ${index}, length ${value.length}`);
 }
 
 function applyStep(value: Json, step: Step, found: Json[], steps: JsonPathBudget): void {
@@ -78,7 +107,12 @@ function applyStep(value: Json, step: Step, found: Json[], steps: JsonPathBudget
       return;
     }
     case 'slice':
-      if (Array.isArray(value)) collectAll(value.slice(step.from, step.to), found, steps);
+      if (!Array.isArray(value)) return;
+      collectAll(
+        value.slice(step.from, step.to).filter((_item, at) => at % step.stride === 0),
+        found,
+        steps,
+      );
       return;
     case 'all':
       collectAll(childValues(value), found, steps);
@@ -160,8 +194,8 @@ class Parser {
     this.#text = text;
   }
 
-  steps(): Step[] {
-    const steps: Step[] = [];
+  steps(): Path {
+    const steps: (Step | Union)[] = [];
     while (this.#at < this.#text.length) {
       const character = this.#text[this.#at];
       if (character === '[') steps.push(this.#bracket());
@@ -177,7 +211,7 @@ class Parser {
   }
 
   /** Parses a dot. On its own it selects the whole object, and `.[0]` is an index. */
-  #dot(steps: Step[]): void {
+  #dot(steps: (Step | Union)[]): void {
     this.#at += 1;
     const next = this.#text[this.#at];
     if (next !== undefined && next !== '[' && next !== '.') steps.push(this.#name());
@@ -195,7 +229,7 @@ class Parser {
     return name === '*' ? { type: 'all' } : { type: 'field', name };
   }
 
-  #bracket(): Step {
+  #bracket(): Step | Union {
     const end = this.#closing();
     const inner = this.#text.slice(this.#at + 1, end).trim();
     this.#at = end + 1;
@@ -205,10 +239,17 @@ class Parser {
     const quoted = unquote(inner);
     if (quoted !== undefined) return { type: 'field', name: quoted };
     if (/^-?\d+$/.test(inner)) return { type: 'index', index: Number(inner) };
-    const slice = /^(-?\d*):(-?\d*)$/.exec(inner);
+    const members = inner.split(',').map((member) => member.trim());
+    if (members.length > 1) return { type: 'union', paths: members.map(parseUnionMember) };
+    const slice = /^(-?\d*):(-?\d*)(?::([1-9]\d*)?)?$/.exec(inner);
     if (slice === null) throw new JsonPathError(`invalid array index ${inner}`);
-    const [, from = '', to = ''] = slice;
-    return { type: 'slice', from: Number(from), to: to === '' ? undefined : Number(to) };
+    const [, from = '', to = '', stride = '1'] = slice;
+    return {
+      type: 'slice',
+      from: Number(from),
+      to: to === '' ? undefined : Number(to),
+      stride: Number(stride),
+    };
   }
 
   /** Returns the index of the matching closing bracket, ignoring brackets inside quotes. */
@@ -230,6 +271,10 @@ class Parser {
     throw new JsonPathError('unterminated array');
   }
 }
+
+/** A quoted member is a path, as in `['metadata.name', 'status.capacity']`. */
+const parseUnionMember = (text: string): Path =>
+  new Parser(unquote(text) === undefined ? `[${text}]` : `.${text.slice(1, -1)}`).steps();
 
 function parseFilter(text: string): Filter {
   const split = /^((?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^=!<>"'])+)(==|!=|<=|>=|<|>)(.+)$/.exec(

@@ -13,7 +13,7 @@ import {
 import { isJsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
-import { readClientConfig, type ClientConfig } from './kubeconfig-loader.js';
+import { readClientConfig, type ClientConfig, type ConfigOverrides } from './kubeconfig-loader.js';
 import { runExecPlugin, type ExpiringCredentials } from './exec-plugin.js';
 import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 
@@ -60,8 +60,8 @@ export class ApiClient {
   }
 
   /** Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. */
-  static async open(path: string | undefined): Promise<ApiClient> {
-    return ApiClient.with(await readClientConfig(path));
+  static async open(path: string | undefined, overrides?: ConfigOverrides): Promise<ApiClient> {
+    return ApiClient.with(await readClientConfig(path, overrides));
   }
 
   static async with(config: ClientConfig): Promise<ApiClient> {

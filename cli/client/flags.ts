@@ -1,6 +1,13 @@
 // Flags of the commands that talk to a server. Names and shorthands are kubectl's.
-import { parseArguments, type FlagTable, type Parsed } from '../../apiserver/flags/parser/parse.js';
+import {
+  parseArguments,
+  UsageError,
+  type FlagTable,
+  type Parsed,
+} from '../../apiserver/flags/parser/parse.js';
 import { boolean, integerIn, nonEmpty, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
+import { flagNameOf, includesFlag, kubectlFlags } from '../kubectl-names.js';
+import { useKubectlError } from './kubectl-advice.js';
 
 /** Parses one of `modes`. As in kubectl, `true` and `false` each stand for one of them. */
 const modeOrBoolean =
@@ -10,11 +17,32 @@ const modeOrBoolean =
     return value === 'false' ? ifFalse : oneOf(...modes)(value);
   };
 
+const templateFormats = /^(?:jsonpath|custom-columns)(?:=|$)/;
+const kubectlOnlyFormats =
+  /^(?:kyaml|(?:go-)?template(?:-?file)?|jsonpath-(?:file|as-json)|custom-columns-file)(?:=|$)/;
+
+function outputFormat(text: string): string {
+  if (templateFormats.test(text) || kubectlOnlyFormats.test(text)) return text;
+  return oneOf('table', 'wide', 'yaml', 'json', 'name', 'jsonpath', 'custom-columns')(text);
+}
+
 export const clientFlags = {
   kubeconfig: {
     value: 'FILE',
     fallback: undefined,
     help: 'Kubeconfig file. Defaults to $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config.',
+    parse: nonEmpty,
+  },
+  context: {
+    value: 'NAME',
+    fallback: undefined,
+    help: 'Context of the kubeconfig to use instead of its current context.',
+    parse: nonEmpty,
+  },
+  as: {
+    value: 'USER',
+    fallback: undefined,
+    help: 'User to impersonate, such as system:serviceaccount:NAMESPACE:NAME.',
     parse: nonEmpty,
   },
   namespace: {
@@ -38,12 +66,36 @@ export const clientFlags = {
     help: 'Label selector to filter by, such as app=web.',
     parse: nonEmpty,
   },
+  'field-selector': {
+    value: 'FIELDS',
+    fallback: undefined,
+    help: 'Field selector to filter by, such as status.phase=Running.',
+    parse: nonEmpty,
+  },
+  'sort-by': {
+    value: 'PATH',
+    fallback: undefined,
+    help: 'Sort a list by the field at this JSONPath, such as .metadata.creationTimestamp.',
+    parse: nonEmpty,
+  },
+  'no-headers': {
+    value: '',
+    fallback: 'false',
+    help: 'Print a table without its header.',
+    parse: boolean,
+  },
+  'show-labels': {
+    value: '',
+    fallback: 'false',
+    help: 'Add the labels as the last column of a table.',
+    parse: boolean,
+  },
   output: {
     letter: 'o',
     value: 'FORMAT',
     fallback: undefined,
-    help: 'Output format: table (the default), wide, yaml, json or name.',
-    parse: oneOf('table', 'wide', 'yaml', 'json', 'name'),
+    help: 'Output format: table (the default), wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=HEADER:PATH,...',
+    parse: outputFormat,
   },
   filename: {
     letter: 'f',
@@ -76,6 +128,12 @@ export const clientFlags = {
     value: '',
     fallback: 'false',
     help: 'Treat an object that does not exist as successfully deleted.',
+    parse: boolean,
+  },
+  wait: {
+    value: '',
+    fallback: 'false',
+    help: 'Wait until the objects are gone, which includes waiting for their finalizers.',
     parse: boolean,
   },
   'server-side': {
@@ -138,24 +196,35 @@ export const clientFlags = {
 
 type FlagName = keyof typeof clientFlags;
 
-const manifestFlags = ['kubeconfig', 'namespace', 'filename', 'recursive', 'dry-run'] as const;
+const connectionFlags = ['kubeconfig', 'context', 'as'] as const;
+
+const manifestFlags = [
+  ...connectionFlags,
+  'namespace',
+  'filename',
+  'recursive',
+  'dry-run',
+] as const;
 
 const readFlags = [
-  'kubeconfig',
+  ...connectionFlags,
   'namespace',
   'all-namespaces',
   'selector',
+  'field-selector',
   'output',
+  'no-headers',
+  'show-labels',
   'show-managed-fields',
 ] as const;
 
 const flagsByCommand = {
   apply: [...manifestFlags, 'server-side', 'force-conflicts', 'field-manager', 'validate'],
-  get: [...readFlags, 'watch'],
+  get: [...readFlags, 'sort-by', 'watch'],
   watch: readFlags,
-  delete: [...manifestFlags, 'cascade', 'ignore-not-found'],
+  delete: [...manifestFlags, 'selector', 'field-selector', 'cascade', 'ignore-not-found', 'wait'],
   inspect: [
-    'kubeconfig',
+    ...connectionFlags,
     'watch',
     'history',
     'limit',
@@ -163,9 +232,9 @@ const flagsByCommand = {
     'keys-only',
     'show-managed-fields',
   ],
-  at: ['kubeconfig'],
-  log: ['kubeconfig', 'namespace', 'limit', 'reverse'],
-  blame: ['kubeconfig', 'namespace'],
+  at: connectionFlags,
+  log: [...connectionFlags, 'namespace', 'limit', 'reverse'],
+  blame: [...connectionFlags, 'namespace'],
 } as const satisfies Readonly<Record<string, readonly FlagName[]>>;
 
 export type ClientCommand = keyof typeof flagsByCommand;
@@ -195,9 +264,35 @@ export function splitShorthands(argv: readonly string[]): string[] {
 }
 
 /** Flags that the command does not accept are undefined in the result. */
-export const parseClientArguments = (
+export function parseClientArguments(
   command: ClientCommand,
   argv: readonly string[],
-): ClientArguments =>
-  // Safe because the command's flags are a subset of the table, and every value may be undefined.
-  parseArguments(flagsForCommand(command), splitShorthands(argv)) as ClientArguments;
+): ClientArguments {
+  let parsed: ClientArguments;
+  try {
+    // Safe because the command's flags are a subset of the table, and every value may be undefined.
+    parsed = parseArguments(flagsForCommand(command), splitShorthands(argv)) as ClientArguments;
+  } catch (error) {
+    const unknown =
+      error instanceof UsageError && /^unknown flag: ([^;]+)/.exec(error.message)?.[1];
+    if (!unknown || !kubectlHasFlag(command, flagNameOf(unknown))) throw error;
+    throw useKubectlError(`unknown flag: ${flagNameOf(unknown)}`, argv);
+  }
+  const format = kubectlOnlyFormats.exec(parsed.flags.output ?? '')?.[0].replace('=', '');
+  if (format !== undefined) throw useKubectlError(`unknown output format: ${format}`, argv);
+  return parsed;
+}
+
+function kubectlHasFlag(command: ClientCommand, name: string): boolean {
+  const counterpart = command === 'watch' ? 'get' : command;
+  if (counterpart !== 'get' && counterpart !== 'apply' && counterpart !== 'delete') return false;
+  return includesFlag([...kubectlFlags.global, ...kubectlFlags[counterpart]], name);
+}
+
+/** Returns the query parameters for -l and --field-selector. */
+export function selectorQuery(flags: ClientArguments['flags']): URLSearchParams {
+  const query = new URLSearchParams();
+  if (flags.selector !== undefined) query.set('labelSelector', flags.selector);
+  if (flags['field-selector'] !== undefined) query.set('fieldSelector', flags['field-selector']);
+  return query;
+}

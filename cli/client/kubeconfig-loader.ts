@@ -1,5 +1,5 @@
-// Finds the kubeconfig that the client commands use, and resolves its current context.
-import { existsSync } from 'node:fs';
+// Finds the kubeconfig that the client commands use, and resolves its context.
+import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import {
@@ -13,17 +13,32 @@ export type { ClientConfig, Cluster, User } from '../../apiserver/kubeconfig/kub
 
 const localKubeconfig = join('frontdesk-data', 'kubeconfig');
 
+/** The values of --context and --as. */
+export interface ConfigOverrides {
+  readonly context?: string | undefined;
+  readonly as?: string | undefined;
+}
+
 /** Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. */
-export async function readClientConfig(path: string | undefined): Promise<ClientConfig> {
+export async function readClientConfig(
+  path: string | undefined,
+  { context, as }: ConfigOverrides = {},
+): Promise<ClientConfig> {
   const named = path === undefined ? listedKubeconfigs() : [path];
   const paths = named.length > 0 ? named : [defaultKubeconfig()];
+  const directory = paths.find((it) => statSync(it, { throwIfNoEntry: false })?.isDirectory());
+  if (directory !== undefined)
+    throw new Error(`${directory} is a directory, not a kubeconfig file`);
   const config = mergeKubeconfigs(await Promise.all(paths.map(readKubeconfig)));
   try {
-    const resolved = resolveCurrentContext(config);
+    const resolved = resolveCurrentContext({
+      ...config,
+      currentContext: context ?? config.currentContext,
+    });
     // The working directory may be an untrusted checkout, and the server never writes `exec`.
     if (named.length === 0 && paths[0] === localKubeconfig && resolved.user.exec !== undefined)
       throw new Error('to run its exec plugin, name this file with --kubeconfig or KUBECONFIG');
-    return resolved;
+    return as === undefined ? resolved : { ...resolved, user: { ...resolved.user, as } };
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
     throw new Error(`${paths.join(delimiter)}: ${cause.message}`, { cause });

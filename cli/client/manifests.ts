@@ -1,12 +1,14 @@
 // Reads the manifests that -f names, and determines which API object each one addresses.
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { ClientArguments } from './flags.js';
 import { describeFailure } from '../output/error-message.js';
 import { checkName, type ServedResource } from './rest-mapper.js';
 import { inApplyOrder } from '../../apiserver/server/initial-objects/apply-order.js';
 import { expandGlob, findManifestFiles } from '../../apiserver/server/initial-objects/glob.js';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
@@ -34,9 +36,7 @@ export async function loadManifests({
   for (const argument of existsSync(filename) ? [filename] : filename.split(',')) {
     for await (const [name, bytes] of readInputs(argument, recursive)) {
       try {
-        files.push(
-          readManifests(bytes, name, (warning) => process.stderr.write(`Warning: ${warning}\n`)),
-        );
+        files.push(readManifestFile(bytes, name));
       } catch (error) {
         if (!(error instanceof ManifestError)) throw error;
         errors.push(error);
@@ -46,6 +46,22 @@ export async function loadManifests({
   const manifests = inApplyOrder(files.flat());
   if (manifests.length + errors.length === 0) throw new UsageError(`no objects in ${filename}`);
   return { manifests, errors };
+}
+
+function readManifestFile(bytes: Uint8Array, name: string): SourceManifest[] {
+  const directory = shellQuote(dirname(name));
+  const advice = `${name}: a kustomization is not a manifest; render it with \`kubectl kustomize ${directory}\` and pipe the output to -f -`;
+  let manifests: SourceManifest[];
+  try {
+    manifests = readManifests(bytes, name, (text) => process.stderr.write(`Warning: ${text}\n`));
+  } catch (cause) {
+    // A kustomization does not need to state its apiVersion and kind.
+    if (!/^kustomization(?:\.ya?ml)?$/i.test(basename(name))) throw cause;
+    throw new ManifestError(advice, { cause });
+  }
+  if (manifests.some(({ object }) => object.apiVersion.startsWith('kustomize.config.k8s.io/')))
+    throw new ManifestError(advice);
+  return manifests;
 }
 
 async function* readInputs(
@@ -76,9 +92,7 @@ async function download(url: string): Promise<Uint8Array> {
 }
 
 /** Returns the object's name. Throws if it is missing or cannot be part of a URL path. */
-export function nameOf({ apiVersion, metadata }: KubeObject): string {
-  if (apiVersion.startsWith('kustomize.config.k8s.io/'))
-    throw new UsageError('a kustomization is not a manifest; render it with `kubectl kustomize`');
+export function nameOf({ metadata }: KubeObject): string {
   const name = stringField(metadata.name, 'name');
   checkName(name);
   return name;

@@ -24,7 +24,7 @@ export async function parseResourceArgs(
     : [first, ...rest];
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(extra)}`);
   if (name !== undefined) checkName(name);
-  const client = await ApiClient.open(flags.kubeconfig);
+  const client = await ApiClient.open(flags.kubeconfig, flags);
   const resource = await new RestMapper(client).resolveName(word);
   const namespace =
     flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);

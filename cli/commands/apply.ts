@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ApiClient, ServerError } from '../client/api-client.js';
 import { applyClientSide, applyServerSide } from '../client/apply-object.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
+import { useKubectlError } from '../client/kubectl-advice.js';
 import {
   dryRunSuffixes,
   loadManifests,
@@ -37,6 +38,8 @@ const crdPollIntervalMs = 25;
 
 export async function apply(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseClientArguments('apply', argv);
+  if (/^(?:edit|set|view)-last-applied$/.test(positionals[0] ?? ''))
+    throw useKubectlError('apply has no subcommands', argv);
   if (positionals.length > 0) {
     const files = flags.filename === undefined ? positionals : [flags.filename, ...positionals];
     throw new UsageError(`name the manifests with -f: apply -f ${files.join(' -f ')}`);
@@ -46,7 +49,7 @@ export async function apply(argv: readonly string[]): Promise<number> {
   const { manifests, errors } = await loadManifests(flags);
   for (const error of errors) reportError(error);
   let exitCode = errors.length === 0 ? 0 : 1;
-  const client = await ApiClient.open(flags.kubeconfig);
+  const client = await ApiClient.open(flags.kubeconfig, flags);
   const applier = new Applier(client, flags);
   for (const { object, source } of manifests) {
     try {

@@ -1,6 +1,8 @@
 // frontdesk delete. Every target is checked before the first one is deleted.
+import { setTimeout as delay } from 'node:timers/promises';
 import { ApiClient, ServerError } from '../client/api-client.js';
-import { parseClientArguments, type ClientArguments } from '../client/flags.js';
+import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
+import { useKubectlError } from '../client/kubectl-advice.js';
 import {
   dryRunSuffixes,
   loadManifests,
@@ -33,6 +35,8 @@ interface Plan {
   readonly isComplete: boolean;
 }
 
+const waitIntervalMs = 100;
+
 const propagationPolicies = {
   background: 'Background',
   foreground: 'Foreground',
@@ -40,45 +44,95 @@ const propagationPolicies = {
 };
 
 export async function deleteObjects(argv: readonly string[]): Promise<number> {
-  const { flags, positionals } = parseClientArguments('delete', argv);
-  if (flags.filename !== undefined && positionals.length > 0)
-    throw new UsageError('specify either resource names or -f, not both');
-  const names = flags.filename === undefined ? parseNames(positionals) : undefined;
-  const manifests = names === undefined ? await loadNamedManifests(flags) : [];
-  const client = await ApiClient.open(flags.kubeconfig);
+  const args = parseClientArguments('delete', argv);
+  const { flags } = args;
+  const plan = await createPlanner(args, argv);
+  // The deletion of one selected object can remove another, as with a ReplicaSet and its Pods.
+  const ignoresNotFound = flags['ignore-not-found'] === true || selectorQuery(flags).size > 0;
+  const client = await ApiClient.open(flags.kubeconfig, flags);
   try {
-    const { targets, isComplete } =
-      names === undefined
-        ? await planManifests(client, manifests, flags)
-        : await planNames(client, names, flags);
+    const { targets, isComplete } = await plan(client);
     let exitCode = isComplete ? 0 : 1;
+    const deleted: [path: string, uid: string | undefined][] = [];
     for (const target of targets) {
       try {
-        await deleteTarget(client, target, flags);
+        deleted.push([target.path, await deleteTarget(client, target, flags)]);
       } catch (error) {
         if (!(error instanceof ServerError)) throw error;
-        if (error.code === 404 && flags['ignore-not-found'] === true) continue;
+        if (error.code === 404 && ignoresNotFound) continue;
         reportError(error, target.source);
         exitCode = 1;
       }
     }
+    if (flags.wait === true && flags['dry-run'] === 'none')
+      for (const [path, uid] of deleted) await waitUntilGone(client, path, uid);
     return exitCode;
   } finally {
     client.close();
   }
 }
 
-async function deleteTarget(client: ApiClient, target: Target, flags: Flags): Promise<void> {
+/** Checks the arguments and reads the files, so that their errors do not depend on a server. */
+async function createPlanner(
+  args: ClientArguments,
+  argv: readonly string[],
+): Promise<(client: ApiClient) => Promise<Plan>> {
+  const { flags, positionals } = args;
+  if (selectorQuery(flags).size > 0) {
+    const words = parseSelectedResources(args, argv);
+    return (client) => planSelection(client, words, flags);
+  }
+  if (flags.filename === undefined) {
+    const names = parseNames(positionals);
+    return (client) => planNames(client, names, flags);
+  }
+  if (positionals.length > 0) throw new UsageError('specify either resource names or -f, not both');
+  const manifests = await loadNamedManifests(flags);
+  return (client) => planManifests(client, manifests, flags);
+}
+
+/** Resolves to the object's UID if the server reports one. */
+async function deleteTarget(
+  client: ApiClient,
+  target: Target,
+  flags: Flags,
+): Promise<string | undefined> {
+  let uid: string | undefined;
   const { 'dry-run': dryRun = 'none', cascade = 'background' } = flags;
   if (dryRun !== 'client') {
     const body = JSON.stringify({
       propagationPolicy: propagationPolicies[cascade],
       dryRun: dryRun === 'server' ? ['All'] : undefined,
     });
-    const { warnings } = await client.send({ method: 'DELETE', path: target.path, body });
-    for (const warning of warnings) process.stderr.write(`Warning: ${warning}\n`);
+    const response = await client.send({ method: 'DELETE', path: target.path, body });
+    for (const warning of response.warnings) process.stderr.write(`Warning: ${warning}\n`);
+    if (flags.wait === true) uid = uidOf(JSON.parse(response.body));
   }
   process.stdout.write(`${target.label} deleted${dryRunSuffixes[dryRun]}\n`);
+  return uid;
+}
+
+function uidOf(response: unknown): string | undefined {
+  // Safe because the server responds with the object, or with a Status that describes it.
+  const { metadata, details } = response as Record<string, { uid?: string } | undefined>;
+  return metadata?.uid ?? details?.uid;
+}
+
+/** An object with the same name and another UID has replaced the deleted one. */
+async function waitUntilGone(
+  client: ApiClient,
+  path: string,
+  uid: string | undefined,
+): Promise<void> {
+  try {
+    for (;;) {
+      const current = uidOf(await client.json({ path }));
+      if (uid !== undefined && current !== uid) return;
+      await delay(waitIntervalMs);
+    }
+  } catch (error) {
+    if (!(error instanceof ServerError && error.code === 404)) throw error;
+  }
 }
 
 type ResourceAndName = readonly [resource: string, name: string];
@@ -87,7 +141,8 @@ type ResourceAndName = readonly [resource: string, name: string];
 function parseNames(words: readonly string[]): ResourceAndName[] {
   const [first = '', ...names] = words;
   if (first.includes('/')) return words.map(splitResourceAndName);
-  if (names.length === 0) throw new UsageError('specify what to delete: RESOURCE NAME, or -f FILE');
+  if (names.length === 0)
+    throw new UsageError('specify what to delete: RESOURCE NAME, RESOURCE -l LABELS, or -f FILE');
   for (const name of names) checkName(name);
   return names.map((name) => [first, name]);
 }
@@ -104,6 +159,45 @@ async function planNames(
     const path = resourcePath(resource, flags.namespace ?? client.namespace, name);
     targets.push({ path, label: formatObjectName(resource, name) });
   }
+  return { targets, isComplete: true };
+}
+
+/** Parses the `RESOURCE[,RESOURCE...]` that a selector applies to. */
+function parseSelectedResources(
+  { flags, positionals }: ClientArguments,
+  argv: readonly string[],
+): string[] {
+  if (flags.filename !== undefined) throw useKubectlError('-f does not take a selector', argv);
+  const [first = ''] = positionals;
+  if (first === '') throw new UsageError('specify the resource to delete: RESOURCE -l LABELS');
+  if (positionals.length > 1 || first.includes('/'))
+    throw new UsageError('specify either resource names or a selector, not both');
+  // The server reads a blank selector as one that matches every object.
+  if ([...selectorQuery(flags).values()].some((selector) => !/\w/.test(selector)))
+    throw new UsageError('a selector may not be blank');
+  return first.split(',');
+}
+
+async function planSelection(
+  client: ApiClient,
+  words: readonly string[],
+  flags: Flags,
+): Promise<Plan> {
+  const resources = new RestMapper(client);
+  const namespace = flags.namespace ?? client.namespace;
+  const query = selectorQuery(flags).toString();
+  const targets: Target[] = [];
+  for (const word of words) {
+    for (const resource of await resources.ofWordOrCategory(word)) {
+      const list = await client.json({ path: `${resourcePath(resource, namespace)}?${query}` });
+      // Safe because the server responds with a list.
+      for (const { metadata } of (list as { items: { metadata: { name: string } }[] }).items) {
+        const path = resourcePath(resource, namespace, metadata.name);
+        targets.push({ path, label: formatObjectName(resource, metadata.name) });
+      }
+    }
+  }
+  if (targets.length === 0) process.stdout.write('No resources found\n');
   return { targets, isComplete: true };
 }
 

@@ -1,7 +1,7 @@
-// frontdesk get and watch. They print the server's tables, or objects as YAML, JSON or names.
+// frontdesk get and watch. They print the server's tables, or the objects in another format.
 import { UsageError } from '../../apiserver/flags/config.js';
 import { ApiClient, ServerError } from '../client/api-client.js';
-import { parseClientArguments, type ClientArguments } from '../client/flags.js';
+import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { reportError } from '../client/manifests.js';
 import { formatDocument, formatValue, withoutManagedFields } from './inspect-format.js';
 import { itemsOf } from '../client/list-items.js';
@@ -15,11 +15,24 @@ import {
 } from '../client/rest-mapper.js';
 import { TablePrinter, type Table } from '../output/table.js';
 import { parseResourceArgs, type ResourceArgs } from '../client/resource-args.js';
-import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
+import { parseCustomColumns, type CustomColumns } from '../output/custom-columns.js';
+import { parseFieldPath, parseTemplate, type Template } from '../output/json-path-template.js';
+import { sortByField } from '../output/sort-by-field.js';
+import { parseTrustedJson, toJson } from '../../apiserver/apimachinery/json/json.js';
+import { JsonPathError } from '../../apiserver/crd/json-path.js';
 
 const tableMediaType = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
-type Output = ClientArguments['flags']['output'];
+type Flags = ClientArguments['flags'];
+
+/** The output flags, compiled. */
+interface Output {
+  /** The value of -o, without its template. */
+  readonly format: string;
+  readonly template: Template | undefined;
+  readonly columns: CustomColumns | undefined;
+  readonly sort: <T>(items: readonly T[], objectOf: (item: T) => unknown) => readonly T[];
+}
 
 interface ObjectOrList {
   readonly metadata?: { readonly name?: string; readonly resourceVersion?: string };
@@ -32,14 +45,18 @@ const parseResponse = (body: string): ObjectOrList => parseTrustedJson(body) as 
 
 export async function get(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseClientArguments('get', argv);
+  const output = parseOutput(flags);
   if (flags.watch === true) {
+    if (flags['sort-by'] !== undefined) throw new UsageError('--sort-by cannot sort a watch');
     const args = await parseResourceArgs('get', argv);
-    await listAndWatch(args, false);
+    await listAndWatch(args, output, false);
     args.client.close();
     return 0;
   }
   const requested = parseResourceArguments(positionals);
-  const client = await ApiClient.open(flags.kubeconfig);
+  if (selectorQuery(flags).size > 0 && requested.some(([, name]) => name !== undefined))
+    throw new UsageError('specify either resource names or a selector, not both');
+  const client = await ApiClient.open(flags.kubeconfig, flags);
   try {
     const resources = new RestMapper(client);
     const namespace =
@@ -49,7 +66,7 @@ export async function get(argv: readonly string[]): Promise<number> {
       for (const resource of await resources.ofWordOrCategory(word))
         targets.push({ client, resource, name, namespace, flags });
     }
-    return await printCurrent(targets, flags);
+    return await printCurrent(targets, output, flags);
   } finally {
     client.close();
   }
@@ -67,17 +84,46 @@ function parseResourceArguments(words: readonly string[]): [resource: string, na
 }
 
 export async function watch(argv: readonly string[]): Promise<number> {
+  const output = parseOutput(parseClientArguments('watch', argv).flags);
   const args = await parseResourceArgs('watch', argv);
-  await listAndWatch(args, true);
+  await listAndWatch(args, output, true);
   args.client.close();
   return 0;
 }
 
-const objectToPrint = (object: unknown, flags: ResourceArgs['flags']): unknown =>
+function parseOutput(flags: Flags): Output {
+  const [format = '', text = ''] = (flags.output ?? 'table').split(/=(.*)/s);
+  if (flags['show-labels'] === true && !isTable(format))
+    throw new UsageError(`--show-labels cannot be used with -o ${format}`);
+  const sortBy = flags['sort-by'];
+  const sortPath = sortBy === undefined ? undefined : compile('--sort-by', parseFieldPath, sortBy);
+  return {
+    format,
+    template: format === 'jsonpath' ? compile('-o jsonpath', parseTemplate, text) : undefined,
+    columns:
+      format === 'custom-columns'
+        ? compile('-o custom-columns', parseCustomColumns, text)
+        : undefined,
+    sort: (items, objectOf) =>
+      sortPath === undefined
+        ? items
+        : sortByField(items, (item) => sortPath(toJson(objectOf(item)))[0]),
+  };
+}
+
+function compile<T>(flag: string, parse: (text: string) => T, text: string): T {
+  if (text === '') throw new UsageError(`${flag} needs a value: ${flag}=...`);
+  try {
+    return parse(text);
+  } catch (error) {
+    throw error instanceof JsonPathError ? new UsageError(`${flag}: ${error.message}`) : error;
+  }
+}
+
+const objectToPrint = (object: unknown, flags: Flags): unknown =>
   flags['show-managed-fields'] === true ? object : withoutManagedFields(object);
 
-const isTable = (output: Output): boolean =>
-  output === undefined || output === 'table' || output === 'wide';
+const isTable = (format: string): boolean => format === 'table' || format === 'wide';
 
 interface Result {
   readonly target: ResourceArgs;
@@ -87,11 +133,13 @@ interface Result {
 /** Resolves to the exit code. As in kubectl, a target that fails does not hide the others. */
 async function printCurrent(
   targets: readonly ResourceArgs[],
-  flags: ResourceArgs['flags'],
+  output: Output,
+  flags: Flags,
 ): Promise<number> {
-  const { output, selector } = flags;
-  const query = new URLSearchParams(selector === undefined ? {} : { labelSelector: selector });
-  const accept = isTable(output) ? tableMediaType : 'application/json';
+  const query = selectorQuery(flags);
+  const showsTable = isTable(output.format);
+  if (showsTable && flags['sort-by'] !== undefined) query.set('includeObject', 'Object');
+  const accept = showsTable ? tableMediaType : 'application/json';
   const results: Result[] = [];
   for (const target of targets) {
     const path = `${resourcePath(target.resource, target.namespace, target.name)}?${query.toString()}`;
@@ -105,29 +153,65 @@ async function printCurrent(
   }
   const [first] = results;
   if (first === undefined) return 1;
-  if (output === 'yaml' || output === 'json') {
-    const items = results
-      .flatMap(({ response }) => itemsOf(response) ?? [response])
-      .map((item) => objectToPrint(item, flags));
-    const list = targets.length > 1 ? { apiVersion: 'v1', kind: 'List' } : first.response;
-    const isOneObject = targets.length === 1 && first.target.name !== undefined;
-    process.stdout.write(formatValue(isOneObject ? items[0] : { ...list, items }, output, true));
-  } else if (output === 'name') process.stdout.write(results.map(formatNames).join(''));
-  else {
+  if (showsTable) {
     const showKinds = targets.some(({ resource }) => resource !== first.target.resource);
-    process.stdout.write(formatTables(results, output, showKinds));
-  }
+    const text = formatTables(results, output, showKinds);
+    if (text === '') reportEmpty(targets, flags);
+    else process.stdout.write(text);
+  } else
+    process.stdout.write(
+      formatObjects(results, output, targets.length === 1 ? first : undefined, flags),
+    );
   return results.length === targets.length ? 0 : 1;
 }
 
-const formatNames = ({ target, response }: Result): string =>
-  (response.items ?? [response])
-    .map(({ metadata }) => `${formatObjectName(target.resource, metadata?.name ?? '')}\n`)
-    .join('');
+function reportEmpty(targets: readonly ResourceArgs[], flags: Flags): void {
+  const { namespace = 'default' } = targets.find(({ resource }) => resource.namespaced) ?? {};
+  const place = namespace === 'default' ? '' : ` in ${namespace} namespace.`;
+  // Scripts count the lines of a table that has no header.
+  const stream = flags['no-headers'] === true ? process.stderr : process.stdout;
+  stream.write(`No resources found${place}\n`);
+}
+
+/** @param only The result, if the command has a single target. */
+function formatObjects(
+  results: readonly Result[],
+  output: Output,
+  only: Result | undefined,
+  flags: Flags,
+): string {
+  const { format, template, columns } = output;
+  const entries = output.sort(
+    results.flatMap(({ target, response }) =>
+      (itemsOf(response) ?? [response]).map((object) => ({ resource: target.resource, object })),
+    ),
+    ({ object }) => object,
+  );
+  if (format === 'name')
+    return entries.map(({ resource, object }) => formatName(resource, object)).join('');
+  const objects = entries.map(({ object }) => toJson(object));
+  if (columns !== undefined) return customColumnsPrinter(flags).print(columns(objects));
+  const list = { apiVersion: 'v1', kind: 'List' };
+  const isOneObject = only?.target.name !== undefined;
+  if (template !== undefined)
+    return template(
+      (isOneObject ? objects[0] : undefined) ?? {
+        ...list,
+        items: objects,
+        metadata: { resourceVersion: '' },
+      },
+    );
+  const items = objects.map((object) => objectToPrint(object, flags));
+  return formatValue(isOneObject ? items[0] : { ...(only?.response ?? list), items }, format, true);
+}
+
+// Safe because the server responds with objects.
+const formatName = (resource: ServedResource, object: unknown): string =>
+  `${formatObjectName(resource, (object as ObjectOrList).metadata?.name ?? '')}\n`;
 
 /** Formats one table per resource. `showKinds` prefixes each name with its kind. */
 function formatTables(results: readonly Result[], output: Output, showKinds: boolean): string {
-  const tables = new Map<ServedResource, Table>();
+  const tables = new Map<ServedResource, Table & { readonly target: ResourceArgs }>();
   for (const { target, response } of results) {
     const { resource } = target;
     // Safe because the Accept header requested a Table.
@@ -141,58 +225,73 @@ function formatTables(results: readonly Result[], output: Output, showKinds: boo
       ),
     }));
     const earlierRows = tables.get(resource)?.rows ?? [];
-    tables.set(resource, { columnDefinitions, rows: [...earlierRows, ...shownRows] });
+    tables.set(resource, { target, columnDefinitions, rows: [...earlierRows, ...shownRows] });
   }
-  if (tables.size === 0) return 'No resources found\n';
-  const namespace = results[0]?.target.namespace;
-  return [...tables]
-    .map(([resource, table]) => tablePrinter({ resource, namespace, output }).print(table))
-    .join('\n');
+  return [...tables.values()]
+    .map((table) =>
+      tablePrinter(table.target).print({
+        ...table,
+        rows: output.sort(table.rows, (row) => row.object),
+      }),
+    )
+    .join(results[0]?.target.flags['no-headers'] === true ? '' : '\n');
+}
+
+/** The settings of a watch. `events` adds the type of each event. */
+interface Growth {
+  readonly events: boolean;
 }
 
 const tablePrinter = (
-  {
-    resource,
-    namespace,
-    output,
-  }: Pick<ResourceArgs, 'resource' | 'namespace'> & { output: Output },
-  growth?: { readonly events: boolean },
+  { resource, namespace, flags }: ResourceArgs,
+  growth?: Growth,
 ): TablePrinter =>
   new TablePrinter({
-    wide: output === 'wide',
+    wide: flags.output === 'wide',
     namespaces: resource.namespaced && namespace === undefined,
+    labels: flags['show-labels'] === true,
+    heading: flags['no-headers'] === true ? 'none' : 'upper-case',
+    events: growth?.events === true,
+    grows: growth !== undefined,
+  });
+
+const customColumnsPrinter = (flags: Flags, growth?: Growth): TablePrinter =>
+  new TablePrinter({
+    wide: false,
+    namespaces: false,
+    heading: flags['no-headers'] === true ? 'none' : 'verbatim',
     events: growth?.events === true,
     grows: growth !== undefined,
   });
 
 /** Prints the existing objects, then each change. `events` adds the type of each event. */
-async function listAndWatch(args: ResourceArgs, events: boolean): Promise<void> {
+async function listAndWatch(args: ResourceArgs, output: Output, events: boolean): Promise<void> {
   const { client, resource, name, namespace, flags } = args;
-  const { output, selector } = flags;
-  const query = new URLSearchParams();
-  if (selector !== undefined) query.set('labelSelector', selector);
-  if (name !== undefined) query.set('fieldSelector', `metadata.name=${name}`);
+  const { format, template, columns } = output;
+  const query = selectorQuery(flags);
+  if (name !== undefined)
+    query.set('fieldSelector', [`metadata.name=${name}`, ...query.getAll('fieldSelector')].join());
   const request = (): { path: string; accept?: string } => ({
     path: `${resourcePath(resource, namespace)}?${query.toString()}`,
-    ...(isTable(output) ? { accept: tableMediaType } : {}),
+    ...(isTable(format) ? { accept: tableMediaType } : {}),
   });
-  const printer = tablePrinter({ resource, namespace, output }, { events });
-  const show = (type: string, object: unknown): void => {
+  const printer = columns
+    ? customColumnsPrinter(flags, { events })
+    : tablePrinter(args, { events });
+  const formatEvent = (type: string, object: unknown): string => {
     // Safe because the Accept header determines the type of the object.
-    if (isTable(output)) process.stdout.write(printer.print(object as Table, type));
-    else if (output === 'name')
-      process.stdout.write(
-        `${formatObjectName(resource, (object as ObjectOrList).metadata?.name ?? '')}\n`,
-      );
-    else {
-      const printed = objectToPrint(object, flags);
-      process.stdout.write(
-        formatDocument(events ? { type, object: printed } : printed, output ?? ''),
-      );
-    }
+    if (isTable(format)) return printer.print(object as Table, type);
+    if (columns !== undefined) return printer.print(columns([toJson(object)]), type);
+    if (format === 'name') return formatName(resource, object);
+    if (template !== undefined) return template(toJson(events ? { type, object } : object));
+    const printed = objectToPrint(object, flags);
+    return formatDocument(events ? { type, object: printed } : printed, format);
+  };
+  const show = (type: string, object: unknown): void => {
+    process.stdout.write(formatEvent(type, object));
   };
   const initial = parseResponse((await client.send(request())).body);
-  if (isTable(output)) show('ADDED', initial);
+  if (isTable(format)) show('ADDED', initial);
   else for (const item of itemsOf(initial) ?? []) show('ADDED', item);
   query.set('watch', 'true');
   query.set('resourceVersion', initial.metadata?.resourceVersion ?? '');

@@ -2,6 +2,8 @@
 import { didYouMean } from '../../apiserver/flags/parser/suggest.js';
 import type { Command } from '../command.js';
 import { commands } from '../command-table.js';
+import { useKubectlError } from '../client/kubectl-advice.js';
+import { kubectlCommands } from '../kubectl-names.js';
 import { describeCommand, maxWidth } from './describe-command.js';
 
 /** The most common tasks, as pairs of command line and description. */
@@ -18,10 +20,10 @@ function outputWidth(): number {
 }
 
 /** Prints the overview or one command's help, and resolves to the exit code. */
-export async function help(name: string | undefined): Promise<number> {
+export async function help(name: string | undefined, args: readonly string[]): Promise<number> {
   const command = name === undefined ? undefined : findCommand(name);
   if (name !== undefined && command === undefined) {
-    process.stderr.write(`frontdesk: ${unknownCommandMessage(name)}\n`);
+    process.stderr.write(`frontdesk: ${unknownCommandMessage(name, args)}\n`);
     return 2;
   }
   process.stdout.write(
@@ -33,8 +35,11 @@ export async function help(name: string | undefined): Promise<number> {
 export const findCommand = (name: string): Command | undefined =>
   Object.hasOwn(commands, name) ? commands[name] : undefined;
 
-export const unknownCommandMessage = (name: string): string =>
-  `unknown command ${JSON.stringify(name)}${didYouMean(name, Object.keys(commands)) || '; see frontdesk help'}`;
+function unknownCommandMessage(name: string, args: readonly string[]): string {
+  const problem = `unknown command ${JSON.stringify(name)}`;
+  if (kubectlCommands.includes(name)) return useKubectlError(problem, args).message;
+  return `${problem}${didYouMean(name, Object.keys(commands)) || '; see frontdesk help'}`;
+}
 
 function overview(): string {
   const names = Object.entries(commands).map(([name, { summary }]) => [name, summary] as const);

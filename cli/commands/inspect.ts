@@ -20,7 +20,7 @@ type Flags = ClientArguments['flags'];
 export async function inspect(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseClientArguments('inspect', argv);
   if (positionals.length > 1) throw new UsageError('inspect takes one prefix');
-  const client = await ApiClient.open(flags.kubeconfig);
+  const client = await ApiClient.open(flags.kubeconfig, flags);
   const [prefix = '/registry/'] = positionals;
   if (flags.history !== undefined) await showHistory(client, flags.history, flags);
   else if (flags.watch === true) await watchChanges(client, prefix, flags);
@@ -30,9 +30,10 @@ export async function inspect(argv: readonly string[]): Promise<number> {
   return 0;
 }
 
-/** Every argument but `--kubeconfig` asks for individual keys. */
+/** Every argument but the connection flags asks for individual keys. */
 const selectsKeys = (argv: readonly string[], words: readonly string[]): boolean =>
-  words.length > 0 || argv.some((it) => it.startsWith('-') && !it.startsWith('--kubeconfig'));
+  words.length > 0 ||
+  argv.some((it) => it.startsWith('-') && !/^--(?:kubeconfig|context|as)\b/.test(it));
 
 async function showSummary(client: ApiClient): Promise<void> {
   // Safe because this is the response of our own endpoint.

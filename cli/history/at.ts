@@ -39,7 +39,7 @@ async function switchKubeconfig(argv: readonly string[]): Promise<number> {
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(extra)}`);
   const target = parsePointInTime(when, new Date());
   const isNow = target.type === 'now';
-  const config = await readClientConfig(flags.kubeconfig);
+  const config = await readClientConfig(flags.kubeconfig, flags);
   const before = readAtExtension(config);
   if (isNow && before === undefined) {
     process.stderr.write('kubectl already shows the live cluster\n');

@@ -7,7 +7,12 @@ export interface Table {
   readonly columnDefinitions: readonly { readonly name: string; readonly priority: number }[];
   readonly rows: readonly {
     readonly cells: readonly unknown[];
-    readonly object?: { readonly metadata?: { readonly namespace?: string } };
+    readonly object?: {
+      readonly metadata?: {
+        readonly namespace?: string;
+        readonly labels?: Readonly<Record<string, string>>;
+      };
+    };
   }[];
 }
 
@@ -20,7 +25,13 @@ export interface TableOptions {
   readonly events: boolean;
   /** More rows will follow, so the columns start with spare width. */
   readonly grows: boolean;
+  /** Adds a LABELS column. */
+  readonly labels?: boolean;
+  /** The column names are in upper case by default. */
+  readonly heading?: 'upper-case' | 'verbatim' | 'none';
 }
+
+const minWidth = 3;
 
 /** Most names and cells fit into these widths. */
 const growingWidths = { NAMESPACE: 16, NAME: 32, other: 8 } as const;
@@ -42,25 +53,27 @@ export class TablePrinter {
     const visible = this.#columns
       .map((column, index) => ({ ...column, index }))
       .filter(({ priority }) => priority === 0 || this.#options.wide);
-    const { events, namespaces } = this.#options;
+    const { events, namespaces, labels = false, heading: style = 'upper-case' } = this.#options;
     const heading = [
       ...(events ? ['EVENT'] : []),
       ...(namespaces ? ['NAMESPACE'] : []),
-      ...visible.map(({ name }) => name.toUpperCase()),
+      ...visible.map(({ name }) => (style === 'verbatim' ? name : name.toUpperCase())),
+      ...(labels ? ['LABELS'] : []),
     ];
     const rows = table.rows.map(({ cells, object }) => [
       ...(events ? [event] : []),
       ...(namespaces ? [object?.metadata?.namespace ?? ''] : []),
       ...visible.map(({ index }) => cellText(cells[index])),
+      ...(labels ? [labelsText(object?.metadata?.labels)] : []),
     ]);
     if (isFirst && this.#options.grows) this.#widths.push(...heading.map(growingWidth));
-    return this.#inColumns(isFirst ? [heading, ...rows] : rows);
+    return this.#inColumns(isFirst && style !== 'none' ? [heading, ...rows] : rows);
   }
 
   #inColumns(rows: readonly (readonly string[])[]): string {
     for (const row of rows) {
       for (const [index, text] of row.entries())
-        this.#widths[index] = Math.max(this.#widths[index] ?? 0, text.length);
+        this.#widths[index] = Math.max(this.#widths[index] ?? minWidth, text.length);
     }
     const padded = (text: string, index: number): string =>
       text.padEnd((this.#widths[index] ?? 0) + 3);
@@ -70,6 +83,11 @@ export class TablePrinter {
 
 const growingWidth = (heading: string): number =>
   heading === 'NAME' || heading === 'NAMESPACE' ? growingWidths[heading] : growingWidths.other;
+
+function labelsText(labels: Readonly<Record<string, string>> = {}): string {
+  const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+  return pairs.length === 0 ? '<none>' : printable(pairs.sort().join(','));
+}
 
 function cellText(cell: unknown): string {
   if (cell === null || cell === undefined) return '<none>';

@@ -388,3 +388,27 @@ it('apply with an expanded glob suggests a command that includes every file', as
   expect(code).toBe(2);
   expect(stderr).toContain('apply -f a.yaml -f b.yaml');
 });
+
+it.each([
+  ['CR', '\r'],
+  ['CRLF', '\r\n'],
+  ['doubled CRLF', '\r\r\n'],
+])('apply reads every document of a file with %s line ends', async (_title, end) => {
+  const document = (name: string) =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n`;
+  const text = `${document('one')}---\n${document('two')}`.replaceAll('\n', end);
+  expect((await cli.run('apply', '-f', await cli.write('line-ends.yaml', text))).stdout).toBe(
+    'configmap/one created\nconfigmap/two created\n',
+  );
+});
+
+it.each([
+  'resources: [a.yaml]',
+  'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization',
+])('apply of a Kustomize directory points to kubectl kustomize: %j', async (text) => {
+  const directory = dirname(await cli.write('overlay/kustomization.yaml', text));
+  expect(await cli.run('apply', '-f', directory)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(`kubectl kustomize ${directory}`),
+  });
+});

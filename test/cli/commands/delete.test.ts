@@ -1,4 +1,6 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
+import { ApiClient } from '../../../cli/client/api-client.js';
+import { until } from '../../support/until.js';
 import { useCli } from '../in-process.js';
 import { configMap } from '../../support/objects.js';
 
@@ -15,6 +17,9 @@ it.each([
   [['cm', 'a', '..'], "may not be '..'"],
   [['cm', 'a', 'cm/b'], "may not contain '/'"],
   [['cm', 'a', '-n', '.'], 'invalid namespace "."'],
+  [['cm', 'a', '-l', 'app'], 'either resource names or a selector'],
+  [['cm', '-l', ' '], 'a selector may not be blank'],
+  [['-l', 'app'], 'specify the resource to delete'],
   [['cm', 'a', '-f', 'file'], 'either resource names or -f'],
 ])('delete %j is a usage error and deletes nothing', async (args, message) => {
   const result = await cli.run('delete', ...args);
@@ -50,4 +55,38 @@ it('delete --ignore-not-found succeeds for a missing object', async () => {
 it('get rejects an empty name and accepts -o table', async () => {
   expect((await cli.run('get', 'cm', '')).stderr).toContain('resource name may not be empty');
   expect((await cli.run('get', 'cm', 'a', '-o', 'table')).stdout).toMatch(/^NAME +DATA +AGE\na /);
+});
+
+it('delete with a selector deletes only the objects that match', async () => {
+  await cli.apply({ ...configMap('c'), metadata: { name: 'c', labels: { app: 'web' } } });
+  expect((await cli.run('delete', 'cm,secrets', '-l', 'app=web')).stdout).toBe(
+    'configmap/c deleted\n',
+  );
+  expect(await cli.run('delete', 'cm', '-l', 'app=web')).toMatchObject({
+    code: 0,
+    stdout: 'No resources found\n',
+  });
+  await cli.run('delete', 'cm', '--field-selector=metadata.name=a');
+  expect(await remaining()).toEqual(['b']);
+});
+
+it('delete waits for finalizers only with --wait', async () => {
+  const held = (finalizers: string[]) => ({
+    ...configMap('c'),
+    metadata: { name: 'c', finalizers },
+  });
+  await cli.apply(held(['example.com/hold']));
+  expect((await cli.run('delete', 'cm', 'c')).code).toBe(0);
+  expect((await cli.run('delete', 'cm', 'c', '--wait', '--dry-run=server')).code).toBe(0);
+  const client = await ApiClient.open(cli.kubeconfigPath());
+  const reads = jest.spyOn(ApiClient.prototype, 'json');
+  const path = '/api/v1/namespaces/default/configmaps/c';
+  const waiting = cli.run('delete', 'cm', 'c', '--wait');
+  await until(() => reads.mock.calls.filter(([request]) => request.path === path).length > 1);
+  const body = '{"metadata":{"finalizers":null}}';
+  await client.send({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body });
+  client.close();
+  reads.mockRestore();
+  expect(await waiting).toEqual({ code: 0, stdout: 'configmap/c deleted\n', stderr: '' });
+  expect(await remaining()).toEqual(['a', 'b']);
 });

@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { delimiter, dirname } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { ServerError } from '../../../cli/client/api-client.js';
 import { RestMapper } from '../../../cli/client/rest-mapper.js';
-import { useCli } from '../in-process.js';
+import { runCli, useCli } from '../in-process.js';
 import { configMap } from '../../support/objects.js';
 
 const crd = (kind: string, ...versions: string[]) => ({
@@ -82,5 +84,31 @@ it('an unavailable API group does not hide the groups after it', async () => {
   expect((await resources.resolveName('cake')).groupVersion).toBe('bakery.test/v1');
   await expect(resources.resolveName('podmetrics')).rejects.toThrow(
     'discovery failed for metrics.k8s.io/v1beta1 (down)',
+  );
+});
+
+it('get names the namespace in which it found nothing', async () => {
+  expect((await cli.run('-n', 'nosuch', 'get', 'pods')).stdout).toBe(
+    'No resources found in nosuch namespace.\n',
+  );
+});
+
+it('get uses the namespace of the context that --context selects', async () => {
+  const config = readFileSync(cli.kubeconfigPath(), 'utf8');
+  const [, cluster, user] = /cluster: (\S+)\s+user: (\S+)/.exec(config) ?? [];
+  const other = `contexts:\n- {name: other, context: {cluster: ${cluster}, user: ${user}, namespace: shop}}`;
+  process.env['KUBECONFIG'] = [await cli.write('other', other), cli.kubeconfigPath()].join(
+    delimiter,
+  );
+  expect((await runCli(['--context', 'other', 'get', 'pods'])).stdout).toContain(
+    'in shop namespace',
+  );
+});
+
+it('get names a directory in KUBECONFIG', async () => {
+  const directory = dirname(cli.kubeconfigPath());
+  process.env['KUBECONFIG'] = [cli.kubeconfigPath(), directory].join(delimiter);
+  expect((await runCli(['get', 'pods'])).stderr).toBe(
+    `frontdesk: ${directory} is a directory, not a kubeconfig file\n`,
   );
 });

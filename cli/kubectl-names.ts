@@ -1,0 +1,41 @@
+// The commands and flags of kubectl. The entry point imports this file, so it has no imports.
+
+const words = (text: string): readonly string[] => text.trim().split(/\s+/);
+
+/** The commands that frontdesk does not have. */
+export const kubectlCommands = words(`
+  annotate api-resources api-versions attach auth autoscale certificate cluster-info config cordon
+  cp create debug describe diff drain edit events exec explain expose kuberc kustomize label logs
+  options patch plugin port-forward proxy replace rollout run scale set taint top uncordon wait`);
+
+/** The flags by command, including those that frontdesk has. A flag with `=` takes a value. */
+export const kubectlFlags = {
+  global: words(`
+    --as= --as-group= --as-uid= --as-user-extra= --cache-dir= --certificate-authority=
+    --client-certificate= --client-key= --cluster= --context= --disable-compression
+    --insecure-skip-tls-verify --kubeconfig= --kuberc= --log-flush-frequency= --match-server-version
+    -n= --namespace= --password= --profile= --profile-output= --request-timeout= -s= --server=
+    --tls-server-name= --token= --user= --username= -v= --v= --vmodule= --warnings-as-errors`),
+  get: words(`
+    -A --all-namespaces --allow-missing-template-keys --chunk-size= --field-selector= -f=
+    --filename= --ignore-not-found -k= --kustomize= -L= --label-columns= --no-headers -o= --output=
+    --output-watch-events --raw= -R --recursive -l= --selector= --server-print --show-kind
+    --show-labels --show-managed-fields --sort-by= --subresource= --template= -w --watch
+    --watch-only`),
+  apply: words(`
+    --all --allow-missing-template-keys --cascade= --dry-run= --field-manager= -f= --filename=
+    --force --force-conflicts --grace-period= -k= --kustomize= --openapi-patch -o= --output=
+    --overwrite --prune --prune-allowlist= -R --recursive -l= --selector= --server-side
+    --show-managed-fields --subresource= --template= --timeout= --validate= --wait`),
+  delete: words(`
+    --all -A --all-namespaces --cascade= --dry-run= --field-selector= -f= --filename= --force
+    --grace-period= --ignore-not-found -i --interactive -k= --kustomize= --now -o= --output= --raw=
+    -R --recursive -l= --selector= --timeout= --wait`),
+};
+
+/** Returns the flag of an argument without its value: `-n` for `-nshop`, `--as` for `--as=ann`. */
+export const flagNameOf = (argument: string): string =>
+  argument.startsWith('--') ? argument.replace(/=.*/s, '') : argument.slice(0, 2);
+
+export const includesFlag = (flags: readonly string[], name: string): boolean =>
+  flags.includes(name) || flags.includes(`${name}=`);

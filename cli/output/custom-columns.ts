@@ -1,0 +1,34 @@
+// `-o custom-columns=HEADER:PATH,...` builds a table from the fields of objects.
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
+import { JsonPathError } from '../../apiserver/crd/json-path.js';
+import { parseFieldPath, sortedEntries } from './json-path-template.js';
+import { printable } from './sanitize.js';
+import type { Table } from './table.js';
+
+export type CustomColumns = (objects: readonly Json[]) => Table;
+
+/** @throws JsonPathError if a column is invalid. */
+export function parseCustomColumns(spec: string): CustomColumns {
+  const columns = spec.split(',').map((column) => {
+    const [, name, path] = /^([^:]*):(.+)$/s.exec(column) ?? [];
+    if (name === undefined || path === undefined)
+      throw new JsonPathError(`expected HEADER:PATH, not ${JSON.stringify(column)}`);
+    return { name, path: parseFieldPath(path) };
+  });
+  return (objects) => ({
+    columnDefinitions: columns.map(({ name }) => ({ name, priority: 0 })),
+    rows: objects.map((object) => ({ cells: columns.map(({ path }) => formatCell(path(object))) })),
+  });
+}
+
+const formatCell = (values: readonly Json[]): string =>
+  values.length === 0 ? '<none>' : printable(values.map(goText).join(','));
+
+/** Formats a value as Go's `%v` does. */
+function goText(value: Json): string {
+  if (value === null) return '<nil>';
+  if (Array.isArray(value)) return `[${value.map(goText).join(' ')}]`;
+  if (!isJsonObject(value)) return String(value);
+  const entries = sortedEntries(value).map(([key, child]) => `${key}:${goText(child)}`);
+  return `map[${entries.join(' ')}]`;
+}

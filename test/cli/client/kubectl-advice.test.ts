@@ -1,0 +1,49 @@
+import { tmpdir } from 'node:os';
+import { resolve } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { commands } from '../../../cli/command-table.js';
+import { includesFlag, kubectlCommands, kubectlFlags } from '../../../cli/kubectl-names.js';
+import { Kubectl } from '../../support/kubectl.js';
+import { runCli } from '../in-process.js';
+
+it.each([
+  ['describe pod web', 'unknown command "describe"'],
+  ['-n shop logs web', 'unknown command "logs"'],
+  ['apply -k base', 'unknown flag: -k'],
+  ['apply view-last-applied cm/a', 'apply has no subcommands'],
+  ['delete pods --all', 'unknown flag: --all'],
+  ['delete -f a.yaml -l a=b', '-f does not take a selector'],
+  ['get pods -Lapp', 'unknown flag: -L'],
+  ['--token secret get pods', 'unknown flag: --token'],
+  ['get pods -o go-template={{.kind}}', 'unknown output format: go-template'],
+])('frontdesk %s points to kubectl', async (line, problem) => {
+  expect(await runCli([...line.split(' '), '--kubeconfig=/a b/config'])).toEqual({
+    code: 2,
+    stdout: '',
+    stderr: `frontdesk: ${problem}; use kubectl for this, after you run:\n  export KUBECONFIG='/a b/config'\n`,
+  });
+});
+
+it("the export line names the server's kubeconfig if KUBECONFIG is empty", async () => {
+  process.env['KUBECONFIG'] = '';
+  expect((await runCli(['wait'])).stderr).toContain(resolve('frontdesk-data', 'kubeconfig'));
+});
+
+it('a flag that kubectl lacks too gets a suggestion instead', async () => {
+  expect((await runCli(['get', 'pods', '--sortby=a'])).stderr).toBe(
+    'frontdesk: unknown flag: --sortby; did you mean --sort-by?\n',
+  );
+});
+
+it("the tables have every command and flag of kubectl's help", async () => {
+  const kubectl = await Kubectl.newest('/dev/null', tmpdir());
+  const listed = async (pattern: RegExp, ...args: string[]) =>
+    (await kubectl.run(args)).stdout.match(pattern) ?? ['no match'];
+  const known = ['kubectl', 'alpha', ...kubectlCommands, ...Object.keys(commands)];
+  expect(known).toEqual(expect.arrayContaining(await listed(/(?<=^ {2})[a-z-]+/gm, '--help')));
+  for (const [command, flags] of Object.entries(kubectlFlags)) {
+    const args = command === 'global' ? ['options'] : [command, '--help'];
+    const names = await listed(/(?<=^ {4}(?:-., )?)--?[\w-]+/gm, ...args);
+    expect(names.filter((name) => !includesFlag(flags, name))).toEqual([]);
+  }
+});
