@@ -54,6 +54,7 @@ export const mayImport = {
     'store/auth',
     'store/consensus',
     'store/backup',
+    'store/etcd-server',
   ],
   'store/data-dir-lock': [],
   'store/data-dir': ['store/data-dir-lock'],

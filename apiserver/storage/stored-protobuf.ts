@@ -1,5 +1,6 @@
 // kube-apiserver stores built-in kinds as `k8s\0` followed by protobuf. frontdesk reads such values
 // and writes JSON, which kube-apiserver also reads.
+import { WireReader } from '../../runtime/protobuf/wire-reader.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
 import { decodeProtobuf } from '../schema/protobuf/decode.js';
@@ -33,13 +34,31 @@ export const isProtobuf = (value: Uint8Array): boolean =>
 /** Returns the object in the version in which it was stored. Throws if it cannot be decoded. */
 export function decodeStoredProtobuf(value: Uint8Array): JsonObject {
   const object = decodeProtobuf(value, storedMessageName);
-  const { kind, spec } = object;
+  const { apiVersion, kind, spec, status, endpoints } = object;
   // Protobuf has no type fields in embedded objects, and kube-apiserver restores these ones.
   const claims = kind === 'StatefulSet' && isJsonObject(spec) && spec['volumeClaimTemplates'];
   if (Array.isArray(claims))
     for (const claim of claims.filter(isJsonObject))
       Object.assign(claim, { kind: 'PersistentVolumeClaim', apiVersion: 'v1' });
+  // kube-apiserver stores a new claim without a phase, and applies the default when it reads.
+  if (kind === 'PersistentVolumeClaim' && isJsonObject(status)) status['phase'] ??= 'Pending';
+  if (apiVersion === 'discovery.k8s.io/v1beta1' && Array.isArray(endpoints))
+    object['endpoints'] = endpoints.filter(isJsonObject).map(toBetaEndpoint);
   return object;
+}
+
+/** In v1beta1, the field numbers of `deprecatedTopology` and `zone` are `topology` and `hints`. */
+function toBetaEndpoint({ deprecatedTopology, zone, ...endpoint }: JsonObject): JsonObject {
+  if (deprecatedTopology !== undefined) endpoint['topology'] = deprecatedTopology;
+  if (typeof zone !== 'string') return endpoint;
+  // Zone names are short and ASCII, so the message has survived being decoded as a string.
+  const forZones: JsonObject[] = [];
+  for (const hints = new WireReader(Buffer.from(zone)); !hints.isAtEnd;) {
+    const { field } = hints.tag();
+    const name = Buffer.from(hints.bytes()).toString('utf8', 2);
+    if (field === 1) forZones.push({ name });
+  }
+  return { ...endpoint, hints: forZones.length === 0 ? {} : { forZones } };
 }
 
 /** Converts a protobuf value to JSON for display. Any other value is returned unchanged. */

@@ -14,8 +14,8 @@ export interface ByteSource {
   close(): void;
 }
 
-export function openFile(path: string): ByteSource {
-  const file = fs.openSync(path, 'r');
+/** @param file A descriptor to read instead of `path`. The source closes it. */
+export function openFile(path: string, file = fs.openSync(path, 'r')): ByteSource {
   const stat = fs.fstatSync(file);
   if (!stat.isFile()) {
     fs.closeSync(file);

@@ -2,7 +2,7 @@
 // file, later conf changes and the database) and its applied index. It rejects a directory whose
 // WAL has unapplied writes, because importing it would lose them.
 import { join } from 'node:path';
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import type { HardState } from '../consensus/raft/message.js';
 import type { MemberInfo } from '../member-api.js';
 import { readCounter } from '../backend/backend.js';
@@ -13,7 +13,10 @@ import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { readEtcdLog, type EtcdEntry, type EtcdLog } from './etcd-wal.js';
 import { newestSnapMark } from './etcd-snap-file.js';
 import { readMember, readMemberEntry, metaKey } from '../backup/buckets.js';
-import { fieldMap, readProtoFields, getNumberField } from './proto-fields.js';
+import { withoutDigest } from '../backup/digest.js';
+import { loadEtcdState } from './load-etcd-state.js';
+import { fieldMap, getNumberField } from './proto-fields.js';
+import { decodeRequests, replayRequests, type WalRequest } from './replay-wal.js';
 
 export interface EtcdMember {
   readonly identity: LogIdentity;
@@ -28,17 +31,15 @@ export interface EtcdMember {
  * @param database Its snap/db file.
  * @throws BackupRejectedError or BackupDamagedError.
  */
-export function readEtcdMember(dir: string, database: ByteSource): EtcdMember {
+export async function readEtcdMember(dir: string, database: ByteSource): Promise<EtcdMember> {
   const { applied, rows } = readDatabase(database);
-  const isRelevant = ({ index, type }: EtcdEntry): boolean => type !== 'normal' || index > applied;
-  const log = readEtcdLog(join(dir, 'wal'), isRelevant);
+  const { log, members } = readLog(dir, applied, rows);
   const { clusterId, memberId, lastIndex, lastTerm } = log;
-  requireApplied(dir, log, applied);
-  const base = newestSnapMark(join(dir, 'snap'), log.marks);
-  const changes = log.entries.filter(({ type }) => type !== 'normal').map(readChange);
-  const members = new Membership(rows, base?.membership ?? { voters: [], learners: [] });
-  for (const change of changes) members.apply(change, change.index > (base?.index ?? 0));
-  requireCommitted(dir, log, applied, members.voterCount);
+  await requireApplied(dir, log, applied, database);
+  if (lastIndex > commitIndexOf(log, applied, members))
+    throw new BackupRejectedError(
+      `the log of ${dir} ends with entries that may not be committed; ${advice}`,
+    );
   return {
     identity: { clusterId, memberId },
     index: lastIndex,
@@ -48,70 +49,103 @@ export function readEtcdMember(dir: string, database: ByteSource): EtcdMember {
   };
 }
 
-/**
- * Counts the WAL entries that change data and are not in the database.
- * @throws BackupDamagedError if the WAL is corrupt.
- */
-export function countUnappliedWrites(dir: string, database: ByteSource): number {
-  const { applied } = readDatabase(database);
-  const isUnapplied = (entry: EtcdEntry): boolean => entry.index > applied && changesData(entry);
-  return readEtcdLog(join(dir, 'wal'), isUnapplied).entries.length;
+export interface UnappliedRequests {
+  readonly committed: readonly WalRequest[];
+  readonly uncommitted: readonly WalRequest[];
+  /** With authentication or an alarm, etcd may reject a request when it applies it. */
+  readonly canRejectWrites: boolean;
 }
 
-function readDatabase(source: ByteSource): { applied: number; rows: readonly MemberInfo[] } {
-  const file = openBbolt(source);
+/**
+ * Reads the requests in the WAL that follow the database's applied index.
+ * @throws BackupRejectedError or BackupDamagedError if the WAL is incomplete or corrupt.
+ */
+export function readUnappliedRequests(dir: string, database: ByteSource): UnappliedRequests {
+  const { applied, rows, canRejectWrites } = readDatabase(database);
+  const { log, members } = readLog(dir, applied, rows);
+  const entries = unappliedEntries(dir, log, applied);
+  if (entries.length < log.lastIndex - applied)
+    throw new BackupRejectedError(`it lacks some of the entries that follow entry ${applied}`);
+  const commit = commitIndexOf(log, applied, members);
+  return {
+    committed: decodeRequests(entries.filter(({ index }) => index <= commit)),
+    uncommitted: decodeRequests(entries.filter(({ index }) => index > commit)),
+    canRejectWrites,
+  };
+}
+
+function readLog(
+  dir: string,
+  applied: number,
+  rows: readonly MemberInfo[],
+): { log: EtcdLog; members: Membership } {
+  const isRelevant = ({ index, type }: EtcdEntry): boolean => type !== 'normal' || index > applied;
+  const log = readEtcdLog(join(dir, 'wal'), isRelevant);
+  const base = newestSnapMark(join(dir, 'snap'), log.marks);
+  const changes = log.entries.filter(({ type }) => type !== 'normal').map(readChange);
+  const members = new Membership(rows, base?.membership ?? { voters: [], learners: [] });
+  for (const change of changes) members.apply(change, change.index > (base?.index ?? 0));
+  return { log, members };
+}
+
+interface Database extends Pick<UnappliedRequests, 'canRejectWrites'> {
+  readonly applied: number;
+  readonly rows: readonly MemberInfo[];
+}
+
+function readDatabase(source: ByteSource): Database {
+  const file = openBbolt(withoutDigest(source));
   let applied = 0;
   const rows: MemberInfo[] = [];
   try {
     for (const { key, value } of file.rows('meta') ?? [])
       if (metaKey.index.compare(key) === 0) applied = readCounter(value);
     for (const row of file.rows('members') ?? []) rows.push(readMemberEntry(row));
+    const hasAuth = [...(file.rows('auth') ?? [])].some(
+      ({ key, value }) => Buffer.from(key).toString() === 'authEnabled' && value[0] === 1,
+    );
+    const hasAlarm = [...(file.rows('alarm') ?? [])].length > 0;
+    return { applied, rows, canRejectWrites: hasAuth || hasAlarm };
   } catch (error) {
     if (error instanceof BackupDamagedError) throw error;
     throw new BackupDamagedError(source.path, String(error));
   }
-  return { applied, rows };
 }
 
 const advice =
   'take a snapshot of it while it runs (etcdctl snapshot save) and restore that, or stop it with SIGTERM';
 
-/** Every entry that changes data must have been applied to the database. */
-function requireApplied(dir: string, log: EtcdLog, applied: number): void {
+function unappliedEntries(dir: string, log: EtcdLog, applied: number): readonly EtcdEntry[] {
   if (log.lastIndex < applied) {
     throw new BackupRejectedError(
       `the database of ${dir} holds entry ${applied} but its log ends at ${log.lastIndex}: log files are missing`,
     );
   }
-  const unapplied = log.entries.filter((entry) => entry.index > applied && changesData(entry));
-  if (unapplied.length === 0) return;
+  return log.entries.filter(({ index }) => index > applied);
+}
+
+/** Every request that changes data must have been applied, so that a replay changes nothing. */
+async function requireApplied(
+  dir: string,
+  log: EtcdLog,
+  applied: number,
+  database: ByteSource,
+): Promise<void> {
+  const requests = decodeRequests(unappliedEntries(dir, log, applied));
+  if (requests.length === 0) return;
+  const machine = await loadEtcdState({ ...database, close: () => undefined }, true);
+  const count =
+    replayRequests(machine, requests) + requests.filter(({ type }) => type === 'other').length;
+  await machine.close();
+  if (count === 0) return;
   throw new BackupRejectedError(
-    `the WAL of ${dir} has ${unapplied.length} writes that were not applied to its database: etcd was not shut down cleanly; ${advice}`,
+    `the WAL of ${dir} has ${count} writes that were not applied to its database: etcd was not shut down cleanly; ${advice}`,
   );
 }
 
 /** In a cluster with several voters, one member cannot tell whether its WAL tail was committed. */
-function requireCommitted(dir: string, log: EtcdLog, applied: number, voters: number): void {
-  if (voters === 1 || log.lastIndex <= Math.max(log.hardState.commit, applied)) return;
-  throw new BackupRejectedError(
-    `the log of ${dir} ends with entries that may not be committed; ${advice}`,
-  );
-}
-
-/**
- * InternalRaftRequest fields that do not change keys, leases, users or alarms, such as the ID, v2
- * requests, the header and the cluster version.
- */
-const neutralFields: readonly number[] = [1, 2, 100, 1300, 1301, 1302];
-
-function changesData({ type, data }: EtcdEntry): boolean {
-  if (type !== 'normal' || data.length === 0) return false;
-  const fields = [...readProtoFields(data)];
-  // A v2 API request is not wrapped. Its fields 2 and 3 are the method and the path.
-  const method = fields.find(({ number }) => number === 2)?.bytes?.toString('latin1') ?? '';
-  if (/^[A-Z]{3,6}$/.test(method)) return false;
-  return fields.some(({ number }) => !neutralFields.includes(number));
-}
+const commitIndexOf = (log: EtcdLog, applied: number, members: Membership): number =>
+  members.voterCount === 1 ? log.lastIndex : Math.max(log.hardState.commit, applied);
 
 interface ConfChange {
   readonly index: number;

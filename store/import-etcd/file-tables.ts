@@ -1,4 +1,5 @@
-// Tables whose `key` rows are read from a bbolt file on demand. Memory holds only their positions.
+// Tables whose `key` rows are read from a bbolt file on demand. Memory holds only their positions,
+// and the rows that were written later.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { ByteSource } from '../backup/byte-source.js';
@@ -12,6 +13,8 @@ import {
   type BackendWrite,
 } from '../backend/backend.js';
 
+/** The first byte of a row in memory says whether a position or a value follows. */
+const rowType = { position: 0, value: 1 } as const;
 const offsetBytes = 6;
 const lengthBytes = 4;
 
@@ -42,9 +45,10 @@ export class FileTables implements Backend {
   addKeyRow({ key, value }: BucketEntry): void {
     const start = this.#offsets.get(value.buffer);
     assert(start !== undefined, 'the row was read from another source');
-    const position = Buffer.allocUnsafe(offsetBytes + lengthBytes);
-    position.writeUIntLE(start + value.byteOffset, 0, offsetBytes);
-    position.writeUInt32LE(value.length, offsetBytes);
+    const position = Buffer.allocUnsafe(1 + offsetBytes + lengthBytes);
+    position[0] = rowType.position;
+    position.writeUIntLE(start + value.byteOffset, 1, offsetBytes);
+    position.writeUInt32LE(value.length, 1 + offsetBytes);
     // Tables in memory commit synchronously.
     void this.#rows.commit([{ table: 'key', key, value: position }]);
   }
@@ -60,11 +64,16 @@ export class FileTables implements Backend {
   }
 
   commit(writes: readonly BackendWrite[]): Promise<void> {
-    assert(!writes.some(({ table }) => table === 'key'), 'the keys of a backup are read-only');
-    return this.#rows.commit(writes);
+    return this.#rows.commit(
+      writes.map((write) =>
+        write.table === 'key' && write.value !== undefined
+          ? { ...write, value: Buffer.concat([Uint8Array.of(rowType.value), write.value]) }
+          : write,
+      ),
+    );
   }
 
-  /** The keys never change, so the tables are their own view. */
+  /** The keys do not change while they are served, so the tables are their own view. */
   view(): BackendView {
     return { get: this.get.bind(this), scan: this.scan.bind(this), close: () => undefined };
   }
@@ -88,8 +97,9 @@ export class FileTables implements Backend {
 
   #resolve(table: BucketName, value: Uint8Array): Uint8Array {
     if (table !== 'key') return value;
+    if (value[0] === rowType.value) return value.subarray(1);
     this.#requireUnchanged();
-    const position = Buffer.from(value.buffer, value.byteOffset, value.length);
+    const position = Buffer.from(value.buffer, value.byteOffset + 1, value.length - 1);
     return this.#file.read(position.readUIntLE(0, offsetBytes), position.readUInt32LE(offsetBytes));
   }
 

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { LogIdentity } from '../consensus/wal/record.js';
-import { openFile } from '../backup/byte-source.js';
+import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupRejectedError } from '../backup/errors.js';
 import { readEtcdMember, type EtcdMember } from './etcd-member.js';
 import type { ImportBucketsResult } from '../backup/import-buckets.js';
@@ -41,7 +41,7 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
   let etcd: EtcdMember;
   let filled: ImportBucketsResult;
   try {
-    etcd = readEtcdMember(member, source);
+    etcd = await readEtcdMember(member, source);
     const { identity, hardState, index, term, members } = etcd;
     const tables = { index, term, members, keepsRemoved: true, bumpRevision: 0 };
     filled = await populateMemberDir(next, { source, identity, hardState, tables });
@@ -64,13 +64,14 @@ const magicOffset = 16;
 const magic = 0xed0cdaed;
 
 /** Checks the bbolt magic number. frontdesk's own LMDB files have a different header. */
-export function isBbolt(path: string): boolean {
+export const hasBboltHeader = (source: ByteSource): boolean =>
+  source.sizeBytes >= magicOffset + 4 && source.read(magicOffset, 4).readUInt32LE() === magic;
+
+function isBbolt(path: string): boolean {
   if (!fs.existsSync(path)) return false;
   const source = openFile(path);
   try {
-    return (
-      source.sizeBytes >= magicOffset + 4 && source.read(magicOffset, 4).readUInt32LE() === magic
-    );
+    return hasBboltHeader(source);
   } finally {
     source.close();
   }

@@ -18,6 +18,7 @@ import {
   mustBeNonEmpty,
   unique,
 } from '../validation/validators.js';
+import { endpointSliceFromV1beta1 } from './v1beta1-conversion.js';
 import {
   getObjects,
   isSet,
@@ -87,6 +88,7 @@ const formatPort = (port: JsonObject): string =>
   scalarOr(isSet(port, 'name') ? scalarAt(port, 'name') : '*', port, 'port');
 
 export const endpointSlice: Kind = {
+  upgrade: endpointSliceFromV1beta1,
   hasGeneration: true,
   generationIncludes: 'labels',
   columns: withNameAndAge(

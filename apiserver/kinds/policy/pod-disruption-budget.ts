@@ -7,6 +7,7 @@ import { isSet } from '../validation/field-accessors.js';
 import { validateStatusConditions } from '../validation/meta-conditions.js';
 import { statusCountersValidator, withStatus } from '../validation/status.js';
 import { labelSelector } from '../validation/value-validators.js';
+import { budgetFromV1beta1 } from './v1beta1-conversion.js';
 
 const podCount = [intOrPercent, atMost100Percent];
 
@@ -22,6 +23,7 @@ const counters = ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'exp
 const validateCounters = statusCountersValidator(counters);
 
 export const podDisruptionBudget: Kind = {
+  upgrade: budgetFromV1beta1,
   shortNames: ['pdb'],
   hasGeneration: true,
   columns: withNameAndAge(

@@ -45,43 +45,45 @@ async function runBoth(args: readonly string[]) {
   return Promise.all([cli.run('get', ...args), kubectl.run(['get', ...args])]);
 }
 
-it.each([
-  ['pods', '--show-labels', '-A'],
-  ['pods', '--no-headers', '--field-selector=spec.nodeName=node-1'],
-  ['pods,namespaces', '--no-headers', '--show-labels'],
-  ['pods', '--no-headers', '-n', 'nosuch'],
-  ['pods', '--sort-by=.metadata.name'],
-  ['pods', '--sort-by={.spec.containers[0].resources.limits.memory}', '-o', 'name'],
-  ['pods', '--sort-by=spec.activeDeadlineSeconds', '-o', 'jsonpath={.items[*].metadata.name}'],
+it.each(
   [
-    'pods',
-    '-o',
-    'jsonpath={.kind}: {range .items[*]}{.metadata.name}{"\\t"}{range .spec.containers[*]}{.image},{end}{\'\\n\'}{end}',
-  ],
-  [
-    'pods',
-    '-o',
-    "jsonpath={.items[*]['metadata.name', 'status.phase']} {.items[0,2].kind} {.items[::2].metadata.name} {.items[-1:].metadata.name}",
-  ],
-  ['pods', '-o', 'jsonpath={.items[?(@.spec.activeDeadlineSeconds>50)].metadata.name} {..image}'],
-  [
-    'pod/web-10',
-    '-o',
-    'jsonpath={.metadata.annotations} {.metadata.annotations.example\\.com/note} {.spec.containers[0]} {.spec.enableServiceLinks} {.missing}{"}"} {.metadata.managedFields[0].operation}',
-  ],
-  [
-    'pods',
-    '-o',
-    'custom-columns=Name:.metadata.name,N:spec.priority,NODE:{.spec.nodeName},IMAGES:.spec.containers[*].image,L:.metadata.labels,ARGS:.spec.containers[0].args',
-  ],
-  [
-    'pod/worker',
-    '--no-headers',
-    '-o',
-    'custom-columns=A:.spec.priority,B:.spec.containers[?(@.name=="proxy")].image',
-  ],
-  ['pods', '-l', 'app=none', '-o', 'custom-columns=NAME:.metadata.name'],
-].map((args) => [args]))('get prints what kubectl prints: %j', async (args) => {
+    ['pods', '--show-labels', '-A'],
+    ['pods', '--no-headers', '--field-selector=spec.nodeName=node-1'],
+    ['pods,namespaces', '--no-headers', '--show-labels'],
+    ['pods', '--no-headers', '-n', 'nosuch'],
+    ['pods', '--sort-by=.metadata.name'],
+    ['pods', '--sort-by={.spec.containers[0].resources.limits.memory}', '-o', 'name'],
+    ['pods', '--sort-by=spec.activeDeadlineSeconds', '-o', 'jsonpath={.items[*].metadata.name}'],
+    [
+      'pods',
+      '-o',
+      'jsonpath={.kind}: {range .items[*]}{.metadata.name}{"\\t"}{range .spec.containers[*]}{.image},{end}{\'\\n\'}{end}',
+    ],
+    [
+      'pods',
+      '-o',
+      "jsonpath={.items[*]['metadata.name', 'status.phase']} {.items[0,2].kind} {.items[::2].metadata.name} {.items[-1:].metadata.name}",
+    ],
+    ['pods', '-o', 'jsonpath={.items[?(@.spec.activeDeadlineSeconds>50)].metadata.name} {..image}'],
+    [
+      'pod/web-10',
+      '-o',
+      'jsonpath={.metadata.annotations} {.metadata.annotations.example\\.com/note} {.spec.containers[0]} {.spec.enableServiceLinks} {.missing}{"}"} {.metadata.managedFields[0].operation}',
+    ],
+    [
+      'pods',
+      '-o',
+      'custom-columns=Name:.metadata.name,N:spec.priority,NODE:{.spec.nodeName},IMAGES:.spec.containers[*].image,L:.metadata.labels,ARGS:.spec.containers[0].args',
+    ],
+    [
+      'pod/worker',
+      '--no-headers',
+      '-o',
+      'custom-columns=A:.spec.priority,B:.spec.containers[?(@.name=="proxy")].image',
+    ],
+    ['pods', '-l', 'app=none', '-o', 'custom-columns=NAME:.metadata.name'],
+  ].map((args) => [args]),
+)('get prints what kubectl prints: %j', async (args) => {
   const [ours, theirs] = await runBoth(args);
   expect([ours.code, theirs.code]).toEqual([0, 0]);
   expect(withoutAges(ours.stdout)).toBe(withoutAges(theirs.stdout));

@@ -4,13 +4,14 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { gzipSync } from 'node:zlib';
+import { deflateRawSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
 import type { KeySummary } from '../../../apiserver/storage/key-summary.js';
 import { summaryText } from '../../../cli/output/summary-text.js';
 import { openBackup } from '../../../store/index.js';
 import { startStore } from '../../../store/start-store.js';
+import { oldObjects } from '../../support/old-objects.js';
 import { realCluster, writeSnapshot } from '../../support/etcd-snapshot.js';
 import { openBackupProcess } from '../../support/opened-backup.js';
 import { runCommand } from '../../support/server-process.js';
@@ -121,6 +122,21 @@ describe('frontdesk open', () => {
   });
 });
 
+/** Builds an archive as k3s streams it: only the central directory has the sizes. */
+function zipOf(content: Buffer): Buffer {
+  const data = deflateRawSync(content);
+  const [header, entry, end] = [Buffer.alloc(30), Buffer.alloc(46), Buffer.alloc(22)];
+  header.write('PK\x03\x04');
+  entry.write('PK\x01\x02');
+  entry.writeUInt16LE(8, 10);
+  entry.writeUInt32LE(data.length, 20);
+  entry.writeUInt32LE(content.length, 24);
+  end.write('PK\x05\x06');
+  end.writeUInt32LE(entry.length, 12);
+  end.writeUInt32LE(header.length + data.length, 16);
+  return Buffer.concat([header, data, entry, end]);
+}
+
 describe('openBackup', () => {
   const open = (path: string, onWarning: (message: string) => void = () => {}) =>
     openBackup({ path, skipHashCheck: false, onProgress: () => {}, onWarning });
@@ -132,9 +148,35 @@ describe('openBackup', () => {
     ['a changed file', flipped, /its SHA-256 is/],
     ['an empty file', '', /not an etcd snapshot: it is empty/],
     ['a manifest', 'kind: Pod\n', /not an etcd snapshot/],
-    ['a compressed snapshot', gzipSync(snapshot), /gzip; decompress it first/],
+    ['a truncated gzip file', gzipSync(snapshot).subarray(0, 9000), /cannot be decompressed/],
+    ['a changed file in gzip', gzipSync(flipped), /bad\.db.*its SHA-256 is/],
+    ['a truncated zip archive', zipOf(snapshot).subarray(0, 9000), /zip archive is truncated/],
+    ['a zstd file', Buffer.from('28b52ffd0458', 'hex'), /compressed with zstd/],
+    ['an xz file', Buffer.from('fd377a585a000004', 'hex'), /compressed with xz/],
   ])('rejects %s', async (_title, bytes, message) => {
     await expect(open(write('bad.db', bytes))).rejects.toThrow(message);
+  });
+
+  it.each([
+    ['gzip', gzipSync(snapshot)],
+    ['zip', zipOf(snapshot)],
+  ])('opens a snapshot in %s format and leaves no file behind', async (_format, bytes) => {
+    const temporary = fs.mkdtempSync(join(dir, 'tmp-'));
+    opened = await openBackupProcess([write('compressed', bytes)], {
+      ...process.env,
+      TMPDIR: temporary,
+    });
+    const { json } = await opened.send(`${shop}/configmaps/settings`);
+    await opened.stop();
+    expect(json).toHaveProperty('data.color', 'blue');
+    expect(fs.readdirSync(temporary).filter((name) => name.startsWith('frontdesk'))).toEqual([]);
+  });
+
+  it('warns that a database file without its WAL may lack writes', async () => {
+    const warnings: string[] = [];
+    const store = await open(write('db', snapshot.subarray(0, -32)), (it) => warnings.push(it));
+    await store.close();
+    expect(warnings).toEqual([expect.stringContaining('a database without its WAL')]);
   });
 
   it('rejects a directory that is not a data directory', async () => {
@@ -242,6 +284,7 @@ describe('frontdesk open of unusual data', () => {
         metadata: metadata('old'),
         spec: { maxReplicas: 3, targetCPUUtilizationPercentage: 50 },
       }),
+      ...Object.fromEntries(oldObjects.map(({ key, value }) => [key, value])),
       'validatingwebhookconfigurations/all': protobuf({
         kind: 'ValidatingWebhookConfiguration',
         apiVersion: 'admissionregistration.k8s.io/v1',
@@ -325,12 +368,16 @@ describe('frontdesk open of unusual data', () => {
     expect(await get('v1')).toHaveProperty('spec.targetCPUUtilizationPercentage', 50);
   });
 
+  it.each(oldObjects)('reads $key as kube-apiserver does', async ({ path, field, expected }) => {
+    expect((await opened.send(path)).json[field]).toEqual(expected);
+  });
+
   it('serves custom resources as stored and calls no webhook', async () => {
     expect((await opened.send('/apis/example.com')).json).toHaveProperty(
       'preferredVersion.version',
       'v2',
     );
-    for (const prefix of ['', '/at/13'])
+    for (const prefix of ['', `/at/${13 + oldObjects.length}`])
       expect((await opened.send(`${prefix}/apis/example.com/v2/hosts`)).json.items).toMatchObject([
         { apiVersion: 'example.com/v1', port: 'v1' },
         { apiVersion: 'example.com/v2', port: 'v2' },
