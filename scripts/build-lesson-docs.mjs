@@ -44,6 +44,7 @@ function formatLesson(lesson) {
     `**Goal:** ${goal}`,
     about,
     '## Steps',
+    'Use the terminal in which you ran the `export` line of `frontdesk learn`. In any other, kubectl acts on your own cluster.',
     ...steps.flatMap(({ before, command, after, etcdctl }) => [
       before,
       codeBlock(command),

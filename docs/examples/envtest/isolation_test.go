@@ -20,7 +20,8 @@ import (
 // startControlPlane runs the binaries in KUBEBUILDER_ASSETS until the test ends.
 func startControlPlane(t *testing.T) (*envtest.Environment, *rest.Config) {
 	t.Helper()
-	environment := &envtest.Environment{}
+	// An explicit false overrides USE_EXISTING_CLUSTER, which would select your own cluster.
+	environment := &envtest.Environment{UseExistingCluster: new(bool)}
 	config, err := environment.Start()
 	if err != nil {
 		t.Fatal(err)

@@ -1,5 +1,5 @@
-// Runs the operator against the cluster in the current kubeconfig. Start it with `node main.ts` on
-// Node.js 22.18 or later.
+// Runs the operator against the cluster in $KUBECONFIG, or in a Pod with --in-cluster. Start it
+// with `node main.ts` on Node.js 22.18 or later.
 import { hostname } from 'node:os';
 import { KubeConfig } from '@kubernetes/client-node';
 import { whileLeading } from './leader.ts';
@@ -12,7 +12,10 @@ const domains: Domains = {
 };
 
 const config = new KubeConfig();
-config.loadFromDefault();
+// loadFromDefault() would fall back to ~/.kube/config, which can name a real cluster.
+if (process.argv.includes('--in-cluster')) config.loadFromCluster();
+else if (process.env.KUBECONFIG) config.loadFromFile(process.env.KUBECONFIG);
+else throw new Error('set KUBECONFIG to one kubeconfig file, or pass --in-cluster');
 const stopping = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stopping.abort());
 
