@@ -134,7 +134,16 @@ export interface Txn {
    * stored.
    */
   readonly [requestIdKey]?: string | undefined;
+  /**
+   * Makes a write fail with `not-leader` unless the embedded member that receives it appends it as
+   * the leader of this Raft term. It is never forwarded.
+   * @internal
+   */
+  readonly [leaderTermKey]?: number | undefined;
 }
+
+/** A symbol, because the term is checked before the transaction enters the Raft log. */
+export const leaderTermKey: unique symbol = Symbol('leader term');
 
 /**
  * Attaches the request ID to a Txn for tracing. It is a symbol so that it is not serialized into

@@ -18,7 +18,12 @@ import { startCrdControllers } from './crd/crd-controllers.js';
 import { eventCleanerName, startEventCleaner } from './event-ttl.js';
 import { startFlowControl, startFlowSchemaStatus } from './flow-control/flow-control.js';
 import { startGarbageCollector } from './garbage-collector/garbage-collector.js';
-import { alwaysLeading, runWhileLeader, type Leadership } from './framework/leader-election.js';
+import {
+  alwaysLeading,
+  fenceToCurrentTerm,
+  runWhileLeader,
+  type Leadership,
+} from './framework/leader-election.js';
 import {
   defaultServiceAccount,
   startDefaultServiceAccounts,
@@ -128,7 +133,13 @@ export async function startControllers(
       if (!signal.aborted) onError?.(name, error, about);
     };
     const begin = async (term: AbortSignal): Promise<void> =>
-      start({ ...options, clock, signal: term, report });
+      start({
+        ...options,
+        rest: fenceToCurrentTerm(rest, leadership),
+        clock,
+        signal: term,
+        report,
+      });
     return runWhileLeader({ leadership, clock, signal, start: begin, onError: report });
   });
   await Promise.all(starting);

@@ -3,7 +3,11 @@
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { LocalClient } from '../apimachinery/local-client-types.js';
 import { formatTime } from '../apimachinery/time.js';
-import { runWhileLeader, type Leadership } from '../controllers/framework/leader-election.js';
+import {
+  fenceToCurrentTerm,
+  runWhileLeader,
+  type Leadership,
+} from '../controllers/framework/leader-election.js';
 import type { ClusterView } from '../controllers/framework/reconcile/object-cache.js';
 import { Runner, type RunnerDeps } from '../controllers/framework/reconcile/runner.js';
 import { catchUp } from '../controllers/framework/reconcile/shared-informers.js';
@@ -109,9 +113,9 @@ export class Simulation implements SimulationHooks {
     this.#onPauseChange();
   }
 
-  #startTerm({ rest, report }: SimulationDeps, term: AbortSignal): Promise<void> {
+  #startTerm({ rest, report, leadership }: SimulationDeps, term: AbortSignal): Promise<void> {
     const runner = new Runner({
-      rest,
+      rest: fenceToCurrentTerm(rest, leadership),
       clock: this.clock,
       signal: term,
       report: (...failure) => {

@@ -16,6 +16,7 @@ import {
   type FailedPrecondition,
   type PreconditionFailure,
 } from './preconditions.js';
+import type { Fence } from './fence.js';
 import type { WritableStore } from './traced-store.js';
 import {
   largeObjectBytes,
@@ -126,13 +127,28 @@ export class ObjectStore {
   private readonly caches: RevisionWaiter;
   private readonly timeline: Timeline | undefined;
   private readonly trace: Tracer | undefined;
-  private readonly locks = new KeyLocks();
+  private readonly locks: KeyLocks;
+  private readonly fence: Fence | undefined;
 
-  constructor(store: WritableStore, caches: RevisionWaiter, timeline?: Timeline, trace?: Tracer) {
+  constructor(
+    store: WritableStore,
+    caches: RevisionWaiter,
+    timeline?: Timeline,
+    trace?: Tracer,
+    locks = new KeyLocks(),
+    fence?: Fence,
+  ) {
     this.trace = trace;
     this.store = store;
     this.caches = caches;
     this.timeline = timeline;
+    this.locks = locks;
+    this.fence = fence;
+  }
+
+  /** Returns a view that shares the locks, and commits through `fence`. */
+  fencedBy(fence: Fence): ObjectStore {
+    return new ObjectStore(this.store, this.caches, this.timeline, this.trace, this.locks, fence);
   }
 
   async read(target: StorageTarget): Promise<StoredObject | undefined> {
@@ -254,7 +270,8 @@ export class ObjectStore {
     if (write.outcome.type === 'put' && target.conversion === undefined)
       committing.set(write.value, write.outcome.object);
     try {
-      return await this.store.txn(withRequestId(options.request, write.txn));
+      const txn = withRequestId(options.request, write.txn);
+      return await (this.fence === undefined ? this.store.txn(txn) : this.fence(this.store, txn));
     } catch (error) {
       throw toApiError(error);
     } finally {

@@ -4,17 +4,18 @@
 // between.
 import assert from 'node:assert/strict';
 import { checkLeaseRead, checkLeaseWrite, checkTxnAccess } from '../auth/permission-checks.js';
-import type {
-  GrantedLease,
-  KeyValue,
-  Lease,
-  RangeQuery,
-  RangeResult,
-  Revision,
-  StoreStatus,
-  Txn,
-  TxnResult,
-  WatchQuery,
+import {
+  leaderTermKey,
+  type GrantedLease,
+  type KeyValue,
+  type Lease,
+  type RangeQuery,
+  type RangeResult,
+  type Revision,
+  type StoreStatus,
+  type Txn,
+  type TxnResult,
+  type WatchQuery,
 } from '../kv.js';
 import { checkRangeQuery, checkTxn, isReadOnly } from '../state/mvcc/txn-validation.js';
 import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.js';
@@ -78,7 +79,7 @@ export class MemberStore implements MemberKeyValueStore {
     if (!isReadOnly(txn)) {
       const caller = this.#caller;
       const command: Command = caller ? { type: 'txn', txn, caller } : { type: 'txn', txn };
-      return (await proposer.write(command, 'txn')).result;
+      return (await proposer.write(command, 'txn', txn[leaderTermKey])).result;
     }
     if (!isSerializable(txn)) await replica.confirmRead();
     checkTxnAccess(machine.access, this.#caller, txn);

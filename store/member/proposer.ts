@@ -32,12 +32,14 @@ export class Proposer {
 
   /**
    * Proposes a command and resolves with its result.
+   * @param term if set, fails with 'not-leader' unless this member is the leader of that term.
    * @throws StoreError 'no-space', which also raises the alarm; 'too-many-requests' if the disk
    * cannot keep up; or any error from proposing or applying the command.
    */
   async write<T extends CommandResult['type']>(
     command: Command,
     type: T,
+    term?: number,
   ): Promise<Extract<CommandResult, { readonly type: T }>> {
     const cost = quotaCost(command);
     const alarmChange = cost > 0 ? this.#checkQuota(cost) : undefined;
@@ -45,7 +47,7 @@ export class Proposer {
     let result: CommandResult;
     this.#counters.onProposed();
     try {
-      result = await this.#replica.propose(command);
+      result = await this.#replica.propose(command, term);
     } catch (error) {
       this.#counters.onProposalSettled(error);
       throw error;

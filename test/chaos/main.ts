@@ -1,6 +1,6 @@
 // `npm run chaos [-- --seconds=N --members=N --seed=N]` kills, pauses and partitions real processes
 // while clients write, read and watch. Exits with 1 on a lost write, a non-linearizable history, a
-// gap in a watch, an unexpected member exit or a cluster that does not recover.
+// gap in a watch, an unexpected member exit, a cluster that does not recover or a duplicate Pod.
 import { parseArgs } from 'node:util';
 import { connectEtcd } from '../../store/index.js';
 import { EtcdLoader } from '../bench/etcd/loader.js';
@@ -9,9 +9,11 @@ import { runClient, Watcher, type Progress } from './clients.js';
 import { nextFault } from './faults.js';
 import { History } from './history.js';
 import { Members } from './members.js';
+import { completions, countPodsAfterPause, startSimulatedMembers } from './paused-controllers.js';
 import { findViolations } from './verdict.js';
 
 const clientCount = 6;
+const controllerPauses = 2;
 /** Much longer than any election. A cluster with a quorum must accept a write within this time. */
 const recoveryTimeoutMs = 30_000;
 const statusTimeoutMs = 1_000;
@@ -59,6 +61,7 @@ try {
   clientStop.abort();
   await Promise.all(clients);
   await finish();
+  await pauseControllers();
 } catch (error) {
   faults.push(String(error));
 } finally {
@@ -156,5 +159,21 @@ async function finish(): Promise<void> {
       throw new Error(`members ended at ${reached.join(', ')}, watches at ${watched}`);
     }
     await pause(100);
+  }
+}
+
+/** Runs on a cluster of its own, because `frontdesk etcd` has no controllers. */
+async function pauseControllers(): Promise<void> {
+  const { servers, close } = await startSimulatedMembers();
+  try {
+    for (let round = 1; round <= controllerPauses; round++) {
+      const pauseAfter = 1 + random.integer(completions / 2);
+      const created = await countPodsAfterPause(servers, `job-${round}`, pauseAfter);
+      print(`pause the controllers' leader after ${pauseAfter} Pods: ${created} were created`);
+      if (created !== completions)
+        faults.push(`a Job with ${completions} completions created ${created} Pods`);
+    }
+  } finally {
+    await close();
   }
 }

@@ -1,13 +1,14 @@
-// Kills the leader of three members during a rollout. The next leader must continue from the stored
-// objects, and create only the Pods that are missing.
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+// Kills or pauses the leader during a rollout. The next leader must continue from the stored
+// objects, and only the Pods that are missing may be created.
 import { expect, test } from '@jest/globals';
+import {
+  completions,
+  countPodsAfterPause,
+  findLeader,
+  poll,
+  startSimulatedMembers,
+} from '../chaos/paused-controllers.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { freePorts } from '../support/free-ports.js';
-import { ServerProcess } from '../support/server-process.js';
 import { deployment, job, statefulSet } from '../support/workloads.js';
 
 const apps = '/apis/apps/v1/namespaces/default';
@@ -15,46 +16,10 @@ const jobs = '/apis/batch/v1/namespaces/default/jobs';
 const pods = '/api/v1/namespaces/default/pods';
 const counts = { web: 300, db: 30, batch: 40 };
 
-/** Polls until `read` returns a truthy value. Requests fail while there is no leader. */
-async function poll(read) {
-  for (;;) {
-    const value = await read().catch(() => undefined);
-    if (value) return value;
-    await sleep(20);
-  }
-}
-
-async function startMembers() {
-  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-failover-'));
-  const urls = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
-  const flags = [
-    `--initial-cluster=${urls.map((url, at) => `m${at}=${url}`).join(',')}`,
-    '--simulated-nodes=3',
-  ];
-  const members = await Promise.all(
-    urls.map((url, at) =>
-      ServerProcess.start(
-        [...flags, `--name=m${at}`, `--listen-peer-urls=${url}`],
-        join(dir, `m${at}`),
-      ),
-    ),
-  );
-  onTestFinished(async () => {
-    await Promise.all(members.map((member) => member.kill()));
-    await rm(dir, { recursive: true, force: true });
-  });
-  return members;
-}
-
-async function findLeader(members) {
-  for (const member of members)
-    if (/^etcd_server_is_leader 1$/m.test((await member.api.get('/metrics')).text)) return member;
-  return undefined;
-}
-
 test('a new leader finishes the rollouts without duplicate Pods', async () => {
-  const members = await startMembers();
-  const leader = await poll(() => findLeader(members));
+  const { servers: members, close } = await startSimulatedMembers();
+  onTestFinished(close);
+  const leader = await findLeader(members);
   const { api } = members.find((member) => member !== leader);
   const read = async (path) => (await api.get(path)).json;
   const { resourceVersion } = (await read(pods)).metadata;
@@ -88,4 +53,10 @@ test('a new leader finishes the rollouts without duplicate Pods', async () => {
   expect(created).toEqual(counts);
   const running = (await read(`${pods}?fieldSelector=status.phase=Running`)).items;
   expect(new Set(running.map(({ status }) => status.podIP)).size).toBe(counts.web + counts.db);
+}, 120_000);
+
+test('a paused leader creates no duplicate Pods when it resumes', async () => {
+  const { servers, close } = await startSimulatedMembers();
+  onTestFinished(close);
+  expect(await countPodsAfterPause(servers, 'batch', 15)).toBe(completions);
 }, 120_000);

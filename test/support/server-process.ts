@@ -39,10 +39,21 @@ export class ServerProcess {
     this.#exited = running.exited;
   }
 
-  /** Starts a server. Without `dataDir`, it uses a temporary directory that `stop` removes. */
-  static async start(args: readonly string[] = [], dataDir?: string): Promise<ServerProcess> {
+  /**
+   * Starts a server. Without `dataDir`, it uses a temporary directory that `stop` removes.
+   * @param command replaces the program, for example with an earlier build.
+   */
+  static async start(
+    args: readonly string[] = [],
+    dataDir?: string,
+    command?: readonly string[],
+  ): Promise<ServerProcess> {
     const dir = dataDir ?? (await mkdtemp(join(tmpdir(), 'frontdesk-')));
-    const running = launch(['serve', '--secure-port=0', `--data-dir=${dir}`, ownMapsOnly, ...args]);
+    const running = launch(
+      ['serve', '--secure-port=0', `--data-dir=${dir}`, ownMapsOnly, ...args],
+      undefined,
+      command,
+    );
     const errors: string[] = [];
     running.child.stderr?.on('data', (chunk: Buffer) => errors.push(chunk.toString()));
     const ready = await Promise.race([
@@ -91,9 +102,10 @@ export async function runCommand(
 function launch(
   args: readonly string[],
   env?: NodeJS.ProcessEnv,
+  [file = '', ...leading]: readonly string[] = [process.execPath, program],
 ): { child: ChildProcess; exited: Promise<Exit> } {
   const stdio = ['ignore', 'pipe', 'pipe'] as const;
-  const child = spawn(process.execPath, [program, ...args], { stdio: [...stdio], env });
+  const child = spawn(file, [...leading, ...args], { stdio: [...stdio], env });
   const exited = once(child, 'close').then(([code, signal]) => ({
     // Safe because the `close` event passes the exit code and the signal.
     code: code as number | null,

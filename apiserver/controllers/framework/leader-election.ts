@@ -1,8 +1,16 @@
 // Leader election for controllers. With embedded stores the Raft leader runs them; with a shared
 // etcd, the holder of a lease does. A partitioned leader may briefly overlap with its successor,
-// which is safe because controller writes are conditional transactions.
+// which is safe because controller writes are fenced.
 import { setMaxListeners } from 'node:events';
-import type { Clock, MemberApi } from '../../../store/index.js';
+import {
+  leaderTermKey,
+  StoreError,
+  type Clock,
+  type MemberApi,
+  type Txn,
+} from '../../../store/index.js';
+import type { RestDeps } from '../../rest/rest-deps.js';
+import { FencedStore, type Fence } from '../../storage/fence.js';
 
 export interface Leadership {
   readonly isLeader: boolean;
@@ -11,14 +19,30 @@ export interface Leadership {
    * unsubscribes.
    */
   onChange(listener: () => void): () => void;
+  /** Returns the fence of the current term. Call it only while `isLeader` is true. */
+  fence(): Fence;
+}
+
+/** Returns dependencies whose writes can be applied only in the current term of `leadership`. */
+export function fenceToCurrentTerm(rest: RestDeps, leadership: Leadership): RestDeps {
+  const fence = leadership.fence();
+  return {
+    ...rest,
+    store: new FencedStore(rest.store, fence),
+    objects: rest.objects.fencedBy(fence),
+  };
 }
 
 /** The leadership of a standalone server. */
-export const alwaysLeading: Leadership = { isLeader: true, onChange: () => () => undefined };
+export const alwaysLeading: Leadership = {
+  isLeader: true,
+  onChange: () => () => undefined,
+  fence: () => (store, txn) => store.txn(txn),
+};
 
 /** Ties leadership to the Raft leader, so that the controllers' reads and writes are local. */
 export const raftLeadership = (
-  node: Pick<MemberApi, 'isLeader' | 'onLeaderChange'>,
+  node: Pick<MemberApi, 'isLeader' | 'onLeaderChange' | 'header'>,
 ): Leadership => ({
   get isLeader() {
     return node.isLeader;
@@ -27,10 +51,38 @@ export const raftLeadership = (
     node.onLeaderChange(() => {
       listener();
     }),
+  fence: () => raftFence(node.header().raftTerm),
 });
 
+/** Goes through the log like any write, but changes nothing, because the range is empty. */
+const barrier: Txn = {
+  compare: [],
+  success: [{ type: 'delete', key: Uint8Array.of(1), end: Uint8Array.of(1) }],
+  failure: [],
+};
+
+/** Terms never decrease along the log, so it is enough that only this term's leader appends. */
+const raftFence =
+  (term: number): Fence =>
+  async (store, txn) => {
+    try {
+      return await store.txn({ ...txn, [leaderTermKey]: term });
+    } catch (error) {
+      // A write that timed out may still be in the log. A retry would not see it, so the failure
+      // is reported only after a later entry is applied or the term has ended.
+      for (let last = error; isTimeout(last);)
+        last = await store
+          .txn({ ...barrier, [leaderTermKey]: term })
+          .catch((next: unknown) => next);
+      throw error;
+    }
+  };
+
+export const isTimeout = (error: unknown): boolean =>
+  error instanceof StoreError && error.code === 'timeout';
+
 export interface LeaderTask {
-  readonly leadership: Leadership;
+  readonly leadership: Omit<Leadership, 'fence'>;
   readonly clock: Clock;
   /** Stops the task permanently. */
   readonly signal: AbortSignal;

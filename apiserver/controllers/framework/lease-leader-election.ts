@@ -1,6 +1,7 @@
 // Lease-based leader election among API servers that share a store. The leader holds a key attached
 // to a lease and renews it. If renewal fails, it steps down well before the lease can expire, so
-// that it never overlaps with its successor.
+// that it rarely overlaps with its successor. Its writes require that it still holds the key.
+import assert from 'node:assert/strict';
 import {
   sleep,
   StoreError,
@@ -8,7 +9,8 @@ import {
   type KeyValueStore,
   type Revision,
 } from '../../../store/index.js';
-import type { Leadership } from './leader-election.js';
+import type { Fence } from '../../storage/fence.js';
+import { isTimeout, type Leadership } from './leader-election.js';
 
 export interface LeaseOptions {
   readonly store: KeyValueStore;
@@ -73,6 +75,25 @@ class LeaseElector implements LeaseLeadership {
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  fence(): Fence {
+    const lease = this.#lease;
+    assert(lease !== undefined, 'only a leader has a fence');
+    const isHeld = { key: this.#key, target: 'lease', result: 'equal', lease } as const;
+    return async (store, txn) => {
+      if (this.#lease !== lease) throw new StoreError('not-leader');
+      const { responses, revision } = await store
+        .txn({ ...txn, compare: [isHeld], success: [{ type: 'txn', txn }], failure: [] })
+        .catch((error: unknown) => {
+          // etcd may still apply the write, even after a retry. Only the end of the term stops it.
+          if (isTimeout(error) && this.#lease === lease) void this.resign();
+          throw error;
+        });
+      const [result] = responses;
+      if (result?.type !== 'txn') throw new StoreError('not-leader');
+      return { succeeded: result.succeeded, responses: result.responses, revision };
+    };
   }
 
   async run(): Promise<void> {

@@ -46,6 +46,8 @@ interface Worker {
   readonly timers: Map<string, () => void>;
   /** The change that queued each key. It is recorded only while the server is traced. */
   readonly causes: Map<string, WatchCause>;
+  /** The keys whose last writes may be missing from the cache, because catching up failed. */
+  readonly unconfirmed: Set<string>;
 }
 
 /** The state of one reconcile of one key. */
@@ -134,7 +136,7 @@ export class Runner {
       { clock, signal, report: onError, onIdle: this.#notify, priority },
       reconciler.concurrency ?? defaultConcurrency,
     );
-    const worker: Worker = { name, reconciler, queue, timers: new Map(), causes: new Map() };
+    const worker: Worker = { name, reconciler, queue, timers: new Map(), causes: new Map(), unconfirmed: new Set() };
     this.#workers.push(worker);
     for (const watch of reconciler.watches)
       this.#watches.set(watch.kind, [...(this.#watches.get(watch.kind) ?? []), { watch, worker }]);
@@ -151,9 +153,10 @@ export class Runner {
   }
 
   async #process(worker: Worker, key: string): Promise<void> {
-    const { rest, clock, signal } = this.#deps;
+    const { clock, signal } = this.#deps;
     const { reconciler, queue } = worker;
     const { cache } = this;
+    if (worker.unconfirmed.has(key)) await this.#catchUp(worker, key);
     await yieldBeforeItem();
     if (signal.aborted) return;
     const nowMs = clock.now();
@@ -173,7 +176,7 @@ export class Runner {
     try {
       await this.#carryOut(result, pass);
     } finally {
-      if (pass.hasWritten) await catchUp(rest);
+      if (pass.hasWritten) await this.#catchUp(worker, key);
     }
     this.#setTimer(worker, key, pass.requeueAtMs);
     // The pause limits CPU use, so it takes real time even if the server has a fake clock.
@@ -183,6 +186,12 @@ export class Runner {
     const { write, error } = pass.failure;
     if (this.#isOutdated(write, error)) queue.add(key, key);
     else throw error;
+  }
+
+  async #catchUp({ unconfirmed }: Worker, key: string): Promise<void> {
+    unconfirmed.add(key);
+    await catchUp(this.#deps.rest);
+    unconfirmed.delete(key);
   }
 
   async #carryOut(result: Result, pass: Pass): Promise<void> {

@@ -1,11 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import {
+  raftLeadership,
   runWhileLeader,
   type Leadership,
 } from '../../../../apiserver/controllers/framework/leader-election.js';
+import { StoreError } from '../../../../store/index.js';
+import { putOp, txnOf } from '../../../contracts/operations.js';
+import { TestNodes, valueOf } from '../../../store/member/test-nodes.js';
+import { onTestFinished } from '../../../support/cleanup.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
-class FakeLeadership implements Leadership {
+class FakeLeadership implements Omit<Leadership, 'fence'> {
   isLeader = false;
   readonly #listeners = new Set<() => void>();
 
@@ -81,5 +86,42 @@ describe('a leader-only task', () => {
     office.set(false);
     office.set(true);
     expect(terms.map((term) => term.aborted)).toEqual([true]);
+  });
+});
+
+describe('the fence of a Raft leader', () => {
+  async function startMembers(...names) {
+    const nodes = new TestNodes();
+    onTestFinished(() => nodes.close());
+    await nodes.bootstrap(...names);
+    const leader = await nodes.leader();
+    return { nodes, leader, fence: raftLeadership(leader).fence() };
+  }
+
+  it('rejects writes after the term, even if the same member leads again', async () => {
+    const { nodes, leader, fence } = await startMembers('a', 'b');
+    const follower = await nodes.follower();
+    const write = (key) => fence(leader.store, txnOf([putOp(key)]));
+    expect((await write('early')).succeeded).toBe(true);
+    await leader.cluster.moveLeader(follower.header().memberId);
+    await expect(write('late')).rejects.toMatchObject({ code: 'not-leader' });
+    await follower.cluster.moveLeader(leader.header().memberId);
+    await expect(write('late')).rejects.toMatchObject({ code: 'not-leader' });
+    expect(await valueOf(leader, 'late')).toBeUndefined();
+  });
+
+  it('reports a timeout only after the write can no longer be applied', async () => {
+    const { leader, fence } = await startMembers('a');
+    const { revision } = leader.header();
+    let calls = 0;
+    const timingOutTwice = {
+      txn: (txn) => {
+        const result = leader.store.txn(txn);
+        return ++calls > 2 ? result : Promise.reject(new StoreError('timeout'));
+      },
+    };
+    const writing = fence(timingOutTwice, txnOf([putOp('slow')]));
+    await expect(writing).rejects.toMatchObject({ code: 'timeout' });
+    expect(leader.header().revision).toBe(revision + 1);
   });
 });

@@ -140,3 +140,57 @@ it('steps down and campaigns again when its key is deleted', async () => {
   expect(changes).toEqual([false, true]);
   expect(await holder()).toBe('one');
 });
+
+const createOnce = {
+  compare: [{ key: Buffer.from('pod'), target: 'create', result: 'equal', number: 0 }],
+  success: [{ type: 'put', key: Buffer.from('pod'), value: Buffer.from('v') }],
+  failure: [{ type: 'range', key: Buffer.from('pod') }],
+};
+
+it('a fenced transaction keeps its own comparisons and results', async () => {
+  const { leadership } = start('one');
+  await settle();
+  const fence = leadership.fence();
+  const { revision, succeeded } = await fence(store, createOnce);
+  expect(succeeded).toBe(true);
+  expect(await fence(store, createOnce)).toMatchObject({
+    succeeded: false,
+    revision,
+    responses: [{ type: 'range', kvs: [{ modRevision: revision }] }],
+  });
+});
+
+it('the store rejects a fenced write that arrives after the lease has expired', async () => {
+  const { leadership } = start('one', partitionableStore());
+  await settle();
+  const sent = [];
+  const delayed = {
+    txn: (txn) => new Promise((resolve) => sent.push(() => resolve(store.txn(txn)))),
+  };
+  const writing = leadership.fence()(delayed, createOnce);
+  isPartitioned = true;
+  start('two');
+  await advance(20_000);
+  expect(await holder()).toBe('two');
+  sent[0]();
+  await expect(writing).rejects.toMatchObject({ code: 'not-leader' });
+  expect((await store.range({ key: Buffer.from('pod') })).count).toBe(0);
+});
+
+it('a fenced write that timed out is not applied in the next term of the same server', async () => {
+  const { leadership } = start('one');
+  await settle();
+  const sent = [];
+  const timingOut = {
+    txn: (txn) => {
+      sent.push(txn);
+      return Promise.reject(new StoreError('timeout'));
+    },
+  };
+  await expect(leadership.fence()(timingOut, createOnce)).rejects.toMatchObject({
+    code: 'timeout',
+  });
+  await advance(5_000);
+  expect(leadership.isLeader).toBe(true);
+  expect((await store.txn(sent[0])).succeeded).toBe(false);
+});
