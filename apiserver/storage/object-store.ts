@@ -23,7 +23,7 @@ import {
   yieldToEventLoop,
   yieldIfOverBudget,
 } from '../../runtime/scheduler/yield.js';
-import { mapStoreErrors, toApiError } from './store-errors.js';
+import { mapStoreErrors, toApiError, toWriteError } from './store-errors.js';
 import { encodeKey } from './keys.js';
 import { isStaleEncryption, withStorageKey } from './decryption-state.js';
 import { LockHandle, KeyLocks } from './key-locks.js';
@@ -273,7 +273,7 @@ export class ObjectStore {
       const txn = withRequestId(options.request, write.txn);
       return await (this.fence === undefined ? this.store.txn(txn) : this.fence(this.store, txn));
     } catch (error) {
-      throw toApiError(error);
+      throw toWriteError(error);
     } finally {
       committing.delete(write.value);
     }

@@ -42,6 +42,21 @@ export function toApiError(error: unknown): unknown {
   }
 }
 
+/**
+ * Omits retryAfterSeconds if the write may have been applied, because client-go would repeat it. An
+ * embedded member that stops may have logged the write. A `stopped` error with a cause comes from
+ * the etcd client, which did not send it.
+ */
+export function toWriteError(error: unknown): unknown {
+  const mapped = toApiError(error);
+  if (!(error instanceof StoreError && mapped instanceof ApiError)) return mapped;
+  const isUncertain =
+    mapped.code === 504 || (error.code === 'stopped' && error.cause === undefined);
+  return isUncertain
+    ? new ApiError(mapped.code, mapped.reason, mapped.message, { cause: error })
+    : mapped;
+}
+
 function unavailable(error: StoreError): ApiError {
   // Omit retryAfterSeconds, with which kubectl would keep retrying for 90 seconds.
   if (error.cause instanceof NoQuorumError)

@@ -8,6 +8,7 @@ import { http2ServersOf, ignoreAbortedStreams } from '../../runtime/net/http2-ab
 import { coalesceChunks } from '../../runtime/net/coalesce-chunks.js';
 import { StreamGate } from './stream-gate.js';
 import { abortOnSlowReader } from './slow-reader-timeout.js';
+import { extendDeadline } from './grpc-deadline.js';
 
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
@@ -36,8 +37,11 @@ export function routeStreams(grpc: Server, plain: Http2Server, unreadMs: number)
           return;
         }
         abortOnSlowReader(stream, unreadMs, () => {
-          stream.close(constants.NGHTTP2_CANCEL);
+          // etcd's Go client repeats a canceled call, which must not happen to an applied write.
+          const isWrite = /\.KV\/(Put|DeleteRange|Txn)$/.test(headers[':path'] ?? '');
+          stream.close(isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL);
         });
+        extendDeadline(headers);
         for (const listener of listeners) listener.call(server, stream, headers, ...more);
       });
     });

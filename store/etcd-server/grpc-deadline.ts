@@ -1,0 +1,29 @@
+// etcd's Go client repeats any call, including a write, that fails with DEADLINE_EXCEEDED before its
+// own deadline. grpc-js can report it too early: it rounds `grpc-timeout` down to milliseconds, and
+// overflows above 24 days.
+import type { IncomingHttpHeaders } from 'node:http2';
+
+/** Lets the client's timer fire first, even on a busy machine. The client then cancels the call. */
+const graceMs = 100;
+/** The header has at most eight digits. */
+const maxTimeoutMs = 99_999_999;
+const unitMs: Readonly<Record<string, number>> = {
+  H: 3_600_000,
+  M: 60_000,
+  S: 1000,
+  m: 1,
+  u: 1e-3,
+  n: 1e-6,
+};
+
+/** Moves the server's deadline after the client's. One above 27 hours is left to the client. */
+export function extendDeadline(headers: IncomingHttpHeaders): void {
+  const timeout = headers['grpc-timeout'];
+  if (typeof timeout !== 'string') return;
+  const [, amount, unit = ''] = /^(\d{1,8})\s*([HMSmun])$/.exec(timeout) ?? [];
+  // grpc-js rejects a malformed value.
+  if (amount === undefined) return;
+  const timeoutMs = Math.ceil(Number(amount) * (unitMs[unit] ?? 0)) + graceMs;
+  if (timeoutMs > maxTimeoutMs) delete headers['grpc-timeout'];
+  else headers['grpc-timeout'] = `${timeoutMs}m`;
+}
