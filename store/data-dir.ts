@@ -115,7 +115,7 @@ function codeOf(error: unknown): string | undefined {
 const isCode = (error: unknown, code: string): boolean => codeOf(error) === code;
 
 /** Formats an error as `EACCES: permission denied`. The caller adds the operation and the path. */
-const describeError = (error: unknown): string =>
+export const describeError = (error: unknown): string =>
   codeOf(error) === undefined
     ? String(error)
     : String(error)

@@ -1,11 +1,12 @@
 // One open LMDB file with named tables. Views (read transactions) keep it open until they are
 // closed, even after another file has replaced it.
 import { Buffer } from 'node:buffer';
-import { chmodSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers';
 import type { Database, RootDatabase, Transaction } from 'lmdb';
 import { requireAddressSpace } from './address-space.js';
 import { storedKey } from './stored-key.js';
+import { DataDirError, describeError } from '../data-dir.js';
 
 type Table = Database<Uint8Array, Uint8Array>;
 
@@ -46,7 +47,7 @@ export async function lmdbOpener(
 ): Promise<(path: string) => LmdbFile> {
   const { open } = await import('lmdb');
   return (path) => {
-    reserveLockFile(`${path}-lock`);
+    reserveSpace(path);
     // LMDB would create the file world-readable. It treats an empty file as a new database.
     writeFileSync(path, '', { mode: 0o600, flag: 'a' });
     const mapBytes = Math.ceil(statSync(path).size / 2 ** 20) * 2 ** 20 + mapHeadroomBytes;
@@ -77,13 +78,27 @@ export async function lmdbOpener(
 /** The size of LMDB's lock file, rounded up to whole pages. */
 const lockFileBytes = 12_288;
 
+/** Covers the empty tables and the first commits. */
+const newDatabaseBytes = 512 * 1024;
+
+const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+
 /**
- * LMDB writes its lock file through a sparse memory map, which raises SIGBUS on a full disk.
- * Allocating the blocks first turns that into an ordinary ENOSPC error.
+ * On a full disk, LMDB crashes the process when it writes its lock file through a sparse memory map
+ * or creates a database. Allocating the blocks first turns that into an ordinary error.
  */
-function reserveLockFile(path: string): void {
-  const exists = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
-  if (!exists) writeFileSync(path, Buffer.alloc(lockFileBytes), { mode: 0o600 });
+function reserveSpace(path: string): void {
+  const lockPath = `${path}-lock`;
+  const lockBytes = sizeOf(lockPath);
+  const probeBytes = sizeOf(path) === 0 ? newDatabaseBytes : 0;
+  if (lockBytes > 0 && probeBytes === 0) return;
+  try {
+    appendFileSync(lockPath, Buffer.alloc(lockFileBytes + probeBytes), { mode: 0o600 });
+  } catch (error) {
+    rmSync(lockPath, { force: true });
+    throw new DataDirError(`cannot create ${path}: ${describeError(error)}`, error);
+  }
+  truncateSync(lockPath, lockFileBytes);
 }
 
 export class LmdbFile {

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, it } from '@jest/globals';
+import { program } from '../../support/program.js';
 
 const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-full-'));
 afterAll(() => {
@@ -39,4 +40,13 @@ it('a commit on a full disk rejects without causing an unhandled rejection', asy
     ...[script, module, join(dir, 'tables')],
   ]);
   expect(stdout).toMatch(/^true .*\n$/);
+});
+
+it.each([12, 40])('a first start with room for %d KiB fails with an error', async (kib) => {
+  const shell = `ulimit -f ${2 * kib}; exec "$0" "$1" serve --secure-port=0 --data-dir="$2"`;
+  const args = ['-c', shell, process.execPath, program, join(dir, `first-${kib}`)];
+  await expect(promisify(execFile)('sh', args)).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/^frontdesk: cannot create .*db: EFBIG: file too large\n$/),
+  });
 });
