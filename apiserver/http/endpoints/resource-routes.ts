@@ -181,7 +181,6 @@ class HttpRestRequest implements RestRequest {
   readonly contentType: string;
   readonly #context: RequestContext;
   readonly #onWarning: (text: string) => void;
-  #query: URLSearchParams | undefined;
 
   constructor(
     context: RequestContext,
@@ -205,12 +204,6 @@ class HttpRestRequest implements RestRequest {
   }
 
   get query(): URLSearchParams {
-    this.#query ??= this.verb === 'watch' ? withNameSelector(this) : this.#context.query;
-    return this.#query;
-  }
-
-  /** The query as the client sent it, for `withNameSelector`. */
-  get originalQuery(): URLSearchParams {
     return this.#context.query;
   }
 
@@ -259,13 +252,4 @@ class HttpRestRequest implements RestRequest {
       this.#onWarning(text);
     };
   }
-}
-
-/** Translates the legacy /watch/.../NAME path into a collection watch with a field selector. */
-function withNameSelector({ name, originalQuery }: HttpRestRequest): URLSearchParams {
-  if (name === undefined) return originalQuery;
-  const query = new URLSearchParams(originalQuery);
-  const selector = query.get('fieldSelector') ?? '';
-  query.set('fieldSelector', `${selector}${selector === '' ? '' : ','}metadata.name=${name}`);
-  return query;
 }

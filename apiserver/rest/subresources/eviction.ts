@@ -1,6 +1,6 @@
 // pods/eviction deletes a Pod subject to its PodDisruptionBudget (PDB). An exhausted PDB returns
 // 429. Otherwise the PDB is decremented in the same transaction that deletes the Pod.
-import { ApiError, internalError } from '../../apimachinery/api-error.js';
+import { ApiError } from '../../apimachinery/api-error.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
 import {
@@ -112,7 +112,9 @@ async function spendBudget(
   const [entry, another] = await findMatchingBudgets(cache.all(call.namespace), pod);
   if (entry === undefined) return [requireUnchanged(asSeen)];
   if (another !== undefined) {
-    throw internalError(
+    throw new ApiError(
+      500,
+      '',
       'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.',
     );
   }

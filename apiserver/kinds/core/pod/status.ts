@@ -102,39 +102,57 @@ export const checkPodStatus: ObjectValidator<KubeObject> = (pod, at) => {
     at.invalid('status.hostIPs[0].ip', getString(first, 'ip'), 'must be equal to `hostIP`');
 };
 
-const statusLists = ['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses'];
+const statusLists = [
+  ['containerStatuses', 'containers'],
+  ['initContainerStatuses', 'initContainers'],
+  ['ephemeralContainerStatuses', 'ephemeralContainers'],
+] as const;
 
-/**
- * A terminated container must stay terminated, unless it is a sidecar or the Pod's restart policy
- * restarts it.
- */
+/** A terminated container must stay terminated, unless a restart policy or rule restarts it. */
 const checkTransitions: ObjectValidator<KubeObject> = (status, at) => {
   const spec = getObject(at.scope, 'spec');
-  const policy = getString(spec, 'restartPolicy');
-  for (const list of statusLists) {
-    const restartPolicy = list === 'ephemeralContainerStatuses' ? 'Never' : policy;
-    const before = restartPolicy === 'Always' ? [] : getObjects(at.scope, 'status', list);
-    if (before.length === 0) continue;
-    const sidecars = new Set(
-      getObjects(spec, 'initContainers')
-        .filter(isSidecar)
-        .map((container) => getString(container, 'name')),
-    );
-    const notTerminated = new Set(
+  for (const [list, field] of statusLists) {
+    const before = getObjects(at.scope, 'status', list);
+    if (!before.some(isTerminated)) continue;
+    const isEphemeral = field === 'ephemeralContainers';
+    if (!isEphemeral && mayRestartAllContainers(spec)) continue;
+    const podPolicy = isEphemeral ? 'Never' : getString(spec, 'restartPolicy');
+    const containers = new Map(getObjects(spec, field).map((each) => [nameOf(each), each]));
+    const revived = new Set(
       getObjects(status, list)
-        .filter(
-          (containerStatus) => getObject(containerStatus, 'state', 'terminated') === undefined,
-        )
-        .map((containerStatus) => getString(containerStatus, 'name')),
+        .filter((each) => !isTerminated(each))
+        .map(nameOf),
     );
     at.each(list, before, (old) => {
-      const terminated = getObject(old, 'state', 'terminated');
-      const name = getString(old, 'name');
-      if (terminated === undefined || (list === 'initContainerStatuses' && sidecars.has(name)))
-        return;
-      if (getInt(terminated, 'exitCode') !== 0 && restartPolicy === 'OnFailure') return;
-      if (notTerminated.has(name))
+      if (!isTerminated(old) || !revived.has(nameOf(old))) return;
+      const exitCode = getInt(old, 'state', 'terminated', 'exitCode');
+      const container = containers.get(nameOf(old)) ?? {};
+      // As in kube-apiserver, an init container's own policy counts only if it is a sidecar.
+      const hasOwnPolicy = field === 'containers' || isSidecar(container);
+      if (!isRestarted(hasOwnPolicy ? container : {}, podPolicy, exitCode))
         at.forbidden('state', 'may not be transitioned to non-terminated state');
     });
   }
 };
+
+const nameOf = (item: JsonObject): string => getString(item, 'name');
+
+const isTerminated = (containerStatus: JsonObject): boolean =>
+  getObject(containerStatus, 'state', 'terminated') !== undefined;
+
+/** A matching rule takes precedence over the container's policy, and that over the Pod's. */
+function isRestarted(container: JsonObject, podPolicy: string, exitCode: number): boolean {
+  const matches = (rule: JsonObject): boolean => {
+    const values = getObject(rule, 'exitCodes')?.['values'];
+    const isListed = Array.isArray(values) && values.includes(exitCode);
+    return isListed === (getString(rule, 'exitCodes', 'operator') === 'In');
+  };
+  if (getObjects(container, 'restartPolicyRules').some(matches)) return true;
+  const policy = getString(container, 'restartPolicy') || podPolicy;
+  return policy === 'Always' || (policy === 'OnFailure' && exitCode !== 0);
+}
+
+const mayRestartAllContainers = (spec: JsonObject | undefined): boolean =>
+  [...getObjects(spec, 'initContainers'), ...getObjects(spec, 'containers')]
+    .flatMap((container) => getObjects(container, 'restartPolicyRules'))
+    .some((rule) => rule['action'] === 'RestartAllContainers');

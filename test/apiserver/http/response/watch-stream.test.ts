@@ -87,6 +87,14 @@ describe('a watch', () => {
     await events.return?.();
   });
 
+  it('selects a name with a comma under the legacy /watch path', async () => {
+    const rbac = '/apis/rbac.authorization.k8s.io/v1';
+    await server.post(`${rbac}/clusterroles`, { metadata: { name: 'a,b=c' } });
+    const watch = await server.api.watch(`${rbac}/watch/clusterroles/a,b=c`);
+    expect((await watch.next()).object.metadata.name).toBe('a,b=c');
+    watch.close();
+  });
+
   itSlow('delivers initial and live events that exceed the queue size', async () => {
     const big = 'x'.repeat(1_000_000);
     const make = (names: readonly string[]): Promise<unknown> =>

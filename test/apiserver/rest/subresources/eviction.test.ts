@@ -36,6 +36,23 @@ describe('eviction', () => {
     expect((await fixture.list(pods)).names).toEqual([]);
   });
 
+  it('fails without a reason if two budgets cover the Pod', async () => {
+    await pod('p');
+    await running('p');
+    for (const name of ['a', 'b'])
+      await fixture.create({ ...budgets, body: { metadata: { name }, spec: { selector: {} } } });
+    const error = await fixture.refusal('create', {
+      ...eviction,
+      body: { metadata: { name: 'p' } },
+    });
+    expect([error.code, error.reason, error.details, error.message]).toEqual([
+      500,
+      '',
+      undefined,
+      'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.',
+    ]);
+  });
+
   it('accepts policy/v1beta1', async () => {
     await pod('p');
     const body = { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: 'p' } };

@@ -125,6 +125,42 @@ describe('an update of a Pod', () => {
       'status.containerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state',
     ]);
   });
+
+  const rule = (operator, action = 'Restart') => ({
+    restartPolicy: 'Never',
+    restartPolicyRules: [{ action, exitCodes: { operator, values: [1] } }],
+  });
+  it.each([
+    ['containers', 'Never', { restartPolicy: 'OnFailure' }, 1, true],
+    ['containers', 'Never', { restartPolicy: 'OnFailure' }, 0, false],
+    ['containers', 'Never', { restartPolicy: 'Always' }, 0, true],
+    ['containers', 'Always', { restartPolicy: 'Never' }, 1, false],
+    ['containers', 'Never', rule('In'), 1, true],
+    ['containers', 'Always', rule('In'), 2, false],
+    ['containers', 'Never', rule('NotIn'), 2, true],
+    ['containers', 'Never', rule('In', 'RestartAllContainers'), 0, true],
+    ['initContainers', 'Never', { restartPolicy: 'Always' }, 0, true],
+    ['initContainers', 'Never', { restartPolicy: 'OnFailure' }, 1, false],
+    ['initContainers', 'Always', { restartPolicy: 'Never' }, 1, true],
+  ])(
+    '%s in a Pod with policy %s and %j may run after exit code %d: %s',
+    (field, policy, own, exitCode, isAllowed) => {
+      const withState = (state) => {
+        const pod = cloneJson(old);
+        set(pod, 'spec.restartPolicy', policy);
+        set(pod, `spec.${field}`, [{ name: 'c', image: 'i', ...own }]);
+        set(pod, `status.${field.slice(0, -1)}Statuses`, [{ name: 'c', state }]);
+        return pod;
+      };
+      const errors = pods.validateStatusUpdate(
+        withState({ running: {} }),
+        withState({ terminated: { exitCode } }),
+      );
+      expect(lines(errors)).toEqual(
+        isAllowed ? [] : [expect.stringContaining('may not be transitioned')],
+      );
+    },
+  );
 });
 
 describe('deleting a Pod', () => {
