@@ -12,6 +12,11 @@ import { runIncrementally } from '../../runtime/scheduler/yield.js';
 import type { ControllerContext } from './framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
+import {
+  kubeletGroup,
+  kubeletRoleBinding,
+  kubeletSubject,
+} from '../bootstrap/simulated-kubelet-binding.js';
 
 /**
  * Runs in the background. Startup need not wait, because an unmodified cluster has all defaults.
@@ -20,7 +25,24 @@ export function startRbacReconciler(context: ControllerContext): void {
   const reconcileAll = async (): Promise<void> => {
     for (const desired of defaultRbac()) await reconcile(context, desired);
   };
+  new WorkQueue(() => reconcileKubeletBinding(context), context, 1).add(kubeletGroup, undefined);
   new WorkQueue(reconcileAll, context, 1).add('all', undefined);
+}
+
+/**
+ * Revokes the simulated kubelets' role if this server has no simulated nodes, and restores it if
+ * another member has done so.
+ */
+async function reconcileKubeletBinding({ rest }: ControllerContext): Promise<void> {
+  if (rest.simulation !== undefined) return seedMissing(rest, [kubeletRoleBinding]);
+  const resource = rest.catalog.findKind('rbac.authorization.k8s.io', 'v1', 'ClusterRoleBinding');
+  if (resource === undefined) return;
+  const found = (await cacheOf(rest, resource).get(kubeletGroup, { type: 'fresh' }))?.read();
+  if (found === undefined) return;
+  const client = loopbackClient(rest, 'rbac-defaults');
+  const subjects = asArray(found['subjects']).filter((each) => !equalJson(each, kubeletSubject));
+  if (subjects.length > 0) await client.update({ ...found, subjects });
+  else await client.delete(objectRef(resource, undefined, kubeletGroup));
 }
 
 async function reconcile({ rest }: ControllerContext, desired: KubeObject): Promise<void> {

@@ -4,6 +4,7 @@ import { authenticatedGroup } from '../apimachinery/user-info.js';
 import type { Node } from '../controllers/framework/reconcile/objects.js';
 import type { Identity } from '../controllers/framework/reconcile/reconciler.js';
 import { versionInfo } from '../http/endpoints/version.js';
+import { kubeletGroup } from '../bootstrap/simulated-kubelet-binding.js';
 
 /** The simulated kubelet manages every Node on which this label is "true". */
 export const simulatedLabel = 'frontdesk.test/simulated';
@@ -18,9 +19,6 @@ export const isSimulatedNode = (node: Node | undefined): node is Node =>
 export const isKubeletRunning = (node: Node | undefined): boolean =>
   isSimulatedNode(node) && node.metadata.annotations?.[stoppedAnnotation] !== 'true';
 
-/** This group has the `system:node` role, so that the Node authorizer need not be enabled. */
-const kubeletGroup = 'frontdesk:simulated-nodes';
-
 export const kubeletIdentity = (nodeName: string): Identity => ({
   user: {
     name: `system:node:${nodeName}`,
@@ -31,16 +29,6 @@ export const kubeletIdentity = (nodeName: string): Identity => ({
   fieldManager: 'kubelet',
   source: { component: 'kubelet', host: nodeName },
 });
-
-const apiGroup = 'rbac.authorization.k8s.io';
-
-export const kubeletRoleBinding: KubeObject = {
-  kind: 'ClusterRoleBinding',
-  apiVersion: `${apiGroup}/v1`,
-  metadata: { name: kubeletGroup },
-  subjects: [{ kind: 'Group', apiGroup, name: kubeletGroup }],
-  roleRef: { apiGroup, kind: 'ClusterRole', name: 'system:node' },
-};
 
 export const formatIpv4 = (address: number): string =>
   [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');

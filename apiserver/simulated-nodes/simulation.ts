@@ -19,9 +19,10 @@ import { Controls } from './controls.js';
 import { connectToPod } from './kubelet/connect.js';
 import { podUsage } from './kubelet/usage.js';
 import { readMetrics, registerMetricsApi } from './metrics-api.js';
-import { buildNode, kubeletRoleBinding } from './nodes.js';
+import { buildNode } from './nodes.js';
 import type { SimulatedController } from './registry.js';
 import type { SimulationSettings } from './settings.js';
+import { kubeletRoleBinding } from '../bootstrap/simulated-kubelet-binding.js';
 
 export { parseRules } from './behaviors/parse.js';
 export { simulatedControllers } from './registry.js';
