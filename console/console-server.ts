@@ -18,6 +18,7 @@ import { KeyBrowser } from './key-browser.js';
 import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
 import type { ConsoleEvent, ControlCommand } from './events.js';
 import { withListenFlags } from '../runtime/net/listen-error.js';
+import { closeIfReserved } from '../runtime/file-descriptors.js';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
@@ -96,6 +97,7 @@ export class ConsoleServer {
     // Safe because an Express app is a request listener.
     this.#server = withPipelining(createServer(app as Parameters<typeof createServer>[1] & object));
     this.#server.maxConnections = maxConnections;
+    this.#server.on('connection', closeIfReserved);
   }
 
   /** @throws The system's error if the port cannot be bound. */

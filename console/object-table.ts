@@ -6,6 +6,9 @@ import { isJsonObject } from '../apiserver/apimachinery/kube-object.js';
 import type { Column } from '../apiserver/kinds/resource.js';
 import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
 import { protobufToJson } from '../apiserver/storage/stored-protobuf.js';
+import { loadOnDemand } from '../runtime/file-descriptors.js';
+
+const loadColumns = loadOnDemand(() => import('./object-columns.js'));
 
 export interface ObjectTable {
   readonly columns: readonly string[];
@@ -38,7 +41,7 @@ export async function objectTable(
   { folder, revision, nowMs }: TableQuery,
   mayRead: (key: string) => boolean,
 ): Promise<ObjectTable> {
-  const { columnsFor } = await import('./object-columns.js');
+  const { columnsFor } = await loadColumns();
   const columns = columnsFor(folder.slice(root.length + 1));
   const key = encoder.encode(folder);
   const { kvs, count } = await store.range({ key, end: prefixEnd(key), revision, limit: maxRows });

@@ -1,6 +1,9 @@
 // The encryption providers. Their formats match kube-apiserver's, so either server can read the
 // other's etcd. `key` is the storage key, which AES-GCM authenticates as additional data.
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
+import { loadOnDemand } from '../../runtime/file-descriptors.js';
+
+const loadSalsa = loadOnDemand(() => import('@noble/ciphers/salsa.js'));
 
 export interface Cipher {
   encrypt(plaintext: Uint8Array, key: Uint8Array): Uint8Array;
@@ -75,7 +78,7 @@ const boxNonceBytes = 24;
 
 /** The format is NaCl's: nonce, tag, ciphertext. */
 async function secretbox(secret: Uint8Array): Promise<Cipher> {
-  const { xsalsa20poly1305 } = await import('@noble/ciphers/salsa.js');
+  const { xsalsa20poly1305 } = await loadSalsa();
   return {
     encrypt: (plaintext) => {
       const nonce = randomBytes(boxNonceBytes);

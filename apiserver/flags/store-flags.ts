@@ -53,7 +53,7 @@ export const storeFlags = {
   'snapshot-count': {
     value: 'COUNT',
     fallback: '10000',
-    help: 'Number of writes after which the Raft log is truncated. A member that is further behind receives a snapshot.',
+    help: 'Number of Raft entries after which the log is truncated. The last 5,000 entries are always kept, or the last 8 MiB if that is less. A member that is further behind receives a snapshot.',
     parse: integerIn(1, Number.MAX_SAFE_INTEGER),
   },
   'snapshot-interval': {

@@ -8,6 +8,9 @@ import { join } from 'node:path';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
+import { loadOnDemand } from '../../runtime/file-descriptors.js';
+
+const loadCertificates = loadOnDemand(() => import('./certificates.js'));
 
 export interface Pki {
   /** The CA certificate that clients trust, in PEM. */
@@ -102,7 +105,7 @@ export async function issueClientCertificate(
   subject: Subject,
   nowMs: number,
 ): Promise<KeyPair> {
-  const { createClientCertificate } = await import('./certificates.js');
+  const { createClientCertificate } = await loadCertificates();
   const issuer = { certificate: authority, key: authorityKey };
   return createClientCertificate(issuer, caCommonName, subject, validity(nowMs, leafValidityDays));
 }
@@ -113,7 +116,7 @@ export type CsrSigner = (template: CertificateTemplate) => Promise<string>;
 export function createCsrSigner({ authority, authorityKey }: Pki): CsrSigner {
   const pair = { certificate: authority, key: authorityKey };
   return async (template) => {
-    const { signCsr: signRequested } = await import('./certificates.js');
+    const { signCsr: signRequested } = await loadCertificates();
     return signRequested(pair, caCommonName, template);
   };
 }
@@ -128,7 +131,7 @@ async function generateMissing(
     createCa: createAuthority,
     createClientCertificate,
     createServerCertificate,
-  } = await import('./certificates.js');
+  } = await loadCertificates();
   const ca = oldCa ?? createAuthority(caCommonName, validity(nowMs, caValidityDays));
   const leaf = validity(nowMs, leafValidityDays);
   const serving =

@@ -58,6 +58,8 @@ export interface RestDeps {
   ) => Promise<TokenReviewResult>;
   /** Issues ServiceAccount tokens. */
   readonly accountTokens: ServiceAccountTokens;
+  /** A watch without timeoutSeconds lasts one to two times this long. */
+  readonly minWatchTimeoutMs: number;
   readonly clock: Clock;
   /** Uniform in [0, 1). */
   readonly random: () => number;

@@ -104,8 +104,7 @@ export type RestReply =
   | { readonly type: 'text'; readonly start: (sink: TextSink) => void }
   | {
       readonly type: 'watch';
-      /** Undefined selects the server's default of 30 to 60 minutes. */
-      readonly timeoutMs: number | undefined;
+      readonly timeoutMs: number;
       /** Starts sending events to the sink. The response headers have been sent by then. */
       readonly start: (sink: WatchSink) => Stop;
     };

@@ -87,6 +87,7 @@ export function createApi(
         connection: `user ${fairnessKey}`,
       }),
     accountTokens,
+    minWatchTimeoutMs: config.watchTimeoutMinMs,
     clock,
     random,
     newUid: randomUUID,

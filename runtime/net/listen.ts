@@ -15,6 +15,7 @@ import { systemClock } from '../clock.js';
 import { HandshakeQueue } from './handshake-queue.js';
 import { limitKeyUpdates } from './tls-key-update-limit.js';
 import { serverTlsOptions, trustIntermediateCas } from './tls-options.js';
+import { closeIfReserved } from '../file-descriptors.js';
 
 /** TLS restrictions beyond chain validation, for both incoming and outgoing connections. */
 export interface TlsRules {
@@ -47,6 +48,8 @@ export interface ListenOptions {
   readonly handshakeMs?: number;
   /** The connection limit per listen address. Excess connections are dropped immediately. */
   readonly maxConnections?: number;
+  /** Accepts connections even if file descriptors are short, as Raft peers require. */
+  readonly usesReserve?: boolean;
   readonly serve: (socket: Socket | TLSSocket) => void;
   readonly opened?: () => void;
   readonly closed?: () => void;
@@ -95,6 +98,10 @@ export async function listenTo(
     for (const target of groupByAddress(urls)) {
       const accept = acceptor(target, secure, options.serve);
       const server = createServer({ noDelay: true }, (socket) => {
+        if (options.usesReserve !== true && closeIfReserved(socket)) {
+          options.dropped?.();
+          return;
+        }
         track(socket);
         accept(socket);
       });

@@ -3,6 +3,8 @@
 import type { Duplex } from 'node:stream';
 
 interface NativeHandle {
+  /** Negative on Windows. */
+  readonly fd?: number;
   readStart?(): void;
   readStop?(): void;
 }

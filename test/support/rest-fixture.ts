@@ -107,6 +107,7 @@ export class RestFixture {
       clock: this.clock,
       random: () => (seed = (seed * 16807) % 2147483647) / 2147483647,
       convertByWebhook: () => Promise.reject(new Error('there are no webhooks here')),
+      minWatchTimeoutMs: 30 * 60_000,
       newUid: () => `00000000-0000-4000-8000-${String(++uid).padStart(12, '0')}`,
     };
     this.rest = new RestHandler(this.deps);

@@ -1,12 +1,13 @@
 // Routes non-resource requests. Health, version and discovery are served here, because clients
 // request them immediately. The other routes are loaded on first use.
 import type { RequestContext, Reply } from '../request-context.js';
-import type { NonResourceDeps, NonResourceHandler } from './non-resource-routes.js';
+import type { NonResourceDeps } from './non-resource-routes.js';
 import { healthReply, isHealthPath, type HealthChecks } from './healthz.js';
 import { jsonReply } from '../response/json-body.js';
 import { notFoundReply } from '../response/util.js';
 import { methodNotAllowedError } from './resource-routes.js';
 import { versionInfo } from './version.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 
 /** Returns undefined if the path does not exist. */
 export type DiscoveryHandler = (context: RequestContext) => Reply | undefined;
@@ -19,7 +20,9 @@ export interface CoreRoutesDeps {
 
 export class CoreRoutes {
   readonly #deps: CoreRoutesDeps;
-  #nonResourceHandler: Promise<NonResourceHandler> | undefined;
+  readonly #loadNonResourceRoutes = loadOnDemand(async () =>
+    (await import('./non-resource-routes.js')).createNonResourceRoutes(this.#deps.app),
+  );
 
   constructor(deps: CoreRoutesDeps) {
     this.#deps = deps;
@@ -38,10 +41,7 @@ export class CoreRoutes {
       if (!isRead) throw methodNotAllowedError();
       return this.#deps.discovery(context) ?? notFoundReply();
     }
-    this.#nonResourceHandler ??= import('./non-resource-routes.js').then(
-      ({ createNonResourceRoutes: createApp }) => createApp(this.#deps.app),
-    );
-    const app = await this.#nonResourceHandler;
+    const app = await this.#loadNonResourceRoutes();
     return app(context);
   }
 }

@@ -20,6 +20,7 @@ import {
 } from './oidc-discovery.js';
 import { methodNotAllowedError } from './resource-routes.js';
 import type { KeyValueStore } from '../../../store/index.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 
 export type NonResourceHandler = (context: RequestContext) => Promise<Reply>;
 type RouteHandler = (context: RequestContext) => Reply | Promise<Reply>;
@@ -121,14 +122,11 @@ const routeTable: Readonly<Record<string, (deps: NonResourceDeps) => RouteHandle
     (context) =>
       revisionAtTimeReply(context, { store: deps.store, timeline }),
   '/metrics': ({ metrics }) => {
-    let handler: Promise<RouteHandler> | undefined;
-    return async (context) => {
-      // A separate import keeps an OpenAPI request from loading prom-client.
-      handler ??= import('../metrics/endpoint.js').then((module) =>
-        module.createMetricsHandler(metrics),
-      );
-      return (await handler)(context);
-    };
+    // A separate import keeps an OpenAPI request from loading prom-client.
+    const load = loadOnDemand<RouteHandler>(async () =>
+      (await import('../metrics/endpoint.js')).createMetricsHandler(metrics),
+    );
+    return async (context) => (await load())(context);
   },
   '/openapi/v2': ({ openapiV2 }) => openapiV2,
   '/openapi/v3{/*rest}':

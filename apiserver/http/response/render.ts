@@ -45,10 +45,7 @@ import { yamlList, yamlFieldChunks, jsonToYaml } from './yaml-body.js';
 export interface RenderDeps {
   readonly metrics: RequestMetrics;
   readonly protobuf: ProtobufRenderer;
-  readonly minWatchTimeoutMs: number;
   readonly objectClock?: RenderTarget['objectClock'];
-  /** Returns a uniform random number in [0, 1). */
-  readonly random: () => number;
 }
 
 /** The resource being returned, which determines the kinds and table columns. */
@@ -214,12 +211,11 @@ function watchReply(
   context: RequestContext,
   reply: Extract<RestReply, { type: 'watch' }>,
   target: RenderTarget,
-  { metrics, protobuf, minWatchTimeoutMs, random }: RenderDeps,
+  { metrics, protobuf }: RenderDeps,
 ): Reply {
   const { media, resource } = target;
   if (media.format === 'yaml') throw notAcceptable(watchable);
   const isProtobuf = media.format === 'protobuf';
-  const timeoutMs = reply.timeoutMs ?? minWatchTimeoutMs * (1 + random());
   const encoder = isProtobuf ? protobuf.watchEncoder(media) : jsonWatchEncoder(context, target);
   const series = `${resource.group}/${resource.version}/${resource.kind}`;
   return {
@@ -228,7 +224,7 @@ function watchReply(
     contentType: isProtobuf ? `${protobufMediaType};stream=watch` : 'application/json',
     start: (output) => {
       runWatch(context, output, {
-        timeoutMs,
+        timeoutMs: reply.timeoutMs,
         encoder,
         feed: reply.start,
         onEvents: (count) => {

@@ -29,6 +29,7 @@ import { DeadlineQueue } from '../filters/deadline-queue.js';
 import type { FailureLog } from '../filters/error-to-status.js';
 import { SlotArray } from '../filters/slot-array.js';
 import { handleUpgrades } from './upgrade.js';
+import { closeIfReserved } from '../../../runtime/file-descriptors.js';
 
 export interface ListenerConfig {
   readonly bindAddress: string;
@@ -130,6 +131,7 @@ export class Listener {
     handleUpgrades(server, begin);
     if (config.maxHttp2Streams > 0) listener.#http2 = enableHttp2(server, config, clock, begin);
     listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
+    server.on('connection', closeIfReserved);
     server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
       handleClientError(error, socket, clock, activeResponse(socket));
     });

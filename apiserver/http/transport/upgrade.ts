@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import { activeResponse } from '../../../store/index.js';
 import { withHeaderLimit } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 
 export function handleUpgrades(
   server: Server,
@@ -16,7 +17,7 @@ export function handleUpgrades(
     // interleave.
     if (activeResponse(socket) === undefined && isWebSocketWatch(request)) {
       socket.on('error', () => undefined); // A 'close' event follows.
-      (webSocketModule ??= importWebSocket()).then(
+      loadWebSocket().then(
         ({ WebSocketResponse }) => {
           begin(request, new WebSocketResponse(request, early));
         },
@@ -32,8 +33,7 @@ export function handleUpgrades(
   server.on('upgrade', withHeaderLimit(server, onUpgrade));
 }
 
-const importWebSocket = () => import('./websocket.js');
-let webSocketModule: ReturnType<typeof importWebSocket> | undefined;
+const loadWebSocket = loadOnDemand(() => import('./websocket.js'));
 
 function isWebSocketWatch({ method, url = '', headers }: IncomingMessage): boolean {
   const isWatch = /[?&]watch=(1|true)(&|$)/i.test(url) || /\/watch\//.test(url);

@@ -7,9 +7,6 @@ import type { RestRequest, RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
-/** The default timeout is random, up to twice this, so that clients do not reconnect together. */
-const minTimeoutMs = 30 * 60_000;
-
 export async function watch(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, namespace, name, query } = call;
   const parameters = listParameters(query, true);
@@ -20,9 +17,10 @@ export async function watch(rest: RestDeps, call: RestRequest): Promise<RestRepl
       : { ...parameters, fieldSelector: withName(parameters.fieldSelector, name) };
   const selection = selectionOf(resource, namespace, selectors);
   const { timeoutSeconds, allowWatchBookmarks } = parameters;
+  // The default timeout is random, so that clients do not reconnect together.
   const timeoutMs =
     timeoutSeconds === undefined || timeoutSeconds <= 0
-      ? Math.round(minTimeoutMs * (1 + rest.random()))
+      ? Math.round(rest.minWatchTimeoutMs * (1 + rest.random()))
       : timeoutSeconds * 1000;
   const { isEmpty, ...filter } = selection;
   const cache = cacheOf(rest, resource);

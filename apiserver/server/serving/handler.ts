@@ -33,6 +33,9 @@ import {
   type MemberApi,
   type Trace,
 } from '../../../store/index.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+
+const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.js'));
 
 export interface HandlerDeps {
   readonly config: Config;
@@ -107,8 +110,6 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
       metrics,
       protobuf: handlerDeps.protobuf,
       objectClock: deps.simulation?.clock,
-      minWatchTimeoutMs: config.watchTimeoutMinMs,
-      random: deps.random,
       trace: handlerDeps.trace,
       hasWatchers: (resource) => deps.caches.for(resource).watcherCount > 0,
     },
@@ -155,7 +156,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
         lifetime: handlerDeps.lifetime.signal,
       },
       debugTrace: async (call) => {
-        const { debugTrace } = await import('../../../console/debug-trace.js');
+        const { debugTrace } = await loadDebugTrace();
         return debugTrace(call, recordedOf(config, { ...handlerDeps, clock: deps.clock }));
       },
       changes: handlerDeps,

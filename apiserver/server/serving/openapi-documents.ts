@@ -5,6 +5,7 @@ import type { OpenApiV3 } from '../../http/openapi/openapi-v3.js';
 import { versionInfo } from '../../http/endpoints/version.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 
 interface Documents {
   readonly v2: OpenApiV2;
@@ -14,7 +15,7 @@ interface Documents {
 export class OpenApiDocuments {
   readonly #catalog: ResourceRegistry;
   readonly #types: TypeRegistry;
-  #documents: Promise<Documents> | undefined;
+  readonly #load = loadOnDemand(() => this.#make());
 
   constructor(catalog: ResourceRegistry, types: TypeRegistry) {
     this.#catalog = catalog;
@@ -33,11 +34,6 @@ export class OpenApiDocuments {
   ): Promise<DocumentReply | undefined> {
     const { v3 } = await this.#load();
     return v3.answer(path, hash, request);
-  }
-
-  #load(): Promise<Documents> {
-    this.#documents ??= this.#make();
-    return this.#documents;
   }
 
   async #make(): Promise<Documents> {

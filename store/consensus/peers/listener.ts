@@ -55,6 +55,7 @@ export function listen(
   return listenTo(urls, {
     ...options,
     protocols: ['h2'],
+    usesReserve: true,
     serve: (socket) => {
       injector.injectConnection(socket);
     },

@@ -7,6 +7,9 @@ import type { HttpHandler } from '../grpc-http-mux.js';
 import type { Gateway } from './gateway.js';
 import { abandonRequestBody } from './http-status.js';
 import { isStatusPage, statusPage, type Page } from './health-endpoints.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+
+const loadPrometheus = loadOnDemand(() => import('../../../runtime/prometheus.js'));
 
 export interface HttpHandlerDeps {
   readonly node: MemberApi;
@@ -51,7 +54,7 @@ async function renderPage(
 
 async function metricsPage(families: readonly MetricFamily[]): Promise<Page> {
   const { etcdFileMetrics, formatMetrics, metricsContentType, processMetrics } =
-    await import('../../../runtime/prometheus.js');
+    await loadPrometheus();
   const body = await formatMetrics([
     ...families,
     ...processMetrics(),

@@ -24,6 +24,9 @@ import {
   LegacyTokenValidator,
   type LabelSecret,
 } from './legacy-tokens.js';
+import { loadOnDemand } from '../../../../runtime/file-descriptors.js';
+
+const loadJwt = loadOnDemand(() => import('./jwt.js'));
 
 export interface ServiceAccountTokenOptions {
   /** New tokens use the first issuer, and all issuers are accepted. */
@@ -72,7 +75,7 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
   }
 
   async issue(claims: Omit<ServiceAccountClaims, 'issuer'>): Promise<string> {
-    const { sign } = await import('./jwt.js');
+    const { sign } = await loadJwt();
     return sign(claimsJson({ ...claims, issuer: this.rules.issuers[0] ?? '' }), this.keys.signing);
   }
 
@@ -82,7 +85,7 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
     account: BoundObjectRef,
     secret: string,
   ): Promise<string> {
-    const { sign } = await import('./jwt.js');
+    const { sign } = await loadJwt();
     return sign(legacyClaimsJson(namespace, account, secret), this.keys.signing);
   }
 
@@ -96,7 +99,7 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
       // Unauthenticated clients can send many long tokens at once.
       await yieldIfOverBudget(token.length);
       if (this.#keys === undefined || !this.#hasOwnIssuer(token)) return undefined;
-      const { verify } = await import('./jwt.js');
+      const { verify } = await loadJwt();
       const verified = await verify(token, this.keys.all);
       if (verified.type === 'refused') return verified;
       claims = readClaims(verified.payload) ?? readLegacyClaims(verified.payload);
