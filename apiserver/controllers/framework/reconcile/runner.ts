@@ -136,7 +136,14 @@ export class Runner {
       { clock, signal, report: onError, onIdle: this.#notify, priority },
       reconciler.concurrency ?? defaultConcurrency,
     );
-    const worker: Worker = { name, reconciler, queue, timers: new Map(), causes: new Map(), unconfirmed: new Set() };
+    const worker: Worker = {
+      name,
+      reconciler,
+      queue,
+      timers: new Map(),
+      causes: new Map(),
+      unconfirmed: new Set(),
+    };
     this.#workers.push(worker);
     for (const watch of reconciler.watches)
       this.#watches.set(watch.kind, [...(this.#watches.get(watch.kind) ?? []), { watch, worker }]);
